@@ -28,7 +28,9 @@ import { electionStorm } from './coordination/election-storm.ts';
 import { invariants } from './coordination/invariants.ts';
 import { movement } from './coordination/movement.ts';
 import { mutualExclusion } from './coordination/mutual-exclusion.ts';
+import { needs } from './coordination/needs.ts';
 import { overtaking } from './coordination/overtaking.ts';
+import { selfReports } from './coordination/self-reports.ts';
 import { splitBrain } from './coordination/split-brain.ts';
 import { stateMachine } from './coordination/state-machine.ts';
 import { dataLoss } from './durability/data-loss.ts';
@@ -92,4 +94,6 @@ export const checkers = {
   'ok-share': okShare,
   spread,
   traffic,
+  needs,
+  'self-reports': selfReports,
 } as const;

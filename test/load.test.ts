@@ -105,6 +105,14 @@ it('a lull stops all requests, and the load resumes afterwards', async () => {
   expect(Math.abs(requests(3, 5) / rate - 1)).toBeLessThan(0.35);
 });
 
+it.each([3, 70])('a lull ends with a burst of exactly %i requests', async (burst) => {
+  const faults = [{ nemesis: 'lull', options: { burst }, first: 2e9, lasts: 1e9 }];
+  const { valid, history } = await run({ ...loadScenario('overload'), duration: 3.5e9, faults });
+  expect(valid).toBe('valid');
+  const times = history.operations.map(({ calledAt }) => calledAt).filter((at) => at > 2e9 && at <= 3e9);
+  expect(times).toEqual(new Array(burst).fill(3e9));
+});
+
 it('overlapping load faults: the strongest surge applies, a herd holds all requests, and each heals independently', async () => {
   const scenario: Scenario = {
     ...loadScenario('overload'),

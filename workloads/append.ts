@@ -15,6 +15,7 @@ import type { Skew } from '../harness/core/generators/skew.ts';
 import { defineWorkload } from '../harness/core/model/define.ts';
 import type { WorkloadPlan } from '../harness/core/model/target.ts';
 import type { JsonObject } from '../harness/core/model/types.ts';
+import { type BoundaryDraw, boundariesOf } from './lib/boundaries.ts';
 import { drawKey, finalReadsOfUsedKeys, type KeyPlan, keyed, keyName, keysOf, skewOf } from './lib/keys.ts';
 import { booleanOption, type DistributionOptions, type FinalReadOptions, numberOption } from './lib/options.ts';
 
@@ -29,6 +30,8 @@ export interface AppendOptions extends DistributionOptions, FinalReadOptions {
   readonly linearizable?: boolean;
   /** A failover may lose the writes that the old primary acknowledged in this last period, in ms. Default: 0. */
   readonly lossWithinMs?: number;
+  /** The share of writes that add 0 or one of the last two numbers again. Use it with `linearizable`. Default: 0. */
+  readonly boundaryShare?: number;
 }
 
 export const append = defineWorkload({
@@ -56,7 +59,12 @@ export function growth(action: 'append' | 'add', plan: WorkloadPlan): Generator 
   const keys = growingKeys(plan);
   const readShare = numberOption(plan.options, 'readShare', 0.1);
   const live = Array.from({ length: keys.live }, (_, index) => ({ name: keyName(index), used: 0 }));
-  return growing({ action, readShare, keys, skew: skewOf(plan.options) }, live, keys.live, 1);
+  return growing(
+    { action, readShare, keys, skew: skewOf(plan.options), boundary: boundariesOf(plan, 0) },
+    live,
+    keys.live,
+    1,
+  );
 }
 
 interface Growth {
@@ -64,6 +72,7 @@ interface Growth {
   readonly readShare: number;
   readonly keys: KeyPlan;
   readonly skew: Skew;
+  readonly boundary: BoundaryDraw;
 }
 
 function growing(
@@ -84,7 +93,11 @@ function growing(
         kind: 'invoke',
         invocation: reads
           ? { action: 'read', input: null, key: name }
-          : { action: plan.action, input: value, key: name },
+          : {
+              action: plan.action,
+              input: plan.boundary(() => [0, value - 1, Math.max(0, value - 2)]) ?? value,
+              key: name,
+            },
         thread: random.pick(free),
         next: growing(plan, live.with(place, after), retire ? created + 1 : created, reads ? value : value + 1),
       };

@@ -9,6 +9,7 @@
  * - `release`: Input: null. Output: ignored.
  * - `read`: final read of the resource. Input: null. Output: `[token, value]` of every accepted write, in order.
  */
+
 import { mutualExclusion } from '../checkers/coordination/mutual-exclusion.ts';
 import type { Generator, Step } from '../harness/core/generators/generator.ts';
 import { stagger } from '../harness/core/generators/generators.ts';
@@ -17,6 +18,7 @@ import { defineWorkload } from '../harness/core/model/define.ts';
 import type { WorkloadPlan } from '../harness/core/model/target.ts';
 import type { Json, NodeId } from '../harness/core/model/types.ts';
 import { nodesOf } from './calls.ts';
+import { type BoundaryDraw, boundariesOf, windowsMsOf } from './lib/boundaries.ts';
 import { drawKey, finalReads, keyName, skewOf } from './lib/keys.ts';
 import { type DistributionOptions, type FinalReadOptions, numberOption, stringOption } from './lib/options.ts';
 
@@ -25,6 +27,8 @@ export interface LockOptions extends DistributionOptions, FinalReadOptions {
   readonly keys?: number;
   /** The lease duration to request, in ms. Default: 600. */
   readonly ttlMs?: number;
+  /** The share of requests for a lease of 1 ms, or for one around a duration in the target's settings. Default: 0. */
+  readonly boundaryShare?: number;
   /** Maximum writes per critical section. Default: 3. */
   readonly writes?: number;
   /** The role of the nodes that hold locks. Default: `holder`. */
@@ -54,6 +58,8 @@ interface Sections {
   readonly keys: number;
   readonly skew: Skew;
   readonly ttlMs: number;
+  readonly boundary: BoundaryDraw;
+  readonly boundaryTtlsMs: readonly number[];
   readonly writes: number;
   readonly holders: readonly NodeId[];
 }
@@ -71,6 +77,8 @@ function criticalSections(plan: WorkloadPlan): Generator {
     keys: keysIn(plan),
     skew: skewOf(plan.options),
     ttlMs: numberOption(plan.options, 'ttlMs', 600, 1),
+    boundary: boundariesOf(plan, 0),
+    boundaryTtlsMs: [1, ...windowsMsOf(plan).flatMap((ms) => [Math.max(1, ms - 1), ms, ms + 1, 3 * ms])],
     writes: numberOption(plan.options, 'writes', 3, 1),
     holders: nodesOf(plan, stringOption(plan.options, 'holder', 'holder')),
   };
@@ -92,7 +100,8 @@ function operationsOf(sections: Sections, inside: ReadonlyMap<number, Section>, 
       });
       if (section?.held !== true) {
         const key = keyName(drawKey(sections.skew, context, sections.keys).place);
-        return invoke('acquire', sections.ttlMs, { key, held: false, left: random.int(1, sections.writes) });
+        const ttlMs = sections.boundary(() => sections.boundaryTtlsMs) ?? sections.ttlMs;
+        return invoke('acquire', ttlMs, { key, held: false, left: random.int(1, sections.writes) });
       }
       return section.left > 0
         ? invoke('write', value, { ...section, left: section.left - 1 })

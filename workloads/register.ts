@@ -1,6 +1,6 @@
 /**
- * Reads, writes and compare-and-sets on independent registers. Every written value is unique within its key, which exposes
- * stale reads, lost writes and diverged histories.
+ * Reads, writes and compare-and-sets on independent registers. Most written values are unique within their key, which exposes
+ * stale reads, lost writes and diverged histories. The others are 0 or repeat an earlier value.
  *
  * Actions:
  * - `read`: Input: null. Output: the value, or null if nothing was written.
@@ -15,6 +15,7 @@ import type { Skew } from '../harness/core/generators/skew.ts';
 import { defineWorkload } from '../harness/core/model/define.ts';
 import type { WorkloadPlan } from '../harness/core/model/target.ts';
 import type { Invocation, Json } from '../harness/core/model/types.ts';
+import { type BoundaryDraw, boundariesOf, boundaryShareOf } from './lib/boundaries.ts';
 import { type ConsistencyOptions, consistencyCheckers, hasCas } from './lib/consistency.ts';
 import { drawKey, finalReadsOfUsedKeys, type KeyPlan, keyed, keyName, keysOf, skewOf } from './lib/keys.ts';
 import { type DistributionOptions, type FinalReadOptions, numberOption } from './lib/options.ts';
@@ -28,8 +29,14 @@ export interface RegisterOptions extends ConsistencyOptions, DistributionOptions
   readonly readShare?: number;
   /** The share of operations that are compare-and-sets. Default: 0.25 for `linearizable` and `sequential`, otherwise 0. */
   readonly casShare?: number;
-  /** Draws values from 1 to this number, so that they repeat. Default: 0 (every value is unique within its key). */
+  /** Draws values from 1 to this number, so that they repeat. Default: 0 (values count up). */
   readonly valueRange?: number;
+  /**
+   * The share of updates to every second key that write the current value, an earlier one or 0, or that mistake 0 for null in
+   * a `cas`. Below `sequential`, checkers need unique values, so such a key only starts at 0. With 0, every value is positive
+   * and unique within its key. Default: 0.3; 0 with `valueRange` and for `lin-kv`.
+   */
+  readonly boundaryShare?: number;
   /** The share of reads that go to any key, including retired ones, from 0 to 1. Default: 0. */
   readonly revisit?: number;
 }
@@ -46,7 +53,7 @@ export const registers = (defaults: RegisterDefaults) => ({
 export const register = defineWorkload({
   name: 'register',
   about: 'Reads, writes and compare-and-sets on registers. Checks linearizability per key.',
-  ...registers({ live: 3, operationsPerKey: 100, revisit: 0 }),
+  ...registers({ live: 3, operationsPerKey: 100, revisit: 0, boundaryShare: 0.3 }),
 });
 
 interface LiveKey {
@@ -56,6 +63,8 @@ interface LiveKey {
   readonly value: number;
   /** The last value that a client observed: the best guess for a `cas` that succeeds. */
   readonly lastSeen: Json;
+  /** Only every second key gets boundary values, and never the hottest one: repeated values are much slower to check. */
+  readonly hasBoundaries: boolean;
 }
 
 interface Mix {
@@ -65,30 +74,47 @@ interface Mix {
   readonly casShare: number;
   readonly valueRange: number;
   readonly revisit: number;
+  readonly boundary: BoundaryDraw;
+  readonly startsAtZero: boolean;
+  /** Whether the checkers accept a value that is written twice. */
+  readonly mayRepeat: boolean;
 }
 
 export interface RegisterDefaults {
   readonly live: number;
   readonly operationsPerKey: number;
   readonly revisit: number;
+  /** Default: 0. */
+  readonly boundaryShare?: number;
 }
 
 /** An endless, unpaced stream of operations. */
 function registerOperations(plan: WorkloadPlan, defaults: RegisterDefaults): Generator {
   const keys = keysOf(plan, defaults);
+  const valueRange = numberOption(plan.options, 'valueRange', 0);
+  const boundaryShare = boundaryShareOf(plan, valueRange > 0 ? 0 : (defaults.boundaryShare ?? 0));
   const mix: Mix = {
     keys,
     skew: skewOf(plan.options),
     readShare: numberOption(plan.options, 'readShare', 0.5),
     casShare: numberOption(plan.options, 'casShare', hasCas(plan.options) ? 0.25 : 0),
-    valueRange: numberOption(plan.options, 'valueRange', 0),
+    valueRange,
     revisit: numberOption(plan.options, 'revisit', defaults.revisit),
+    boundary: boundariesOf(plan, boundaryShare),
+    startsAtZero: boundaryShare > 0,
+    mayRepeat: hasCas(plan.options),
   };
   const live = Array.from({ length: keys.live }, (_, index) => freshKey(index));
   return operations(mix, live, keys.live);
 }
 
-const freshKey = (index: number): LiveKey => ({ name: keyName(index), used: 0, value: 1, lastSeen: null });
+const freshKey = (index: number): LiveKey => ({
+  name: keyName(index),
+  used: 0,
+  value: 1,
+  lastSeen: null,
+  hasBoundaries: index % 2 === 1,
+});
 
 function operations(mix: Mix, live: readonly LiveKey[], created: number): Generator {
   return {
@@ -107,11 +133,13 @@ function operations(mix: Mix, live: readonly LiveKey[], created: number): Genera
       const invocation: Invocation = reads
         ? { action: 'read', input: null, key: key.name }
         : draw < mix.readShare + mix.casShare
-          ? { action: 'cas', input: [key.lastSeen, value], key: key.name }
-          : { action: 'write', input: value, key: key.name };
+          ? { action: 'cas', input: [expectedValue(mix, key), newValue(mix, key, value)], key: key.name }
+          : { action: 'write', input: newValue(mix, key, value), key: key.name };
       const retire = !hot && key.used + 1 >= mix.keys.operationsPerKey && created < mix.keys.total;
-      const { name, used, lastSeen } = key;
-      const after = retire ? freshKey(created) : { name, used: used + 1, value: key.value + (reads ? 0 : 1), lastSeen };
+      const { name, used, lastSeen, hasBoundaries } = key;
+      const after = retire
+        ? freshKey(created)
+        : { name, used: used + 1, value: key.value + (reads ? 0 : 1), lastSeen, hasBoundaries };
       const next = operations(mix, live.with(place, after), retire ? created + 1 : created);
       // A random free thread: threads are bound to nodes, and every node must get requests.
       return { kind: 'invoke', invocation, thread: random.pick(free), next };
@@ -120,11 +148,26 @@ function operations(mix: Mix, live: readonly LiveKey[], created: number): Genera
       if (completion.type !== 'ok') return this;
       const place = live.findIndex(({ name }) => name === invocation.key);
       if (place < 0) return this;
-      const { name, used, value } = live[place] as LiveKey;
+      const { name, used, value, hasBoundaries } = live[place] as LiveKey;
       const lastSeen = valueAfter(invocation, completion.output);
-      return operations(mix, live.with(place, { name, used, value, lastSeen }), created);
+      return operations(mix, live.with(place, { name, used, value, lastSeen, hasBoundaries }), created);
     },
   };
+}
+
+function newValue({ boundary, startsAtZero, mayRepeat }: Mix, key: LiveKey, fresh: number): Json {
+  if (!key.hasBoundaries) return fresh;
+  if (startsAtZero && key.value === 1) return 0;
+  if (!mayRepeat) return fresh;
+  // The value before the last one makes an ABA sequence.
+  return boundary(() => [key.lastSeen ?? 0, key.value - 1, Math.max(0, key.value - 2), 0]) ?? fresh;
+}
+
+/** An empty register and one that holds 0 must not match each other. */
+function expectedValue({ boundary }: Mix, { lastSeen, hasBoundaries }: LiveKey): Json {
+  if (!hasBoundaries || (lastSeen !== null && lastSeen !== 0)) return lastSeen;
+  const mistaken = boundary(() => [lastSeen === null ? 0 : null]);
+  return mistaken === undefined ? lastSeen : mistaken;
 }
 
 function valueAfter({ action, input }: Invocation, output: Json): Json {

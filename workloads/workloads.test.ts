@@ -59,14 +59,17 @@ describe('register', () => {
     expect(retired.length).toBeGreaterThanOrEqual(18);
   });
 
-  test('writes every value of a key once', () => {
-    const driven = drive(register.generator(planOf()), { count: 900 });
-    const written = driven.flatMap(({ invocation: { action, input, key } }) => {
-      if (action === 'read') return [];
-      return [`${key} ${JSON.stringify(action === 'cas' ? (input as [Json, Json])[1] : input)}`];
-    });
-    expect(new Set(written).size).toBe(written.length);
-  });
+  test.each([{ boundaryShare: 0 }, { consistency: 'session' }])(
+    'writes every value of a key once with %o',
+    (options) => {
+      const driven = drive(register.generator(planOf(options)), { count: 900 });
+      const written = driven.flatMap(({ invocation: { action, input, key } }) => {
+        if (action === 'read') return [];
+        return [`${key} ${JSON.stringify(action === 'cas' ? (input as [Json, Json])[1] : input)}`];
+      });
+      expect(new Set(written).size).toBe(written.length);
+    },
+  );
 
   test('draws values from `valueRange` if it is set', () => {
     const driven = drive(register.generator(planOf({ valueRange: 3, casShare: 0, readShare: 0 })), { count: 100 });

@@ -51,8 +51,8 @@ export interface LoadControl {
   /** Sets the speed of the load's clock. At 0, only `go` starts operations. */
   pace(factor: number): void;
   skew(skew: Skew | undefined): void;
-  /** While the pace is 0, starts one operation on every free thread. Returns how many were started. */
-  go(): number;
+  /** While the pace is 0, starts one operation on every free thread, up to `limit`. Returns how many were started. */
+  go(limit?: number): number;
   /** Reports every invocation until the returned function is called. */
   watch(listener: (invocation: Invocation) => void): () => void;
 }
@@ -175,11 +175,11 @@ class Pool implements ClientPool {
     skew: (skew) => {
       this.#skew = skew;
     },
-    go: () => {
+    go: (limit = Number.POSITIVE_INFINITY) => {
       const hold = this.#hold ?? { operations: 0, jumps: 0 };
       let started = 0;
       const unwatch = this.control.watch(() => started++);
-      hold.operations = this.#clients.free().length;
+      hold.operations = Math.min(limit, this.#clients.free().length);
       // The bound stops a generator that only ever waits.
       hold.jumps = 4 * hold.operations + 16;
       this.#dispatch();

@@ -91,10 +91,10 @@ export function createLoad({ cluster, control, clients, shape }: LoadOptions): L
       });
       return {
         ...active,
-        async go() {
+        async go(limit) {
           await cluster.sleep(0);
           const before = cluster.now();
-          const started = control.go();
+          const started = control.go(limit);
           bursts.push({ started, duration: cluster.now() - before });
         },
       };

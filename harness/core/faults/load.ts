@@ -38,6 +38,6 @@ export interface Load {
 }
 
 export interface Herd extends ActiveFault {
-  /** Lets every waiting client send one operation now, and then wait again. */
-  go(): Promise<void>;
+  /** Lets every waiting client, or at most `limit` of them, send one operation now, and then wait again. */
+  go(limit?: number): Promise<void>;
 }

@@ -4,6 +4,7 @@ import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { goodput } from '../../../checkers/availability/goodput.ts';
 import { okShare } from '../../../checkers/availability/ok-share.ts';
+import { needsDependency } from '../../../checkers/coordination/needs.ts';
 import { isolation } from '../../../checkers/traffic/bulkhead.ts';
 import { deadline } from '../../../checkers/traffic/deadline.ts';
 import { permits } from '../../../checkers/traffic/permits.ts';
@@ -13,6 +14,7 @@ import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '
 import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts';
 import { workInMetric } from '../parts/background-work.ts';
 import { callClient } from '../parts/clients.ts';
+import { atFullStrength } from '../parts/full-strength.ts';
 import { within } from '../parts/scenario.ts';
 import { bulkheadNode, reference } from './bulkhead.ts';
 import { poolSize } from './checkers/pool-size.ts';
@@ -29,7 +31,13 @@ const hangs: FaultRule = {
 };
 
 /** Checks that hold however slow the host is. */
-const always = [permits({ eachCall: true }), queueLength(), refusals(['rejected', 'error']), crashes()];
+const always = [
+  permits({ eachCall: true }),
+  queueLength(),
+  needsDependency(),
+  refusals(['rejected', 'error']),
+  crashes(),
+];
 
 const scenario: Scenario = {
   workload: 'calls',
@@ -122,6 +130,18 @@ const exhaustion = definePattern({
         checkers: [onlyAsPlanned(unlessTooBusy(okShare({ least: 0.98 }), 100)), poolSize(), permits(), crashes()],
       },
       inDocker: { rate: 80, settings: { serviceMs: 240, queueLength: 60, waitMs: 900, callTimeoutMs: 1000 } },
+    },
+    {
+      name: 'total-outages',
+      about: 'a service fails every call and is then killed; its calls must fail and return their permits',
+      scenario: {
+        ...scenario,
+        rate: 90,
+        duration: seconds(3.5),
+        observeEvery: milliseconds(100),
+        faults: atFullStrength(['failing', 'killed'], { node: 'd1', role: 'dependency', lastsMs: 1000, gapMs: 400 }),
+        checkers: [poolSize(), ...always],
+      },
     },
   ],
 });

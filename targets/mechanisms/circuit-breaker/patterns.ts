@@ -4,7 +4,9 @@
  * Every scenario degrades a dependency once, even if the flaw needs no fault, so that the same runs also show the
  * reference opening and closing correctly.
  */
+
 import { crashes } from '../../../checkers/availability/crashes.ts';
+import { needsDependency } from '../../../checkers/coordination/needs.ts';
 import { stateMachine } from '../../../checkers/coordination/state-machine.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts';
@@ -50,6 +52,7 @@ const scenario: Scenario = {
     recovery,
     fastFail,
     promises,
+    needsDependency(),
     crashes(),
   ],
 };
@@ -161,6 +164,41 @@ const falsePositives = definePattern({
       about: 'kills, pauses, partitions, network delays and clock faults on callers and dependencies',
       scenario: allFaults,
       inDocker,
+    },
+    {
+      name: 'hanging-dependency',
+      about: 'every call to the dependency times out, which must count as failure',
+      scenario: { ...scenario, faults: [degradation({ failureRate: 0, latencyMs: 2000 })] },
+      inDocker,
+    },
+    {
+      name: 'sparse-bursts',
+      about: 'failed calls come in bursts of about the minimum volume, more than a window apart, and must not add up',
+      scenario: {
+        ...scenario,
+        nodes: 2,
+        rate: 10,
+        duration: seconds(12),
+        faults: [
+          { ...degradation({ latencyMs: 0 }), lasts: seconds(8.5) },
+          {
+            every: 0,
+            times: 4,
+            of: {
+              mix: [-5, -1, 0].map((offset) => [
+                1,
+                {
+                  nemesis: 'lull',
+                  options: { burst: reference.minimumVolume + offset },
+                  first: milliseconds(20),
+                  lasts: [seconds(2.05), seconds(2.6)],
+                },
+              ]),
+            },
+          },
+        ],
+      },
+      inDocker: { ...inDocker, duration: seconds(12) },
     },
   ],
 });

@@ -3,6 +3,7 @@
 import { backlog } from '../../../checkers/availability/backlog.ts';
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { served } from '../../../checkers/availability/served.ts';
+import { needsSync } from '../../../checkers/coordination/needs.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts';
 import { workInState } from '../parts/background-work.ts';
@@ -20,7 +21,7 @@ const scenario = (...faults: readonly FaultRule[]): Scenario => ({
   // Leaves time to drain the broker's backlog after the faults end.
   settle: seconds(3),
   faults,
-  checkers: [crashes(), deadLetters],
+  checkers: [crashes(), deadLetters, needsSync('publish')],
 });
 const lossy = often('loss', { target: 'all', share: 0.3 });
 /** Message loss causes retries, which arrive late or twice. */

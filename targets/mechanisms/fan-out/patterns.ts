@@ -61,17 +61,22 @@ const controls: readonly Control[] = [
   },
   {
     name: 'workers-fail',
-    about: 'most tasks fail on every worker, and the result still arrives on time and lists the missing tasks',
+    about: 'most or all tasks fail on every worker, and the result still arrives on time and lists the missing tasks',
     scenario: {
       ...scenario,
       rate: 20,
       duration: seconds(3),
       faults: [
         {
-          nemesis: 'dependency',
-          options: { role: 'worker', failureRate: 0.8 },
-          first: within(800, 1000),
-          lasts: within(1200, 1500),
+          mix: [0.8, 1].map((failureRate) => [
+            1,
+            {
+              nemesis: 'dependency',
+              options: { role: 'worker', failureRate },
+              first: within(800, 1000),
+              lasts: within(1200, 1500),
+            },
+          ]),
         },
       ],
       checkers: [crashes(), meetsDeadline],

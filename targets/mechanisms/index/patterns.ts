@@ -10,6 +10,7 @@ import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
 import { often, powerOnSlowDisk, usual, within } from '../parts/scenario.ts';
 import { rebuildIndex, strayEntriesAlert } from './alerts.ts';
+import { needsSyncedWrite } from './checkers/needs.ts';
 import { indexRules } from './checkers/rules.ts';
 import { queryTime, updateCost } from './claims.ts';
 import { indexedTableNode, reference } from './indexed-table.ts';
@@ -112,7 +113,7 @@ const corruption = definePattern({
         concurrency: 20,
         rate: 80,
         workloadOptions: { rows: 4, readShare: 0.6, findShare: 0.1 },
-        checkers: [crashes()],
+        checkers: [crashes(), needsSyncedWrite],
       },
     },
     {

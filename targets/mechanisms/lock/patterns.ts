@@ -4,6 +4,7 @@
  * The specification has no failure pattern for locks, and only mentions deadlock and starvation. The first pattern
  * follows Kleppmann (2016): a lease depends on timing, and both the lock service and the holder can get the time wrong.
  */
+
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { served } from '../../../checkers/availability/served.ts';
 import { overtaking } from '../../../checkers/coordination/overtaking.ts';
@@ -13,6 +14,7 @@ import type { NodeId } from '../../../harness/core/model/types.ts';
 import { abandoned, underLease } from './checkers/holders.ts';
 import { honoured } from './checkers/honoured.ts';
 import { leases } from './checkers/leases.ts';
+import { needsServers } from './checkers/needs.ts';
 import { waiting } from './checkers/waiting.ts';
 import { lockClient } from './client.ts';
 import { lockNode } from './lock.ts';
@@ -28,7 +30,7 @@ const scenario: Scenario = {
   settle: milliseconds(300),
   observeEvery: milliseconds(250),
   faults: [],
-  checkers: [leases, honoured, waiting, crashes()],
+  checkers: [leases, honoured, waiting, needsServers, crashes()],
 };
 
 const faultFree: Scenario = { ...scenario, checkers: [...scenario.checkers, abandoned, underLease] };
@@ -130,7 +132,13 @@ const doubleGrant = definePattern({
     {
       name: 'crowd',
       about: 'more clients than the lock can serve; requests that timed out must not be granted',
-      scenario: { ...faultFree, concurrency: 16, rate: 80, duration: seconds(6) },
+      scenario: {
+        ...faultFree,
+        concurrency: 16,
+        rate: 80,
+        duration: seconds(6),
+        workloadOptions: { boundaryShare: 0.2 },
+      },
     },
     {
       name: 'opens-again',
@@ -178,7 +186,7 @@ const doubleGrant = definePattern({
       scenario: {
         ...scenario,
         concurrency: 6,
-        workloadOptions: { keys: 2 },
+        workloadOptions: { keys: 2, boundaryShare: 0.2 },
         duration: seconds(7),
         settle: seconds(1),
         faults: singleFaults.map(often),

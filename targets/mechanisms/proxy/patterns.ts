@@ -37,6 +37,7 @@ import {
   relaxed,
   scenario,
   steady,
+  totalOutages,
 } from './patterns/scenarios.ts';
 import { maxQueued, proxyNode } from './proxy.ts';
 import { reference } from './settings.ts';
@@ -221,6 +222,12 @@ const healthFlapping = definePattern({
       scenario: { ...deadBackend, settings: { algorithm } },
       inDocker: relaxed({ algorithm }),
     })),
+    {
+      name: 'total-outages',
+      about: 'a backend fails every request, is paused and is cut off, and each time it must be marked down',
+      scenario: totalOutages,
+      inDocker: relaxed({ algorithm: 'round-robin' }),
+    },
   ],
 });
 

@@ -8,6 +8,7 @@ import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '
 import type { Scenario } from '../../../harness/core/model/target.ts';
 import { workInMetric } from '../parts/background-work.ts';
 import { callClient } from '../parts/clients.ts';
+import { atFullStrength } from '../parts/full-strength.ts';
 import { within } from '../parts/scenario.ts';
 import { books } from './checkers/books.ts';
 import { shares } from './checkers/shares.ts';
@@ -159,6 +160,19 @@ const overAdmission = definePattern({
       inDocker: { ...slowed.baseline, settings },
       signal: admittedTooMany,
     }),
+  ],
+  controls: [
+    {
+      name: 'no-quota-node',
+      about: 'the quota node is killed and then cut off, and the limiters must not admit requests without it',
+      scenario: {
+        ...baseline,
+        rate: 50,
+        duration: seconds(5),
+        faults: atFullStrength(['killed', 'cut-off'], { node: 'q1', role: 'quota', lastsMs: 1500, gapMs: 600 }),
+        checkers: [crashes()],
+      },
+    },
   ],
 });
 

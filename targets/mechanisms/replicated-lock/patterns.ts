@@ -1,10 +1,12 @@
 /** The lock on top of consensus (P13 on P5): three lock servers, which stay available while two of them are up. */
+
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { served } from '../../../checkers/availability/served.ts';
 import { splitBrain } from '../../../checkers/coordination/split-brain.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { FaultPlan, FaultRule, Scenario } from '../../../harness/core/model/target.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
+import { needsServers } from '../lock/checkers/needs.ts';
 import { numberField } from '../parts/fields.ts';
 import { often, usual, within } from '../parts/scenario.ts';
 import { lockClient, reference, replicatedLockNode } from './replicated-lock.ts';
@@ -16,7 +18,7 @@ const scenario = (...faults: readonly FaultRule[]): Scenario => ({
   duration: seconds(6),
   settle: seconds(2),
   faults,
-  checkers: [crashes()],
+  checkers: [crashes(), needsServers],
 });
 
 /** Faults that replace the active server, sometimes without its knowledge. */

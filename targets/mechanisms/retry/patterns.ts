@@ -4,6 +4,7 @@ import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { goodput } from '../../../checkers/availability/goodput.ts';
 import { masking } from '../../../checkers/availability/masking.ts';
+import { needsDependency } from '../../../checkers/coordination/needs.ts';
 import { amplification, amplificationOf } from '../../../checkers/traffic/amplification.ts';
 import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
@@ -28,7 +29,7 @@ const slow: FaultRule = {
 };
 
 /** Checks that hold under any fault, however slow the host is. */
-const always = [effects(), answers(), retryLimits(), crashes()];
+const always = [effects(), answers(), retryLimits(), needsDependency({ synced: true }), crashes()];
 
 const bounded = amplification({ ...retries, saved: 2 * reference.budgetBurst });
 
@@ -221,6 +222,20 @@ const retryStorm = definePattern({
           often('duplicate', { target: 'all', share: 0.3 }, within(1000, 2000)),
           often('disk-slow', { role: 'dependency', target: 'all' }),
         ],
+      },
+    },
+    {
+      name: 'every-attempt-fails',
+      about: 'every attempt fails, so calls reach the attempt limit, the backoff cap and the deadline',
+      scenario: {
+        ...scenario,
+        rate: 30,
+        concurrency: 40,
+        duration: seconds(3),
+        settings: { hasBudget: false, serviceMs: 1, backoffCapMs: 60 },
+        varied: { settings: { deadlineMs: [1000, 150] } },
+        faults: [{ nemesis: 'dependency', options: { failureRate: 1 }, first: within(500, 600), lasts: seconds(1.5) }],
+        checkers: [onlyAsPlanned(unlessTooBusy(backoff(), 20)), ...always],
       },
     },
   ],

@@ -1,4 +1,5 @@
 /** The `shadow` target and its pattern: a shadow that affects production, or differences that are misreported. */
+
 import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { deadline } from '../../../checkers/traffic/deadline.ts';
@@ -7,9 +8,11 @@ import type { Scenario } from '../../../harness/core/model/target.ts';
 import { workInMetric } from '../parts/background-work.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
+import { atFullStrength } from '../parts/full-strength.ts';
 import { often, usual, within } from '../parts/scenario.ts';
 import { comparison } from './checkers/comparison.ts';
 import { copies } from './checkers/copies.ts';
+import { everyWriteCompared, honestComparisons, needsProduction } from './checkers/needs.ts';
 import {
   everythingDiffers,
   foreignWrites,
@@ -23,13 +26,15 @@ import { reference, shadowNode } from './shadow.ts';
 
 const killedShadow = { ...often('kill', { role: 'shadow', target: 'all' }), first: within(3200, 4000) };
 
+const always = [comparison(), honestComparisons, needsProduction, crashes()];
+
 const scenario: Scenario = {
   ...usual,
   workload: 'register',
   leastSuccess: 0.1,
   // The shadow is slowed down and killed, while production stays healthy.
   faults: [often('dependency', { role: 'shadow', latencyMs: 600 }), killedShadow],
-  checkers: [comparison(), deadline({ withinMs: 100, slackMs: 300 }), crashes()],
+  checkers: [...always, deadline({ withinMs: 100, slackMs: 300 })],
 };
 
 /** The shadow must be slower still, because production is slow too on a busy host. */
@@ -131,7 +136,18 @@ const divergence = definePattern({
           often('power', { role: 'production', target: 'all' }),
           often('duplicate', { target: 'all', share: 0.3 }, within(1000, 2000)),
         ],
-        checkers: [comparison(), crashes()],
+        checkers: always,
+      },
+    },
+    {
+      name: 'production-hangs',
+      about: "every write is compared, and when production hangs, no client gets the shadow's response instead",
+      scenario: {
+        ...scenario,
+        concurrency: 10,
+        rate: 60,
+        faults: atFullStrength(['hanging'], { node: 'v1', role: 'production', lastsMs: 1000, gapMs: 3200 }),
+        checkers: [...always, everyWriteCompared],
       },
     },
   ],

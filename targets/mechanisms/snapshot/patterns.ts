@@ -12,6 +12,7 @@ import { field } from '../parts/fields.ts';
 import { often, usual, within } from '../parts/scenario.ts';
 import { bankNode, reference } from './bank.ts';
 import { ownerOf } from './branch.ts';
+import { needsBranches } from './checkers/needs.ts';
 import { branchRules } from './checkers/rules.ts';
 
 const isAnswered = ({ completion }: Operation): boolean =>
@@ -20,9 +21,10 @@ const isAnswered = ({ completion }: Operation): boolean =>
 const scenario = (...faults: readonly FaultRule[]): Scenario => ({
   ...usual,
   workload: 'bank',
+  workloadOptions: { selfTransfers: true },
   rate: 150,
   faults,
-  checkers: [crashes()],
+  checkers: [crashes(), needsBranches],
 });
 /**
  * If at most one snapshot is corrupt, every branch must stay available and keep only two full snapshots and their
@@ -32,6 +34,7 @@ const strictScenario = (...faults: readonly FaultRule[]): Scenario => ({
   ...scenario(...faults),
   checkers: [
     crashes(),
+    needsBranches,
     served({ isWell: isAnswered, medianMs: 25, recoveryMs: 500 }),
     backlog({ snapshot_files: 4 * reference.wholeEvery + 2, snapshot_state_entries: 30, snapshot_unacknowledged: 20 }),
   ],

@@ -5,6 +5,8 @@
 import type { History, Operation } from '../../../../harness/core/model/types.ts';
 import { type Anomaly, type Checker, invalid, unknown, valid } from '../../../../harness/core/model/verdict.ts';
 
+export type Item = { readonly id: number; readonly isPoison: boolean };
+
 const name = 'outcomes';
 
 const titles = {
@@ -23,34 +25,36 @@ export const outcomes = (): Checker => ({
     const counts = new Map<number, number>();
     for (const id of read.completion.output as readonly number[]) counts.set(id, (counts.get(id) ?? 0) + 1);
     const submitted = operations.filter(({ action }) => action === 'submit');
-    const anomalies = submitted.flatMap((operation): Anomaly[] => {
-      const { id } = operation.input as { readonly id: number };
-      const anomaly = anomalyOf(operation, counts.get(id) ?? 0);
-      return anomaly === undefined
-        ? []
-        : [
-            {
-              name: anomaly[0],
-              because: `${titles[anomaly[0]]}: item ${id} (operation ${operation.index}) ${anomaly[1]}.`,
-              operations: [operation.index],
-            },
-          ];
+    const byId = new Map<number, Operation[]>();
+    for (const operation of submitted) {
+      const { id } = operation.input as Item;
+      byId.set(id, [...(byId.get(id) ?? []), operation]);
+    }
+    const anomalies = [...byId].flatMap(([id, submissions]): Anomaly[] => {
+      const anomaly = anomalyOf(submissions, counts.get(id) ?? 0);
+      if (anomaly === undefined) return [];
+      const operations = submissions.map(({ index }) => index);
+      const because = `${titles[anomaly[0]]}: item ${id} (operation ${operations.join(' and ')}) ${anomaly[1]}.`;
+      return [{ name: anomaly[0], because, operations }];
     });
     const text = `${submitted.length} items, ${counts.size} stored, ${anomalies.length} with a wrong outcome`;
     return anomalies.length > 0 ? invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`) : valid(name, text);
   },
 });
 
+/** @param submissions all submissions of one item. Each that was acknowledged is stored once. */
 function anomalyOf(
-  { input, completion }: Operation,
+  submissions: readonly Operation[],
   times: number,
 ): readonly [name: keyof typeof titles, what: string] | undefined {
-  const { isPoison } = input as { readonly isPoison: boolean };
-  if (times > 1) return ['stored-twice', `was stored ${times} times`];
+  const isPoison = submissions.some(({ input }) => (input as Item).isPoison);
+  const completions = submissions.map(({ completion }) => completion);
+  const acknowledged = completions.filter(({ type }) => type === 'ok').length;
+  const errors = completions.flatMap((completion) => (completion.type === 'fail' ? [completion.error] : []));
+  if (times > submissions.length) return ['stored-twice', `was stored ${times} times`];
   if (isPoison && times > 0) return ['poison-stored', 'was stored although it is invalid'];
-  if (completion.type === 'ok' && times === 0) return ['lost-item', 'was acknowledged but not stored'];
-  if (completion.type !== 'fail') return undefined;
-  if (times > 0) return ['stored-and-refused', 'was rejected but stored'];
-  const isWronglyRejected = completion.error === 'refused by the store' && !isPoison;
+  if (times < acknowledged) return ['lost-item', 'was acknowledged but not stored'];
+  if (times > submissions.length - errors.length) return ['stored-and-refused', 'was rejected but stored'];
+  const isWronglyRejected = !isPoison && errors.includes('refused by the store');
   return isWronglyRejected ? ['innocent-refused', 'was rejected because of another item in its batch'] : undefined;
 }

@@ -11,6 +11,7 @@ import { seconds } from '../../../../harness/core/model/define.ts';
 import type { Control } from '../../../../harness/core/model/target.ts';
 import type { Operation } from '../../../../harness/core/model/types.ts';
 import { field } from '../../parts/fields.ts';
+import { atFullStrength } from '../../parts/full-strength.ts';
 import { powerOnSlowDisk, usual, within } from '../../parts/scenario.ts';
 import { backPressure } from '../checkers/back-pressure.ts';
 
@@ -111,6 +112,17 @@ export const controls: readonly Control[] = [
         onlyAsPlanned(backPressure(5)),
         onlyAsPlanned(unlessTooBusy(deadline({ withinMs: 815 }), 100)),
       ],
+    },
+  },
+  {
+    name: 'store-fails',
+    about: 'the store fails every request for a while, and no item may be acknowledged meanwhile',
+    scenario: {
+      ...light,
+      rate: 40,
+      duration: seconds(2),
+      faults: atFullStrength(['failing'], { node: 's1', role: 'store', lastsMs: 700, gapMs: 500 }),
+      checkers: [crashes()],
     },
   },
 ];

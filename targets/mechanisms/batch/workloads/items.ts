@@ -1,35 +1,58 @@
 /**
  * Submits items for storage, a few of which are invalid. Actions: `submit` (input: `{ id, isPoison }`) and a final
- * `stored` (output: the ids of all stored items). Option: `poisonShare`, the share of invalid items. Default: 0.03.
+ * `stored` (output: the ids of all stored items).
+ *
+ * Options:
+ * - `poisonShare`: the share of invalid items. Default: 0.03.
+ * - `boundaryShare`: the share of items that equal the previous one. Each must be stored in its own right. Default: 0.1.
  */
 
 import type { Generator } from '../../../../harness/core/generators/generator.ts';
 import { openLoop, transform } from '../../../../harness/core/generators/generators.ts';
 import { defineWorkload } from '../../../../harness/core/model/define.ts';
+import type { WorkloadPlan } from '../../../../harness/core/model/target.ts';
+import type { NodeId } from '../../../../harness/core/model/types.ts';
 import { defined } from '../../../../harness/core/util/defined.ts';
 import { nodesOf } from '../../../../workloads/calls.ts';
+import { type BoundaryDraw, boundariesOf } from '../../../../workloads/lib/boundaries.ts';
 import { finalReads } from '../../../../workloads/lib/keys.ts';
 import { numberOption } from '../../../../workloads/lib/options.ts';
-import { outcomes } from '../checkers/outcomes.ts';
+import { needsStore } from '../checkers/needs.ts';
+import { type Item, outcomes } from '../checkers/outcomes.ts';
 
 export const items = defineWorkload({
   name: 'items',
   about: 'submits items, a few of them invalid; each must have one outcome, independent of the others',
-  generator: (plan) =>
-    openLoop(plan.rate, itemsFrom(1, numberOption(plan.options, 'poisonShare', 0.03), nodesOf(plan, 'front'))),
+  generator: (plan) => openLoop(plan.rate, itemsAfter({ id: 0, isPoison: false }, mixOf(plan))),
   final: (plan) =>
     transform(
       ({ node }) => ({ action: 'stored', input: null, ...defined({ node }) }),
       finalReads(plan, { live: 1, operationsPerKey: Number.POSITIVE_INFINITY, total: 1 }, nodesOf(plan, 'store')),
     ),
-  checkers: () => [outcomes()],
+  checkers: () => [outcomes(), needsStore],
 });
 
-const itemsFrom = (id: number, poisonShare: number, fronts: readonly string[]): Generator => ({
-  next: ({ random, free }) => ({
-    kind: 'invoke',
-    invocation: { action: 'submit', input: { id, isPoison: random.chance(poisonShare) }, node: random.pick(fronts) },
-    thread: random.pick(free),
-    next: itemsFrom(id + 1, poisonShare, fronts),
-  }),
+interface Mix {
+  readonly poisonShare: number;
+  readonly fronts: readonly NodeId[];
+  readonly boundary: BoundaryDraw;
+}
+
+const mixOf = (plan: WorkloadPlan): Mix => ({
+  poisonShare: numberOption(plan.options, 'poisonShare', 0.03),
+  fronts: nodesOf(plan, 'front'),
+  boundary: boundariesOf(plan, 0.1),
+});
+
+const itemsAfter = (previous: Item, mix: Mix): Generator => ({
+  next({ random, free }) {
+    const fresh = { id: previous.id + 1, isPoison: random.chance(mix.poisonShare) };
+    const input = mix.boundary(() => [previous]) ?? fresh;
+    return {
+      kind: 'invoke',
+      invocation: { action: 'submit', input, node: random.pick(mix.fronts) },
+      thread: random.pick(free),
+      next: itemsAfter(input, mix),
+    };
+  },
 });

@@ -9,6 +9,7 @@ import type { Scenario } from '../../../../harness/core/model/target.ts';
 import { often, usual, within } from '../../parts/scenario.ts';
 import { bounds } from '../checkers/bounds.ts';
 import { hitRate } from '../checkers/hit-rate.ts';
+import { needsTier } from '../checkers/needs.ts';
 import { queries } from '../checkers/queries.ts';
 import { stampede } from '../checkers/stampede.ts';
 import { texts } from '../checkers/texts.ts';
@@ -18,7 +19,7 @@ import { reference } from '../settings.ts';
 /** The staleness bound if an invalidation is lost: the TTL, plus the time in flight before and after caching. */
 export const staleWithinMs = reference.ttlMs + 1200;
 
-export const always = [bounds(), onlyAsPlanned(unlessTooBusy(queries(), 50)), crashes()];
+export const always = [bounds(), needsTier, onlyAsPlanned(unlessTooBusy(queries(), 50)), crashes()];
 
 /** A read-heavy load on a few keys. */
 export const reads: Scenario = {

@@ -2,6 +2,7 @@
  * Defaults for all consensus scenarios: five nodes, a light load and a short run. That is enough because each
  * scenario's faults target the exact situation that needs the safeguard.
  */
+
 import { crashes } from '../../../../checkers/availability/crashes.ts';
 import { invariants } from '../../../../checkers/coordination/invariants.ts';
 import { splitBrain } from '../../../../checkers/coordination/split-brain.ts';
@@ -9,6 +10,7 @@ import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { Range, Scenario } from '../../../../harness/core/model/target.ts';
 import type { VariantSettings } from '../../../../harness/core/model/types.ts';
+import { honestLeader, needsMajority } from '../checkers/needs.ts';
 import { health } from './health.ts';
 
 /** From the specification's table "Failure Recovery Times", row Consensus. */
@@ -19,7 +21,7 @@ export const common = {
   rate: 45,
   settle: milliseconds(1200),
   observeEvery: milliseconds(100),
-  checkers: [splitBrain(), crashes(), invariants(), onlyAsPlanned(health)],
+  checkers: [splitBrain(), crashes(), invariants(), needsMajority, honestLeader, onlyAsPlanned(health)],
 } as const satisfies Partial<Scenario>;
 
 /** With five containers on two busy cores, a heartbeat can be delayed for as long as a simulated election takes. */

@@ -15,7 +15,7 @@ export const accounts = [0, 1, 2, 3, 4, 5, 6, 7];
 const bank: Scenario = {
   ...usual,
   workload: 'bank',
-  workloadOptions: { accounts: accounts.length },
+  workloadOptions: { accounts: accounts.length, selfTransfers: true },
   rate: 80,
   // A query uses one pool entry per key.
   settings: { pool: 64 },

@@ -10,12 +10,14 @@ import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { seconds } from '../../../../harness/core/model/define.ts';
 import type { FaultRule, Scenario } from '../../../../harness/core/model/target.ts';
 import type { VariantSettings } from '../../../../harness/core/model/types.ts';
+import { atFullStrength } from '../../parts/full-strength.ts';
 import { usual, within } from '../../parts/scenario.ts';
 import { capacity } from '../checkers/capacity.ts';
 import { costs } from '../checkers/costs.ts';
 import { deadBackends } from '../checkers/dead-backends.ts';
 import { flapping } from '../checkers/flapping.ts';
 import { riseAndFall, wellBackendsPass } from '../checkers/health-checks.ts';
+import { failover, honestHealth, needsBackend } from '../checkers/outages.ts';
 import { restraint } from '../checkers/restraint.ts';
 
 export const backends = 4;
@@ -29,6 +31,8 @@ export const steady = onlyAsPlanned(unlessTooBusy(flapping()));
 export const always = [
   permits(),
   riseAndFall(),
+  honestHealth,
+  needsBackend,
   restraint(),
   onlyAsPlanned(costs()),
   refusals(['rejected', 'error']),
@@ -96,6 +100,16 @@ export const deadBackend: Scenario = {
       lasts: within(3000, 3500),
     },
   ],
+};
+
+/** One backend stops working in each possible way. With round-robin, it gets its full share until it is marked down. */
+export const totalOutages: Scenario = {
+  ...scenario,
+  rate: 100,
+  duration: seconds(11),
+  settings: { algorithm: 'round-robin' },
+  faults: atFullStrength(['failing', 'paused', 'cut-off'], { node: 'b1', role: 'backend', lastsMs: 2800, gapMs: 700 }),
+  checkers: [onlyAsPlanned(failover), ...always],
 };
 
 /**

@@ -6,6 +6,7 @@ import { agreement } from '../../../../checkers/consistency/agreement.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { FaultRule, Scenario } from '../../../../harness/core/model/target.ts';
 import { often, usual, within } from '../../parts/scenario.ts';
+import { needsQuorum } from '../checkers/needs.ts';
 
 /** Longer than the quorum timeout. */
 const settle = milliseconds(1500);
@@ -18,7 +19,7 @@ export const registers: Scenario = {
   workloadOptions: { casShare: 0 },
   settings: { conflicts: 'latest' },
   faults: [],
-  checkers: [crashes(), served({ medianMs: 30 })],
+  checkers: [crashes(), needsQuorum, served({ medianMs: 30 })],
 };
 
 /** On busy cores, one container can take as long to respond as a whole quorum does in the simulator. */
@@ -33,7 +34,7 @@ export const sets: Scenario = {
   workload: 'set',
   workloadOptions: { keys: 2, operationsPerKey: 25 },
   faults: [],
-  checkers: [agreement(), crashes(), served({ medianMs: 30 })],
+  checkers: [agreement(), crashes(), needsQuorum, served({ medianMs: 30 })],
 };
 
 /** Disk wipes (a few nodes at a time), power failures (all nodes at once), partitions and delays. */

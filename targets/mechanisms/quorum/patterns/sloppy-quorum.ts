@@ -53,6 +53,8 @@ export const sloppyQuorum = definePattern({
       scenario: {
         ...registers,
         settings: { ...registers.settings, copies: 3, read: 2, write: 2 },
+        // `missedWrites` identifies a write by its value.
+        workloadOptions: { ...registers.workloadOptions, boundaryShare: 0 },
         nodes: 5,
         faults: [often('partition', {}, within(700, 1400))],
       },

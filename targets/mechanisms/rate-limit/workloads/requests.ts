@@ -14,12 +14,13 @@ import { defineWorkload } from '../../../../harness/core/model/define.ts';
 import type { WorkloadPlan } from '../../../../harness/core/model/target.ts';
 import type { Nanos } from '../../../../harness/core/model/types.ts';
 import { numberOption } from '../../../../workloads/lib/options.ts';
+import { needsQuota } from '../checkers/needs.ts';
 
 export const requests = defineWorkload({
   name: 'requests',
   about: 'requests from many users, most below their limit and one in bursts',
   generator: (plan) => openLoop(plan.rate, requestsOf(plan, 0)),
-  checkers: () => [],
+  checkers: () => [needsQuota],
 });
 
 /** On average, one in this many requests starts a burst. */

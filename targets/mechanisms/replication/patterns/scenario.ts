@@ -1,10 +1,12 @@
 /** Values that the replication scenarios share. */
+
 import { crashes } from '../../../../checkers/availability/crashes.ts';
 import { served } from '../../../../checkers/availability/served.ts';
 import { splitBrain } from '../../../../checkers/coordination/split-brain.ts';
 import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { Scenario } from '../../../../harness/core/model/target.ts';
 import { usual } from '../../parts/scenario.ts';
+import { honestPrimary, needsReplicas } from '../checkers/needs.ts';
 import { reference } from '../settings.ts';
 
 /** From the specification's table "Failure Recovery Times". */
@@ -15,7 +17,7 @@ export const common: Omit<Scenario, 'workload'> = {
   // Longer than the clients' retry timeout.
   settle: milliseconds(1300),
   faults: [],
-  checkers: [crashes(), splitBrain(), served({ medianMs: 30, recoveryMs: 1500 })],
+  checkers: [crashes(), splitBrain(), needsReplicas, honestPrimary, served({ medianMs: 30, recoveryMs: 1500 })],
 };
 
 /** On two busy cores, a heartbeat between containers can be delayed by as long as a whole simulated election. */

@@ -10,12 +10,13 @@ import { openLoop } from '../../../../harness/core/generators/generators.ts';
 import { defineWorkload, seconds } from '../../../../harness/core/model/define.ts';
 import type { WorkloadPlan } from '../../../../harness/core/model/target.ts';
 import type { NodeId } from '../../../../harness/core/model/types.ts';
+import { needsAllSamplers } from '../checkers/needs.ts';
 
 export const events = defineWorkload({
   name: 'events',
   about: 'events with a skewed error rate, and occasional requests to estimate that rate',
   generator: (plan) => openLoop(plan.rate, eventsOf(plan, 1)),
-  checkers: () => [],
+  checkers: () => [needsAllSamplers],
 });
 
 function eventsOf(plan: WorkloadPlan, id: number): Generator {

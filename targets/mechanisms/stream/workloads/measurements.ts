@@ -1,38 +1,63 @@
 /**
  * Sends measurements slightly out of order, a few of them late. Actions: `event` (input: `{ at, amount }`, with the
  * event time in milliseconds) and a final `windows` (output: `[start, sum]` for each window in the sink).
+ *
+ * Option: `boundaryShare`, the share of events that repeat the previous one, have the amount 0, or lie at the edge of a
+ * window. Default: 0.05.
  */
 
+import { needsSync } from '../../../../checkers/coordination/needs.ts';
 import type { Generator } from '../../../../harness/core/generators/generator.ts';
 import { stagger, transform } from '../../../../harness/core/generators/generators.ts';
 import { defineWorkload } from '../../../../harness/core/model/define.ts';
+import type { WorkloadPlan } from '../../../../harness/core/model/target.ts';
 import type { NodeId } from '../../../../harness/core/model/types.ts';
 import { defined } from '../../../../harness/core/util/defined.ts';
 import { nodesOf } from '../../../../workloads/calls.ts';
+import { type BoundaryDraw, boundariesOf, windowsMsOf } from '../../../../workloads/lib/boundaries.ts';
 import { finalReads } from '../../../../workloads/lib/keys.ts';
 import { windows } from '../checkers/windows.ts';
+import type { Event } from '../messages.ts';
 
 export const measurements = defineWorkload({
   name: 'measurements',
   about: 'sends timestamped events that are summed in event-time windows; each must count once',
-  generator: (plan) => stagger(plan.rate, eventsAt(nodesOf(plan, 'source'))),
+  generator: (plan) => stagger(plan.rate, eventsAfter({ at: 0, amount: 1 }, mixOf(plan))),
   final: (plan) =>
     transform(
       ({ node }) => ({ action: 'windows', input: null, ...defined({ node }) }),
       finalReads(plan, { live: 1, operationsPerKey: Number.POSITIVE_INFINITY, total: 1 }, nodesOf(plan, 'sink')),
     ),
-  checkers: () => [windows()],
+  checkers: () => [windows(), needsSync('event')],
 });
 
-const eventsAt = (sources: readonly NodeId[]): Generator => ({
+interface Mix {
+  readonly sources: readonly NodeId[];
+  readonly windowsMs: readonly number[];
+  readonly boundary: BoundaryDraw;
+}
+
+const mixOf = (plan: WorkloadPlan): Mix => ({
+  sources: nodesOf(plan, 'source'),
+  windowsMs: windowsMsOf(plan),
+  boundary: boundariesOf(plan, 0.05),
+});
+
+const eventsAfter = (previous: Event, mix: Mix): Generator => ({
   next({ now, random, free }) {
     const age = random.chance(0.03) ? random.int(400, 1500) : random.int(0, 150);
-    const input = { at: Math.max(0, Math.round(now / 1e6) - age), amount: random.int(1, 9) };
+    const ordinary = { at: Math.max(0, Math.round(now / 1e6) - age), amount: random.int(1, 9) };
+    const input = mix.boundary(() => boundaryEvents(ordinary, previous, mix.windowsMs)) ?? ordinary;
     return {
       kind: 'invoke',
-      invocation: { action: 'event', input, node: random.pick(sources) },
+      invocation: { action: 'event', input, node: random.pick(mix.sources) },
       thread: random.pick(free),
-      next: eventsAt(sources),
+      next: eventsAfter(input, mix),
     };
   },
 });
+
+function boundaryEvents({ at, amount }: Event, previous: Event, windowsMs: readonly number[]): Event[] {
+  const edges = windowsMs.flatMap((length) => [at - (at % length), at - (at % length) - 1, previous.at - length]);
+  return [previous, { at, amount: 0 }, ...edges.map((edge) => ({ at: Math.max(0, edge), amount }))];
+}
