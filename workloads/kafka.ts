@@ -11,14 +11,15 @@
  */
 import { kafka as logs } from '../checkers/durability/kafka.ts';
 import type { Generator } from '../harness/core/generators/generator.ts';
-import { stagger } from '../harness/core/generators/generators.ts';
+import { phases, stagger } from '../harness/core/generators/generators.ts';
 import type { Skew } from '../harness/core/generators/skew.ts';
 import { defineWorkload } from '../harness/core/model/define.ts';
 import type { WorkloadPlan } from '../harness/core/model/target.ts';
 import type { Invocation } from '../harness/core/model/types.ts';
+import { finalCommitReads, withCommitReads } from './lib/commit-reads.ts';
 import { finalPolls } from './lib/final-polls.ts';
 import { drawKey, type KeyPlan, keyed, keyName, skewOf } from './lib/keys.ts';
-import { type DistributionOptions, numberOption } from './lib/options.ts';
+import { booleanOption, type DistributionOptions, numberOption } from './lib/options.ts';
 
 export interface KafkaOptions extends DistributionOptions {
   /** The number of logs in use at a time. Default: 2. */
@@ -29,6 +30,10 @@ export interface KafkaOptions extends DistributionOptions {
   readonly retains?: number;
   /** How long the final polls wait for all nodes to return the same messages, in ms. Default: 10,000. */
   readonly convergeWithinMs?: number;
+  /** Commits right after polls, and reads the committed offsets on all nodes. Default: false. */
+  readonly readCommits?: boolean;
+  /** Requires that a committed offset never decreases, even if a client commits a lower one. Default: false. */
+  readonly monotonicCommits?: boolean;
 }
 
 export const kafka = defineWorkload({
@@ -37,12 +42,23 @@ export const kafka = defineWorkload({
   generator(plan) {
     const keys = keysFor(plan);
     const live = Array.from({ length: keys.live }, (_, index): LiveKey => ({ name: keyName(index), used: 0 }));
-    return stagger(plan.rate, traffic({ keys, skew: skewOf(plan.options) }, live, keys.live, 0));
+    const load = traffic({ keys, skew: skewOf(plan.options) }, live, keys.live, 0);
+    return stagger(plan.rate, readsCommits(plan) ? withCommitReads(load) : load);
   },
   keys: keyed((plan) => keysFor(plan).live),
-  final: (plan) => finalPolls(plan, keysFor(plan)),
-  checkers: (options) => [logs({ retains: numberOption(options, 'retains', Number.POSITIVE_INFINITY) })],
+  final(plan) {
+    const polls = finalPolls(plan, keysFor(plan));
+    return readsCommits(plan) ? phases(polls, finalCommitReads(plan)) : polls;
+  },
+  checkers: (options) => [
+    logs({
+      retains: numberOption(options, 'retains', Number.POSITIVE_INFINITY),
+      monotonicCommits: booleanOption(options, 'monotonicCommits', false),
+    }),
+  ],
 });
+
+const readsCommits = ({ options }: WorkloadPlan): boolean => booleanOption(options, 'readCommits', false);
 
 const sendShare = 0.5;
 

@@ -14,9 +14,10 @@
 import { transform } from '../harness/core/generators/generators.ts';
 import { defineWorkload } from '../harness/core/model/define.ts';
 import type { Invocation, Json } from '../harness/core/model/types.ts';
+import { type ReadOnlyClientOptions, withReadOnlyClients } from './lib/read-only-clients.ts';
 import { type RegisterOptions, registers } from './register.ts';
 
-export interface LinKvOptions extends RegisterOptions {
+export interface LinKvOptions extends RegisterOptions, ReadOnlyClientOptions {
   /** The number of keys in use at a time. Default: 5. */
   readonly keys?: number;
   /** A key is replaced by a new one after this many operations. Default: 20. */
@@ -31,8 +32,11 @@ export const linKv = defineWorkload({
   name: 'lin-kv',
   about: "Maelstrom's key-value store: reads, writes and compare-and-sets. Checks linearizability per key.",
   ...linear,
-  generator: (plan) => transform(fromNumber, linear.generator(plan)),
+  generator: (plan) => withReadOnlyClients(plan.options, readInstead, transform(fromNumber, linear.generator(plan))),
 });
+
+const readInstead = (invocation: Invocation): Invocation | undefined =>
+  invocation.action === 'read' ? undefined : { ...invocation, action: 'read', input: null };
 
 function fromNumber(invocation: Invocation): Invocation {
   if (invocation.action !== 'cas') return invocation;

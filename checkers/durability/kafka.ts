@@ -5,6 +5,9 @@
  * Polls may lag, so a message counts as lost only after a later one was polled. A message that no poll reached makes the
  * verdict unknown. An `assign` may move a client, so its polls are compared only between two assigns.
  *
+ * A committed offset must come from a commit. In a Maelstrom program it must also not go back on a node, unless a client
+ * committed a lower one.
+ *
  * Instead of a message, a node may return `{ "damaged": true }`, which is tolerated after a disk fault, or
  * `{ "expired": true }`, which means that retention has dropped this message and all earlier ones.
  */
@@ -26,23 +29,29 @@ import {
   offsetsBetween,
   type Sighting,
 } from './kafka-anomalies.ts';
+import { checkCommitOrder, checkInventedCommits } from './kafka-commits.ts';
 import { type Log, type Poll, pollsOf, readLogs } from './kafka-logs.ts';
 
 export interface KafkaOptions {
   /** The number of most recent messages that each log must retain. Default: all. */
   readonly retains?: number;
+  /** Requires that a committed offset never decreases, even if a client commits a lower one. Default: false. */
+  readonly monotonicCommits?: boolean;
 }
 
-export const kafka = ({ retains = Number.POSITIVE_INFINITY }: KafkaOptions = {}): Checker => ({
+export const kafka = (options: KafkaOptions = {}): Checker => ({
   name: 'kafka',
-  check: (history) => check(history, retains),
+  check: (history) => check(history, options),
 });
 
 type Logs = ReadonlyMap<string, Log>;
 
-function check({ operations, faults }: History, retains: number): Verdict {
+function check(history: History, options: KafkaOptions): Verdict {
+  const { retains = Number.POSITIVE_INFINITY, monotonicCommits = false } = options;
+  const { operations, faults } = history;
   const polls = pollsOf(operations);
   const logs = readLogs(operations, polls);
+  const commitOrder = checkCommitOrder(history, polls, monotonicCommits);
   const anomalies = [
     ...[...logs].flatMap(([key, log]) => checkLog(key, log)),
     ...checkDamage(logs, faults),
@@ -50,12 +59,13 @@ function check({ operations, faults }: History, retains: number): Verdict {
     ...checkWithinPolls(polls, logs),
     ...checkBetweenPolls(operations, polls, logs),
     ...checkSends(operations),
-    ...checkCommits(operations),
+    ...checkInventedCommits(operations),
+    ...commitOrder.anomalies,
   ];
   const all = [...logs.values()];
   const sent = all.reduce((sum, log) => sum + log.acknowledged.size, 0);
   const unseen = all.reduce((sum, log) => sum + unseenIn(log).length, 0);
-  return kafkaVerdict(anomalies, { sent, logs: logs.size, polls: polls.length, unseen });
+  return kafkaVerdict(anomalies, { sent, logs: logs.size, polls: polls.length, unseen }, commitOrder.remark);
 }
 
 /** Acknowledged messages that were neither polled nor reported as damaged or expired. */
@@ -176,28 +186,5 @@ function checkSends(operations: readonly Operation[]): Anomaly[] {
     const previous = lastSends.get(producer);
     lastSends.set(producer, sent);
     return previous === undefined ? [] : checkSendOrder(key, previous, sent);
-  });
-}
-
-/** An assign must not start a client beyond the offsets that had been committed by then. */
-function checkCommits(operations: readonly Operation[]): Anomaly[] {
-  const commits = operations.filter(({ action }) => action === 'commit');
-  // A commit with an unknown outcome does not record its offsets, so it can explain any later start.
-  const indefinite = commits.filter(({ completion }) => completion.type === 'info');
-  return operations.flatMap((operation) => {
-    const { action, completion, returnedAt = 0 } = operation;
-    if (action !== 'assign' || completion.type !== 'ok') return [];
-    return Object.entries(completion.output as Readonly<Record<string, Whole>>).flatMap(([key, start]): Anomaly[] => {
-      if (start === 0 || indefinite.some(({ calledAt }) => calledAt <= returnedAt)) return [];
-      const covered = commits.some(
-        (commit) =>
-          commit.calledAt <= returnedAt &&
-          commit.completion.type === 'ok' &&
-          compareWhole((commit.completion.output as Readonly<Record<string, Whole>>)[key] ?? -1, plus(start, -1)) >= 0,
-      );
-      if (covered) return [];
-      const because = `Invented commit: operation ${operation.index} was assigned log ${key} from offset ${start}, but no client had committed that far.`;
-      return [anomaly('invented-commit', because, { key, operations: [operation] })];
-    });
   });
 }

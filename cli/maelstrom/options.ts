@@ -87,6 +87,12 @@ export const programRows = {
     read: read.wholeNumber(1, 1_000_000),
     ...asTheWorkload,
   }),
+  monotonicCommits: row({
+    flags: '--monotonic-commits',
+    about: 'Fail if a committed offset decreases, even if a client committed a lower one (kafka).',
+    read: read.yesOrNo,
+    fallback: false,
+  }),
   logStderr: row({
     flags: '--log-stderr',
     about: "Print the nodes' standard error while they run.",

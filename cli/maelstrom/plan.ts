@@ -11,6 +11,7 @@ import { HarnessError } from '../../harness/core/util/errors.ts';
 import { shellWord } from '../../harness/core/util/shell.ts';
 import { scenarioOf } from '../../harness/run/run-config.ts';
 import { type NetworkOptions, networkDefaults } from '../../harness/sim/options.ts';
+import { clientTimeoutOf } from '../../targets/programs/clients.ts';
 import { longFlagOf, overridesOf, type SettingName, type Settings, table } from '../options/options.ts';
 import { boundsOf, programRows } from './options.ts';
 
@@ -25,20 +26,34 @@ const workloadOptions = {
     'lin-kv': 'operationsPerKey',
     kafka: 'writesPerKey',
   },
+  monotonicCommits: { kafka: 'monotonicCommits' },
 } as const;
+
+/**
+ * With this many clients per node, one of them only reads, so that it keeps working when a fault blocks writes. Transactions
+ * need two writers per node, which can conflict with each other.
+ */
+const clientsForReader: Readonly<Record<string, number>> = { 'lin-kv': 2, 'txn-list-append': 3, 'txn-rw-register': 3 };
 
 /** @throws HarnessError for a setting that does not apply to this workload */
 export function programScenario(settings: Settings, flaw: Flaw, workload: string, nodes: number): Scenario {
   const planned = scenarioOf(flaw, 'process', overridesOf(settings, nodes));
   const { nemesis, nemesisInterval } = settings;
-  const faults =
-    nemesis === undefined ? planned.faults : nemesis.split(',').map((name) => recurring(name, nemesisInterval));
+  const faults = nemesis?.split(',').map((name) => recurring(name, nemesisInterval, workload)) ?? planned.faults;
+  // Every node needs several clients. Otherwise a node could lose writes unnoticed, or see too little concurrency.
+  const concurrency =
+    settings.concurrency === undefined ? Math.max(planned.concurrency, 4 * nodes) : planned.concurrency;
+  const hasFaults = nemesis !== undefined || settings.faultPlan !== undefined;
+  const readers = hasFaults && concurrency >= nodes * (clientsForReader[workload] ?? Number.POSITIVE_INFINITY);
   return {
     ...planned,
-    // Every node needs several clients. Otherwise a node could lose writes unnoticed, or see too little concurrency.
-    concurrency: settings.concurrency === undefined ? Math.max(planned.concurrency, 4 * nodes) : planned.concurrency,
-    faults: faults ?? planned.faults,
-    workloadOptions: { ...planned.workloadOptions, ...optionsFor(settings, workload) },
+    concurrency,
+    faults,
+    workloadOptions: {
+      ...planned.workloadOptions,
+      ...(readers ? { readOnlyClients: 1 } : {}),
+      ...optionsFor(settings, workload),
+    },
     checkers: [...planned.checkers, ...measuresFor(settings, workload)],
   };
 }
@@ -48,21 +63,24 @@ export function programScenario(settings: Settings, flaw: Flaw, workload: string
  * short and long faults are mixed, because the program's timeouts are unknown. `partition` then targets the leader and
  * continues throughout the run.
  */
-function recurring(nemesis: string, interval: Nanos | undefined): FaultPlan {
+function recurring(nemesis: string, interval: Nanos | undefined, workload: string): FaultPlan {
   if (interval !== undefined) {
     const range = [interval / 10, 1.9 * interval] as const;
     return { nemesis, first: range, lasts: range, gap: range };
   }
-  if (nemesis === 'partition') return { at: 0.5e9, of: fault('partitions', { share: [1, 1] }) };
+  if (nemesis === 'partition') {
+    const options = { clientTimeoutMs: clientTimeoutOf(workload) / 1e6 };
+    return { at: 0.5e9, of: fault('partitions', { share: [1, 1] }, options) };
+  }
   const [short, long] = [fault(nemesis, [0.3e9, 1.2e9]), fault(nemesis, [2e9, 4e9])];
   return { at: [0.5e9, 1.5e9], of: every([1e9, 4e9], mix([1, short], [1, long])) };
 }
 
 function optionsFor(settings: Settings, workload: string): JsonObject {
-  const options: Record<string, string | number> = {};
+  const options: Record<string, string | number | boolean> = {};
   for (const [name, byWorkload] of Object.entries(workloadOptions)) {
     const value = settings[name as keyof typeof workloadOptions];
-    if (value === undefined) continue;
+    if (value === undefined || value === false) continue;
     const option = (byWorkload as Readonly<Record<string, string>>)[workload];
     if (option === undefined) {
       throw new HarnessError({
@@ -110,6 +128,7 @@ export function programFlags(settings: Settings): string[] {
   );
   return names.flatMap((name) => {
     const value = settings[name];
+    if (value === true) return [longFlagOf(name)];
     const text = name === 'latency' || name === 'nemesisInterval' ? `${Number(value) / 1e6}ms` : String(value);
     return [longFlagOf(name), shellWord(text)];
   });

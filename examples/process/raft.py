@@ -1,13 +1,15 @@
 """
-Raft (Ongaro and Ousterhout, 2014) for the lin-kv workload, with two optional bugs. It has no dependencies.
+Raft (Ongaro and Ousterhout, 2014) for the lin-kv workload, with three optional bugs. It has no dependencies.
 
     pitchpole run -w process --workload lin-kv --nodes 5 --nemesis partition --bin "python3 examples/process/raft.py"
     pitchpole run -w process --workload lin-kv --nodes 5 --nemesis partition --bin "python3 examples/process/raft.py two-votes"
     pitchpole run -w process --workload lin-kv --nodes 5 --nemesis partition --bin "python3 examples/process/raft.py two-logs"
+    pitchpole run -w process --workload lin-kv --nodes 5 --nemesis partition --bin "python3 examples/process/raft.py local-reads"
 
 `two-votes` votes for every candidate that asks, so a term can have two leaders. `two-logs` appends new entries from the leader
-but keeps conflicting ones, so it applies entries that were never committed. A numeric argument sets the minimum election
-timeout in seconds (default: 0.4). The maximum is twice that.
+but keeps conflicting ones, so it applies entries that were never committed. `local-reads` lets a leader answer reads from
+its own state, although another leader may have replaced it. A numeric argument sets the minimum election timeout in seconds
+(default: 0.4). The maximum is twice that.
 
 All requests go through the log, including reads. A follower forwards them to the leader, which responds to the client directly.
 """
@@ -18,7 +20,7 @@ import select
 import sys
 import time
 
-flaws = {"two-votes", "two-logs"} & set(sys.argv[1:])
+flaws = {"two-votes", "two-logs", "local-reads"} & set(sys.argv[1:])
 numbers = [float(word) for word in sys.argv[1:] if word.replace(".", "", 1).isdigit()]
 shortest = numbers[0] if numbers else 0.4
 heartbeat = shortest / 5
@@ -199,7 +201,11 @@ class Raft:
         self.send(client, {**body, "in_reply_to": request["msg_id"]})
 
     def on_request(self, client, request):
-        if self.role == "leader":
+        # Having committed an entry of its own term, a leader has applied all earlier ones.
+        caught_up = self.role == "leader" and self.log[self.committed][0] == self.term
+        if "local-reads" in flaws and caught_up and request["type"] == "read":
+            self.answer(client, request, self.result(request))
+        elif self.role == "leader":
             self.clients[len(self.log)] = (client, request)
             self.persist("log", len(self.log), [[self.term, request]])
         elif self.leader is not None:

@@ -6,13 +6,22 @@
  * the remaining nodes, so that both run for the same term without knowing of each other. If no leader can be found, it
  * uses random shapes of `partition`, alternating between short and long ones.
  *
+ * Between partitions, at most every 6 s, it briefly drops only the packets that the leader sends. Requests then take effect
+ * but their replies are lost, which exposes retries that are applied twice. Without a leader it does this to a random node, in
+ * one direction after the other.
+ *
+ * To expose stale reads, the old leader must be asked after the new one has accepted writes. Every fourth isolation therefore
+ * lasts until blocked clients have timed out, and during the next one, clients pause until the election is over.
+ *
  * - `role`: Only partition nodes with this role, or the replicas of this service. Default: any role.
+ * - `clientTimeoutMs`: How long clients wait for a response, in milliseconds. Default: 2,000.
  */
 import type { ActiveFault, FaultContext } from '../../harness/core/faults/cluster.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { Nanos, NodeId } from '../../harness/core/model/types.ts';
+import { durationOption } from '../options.ts';
 import { awaitOnHeal, candidates, primaryOf, sleepUnlessOver } from '../select-nodes.ts';
-import { separate } from './grudge.ts';
+import { deaf, mute, separate } from './grudge.ts';
 import { partition } from './partition.ts';
 
 const ms: Nanos = 1_000_000;
@@ -20,21 +29,24 @@ const pollInterval: Nanos = 30 * ms;
 /** How long to wait for a leader after 0, 1 and more consecutive misses. */
 const leaderTimeouts: readonly Nanos[] = [1000 * ms, 3000 * ms, 300 * ms];
 const longestElection: Nanos = 5000 * ms;
+const replyLossInterval: Nanos = 6000 * ms;
 
 export const partitions = defineNemesis({
   name: 'partitions',
   about: 'repeatedly isolates the leader until another one is elected',
   needs: ['cut', 'slow'],
-  options: ['role'],
+  options: ['role', 'clientTimeoutMs'],
   async inject(context, options) {
     const nodes = candidates(context.cluster, options);
+    const clientTimeout = durationOption(options, 'clientTimeoutMs', 2000);
     if (nodes.length < 2) {
       context.skip('a single node has no links to other nodes');
       return undefined;
     }
     context.record(nodes, 'isolating each new leader');
-    // Start the first partition before returning, to provide the fault's evidence.
-    return awaitOnHeal(partitionRepeatedly(context, await startPartition(context, nodes, undefined, 0), nodes));
+    // Start the first cut before returning, to provide the fault's evidence.
+    const first = await startReplyLoss(context, nodes, await findLeader(context, nodes, 0));
+    return awaitOnHeal(partitionRepeatedly(context, nodes, first, clientTimeout));
   },
 });
 
@@ -42,53 +54,87 @@ interface ActivePartition {
   readonly faults: readonly ActiveFault[];
   /** The packet delay that accompanies the partition. */
   readonly slowdown?: ActiveFault | undefined;
-  /** The isolated leader, if one was found. */
-  readonly deposed?: NodeId;
   readonly since: Nanos;
 }
 
 async function partitionRepeatedly(
   context: FaultContext,
-  first: ActivePartition,
   nodes: readonly NodeId[],
+  finishFirstReplyLoss: () => Promise<void>,
+  clientTimeout: Nanos,
 ): Promise<void> {
-  const { cluster, random, over } = context;
-  const sleep = (min: number, max: number): Promise<void> =>
-    sleepUnlessOver(context, random.int(min * ms, max * ms), pollInterval);
-  let current = first;
+  const { cluster, load, over } = context;
+  await finishFirstReplyLoss();
+  let lastReplyLoss = cluster.now();
   let election: Nanos | undefined;
-  let misses = first.deposed === undefined ? 1 : 0;
-  while (!over()) {
-    const { deposed, since } = current;
-    if (deposed === undefined) {
+  let misses = 0;
+  let isolations = 0;
+  for (;;) {
+    // Only a cluster that has had a leader is worth the long wait.
+    const leader = await findLeader(context, nodes, isolations === 0 && misses > 0 ? 2 : misses);
+    if (over()) return;
+    if (cluster.now() - lastReplyLoss >= replyLossInterval) {
+      const finish = await startReplyLoss(context, nodes, leader);
+      await finish();
+      lastReplyLoss = cluster.now();
+      continue;
+    }
+    const { faults, slowdown, since } = await startPartition(context, nodes, leader, election);
+    misses = leader === undefined ? misses + 1 : 0;
+    if (leader === undefined) {
       // Every second partition is about as long as Maelstrom's, so that nodes and clients time out.
-      await (misses % 2 === 1 ? sleep(1000, 2000) : sleep(5000, 15_000));
+      await (misses % 2 === 1 ? sleep(context, 1000, 2000) : sleep(context, 5000, 15_000));
     } else {
+      const turn = isolations++ % 4;
+      // Requests during the election would block their clients. A leader that is never replaced gets no such pause.
+      const pausesClients = turn === 1 && election !== undefined && load.can.has('herd');
+      const pause = pausesClients ? await context.inflict(load.hush()) : undefined;
       const limit = election === undefined ? longestElection : Math.min(longestElection, 3 * election);
-      const next = await waitForLeader(context, since, limit, deposed);
+      const next = await waitForLeader(context, since, limit, leader);
       // Keep the minimum. The packet delay is derived from it and lengthens elections, which would feed back.
       if (next !== undefined) election = Math.min(election ?? Infinity, cluster.now() - since);
       // Let both sides accept as many requests as possible, although one side cannot commit them.
-      await current.slowdown?.heal();
-      await sleep(300, 900);
+      await slowdown?.heal();
+      await pause?.heal();
+      if (turn === 0) await sleepUnlessOver(context, since + clientTimeout + 300 * ms - cluster.now(), pollInterval);
+      await sleep(context, 300, 900);
     }
-    for (const active of [...current.faults].reverse()) await active.heal();
-    await sleep(100, 700);
-    if (over()) return;
-    current = await startPartition(context, nodes, election, misses);
-    misses = current.deposed === undefined ? misses + 1 : 0;
+    for (const active of [...faults].reverse()) await active.heal();
+    await sleep(context, 100, 700);
   }
+}
+
+/**
+ * Starts a one-way cut, and returns the function that completes it. A short cut is enough for any retry timeout, because the
+ * retry may also come after the heal.
+ */
+async function startReplyLoss(
+  context: FaultContext,
+  nodes: readonly NodeId[],
+  leader: NodeId | undefined,
+): Promise<() => Promise<void>> {
+  const { cluster, random, inflict, over } = context;
+  const node = leader ?? random.pick(nodes);
+  const healSoon = async (cut: ActiveFault): Promise<void> => {
+    await sleep(context, 250, 500);
+    await cut.heal();
+    await sleep(context, 300, 700);
+  };
+  const muted = await inflict(cluster.inject({ kind: 'cut', grudge: mute(node, nodes) }));
+  return async () => {
+    await healSoon(muted);
+    if (leader !== undefined || over()) return;
+    await healSoon(await inflict(cluster.inject({ kind: 'cut', grudge: deaf(node, nodes) })));
+  };
 }
 
 async function startPartition(
   context: FaultContext,
   nodes: readonly NodeId[],
+  leader: NodeId | undefined,
   election: Nanos | undefined,
-  misses: number,
 ): Promise<ActivePartition> {
   const { cluster, random } = context;
-  const wait = leaderTimeouts[Math.min(misses, 2)] as Nanos;
-  const leader = nodes.length < 3 ? undefined : await waitForLeader(context, undefined, wait);
   const faults: ActiveFault[] = [];
   const inflict = async (pending: Promise<ActiveFault>): Promise<ActiveFault> => {
     const active = await context.inflict(pending);
@@ -119,8 +165,19 @@ async function startPartition(
     );
   }
   await inflict(cluster.inject({ kind: 'cut', grudge }));
-  return { faults, slowdown, deposed: leader, since: cluster.now() };
+  return { faults, slowdown, since: cluster.now() };
 }
+
+const sleep = (context: FaultContext, minMs: number, maxMs: number): Promise<void> =>
+  sleepUnlessOver(context, context.random.int(minMs * ms, maxMs * ms), pollInterval);
+
+/** @param misses the number of consecutive partitions for which no leader was found */
+const findLeader = async (
+  context: FaultContext,
+  nodes: readonly NodeId[],
+  misses: number,
+): Promise<NodeId | undefined> =>
+  nodes.length < 3 ? undefined : waitForLeader(context, undefined, leaderTimeouts[Math.min(misses, 2)] as Nanos);
 
 /** Waits up to `limit` for a leader other than `except`. `since` is passed to `primaryOf`. */
 async function waitForLeader(

@@ -7,7 +7,7 @@ import type { Client, ClientFactory } from '../../harness/core/model/target.ts';
 import type { Completion, Invocation, Json, JsonObject, Nanos } from '../../harness/core/model/types.ts';
 import { kafkaClient } from './kafka-client.ts';
 import { keyFrom, numberKey } from './keys.ts';
-import { call, errorCodes, type Rpc } from './rpc.ts';
+import { call, defaultTimeout, errorCodes, type Rpc } from './rpc.ts';
 
 /** For each action, how to build the request and interpret the response. */
 type Protocol = Readonly<Record<string, (invocation: Invocation) => Omit<Rpc, 'connection' | 'node'>>>;
@@ -39,6 +39,8 @@ const counter: Protocol = {
 
 /** Maelstrom's lin-kv clients time out after 1 s. A client that waits long misses what goes wrong in the meantime. */
 const timeout: Nanos = 2_000_000_000;
+
+export const clientTimeoutOf = (workload: string): Nanos => (workload === 'lin-kv' ? timeout : defaultTimeout);
 
 const linKv: Protocol = {
   read: ({ key = '' }) => ({

@@ -58,6 +58,7 @@ export function ownProgram(command: string, workload: string, nodeNames: readonl
 
 const scenario = (workload: string): Scenario => ({
   workload,
+  workloadOptions: workload === 'kafka' ? { readCommits: true } : {},
   concurrency: 10,
   rate: 50,
   duration: seconds(10),

@@ -27,6 +27,9 @@ const definiteErrors: Readonly<Record<number, { readonly name: string; readonly 
 
 export const errorCodes = { keyDoesNotExist: 20, preconditionFailed: 22 } as const;
 
+/** How long a client waits for a response, as in Maelstrom (`default-timeout`). */
+export const defaultTimeout: Nanos = 5_000_000_000;
+
 export interface Rpc {
   readonly connection: Connection;
   readonly node: NodeId;
@@ -35,12 +38,12 @@ export interface Rpc {
   parse(body: JsonObject): Json | undefined;
   /** Overrides the completion for an error code. */
   onError?(code: number): Completion | undefined;
-  /** Default: 5 s, as in Maelstrom (`default-timeout`). */
+  /** Default: `defaultTimeout`. */
   readonly timeout?: Nanos;
 }
 
 export function call(rpc: Rpc, done: (completion: Completion) => void): void {
-  const { connection, node, body, timeout = 5_000_000_000 } = rpc;
+  const { connection, node, body, timeout = defaultTimeout } = rpc;
   connection.request(node, body, timeout, (reply) => done(completionOf(rpc, reply)));
 }
 

@@ -6,8 +6,9 @@ import type { Workload, WorkloadPlan } from '../../harness/core/model/target.ts'
 import type { Invocation, Json, JsonObject } from '../../harness/core/model/types.ts';
 import { drawKey, finalReadsOfUsedKeys, type KeyPlan, keyName, skewOf } from './keys.ts';
 import { type DistributionOptions, type FinalReadOptions, numberOption, stringOption } from './options.ts';
+import { type ReadOnlyClientOptions, withReadOnlyClients } from './read-only-clients.ts';
 
-export interface TransactionOptions extends DistributionOptions, FinalReadOptions {
+export interface TransactionOptions extends DistributionOptions, FinalReadOptions, ReadOnlyClientOptions {
   /** The number of keys in use at a time. Default: 3. */
   readonly keys?: number;
   /** A key is replaced by a new one after this many writes. Default: 32. */
@@ -25,12 +26,22 @@ export interface TransactionOptions extends DistributionOptions, FinalReadOption
 /** The verb of a write step `[verb, key, value]`. A read step is `['r', key, null]`. */
 type Verb = 'append' | 'w';
 
-const keysOfTransaction = ({ input }: Invocation): readonly string[] =>
-  (input as readonly (readonly [string, string, Json])[]).map(([, key]) => key);
+type Steps = readonly (readonly [verb: string, key: string, value: Json])[];
+
+const keysOfTransaction = ({ input }: Invocation): readonly string[] => (input as Steps).map(([, key]) => key);
+
+function readInstead(invocation: Invocation): Invocation | undefined {
+  const steps = invocation.input as Steps;
+  if (steps.every(([verb]) => verb === 'r')) return undefined;
+  return { ...invocation, input: steps.map(([, key]) => ['r', key, null]) };
+}
 
 /** The load, keys and final reads of a workload whose only action is `txn`. */
 export const transactionsOf = (verb: Verb): Required<Pick<Workload, 'generator' | 'keys' | 'final'>> => ({
-  generator: (plan) => stagger(plan.rate, transactions(verb, shapeOf(plan.options), keysFor(plan))),
+  generator(plan) {
+    const load = transactions(verb, shapeOf(plan.options), keysFor(plan));
+    return stagger(plan.rate, withReadOnlyClients(plan.options, readInstead, load));
+  },
   keys: { count: (plan) => keysFor(plan).live, of: keysOfTransaction },
   final: (plan) =>
     transform(
