@@ -22,6 +22,7 @@ import { connectionExhaustion } from './network/connections.ts';
 import { bandwidth, corrupt, duplicate, loss, reorder, slow } from './network/disturb.ts';
 import { partition } from './network/partition.ts';
 import { partitions } from './network/partitions.ts';
+import { redeliver } from './network/redeliver.ts';
 import { reset } from './network/reset.ts';
 import { services } from './network/services.ts';
 import { operator } from './operator.ts';
@@ -36,6 +37,7 @@ export const nemeses = {
   slow,
   loss,
   duplicate,
+  redeliver,
   reorder,
   bandwidth,
   corrupt,

@@ -33,7 +33,10 @@ const light: readonly FaultPlan[] = [
   ),
 ];
 
-/** One fault at a time: partitions, killed and paused processes, slow links and failing disks. */
+/**
+ * One fault at a time: partitions, killed and paused processes, slow links and failing disks. Half of the runs also deliver old
+ * messages again, which matters most across a restart.
+ */
 const moderate: readonly FaultPlan[] = [
   every(
     share(12, 6),
@@ -49,6 +52,7 @@ const moderate: readonly FaultPlan[] = [
       [1, fault('lull', share(25, 8))],
     ),
   ),
+  swarm(during('0%', '80%', fault('redeliver', share(1, 1), { share: 0.1 }))),
 ];
 
 /**
@@ -130,6 +134,8 @@ const severe: readonly FaultPlan[] = [
       ),
       every(share(12, 6), mix([2, fault('crash-loop', share(20, 8))], [1, fault('torn-write', share(40, 12))])),
       every(share(6, 3), fault('lull', share(20, 8))),
+      // It lasts for a whole burst, so that the restarts of the other classes fall into it.
+      fault('redeliver', share(2, 2)),
     ].map(inBursts),
   ),
 ];

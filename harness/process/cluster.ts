@@ -195,6 +195,7 @@ export const unsupportedCapabilities: ReadonlyMap<Capability, string> = new Map<
   ...(['cpu', 'memory', 'files'] as const).map((capability) => [capability, sharedHost] as const),
   ['connections', 'processes communicate over standard input and output, so they have no connections to exhaust'],
   ['upgrade', 'a program has no container image to replace'],
+  ['redelivery', 'the simulator has it only for mechanisms; use `duplicate` instead'],
   ['segment-reset', 'processes communicate over standard input and output, not over TCP'],
   ['control', 'the Maelstrom protocol has no operator commands'],
   ['membership', 'the Maelstrom protocol fixes the membership at startup'],

@@ -40,6 +40,7 @@ export function createCluster(parts: ClusterParts): Cluster {
   const table: FaultTable = {
     ...lifecycle,
     ...networkFaults(injector, network),
+    ...parts.redelivery.faults(injector),
     ...diskFaults(injector),
     ...clockFaults(injector),
     ...connectionFaults(injector, parts.idleCounts),
@@ -117,6 +118,7 @@ export const supportedFaults: ReadonlyMap<Capability, string> = new Map<Capabili
   ['slow', 'delays messages'],
   ['loss', 'drops random messages'],
   ['duplication', 'delivers random messages twice'],
+  ['redelivery', 'delivers random messages again later, also to a restarted process'],
   ['reordering', 'delays random messages'],
   ['bandwidth', 'limits the bytes sent per second'],
   ['corruption', 'changes values inside messages'],

@@ -11,6 +11,7 @@ import { checksumText, eventCode, type Fingerprint } from './fingerprint.ts';
 import type { Host } from './host.ts';
 import type { IdleConnections } from './network/idle-connections.ts';
 import type { SimNetwork } from './network/network.ts';
+import type { Redelivery } from './network/redelivery.ts';
 import type { Scheduler } from './scheduler.ts';
 
 export interface ClusterParts {
@@ -21,6 +22,7 @@ export interface ClusterParts {
   readonly scheduler: Scheduler;
   readonly fingerprint: Fingerprint;
   readonly network: SimNetwork;
+  readonly redelivery: Redelivery;
   readonly hosts: ReadonlyMap<NodeId, Host>;
   readonly idleCounts: IdleConnections;
   connection(process: number, node: NodeId): Connection;

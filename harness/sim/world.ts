@@ -17,6 +17,7 @@ import { watchMicrotasks } from './microtasks.ts';
 import { createConnections } from './network/connections.ts';
 import type { IdleConnections } from './network/idle-connections.ts';
 import { createNetwork, type Packet } from './network/network.ts';
+import { createRedelivery } from './network/redelivery.ts';
 import { clockDefaults, diskDefaults, networkDefaults, type SimOptions, startJitterDefault } from './options.ts';
 import { createScheduler, type Scheduler } from './scheduler.ts';
 import { createSeal } from './seal.ts';
@@ -61,7 +62,7 @@ export function createSimWorld(options: WorldOptions & SimOptions): SimWorld {
   const crashes: Crash[] = [];
   const marks: string[] = [];
   const shared: SharedParts = { nodes, scheduler, fingerprint, random, hosts, seal };
-  const { network, send } = createMessaging(options, shared, hostsByIndex);
+  const { network, redelivery, send } = createMessaging(options, shared, hostsByIndex);
   const observersOf = createInvariantChecks(options, shared);
 
   const clocks = random.split('clock');
@@ -109,7 +110,7 @@ export function createSimWorld(options: WorldOptions & SimOptions): SimWorld {
   const connection = createConnections({ ...shared, network, idleCounts, acted });
   return {
     kind: 'sim',
-    cluster: createCluster({ ...shared, target, variant, roles, network, idleCounts, connection, acted }),
+    cluster: createCluster({ ...shared, target, variant, roles, network, redelivery, idleCounts, connection, acted }),
     crashes,
     now: () => scheduler.now,
     at: (time, action) => scheduler.at(Math.ceil(time), perform, action),
@@ -157,14 +158,19 @@ function createMessaging(options: WorldOptions & SimOptions, shared: SharedParts
   };
   const networkOptions = { ...networkDefaults, ...options.network };
   const network = createNetwork(nodes.length, scheduler, random.split('network'), networkOptions, { arrive, lose });
+  const redelivery = createRedelivery(scheduler, random.split('redelivery'), (packet) =>
+    network.send({ ...packet, id: packets++, incarnation: (hostsByIndex[packet.to] as Host).incarnation() }),
+  );
   const send = (from: number, to: NodeId, body: Json): void => {
     const host = hosts.get(to);
     if (host === undefined) throw new Error(`there is no node ${to} to send to`);
     const checksum = seal(body);
     const incarnation = host.incarnation();
-    network.send({ id: packets++, from, to: host.index, body, checksum, incarnation, sentAt: scheduler.now });
+    const packet = { id: packets++, from, to: host.index, body, checksum, incarnation, sentAt: scheduler.now };
+    network.send(packet);
+    redelivery.see(packet);
   };
-  return { network, send };
+  return { network, redelivery, send };
 }
 
 /** Checks the target's invariants and the scenario's rules after each handler, and records violations. */

@@ -94,6 +94,8 @@ type ProcessFault =
 /** The argument of `Cluster.inject`. */
 export type FaultSpec =
   | (OnNodes & (ProcessFault | (Disturbance & ToPeers) | DiskFault | Limit))
+  /** Sends `share` of the nodes' messages again within `within` nanoseconds, even if the receiver has restarted since. */
+  | (OnNodes & { readonly kind: 'redelivery'; readonly share: number; readonly within: Nanos })
   /** Drops packets between nodes. Clients are not affected. */
   | { readonly kind: 'cut'; readonly grudge: Grudge }
   /** Queues packets between nodes instead of dropping them. Healing delivers them in order. */

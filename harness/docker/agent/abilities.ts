@@ -45,6 +45,7 @@ export async function probeAbilities(): Promise<Abilities> {
       'ext4 on a loop device, shut down between a write and its sync, with part of the write restored',
     ),
     'crash-point': { reason: impossible['crash-point'] },
+    redelivery: { reason: impossible.redelivery },
     'segment-reset': { reason: impossible['segment-reset'] },
     files: { means: 'prlimit on each process of the container' },
   };

@@ -135,6 +135,7 @@ export type Abilities = Readonly<Record<AbilityName, Ability>>;
 export const impossible = {
   corruption: 'simulator only: TCP checksums would detect the corruption and retransmit',
   'crash-point': 'simulator only: individual disk operations cannot be intercepted in a container',
+  redelivery: 'simulator only: TCP discards late copies of a segment',
   'segment-reset': 'simulator only, for unmodified programs: use `reset` with `everyMs` instead',
 } as const satisfies Partial<Record<AbilityName, string>>;
 

@@ -26,6 +26,7 @@ const unsupported: ReadonlyMap<Capability, string> = new Map([
   ['files', 'the simulator does not limit file descriptors'],
   ['connections', 'the simulator does not limit file descriptors'],
   ['corruption', 'TCP checksums would turn it into packet loss; use `loss` instead'],
+  ['redelivery', 'TCP discards late copies of a segment; use `reset` to make clients send a request again'],
   ['crash-point', `${onlyForMechanisms}; \`pitchpole crash\` kills programs at their calls`],
   ['torn-write', `${onlyForMechanisms}; \`power\` tears the unsynced writes of programs`],
   ['control', onlyForMechanisms],

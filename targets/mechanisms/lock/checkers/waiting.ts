@@ -107,6 +107,27 @@ function* keptWaiting(history: History, leases: readonly Lease[], acquires: read
   }
 }
 
+/**
+ * The service persists only its token counter, so after a restart it cannot recognize a copy of a request that its earlier
+ * process answered. The lease that it then grants is exclusive like any other, and expires unused.
+ */
+function mayBeRedelivered(
+  { events, faults }: History,
+  lock: NodeId,
+  grantedAt: Nanos,
+  requests: readonly Operation[],
+): boolean {
+  const startedAt =
+    events.findLast(({ node, kind, at }) => node === lock && kind === 'started' && at <= grantedAt)?.at ?? 0;
+  return faults.some(
+    ({ nemesis, skipped, from, until = grantedAt }) =>
+      nemesis === 'redeliver' &&
+      skipped === undefined &&
+      until >= startedAt &&
+      requests.some(({ calledAt, returnedAt = startedAt }) => calledAt < startedAt && returnedAt >= from),
+  );
+}
+
 function* unclaimed(history: History, leases: readonly Lease[], acquires: readonly Operation[]): Iterable<Anomaly> {
   const received = new Set(
     acquires.map(
@@ -127,6 +148,7 @@ function* unclaimed(history: History, leases: readonly Lease[], acquires: readon
     // A holder that crashed has lost its pending requests, so the lease cannot be matched to one.
     const unanswered = acquires.find((operation) => operation.completion.type !== 'ok' && fits(operation));
     if (unanswered !== undefined && isAffectedByFault(history, [lock, holder], unanswered.calledAt, from)) continue;
+    if (mayBeRedelivered(history, lock, from, acquires.filter(fits))) continue;
     const why =
       abandonedAt === undefined
         ? 'all its requests had been answered'
