@@ -22,6 +22,20 @@ function start(files?: Map<string, Uint8Array>) {
   };
 }
 
+test('after a restart, a recovered value is served only once it is synced', () => {
+  const before = start();
+  before.save(1, 'value');
+  const { environment, sync, wait, sent } = fakeEnvironment({ files: before.files });
+  const store = createStore(environment, settingsOf({}));
+  store.start();
+  store.onMessage('f1', { type: 'load', id: 0, key: 'k' });
+  wait(100);
+  expect(sent).toEqual([]);
+  sync();
+  wait(100);
+  expect(sent.at(-1)?.message).toMatchObject({ answer: { value: 'value' } });
+});
+
 test('a duplicate of an old write does not overwrite a newer one after a restart', () => {
   const before = start();
   before.save(1, 'old');
