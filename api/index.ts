@@ -29,6 +29,7 @@ export type {
   Capability,
   FaultSpec,
 } from '../harness/core/faults/faults.ts';
+export type { FaultExclusion, FaultModel, MatrixFault } from '../harness/core/matrix/fault-model.ts';
 export {
   defineChecker,
   defineFlaw,
@@ -204,8 +205,10 @@ export {
   durably,
   type Effect,
   type Environment,
+  type FaultCoverage,
   type FaultKind,
   type FaultOf,
+  type FaultPair,
   type FaultTable,
   type FlawEvidence,
   type FlawFinding,

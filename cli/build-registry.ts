@@ -1,5 +1,6 @@
 /** Combines the definitions of the config file with the built-in ones. */
 import type { Definitions } from '../harness/config.ts';
+import { validateFaultModel } from '../harness/core/matrix/fault-model.ts';
 import { resolveTarget } from '../harness/core/model/inputs.ts';
 import type { Checker } from '../harness/core/model/verdict.ts';
 import type { Registry as RunRegistry } from '../harness/run/registry.ts';
@@ -25,6 +26,7 @@ export function buildRegistry(config: Definitions, builtInTargets: Registry['tar
   const configFile = { name: 'the config file', nemeses, workloads };
   const listed = Object.values(indexByName('targets', [configFile], () => config.targets));
   const ownTargets = Object.fromEntries(listed.map((target) => [target.name, resolveTarget(target)]));
+  Object.values(ownTargets).forEach(validateFaultModel);
   const owners: readonly Owner[] = [...Object.values(ownTargets), configFile];
   // The config file may reuse the names of a built-in target that it replaces or leaves out.
   const removed = extensions.filter(({ name }) => !builtIn || Object.hasOwn(ownTargets, name));

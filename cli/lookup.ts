@@ -1,6 +1,7 @@
 /** Loads the project (the config file and the registry), and finds targets, patterns and flaws in it by name. */
 
 import type { ConfigInput } from '../api/config.ts';
+import { patternsOf } from '../harness/core/matrix/fault-matrix.ts';
 import type { FailurePattern, Flaw, Target } from '../harness/core/model/target.ts';
 import { HarnessError } from '../harness/core/util/errors.ts';
 import { flawsOf } from '../harness/run/run-config.ts';
@@ -28,7 +29,11 @@ export async function openProject(
 ): Promise<Project> {
   const file = findConfig(folder, configOption);
   const config = file === undefined ? {} : await loadConfig(file);
-  const ownNames = (config.targets ?? []).flatMap(({ name, patterns }) => [name, ...patterns.map(({ id }) => id)]);
+  const ownNames = (config.targets ?? []).flatMap(({ name, patterns }) => [
+    name,
+    `${name}/fault-matrix`,
+    ...patterns.map(({ id }) => id),
+  ]);
   const knownFailures = (config.knownFailures ?? []).map(({ pattern }) => pattern);
   const isSelfContained = names !== undefined && [...names, ...knownFailures].every((name) => ownNames.includes(name));
   const needsBuiltIns = config.builtIn !== false && !isSelfContained;
@@ -43,7 +48,7 @@ export interface SelectedPattern {
 }
 
 export const allPatterns = ({ targets }: Registry): SelectedPattern[] =>
-  Object.values(targets).flatMap((target) => target.patterns.map((pattern) => ({ target, pattern })));
+  Object.values(targets).flatMap((target) => patternsOf(target).map((pattern) => ({ target, pattern })));
 
 /** @throws HarnessError that suggests a similar id. */
 export function findPattern(registry: Registry, id: string): SelectedPattern {

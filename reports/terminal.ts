@@ -18,6 +18,7 @@ import {
 } from '../harness/core/model/finding.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { configurationLines } from './configuration.ts';
+import { untestedLine } from './fault-coverage.ts';
 import {
   displayStatus,
   findingBlame,
@@ -167,6 +168,8 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
       if (suite.interrupted) print(chalk.yellow('interrupted: these are the results so far'));
       for (const sentence of suite.missing ?? []) print(chalk.red(`missing: ${sentence}`));
       print(totalsLine(suite));
+      const untested = untestedLine(suite.faultCoverage ?? []);
+      if (untested !== undefined) print(chalk.dim(untested));
       if (verbose) for (const line of (suite.coverage ?? []).map(coverageLine)) print(line);
       if (suite.interrupted && resume !== undefined) print(`resume  ${resume}`);
       const report = paths.at(-1);

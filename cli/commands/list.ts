@@ -1,6 +1,7 @@
 /** `pitchpole list`: prints everything that can be named on the command line or in a scenario, or one kind of it. */
 
 import { Chalk, type ChalkInstance } from 'chalk';
+import { patternsOf } from '../../harness/core/matrix/fault-matrix.ts';
 import type { FailurePattern, Target } from '../../harness/core/model/target.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { flawsOf } from '../../harness/run/run-config.ts';
@@ -55,7 +56,7 @@ const allData = (registry: Registry) => ({
 function dataOf(registry: Registry, kind: Kind): readonly object[] {
   const { targets, workloads, nemeses } = registry;
   if (kind === 'targets') return Object.values(targets).map(targetData);
-  if (kind === 'patterns') return Object.values(targets).flatMap(({ patterns }) => patterns.map(patternData));
+  if (kind === 'patterns') return Object.values(targets).flatMap(patternsOf).map(patternData);
   if (kind === 'workloads') return Object.values(workloads).map(({ name, about, model }) => ({ name, about, model }));
   if (kind === 'nemeses') return Object.values(nemeses).map(({ name, about, needs }) => ({ name, about, needs }));
   return entriesOf(registry, kind);
@@ -83,9 +84,9 @@ function allLines(registry: Registry, chalk: ChalkInstance): string[] {
   const { bold, dim, cyan } = chalk;
   const tree = Object.values(registry.targets).flatMap((target) => [
     `${bold(target.name)}  ${dim(describeTarget(target))}`,
-    ...target.patterns.flatMap((pattern) => [
+    ...patternsOf(target).flatMap((pattern) => [
       `  ${cyan(pattern.id)}  ${pattern.title}`,
-      ...flawsOf(pattern).map(({ name, about }) => `      ${name}: ${about}`),
+      ...(pattern.isGenerated ? [] : flawsOf(pattern)).map(({ name, about }) => `      ${name}: ${about}`),
     ]),
     '',
   ]);
@@ -107,7 +108,7 @@ function entriesOf(registry: Registry, kind: Kind): readonly Entry[] {
   const targets = Object.values(registry.targets);
   if (kind === 'targets') return targets.map((target) => ({ name: target.name, about: describeTarget(target) }));
   if (kind === 'patterns') {
-    return targets.flatMap(({ patterns }) => patterns.map(({ id, title }) => ({ name: id, about: title })));
+    return targets.flatMap(patternsOf).map(({ id, title }) => ({ name: id, about: title }));
   }
   if (kind === 'presets') return Object.entries(presets).map(([name, about]) => ({ name, about }));
   if (kind !== 'checkers') return Object.values<Entry>(registry[kind]);

@@ -134,11 +134,16 @@ function select(
   const { settings } = resolved;
   const matching = selectPatterns(project.registry, filters, settings.grep)
     .filter(({ pattern }) => only?.includes(pattern.id) !== false)
+    .filter(({ pattern }) => pattern.isGenerated !== true || filters.includes(pattern.id) || wantsFaultMatrix(settings))
     .map((selected) => inChosenWorld(selected, resolved));
   const chosen = underSet(installed(inWorld(matching, settings.world, filters), filters, settings), settings.set);
   const isSelected = filters.length > 0 || settings.grep !== undefined || only !== undefined;
   return isSelected ? { chosen, settings } : defaultRun(chosen, settings, project.config);
 }
+
+/** The fault matrix only adds faults to the fixed variant's own load in the simulator. Otherwise it runs only if it is named. */
+const wantsFaultMatrix = (settings: Settings): boolean =>
+  settings.world === 'sim' && settings.variant !== 'flawed' && !settings.sabotage && isPlanned(overridesOf(settings));
 
 /** The targets and patterns that the command will look up, or undefined if it may need any. */
 function neededTargets(filters: readonly string[], { bin, world, resume }: Flags): readonly string[] | undefined {

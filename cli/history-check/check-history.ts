@@ -7,6 +7,7 @@
  */
 
 import { linearizable } from '../../checkers/consistency/linearizable.ts';
+import { patternsOf } from '../../harness/core/matrix/fault-matrix.ts';
 import type { History, Json, Operation } from '../../harness/core/model/types.ts';
 import { abstentionsOf, type Checker, together, type Verdict } from '../../harness/core/model/verdict.ts';
 import { defined } from '../../harness/core/util/defined.ts';
@@ -140,7 +141,7 @@ function areAllConcurrent({ operations }: History): boolean {
 function checkStoredRun(history: History, registry: Registry): readonly Verdict[] {
   const { header } = history;
   const target = registry.targets[header.target];
-  const pattern = target?.patterns.find(({ id }) => id === header.pattern);
+  const pattern = target && patternsOf(target).find(({ id }) => id === header.pattern);
   const flaws = pattern === undefined ? [] : flawsOf(pattern);
   const flaw = flaws.find(({ name }) => name === header.flaw) ?? flaws[0];
   const scenario = flaw === undefined ? undefined : scenarioOf(flaw, header.world);

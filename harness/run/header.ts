@@ -33,6 +33,7 @@ function headerOf(config: RunConfig, workload: Workload, plan: WorkloadPlan): Hi
   const facts = target.facts?.(settings);
   // A script fixes the time and the node of each operation.
   const { recoverWithin = 0, failover = false } = script === undefined ? scenario : {};
+  const changed = pattern?.isGenerated === true ? { ...config.changed, otherFaults: true } : config.changed;
   const draws = createRandom(seed).split('schedule');
   return {
     pitchpole: 1,
@@ -54,7 +55,7 @@ function headerOf(config: RunConfig, workload: Workload, plan: WorkloadPlan): Hi
       ...(recoverWithin > 0 ? { recoverWithin } : {}),
       ...(failover ? { failover } : {}),
     },
-    ...defined({ story: script, changed: config.changed, cameFrom: config.sourceWorld, facts }),
+    ...defined({ story: script, changed, cameFrom: config.sourceWorld, facts }),
     ...(world !== 'sim' ? {} : target.system !== undefined ? { programs: true } : stalls ? { stalls } : {}),
   };
 }

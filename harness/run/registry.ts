@@ -3,6 +3,7 @@
  * a file, so tasks and history headers refer to them by name.
  */
 import type { Nemesis } from '../core/faults/cluster.ts';
+import { patternsOf } from '../core/matrix/fault-matrix.ts';
 import type { FailurePattern, Flaw, Target, Workload } from '../core/model/target.ts';
 import { flawsOf } from './run-config.ts';
 import { sabotagesOf } from './sabotage.ts';
@@ -33,7 +34,7 @@ export interface NamedFlaw {
 /** Returns undefined if the target, the pattern or the flaw is unknown. */
 export function findFlaw({ targets }: Registry, names: FlawNames): NamedFlaw | undefined {
   const target = targets[names.target];
-  const pattern = target?.patterns.find(({ id }) => id === names.pattern);
+  const pattern = target && patternsOf(target).find(({ id }) => id === names.pattern);
   const all = pattern === undefined ? [] : [...flawsOf(pattern), ...sabotagesOf(pattern)];
   const flaw = all.find(({ name }) => name === names.flaw);
   return target === undefined || pattern === undefined || flaw === undefined ? undefined : { target, pattern, flaw };

@@ -3,6 +3,7 @@
 import { nemesesOf } from '../core/faults/fault-plan.ts';
 import { whyNoTraffic } from '../core/faults/traffic.ts';
 import { createRecorder } from '../core/history/history.ts';
+import { faultPairsOf } from '../core/matrix/fault-coverage.ts';
 import { gapsOf } from '../core/measure/coverage.ts';
 import { deathsOf } from '../core/measure/deaths.ts';
 import { successShare } from '../core/measure/serving.ts';
@@ -148,6 +149,7 @@ async function execute(config: RunConfig): Promise<FullRunResult> {
       doubts: warnings,
       ...defined({ vacuous, stoppedAt, hash, sabotaged: saboteur?.count(), served: successShare(history) }),
       ...(trail.length === 0 ? {} : { marks: [...new Set(trail)].sort() }),
+      ...(world.kind === 'sim' && target.system === undefined ? { faultPairs: faultPairsOf(history, roles) } : {}),
       milliseconds: performance.now() - startedAt,
       history,
       interrupted,

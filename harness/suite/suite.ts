@@ -6,6 +6,8 @@
  * at the end, even after an interruption.
  */
 
+import { faultCoverageOf } from '../core/matrix/fault-coverage.ts';
+import { withoutPlans } from '../core/matrix/fault-matrix.ts';
 import type { Finding, FlawFinding, Shard, SuiteResult } from '../core/model/finding.ts';
 import { worstStatus } from '../core/model/finding.ts';
 import type { FailurePattern, Flaw, Target } from '../core/model/target.ts';
@@ -33,6 +35,7 @@ import { createServiceRunners } from './runners/service-runner.ts';
 import type { SimOptions } from './runners/session.ts';
 import { createSimRunner } from './runners/sim-runner.ts';
 import { coverageOf } from './search/coverage.ts';
+import { sampleOf, seedsOfSample } from './search/matrix-sample.ts';
 import { createShares, doneByOthers, type Share } from './shard.ts';
 import { sharingRuns } from './shared-runs.ts';
 import { inLanes, inLanesByWeight } from './workers/lanes.ts';
@@ -109,7 +112,10 @@ export interface SuiteOptions {
 /** @throws HarnessError if the world is not available. An error in a pattern is reported in its finding. */
 export async function runSuite(options: SuiteOptions): Promise<SuiteResult> {
   const startedAt = performance.now();
-  const { patterns, world, baseSeed, seeds, store, version, environment } = options;
+  const { world, baseSeed, seeds, store, version, environment } = options;
+  const patterns = options.patterns.map((chosen) =>
+    isSampled(chosen, options) ? { ...chosen, pattern: sampleOf(chosen.pattern, baseSeed) } : chosen,
+  );
   const signal = options.signal ?? new AbortController().signal;
   const findings = new Map<FailurePattern, Finding>();
   const runnable: SuitePattern[] = [];
@@ -134,7 +140,11 @@ export async function runSuite(options: SuiteOptions): Promise<SuiteResult> {
         skippedFinding(suitePattern, world, `under these faults, the same test as ${plan.instead}`),
       );
     }
-    const planned = plan.flaws.map((test) => ({ ...test, share: shareOf(test.variants === 'flawed' ? 0 : seeds) }));
+    const fixedSeeds = isSampled(suitePattern, options) ? seedsOfSample(seeds) : seeds;
+    const planned = plan.flaws.map((test) => ({
+      ...test,
+      share: shareOf(test.variants === 'flawed' ? 0 : fixedSeeds),
+    }));
     const local = planned.filter(({ share }) => share.isHome || share.from < share.to);
     if (local.length === 0 && planned.length > 0)
       findings.set(pattern, skippedFinding(suitePattern, world, doneByOthers));
@@ -160,7 +170,9 @@ export async function runSuite(options: SuiteOptions): Promise<SuiteResult> {
     if (!signal.aborted) log?.remove();
   } else await inRealTime(jobs, options, finish);
   const ordered = patterns.flatMap(({ pattern }) => findings.get(pattern) ?? []);
-  const coverage = world === 'sim' ? coverageOf(new Set(patterns.map(({ target }) => target)), ordered) : [];
+  const simulated = new Set(world === 'sim' ? patterns.map(({ target }) => target) : []);
+  const coverage = coverageOf(simulated, ordered);
+  const faultCoverage = faultCoverageOf(simulated, ordered);
   return {
     id: store.id,
     version,
@@ -169,6 +181,7 @@ export async function runSuite(options: SuiteOptions): Promise<SuiteResult> {
     seeds,
     findings: ordered,
     ...(coverage.length === 0 ? {} : { coverage }),
+    ...(faultCoverage.length === 0 ? {} : { faultCoverage }),
     milliseconds: performance.now() - startedAt,
     interrupted: signal.aborted,
     environment,
@@ -237,13 +250,14 @@ function createLog({ store, version, baseSeed, seeds, patterns, shard, ...option
 }
 
 function jobsOf(
-  { target, pattern, brief = false }: SuitePattern,
+  suitePattern: SuitePattern,
   plan: readonly (Plan['flaws'][number] & { readonly share: Share })[],
   options: SuiteOptions,
   signal: AbortSignal,
   all: Counts,
   log: ProgressLog | undefined,
 ): Job[] {
+  const { target, pattern } = suitePattern;
   const { world, baseSeed, seeds, store, overrides = {}, guided = false, repeat = 1 } = options;
   // Only the pattern's own faults are certain to trigger the flaw eventually.
   const defaultTries = isPlanned(overrides) ? Math.max(200, 5 * seeds) : seeds;
@@ -282,8 +296,8 @@ function jobsOf(
     index,
     state,
     isFirst: flaw.name === flawsOf(pattern)[0]?.name,
-    crashes: index === 0,
-    brief: options.resume?.brief?.includes(pattern.id) ?? brief,
+    crashes: index === 0 && pattern.isGenerated !== true,
+    brief: isBrief(suitePattern, options),
     save(progress) {
       if (log === undefined) return;
       log.flaws[progressKey(pattern.id, flaw.name)] = progress;
@@ -301,11 +315,17 @@ function jobsOf(
   }));
 }
 
+const isBrief = ({ pattern, brief = false }: SuitePattern, { resume }: SuiteOptions): boolean =>
+  resume?.brief?.includes(pattern.id) ?? brief;
+
+const isSampled = (chosen: SuitePattern, options: SuiteOptions): boolean =>
+  chosen.pattern.isGenerated === true && isBrief(chosen, options);
+
 const sumOf = (numbers: readonly number[]): number => numbers.reduce((sum, number) => sum + number, 0);
 
 function findingOf({ pattern, target, state }: Job, world: WorldKind): Finding {
   return {
-    pattern,
+    pattern: withoutPlans(pattern),
     target: target.name,
     world,
     status: worstStatus(state.flaws.map(({ status }) => status)),

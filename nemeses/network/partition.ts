@@ -6,7 +6,7 @@
  * - `shape`: `halves`, `isolate-primary`, `isolate-random`, `majorities-ring`, `bridge`, `one-way` or `random`. Default: `halves`.
  * - `companions`: For `isolate-*`, the number of other nodes on the isolated side. Default: 0.
  * - `spare`: For `isolate-random`, `primary` excludes the primary from the pick. Default: `nobody`.
- * - `node`: For `isolate-random`, the node to isolate, or a service whose replicas are the candidates. Default: a random node.
+ * - `node`: For `isolate-random`, the node to isolate, or a role or service whose nodes are the candidates. Default: a random node.
  * - `of`: For `one-way`, the affected node: `primary` or `random`. Default: `random`.
  * - `direction`: For `one-way`, `deaf` drops incoming packets and `mute` outgoing ones. With `between`, `requests` drops only the packets from the first name to the second, and `replies` only the others. Default: `either` for `one-way`, `both` with `between`.
  * - `role`: Only partition nodes with this role, or the replicas of this service. Default: any role.
@@ -40,7 +40,7 @@ export const partition = defineNemesis({
   options: ['between', 'shape', 'companions', 'spare', 'node', 'of', 'direction', 'role', 'patienceMs'],
   validate(options, topology) {
     if (readBetween(options, topology) !== undefined) return;
-    validateNode(options, 'node', topology);
+    if (!Object.values(topology.roles).some((role) => role === options.node)) validateNode(options, 'node', topology);
     if (options.direction === 'requests' || options.direction === 'replies') validateLink(options, topology);
   },
   async inject(context, options) {
@@ -80,6 +80,10 @@ const builders: Readonly<Record<(typeof shapes)[number], CutBuilder>> = {
   'isolate-random': async (context, nodes, options) => {
     const replicas = replicasOf(options.node, nodes);
     if (replicas.length > 0) return isolate(context, context.random.pick(replicas), nodes, options);
+    const withRole = nodes.filter((node) => context.cluster.roles[node] === options.node);
+    if (withRole.length > 0 && !nodes.some((node) => node === options.node)) {
+      return isolate(context, context.random.pick(withRole), nodes, options);
+    }
     if (options.node !== undefined) return isolate(context, choiceOption(options, 'node', nodes, ''), nodes, options);
     const spared = choiceOption(options, 'spare', ['nobody', 'primary'], 'nobody') === 'primary';
     const primary = spared ? await findPrimary(context, options) : undefined;

@@ -5,6 +5,7 @@
  * These types are also the format of `result.json` and `--json`, so their field names must not change.
  */
 
+import type { MatrixFault } from '../matrix/fault-model.ts';
 import { seedText } from '../util/random.ts';
 import type { ConfigurationReport } from './configuration-report.ts';
 import type { StabilityMap } from './stability.ts';
@@ -57,6 +58,8 @@ export interface RunResult {
   readonly sabotaged?: number;
   /** The marks that the nodes reached, sorted. Simulator only. */
   readonly marks?: readonly string[];
+  /** The pairs of role and fault that were injected, such as `worker kill`. Simulated node code only. */
+  readonly faultPairs?: readonly string[];
   readonly milliseconds: number;
   /** Kept only for the runs that the report shows. */
   readonly history?: History;
@@ -155,6 +158,8 @@ export interface FixedRuns extends RunTotals {
   readonly leastServed?: number;
   /** The number of runs that reached each mark. */
   readonly marks: Readonly<Record<string, number>>;
+  /** The pairs of role and fault that any run injected. */
+  readonly faultPairs?: readonly string[];
 }
 
 /** @deprecated Use `FixedRuns`. */
@@ -201,6 +206,8 @@ export interface FlawFinding {
   readonly faults: number;
   /** The number of fixed runs that reached each mark. Simulator only. */
   readonly marks?: Readonly<Record<string, number>>;
+  /** The pairs of role and fault that any fixed run injected, such as `worker kill`. Simulated node code only. */
+  readonly faultPairs?: readonly string[];
   /** Set by `pitchpole stability`. Simulator only. */
   readonly stability?: StabilityMap;
   /** Set in a shard, for `pitchpole merge`. */
@@ -217,6 +224,22 @@ export interface Coverage {
     /** The number that should reach it. */
     readonly wanted: number;
   }[];
+}
+
+/** Which faults a suite injected at which roles of a target. */
+export interface FaultCoverage {
+  readonly target: string;
+  readonly pairs: readonly FaultPair[];
+}
+
+/** One kind of fault at one role. */
+export interface FaultPair {
+  readonly role: string;
+  readonly fault: MatrixFault;
+  /** `excluded`: not injected, because the target's fault model excludes it. */
+  readonly status: 'tested' | 'untested' | 'excluded';
+  /** Why the fault matrix does not generate this pair. */
+  readonly because?: string;
 }
 
 /** The result of one pattern. */
@@ -269,6 +292,8 @@ export interface SuiteResult {
   readonly interrupted: boolean;
   /** For the targets that declare marks. Simulator only. */
   readonly coverage?: readonly Coverage[];
+  /** For the simulated targets whose patterns were all run. */
+  readonly faultCoverage?: readonly FaultCoverage[];
   /** Versions, machine, image digests and flags, for the last section of the report. */
   readonly environment: Readonly<Record<string, string>>;
   /** Absent for a single run, such as a replay. */

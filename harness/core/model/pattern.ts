@@ -227,4 +227,6 @@ export interface FailurePattern {
   readonly claims?: readonly Claim[];
   /** Tests that have no buggy variant. */
   readonly controls?: readonly Control[];
+  /** Set on the fault matrix, which pitchpole generates. Limits that are calibrated to a scenario's own faults are skipped. */
+  readonly isGenerated?: boolean;
 }

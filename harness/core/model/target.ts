@@ -2,6 +2,7 @@
 
 import type { Nemesis } from '../faults/cluster.ts';
 import type { Generator } from '../generators/generator.ts';
+import type { FaultModel } from '../matrix/fault-model.ts';
 import type { RequestRecorder } from '../trace/trace.ts';
 import type { Random } from '../util/random.ts';
 import type { Configuration } from './configuration.ts';
@@ -291,6 +292,11 @@ export interface Target {
   readonly membership?: Membership;
   /** Creates the invariants for one run. The scenario must include the `invariants` checker. */
   invariants?(): Invariants;
+  /**
+   * The faults that the target must tolerate, which the generated pattern `<target>/fault-matrix` injects at every role in the
+   * simulator. `{ excludes: [] }` allows all. Default: the kinds of fault that the target's own scenarios inject.
+   */
+  readonly faultModel?: FaultModel;
   /** Coverage goals for a full suite: for each `Environment.mark` name, how many fixed-variant runs must reach it. */
   readonly marks?: Readonly<Record<string, number>>;
   /** Thresholds that checkers need, such as `electionTimeoutMs`. */

@@ -48,7 +48,7 @@ export function findingOfFlaw(runs: FlawRuns, context: FlawContext): FlawFinding
     fixedTried: all.tried,
     fixedConvicted: all.convicted.map(({ seed }) => seed),
     fixedUnknown: all.unknown.length,
-    ...defined({ leastServed: acquitted.leastServed }),
+    ...defined({ leastServed: acquitted.leastServed, faultPairs: acquitted.faultPairs }),
     operations: searched.operations + all.operations,
     faults: searched.faults + all.faults,
     ...(Object.keys(acquitted.marks).length === 0 ? {} : { marks: acquitted.marks }),

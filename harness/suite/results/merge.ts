@@ -3,6 +3,7 @@
  * each flaw are added up, and its status is derived as usual.
  */
 
+import { mergeFaultCoverage } from '../../core/matrix/fault-coverage.ts';
 import {
   type Coverage,
   type Finding,
@@ -42,11 +43,13 @@ export function mergeShards(results: readonly SuiteResult[], { id, unfinished }:
     .map((index) => unfinished?.get(index) ?? `shard ${shardText({ index, of: first.shard.of })} is missing`);
   const { shard: _, ...suite } = first;
   const coverage = mergeCoverage(shards);
+  const faultCoverage = mergeFaultCoverage(shards.flatMap((shard) => shard.faultCoverage ?? []));
   return {
     ...suite,
     id,
     findings: first.findings.map((finding) => mergeFinding(finding.pattern.id, shards, missing)),
     ...(coverage.length === 0 ? {} : { coverage }),
+    ...(faultCoverage.length === 0 ? {} : { faultCoverage }),
     environment: mergeEnvironments(shards),
     milliseconds: Math.max(...shards.map(({ milliseconds }) => milliseconds)),
     interrupted: shards.some(({ interrupted }) => interrupted),

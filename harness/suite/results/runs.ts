@@ -39,7 +39,7 @@ export const addSearches = (a: Searched, b: Searched): Searched => ({
 
 /** Summarizes one run of the fixed variant. */
 export function fixedRunsOf(run: RunResult): FixedRuns {
-  const { valid, signal, operations, faults, served, marks = [] } = run;
+  const { valid, signal, operations, faults, served, marks = [], faultPairs } = run;
   return {
     tried: 1,
     operations,
@@ -49,6 +49,7 @@ export function fixedRunsOf(run: RunResult): FixedRuns {
     alarmed: valid === 'valid' && signal !== undefined ? [run] : [],
     ...(valid === 'valid' ? defined({ leastServed: served }) : {}),
     marks: Object.fromEntries(marks.map((mark) => [mark, 1])),
+    ...defined({ faultPairs }),
   };
 }
 
@@ -67,6 +68,7 @@ export function addFixedRuns(a: FixedRuns, b: FixedRuns, baseSeed?: number): Fix
   const position = ({ seed }: RunResult): number => (baseSeed === undefined ? 0 : (seed - baseSeed) >>> 0);
   const join = (kind: 'convicted' | 'unknown' | 'alarmed'): RunResult[] =>
     [...a[kind], ...b[kind]].sort((x, y) => position(x) - position(y));
+  const faultPairs = [...new Set([...(a.faultPairs ?? []), ...(b.faultPairs ?? [])])].sort();
   return {
     ...addTotals(a, b),
     convicted: join('convicted'),
@@ -74,6 +76,7 @@ export function addFixedRuns(a: FixedRuns, b: FixedRuns, baseSeed?: number): Fix
     alarmed: join('alarmed'),
     ...defined({ leastServed: leastServed([a.leastServed, b.leastServed]) }),
     marks: addMarks(a.marks, b.marks),
+    ...(faultPairs.length === 0 ? {} : { faultPairs }),
   };
 }
 

@@ -5,6 +5,7 @@ import type { VNode } from 'preact';
 import { formatCount } from '../../../harness/core/measure/format.ts';
 import type {
   Coverage,
+  FaultCoverage,
   Finding,
   FindingStatus,
   FlawFinding,
@@ -12,6 +13,7 @@ import type {
 } from '../../../harness/core/model/finding.ts';
 import type { MutationResult } from '../../../harness/core/model/mutants.ts';
 import { seedText } from '../../../harness/core/util/random.ts';
+import { groupPairs, testedText } from '../../fault-coverage.ts';
 import {
   displayStatus,
   findingExplanation,
@@ -82,6 +84,7 @@ export function IndexPage({
       ${suite.findings.filter((finding) => mechanismOf(finding) === mechanism).map((finding) => tile(finding, suite, previous))}</ul></section>`,
     )}
     ${(suite.coverage ?? []).map(coverageSection)}
+    ${suite.faultCoverage && faultCoverageSection(suite.faultCoverage)}
     ${
       mutations.length === 0
         ? null
@@ -132,6 +135,18 @@ function coverageSection({ target, marks }: Coverage): VNode {
     runs === 0 ? 'never' : `${plural(runs, 'run')}${runs < wanted ? ` (expected: ${formatCount(wanted)})` : ''}`;
   return html`<section><h2>Which code paths of ${target} were reached?</h2><dl class="facts wide">${rows.map(
     (mark) => html`<div><dt>${mark.name}</dt><dd>${seen(mark)}</dd></div>`,
+  )}</dl></section>` as VNode;
+}
+
+/** For each target, the pairs of role and fault that no run injected. */
+function faultCoverageSection(coverage: readonly FaultCoverage[]): VNode {
+  const lines = (pairs: FaultCoverage['pairs'], status: 'untested' | 'excluded', label: string) =>
+    groupPairs(pairs, status).map(
+      ({ role, faults, because }) => html`<br />${label} at ${role}: ${faults.join(', ')}${because && ` (${because})`}`,
+    );
+  return html`<section><h2>Which faults reached which roles?</h2><dl class="facts wide">${coverage.map(
+    ({ target, pairs }) =>
+      html`<div><dt>${target}</dt><dd>${testedText(pairs)}${lines(pairs, 'untested', 'Not tested')}${lines(pairs, 'excluded', 'Excluded')}</dd></div>`,
   )}</dl></section>` as VNode;
 }
 

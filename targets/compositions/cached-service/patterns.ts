@@ -138,6 +138,7 @@ const storeOutage = definePattern({
 export const cachedService = defineTarget({
   name: 'cached-service',
   kind: 'mechanism',
+  faultModel: { excludes: [] },
   label: 'P11 + P9 + P15',
   worlds: ['sim', 'docker'],
   roles: () => ({ f1: 'front', f2: 'front', k1: 'cache', s1: 'store' }),

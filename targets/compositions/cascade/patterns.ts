@@ -118,6 +118,7 @@ const networkSplit = definePattern({
 export const cascade = defineTarget({
   name: 'cascade',
   kind: 'mechanism',
+  faultModel: { excludes: [] },
   label: 'P5 + P2 + P11 + P12 + P9',
   worlds: ['sim', 'docker'],
   roles: () => ({ ...allAs('backend', numbered('n', 3)), g1: 'gateway' }),

@@ -82,6 +82,7 @@ const missingContent = definePattern({
 export const configStore = defineTarget({
   name: 'config-store',
   kind: 'mechanism',
+  faultModel: { excludes: [] },
   label: 'P5 + P2',
   worlds: ['sim', 'docker'],
   roles: (count) => allAs('replica', numbered('n', count)),

@@ -118,6 +118,7 @@ const lostOrder = definePattern({
 export const lockedEvents = defineTarget({
   name: 'locked-events',
   kind: 'mechanism',
+  faultModel: { excludes: [] },
   label: 'P13 + P7',
   worlds: ['sim', 'docker'],
   roles: () => ({ l1: 'lock', ...allAs('producer', producers), b1: 'broker', c1: 'consumer' }),

@@ -95,6 +95,7 @@ const noSpeedUp = definePattern({
 export const lockedShards = defineTarget({
   name: 'locked-shards',
   kind: 'mechanism',
+  faultModel: { excludes: [] },
   label: 'P13 + P1',
   worlds: ['sim', 'docker'],
   /** The last shard is a spare, as in `partitioning`. */

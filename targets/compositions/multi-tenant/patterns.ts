@@ -127,6 +127,7 @@ const noisyNeighbour = definePattern({
 export const multiTenant = defineTarget({
   name: 'multi-tenant',
   kind: 'mechanism',
+  faultModel: { excludes: [] },
   label: 'P15 + P10',
   worlds: ['sim', 'docker'],
   roles: () => ({ g1: 'caller', ...allAs('dependency', numbered('d', 3)), s1: 'database' }),

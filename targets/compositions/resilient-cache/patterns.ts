@@ -97,6 +97,7 @@ const slowStore = definePattern({
 export const resilientCache = defineTarget({
   name: 'resilient-cache',
   kind: 'mechanism',
+  faultModel: { excludes: [] },
   label: 'P11 + P9',
   worlds: ['sim', 'docker'],
   roles: () => ({ f1: 'front', k1: 'cache', s1: 'store' }),

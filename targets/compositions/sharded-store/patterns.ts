@@ -119,6 +119,7 @@ const shardFailover = definePattern({
 export const shardedStore = defineTarget({
   name: 'sharded-store',
   kind: 'mechanism',
+  faultModel: { excludes: [] },
   label: 'P1 + P2',
   worlds: ['sim', 'docker'],
   roles: (count) => ({ r1: 'router', ...allAs('storage', numbered('n', Math.max(3, count - 1))) }),

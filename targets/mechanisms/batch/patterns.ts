@@ -68,6 +68,7 @@ const affectsAll = definePattern({
 export const batch = defineTarget({
   name: 'batch',
   kind: 'mechanism',
+  faultModel: { excludes: [] },
   label: 'P16',
   worlds: ['sim', 'docker'],
   roles: () => ({ f1: 'front', f2: 'front', s1: 'store' }),

@@ -149,6 +149,7 @@ const exhaustion = definePattern({
 export const bulkhead = defineTarget({
   name: 'bulkhead',
   kind: 'mechanism',
+  faultModel: { excludes: [] },
   label: 'P10',
   worlds: ['sim', 'docker'],
   roles: () => ({ c1: 'caller', d1: 'dependency', d2: 'dependency', d3: 'dependency' }),

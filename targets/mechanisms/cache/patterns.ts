@@ -303,6 +303,7 @@ const hotKeys = definePattern({
 export const cache = defineTarget({
   name: 'cache',
   kind: 'mechanism',
+  faultModel: { excludes: [] },
   label: 'P11',
   worlds: ['sim', 'docker'],
   roles: () => ({ f1: 'front', f2: 'front', k1: 'cache', k2: 'cache', k3: 'cache', s1: 'store' }),

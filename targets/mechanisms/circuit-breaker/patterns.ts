@@ -206,6 +206,7 @@ const falsePositives = definePattern({
 export const circuitBreaker = defineTarget({
   name: 'circuit-breaker',
   kind: 'mechanism',
+  faultModel: { excludes: [] },
   label: 'P9',
   worlds: ['sim', 'docker'],
   /** Half of the nodes are callers and half are dependencies: `c1 c2 d1 d2`. */

@@ -24,6 +24,7 @@ const commitOf = (state: Json): number => Number((state as { readonly commit?: J
 export const consensus = defineTarget({
   name: 'consensus',
   kind: 'mechanism',
+  faultModel: { excludes: [] },
   label: 'P5',
   worlds: ['sim', 'docker'],
   roles: (count) => Object.fromEntries(Array.from({ length: count }, (_, index) => [`n${index + 1}`, 'replica'])),

@@ -175,6 +175,7 @@ const reordering = definePattern({
 export const events = defineTarget({
   name: 'events',
   kind: 'mechanism',
+  faultModel: { excludes: [] },
   label: 'P7',
   worlds: ['sim', 'docker'],
   roles: () => ({ p1: 'producer', p2: 'producer', b1: 'broker', c1: 'consumer', c2: 'consumer' }),

@@ -135,6 +135,7 @@ const partialResults = definePattern({
 export const fanOut = defineTarget({
   name: 'fan-out',
   kind: 'mechanism',
+  faultModel: { excludes: [] },
   label: 'P4',
   worlds: ['sim', 'docker'],
   /** Two coordinators, and workers on the remaining nodes: `c1 c2 w1 w2 …`. */

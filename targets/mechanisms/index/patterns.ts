@@ -133,6 +133,7 @@ const corruption = definePattern({
 export const index = defineTarget({
   name: 'index',
   kind: 'mechanism',
+  faultModel: { excludes: [] },
   label: 'P18',
   worlds: ['sim', 'docker'],
   roles: () => ({ n1: 'table' }),

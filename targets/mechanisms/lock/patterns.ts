@@ -277,6 +277,7 @@ const deadlock = definePattern({
 export const lock = defineTarget({
   name: 'lock',
   kind: 'mechanism',
+  faultModel: { excludes: [] },
   label: 'P13',
   worlds: ['sim', 'docker'],
   /** One lock service, one resource, and holders: `l1 r1 h1 h2 h3`. */

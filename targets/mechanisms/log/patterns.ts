@@ -227,6 +227,7 @@ const retention = definePattern({
 export const log = defineTarget({
   name: 'log',
   kind: 'mechanism',
+  faultModel: { excludes: [] },
   label: 'P3',
   worlds: ['sim', 'docker'],
   roles: () => ({ n1: 'log' }),

@@ -218,6 +218,7 @@ const unavailable = definePattern({
 export const partitioning = defineTarget({
   name: 'partitioning',
   kind: 'mechanism',
+  faultModel: { excludes: [] },
   label: 'P1',
   worlds: ['sim', 'docker'],
   /** One placement service, two routers, and shards on the remaining nodes: `m1 r1 r2 s1 s2 …`. */

@@ -341,6 +341,7 @@ const bottleneck = definePattern({
 export const proxy = defineTarget({
   name: 'proxy',
   kind: 'mechanism',
+  faultModel: { excludes: [] },
   label: 'P12',
   worlds: ['sim', 'docker'],
   /** One proxy and four backends. Any further nodes are spare proxies. */

@@ -15,6 +15,7 @@ import { reference } from './settings.ts';
 export const quorum = defineTarget({
   name: 'quorum',
   kind: 'mechanism',
+  faultModel: { excludes: [] },
   label: 'P6',
   worlds: ['sim', 'docker'],
   roles: (count) => Object.fromEntries(Array.from({ length: count }, (_, index) => [`n${index + 1}`, 'replica'])),

@@ -179,6 +179,7 @@ const overAdmission = definePattern({
 export const rateLimit = defineTarget({
   name: 'rate-limit',
   kind: 'mechanism',
+  faultModel: { excludes: [] },
   label: 'P15',
   worlds: ['sim', 'docker'],
   roles: () => ({ l1: 'limiter', l2: 'limiter', l3: 'limiter', q1: 'quota' }),

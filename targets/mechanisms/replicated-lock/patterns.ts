@@ -97,6 +97,7 @@ const serverLoss = definePattern({
 export const replicatedLock = defineTarget({
   name: 'replicated-lock',
   kind: 'mechanism',
+  faultModel: { excludes: [] },
   label: 'P13',
   worlds: ['sim', 'docker'],
   /** Three lock servers, one resource, and holders: `l1 l2 l3 r1 h1 h2 ...`. */

@@ -13,6 +13,7 @@ import { reference, settingsOf } from './settings.ts';
 export const replication = defineTarget({
   name: 'replication',
   kind: 'mechanism',
+  faultModel: { excludes: [] },
   label: 'P2',
   worlds: ['sim', 'docker'],
   roles: (count) => Object.fromEntries(Array.from({ length: count }, (_, index) => [`n${index + 1}`, 'replica'])),

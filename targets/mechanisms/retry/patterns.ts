@@ -244,6 +244,7 @@ const retryStorm = definePattern({
 export const retry = defineTarget({
   name: 'retry',
   kind: 'mechanism',
+  faultModel: { excludes: [] },
   label: 'P8',
   worlds: ['sim', 'docker'],
   roles: () => ({ c1: 'caller', c2: 'caller', d1: 'dependency' }),

@@ -72,6 +72,7 @@ const biasedSample = definePattern({
 export const sampling = defineTarget({
   name: 'sampling',
   kind: 'mechanism',
+  faultModel: { excludes: [] },
   label: 'P17',
   worlds: ['sim', 'docker'],
   roles: () => ({ s1: 'sampler', s2: 'sampler', s3: 'sampler' }),

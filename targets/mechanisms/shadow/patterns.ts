@@ -156,6 +156,7 @@ const divergence = definePattern({
 export const shadow = defineTarget({
   name: 'shadow',
   kind: 'mechanism',
+  faultModel: { excludes: [] },
   label: 'P20',
   worlds: ['sim', 'docker'],
   roles: () => ({ m1: 'mirror', v1: 'production', v2: 'shadow' }),

@@ -161,6 +161,7 @@ const corruption = definePattern({
 export const snapshot = defineTarget({
   name: 'snapshot',
   kind: 'mechanism',
+  faultModel: { excludes: [] },
   label: 'P14',
   worlds: ['sim', 'docker'],
   roles: (count) => Object.fromEntries(Array.from({ length: count }, (_, index) => [`b${index + 1}`, 'branch'])),

@@ -133,6 +133,7 @@ const stateLoss = definePattern({
 export const stream = defineTarget({
   name: 'stream',
   kind: 'mechanism',
+  faultModel: { excludes: [] },
   label: 'P19',
   worlds: ['sim', 'docker'],
   roles: () => ({ q1: 'source', q2: 'source', p1: 'processor', k1: 'sink' }),

@@ -5,6 +5,7 @@
  */
 
 import { rates, type Sample } from '../../../../checkers/traffic/rates.ts';
+import { lastChangeOf } from '../../../../harness/core/measure/deaths.ts';
 import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import { percentile } from '../../../../harness/core/measure/latency.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
@@ -116,19 +117,20 @@ export const protection: Checker = rates({
         Number(options.failureRate ?? 0) >= settings.failureRateThreshold + 0.2 ||
         Number(options.latencyMs ?? 0) >= settings.slowCallMs;
       const begin = from + milliseconds(settings.windowMs) + slack;
-      if (
-        nemesis !== 'dependency' ||
-        skipped !== undefined ||
-        !isDegraded ||
-        until - begin < milliseconds(settings.resetMs)
-      )
-        continue;
+      if (nemesis !== 'dependency' || skipped !== undefined || !isDegraded) continue;
       for (const instance of nodes) {
+        // The fault lives in the dependency's process: a restart ends it, and a process that is not running never gets it.
+        if (!isRunning(history, instance, from)) continue;
+        const end = Math.min(until, restartsOf(history, instance).find((at) => at > from) ?? until);
         const during = calls.filter(
           (call) =>
-            call.instance === instance && call.outcome !== 'bad' && call.calledAt >= begin && call.calledAt <= until,
+            call.instance === instance &&
+            call.outcome !== 'bad' &&
+            call.calledAt >= begin &&
+            call.calledAt <= end &&
+            hasFullWindow(history, call, milliseconds(settings.windowMs) + slack),
         );
-        if (during.length < settings.minimumVolume) continue;
+        if (during.length < settings.minimumVolume || end - begin < milliseconds(settings.resetMs)) continue;
         const reached = during.filter((call) => call.outcome !== 'rejected');
         const what = `${instance} while it was failing, from ${formatDuration(begin)}`;
         const operations = reached.slice(0, 5).map(({ index }) => index);
@@ -138,6 +140,16 @@ export const protection: Checker = rates({
     return samples;
   },
 });
+
+const isRunning = (history: History, node: NodeId, at: Nanos): boolean =>
+  ['started', 'resumed'].includes(lastChangeOf(history, node, at)?.kind ?? 'started');
+
+const restartsOf = ({ events }: History, id: NodeId): Nanos[] =>
+  events.filter(({ node, kind }) => node === id && kind === 'started').map(({ at }) => at);
+
+/** A caller that has just restarted or resumed has no recent outcomes to go by. */
+const hasFullWindow = (history: History, { caller, calledAt }: Call, window: Nanos): boolean =>
+  isRunning(history, caller, calledAt) && (lastChangeOf(history, caller, calledAt)?.at ?? 0) + window <= calledAt;
 
 /**
  * An open circuit rejects without delay. A rejection must be faster than a successful call. Each rejection is compared

@@ -1,0 +1,121 @@
+/**
+ * Generates the fault plans of the fault matrix from a cluster's roles. Each run injects a series of faults into one role.
+ * Meanwhile another role is slow, and old messages may be delivered again.
+ */
+import { fault } from '../faults/fault-plan.ts';
+import type { FaultPlan, Range, Span } from '../model/target.ts';
+import type { JsonObject } from '../model/types.ts';
+import type { MatrixFault } from './fault-model.ts';
+
+export interface MatrixCluster {
+  readonly roles: readonly string[];
+  /** Whether all nodes have the same role, and one of them reports that it is the leader. */
+  readonly hasLeader: boolean;
+  /** Durations around the target's timeouts and leases. */
+  readonly windows: readonly Range[];
+  /** Whether the target must tolerate the fault at this role. */
+  tolerates(role: string, fault: MatrixFault): boolean;
+}
+
+type Choice = readonly [weight: number, of: FaultPlan];
+
+const share = (min: number, max = min): Span => ({ share: [min, max] });
+
+/** Shorter than most timeouts, so that the peers do not notice. */
+const brief: Range = [2_000_000, 60_000_000];
+const medium = share(0.02, 0.1);
+const long = share(0.1, 0.35);
+
+/** Each run picks a role and a random series of faults. Empty if the target tolerates none. */
+export function randomPlan(cluster: MatrixCluster): readonly FaultPlan[] {
+  const perRole = cluster.roles.flatMap((role): FaultPlan[] => {
+    const restarts = restartsOf(cluster, role);
+    // Recovery is where most state gets lost, so half of the runs do nothing but restart the role.
+    const series = [restarts, [...restarts, ...otherFaultsOf(cluster, role)]].filter((choices) => choices.length > 0);
+    return series.length === 0 ? [] : [{ parallel: [oneOf(series.map(repeated)), slownessBeside(cluster, role)] }];
+  });
+  return perRole.length === 0 ? [] : [oneOf(perRole), { swarm: [redelivery(cluster)] }];
+}
+
+/** Each run injects every kind of fault into the role once. Empty if the role tolerates none. */
+export function sweepPlan(cluster: MatrixCluster, role: string): readonly FaultPlan[] {
+  const steps: readonly (readonly [MatrixFault, JsonObject])[] = [
+    ['kill', { role }],
+    ['pause', { role }],
+    ['partition', isolating(role)],
+    ['slow', { role }],
+    ['disk-slow', { role }],
+    ['power', { role }],
+    ['loss', { role, share: 0.5 }],
+    ['clock', { role }],
+    ['disk-error', { role }],
+  ];
+  const sequence = steps
+    .filter(([kind]) => cluster.tolerates(role, kind))
+    .map(([kind, options]) => ({ ...fault(kind, share(0.005, 0.05), options), first: share(0.02, 0.04) }));
+  return sequence.length === 0 ? [] : [{ sequence }, slownessBeside(cluster, role), redelivery(cluster)];
+}
+
+const oneOf = (plans: readonly FaultPlan[]): FaultPlan => ({ mix: plans.map((of) => [1, of]) });
+
+const isolating = (role: string): JsonObject => ({ shape: 'isolate-random', node: role });
+
+/** The end of the run is left alone, because damage shows only when operations succeed again. */
+const repeated = (choices: readonly Choice[]): FaultPlan => ({
+  during: [share(0.03, 0.15), share(0.8)],
+  of: { every: share(0.03, 0.13), of: { mix: choices } },
+});
+
+function restartsOf({ tolerates, hasLeader }: MatrixCluster, role: string): Choice[] {
+  return (['kill', 'power'] as const)
+    .filter((by) => tolerates(role, by))
+    .flatMap((by): Choice[] => [
+      [2, fault(by, brief, { role })],
+      [1, fault(by, brief, { role, target: 'all' })],
+      [1, fault(by, medium, { role })],
+      [1, fault('crash-loop', medium, { role, by, everyMs: 80 })],
+      ...(hasLeader ? [[1, fault(by, brief, { target: 'primary', patienceMs: 0 })] as const] : []),
+    ]);
+}
+
+function otherFaultsOf({ tolerates, windows }: MatrixCluster, role: string): Choice[] {
+  const outage = (nemesis: string, options: JsonObject): FaultPlan =>
+    oneOf([medium, long, ...windows].map((lasts) => fault(nemesis, lasts, options)));
+  const choices: readonly (readonly [MatrixFault, ...Choice])[] = [
+    ['kill', 2, outage('kill', { role })],
+    ['pause', 5, outage('pause', { role })],
+    ['partition', 5, outage('partition', isolating(role))],
+    ['slow', 2, fault('clog', medium, { role })],
+    ['slow', 2, fault('reorder', medium, { role, target: 'all', byMs: 300 })],
+    ['loss', 3, fault('loss', medium, { role, target: 'all', share: 0.4 })],
+    ['loss', 2, fault('loss', medium, { role, share: 1 })],
+    ['disk-slow', 2, fault('disk-slow', medium, { role, target: 'all' })],
+    ['disk-error', 2, fault('disk-error', medium, { role })],
+    ['disk-error', 1, fault('disk-full', medium, { role })],
+    ['clock', 3, fault('clock', medium, { role })],
+  ];
+  return choices.filter(([kind]) => tolerates(role, kind)).map(([, weight, of]) => [weight, of]);
+}
+
+/** A slow network or disk for the whole run: at all nodes of another role, or at one node of the same role. */
+function slownessBeside({ roles, tolerates }: MatrixCluster, faulted: string): FaultPlan {
+  return oneOf(
+    roles.flatMap((role) => {
+      const aim = { role, target: role === faulted ? 'random' : 'all' };
+      const network = [15, 60].map((ms) => fault('slow', share(1), { ...aim, meanMs: ms, jitterMs: ms }));
+      const disk = [10, 50].map((byMs) => fault('disk-slow', share(1), { ...aim, byMs }));
+      return [...(tolerates(role, 'slow') ? network : []), ...(tolerates(role, 'disk-slow') ? disk : [])];
+    }),
+  );
+}
+
+/** Copies of messages that arrive within about the time between two restarts, or several restarts later. */
+function redelivery({ roles, tolerates }: MatrixCluster): FaultPlan {
+  const senders = roles.filter((role) => tolerates(role, 'redeliver'));
+  const aims: JsonObject[] = senders.length === roles.length ? [{}] : senders.map((role) => ({ role }));
+  return oneOf(
+    [400, 1500].map((withinMs) => ({
+      parallel: aims.map((aim) => fault('redeliver', share(0.85), { ...aim, withinMs })),
+    })),
+  );
+}
