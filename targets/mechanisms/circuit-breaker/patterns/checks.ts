@@ -122,14 +122,9 @@ export const protection: Checker = rates({
         // The fault lives in the dependency's process: a restart ends it, and a process that is not running never gets it.
         if (!isRunning(history, instance, from)) continue;
         const end = Math.min(until, restartsOf(history, instance).find((at) => at > from) ?? until);
-        const during = calls.filter(
-          (call) =>
-            call.instance === instance &&
-            call.outcome !== 'bad' &&
-            call.calledAt >= begin &&
-            call.calledAt <= end &&
-            hasFullWindow(history, call, milliseconds(settings.windowMs) + slack),
-        );
+        const during = calls
+          .filter((call) => call.instance === instance && call.outcome !== 'bad')
+          .filter((call) => call.calledAt >= begin && call.calledAt <= until && hadVolume(history, settings, call));
         if (during.length < settings.minimumVolume || end - begin < milliseconds(settings.resetMs)) continue;
         const reached = during.filter((call) => call.outcome !== 'rejected');
         const what = `${instance} while it was failing, from ${formatDuration(begin)}`;
@@ -150,6 +145,15 @@ const restartsOf = ({ events }: History, id: NodeId): Nanos[] =>
 /** A caller that has just restarted or resumed has no recent outcomes to go by. */
 const hasFullWindow = (history: History, { caller, calledAt }: Call, window: Nanos): boolean =>
   isRunning(history, caller, calledAt) && (lastChangeOf(history, caller, calledAt)?.at ?? 0) + window <= calledAt;
+
+/** After a pause in the load, a circuit rightly stays closed until its window has the minimum volume again. */
+function hadVolume(history: History, { windowMs, buckets, minimumVolume }: Settings, call: Call): boolean {
+  const from = call.calledAt - milliseconds(windowMs - windowMs / buckets);
+  const recent = callsBetween(history, call.caller, call.instance).filter(
+    ({ outcome, returnedAt }) => outcome !== 'bad' && returnedAt > from && returnedAt < call.calledAt,
+  );
+  return recent.length >= minimumVolume;
+}
 
 /**
  * An open circuit rejects without delay. A rejection must be faster than a successful call. Each rejection is compared
