@@ -178,6 +178,8 @@ const falsePositives = definePattern({
         ...scenario,
         nodes: 2,
         rate: 10,
+        // Nearly all calls fall into the outage.
+        leastSuccess: 0,
         duration: seconds(12),
         faults: [
           { ...degradation({ latencyMs: 0 }), lasts: seconds(8.5) },

@@ -124,7 +124,9 @@ export const protection: Checker = rates({
         const end = Math.min(until, restartsOf(history, instance).find((at) => at > from) ?? until);
         const during = calls
           .filter((call) => call.instance === instance && call.outcome !== 'bad')
-          .filter((call) => call.calledAt >= begin && call.calledAt <= until && hadVolume(history, settings, call));
+          .filter((call) => call.calledAt >= begin && call.calledAt <= end)
+          .filter((call) => hasFullWindow(history, call, milliseconds(settings.windowMs) + slack))
+          .filter((call) => hadVolume(history, settings, call));
         if (during.length < settings.minimumVolume || end - begin < milliseconds(settings.resetMs)) continue;
         const reached = during.filter((call) => call.outcome !== 'rejected');
         const what = `${instance} while it was failing, from ${formatDuration(begin)}`;
