@@ -51,7 +51,7 @@ describe('from its own tarball, without any install script', () => {
   });
 
   it('`npx pitchpole run` reproduces patterns and writes their report', () => {
-    expect(inside(installed, 'npx', 'pitchpole', 'run', 'lock', '--seeds', '5')).toMatch(/^3 PASS/m);
+    expect(inside(installed, 'npx', 'pitchpole', 'run', 'lock', '--seeds', '5')).toMatch(/^4 PASS/m);
     const [run] = readdirSync(join(installed, '.pitchpole', 'runs'));
     expect(readdirSync(join(installed, '.pitchpole', 'runs', run as string))).toContain('index.html');
   });
@@ -122,7 +122,7 @@ describe('from its own tarball, without any install script', () => {
     const project = join(installed, 'own');
     mkdirSync(project);
     writeOwnMechanism(project);
-    expect(inside(project, 'npx', 'pitchpole', 'run', 'cell', '--seeds', '5')).toMatch(/^1 PASS/m);
+    expect(inside(project, 'npx', 'pitchpole', 'run', 'cell', '--seeds', '5')).toMatch(/^2 PASS/m);
     // Loads the bundle as a container would, but without a container's settings.
     const bundle = join(installed, 'node_modules/pitchpole/dist/harness/docker/bundle.js');
     const lines = [

@@ -108,6 +108,23 @@ export const networkChecks: Readonly<Partial<Record<Capability, Check>>> = {
     await expectHealthyLink(testbed);
   },
 
+  async redelivery(testbed) {
+    const { cluster, pass } = testbed;
+    const active = await expectInjected(
+      cluster.inject({ kind: 'redelivery', nodes: ['n1'], share: 1, within: 1000 * ms }),
+    );
+    expect((await measureLink(testbed, 'n1', 'n2')).duplicates).toBeGreaterThan(20);
+    // With the sender down, the receiver's next process can only get copies.
+    const sender = await expectInjected(cluster.inject({ kind: 'kill', nodes: ['n1'] }));
+    await heal(await expectInjected(cluster.inject({ kind: 'kill', nodes: ['n2'] })));
+    await pass(200);
+    expect((await inspect(testbed, 'n2')).received.n1?.count).toBeGreaterThan(5);
+    await heal(active);
+    await heal(sender);
+    await pass(100);
+    await expectHealthyLink(testbed);
+  },
+
   async reordering(testbed) {
     const active = await expectInjected(
       testbed.cluster.inject({ kind: 'reordering', nodes: ['n1'], share: 0.3, by: 50 * ms }),

@@ -39,6 +39,20 @@ test('detects a lease that matches no waiting request', () => {
   expect(second(gaveUp(10, 40)).valid).toBe('valid');
 });
 
+test('allows a second lease for one request only if it was delivered again after a restart', () => {
+  const twice = (startedAt: number, nemesis: string) =>
+    waiting.check(
+      historyOf({
+        events: [event('l1', 'started', startedAt), granted(1, 5), granted(2, 900)].sort((a, b) => a.at - b.at),
+        operations: [asks(1, 2, 6)],
+        faults: [fault(nemesis, ['h1'], 0, 1000)],
+      }),
+    );
+  expect(twice(100, 'redeliver').valid).toBe('valid');
+  expect(names(twice(0, 'redeliver'))).toEqual(['granted-to-nobody']);
+  expect(names(twice(100, 'duplicate'))).toEqual(['granted-to-nobody']);
+});
+
 test('is skipped if no lease was granted', () => {
   expect(waiting.check(historyOf({ events: [event('l1', 'started', 0)] })).abstained).toBe(true);
 });

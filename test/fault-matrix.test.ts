@@ -1,0 +1,115 @@
+/** The generated fault matrix: what it injects, what it leaves out, what it finds and what it reports. */
+import { describe, expect, test } from 'vitest';
+import { rulesOf } from '../harness/core/faults/fault-plan.ts';
+import { mergeFaultCoverage } from '../harness/core/matrix/fault-coverage.ts';
+import { patternsOf } from '../harness/core/matrix/fault-matrix.ts';
+import { type FaultModel, matrixFaultOf, validateFaultModel } from '../harness/core/matrix/fault-model.ts';
+import type { FaultPair } from '../harness/core/model/finding.ts';
+import type { FailurePattern, Target } from '../harness/core/model/target.ts';
+import { flawsOf } from '../harness/run/run-config.ts';
+import { suite } from '../harness/suite/suite.fixture.ts';
+import type { SuiteOptions } from '../harness/suite/suite.ts';
+import { nemeses } from '../nemeses/index.ts';
+import { untestedLine } from '../reports/fault-coverage.ts';
+import { fanOutNode } from '../targets/mechanisms/fan-out/fan-out.ts';
+import { fanOut } from '../targets/mechanisms/fan-out/patterns.ts';
+import { queries } from '../targets/mechanisms/fan-out/workloads/queries.ts';
+
+const [partialResults] = fanOut.patterns;
+/** Its only scenario kills a worker. */
+const small: Target = {
+  ...fanOut,
+  patterns: [
+    {
+      ...partialResults,
+      flaws: [],
+      controls: partialResults.controls.filter(({ name }) => name === 'one-worker-less'),
+    },
+  ],
+};
+const { faultModel: _, ...withoutModel } = small;
+
+const matrixOf = (target: Target) => patternsOf(target).at(-1) as FailurePattern;
+
+const faultsIn = (target: Target, role: string) => {
+  const rules = flawsOf(matrixOf(target)).flatMap(({ scenario }) => scenario.faults.flatMap(rulesOf));
+  const aimed = rules.filter(({ options }) => (options?.role ?? options?.node ?? role) === role);
+  return [...new Set(aimed.map(matrixFaultOf))].sort();
+};
+
+const run = (target: Target, options: Partial<SuiteOptions> = {}, brief = false) =>
+  suite([], {
+    patterns: patternsOf(target).map((pattern) => ({ target, pattern, brief })),
+    registry: { targets: { [target.name]: target }, workloads: { queries }, nemeses },
+    seeds: 1,
+    ...options,
+  });
+
+describe('the fault model', () => {
+  test('without one, only the kinds of fault that the scenarios inject are generated, at every role', () => {
+    expect(faultsIn(withoutModel, 'coordinator')).toEqual(['disk-slow', 'kill', 'slow']);
+  });
+
+  test('an exclusion applies only to its role', () => {
+    const excludes = [{ faults: ['clock', 'redeliver'], role: 'worker', because: 'a test' }] as const;
+    const target = { ...small, faultModel: { excludes } };
+    const missing = faultsIn(target, 'coordinator').filter((fault) => !faultsIn(target, 'worker').includes(fault));
+    expect(missing).toEqual(['clock', 'redeliver']);
+  });
+
+  test.each([
+    [{}, 'has no list `excludes`'],
+    [{ excludes: [{ faults: ['kil'], because: 'a test' }] }, 'names the unknown fault `kil`'],
+    [{ excludes: [{ faults: ['kill'], role: 'boss', because: 'a test' }] }, 'names the unknown role `boss`'],
+    [{ excludes: [{ faults: ['kill'] }] }, 'excludes kill without a reason'],
+  ])('%j is refused', (faultModel, message) => {
+    expect(() => validateFaultModel({ ...small, faultModel: faultModel as FaultModel })).toThrow(message);
+  });
+});
+
+test('finds request IDs that start at zero after a restart, which no scenario of the target does', async () => {
+  const target: Target = {
+    ...small,
+    node: (environment, variant) =>
+      fanOutNode({ ...environment, random: { ...environment.random, int: (min) => min } }, variant),
+  };
+  const { findings } = await run(target, { seeds: 6 });
+  expect(findings.map(({ pattern, status }) => [pattern.id, status])).toEqual([
+    ['fan-out/partial-results', 'reproduced'],
+    ['fan-out/fault-matrix', 'regressed'],
+  ]);
+});
+
+test('the default run takes one control, which rotates with the base seed', async () => {
+  const namesAt = async (baseSeed: number) =>
+    (await run(small, { baseSeed }, true)).findings.at(-1)?.flaws.map(({ flaw }) => flaw.name);
+  expect([await namesAt(3), await namesAt(4)]).toEqual([['at-coordinator'], ['at-worker']]);
+});
+
+describe('coverage', () => {
+  test('one seed tests every pair that is not excluded', async () => {
+    const excludes = [{ faults: ['clock'], role: 'worker', because: 'a test' }] as const;
+    const { faultCoverage = [] } = await run({ ...small, faultModel: { excludes } });
+    expect(faultCoverage.flatMap(({ pairs }) => pairs.filter(({ status }) => status !== 'tested'))).toEqual([
+      { role: 'worker', fault: 'clock', status: 'excluded', because: 'a test' },
+    ]);
+    expect(untestedLine(faultCoverage)).toBeUndefined();
+  });
+
+  test('the terminal names the pairs that no run injected', async () => {
+    const { faultCoverage = [] } = await run(withoutModel);
+    expect(untestedLine(faultCoverage)).toContain(
+      '6 of 20 pairs of role and fault were tested; not tested: coordinator (power, pause, partition,',
+    );
+  });
+
+  test('a pair is tested if any shard tested it', () => {
+    const shard = (...statuses: FaultPair['status'][]) => ({
+      target: 'fan-out',
+      pairs: statuses.map((status, index): FaultPair => ({ role: `role-${index}`, fault: 'kill', status })),
+    });
+    expect(
+      mergeFaultCoverage([shard('tested', 'untested', 'untested'), shard('untested', 'tested', 'untested')]),
+    ).toEqual([shard('tested', 'tested', 'untested')]);
+  });
+});
