@@ -6,9 +6,9 @@
  * the remaining nodes, so that both run for the same term without knowing of each other. If no leader can be found, it
  * uses random shapes of `partition`, alternating between short and long ones.
  *
- * Between partitions, at most every 6 s, it briefly drops only the packets that the leader sends. Requests then take effect
- * but their replies are lost, which exposes retries that are applied twice. Without a leader it does this to a random node, in
- * one direction after the other.
+ * Between partitions, short one-way cuts drop the packets that the leader sends. Requests then take effect but their replies
+ * are lost, which exposes retries that are applied twice. Without a leader it cuts a random node, in one direction after the
+ * other.
  *
  * To expose stale reads, the old leader must be asked after the new one has accepted writes. Every fourth isolation therefore
  * lasts until blocked clients have timed out, and during the next one, clients pause until the election is over.
@@ -66,6 +66,7 @@ async function partitionRepeatedly(
   const { cluster, load, over } = context;
   await finishFirstReplyLoss();
   let lastReplyLoss = cluster.now();
+  let extraReplyLosses = 0;
   let election: Nanos | undefined;
   let misses = 0;
   let isolations = 0;
@@ -73,7 +74,8 @@ async function partitionRepeatedly(
     // Only a cluster that has had a leader is worth the long wait.
     const leader = await findLeader(context, nodes, isolations === 0 && misses > 0 ? 2 : misses);
     if (over()) return;
-    if (cluster.now() - lastReplyLoss >= replyLossInterval) {
+    if (extraReplyLosses > 0 || cluster.now() - lastReplyLoss >= replyLossInterval) {
+      extraReplyLosses--;
       const finish = await startReplyLoss(context, nodes, leader);
       await finish();
       lastReplyLoss = cluster.now();
@@ -93,10 +95,15 @@ async function partitionRepeatedly(
       const next = await waitForLeader(context, since, limit, leader);
       // Keep the minimum. The packet delay is derived from it and lengthens elections, which would feed back.
       if (next !== undefined) election = Math.min(election ?? Infinity, cluster.now() - since);
+      // A leader that is never replaced has no elections to get wrong, but the other nodes retry their requests.
+      if (election === undefined) extraReplyLosses = 3;
       // Let both sides accept as many requests as possible, although one side cannot commit them.
       await slowdown?.heal();
       await pause?.heal();
-      if (turn === 0) await sleepUnlessOver(context, since + clientTimeout + 300 * ms - cluster.now(), pollInterval);
+      const untilTimeouts = turn === 0 ? since + clientTimeout + 300 * ms - cluster.now() : 0;
+      // Slow elections leave time for few isolations, so each must give the clients more attempts.
+      const overlap = turn < 2 ? Math.min((election ?? 0) / 2, 1200 * ms) : 0;
+      await sleepUnlessOver(context, Math.max(untilTimeouts, Math.round(overlap)), pollInterval);
       await sleep(context, 300, 900);
     }
     for (const active of [...faults].reverse()) await active.heal();
