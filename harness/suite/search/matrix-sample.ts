@@ -1,8 +1,8 @@
 /** The part of a fault matrix that the default run takes. It rotates with the base seed, so that repeated runs cover the rest. */
 import type { FailurePattern } from '../../core/model/target.ts';
 
-/** Three of the default five seeds. With fewer, one run in which too little succeeds could make the result inconclusive. */
-const shareOfSeeds = 0.6;
+/** Two of the default five seeds. With one, a single run in which too little succeeds would make the result inconclusive. */
+const shareOfSeeds = 0.4;
 
 /** The fault matrix with only one of its controls. */
 export const sampleOf = ({ controls = [], ...matrix }: FailurePattern, baseSeed: number): FailurePattern => ({

@@ -125,6 +125,17 @@ describe('protection', () => {
     expect(names(protection.check(historyOf({ operations, faults: degraded })))).toEqual(['unprotected']);
   });
 
+  test('is not required after a restart has ended the degradation', () => {
+    const operations = calls(200, 1000, 25);
+    const events = [event('d1', 'started', 1500)];
+    expect(names(protection.check(historyOf({ operations, events, faults: degraded })))).toEqual([]);
+  });
+
+  test('is not required below the minimum volume', () => {
+    const operations = calls(25, 3300, 100, { outcome: 'error' });
+    expect(names(protection.check(historyOf({ operations, faults: degraded })))).toEqual([]);
+  });
+
   test('passes if only a few trial calls reach it', () => {
     const operations = [
       ...calls(80, 1000, 20, { outcome: 'error' }),
