@@ -235,6 +235,7 @@ export {
   type leastServed,
   limit,
   loadLibrary,
+  type BackgroundWork,
   type Membership,
   type Mend,
   type Message,

@@ -26,6 +26,7 @@ export type {
 export { readSettings } from '../harness/core/model/settings.ts';
 export type {
   Invariants,
+  BackgroundWork,
   Membership,
   Reply,
   Violation,

@@ -23,7 +23,7 @@ export const breaches = ({ name, anomaly, what, cases }: BreachesOptions): Check
   name,
   check(history) {
     const all = cases(history);
-    if (all.length === 0) return abstained(name, `skipped: there were no ${what}`);
+    if (all.length === 0) return abstained(name, `skipped: there were no ${what}`, [anomaly]);
     const anomalies = all.flatMap(({ at, operations = [], breach }): Anomaly[] =>
       breach === undefined ? [] : [{ name: anomaly, because: breach, operations, at }],
     );

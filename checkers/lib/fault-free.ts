@@ -53,7 +53,9 @@ export const faultFreeChecker = (
         slices: slicesOf(requirement.samples(history).filter(isFaultFree)),
       }));
       if (sampled.every(({ slices }) => slices.length < minBadSlices)) {
-        return abstained(name, `skipped: less than ${formatDuration(minBadSlices * sliceLength)} without faults`);
+        const why = `skipped: less than ${formatDuration(minBadSlices * sliceLength)} without faults`;
+        const anomalies = requirements.map(({ anomaly }) => anomaly);
+        return abstained(name, why, anomalies);
       }
       const anomalies = sampled.flatMap(({ requirement, slices }) => persistentProblem(slices, requirement));
       const [first] = anomalies;

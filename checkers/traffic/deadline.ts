@@ -38,7 +38,7 @@ export const deadline = ({ withinMs, slackMs = 200 }: DeadlineOptions): Checker 
       ({ calledAt, returnedAt = endedAt }) =>
         calledAt >= readyAt && !isDisturbed(history, { from: calledAt, to: returnedAt }, otherFaults),
     );
-    if (calls.length === 0) return abstained(name, 'skipped: every call overlapped another fault');
+    if (calls.length === 0) return abstained(name, 'skipped: every call overlapped another fault', ['late-answer']);
     const late = calls.filter(
       ({ calledAt, returnedAt = endedAt }) => returnedAt - calledAt > milliseconds(withinMs + slackMs),
     );

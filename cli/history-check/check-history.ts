@@ -15,7 +15,7 @@ import { HarnessError } from '../../harness/core/util/errors.ts';
 import type { Format } from '../../harness/histories/formats/detect.ts';
 import type { Bytes } from '../../harness/histories/formats/large-file.ts';
 import { flawsOf, scenarioOf } from '../../harness/run/run-config.ts';
-import { servingVerdicts } from '../../harness/run/vacuity.ts';
+import { servingVerdicts } from '../../harness/run/vacuity/vacuity.ts';
 import type { Registry } from '../registry.ts';
 import { modelsOf } from './guess-model.ts';
 import { checkModel, type ModelResult, modelNames } from './levels.ts';

@@ -7,17 +7,15 @@
 
 import type { Nemesis } from '../core/faults/cluster.ts';
 import type { Generator } from '../core/generators/generator.ts';
-import { nothing } from '../core/generators/generators.ts';
 import type { Recorder } from '../core/history/history.ts';
-import { formatDuration } from '../core/measure/format.ts';
-import { responsivenessOf } from '../core/measure/outcomes.ts';
 import type { Client, Connection } from '../core/model/target.ts';
 import type { History, Nanos, NodeId, ScheduledFault } from '../core/model/types.ts';
 import type { World } from '../core/model/world.ts';
 import { defined } from '../core/util/defined.ts';
 import type { Random } from '../core/util/random.ts';
-import { type ClientPool, createClientPool } from './client-pool.ts';
+import { createClientPool } from './client-pool.ts';
 import { createFaultInjector, type FaultInjector } from './fault-injector.ts';
+import { runFinalReads } from './final-reads.ts';
 import { createLoad, type LoadShape } from './load.ts';
 import { quorumCore } from './quorum-core.ts';
 import type { StoppedLoad } from './recovery/final-check.ts';
@@ -30,6 +28,8 @@ export interface Interpreted {
   readonly interrupted: boolean;
   /** When the load was stopped early because a violation was found. */
   readonly stoppedAt?: Nanos;
+  /** The generator ran out of operations before the load ended. */
+  readonly isExhausted?: boolean;
 }
 
 export interface InterpreterOptions {
@@ -66,12 +66,6 @@ export interface InterpreterOptions {
   readonly signal?: AbortSignal;
 }
 
-/** The final reads are cut off after this time, so that an unresponsive target cannot block the run. */
-const finalReadsLimit: Nanos = 60_000_000_000;
-/** They are extended in steps of this length for as long as each step has a success. */
-const finalReadsExtension: Nanos = 10_000_000_000;
-/** How long a run of programs waits for open operations at its end. It exceeds the timeouts of Maelstrom's clients. */
-const drainLimit: Nanos = 10_000_000_000;
 const pollInterval: Nanos = 50_000_000;
 
 /** The fault number of the liveness phase. Scheduled faults have non-negative numbers. */
@@ -79,7 +73,7 @@ const livenessFault = -1;
 const livenessHealDelay: Nanos = 1_000_000;
 
 /** Schedules an action, unless the run has finished by then. */
-type Scheduler = (time: Nanos, action: () => void) => void;
+export type Scheduler = (time: Nanos, action: () => void) => void;
 
 /** @throws any error from a generator, a nemesis or a client, after all faults have been healed */
 export async function interpret(options: InterpreterOptions): Promise<Interpreted> {
@@ -90,6 +84,8 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
   let phase: 'main' | 'liveness' | 'healing' | 'final' = 'main';
   let finished = false;
   let interrupted = false;
+  let isExhausted = false;
+  let hasGivenUp = false;
   let stoppedAt: Nanos | undefined;
   let failure: { readonly error: unknown } | undefined;
 
@@ -97,16 +93,7 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
     failure ??= { error };
     interrupt();
   };
-  // Outside the simulator an action runs in a timer callback, where an exception would be uncaught.
-  const at: Scheduler = (time, action) =>
-    world.at(time, () => {
-      if (finished) return;
-      try {
-        action();
-      } catch (error) {
-        failed(error);
-      }
-    });
+  const at = createScheduler(world, () => finished, failed);
 
   const { clientNodes = cluster.nodes, failover = false, recoverWithin, schedule, duration, liveness } = options;
   const pool = createClientPool({ world, recorder, concurrency, clientNodes, failover, random, open, failed });
@@ -162,12 +149,7 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
     if (phase === 'main' && liveness === undefined) endLoad();
     if (phase !== 'main' || liveness === undefined) return;
     phase = 'liveness';
-    faultInjector.inject(
-      { nemesis: quorumCore.name, options: {}, at: duration, lasts: liveness.within },
-      livenessFault,
-    );
-    // Heal the other faults only after this one is in place, so that a node that must stay down is not restarted.
-    at(world.now() + livenessHealDelay, () => faultInjector.endOthers(livenessFault));
+    keepOnlyQuorum(faultInjector, { at: duration, lasts: liveness.within }, (delay, action) => at(world.now() + delay, action));
     at(world.now() + liveness.within, endLoad);
   };
   if (recoverWithin === undefined) {
@@ -177,6 +159,8 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
     const sequence = { cluster, clientNodes, recoverWithin, schedule, duration, random, isOver, soFar: recorder.soFar };
     playInSequence({ ...sequence, injector: faultInjector }).then(
       (problem) => {
+        // In real time, a system that has just used up `recoverWithin` is not given it a second time.
+        hasGivenUp = problem !== undefined && world.kind !== 'sim';
         if (problem !== undefined) doubts.push(problem);
         at(world.now(), problem === undefined ? endMainPhase : endLoad);
       },
@@ -184,9 +168,12 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
     );
   }
   // Faults without a load test little, so the load is extended only while its generator has operations.
-  const onExhausted = (): void => at(Math.max(world.now(), start + duration), endMainPhase);
+  const onExhausted = (): void => {
+    isExhausted = true;
+    if (recoverWithin !== undefined) at(Math.max(world.now(), start + duration), endMainPhase);
+  };
   const startLoad = (): void => {
-    if (isLoadRunning()) pool.play(options.generator, 'main', recoverWithin === undefined ? undefined : onExhausted);
+    if (isLoadRunning()) pool.play(options.generator, 'main', onExhausted);
   };
   // The clients of simulated programs have a network only inside an action.
   if (cluster.simulatesPrograms) at(start, startLoad);
@@ -197,8 +184,8 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
     await world.run(() => finished);
     const saturation = pool.saturation();
     if (saturation !== undefined) doubts.push(saturation);
-    if (!interrupted && stoppedAt === undefined && failure === undefined) {
-      await options.afterFinalReads?.({ resume: () => pool.resume(), isAborted: () => interrupted });
+    if (!interrupted && !hasGivenUp && stoppedAt === undefined && failure === undefined) {
+      await options.afterFinalReads?.({ pool, isAborted: () => interrupted });
     }
   } finally {
     signal?.removeEventListener('abort', abort);
@@ -207,8 +194,29 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
   }
   if (failure !== undefined) throw failure.error;
   const history = recorder.end(world.now());
-  return { history, inconclusiveReasons: [...faultInjector.doubts, ...doubts], interrupted, ...defined({ stoppedAt }) };
+  const inconclusiveReasons = [...faultInjector.doubts, ...doubts];
+  return { history, inconclusiveReasons, interrupted, isExhausted, ...defined({ stoppedAt }) };
 }
+
+/** Replaces all active faults with the one of the liveness phase. */
+function keepOnlyQuorum(injector: FaultInjector, times: Pick<ScheduledFault, 'at' | 'lasts'>, after: Scheduler): void {
+  injector.inject({ nemesis: quorumCore.name, options: {}, ...times }, livenessFault);
+  // Heal the other faults only after this one is in place, so that a node that must stay down is not restarted.
+  after(livenessHealDelay, () => injector.endOthers(livenessFault));
+}
+
+/** Outside the simulator an action runs in a timer callback, where an exception would be uncaught. */
+const createScheduler =
+  (world: World, isFinished: () => boolean, failed: (error: unknown) => void): Scheduler =>
+  (time, action) =>
+    world.at(time, () => {
+      if (isFinished()) return;
+      try {
+        action();
+      } catch (error) {
+        failed(error);
+      }
+    });
 
 function injectOnTime(
   schedule: readonly ScheduledFault[],
@@ -221,40 +229,6 @@ function injectOnTime(
       if (!isOver()) at(fault.at + fault.lasts, injector.inject(fault, fault.stream ?? number).end);
     });
   });
-}
-
-/** Runs the final reads and then calls `finish`, with a reason if they had to be cut off. */
-function runFinalReads(
-  { world, recorder, duration, recoverWithin, final = nothing, finalTimeout = 0 }: InterpreterOptions,
-  pool: ClientPool,
-  at: Scheduler,
-  finish: (inconclusiveReason?: string) => void,
-): void {
-  const start = world.now();
-  let done = false;
-  // A request that a program dropped must end as a timeout. Otherwise it would look like one that the harness cut off.
-  const drain = (deadline: Nanos): void => {
-    const { header, operations } = recorder.soFar();
-    const mustWait = header.world === 'process' && operations.some(({ returnedAt }) => returnedAt === undefined);
-    if (mustWait && world.now() < deadline) at(world.now() + pollInterval, () => drain(deadline));
-    else finish();
-  };
-  const limit = finalReadsLimit + finalTimeout;
-  // Reading back what the load wrote takes at most about as long as the load, once per node.
-  const hardLimit = limit + world.cluster.nodes.length * (recoverWithin === undefined ? duration : start);
-  const cutOff = (): void => {
-    if (done) return;
-    const now = world.now();
-    const isProgressing = now - responsivenessOf(recorder.soFar().operations).lastSuccessAt < finalReadsExtension;
-    if (isProgressing && now - start < hardLimit) at(now + finalReadsExtension, cutOff);
-    else finish(`the final reads did not finish within ${formatDuration(now - start)}`);
-  };
-  pool.abandon();
-  pool.play(final, 'final', () => {
-    done = true;
-    drain(world.now() + drainLimit);
-  });
-  if (!done) at(start + limit, cutOff);
 }
 
 /** Samples every node's state at an interval. A node that has not responded yet is skipped, and does not delay the others. */

@@ -28,7 +28,8 @@ import { createSaboteur } from './sabotage.ts';
 import { playScript } from './script.ts';
 import { drive } from './sequence/drive.ts';
 import { refuseUninstalled } from './uninstalled.ts';
-import { refuseUnreachable, servingVerdicts, vacuityOf, whyNoFault, withCoverage } from './vacuity.ts';
+import { refuseUnreachable, servingVerdicts, vacuityOf, whyNoFault, withCoverage } from './vacuity/vacuity.ts';
+import { whyTooLittle } from './vacuity/too-little.ts';
 import { drawVaried } from './varied.ts';
 
 export type { RunConfig, WorldFactory };
@@ -105,6 +106,7 @@ async function execute(config: RunConfig): Promise<FullRunResult> {
       inconclusiveReasons: doubts,
       interrupted,
       stoppedAt,
+      isExhausted = false,
     } = await (config.driver === undefined ? interpret : drive.bind(undefined, config.driver))({
       world,
       recorder,
@@ -137,8 +139,10 @@ async function execute(config: RunConfig): Promise<FullRunResult> {
     const checked = checkHistory(history, checkers, config);
     const problems = [...doubts, ...crashesOf(history), ...cleanupErrors];
     const { noFault, gaps } = untestedIn(history, config, clientNodes);
-    const vacuous = problems.length + gaps.length === 0 ? vacuityOf(checked.verdicts, noFault) : undefined;
-    const warnings = [...problems, ...gaps, ...(noFault === undefined ? [] : [noFault])];
+    const endedEarly = interrupted || stoppedAt !== undefined;
+    const tooLittle = noFault ?? (endedEarly ? undefined : whyTooLittle(config, { history, ...checked, isExhausted }));
+    const vacuous = problems.length + gaps.length === 0 ? vacuityOf(checked.verdicts, tooLittle) : undefined;
+    const warnings = [...problems, ...gaps, ...(tooLittle === undefined ? [] : [tooLittle])];
     return {
       seed,
       variant: settings,

@@ -42,6 +42,12 @@ export const swarm = (...plans: readonly FaultPlanInput[]): FaultPlan => resolve
 export const nemesesOf = (plan: FaultPlan): string[] =>
   [...new Set(rulesOf(plan).map(({ nemesis }) => nemesis))].sort();
 
+/** Returns the nemeses that a plan uses on every seed, if the run is long enough. */
+export function certainNemesesOf(plan: FaultPlan): string[] {
+  if ('mix' in plan || 'swarm' in plan || ('times' in plan && plan.times === 0)) return [];
+  return 'nemesis' in plan ? [plan.nemesis] : childrenOf(plan).flatMap(certainNemesesOf);
+}
+
 /** Returns all single faults in a plan. */
 export const rulesOf = (plan: FaultPlan): FaultRule[] =>
   'nemesis' in plan ? [plan] : childrenOf(plan).flatMap(rulesOf);

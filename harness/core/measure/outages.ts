@@ -1,6 +1,6 @@
 /** Finds periods in which no operation succeeded although no fault was active. */
 import type { History, Nanos, Operation } from '../model/types.ts';
-import { responsivenessOf, succeeded } from './outcomes.ts';
+import { hasErrorKind, responsivenessOf, succeeded } from './outcomes.ts';
 import { endOfLoad, firstFaultAt, lastHealAt } from './phases.ts';
 
 export interface Outage {
@@ -38,6 +38,18 @@ export function baselineOutage(history: History, load: readonly Operation[]): Ou
   if (!permanent && until - first.calledAt < (deadInSimulator ? simulatedStartupTime : startupTime)) return undefined;
   return { operations, from: first.calledAt, until, permanent, hadSucceeded };
 }
+
+/**
+ * Whether a growing queue explains the outage: the operations timed out, and one of the last successes had already
+ * waited most of that time. A system that hangs answers promptly until it stops.
+ */
+export function isOverload({ operations, from }: Outage, load: readonly Operation[]): boolean {
+  const timeout = operations.find(({ completion }) => hasErrorKind(completion, 'timeout'));
+  const lastSuccesses = load.filter((operation) => operation.calledAt <= from && succeeded(operation)).slice(-3);
+  return timeout !== undefined && lastSuccesses.some((success) => latencyOf(success) > latencyOf(timeout) / 2);
+}
+
+const latencyOf = ({ calledAt, returnedAt = calledAt }: Operation): Nanos => returnedAt - calledAt;
 
 /** The operations that failed after the last heal, if the system never recovered. Empty if it did. */
 export function failuresAtEnd(history: History): readonly Operation[] {

@@ -13,7 +13,7 @@ import { type Anomaly, type Checker, invalid, unknown, type Verdict, valid } fro
 import { rejectedCasCount } from './compare-and-set.ts';
 import { formatCount, formatDuration, percent } from './format.ts';
 import { isRecoveryLimitFirm, recoveryAnomalies } from './no-recovery.ts';
-import { baselineOutage, failuresAtEnd, type Outage } from './outages.ts';
+import { baselineOutage, failuresAtEnd, isOverload, type Outage } from './outages.ts';
 import { hasErrorKind, isUnsupported, succeeded } from './outcomes.ts';
 import { loadOperations } from './phases.ts';
 
@@ -51,6 +51,11 @@ function check(history: History, { least = 0.05, ownSockets = false }: ServingOp
   const inconclusive = (reason: string): Verdict => unknown(name, reason, details);
 
   const outage = baselineOutage(history, load);
+  if (outage !== undefined && isOverload(outage, load)) {
+    return inconclusive(
+      `${counts}, and the latency grew until all of them timed out, before any fault: the load is more than the system can serve, so lower --rate or --concurrency`,
+    );
+  }
   if (outage?.operations.every((operation) => isTargetError(operation, ownSockets))) {
     const anomaly = anomalyOf(outage);
     return invalid(name, [anomaly], `${counts}. ${anomaly.because}`, details);

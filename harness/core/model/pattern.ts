@@ -72,7 +72,8 @@ export interface Scenario {
   /**
    * Makes each fault wait until the system has recovered from the last one: all nodes are ready, and clients succeed again. The
    * load is extended by these waits. If recovery takes longer than this, the load ends and the run is inconclusive. With 0,
-   * faults keep to their planned times. Default: 60 s for `defineService`, otherwise 0.
+   * faults keep to their planned times. It is also the limit for everything to work again after the last heal: an action that
+   * still fails then is a `no-recovery` failure. Default: 60 s for `defineService`, otherwise 0.
    *
    * @example scenario: { recoverWithin: '3m' }
    */
@@ -89,7 +90,7 @@ export interface Scenario {
   readonly checkCoverage?: boolean;
   /**
    * The minimum share of operations that must succeed for a run to pass. Use 0 to test a system whose job is to reject
-   * requests, such as a rate limiter. Default: 0.05.
+   * requests, such as a rate limiter. That also turns off the recovery check. Default: 0.05.
    */
   readonly leastSuccess?: number;
   /** Checkers in addition to the workload's own. */

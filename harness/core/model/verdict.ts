@@ -72,6 +72,8 @@ export interface Verdict {
   readonly details?: Json;
   /** The check was skipped for the reason in `summary`. The other checkers decide the run's result. */
   readonly abstained?: true;
+  /** If it was skipped for lack of data: the anomalies that it could not look for. */
+  readonly unchecked?: readonly string[];
   /** The summary is a measurement and is printed with every result. */
   readonly measured?: true;
   /** The stages of a failure that develops in steps. The report draws them. */
@@ -136,8 +138,17 @@ export const unknown = (checker: string, summary: string, details?: Json): Verdi
 export const invalid = (checker: string, anomalies: readonly Anomaly[], summary: string, details?: Json): Verdict =>
   verdict(checker, 'invalid', anomalies, summary, details);
 
-/** The verdict of a checker that does not apply to this run. `why` gives the reason, such as `no faults`. */
-export const abstained = (checker: string, why: string): Verdict => ({ ...valid(checker, why), abstained: true });
+/**
+ * The verdict of a checker that does not apply to this run. `why` gives the reason, such as `no faults`.
+ *
+ * If the run had too little data, name the checker's anomalies in `unchecked`. A run that was shortened, with `--duration`
+ * for example, is then inconclusive if it was meant to find them.
+ */
+export const abstained = (checker: string, why: string, unchecked?: readonly string[]): Verdict => ({
+  ...valid(checker, why),
+  abstained: true,
+  ...defined({ unchecked }),
+});
 
 /** Marks a verdict as a measurement, so that its summary is printed with every result. */
 export const measured = (verdict: Verdict): Verdict => ({ ...verdict, measured: true });

@@ -65,26 +65,34 @@ export function expectedWork(
   members: readonly NodeId[],
   backgroundWork: readonly BackgroundWork[],
 ): ExpectedWork[] {
-  const healAt = lastHealAt(history);
-  const healed = history.observations.filter(({ at }) => at >= healAt);
+  const healed = observationsSinceHeal(history);
   return backgroundWork.flatMap((work) => {
     const workers = members.filter((node) =>
       history.observations.some((observation) => observation.node === node && (work.progress(observation) ?? 0) > 0),
     );
     const groups = work.anyNode === true && workers.length > 0 ? [members] : workers.map((node) => [node]);
-    return groups.map((nodes) => ({ work, nodes })).filter((expected) => !hasAdvanced(expected, healed));
+    return groups.map((nodes) => ({ work, nodes })).filter((expected) => !hasResumed(expected, healed));
   });
 }
 
-/** Whether the progress grew between two successive observations of a node. A restart may reset it. */
-export function hasAdvanced({ work, nodes }: ExpectedWork, observations: readonly Observation[]): boolean {
+/** A timer that is set at the start of a process and never again still fires once. */
+const minAdvances = 2;
+
+/** Whether the progress grew repeatedly between successive observations of a node. A restart may reset it. */
+export function hasResumed({ work, nodes }: ExpectedWork, observations: readonly Observation[]): boolean {
   const previous = new Map<NodeId, number>();
-  return observations.some((observation) => {
-    if (!nodes.includes(observation.node)) return false;
+  let advances = 0;
+  for (const observation of observations) {
+    if (!nodes.includes(observation.node)) continue;
     // A counter does not exist until it is first incremented.
     const progress = work.progress(observation) ?? 0;
-    const before = previous.get(observation.node) ?? progress;
+    if (progress > (previous.get(observation.node) ?? progress)) advances++;
     previous.set(observation.node, progress);
-    return progress > before;
-  });
+  }
+  return advances >= minAdvances;
+}
+
+export function observationsSinceHeal(history: History): Observation[] {
+  const healAt = lastHealAt(history);
+  return history.observations.filter(({ at }) => at >= healAt);
 }

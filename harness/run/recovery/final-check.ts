@@ -11,20 +11,22 @@ import type { BackgroundWork } from '../../core/model/target.ts';
 import type { History, Nanos, NodeId, Observation, Operation } from '../../core/model/types.ts';
 import { type NoRecovery, noRecoveryNote } from '../../core/model/types.ts';
 import type { World } from '../../core/model/world.ts';
+import type { ClientPool } from '../client-pool.ts';
 import type { RunConfig } from '../run-config.ts';
 import {
   type ExpectedAction,
   type ExpectedWork,
   expectedActions,
   expectedWork,
-  hasAdvanced,
+  hasResumed,
   isAnswered,
+  observationsSinceHeal,
 } from './expectations.ts';
 import type { SealableRecorder } from './sealable-recorder.ts';
 
 /** The run's load, which ended before the final reads. */
 export interface StoppedLoad {
-  resume(): void;
+  readonly pool: Pick<ClientPool, 'resume' | 'control'>;
   /** Whether the run was interrupted, or a client or the generator threw. */
   isAborted(): boolean;
 }
@@ -43,7 +45,9 @@ const patience: Nanos = 1_000_000_000;
 /** An action that the whole load sent less often is not worth that wait. */
 const minSent = 5;
 /** Failures in a row count only if a healthy system is less likely than this to produce them. */
-const significance = 1e-6;
+const significance = 1e-3;
+/** After a third of the limit the load slows down to this, so that a system that is merely overloaded can catch up. */
+const gentlePace = 0.2;
 
 /** Whether a run ends with the check. */
 export function checksRecovery({ scenario, script, world, variant, flaw }: RunConfig): boolean {
@@ -70,19 +74,16 @@ export async function checkRecovery(options: FinalCheckOptions): Promise<void> {
   const operations = options.seal(at);
   const limit = history.header.load?.recoverWithin ?? defaultLimit;
   // The clients of simulated programs have a network only inside an action.
-  world.at(at, load.resume);
+  world.at(at, () => load.pool.resume());
   const missing = await inWorld(world, () => awaitExpected(options, expected, operations, limit));
   if (load.isAborted()) return;
+  // Earlier failures may be those of a system that has recovered since.
   const late = operations.filter(({ calledAt }) => calledAt >= at + limit / 2);
+  // Without successful requests there may be no work to do.
+  const stoppedWork = missing.actions.length === 0 && late.some(isAnswered) ? missing.work : [];
   const failures = [
-    // An action that the generator stopped sending may have recovered since.
-    ...missing.actions
-      .filter((action) => attemptsOf(action, late).length > 0)
-      .flatMap((action) => failureOf(action, operations, limit)),
-    // Without requests there may be no work to do.
-    ...(missing.actions.length > 0 || !late.some(isAnswered) ? [] : missing.work).map(
-      ({ work, nodes }): NoRecovery => ({ work: work.name, nodes, waited: limit }),
-    ),
+    ...missing.actions.flatMap((action) => failureOf(action, { all: operations, late }, limit)),
+    ...stoppedWork.map(({ work, nodes }): NoRecovery => ({ work: work.name, nodes, waited: limit })),
   ];
   for (const data of failures) {
     recorder.event({ at, node: data.nodes[0] as NodeId, kind: 'note', name: noRecoveryNote, data });
@@ -96,26 +97,27 @@ interface Expected {
 
 /** Returns what has not worked within `limit`. */
 async function awaitExpected(
-  { world: { cluster }, load }: FinalCheckOptions,
+  { world, recorder, load }: FinalCheckOptions,
   expected: Expected,
   operations: readonly Operation[],
   limit: Nanos,
 ): Promise<Expected> {
+  const { cluster } = world;
   const start = cluster.now();
   let { actions, work } = expected;
-  let previous: readonly Observation[] = [];
+  const observations = observationsSinceHeal(recorder.soFar());
   while (actions.length + work.length > 0 && cluster.now() - start < limit && !load.isAborted()) {
     // Each poll reads all operations so far, so a long wait polls less often.
     const waited = cluster.now() - start;
     await cluster.sleep(Math.min(limit - waited, Math.max(pollInterval, Math.round(waited / 4))));
+    if (waited < limit / 3 && cluster.now() - start >= limit / 3) world.at(cluster.now(), () => load.pool.control.pace(gentlePace));
     const isPatient = cluster.now() - start < patience;
     actions = actions.filter((action) => {
       const attempts = attemptsOf(action, operations);
       return attempts.length === 0 ? isPatient && action.sent >= minSent : !attempts.some(isAnswered);
     });
-    const current = await observe(cluster, new Set(work.flatMap(({ nodes }) => nodes)));
-    work = work.filter((pending) => !hasAdvanced(pending, [...previous, ...current]));
-    previous = current;
+    observations.push(...(await observe(cluster, new Set(work.flatMap(({ nodes }) => nodes)))));
+    work = work.filter((pending) => !hasResumed(pending, observations));
   }
   return { actions, work };
 }
@@ -131,10 +133,16 @@ async function observe(cluster: World['cluster'], nodes: ReadonlySet<NodeId>): P
 const attemptsOf = ({ action, nodes }: ExpectedAction, operations: readonly Operation[]): Operation[] =>
   operations.filter((operation) => operation.action === action && nodes.includes(operation.node));
 
-function failureOf(expected: ExpectedAction, operations: readonly Operation[], waited: Nanos): NoRecovery[] {
+function failureOf(
+  expected: ExpectedAction,
+  { all, late }: Record<'all' | 'late', readonly Operation[]>,
+  waited: Nanos,
+): NoRecovery[] {
   const { action, nodes, chance } = expected;
-  const attempts = attemptsOf(expected, operations).filter(({ returnedAt }) => returnedAt !== undefined);
-  if ((1 - chance) ** attempts.length > significance) return [];
+  const failedAmong = (operations: readonly Operation[]): Operation[] =>
+    attemptsOf(expected, operations).filter(({ returnedAt }) => returnedAt !== undefined);
+  if ((1 - chance) ** failedAmong(late).length > significance) return [];
+  const attempts = failedAmong(all);
   return [{ action, nodes, waited, attempts: attempts.length, error: commonestError(attempts) }];
 }
 

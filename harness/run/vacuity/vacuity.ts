@@ -3,15 +3,15 @@
  * operations succeeded, or no client reached the target.
  */
 
-import { coverageOf } from '../core/measure/coverage.ts';
-import { formatCount, formatDuration } from '../core/measure/format.ts';
-import { hasErrorKind } from '../core/measure/outcomes.ts';
-import { serving } from '../core/measure/serving.ts';
-import type { Scenario } from '../core/model/target.ts';
-import { coreFault, type History } from '../core/model/types.ts';
-import { measured, valid as passed, together, type Verdict } from '../core/model/verdict.ts';
-import { defined } from '../core/util/defined.ts';
-import { HarnessError } from '../core/util/errors.ts';
+import { coverageOf } from '../../core/measure/coverage.ts';
+import { formatCount, formatDuration } from '../../core/measure/format.ts';
+import { hasErrorKind } from '../../core/measure/outcomes.ts';
+import { serving } from '../../core/measure/serving.ts';
+import type { Scenario } from '../../core/model/target.ts';
+import { coreFault, type History } from '../../core/model/types.ts';
+import { measured, valid as passed, together, type Verdict } from '../../core/model/verdict.ts';
+import { defined } from '../../core/util/defined.ts';
+import { HarnessError } from '../../core/util/errors.ts';
 
 /** Runs the `serving` checker, which applies to every run. A pass says nothing about the target, so it is omitted. */
 export function servingVerdicts(
@@ -32,7 +32,7 @@ export function withCoverage(verdicts: readonly Verdict[], history: History): re
 /**
  * The reason why the run is vacuous, unless a checker found a violation.
  *
- * @param idle the result of `whyNoFault`
+ * @param idle the result of `whyNoFault` or `whyTooLittle`
  */
 export function vacuityOf(verdicts: readonly Verdict[], idle: string | undefined): string | undefined {
   if (together(verdicts) === 'invalid') return undefined;

@@ -1,13 +1,16 @@
 import { describe, expect, test } from 'vitest';
-import { milliseconds, seconds } from '../core/model/define.ts';
-import { type FlawFinding, isMostlyInconclusive, type RunResult } from '../core/model/finding.ts';
-import type { NodeFactory } from '../core/model/node.ts';
-import { flawOf } from '../core/model/target.ts';
-import type { Completion, History } from '../core/model/types.ts';
-import { conclude } from '../suite/results/conclude.ts';
-import { notebook, scenario } from './notebook.fixture.ts';
-import { answering, quiet, run, withClient } from './run.fixture.ts';
-import type { RunConfig } from './run.ts';
+import { milliseconds, seconds } from '../../core/model/define.ts';
+import { type FlawFinding, isMostlyInconclusive, type RunResult } from '../../core/model/finding.ts';
+import type { NodeFactory } from '../../core/model/node.ts';
+import { abstained } from '../../core/model/verdict.ts';
+import { limit } from '../../core/generators/generators.ts';
+import { scriptOf } from '../script.ts';
+import { flawOf, type Scenario, type WorkloadPlan } from '../../core/model/target.ts';
+import type { Completion, History } from '../../core/model/types.ts';
+import { conclude } from '../../suite/results/conclude.ts';
+import { nemeses, notebook, scenario, workloads } from '../notebook.fixture.ts';
+import { answering, quiet, run, withClient } from '../run.fixture.ts';
+import type { RunConfig } from '../run.ts';
 import { refuseUnreachable, servingVerdicts } from './vacuity.ts';
 
 const always = (completion: Completion) => withClient(answering(() => completion));
@@ -67,6 +70,44 @@ describe('a run is vacuous', () => {
   });
 });
 
+describe('a run that tested too little', () => {
+  const flaw = flawOf({ name: 'quiet', about: '', scenario: { ...quiet, duration: seconds(3) } });
+  const brief = { ...quiet, duration: milliseconds(500) };
+
+  test('is inconclusive with a handful of operations, unless they are scripted', async () => {
+    const tiny = { flaw, scenario: { ...quiet, rate: 100, duration: milliseconds(30) } };
+    const { valid, vacuous, history } = await run(tiny);
+    expect([valid, vacuous]).toEqual(['unknown', expect.stringMatching(/^only \d operations ran \(minimum: 30\)/)]);
+    expect((await run({ ...tiny, script: scriptOf(history, milliseconds(30)) })).valid).toBe('valid');
+  });
+
+  test('passes if the generator had no more operations', async () => {
+    const { adds } = workloads;
+    const two = { ...adds, generator: (plan: WorkloadPlan) => limit(2, adds.generator(plan)) };
+    expect((await run({ registries: { workloads: { adds: two }, nemeses } })).valid).toBe('valid');
+  });
+
+  test('is inconclusive if one of its faults never began, unless the plan leaves that to chance', async () => {
+    const early = { nemesis: 'dark', first: milliseconds(200), lasts: milliseconds(50) };
+    const late = { nemesis: 'later', first: seconds(2), lasts: milliseconds(50) };
+    const registries = { workloads, nemeses: { ...nemeses, later: nemeses.dark } };
+    const { vacuous } = await run({ registries, scenario: { ...brief, faults: [early, late] } });
+    expect(vacuous).toBe('the later fault did not begin within 500 ms: increase --duration');
+    expect((await run({ registries, scenario: { ...brief, faults: [early, { swarm: [late] }] } })).valid).toBe('valid');
+  });
+
+  test('is inconclusive if it was shortened and the checker of its flaw had nothing to check', async () => {
+    const checkers = [{ name: 'order', check: () => abstained('order', 'skipped: no waits', ['starvation']) }];
+    const resultOf = (expect: readonly string[], planned: Scenario) =>
+      run({ flaw: { ...flaw, expect, scenario: planned }, scenario: { ...brief, checkers } });
+    const { vacuous } = await resultOf(['starvation'], quiet);
+    expect(vacuous).toBe('the order checker had nothing to check (no waits): increase --duration or --rate');
+    expect((await resultOf([], quiet)).valid).toBe('unknown');
+    expect((await resultOf(['lost-write'], quiet)).valid).toBe('valid');
+    expect((await resultOf(['starvation'], brief)).valid).toBe('valid');
+  });
+});
+
 describe('an unresponsive target', () => {
   test('fails if nothing succeeds before the first fault or in the final reads', async () => {
     const { valid, anomalies, verdicts } = await run({ ...silentAfter(0), scenario });
@@ -93,6 +134,25 @@ describe('an unresponsive target', () => {
       const { vacuous } = await run({ ...silentAfter(300), ...unchecked, scenario: { ...scenario, faults, workload } });
       expect(vacuous).toMatch(/but the last \d+ failed after all faults were healed \(timeout\)/);
     }
+  });
+
+  test('is inconclusive if its queue grew until everything timed out', async () => {
+    const queued: NodeFactory = ({ timers, clock }) => {
+      let freeAt = 0;
+      return {
+        start() {},
+        onMessage() {},
+        inspect: () => null,
+        onRequest(_, reply) {
+          freeAt = Math.max(freeAt, clock.monotonic()) + milliseconds(40);
+          timers.set(`${freeAt}`, freeAt - clock.monotonic(), () => reply({ numbers: [] }));
+        },
+      };
+    };
+    const overloaded = { ...quiet, nodes: 1, concurrency: 40, rate: 60, duration: seconds(4) };
+    const { anomalies, vacuous } = await run({ target: { ...notebook, node: queued }, scenario: overloaded });
+    expect(anomalies).toEqual([]);
+    expect(vacuous).toMatch(/the load is more than the system can serve/);
   });
 
   test('does not fail if a fault was active from the start', async () => {

@@ -1,0 +1,98 @@
+import { describe, expect, test } from 'vitest';
+import { repeat, stagger } from '../../core/generators/generators.ts';
+import { milliseconds, seconds } from '../../core/model/define.ts';
+import type { NodeFactory } from '../../core/model/node.ts';
+import type { BackgroundWork, Workload } from '../../core/model/target.ts';
+import type { Json, NodeId } from '../../core/model/types.ts';
+import { parseHistory } from '../../histories/history-file.ts';
+import { nemeses } from '../../../nemeses/index.ts';
+import { notebook } from '../notebook.fixture.ts';
+import { quiet, run } from '../run.fixture.ts';
+import { servingVerdicts } from '../vacuity/vacuity.ts';
+
+interface Behaviour {
+  /** Whether a node answers. `age` is the time since its restart, and undefined before it. */
+  answers?(node: NodeId, action: Json, age: number | undefined): boolean;
+  /** Whether a node sets its timer again after a restart. */
+  readonly ticksAgain?: boolean;
+  readonly backgroundWork?: readonly BackgroundWork[];
+  readonly leastSuccess?: number;
+}
+
+const adds: Workload = {
+  name: 'adds',
+  about: '',
+  generator: ({ rate }) =>
+    stagger(
+      rate,
+      repeat(({ random }) => ({ action: random.pick(['read', 'add']), input: 0 })),
+    ),
+  checkers: () => [],
+};
+
+/** n2 is down when the load ends, so the history cannot show whether it recovered. */
+function restartN2({ answers = () => true, ticksAgain = true, backgroundWork = [], leastSuccess = 0.05 }: Behaviour) {
+  const started = new Set<NodeId>();
+  const node: NodeFactory = ({ self, clock, timers, metrics }) => {
+    const restartedAt = started.has(self) ? clock.monotonic() : undefined;
+    started.add(self);
+    const tick = (): void => {
+      metrics.add('ticks');
+      if (ticksAgain || restartedAt === undefined) timers.set('tick', milliseconds(400), tick);
+    };
+    return {
+      start: tick,
+      onMessage() {},
+      inspect: () => ({}),
+      onRequest(body, reply) {
+        const age = restartedAt === undefined ? undefined : clock.monotonic() - restartedAt;
+        if (answers(self, (body as { readonly verb: string }).verb, age)) reply(null);
+      },
+    };
+  };
+  const faults = [{ nemesis: 'kill', options: { target: 'n2' }, first: milliseconds(800), lasts: seconds(1) }];
+  return run({
+    target: { ...notebook, node, backgroundWork },
+    scenario: { ...quiet, faults, rate: 50, concurrency: 5, observeEvery: milliseconds(250), leastSuccess },
+    registries: { workloads: { adds }, nemeses },
+    stalls: false,
+  });
+}
+
+const noAddsAfterRestart: Behaviour = { answers: (_, action, age) => action === 'read' || age === undefined };
+
+describe('after the last heal', () => {
+  test('one action that no longer works on one node is a failure, in the stored history too', async () => {
+    const { verdicts, lines } = await restartN2(noAddsAfterRestart);
+    expect(verdicts.flatMap(({ anomalies }) => anomalies)).toMatchObject([
+      { name: 'no-recovery', because: expect.stringMatching(/^No recovery: `add` no longer succeeds on n2 \(timeout\)/) },
+    ]);
+    const { history } = parseHistory(`${lines.join('\n')}\n`, 'history');
+    expect(servingVerdicts(history, false)).toEqual(verdicts);
+    const inRealTime = { ...history, header: { ...history.header, world: 'process' as const } };
+    expect(servingVerdicts(inRealTime, false)).toMatchObject([{ valid: 'unknown' }]);
+  });
+
+  test('a slow recovery passes, and the check leaves no trace in the history or the hash', async () => {
+    const slow: Behaviour = { answers: (_, __, age) => age === undefined || age > seconds(12) };
+    const [checked, unchecked] = [await restartN2(slow), await restartN2({ ...slow, leastSuccess: 0 })];
+    expect(checked).toMatchObject({ valid: 'valid', hash: unchecked.hash, lines: unchecked.lines });
+  });
+
+  test('an action that only one node served may move to another node', async () => {
+    let leader = 'n2';
+    const answers: Behaviour['answers'] = (node, action, age) => {
+      if (age !== undefined) leader = 'n3';
+      return action === 'read' || node === leader;
+    };
+    expect((await restartN2({ answers })).valid).toBe('valid');
+  });
+
+  test('background work must resume on each node, or on one if it may move', async () => {
+    const ticking: BackgroundWork = { name: 'ticking', progress: ({ metrics }) => metrics.ticks };
+    const { verdicts } = await restartN2({ ticksAgain: false, backgroundWork: [ticking] });
+    expect(verdicts[0]?.summary).toContain('No recovery: ticking did not resume on n2.');
+    expect((await restartN2({ backgroundWork: [ticking] })).valid).toBe('valid');
+    expect((await restartN2({ ticksAgain: false, backgroundWork: [{ ...ticking, anyNode: true }] })).valid).toBe('valid');
+  });
+});
