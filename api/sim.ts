@@ -25,8 +25,8 @@ export type {
 } from '../harness/core/model/rules.ts';
 export { readSettings } from '../harness/core/model/settings.ts';
 export type {
-  Invariants,
   BackgroundWork,
+  Invariants,
   Membership,
   Reply,
   Violation,

@@ -149,7 +149,9 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
     if (phase === 'main' && liveness === undefined) endLoad();
     if (phase !== 'main' || liveness === undefined) return;
     phase = 'liveness';
-    keepOnlyQuorum(faultInjector, { at: duration, lasts: liveness.within }, (delay, action) => at(world.now() + delay, action));
+    keepOnlyQuorum(faultInjector, { at: duration, lasts: liveness.within }, (delay, action) =>
+      at(world.now() + delay, action),
+    );
     at(world.now() + liveness.within, endLoad);
   };
   if (recoverWithin === undefined) {

@@ -28,8 +28,8 @@ import { createSaboteur } from './sabotage.ts';
 import { playScript } from './script.ts';
 import { drive } from './sequence/drive.ts';
 import { refuseUninstalled } from './uninstalled.ts';
-import { refuseUnreachable, servingVerdicts, vacuityOf, whyNoFault, withCoverage } from './vacuity/vacuity.ts';
 import { whyTooLittle } from './vacuity/too-little.ts';
+import { refuseUnreachable, servingVerdicts, vacuityOf, whyNoFault, withCoverage } from './vacuity/vacuity.ts';
 import { drawVaried } from './varied.ts';
 
 export type { RunConfig, WorldFactory };

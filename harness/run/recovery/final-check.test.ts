@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
+import { nemeses } from '../../../nemeses/index.ts';
 import { repeat, stagger } from '../../core/generators/generators.ts';
 import { milliseconds, seconds } from '../../core/model/define.ts';
 import type { NodeFactory } from '../../core/model/node.ts';
 import type { BackgroundWork, Workload } from '../../core/model/target.ts';
 import type { Json, NodeId } from '../../core/model/types.ts';
 import { parseHistory } from '../../histories/history-file.ts';
-import { nemeses } from '../../../nemeses/index.ts';
 import { notebook } from '../notebook.fixture.ts';
 import { quiet, run } from '../run.fixture.ts';
 import { servingVerdicts } from '../vacuity/vacuity.ts';
@@ -65,7 +65,10 @@ describe('after the last heal', () => {
   test('one action that no longer works on one node is a failure, in the stored history too', async () => {
     const { verdicts, lines } = await restartN2(noAddsAfterRestart);
     expect(verdicts.flatMap(({ anomalies }) => anomalies)).toMatchObject([
-      { name: 'no-recovery', because: expect.stringMatching(/^No recovery: `add` no longer succeeds on n2 \(timeout\)/) },
+      {
+        name: 'no-recovery',
+        because: expect.stringMatching(/^No recovery: `add` no longer succeeds on n2 \(timeout\)/),
+      },
     ]);
     const { history } = parseHistory(`${lines.join('\n')}\n`, 'history');
     expect(servingVerdicts(history, false)).toEqual(verdicts);
@@ -93,6 +96,8 @@ describe('after the last heal', () => {
     const { verdicts } = await restartN2({ ticksAgain: false, backgroundWork: [ticking] });
     expect(verdicts[0]?.summary).toContain('No recovery: ticking did not resume on n2.');
     expect((await restartN2({ backgroundWork: [ticking] })).valid).toBe('valid');
-    expect((await restartN2({ ticksAgain: false, backgroundWork: [{ ...ticking, anyNode: true }] })).valid).toBe('valid');
+    expect((await restartN2({ ticksAgain: false, backgroundWork: [{ ...ticking, anyNode: true }] })).valid).toBe(
+      'valid',
+    );
   });
 });

@@ -110,7 +110,8 @@ async function awaitExpected(
     // Each poll reads all operations so far, so a long wait polls less often.
     const waited = cluster.now() - start;
     await cluster.sleep(Math.min(limit - waited, Math.max(pollInterval, Math.round(waited / 4))));
-    if (waited < limit / 3 && cluster.now() - start >= limit / 3) world.at(cluster.now(), () => load.pool.control.pace(gentlePace));
+    if (waited < limit / 3 && cluster.now() - start >= limit / 3)
+      world.at(cluster.now(), () => load.pool.control.pace(gentlePace));
     const isPatient = cluster.now() - start < patience;
     actions = actions.filter((action) => {
       const attempts = attemptsOf(action, operations);

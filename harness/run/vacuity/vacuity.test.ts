@@ -1,16 +1,16 @@
 import { describe, expect, test } from 'vitest';
+import { limit } from '../../core/generators/generators.ts';
 import { milliseconds, seconds } from '../../core/model/define.ts';
 import { type FlawFinding, isMostlyInconclusive, type RunResult } from '../../core/model/finding.ts';
 import type { NodeFactory } from '../../core/model/node.ts';
-import { abstained } from '../../core/model/verdict.ts';
-import { limit } from '../../core/generators/generators.ts';
-import { scriptOf } from '../script.ts';
 import { flawOf, type Scenario, type WorkloadPlan } from '../../core/model/target.ts';
 import type { Completion, History } from '../../core/model/types.ts';
+import { abstained } from '../../core/model/verdict.ts';
 import { conclude } from '../../suite/results/conclude.ts';
 import { nemeses, notebook, scenario, workloads } from '../notebook.fixture.ts';
 import { answering, quiet, run, withClient } from '../run.fixture.ts';
 import type { RunConfig } from '../run.ts';
+import { scriptOf } from '../script.ts';
 import { refuseUnreachable, servingVerdicts } from './vacuity.ts';
 
 const always = (completion: Completion) => withClient(answering(() => completion));
