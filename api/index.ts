@@ -61,6 +61,7 @@ export type {
 } from '../harness/core/model/inputs.ts';
 export type { ServiceProgram } from '../harness/core/model/service-program.ts';
 export type {
+  BackgroundWork,
   Client,
   ClientFactory,
   Connection,
@@ -174,7 +175,6 @@ export {
   abstentionsOf,
   askOnce,
   type assembledNote,
-  type BackgroundWork,
   type Calls,
   type Cause,
   type Changes,

@@ -25,7 +25,6 @@ export type {
 } from '../harness/core/model/rules.ts';
 export { readSettings } from '../harness/core/model/settings.ts';
 export type {
-  BackgroundWork,
   Invariants,
   Membership,
   Reply,

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import type { Nemesis } from '../../core/faults/cluster.ts';
 import { limit } from '../../core/generators/generators.ts';
 import { milliseconds, seconds } from '../../core/model/define.ts';
 import { type FlawFinding, isMostlyInconclusive, type RunResult } from '../../core/model/finding.ts';
@@ -90,7 +91,7 @@ describe('a run that tested too little', () => {
   test('is inconclusive if one of its faults never began, unless the plan leaves that to chance', async () => {
     const early = { nemesis: 'dark', first: milliseconds(200), lasts: milliseconds(50) };
     const late = { nemesis: 'later', first: seconds(2), lasts: milliseconds(50) };
-    const registries = { workloads, nemeses: { ...nemeses, later: nemeses.dark } };
+    const registries = { workloads, nemeses: { ...nemeses, later: nemeses.dark as Nemesis } };
     const { vacuous } = await run({ registries, scenario: { ...brief, faults: [early, late] } });
     expect(vacuous).toBe('the later fault did not begin within 500 ms: increase --duration');
     expect((await run({ registries, scenario: { ...brief, faults: [early, { swarm: [late] }] } })).valid).toBe('valid');
