@@ -114,6 +114,7 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/test/load': 180,
   'containers/test/mutate': 120,
   'containers/test/packages': 600,
+  'containers/test/program-bugs': 360,
   'containers/test/release': 120,
   'containers/test/replay': 90,
   'containers/test/track-record': 1500,
