@@ -19,7 +19,7 @@ import type { Invocation } from '../harness/core/model/types.ts';
 import { finalCommitReads, withCommitReads } from './lib/commit-reads.ts';
 import { finalPolls } from './lib/final-polls.ts';
 import { drawKey, type KeyPlan, keyed, keyName, skewOf } from './lib/keys.ts';
-import { booleanOption, type DistributionOptions, numberOption } from './lib/options.ts';
+import { booleanOption, choiceOption, type DistributionOptions, numberOption } from './lib/options.ts';
 
 export interface KafkaOptions extends DistributionOptions {
   /** The number of logs in use at a time. Default: 2. */
@@ -32,8 +32,8 @@ export interface KafkaOptions extends DistributionOptions {
   readonly convergeWithinMs?: number;
   /** Commits right after polls, and reads the committed offsets on all nodes. Default: false. */
   readonly readCommits?: boolean;
-  /** Requires that a committed offset never decreases, even if a client commits a lower one. Default: false. */
-  readonly monotonicCommits?: boolean;
+  /** What a commit of a lower offset does: it may `rewind` the committed offset, or the server must `ignore` it. Default: `rewind`. */
+  readonly lowerCommits?: 'rewind' | 'ignore';
 }
 
 export const kafka = defineWorkload({
@@ -53,7 +53,7 @@ export const kafka = defineWorkload({
   checkers: (options) => [
     logs({
       retains: numberOption(options, 'retains', Number.POSITIVE_INFINITY),
-      monotonicCommits: booleanOption(options, 'monotonicCommits', false),
+      monotonicCommits: choiceOption(options, 'lowerCommits', ['rewind', 'ignore'], 'rewind') === 'ignore',
     }),
   ],
 });

@@ -42,7 +42,7 @@ describe('a commit of a lower offset', () => {
   const rewind = [commit(5, 20), read(5, 30), commit(2, 40), read(2, 50)];
 
   test('may move the offset back, and the verdict says so', () => {
-    expect(check(...rewind)).toMatchObject({ valid: 'valid', summary: expect.stringContaining('--monotonic-commits') });
+    expect(check(...rewind)).toMatchObject({ valid: 'valid', summary: expect.stringContaining('--lower-commits') });
   });
 
   test('must not move it back with monotonicCommits', () => {

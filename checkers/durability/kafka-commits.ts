@@ -66,10 +66,10 @@ export function checkCommitOrder(
   for (const reads of readsByNodeAndLog(history)) {
     const decreases = decreasesIn(reads);
     const wrong = decreases.find((decrease) => monotonic || !isRequested(decrease, commits));
-    if (wrong !== undefined) anomalies.push(nonmonotonicCommit(wrong, monotonic));
+    if (wrong !== undefined) anomalies.push(nonmonotonicCommit(wrong, isRequested(wrong, commits)));
     else for (const { after } of decreases) rewound.add(after.key);
   }
-  const remark = `; clients moved the committed offset of ${rewound.size} of the logs back, which --monotonic-commits forbids`;
+  const remark = `; clients moved the committed offset of ${rewound.size} of the logs back, which --lower-commits ignore forbids`;
   return { anomalies, remark: rewound.size === 0 ? '' : remark };
 }
 
@@ -141,9 +141,12 @@ function isRequested({ before, after }: Decrease, commitsOfLogs: ReadonlyMap<str
   );
 }
 
-function nonmonotonicCommit({ before, after }: Decrease, monotonic: boolean): Anomaly {
+function nonmonotonicCommit({ before, after }: Decrease, requested: boolean): Anomaly {
   const { key, operation } = after;
   const facts = `${operation.node} returned the committed offset ${before.offset} for log ${key} (operation ${before.operation.index}), and later ${after.offset} (operation ${operation.index})`;
-  const because = `Nonmonotonic commit: ${facts}${monotonic ? '' : ', although no client had moved it back'}.`;
+  const cause = requested
+    ? '. A client had committed the lower offset. If that is meant to move it back, pass --lower-commits rewind'
+    : ', although no client had moved it back';
+  const because = `Nonmonotonic commit: ${facts}${cause}.`;
   return anomaly('nonmonotonic-commit', because, { key, operations: [before.operation, operation] });
 }

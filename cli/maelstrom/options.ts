@@ -87,11 +87,12 @@ export const programRows = {
     read: read.wholeNumber(1, 1_000_000),
     ...asTheWorkload,
   }),
-  monotonicCommits: row({
-    flags: '--monotonic-commits',
-    about: 'Fail if a committed offset decreases, even if a client committed a lower one (kafka).',
-    read: read.yesOrNo,
-    fallback: false,
+  lowerCommits: row({
+    flags: '--lower-commits <rule>',
+    about: 'Say whether a commit of a lower offset may move the committed offset back: rewind or ignore (kafka).',
+    read: read.choice('rewind', 'ignore'),
+    fallback: undefined as 'rewind' | 'ignore' | undefined,
+    fallbackText: 'ignore in a run with faults, otherwise rewind',
   }),
   logStderr: row({
     flags: '--log-stderr',

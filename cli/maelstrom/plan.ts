@@ -26,7 +26,7 @@ const workloadOptions = {
     'lin-kv': 'operationsPerKey',
     kafka: 'writesPerKey',
   },
-  monotonicCommits: { kafka: 'monotonicCommits' },
+  lowerCommits: { kafka: 'lowerCommits' },
 } as const;
 
 /**
@@ -52,6 +52,8 @@ export function programScenario(settings: Settings, flaw: Flaw, workload: string
     workloadOptions: {
       ...planned.workloadOptions,
       ...(readers ? { readOnlyClients: 1 } : {}),
+      // Faults delay commits, and a late one must not make consumers process messages again.
+      ...(hasFaults && workload === 'kafka' ? { lowerCommits: 'ignore' } : {}),
       ...optionsFor(settings, workload),
     },
     checkers: [...planned.checkers, ...measuresFor(settings, workload)],
@@ -77,10 +79,10 @@ function recurring(nemesis: string, interval: Nanos | undefined, workload: strin
 }
 
 function optionsFor(settings: Settings, workload: string): JsonObject {
-  const options: Record<string, string | number | boolean> = {};
+  const options: Record<string, string | number> = {};
   for (const [name, byWorkload] of Object.entries(workloadOptions)) {
     const value = settings[name as keyof typeof workloadOptions];
-    if (value === undefined || value === false) continue;
+    if (value === undefined) continue;
     const option = (byWorkload as Readonly<Record<string, string>>)[workload];
     if (option === undefined) {
       throw new HarnessError({

@@ -1,5 +1,5 @@
 """
-A service with a fixed primary, for the lin-kv, txn-list-append, counter and kafka workloads, with two optional bugs.
+A service with a fixed primary, for the lin-kv, txn-list-append, counter and kafka workloads, with three optional bugs.
 
     pitchpole test -w lin-kv --nemesis partition --time-limit 20 --bin "python3 examples/process/primary.py"
     pitchpole test -w lin-kv --nemesis partition --time-limit 20 --bin "python3 examples/process/primary.py applies-twice"
@@ -9,7 +9,8 @@ The first node holds the data, in memory. The others forward requests to it, and
 the exception: every node accepts commits and passes them on to the others.
 
 `applies-twice` does not recognize a retry, so it applies a request again if the response was lost. `late-commits` lets a commit
-that a partition held up replace a newer one. A numeric argument sets the retry timeout in seconds (default: 0.5).
+that a partition held up replace a newer one. `last-commit-wins` lets any client's commit do so. A numeric argument sets the retry
+timeout in seconds (default: 0.5).
 """
 import asyncio
 import sys
@@ -17,7 +18,7 @@ import sys
 sys.dont_write_bytecode = True
 from node import Node
 
-flaws = {"applies-twice", "late-commits"} & set(sys.argv[1:])
+flaws = {"applies-twice", "late-commits", "last-commit-wins"} & set(sys.argv[1:])
 numbers = [float(word) for word in sys.argv[1:] if word.replace(".", "", 1).isdigit()]
 retry_timeout = numbers[0] if numbers else 0.5
 
@@ -92,7 +93,10 @@ def advance(offsets):
 
 async def on_commit(message):
     offsets = message["body"]["offsets"]
-    advance(offsets)
+    if "last-commit-wins" in flaws:
+        committed.update(offsets)
+    else:
+        advance(offsets)
     node.reply(message, {"type": "commit_offsets_ok"})
     news = {"type": "committed", "offsets": {key: committed[key] for key in offsets}}
     await asyncio.gather(*(ask_until_answered(other, news) for other in node.others()))

@@ -7,7 +7,7 @@
 import type { Completed, Generator } from '../../harness/core/generators/generator.ts';
 import { applyUpdate, transform } from '../../harness/core/generators/generators.ts';
 import type { WorkloadPlan } from '../../harness/core/model/target.ts';
-import type { Completion, Invocation, Json } from '../../harness/core/model/types.ts';
+import type { Completion, Invocation, Json, Nanos } from '../../harness/core/model/types.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { readKeys } from './final-reads.ts';
 
@@ -17,37 +17,52 @@ const recentLogs = 4;
 const revisitShare = 0.3;
 /** The share of polls before which the client moves to the logs in use, so that several nodes commit to a growing log. */
 const moveShare = 0.5;
+/** Every fourth consumer takes this long to process messages, so its commit is lower than those of the others. */
+const processingTime = 400e6;
+
+/** The next operation of a consumer, and the earliest time for it. */
+interface Planned {
+  readonly invocation: Invocation;
+  readonly at: Nanos;
+}
 
 /** Replaces only the operations of consumers, so the rate of sends stays the same. */
 export const withCommitReads = (generator: Generator): Generator => consuming(generator, new Map(), []);
 
-/** @param planned the next operation of each thread that has one */
-function consuming(inner: Generator, planned: ReadonlyMap<number, Invocation>, recent: readonly string[]): Generator {
+/** @param planned by thread */
+function consuming(inner: Generator, planned: ReadonlyMap<number, Planned>, recent: readonly string[]): Generator {
   return {
     next(context) {
       const step = inner.next(context);
       if (step.kind === 'done') return step;
       const next = consuming(step.next, planned, recent);
       if (step.kind === 'wait' || step.invocation.action === 'send') return { ...step, next };
-      const { random, free } = context;
-      const due = [...planned].find(([thread]) => free.includes(thread));
+      const { random, free, now } = context;
+      const unplanned = free.filter((thread) => !planned.has(thread));
+      const due = [...planned].find(
+        ([thread, { at }]) => free.includes(thread) && (at <= now || unplanned.length === 0),
+      );
       if (due !== undefined) {
-        const [thread, invocation] = due;
+        const [thread, { invocation }] = due;
         const rest = new Map([...planned].filter(([other]) => other !== thread));
         return { ...step, invocation, thread, next: consuming(step.next, rest, recent) };
       }
-      if (recent.length > 0 && random.chance(revisitShare)) return { ...step, invocation: assign(recent), next };
-      const { invocation, thread = random.pick(free) } = step;
-      if (invocation.action !== 'poll' || !random.chance(moveShare)) return { ...step, next };
-      const moved = consuming(step.next, new Map(planned).set(thread, invocation), recent);
+      const { invocation } = step;
+      const thread = random.pick(unplanned);
+      if (recent.length > 0 && random.chance(revisitShare))
+        return { ...step, invocation: assign(recent), thread, next };
+      if (invocation.action !== 'poll' || !random.chance(moveShare)) return { ...step, thread, next };
+      const moved = consuming(step.next, new Map(planned).set(thread, { invocation, at: now }), recent);
       return { ...step, invocation: assign(invocation.input as readonly string[]), thread, next: moved };
     },
     update(event) {
-      const following = followUp(event);
+      const invocation = followUp(event);
+      const isSlow = invocation?.action === 'commit' && event.thread % 4 === 3;
+      const at = event.at + (isSlow ? processingTime : 0);
       const logs = committedLogs(event.invocation, event.completion);
       return consuming(
         applyUpdate(inner, event),
-        following === undefined ? planned : new Map(planned).set(event.thread, following),
+        invocation === undefined ? planned : new Map(planned).set(event.thread, { invocation, at }),
         [...new Set([...logs, ...recent])].slice(0, recentLogs),
       );
     },
