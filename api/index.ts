@@ -43,6 +43,8 @@ export {
   seconds,
 } from '../harness/core/model/define.ts';
 export type {
+  FaultCoverage,
+  FaultPair,
   Finding,
   FindingStatus,
   FixedRuns,
@@ -206,10 +208,8 @@ export {
   durably,
   type Effect,
   type Environment,
-  type FaultCoverage,
   type FaultKind,
   type FaultOf,
-  type FaultPair,
   type FaultTable,
   type FlawEvidence,
   type FlawFinding,
