@@ -50,3 +50,16 @@ test('queries that queued up at a paused store are not a stampede', () => {
     });
   expect([of(2000), of(3000)]).toEqual(['valid', 'cache-stampede']);
 });
+
+test('they are not a stampede until the store has answered them', () => {
+  const of = (answeredAt: number) =>
+    outcomeOf(stampede(), {
+      events: [
+        note('s1', 'load', { key: 'a', id: 1, same: 1, all: 1 }, 2000),
+        note('s1', 'loaded', { key: 'a', id: 1 }, answeredAt),
+        note('s1', 'load', { key: 'a', id: 2, same: 5, all: 5 }, 3000),
+      ],
+      faults: [fault('pause', ['s1'], 0, 2000)],
+    });
+  expect([of(3100), of(2100)]).toEqual(['valid', 'cache-stampede']);
+});

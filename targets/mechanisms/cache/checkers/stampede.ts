@@ -1,8 +1,10 @@
 /** Checks that the store gets few concurrent queries for a key, however many clients request it when it expires. */
 import { longestStall } from '../../../../checkers/lib/stalls.ts';
+import { type Interval, injectedFaults } from '../../../../harness/core/measure/phases.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
-import type { History, Nanos } from '../../../../harness/core/model/types.ts';
+import type { History } from '../../../../harness/core/model/types.ts';
 import { abstained, type Checker, invalid, unknown, valid } from '../../../../harness/core/model/verdict.ts';
+import { notesOf } from '../../parts/notes.ts';
 import { loadsOf } from '../history.ts';
 
 export interface StampedeOptions {
@@ -23,7 +25,10 @@ export const stampede = (options: StampedeOptions = {}): Checker => ({
     // Exclude the final reads, which request every key at once.
     const until = history.header.load?.duration ?? history.endedAt;
     const loads = loadsOf(history).filter(({ at }) => at >= milliseconds(fromMs) && at <= until);
-    const herds = loads.filter(({ at, same, all }) => (same > atMost || all > inAll) && !isBunchedByFault(history, at));
+    const bunches = bunchesOf(history);
+    const herds = loads
+      .filter(({ same, all }) => same > atMost || all > inAll)
+      .filter(({ at }) => !bunches.some(({ from, to }) => from <= at && at <= to));
     const most = loads.reduce((highest, { same }) => Math.max(highest, same), 0);
     const text = `${loads.length} store queries, at most ${most} concurrently for one key (limit: ${atMost})`;
     if (loads.length === 0) return unknown(name, text);
@@ -42,13 +47,19 @@ export const stampede = (options: StampedeOptions = {}): Checker => ({
 });
 
 /** These faults deliver the queries of successive leases together, or duplicate them. No cache can prevent that. */
-const bunchingFaults = ['pause', 'clog', 'swizzle', 'duplicate'];
+const bunchingFaults = ['pause', 'clog', 'swizzle', 'duplicate', 'redeliver'];
 
-const isBunchedByFault = ({ faults, endedAt }: History, at: Nanos): boolean =>
-  faults.some(
-    ({ nemesis, skipped, from, until = endedAt }) =>
-      bunchingFaults.includes(nemesis) && skipped === undefined && at >= from && at <= until + milliseconds(300),
-  );
+/** The intervals from the start of such a fault until the store has answered the queries that it bunched up. */
+function bunchesOf(history: History): Interval[] {
+  const [started, finished] = [notesOf<{ id: number }>(history, 'load'), notesOf<{ id: number }>(history, 'loaded')];
+  return injectedFaults(history)
+    .filter(({ nemesis }) => bunchingFaults.includes(nemesis))
+    .map(({ from, until = history.endedAt }) => {
+      const arrivedBy = until + milliseconds(300);
+      const bunched = new Set(started.filter(({ at }) => at >= from && at <= arrivedBy).map(({ id }) => id));
+      return { from, to: Math.max(arrivedBy, finished.findLast(({ id }) => bunched.has(id))?.at ?? 0) };
+    });
+}
 
 /** Skips the check after a stall, which can make a query slower than the 0.1 s that `get_with_lock` waits. */
 export const ifQueriesAreFast = (checker: Checker): Checker => ({
