@@ -8,7 +8,7 @@
  */
 import { deathsOf } from '../core/measure/deaths.ts';
 import type { Detection } from '../core/model/mutants.ts';
-import { type History, stallNote } from '../core/model/types.ts';
+import { type History, type NoRecovery, noRecoveryNote, stallNote } from '../core/model/types.ts';
 import type { Checker, Verdict } from '../core/model/verdict.ts';
 import { defined } from '../core/util/defined.ts';
 import { messageWithHint } from '../core/util/errors.ts';
@@ -84,8 +84,8 @@ export function observeChecks(options: RunConfig): Checks {
       if (crash !== undefined) return { detectedBy: 'crash', because: `${crash.node} crashed: ${crash.name}` };
       for (const verdict of failed) {
         const checker = checkerOf.get(verdict);
-        // The availability check that every run has is not observed. It reads only operations and faults.
-        const visible = checker === undefined ? anomaliesOf(verdict) : visibleAnomalies(checker, history);
+        // The availability check that every run has is not observed.
+        const visible = checker === undefined ? servingAnomalies(verdict, history) : visibleAnomalies(checker, history);
         const found = anomaliesOf(verdict).find((name) => visible.includes(name) && !artifacts.includes(name));
         if (found !== undefined) return { detectedBy: 'client-checker', because: found };
       }
@@ -98,6 +98,12 @@ export function observeChecks(options: RunConfig): Checks {
 function anomaliesOf({ checker, valid, anomalies }: Verdict): string[] {
   if (valid !== 'invalid') return [];
   return anomalies.length === 0 ? [checker] : [...new Set(anomalies.map(({ name }) => `${checker}: ${name}`))];
+}
+
+/** The availability check reads only operations and faults, except that nodes report their own background work. */
+function servingAnomalies(verdict: Verdict, { events }: History): string[] {
+  const isActionStuck = events.some(({ name, data }) => name === noRecoveryNote && 'action' in (data as NoRecovery));
+  return anomaliesOf(verdict).filter((anomaly) => isActionStuck || !anomaly.endsWith(noRecoveryNote));
 }
 
 /** What a checker reports from the operations, the faults, and the times at which nodes started, stopped and stalled. */

@@ -4,6 +4,7 @@ import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { Json } from '../../../harness/core/model/types.ts';
 import { timeoutError } from '../parts/clients.ts';
 import { falsePositive, fastFail, protection, recovery, trials } from './patterns/checks.ts';
+import { justifiedRejections } from './patterns/rejections.ts';
 
 interface CallDraft {
   readonly caller?: string;
@@ -40,6 +41,26 @@ const calls = (count: number, from: number, every: number, draft: CallDraft = {}
 
 const transition = (from: string, to: string, at: number, instance = 'd1', caller = 'c1') =>
   note(caller, 'breaker', { instance, from, to }, at);
+
+describe('a rejection by an open circuit', () => {
+  const rejection = call(2000, { outcome: 'rejected', state: 'Open' });
+  const after = (...operations: readonly Draft[]) =>
+    justifiedRejections.check(historyOf({ operations: [...operations, rejection] })).valid;
+  const errors = (count: number) => calls(count, 500, 20, { outcome: 'error' });
+
+  test('needs failures of more than half of the minimum volume', () => {
+    expect(after(...errors(10))).toBe('invalid');
+    expect(after(...errors(11))).toBe('valid');
+  });
+
+  test('is not explained by failures from before the circuit last closed', () => {
+    expect(after(...errors(30), call(1900, { period: 3 }))).toBe('invalid');
+  });
+
+  test('is explained by a failed trial whose response is still under way', () => {
+    expect(after(call(100), call(1995, { outcome: 'error', state: 'HalfOpen', period: 2 }))).toBe('valid');
+  });
+});
 
 describe('opening', () => {
   const openedAt = (at: number, ...operations: (readonly Draft[])[]) =>

@@ -17,6 +17,7 @@ import { circuitBreakerNode } from './circuit-breaker.ts';
 import { falsePositive, fastFail, protection, recovery, trials } from './patterns/checks.ts';
 import { answersAtOnce, overhead } from './patterns/claims.ts';
 import { promises } from './patterns/promises.ts';
+import { justifiedRejections } from './patterns/rejections.ts';
 import { crowdedTrial, neverTried, openOnHealthy } from './patterns/signals.ts';
 import { reference, settingsOf } from './settings.ts';
 
@@ -47,6 +48,7 @@ const scenario: Scenario = {
   checkers: [
     stateMachine({ event: 'breaker', initial: 'Closed', edges }),
     falsePositive,
+    justifiedRejections,
     protection,
     trials,
     recovery,

@@ -3,13 +3,13 @@
 import { backlog } from '../../../checkers/availability/backlog.ts';
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { served } from '../../../checkers/availability/served.ts';
-import { needsSync } from '../../../checkers/coordination/needs.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { Claim, FaultRule, Scenario } from '../../../harness/core/model/target.ts';
 import { kafkaClient } from '../../programs/kafka-client.ts';
 import { textKey } from '../../programs/keys.ts';
 import { often, powerOnSlowDisk, usual, within } from '../parts/scenario.ts';
 import { commits } from './checkers/commits.ts';
+import { syncedWrites } from './checkers/needs.ts';
 import { idempotentProducer } from './client.ts';
 import { logNode, reference } from './log.ts';
 
@@ -34,7 +34,7 @@ const scenario = (...faults: readonly FaultRule[]): Scenario => ({
   ...usual,
   workload: 'kafka',
   faults,
-  checkers: [crashes(), commits, needsSync('send'), availability],
+  checkers: [crashes(), commits, syncedWrites, availability],
 });
 /** Corrupts the only copy of the data, which a single-node log must tolerate. */
 const bitFlip = often('bit-flip', { unbounded: 'yes', bits: 3 });
@@ -145,7 +145,7 @@ const duplicates = definePattern({
         concurrency: 30,
         rate: 40,
         workloadOptions: { keys: 1, writesPerKey: 1000 },
-        checkers: [crashes(), commits, needsSync('send')],
+        checkers: [crashes(), commits, syncedWrites],
       },
     },
     {
