@@ -19,22 +19,23 @@ export function whyTooLittle(config: RunConfig, { history, verdicts, isExhausted
   const { flaw, scenario, world, sourceWorld = world } = config;
   if (config.script !== undefined || config.driver !== undefined) return undefined;
   const planned = plannedOperations(flaw === undefined ? scenario : scenarioOf(flaw, sourceWorld));
+  const isShortened = plannedOperations(scenario) < planned;
   return (
-    (isExhausted ? undefined : tooFewOperations(history, planned)) ??
+    (isExhausted ? undefined : tooFewOperations(history, isShortened ? planned / 10 : 0)) ??
     (config.schedule === undefined ? missingFault(history, scenario) : undefined) ??
     // At its planned size, a correct system may give a checker nothing to do.
-    (plannedOperations(scenario) < planned ? idleChecker(config, verdicts) : undefined)
+    (isShortened ? idleChecker(config, verdicts) : undefined)
   );
 }
 
 const plannedOperations = ({ rate, duration }: Scenario): number => (rate * duration) / 1e9;
 
-/** A run needs a tenth of the operations that its scenario plans, within these bounds. */
-const minOperations = { atLeast: 5, atMost: 30 };
+/** A shortened run needs a tenth of the operations that its scenario plans, within these bounds. */
+const minOperations = { atLeast: 5, atMost: 20 };
 
-function tooFewOperations(history: History, planned: number): string | undefined {
+function tooFewOperations(history: History, wanted: number): string | undefined {
   const { length } = loadOperations(history);
-  const needed = Math.min(minOperations.atMost, Math.max(minOperations.atLeast, Math.ceil(planned / 10)));
+  const needed = Math.min(minOperations.atMost, Math.max(minOperations.atLeast, Math.ceil(wanted)));
   // The `serving` checker explains a run without any operation.
   if (length === 0 || length >= needed) return undefined;
   const ran = length === 1 ? '1 operation' : `${formatCount(length)} operations`;

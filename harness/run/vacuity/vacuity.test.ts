@@ -78,7 +78,7 @@ describe('a run that tested too little', () => {
   test('is inconclusive with a handful of operations, unless they are scripted', async () => {
     const tiny = { flaw, scenario: { ...quiet, rate: 100, duration: milliseconds(30) } };
     const { valid, vacuous, history } = await run(tiny);
-    expect([valid, vacuous]).toEqual(['unknown', expect.stringMatching(/^only \d operations ran \(minimum: 30\)/)]);
+    expect([valid, vacuous]).toEqual(['unknown', expect.stringMatching(/^only \d operations ran \(minimum: 20\)/)]);
     expect((await run({ ...tiny, script: scriptOf(history, milliseconds(30)) })).valid).toBe('valid');
   });
 
@@ -183,6 +183,14 @@ test('a run in which no client could connect is an error', async () => {
   const [first, ...rest] = history.operations;
   const once = { ...first, completion: ok } as History['operations'][number];
   expect(() => refuseUnreachable({ ...history, operations: [once, ...rest] })).not.toThrow();
+});
+
+test('a run in which a fault broke the first connection is only inconclusive', async () => {
+  const faults = [{ nemesis: 'dark', first: 0, lasts: seconds(1) }];
+  const reset = always({ type: 'info', error: 'Error: read ECONNRESET' });
+  const { history, valid } = await run({ ...reset, scenario: { ...quiet, faults } });
+  expect(() => refuseUnreachable(history)).not.toThrow();
+  expect(valid).toBe('unknown');
 });
 
 describe('across seeds', () => {

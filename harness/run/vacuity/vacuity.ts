@@ -6,6 +6,7 @@
 import { coverageOf } from '../../core/measure/coverage.ts';
 import { formatCount, formatDuration } from '../../core/measure/format.ts';
 import { hasErrorKind } from '../../core/measure/outcomes.ts';
+import { firstFaultAt } from '../../core/measure/phases.ts';
 import { serving } from '../../core/measure/serving.ts';
 import type { Scenario } from '../../core/model/target.ts';
 import { coreFault, type History } from '../../core/model/types.ts';
@@ -49,10 +50,12 @@ export function whyNoFault({ faults, header }: History): string | undefined {
   return `no fault was injected${within}: increase --duration`;
 }
 
-/** @throws HarnessError if no operation could connect although no node crashed, which means that the address is wrong */
-export function refuseUnreachable({ header, operations, events }: History): void {
-  const first = operations[0]?.completion;
+/** @throws HarnessError if no operation could connect and neither a fault nor a crash explains it, so the address is wrong */
+export function refuseUnreachable(history: History): void {
+  const { header, operations, events, endedAt } = history;
+  const { completion: first, returnedAt = endedAt } = operations[0] ?? {};
   if (first === undefined || first.type === 'ok' || events.some(({ kind }) => kind === 'crashed')) return;
+  if (firstFaultAt(history) <= returnedAt) return;
   if (!operations.every(({ completion }) => hasErrorKind(completion, 'unreachable'))) return;
   throw new HarnessError({
     code: 'bad-input',
