@@ -9,7 +9,7 @@ import { exitCodes, HarnessError, inconclusiveExitCode } from '../../harness/cor
 import { seedText } from '../../harness/core/util/random.ts';
 import { assignments, configFlags, shellWord } from '../../harness/core/util/shell.ts';
 import { createRunId, historyName, listLogs, logsName } from '../../harness/histories/store.ts';
-import { runOnce } from '../../harness/run/run.ts';
+import { type RunConfig, runOnce } from '../../harness/run/run.ts';
 import { runConfigOf } from '../../harness/run/run-config.ts';
 import { type Application, applicationIn } from '../../harness/service/actions/workload.ts';
 import { crashPatternId } from '../../harness/service/crash/blame.ts';
@@ -24,6 +24,7 @@ import type { Clusters } from '../running/clusters.ts';
 import { applyRetention, openStore } from '../running/results.ts';
 import { prepareServices, refuseForSimulatedServices } from '../running/simulated-services.ts';
 import { suiteOfOne } from '../running/suite-of-one.ts';
+import { repeatable } from './repeat.ts';
 import { createSearch, type Search } from './search.ts';
 import { type CrashResult, crashText, type RunSummary } from './text.ts';
 
@@ -161,17 +162,25 @@ async function runStack(options: StackRun): Promise<RunSummary> {
   const stored = store.openHistory(file);
   try {
     search.log(`Starting ${target.name}`);
-    const { interrupted, ...run } = await runOnce({
+    const config: RunConfig = {
       ...runConfigOf({ target, pattern, flaw }, 'fixed', settings.world),
       seed,
       registries: { ...project.registry, workloads: { [workload.name]: workload } },
-      driver: crashTest(search.begin()),
-      ...defined({ createWorld: clusters?.createWorld }),
       messages: true,
+      signal: context.signal,
+    };
+    const test = repeatable(search.begin());
+    const { interrupted, ...run } = await runOnce({
+      ...config,
+      driver: crashTest(test.options),
+      ...defined({ createWorld: clusters?.createWorld }),
       sink: stored.sink,
       logs: resolve(store.folder, logsName(file)),
-      signal: context.signal,
     }).finally(stored.close);
+    if (settings.world === 'sim' && run.valid === 'invalid' && !interrupted) {
+      search.log('Repeating the failure');
+      await test.repeat(config, run);
+    }
     const { history } = run;
     const commandFor = (points: readonly string[]): string[] => [
       'crash',

@@ -19,7 +19,7 @@ const simulate = (bug: string, ...words: readonly string[]) =>
 const shortestIn = (output: string): number =>
   Math.min(...[...output.matchAll(/shrunk {2}to (\d+) of/g)].map(([, operations]) => Number(operations)));
 
-describe.skipIf(lacksServers('the shop in the simulator'))('the shop in the simulator', { timeout: 1_200_000 }, () => {
+describe.skipIf(lacksServers('the shop in the simulator'))('the shop in the simulator', { timeout: 2_400_000 }, () => {
   it.each(['none', 'crash-only'])('passes every default test with BUG=%s', async (bug) => {
     const { code, out, err } = await simulate(bug, 'run', '--fail-on', 'unknown');
     expect(code, out + err).toBe(0);
@@ -54,13 +54,14 @@ describe.skipIf(lacksServers('the shop in the simulator'))('the shop in the simu
       const args = ['--import', 'tsx', 'test/examples/repeat-seed.ts', '25'];
       return (await promisify(execFile)(process.execPath, args, { cwd: root })).stdout.trim().split('\n');
     };
-    const lines = [...(await repeat()), ...(await repeat())];
+    const inTwoProcesses = async (): Promise<string[]> => (await Promise.all([repeat(), repeat()])).flat();
+    const lines = await inTwoProcesses();
     for (let count = 0; count < availableParallelism(); count++) {
       // The loop ends by itself if this process is killed.
       const busy = spawn(process.execPath, ['-e', `for (;;) process.kill(${process.pid}, 0);`], { stdio: 'ignore' });
       onTestFinished(() => void busy.kill());
     }
-    lines.push(...(await Promise.all([repeat(), repeat()])).flat());
+    lines.push(...(await inTwoProcesses()));
     expect([lines.length, [...new Set(lines)]]).toEqual([100, [expect.stringMatching(/ 4 faults$/)]]);
   });
 });

@@ -9,6 +9,7 @@ import timers from 'node:timers';
 import { formatCount, formatDuration } from '../../core/measure/format.ts';
 import type { NodeId } from '../../core/model/types.ts';
 import { HarnessError } from '../../core/util/errors.ts';
+import { noteEventEnd, noteEventStart } from '../activity.ts';
 import { TooManyEvents } from '../event-loop.ts';
 import type { Scheduler } from '../scheduler.ts';
 import type { RunningProgram } from './machine.ts';
@@ -79,6 +80,8 @@ export class ProgramLoop implements ErrorCatcher {
   enter(process: Runnable, action: () => void): void {
     this.countEvent(process);
     this.current = process;
+    // A server has a limit of its own.
+    if (process.running.usesMicrotasks) noteEventStart(process.id);
     try {
       process.running.enter(action);
     } catch (error) {
@@ -136,6 +139,7 @@ export class ProgramLoop implements ErrorCatcher {
   private leave(): void {
     const { current } = this;
     if (current === undefined) return;
+    noteEventEnd();
     try {
       current.running.leave?.();
     } finally {

@@ -2,9 +2,11 @@
 import { availableParallelism } from 'node:os';
 import type { Worker } from 'node:worker_threads';
 import type { Registry } from '../../run/registry.ts';
+import { createActivity } from '../../sim/activity.ts';
 import { perform } from './perform.ts';
 import type { ProgressListener, Task, TaskResult } from './task.ts';
 import { startThread } from './thread.ts';
+import { watchActivity } from './watchdog.ts';
 import type { WorkerData, WorkerMessage } from './worker.ts';
 
 export interface Pool {
@@ -52,8 +54,14 @@ function createThreads({ workers, registryUrl }: PoolOptions): Pool {
   let isAssigning = false;
 
   const addWorker = (): void => {
-    const worker = startWorker({ registry: registryUrl });
+    const activity = createActivity();
+    const worker = startWorker({ registry: registryUrl, activity });
     all.add(worker);
+    const endWatch = watchActivity(activity, (error) => {
+      removeWorker(worker, error);
+      void worker.terminate();
+    });
+    worker.on('exit', endWatch);
     worker.on('message', (message: WorkerMessage) => {
       const pending = busy.get(worker);
       if ('progress' in message) {

@@ -2,6 +2,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { messageWithHint } from '../../core/util/errors.ts';
 import type { Registry } from '../../run/registry.ts';
+import { type Activity, shareActivity } from '../../sim/activity.ts';
 import type { ShrinkProgress } from '../shrink/shrink.ts';
 import { perform } from './perform.ts';
 import type { Task, TaskResult } from './task.ts';
@@ -9,13 +10,16 @@ import type { Task, TaskResult } from './task.ts';
 export interface WorkerData {
   /** The URL of a module that exports `targets`, `workloads` and `nemeses`. */
   readonly registry: string;
+  /** Shared with the pool's watchdog. */
+  readonly activity: Activity;
 }
 
 type WorkerAnswer = { readonly result: TaskResult } | { readonly error: string };
 
 export type WorkerMessage = WorkerAnswer | { readonly progress: ShrinkProgress };
 
-const { registry } = workerData as WorkerData;
+const { registry, activity } = workerData as WorkerData;
+shareActivity(activity);
 // Not awaited, because the listener must be registered before the first task arrives.
 const loading = import(registry) as Promise<Registry>;
 
