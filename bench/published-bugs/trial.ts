@@ -66,8 +66,11 @@ async function search(trial: Trial): Promise<Outcome> {
   let examined = Promise.resolve();
   await runSuite({
     ...options,
-    // A brief run checks the same seeds, and only records less for the report.
-    patterns: selectPatterns(registry, [mechanism], undefined).map((pattern) => ({ ...pattern, brief: true })),
+    patterns: selectPatterns(registry, [mechanism], undefined).map((chosen) => ({
+      ...chosen,
+      // A brief run only records less for the report, except that it would sample the fault matrix.
+      brief: chosen.pattern.isGenerated !== true,
+    })),
     world: 'sim',
     variants: 'fixed',
     registry,
