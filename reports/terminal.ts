@@ -168,7 +168,8 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
       if (suite.interrupted) print(chalk.yellow('interrupted: these are the results so far'));
       for (const sentence of suite.missing ?? []) print(chalk.red(`missing: ${sentence}`));
       print(totalsLine(suite));
-      const untested = untestedLine(suite.faultCoverage ?? []);
+      // Other shards test the pairs that this one did not.
+      const untested = suite.shard === undefined ? untestedLine(suite.faultCoverage ?? []) : undefined;
       if (untested !== undefined) print(chalk.dim(untested));
       if (verbose) for (const line of (suite.coverage ?? []).map(coverageLine)) print(line);
       if (suite.interrupted && resume !== undefined) print(`resume  ${resume}`);
