@@ -5,6 +5,7 @@
 import { nemesesOf } from '../faults/fault-plan.ts';
 import { durationsAround } from '../model/boundaries.ts';
 import type { Control, FailurePattern, FaultPlan, Scenario, Target } from '../model/target.ts';
+import { boundaryLoad } from './boundary-load.ts';
 import { exclusionOf, possibleFaults, toleratedFaults } from './fault-model.ts';
 import { type MatrixCluster, randomPlan, sweepPlan } from './matrix-plan.ts';
 
@@ -74,9 +75,15 @@ function controlsOf(target: Target): Control[] {
       ),
   );
   const random = clusters.flatMap(({ base, cluster }) =>
-    control(`like-${base.name}`, 'random faults at one role', base, randomPlan(cluster)),
+    control(`like-${base.name}`, 'random faults at one role', base, withBoundaryLoad(target, base, randomPlan(cluster))),
   );
   return [...sweeps, ...random];
+}
+
+/** Only some runs get idle gaps and bursts, because they take load away from the faults. */
+function withBoundaryLoad({ reference }: Target, { scenario }: Base, plan: readonly FaultPlan[]): readonly FaultPlan[] {
+  const load = boundaryLoad({ ...reference, ...scenario.settings }, scenario);
+  return plan.length === 0 ? plan : [...plan, { swarm: [load], keep: 0.35 }];
 }
 
 function basesOf({ patterns }: Target): Base[] {

@@ -60,6 +60,19 @@ const controls: readonly Control[] = [
     },
   },
   {
+    name: 'one-worker-left',
+    about: 'all workers but one are dead, and retries must reach that one before the deadline',
+    scenario: {
+      ...scenario,
+      rate: 8,
+      duration: seconds(3),
+      faults: [{ nemesis: 'kill', options: { role: 'worker', count: 3 }, first: within(100, 200), lasts: seconds(3) }],
+      // Enough time for a second round, in case a task waits behind those of other queries.
+      settings: { patienceMs: 50 },
+      checkers: [crashes(), served({ isWell: isComplete, recoveryMs: 200, despite: ['kill'] })],
+    },
+  },
+  {
     name: 'workers-fail',
     about: 'most or all tasks fail on every worker, and the result still arrives on time and lists the missing tasks',
     scenario: {

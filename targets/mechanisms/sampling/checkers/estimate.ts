@@ -48,6 +48,10 @@ function checkEstimate(
   level: number,
 ) {
   const { share, parts } = (completion.type === 'ok' ? completion.output : {}) as unknown as Estimate;
+  if (typeof share !== 'number' || share < 0 || share > 1 + 1e-9) {
+    const because = `Biased sample: the error rate was estimated as ${JSON.stringify(share)}, which is not a share.`;
+    return { bound: 1, anomaly: { name: 'biased-sample', because, operations: [index], at: returnedAt } };
+  }
   const total = parts.reduce((sum, { seen }) => sum + seen, 0);
   // If a node restarted during the call, it is unknown which of its processes was counted.
   const isAmbiguous = history.events.some(({ kind, at }) => kind === 'started' && at > calledAt && at <= returnedAt);

@@ -10,6 +10,9 @@ import type { Part } from '../sampling.ts';
 /** Larger than the error of an unbiased sample, and than the drift between two observations. */
 const tolerated = 0.12;
 
+/** An estimate from fewer events may be off by more than that. */
+const minEvents = 600;
+
 /** Compares each estimate with exact counters. */
 export const wrongEstimate: Signal = {
   name: 'wrong-estimate',
@@ -24,7 +27,8 @@ export const wrongEstimate: Signal = {
       const counted = sum('sampling_errors_total') / Math.max(1, sum('sampling_events_total'));
       const estimated = metrics.sampling_estimated_error_share ?? counted;
       // Skip an unchanged estimate, which may have been correct when it was made.
-      if (estimated === before || Math.abs(estimated - counted) <= tolerated) continue;
+      if (estimated === before || sum('sampling_events_total') < minEvents) continue;
+      if (Math.abs(estimated - counted) <= tolerated) continue;
       return {
         at,
         because: `${node} estimated an error rate of ${percent(estimated)}, but the counters show ${percent(counted)}`,

@@ -19,16 +19,20 @@ export const events = defineWorkload({
   checkers: () => [needsAllSamplers],
 });
 
+/** Until this time the last node gets no events, so the first estimates include an empty sample. */
+const lastNodeStarts = seconds(0.3);
+
 function eventsOf(plan: WorkloadPlan, id: number): Generator {
   const { nodes, duration } = plan;
   return {
     next({ now, random, free }) {
       // Each node gets roughly half the traffic of the previous one.
-      const rank = nodes.findIndex((_, index) => random.chance(0.6) || index === nodes.length - 1);
+      const last = nodes.length - (now < lastNodeStarts && nodes.length > 1 ? 2 : 1);
+      const rank = nodes.findIndex((_, index) => random.chance(0.6) || index === last);
       const node = nodes[rank] as NodeId;
       const share = 0.5 * (now / duration) + 0.35 * rank + (id % 5 === 0 ? 0.4 : 0);
       const isError = random.chance(Math.min(1, share));
-      const isEstimate = now > seconds(2) && random.chance(0.01);
+      const isEstimate = now < lastNodeStarts ? id % 40 === 0 : now > seconds(2) && random.chance(0.01);
       const invocation = isEstimate
         ? { action: 'estimate', input: null, node }
         : { action: 'observe', input: { id, isError }, node };
