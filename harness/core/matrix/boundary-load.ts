@@ -23,7 +23,11 @@ export function boundaryLoad(
   // Each duration and each amount occurs at least once. All their combinations would make the plan very large.
   const lulls = Array.from({ length: Math.max(durations.length, bursts.length) }, (_, index): [number, FaultPlan] => [
     1,
-    { nemesis: 'lull', options: bursts[index % bursts.length] ?? {}, lasts: durations[index % durations.length] ?? brief },
+    {
+      nemesis: 'lull',
+      options: bursts[index % bursts.length] ?? {},
+      lasts: durations[index % durations.length] ?? brief,
+    },
   ]);
   const afterSomeLoad: FaultPlan = { at: { share: [0.05, 0.2] }, of: { mix: lulls } };
   return { during: [0, { share: [0.75, 0.75] }], of: { every: 0, of: afterSomeLoad } };

@@ -75,7 +75,12 @@ function controlsOf(target: Target): Control[] {
       ),
   );
   const random = clusters.flatMap(({ base, cluster }) =>
-    control(`like-${base.name}`, 'random faults at one role', base, withBoundaryLoad(target, base, randomPlan(cluster))),
+    control(
+      `like-${base.name}`,
+      'random faults at one role',
+      base,
+      withBoundaryLoad(target, base, randomPlan(cluster)),
+    ),
   );
   return [...sweeps, ...random];
 }

@@ -62,6 +62,12 @@ const biasedSample = definePattern({
       scenario: { ...scenario, settings: { method: 'hash' } },
     },
     {
+      name: 'long-stream',
+      about:
+        'the busiest node sees ten times as many events as its sample holds, and old ones must still be represented',
+      scenario: { ...scenario, duration: seconds(17) },
+    },
+    {
       name: 'dead-sampler',
       about: 'a node is down for a while, and no estimate may be made without its sample',
       scenario: { ...scenario, faults: [{ nemesis: 'kill', first: within(4500, 5000), lasts: within(1200, 1500) }] },
