@@ -51,7 +51,7 @@ interface Base {
 
 /**
  * One control per role, which makes sure that it meets every fault, and one with random faults per distinct scenario. The matrix
- * therefore takes about as long as the target's own patterns.
+ * therefore takes about as long as the target's own patterns. Each workload also gets one with idle gaps and bursts.
  */
 function controlsOf(target: Target): Control[] {
   const bases = basesOf(target);
@@ -75,20 +75,16 @@ function controlsOf(target: Target): Control[] {
       ),
   );
   const random = clusters.flatMap(({ base, cluster }) =>
-    control(
-      `like-${base.name}`,
-      'random faults at one role',
-      base,
-      withBoundaryLoad(target, base, randomPlan(cluster)),
-    ),
+    control(`like-${base.name}`, 'random faults at one role', base, randomPlan(cluster)),
   );
-  return [...sweeps, ...random];
-}
-
-/** Only some runs get idle gaps and bursts, because they take load away from the faults. */
-function withBoundaryLoad({ reference }: Target, { scenario }: Base, plan: readonly FaultPlan[]): readonly FaultPlan[] {
-  const load = boundaryLoad({ ...reference, ...scenario.settings }, scenario);
-  return plan.length === 0 ? plan : [...plan, { swarm: [load], keep: 0.35 }];
+  // Without other faults, because together they can leave too little load for a verdict.
+  const idle = bases
+    .filter(({ scenario }, index) => bases.findIndex((base) => base.scenario.workload === scenario.workload) === index)
+    .flatMap((base) => {
+      const load = boundaryLoad({ ...target.reference, ...base.scenario.settings }, base.scenario);
+      return control(`bursts-of-${base.scenario.workload}`, 'idle gaps and bursts', base, [load]);
+    });
+  return random.length === 0 ? sweeps : [...sweeps, ...random, ...idle];
 }
 
 function basesOf({ patterns }: Target): Base[] {
