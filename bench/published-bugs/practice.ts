@@ -236,15 +236,6 @@ export const practice: BugSet = {
     }),
   ],
   'rate-limit': [
-    oneEdit(
-      'duplicate-return-credited',
-      'a duplicated return of unused tokens is credited twice, so a user is admitted above the limit',
-      {
-        file: 'rate-limit.ts',
-        from: 'lent.set(`${from} ${id}`, 0);',
-        to: '',
-      },
-    ),
     oneEdit('fails-open', 'while the quota node is unreachable, every request is admitted', {
       file: 'rate-limit.ts',
       from: "return decide(user, reply, 'unavailable');",
