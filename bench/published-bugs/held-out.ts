@@ -31,7 +31,7 @@ export const heldOut: BugSet = {
   cache: [
     oneEdit('save-acknowledged-before-sync', 'a power failure of the store loses acknowledged writes', {
       file: 'store.ts',
-      from: 'journal?.append(record, () => {\n          keep(record);\n          answer({});\n        });',
+      from: 'journal?.append(record, () => {\n        keep(record);\n        answer({});\n      });',
       to: 'journal?.append(record, () => {}); keep(record); answer({});',
     }),
   ],
