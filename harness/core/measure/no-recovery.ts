@@ -27,12 +27,15 @@ function anomalyOf(failure: NoRecovery, history: History): Anomaly {
     const because = `No recovery: ${failure.work} did not resume ${place}. ${context}.`;
     return { name, because, operations: [], at };
   }
-  const { action, attempts, error } = failure;
-  const calls = history.operations.filter((call) => call.action === action && nodes.includes(call.node));
+  const { action, key, attempts, error } = failure;
+  const calls = history.operations.filter(
+    (call) => call.action === action && nodes.includes(call.node) && (key === undefined || call.key === key),
+  );
+  const what = key === undefined ? `\`${action}\`` : `\`${action}\` of the key \`${key}\``;
   const lastSuccess = Math.max(0, calls.findLastIndex(succeeded));
   return {
     name,
-    because: `No recovery: \`${action}\` no longer succeeds ${place} (${error}). ${context}: all ${formatCount(attempts)} attempts failed.`,
+    because: `No recovery: ${what} no longer succeeds ${place} (${error}). ${context}: all ${formatCount(attempts)} attempts failed.`,
     operations: calls.slice(lastSuccess, lastSuccess + 1 + citedFailures).map(({ index }) => index),
     at,
   };

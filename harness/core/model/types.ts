@@ -201,7 +201,7 @@ export const noRecoveryNote = 'no-recovery';
 
 /** An action or a kind of background work that did not work on any of `nodes` while the load was resumed for `waited`. */
 export type NoRecovery = { readonly nodes: readonly NodeId[]; readonly waited: Nanos } & (
-  | { readonly action: string; readonly attempts: number; readonly error: string }
+  | { readonly action: string; readonly key?: string; readonly attempts: number; readonly error: string }
   | { readonly work: string }
 );
 

@@ -2,11 +2,13 @@
 import { hasErrorKind, succeeded } from '../../core/measure/outcomes.ts';
 import { firstFaultAt, lastHealAt } from '../../core/measure/phases.ts';
 import type { BackgroundWork } from '../../core/model/target.ts';
-import type { History, NodeId, Observation, Operation } from '../../core/model/types.ts';
+import type { History, Nanos, NodeId, Observation, Operation } from '../../core/model/types.ts';
 
 /** An action that must succeed again at one of `nodes`. */
 export interface ExpectedAction {
   readonly action: string;
+  /** Only operations on this key count. Default: all. */
+  readonly key?: string;
   readonly nodes: readonly NodeId[];
   /** How often the load sent it to these nodes. */
   readonly sent: number;
@@ -44,12 +46,32 @@ export function expectedActions(history: History, members: readonly NodeId[]): E
     const sample = served.length > 0 ? baseline : load;
     const chance = sample.filter(succeeded).length / (sample.length + 1);
     if (chance === 0) return [];
-    return groupsOf(served, members).flatMap((nodes) => {
+    const onNodes = groupsOf(served, members).flatMap((nodes) => {
       const last = calls.findLast(({ node }) => nodes.includes(node));
       if (last !== undefined && last.calledAt >= healAt && isAnswered(last)) return [];
       return [{ action, nodes, chance, sent: load.filter(({ node }) => nodes.includes(node)).length }];
     });
+    const onKeys = hangingKeys(calls, healAt).map((key) => {
+      return { action, key, nodes: members, chance, sent: load.filter((call) => call.key === key).length };
+    });
+    return [...onNodes, ...onKeys];
   });
+}
+
+/** Each expected key is looked up in all operations on every poll. */
+const maxKeys = 5;
+
+/**
+ * The keys that once worked, and whose last operation got no answer although it began after the heal. A leaked lock or lease
+ * blocks one key while all others work. A key that is rejected with an error may be rightly so, for example if it is corrupt.
+ */
+function hangingKeys(calls: readonly Operation[], healAt: Nanos): string[] {
+  const last = new Map(calls.map((call) => [call.key, call]));
+  const worked = new Set(calls.filter(succeeded).map(({ key }) => key));
+  return [...last.values()]
+    .filter(({ key, calledAt, completion }) => worked.has(key) && calledAt >= healAt && completion.type === 'info')
+    .flatMap(({ key }) => key ?? [])
+    .slice(-maxKeys);
 }
 
 /** If several nodes served side by side, each must do so again. If one served at a time, as a leader does, any node will do. */

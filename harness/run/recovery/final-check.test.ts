@@ -101,3 +101,34 @@ describe('after the last heal', () => {
     );
   });
 });
+
+test.each([
+  { hangsFor: Number.POSITIVE_INFINITY, expected: 'No recovery: `add` of the key `k0` no longer succeeds on any node' },
+  { hangsFor: seconds(5), expected: undefined },
+])('one key that hangs for $hangsFor ns while the others work', async ({ hangsFor, expected }) => {
+  const keyed = repeat(({ random }) => {
+    const input = random.int(0, 3);
+    return { action: 'add', key: `k${input}`, input };
+  });
+  const node: NodeFactory = ({ clock }) => {
+    const startedAt = clock.monotonic();
+    return {
+      start() {},
+      onMessage() {},
+      inspect: () => ({}),
+      onRequest(body, reply) {
+        const hangingFor = clock.monotonic() - startedAt - milliseconds(400);
+        if ((body as { readonly value: number }).value !== 0 || hangingFor < 0 || hangingFor > hangsFor) reply(null);
+      },
+    };
+  };
+  const faults = [{ nemesis: 'pause', first: milliseconds(300), lasts: milliseconds(100) }];
+  const { verdicts } = await run({
+    target: { ...notebook, node },
+    scenario: { ...quiet, faults, rate: 50, concurrency: 5 },
+    registries: { workloads: { adds: { ...adds, generator: ({ rate }) => stagger(rate, keyed) } }, nemeses },
+    stalls: false,
+  });
+  const found = verdicts.flatMap(({ anomalies }) => anomalies.map(({ because }) => because));
+  expect(found).toEqual(expected === undefined ? [] : [expect.stringContaining(expected)]);
+});

@@ -11,6 +11,7 @@ import type { BackgroundWork } from '../../core/model/target.ts';
 import type { History, Nanos, NodeId, Observation, Operation } from '../../core/model/types.ts';
 import { type NoRecovery, noRecoveryNote } from '../../core/model/types.ts';
 import type { World } from '../../core/model/world.ts';
+import { defined } from '../../core/util/defined.ts';
 import type { ClientPool } from '../client-pool.ts';
 import type { RunConfig } from '../run-config.ts';
 import {
@@ -82,7 +83,7 @@ export async function checkRecovery(options: FinalCheckOptions): Promise<void> {
   // Without successful requests there may be no work to do.
   const stoppedWork = missing.actions.length === 0 && late.some(isAnswered) ? missing.work : [];
   const failures = [
-    ...missing.actions.flatMap((action) => failureOf(action, { all: operations, late }, limit)),
+    ...withoutImpliedKeys(missing.actions).flatMap((action) => failureOf(action, { all: operations, late }, limit)),
     ...stoppedWork.map(({ work, nodes }): NoRecovery => ({ work: work.name, nodes, waited: limit })),
   ];
   for (const data of failures) {
@@ -131,20 +132,30 @@ async function observe(cluster: World['cluster'], nodes: ReadonlySet<NodeId>): P
   return (await Promise.all(observations)).flat();
 }
 
-const attemptsOf = ({ action, nodes }: ExpectedAction, operations: readonly Operation[]): Operation[] =>
-  operations.filter((operation) => operation.action === action && nodes.includes(operation.node));
+const attemptsOf = ({ action, key, nodes }: ExpectedAction, operations: readonly Operation[]): Operation[] =>
+  operations.filter(
+    (operation) =>
+      operation.action === action && nodes.includes(operation.node) && (key === undefined || operation.key === key),
+  );
+
+/** If an action fails on whole nodes, its keys add nothing. */
+const withoutImpliedKeys = (actions: readonly ExpectedAction[]): ExpectedAction[] =>
+  actions.filter(
+    ({ action, key }) =>
+      key === undefined || !actions.some((other) => other.action === action && other.key === undefined),
+  );
 
 function failureOf(
   expected: ExpectedAction,
   { all, late }: Record<'all' | 'late', readonly Operation[]>,
   waited: Nanos,
 ): NoRecovery[] {
-  const { action, nodes, chance } = expected;
+  const { action, key, nodes, chance } = expected;
   const failedAmong = (operations: readonly Operation[]): Operation[] =>
     attemptsOf(expected, operations).filter(({ returnedAt }) => returnedAt !== undefined);
   if ((1 - chance) ** failedAmong(late).length > significance) return [];
   const attempts = failedAmong(all);
-  return [{ action, nodes, waited, attempts: attempts.length, error: commonestError(attempts) }];
+  return [{ action, ...defined({ key }), nodes, waited, attempts: attempts.length, error: commonestError(attempts) }];
 }
 
 /** A node that exited for good explains any outage. The `crashes` checker decides whether it was right to exit. */
