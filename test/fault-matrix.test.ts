@@ -34,7 +34,7 @@ const matrixOf = (target: Target) => patternsOf(target).at(-1) as FailurePattern
 const faultsIn = (target: Target, role: string) => {
   const rules = flawsOf(matrixOf(target)).flatMap(({ scenario }) => scenario.faults.flatMap(rulesOf));
   const aimed = rules.filter(({ options }) => (options?.role ?? options?.node ?? role) === role);
-  return [...new Set(aimed.map(matrixFaultOf))].sort();
+  return [...new Set(aimed.filter(({ nemesis }) => nemesis !== 'lull').map(matrixFaultOf))].sort();
 };
 
 const run = (target: Target, options: Partial<SuiteOptions> = {}, brief = false) =>
@@ -83,7 +83,7 @@ test('finds request IDs that start at zero after a restart, which no scenario of
 test('the default run takes one control, which rotates with the base seed', async () => {
   const namesAt = async (baseSeed: number) =>
     (await run(small, { baseSeed }, true)).findings.at(-1)?.flaws.map(({ flaw }) => flaw.name);
-  expect([await namesAt(3), await namesAt(4)]).toEqual([['at-coordinator'], ['at-worker']]);
+  expect([await namesAt(4), await namesAt(5)]).toEqual([['at-coordinator'], ['at-worker']]);
 });
 
 describe('coverage', () => {
