@@ -120,7 +120,7 @@ function clusterOf(
   const stride = Math.ceil(windows.length / windowsPerScenario);
   return {
     roles,
-    hasLeader: target.leads !== undefined && roles.length === 1,
+    hasLeader: target.leads !== undefined,
     windows: windows.filter((_, position) => (position + index + 1) % stride === 0),
     tolerates: (role, fault) => kinds.includes(fault) && exclusionOf(target, role, fault) === undefined,
   };

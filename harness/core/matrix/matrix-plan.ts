@@ -9,7 +9,7 @@ import type { MatrixFault } from './fault-model.ts';
 
 export interface MatrixCluster {
   readonly roles: readonly string[];
-  /** Whether all nodes have the same role, and one of them reports that it is the leader. */
+  /** Whether the nodes report a leader. */
   readonly hasLeader: boolean;
   /** Durations around the target's timeouts and leases. */
   readonly windows: readonly Range[];
@@ -66,19 +66,26 @@ const repeated = (choices: readonly Choice[]): FaultPlan => ({
   of: { every: share(0.03, 0.13), of: { mix: choices } },
 });
 
-function restartsOf({ tolerates, hasLeader }: MatrixCluster, role: string): Choice[] {
+/** The leader's role is not known in advance, so every role must tolerate a fault that aims at it. */
+const mayAimAtLeader = ({ hasLeader, roles, tolerates }: MatrixCluster, kind: MatrixFault): boolean =>
+  hasLeader && roles.every((role) => tolerates(role, kind));
+
+const leader = { target: 'primary', patienceMs: 0 } as const;
+
+function restartsOf(cluster: MatrixCluster, role: string): Choice[] {
   return (['kill', 'power'] as const)
-    .filter((by) => tolerates(role, by))
+    .filter((by) => cluster.tolerates(role, by))
     .flatMap((by): Choice[] => [
       [2, fault(by, brief, { role })],
       [1, fault(by, brief, { role, target: 'all' })],
       [1, fault(by, medium, { role })],
       [1, fault('crash-loop', medium, { role, by, everyMs: 80 })],
-      ...(hasLeader ? [[1, fault(by, brief, { target: 'primary', patienceMs: 0 })] as const] : []),
+      ...(mayAimAtLeader(cluster, by) ? [[1, fault(by, brief, leader)] as const] : []),
     ]);
 }
 
-function otherFaultsOf({ tolerates, windows }: MatrixCluster, role: string): Choice[] {
+function otherFaultsOf(cluster: MatrixCluster, role: string): Choice[] {
+  const { tolerates, windows } = cluster;
   const outage = (nemesis: string, options: JsonObject): FaultPlan =>
     oneOf([medium, long, ...windows].map((lasts) => fault(nemesis, lasts, options)));
   const choices: readonly (readonly [MatrixFault, ...Choice])[] = [
@@ -94,7 +101,14 @@ function otherFaultsOf({ tolerates, windows }: MatrixCluster, role: string): Cho
     ['disk-error', 1, fault('disk-full', medium, { role })],
     ['clock', 3, fault('clock', medium, { role })],
   ];
-  return choices.filter(([kind]) => tolerates(role, kind)).map(([, weight, of]) => [weight, of]);
+  const atLeader: typeof choices = [
+    ['pause', 5, fault('pause', long, leader)],
+    ['partition', 4, fault('partition', long, { shape: 'isolate-primary', patienceMs: 0 })],
+  ];
+  return [
+    ...choices.filter(([kind]) => tolerates(role, kind)),
+    ...atLeader.filter(([kind]) => mayAimAtLeader(cluster, kind)),
+  ].map(([, weight, of]) => [weight, of]);
 }
 
 /** A slow network or disk for the whole run: at all nodes of another role, or at one node of the same role. */
