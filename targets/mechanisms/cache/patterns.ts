@@ -7,7 +7,6 @@ import { staleness } from '../../../checkers/consistency/staleness.ts';
 import { deadline } from '../../../checkers/traffic/deadline.ts';
 import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, defineSignal, defineTarget, seconds } from '../../../harness/core/model/define.ts';
-import { workInMetric } from '../parts/background-work.ts';
 import { field } from '../parts/fields.ts';
 import { often, within } from '../parts/scenario.ts';
 import { above, ratioAbove } from '../parts/signals.ts';
@@ -311,7 +310,13 @@ export const cache = defineTarget({
   clientRole: 'front',
   reference,
   node: cacheNode,
-  backgroundWork: [workInMetric('serving from the cache', 'cache_hits_total')],
+  backgroundWork: [
+    {
+      name: 'serving from the cache',
+      // The lock of the specification's `get_with_lock` outlives a dead holder by 30 s, and its key is not cached until then.
+      progress: ({ metrics }) => (metrics.cache_locks_total === undefined ? metrics.cache_hits_total : undefined),
+    },
+  ],
   clients: { register: browser((answer) => field(answer, 'value')), pages: browser((answer) => answer) },
   workloads: [pages],
   checkers: { stampede, 'hit-rate': hitRate },

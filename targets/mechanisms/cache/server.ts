@@ -63,7 +63,10 @@ export function createServer(environment: Environment, settings: Settings): Node
     /** The lock of `get_with_lock`: granted only if it is free, and held for at most 30 s. */
     lock(key, _body, now) {
       const isFree = (locks.get(key) ?? 0) <= now;
-      if (isFree) locks.set(key, now + 30_000);
+      if (isFree) {
+        locks.set(key, now + 30_000);
+        metrics.add('cache_locks_total');
+      }
       return { locked: isFree };
     },
     unlock(key) {
