@@ -1,4 +1,4 @@
 import { provePatterns } from '../testing/prove-patterns.ts';
 import { snapshot } from './patterns.ts';
 
-provePatterns(snapshot, [1, 2, 3]);
+provePatterns(snapshot, [1, 2, 12]);
