@@ -2,7 +2,7 @@ name: Night
 
 on:
   schedule:
-    - cron: '17 1 * * *'
+    - cron: "17 1 * * *"
   workflow_dispatch:
     inputs:
       date:
