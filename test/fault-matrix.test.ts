@@ -50,6 +50,13 @@ describe('the fault model', () => {
     expect(faultsIn(withoutModel, 'coordinator')).toEqual(['disk-slow', 'kill', 'slow']);
   });
 
+  test("without one, a scenario's own checkers are left out", () => {
+    const checkersOf = (target: Target) =>
+      new Set(flawsOf(matrixOf(target)).flatMap(({ scenario }) => scenario.checkers.map(({ name }) => name)));
+    expect(checkersOf(small).size).toBeGreaterThan(1);
+    expect([...checkersOf(withoutModel)]).toEqual(['crashes']);
+  });
+
   test('an exclusion applies only to its role', () => {
     const excludes = [{ faults: ['clock', 'redeliver'], role: 'worker', because: 'a test' }] as const;
     const target = { ...small, faultModel: { excludes } };

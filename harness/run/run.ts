@@ -65,6 +65,7 @@ async function execute(config: RunConfig): Promise<FullRunResult> {
     nodes: Object.keys(roles),
     roles,
     options: scenario.workloadOptions ?? {},
+    needsUniqueValues: target.faultModel === undefined && scenario.checkers.some(({ name }) => name !== 'crashes'),
   };
   const clientNodes = plan.nodes.filter((node) => target.clientRole === undefined || roles[node] === target.clientRole);
   if (script === undefined) refuseMissingActions(target.name, client, workload, plan);

@@ -32,6 +32,15 @@ test.each([rows, register])('$name writes 0 and the same value again, unless `bo
   expect(mixed.map(({ action, key }) => [action, key])).toEqual(plain.map(({ action, key }) => [action, key]));
 });
 
+test('values stay unique for checkers that may rely on that, unless `boundaryShare` is set', () => {
+  const repeatsWith = (options: JsonObject): number => {
+    const driven = drive(register.generator(planOf(options, { needsUniqueValues: true })), { count: 1000 });
+    return repeats(driven.map(({ invocation }) => invocation));
+  };
+  expect(repeatsWith({})).toBe(0);
+  expect(repeatsWith({ boundaryShare: 0.3 })).toBeGreaterThan(5);
+});
+
 test('rows are searched by ranges of a single number', () => {
   const ranges = invocationsOf(rows).flatMap(({ action, input }) => (action === 'find' ? [input as number[]] : []));
   expect(ranges.some(([from, to]) => from === to && from !== 0)).toBe(true);

@@ -7,7 +7,8 @@ import { numberOption, refuse } from './options.ts';
 export type BoundaryDraw = <Input>(inputs: () => readonly Input[]) => Input | undefined;
 
 /** Reads the option `boundaryShare`. */
-export function boundaryShareOf({ options }: Pick<WorkloadPlan, 'options'>, fallback: number): number {
+export function boundaryShareOf({ options, needsUniqueValues }: WorkloadPlan, usualShare: number): number {
+  const fallback = needsUniqueValues === true ? 0 : usualShare;
   const share = numberOption(options, 'boundaryShare', fallback);
   return share <= 1 ? share : refuse('boundaryShare', share, `Give a number from 0 to 1. Default: ${fallback}.`);
 }

@@ -4,7 +4,7 @@ import type { FaultCoverage, FaultPair, Finding } from '../model/finding.ts';
 import type { Target } from '../model/target.ts';
 import type { History, NodeId } from '../model/types.ts';
 import { patternsOf, takesFaultMatrix } from './fault-matrix.ts';
-import { exclusionOf, matrixFaultOf, possibleFaults, toleratedFaults } from './fault-model.ts';
+import { exclusionOf, matrixFaultOf, possibleFaults } from './fault-model.ts';
 
 const keyOf = (role: string, fault: string): string => `${role} ${fault}`;
 
@@ -30,14 +30,13 @@ export function faultCoverageOf(targets: Iterable<Target>, findings: readonly Fi
 
 function pairsOf(target: Target, injected: ReadonlySet<string>): FaultPair[] {
   const roleOfEach = Object.values(target.roles(target.defaultNodes));
-  const tolerated = toleratedFaults(target);
   return [...new Set(roleOfEach)].flatMap((role) =>
     possibleFaults(roleOfEach.length).map((fault): FaultPair => {
       if (injected.has(keyOf(role, fault))) return { role, fault, status: 'tested' };
       const because = exclusionOf(target, role, fault);
       if (because !== undefined) return { role, fault, status: 'excluded', because };
-      const hint = 'no scenario injects this fault; add `faultModel: { excludes: [] }` to the target to test it';
-      return { role, fault, status: 'untested', ...(tolerated.includes(fault) ? {} : { because: hint }) };
+      const hint = 'add `faultModel: { excludes: [] }` to the target to test it';
+      return { role, fault, status: 'untested', ...(target.faultModel === undefined ? { because: hint } : {}) };
     }),
   );
 }

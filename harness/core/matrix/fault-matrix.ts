@@ -61,7 +61,7 @@ function controlsOf(target: Target): Control[] {
       : [
           {
             name,
-            about: `${faults}, with the load, settings and checkers of ${source}`,
+            about: `${faults}, with the load and settings of ${source}`,
             scenario: { ...scenario, faults: [...plan, ...stimuliOf(scenario)] },
           },
         ];
@@ -87,34 +87,37 @@ function controlsOf(target: Target): Control[] {
   return random.length === 0 ? sweeps : [...sweeps, ...random, ...idle];
 }
 
-function basesOf({ patterns }: Target): Base[] {
+function basesOf(target: Target): Base[] {
   const bases = new Map<string, Base>();
-  for (const { id, flaws, controls = [] } of patterns.filter(({ worlds }) => worlds.includes('sim'))) {
+  for (const { id, flaws, controls = [] } of target.patterns.filter(({ worlds }) => worlds.includes('sim'))) {
     for (const { name, scenario } of [...flaws, ...controls]) {
       const key = JSON.stringify(scenario);
-      if (bases.has(key)) continue;
+      if (bases.has(key) || toleratedFaults(target, scenario).length === 0) continue;
       const isTaken = [...bases.values()].some((base) => base.name === name);
       bases.set(key, {
         name: isTaken ? `${id.split('/').at(-1)}-${name}` : name,
         source: `${name} in ${id}`,
-        scenario,
+        scenario: target.faultModel === undefined ? withoutOwnCheckers(scenario) : scenario,
       });
     }
   }
   return [...bases.values()];
 }
 
+/** A scenario's own checkers may hold only under its own faults. Those of the workload remain. */
+const withoutOwnCheckers = (scenario: Scenario): Scenario => ({
+  ...scenario,
+  checkers: scenario.checkers.filter(({ name }) => name === 'crashes'),
+});
+
 /** A target may have dozens of durations. Its scenarios share them out, which keeps each plan small. */
 const windowsPerScenario = 6;
 
-function clusterOf(
-  target: Target,
-  { nodes = target.defaultNodes, settings, duration }: Scenario,
-  index: number,
-): MatrixCluster {
+function clusterOf(target: Target, scenario: Scenario, index: number): MatrixCluster {
+  const { nodes = target.defaultNodes, settings, duration } = scenario;
   const roleOfEach = Object.values(target.roles(nodes));
   const roles = [...new Set(roleOfEach)];
-  const tolerated = toleratedFaults(target);
+  const tolerated = toleratedFaults(target, scenario);
   const kinds = possibleFaults(roleOfEach.length).filter((fault) => tolerated.includes(fault));
   const windows = durationsAround({ ...target.reference, ...settings }, duration / 2);
   const stride = Math.ceil(windows.length / windowsPerScenario);

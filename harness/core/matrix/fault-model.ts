@@ -1,6 +1,6 @@
 /** The faults that a target promises to tolerate, and so the pairs of role and fault that its fault matrix tests. */
 import { rulesOf } from '../faults/fault-plan.ts';
-import type { FaultRule, Target } from '../model/target.ts';
+import type { FaultRule, Scenario, Target } from '../model/target.ts';
 import { HarnessError } from '../util/errors.ts';
 
 export const matrixFaults = [
@@ -88,14 +88,12 @@ export const exclusionOf = ({ faultModel }: Target, role: string, fault: MatrixF
   faultModel?.excludes.find((excluded) => excluded.faults.includes(fault) && (excluded.role ?? role) === role)?.because;
 
 /**
- * The kinds of fault to generate, before exclusions. Without a fault model, a failure under a kind that the target's own
- * scenarios never inject would be a false alarm. Any target that is tested under faults must tolerate slowness.
+ * The kinds of fault to generate for a scenario, before exclusions. Without a fault model, a failure under a kind that the
+ * scenario never injects would be a false alarm. Any scenario that has faults must tolerate slowness.
  */
-export function toleratedFaults({ faultModel, patterns }: Target): readonly MatrixFault[] {
+export function toleratedFaults({ faultModel }: Target, { faults }: Scenario): readonly MatrixFault[] {
   if (faultModel !== undefined) return matrixFaults;
-  const rules = patterns
-    .flatMap(({ flaws, controls = [] }) => [...flaws, ...controls])
-    .flatMap(({ scenario }) => scenario.faults.flatMap(rulesOf));
+  const rules = faults.flatMap(rulesOf);
   const used = rules.flatMap((rule) => (rule.nemesis === 'duplicate' ? 'redeliver' : (matrixFaultOf(rule) ?? [])));
   return used.length === 0 ? [] : [...used, 'slow', 'disk-slow'];
 }

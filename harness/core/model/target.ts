@@ -294,7 +294,7 @@ export interface Target {
   invariants?(): Invariants;
   /**
    * The faults that the target must tolerate, which the generated pattern `<target>/fault-matrix` injects at every role in the
-   * simulator. `{ excludes: [] }` allows all. Default: the kinds of fault that the target's own scenarios inject.
+   * simulator. `{ excludes: [] }` allows all. Default: for each scenario, the kinds of fault that it injects itself.
    */
   readonly faultModel?: FaultModel;
   /** Coverage goals for a full suite: for each `Environment.mark` name, how many fixed-variant runs must reach it. */
@@ -328,6 +328,8 @@ export interface WorkloadPlan {
   readonly roles: Readonly<Record<NodeId, string>>;
   /** The scenario's workload options. */
   readonly options: JsonObject;
+  /** The run has checkers that may rely on unique, positive values, so a workload should not repeat values unless asked to. */
+  readonly needsUniqueValues?: boolean;
   /** Returns the history so far, for final reads that continue until they have seen every write. */
   readonly soFar?: () => History;
 }
