@@ -193,7 +193,7 @@ describe('every nemesis', () => {
       }
       if (injected > before) targetsAffected++;
     }
-    if (injected === 0) expect(skipped.join()).toMatch(never);
+    if (injected === 0) expect(skipped).toContainEqual(expect.stringMatching(never));
   });
 });
 

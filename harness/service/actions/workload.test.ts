@@ -184,7 +184,10 @@ describe('custom invariants', () => {
 });
 
 test('sabotage that drops an accepted request is detected', async () => {
-  const result = await check(undefined, 1, invariants, { variant: 'flawed', flaw: { sabotage: 'lost-write' } });
+  const result = await check(undefined, 1, invariants, {
+    variant: 'flawed',
+    flaw: { sabotage: 'lost-write', expect: [] },
+  });
   expect(result.anomalies).toContain('lost-effect');
 });
 
