@@ -7,8 +7,8 @@ import { type FaultModel, matrixFaultOf, validateFaultModel } from '../harness/c
 import type { FaultPair } from '../harness/core/model/finding.ts';
 import type { FailurePattern, Target } from '../harness/core/model/target.ts';
 import { flawsOf } from '../harness/run/run-config.ts';
+import type { SuiteOptions } from '../harness/suite/options.ts';
 import { suite } from '../harness/suite/suite.fixture.ts';
-import type { SuiteOptions } from '../harness/suite/suite.ts';
 import { nemeses } from '../nemeses/index.ts';
 import { untestedLine } from '../reports/fault-coverage.ts';
 import { fanOutNode } from '../targets/mechanisms/fan-out/fan-out.ts';

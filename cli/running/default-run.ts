@@ -3,7 +3,7 @@
  * quick. The targets of the config file are run as if they were named.
  */
 import { isPlanned } from '../../harness/run/run-config.ts';
-import type { SuitePattern } from '../../harness/suite/suite.ts';
+import type { SuitePattern } from '../../harness/suite/options.ts';
 import type { Project, SelectedPattern } from '../lookup.ts';
 import { overridesOf, type Settings } from '../options/options.ts';
 

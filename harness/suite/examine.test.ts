@@ -7,9 +7,9 @@ import { invalid, unknown, type Verdict, valid } from '../core/model/verdict.ts'
 import { createStore } from '../histories/store.ts';
 import * as notebooks from '../run/notebook.fixture.ts';
 import { createSimWorld } from '../sim/world.ts';
+import type { SuiteOptions } from './options.ts';
 import { mergeShards } from './results/merge.ts';
 import { folder, suite } from './suite.fixture.ts';
-import type { SuiteOptions } from './suite.ts';
 
 const baseSeed = 100;
 const badSeed = baseSeed + 3;

@@ -8,7 +8,8 @@ import type { FailurePattern } from '../core/model/target.ts';
 import { createStore } from '../histories/store.ts';
 import * as registry from '../run/notebook.fixture.ts';
 import { notebook, patterns } from '../run/notebook.fixture.ts';
-import { runSuite, type SuiteOptions } from './suite.ts';
+import type { SuiteOptions } from './options.ts';
+import { runSuite } from './suite.ts';
 
 export let folder: string;
 beforeEach(() => {

@@ -8,8 +8,8 @@ import { createStore, readHistory, readSuite } from '../histories/store.ts';
 import * as registry from '../run/notebook.fixture.ts';
 import { notebook, patternOf } from '../run/notebook.fixture.ts';
 import { originOf, replay } from '../run/replay.ts';
+import type { SuiteProgress } from './options.ts';
 import { folder, named, only, suite } from './suite.fixture.ts';
-import type { SuiteProgress } from './suite.ts';
 
 describe('every status', () => {
   test('reproduced: the buggy variant fails as expected, and the fixed one passes on all seeds', async () => {

@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import type { Finding, RunResult, SuiteResult } from '../../core/model/finding.ts';
 import { createStore, readSuite } from '../../histories/store.ts';
 import { patterns } from '../../run/notebook.fixture.ts';
+import type { SuiteOptions } from '../options.ts';
 import { createShares } from '../shard.ts';
 import { folder, named, suite } from '../suite.fixture.ts';
-import type { SuiteOptions } from '../suite.ts';
 import { mergeShards } from './merge.ts';
 
 /** The findings without times and paths. */

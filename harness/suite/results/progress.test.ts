@@ -7,7 +7,8 @@ import type { FailurePattern, Target } from '../../core/model/target.ts';
 import { createStore } from '../../histories/store.ts';
 import * as registry from '../../run/notebook.fixture.ts';
 import { notebook, patterns } from '../../run/notebook.fixture.ts';
-import { runSuite, type SuiteOptions, type SuiteProgress } from '../suite.ts';
+import type { SuiteOptions, SuiteProgress } from '../options.ts';
+import { runSuite } from '../suite.ts';
 import { gapsOf, type Intervals, latestStopped, lengthOf, readProgress, withInterval } from './progress.ts';
 
 let folder: string;

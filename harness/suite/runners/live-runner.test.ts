@@ -6,8 +6,8 @@ import { HarnessError } from '../../core/util/errors.ts';
 import { readHistory } from '../../histories/store.ts';
 import { notebook } from '../../run/notebook.fixture.ts';
 import { createSimWorld } from '../../sim/world.ts';
+import type { SuiteOptions } from '../options.ts';
 import { folder, named, suite } from '../suite.fixture.ts';
-import type { SuiteOptions } from '../suite.ts';
 
 describe('the live runner, with the simulator standing in for Docker', () => {
   const live = { ...notebook, worlds: ['sim', 'docker'] } as const;

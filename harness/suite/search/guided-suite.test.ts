@@ -8,8 +8,9 @@ import { createStore, readHistory } from '../../histories/store.ts';
 import * as registry from '../../run/notebook.fixture.ts';
 import { notebook, patterns } from '../../run/notebook.fixture.ts';
 import { originOf, replay } from '../../run/replay.ts';
+import type { SuiteOptions } from '../options.ts';
 import { readProgress } from '../results/progress.ts';
-import { runSuite, type SuiteOptions } from '../suite.ts';
+import { runSuite } from '../suite.ts';
 
 let folder: string;
 beforeEach(() => {

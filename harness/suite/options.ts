@@ -1,0 +1,78 @@
+/** What a caller passes to `runSuite`, and the progress that it gets back. */
+
+import type { Finding, Shard } from '../core/model/finding.ts';
+import type { FailurePattern, Target } from '../core/model/target.ts';
+import type { WorldKind } from '../core/model/types.ts';
+import type { RunStore } from '../histories/store.ts';
+import type { Registry } from '../run/registry.ts';
+import type { WorldFactory } from '../run/run.ts';
+import type { Overrides, VariantName } from '../run/run-config.ts';
+import type { Progress } from './results/progress.ts';
+
+export interface SuitePattern {
+  readonly target: Target;
+  readonly pattern: FailurePattern;
+  /** Spends less time on presenting expected results (`SimOptions.brief`). Simulator only. */
+  readonly brief?: boolean;
+}
+
+/** The progress of one pattern, in runs of both variants of all its flaws. */
+export interface SuiteProgress {
+  readonly pattern: string;
+  readonly done: number;
+  /** Grows during the search of the buggy variant, whose length is not known in advance. */
+  readonly planned: number;
+  readonly doing?: string;
+  /** A failure that has just been found in a simulated service. Its finding follows once it is shrunk. */
+  readonly failure?: string;
+  /** The whole suite, including patterns that have not started. */
+  readonly all: {
+    readonly done: number;
+    readonly planned: number;
+    /** The runs that were done before the suite was resumed. */
+    readonly before: number;
+  };
+}
+
+export interface SuiteOptions {
+  readonly patterns: readonly SuitePattern[];
+  readonly world: WorldKind;
+  readonly baseSeed: number;
+  /** The number of seeds for the fixed variant. */
+  readonly seeds: number;
+  readonly variants?: 'both' | VariantName;
+  readonly overrides?: Overrides;
+  /** Receives the histories. The caller writes `result.json`, because it may add to the result. */
+  readonly store: RunStore;
+  readonly registry: Registry;
+  /** The URL of a module that exports `targets`, `workloads` and `nemeses`. Worker threads import it. */
+  readonly registryUrl: string;
+  /** The number of worker threads, or 0 for none. Simulator only. Default: the number of cores. */
+  readonly workers?: number;
+  /** Creates Docker worlds with non-default options, or process worlds. */
+  readonly createDockerWorld?: WorldFactory;
+  /** The number of concurrent runs outside the simulator. Default: 2. */
+  readonly parallel?: number;
+  /**
+   * The maximum number of seeds for the buggy variant. Default: 8 in Docker; otherwise 5 times `seeds` and at least 200, or
+   * just `seeds` under custom faults or load.
+   */
+  readonly tries?: number;
+  /** Mutates the schedules of runs that reach new paths (`corpus.ts`). Simulator only. */
+  readonly guided?: boolean;
+  /** Once a test of a service has failed, its tests run no further seeds after their first. Simulator only. Default: false. */
+  readonly stopAtFailure?: boolean;
+  /** Shrinks a service's failure before its other tests have begun, for a caller that stops at the first failure. Default: false. */
+  readonly shrinkFirst?: boolean;
+  /** How often each seed of the fixed variant is run outside the simulator. Default: 1. */
+  readonly repeat?: number;
+  /** Runs only this shard (`merge.ts`). */
+  readonly shard?: Shard;
+  /** Continues an interrupted suite without repeating its seeds. The other options must match. Simulator only. */
+  readonly resume?: Progress;
+  readonly signal?: AbortSignal;
+  readonly version: string;
+  readonly environment: Readonly<Record<string, string>>;
+  progress?(progress: SuiteProgress): void;
+  finding?(finding: Finding): void;
+}
