@@ -4,6 +4,9 @@ import { runStages, vitest } from './stages.mjs';
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 
+/** Chromium drops its open requests when a network interface appears, so this test must not run beside containers. */
+const inChromium = 'test/porcupine-browser.e2e.test.ts';
+
 await runStages([
   // The installations mostly wait for the network. They share a lane because apt-get cannot run twice at once.
   [
@@ -19,10 +22,15 @@ await runStages([
       lockstep: (node) => node('scripts/lockstep-needs.mjs'),
     },
   ],
-  [{ unit: (node) => vitest(node) }],
+  [
+    {
+      unit: (node) => vitest(node),
+      chromium: (node) => vitest(node, '--config', 'vitest.e2e.config.ts', inChromium),
+    },
+  ],
   // The container tests run one at a time, and mostly wait for faults to pass in real time.
   [
-    { e2e: (node) => vitest(node, '--config', 'vitest.e2e.config.ts') },
+    { e2e: (node) => vitest(node, '--config', 'vitest.e2e.config.ts', '--exclude', inChromium) },
     {
       containers: async (node) =>
         (await node('scripts/container-needs.mjs')) || vitest(node, '--config', 'vitest.docker.config.ts'),
