@@ -163,6 +163,7 @@ const schemas: Readonly<Record<HistoryLine['t'], LineSchema>> = {
     ),
     facts: optional(record),
     stalls: optional(oneOf(true)),
+    boundaries: optional(oneOf(true)),
   }),
   invoke: invocation,
   return: completed,

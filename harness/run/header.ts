@@ -57,5 +57,6 @@ function headerOf(config: RunConfig, workload: Workload, plan: WorkloadPlan): Hi
     },
     ...defined({ story: script, changed, cameFrom: config.sourceWorld, facts }),
     ...(world !== 'sim' ? {} : target.system !== undefined ? { programs: true } : stalls ? { stalls } : {}),
+    ...(script === undefined && plan.needsUniqueValues === false ? { boundaries: true } : {}),
   };
 }

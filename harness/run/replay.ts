@@ -24,7 +24,7 @@ import {
 /** Identifies a run, so that it can be repeated. */
 export interface Origin
   extends NamedFlaw,
-    Pick<RunConfig, 'seed' | 'world' | 'sourceWorld' | 'schedule' | 'script' | 'stalls'> {
+    Pick<RunConfig, 'seed' | 'world' | 'sourceWorld' | 'schedule' | 'script' | 'stalls' | 'boundaries'> {
   readonly variant: VariantName;
   readonly overrides?: Overrides;
   /** Default: the variant's settings. */
@@ -106,6 +106,7 @@ export function originOf(header: HistoryHeader, registry: Registry): Origin & { 
     schedule: header.schedule,
     nodes: header.nodes.length,
     stalls: header.stalls === true,
+    boundaries: header.boundaries === true,
     ...defined({ overrides: header.changed, script: header.story, sourceWorld: header.cameFrom, load: header.load }),
   };
 }

@@ -72,6 +72,8 @@ export interface RunConfig {
   readonly sourceWorld?: WorldKind;
   /** Whether nodes occasionally stall in the middle of a handler. Simulator only. Default: true. */
   readonly stalls?: boolean;
+  /** Whether the workload mixes in its usual share of repeated and boundary values. Default: if the checkers allow for them. */
+  readonly boundaries?: boolean;
   /** Switches to different random numbers at a given moment. Simulator only. */
   readonly fork?: Fork;
   /** Stops the load as soon as an online checker finds a violation. Default: false. */

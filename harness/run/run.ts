@@ -65,7 +65,7 @@ async function execute(config: RunConfig): Promise<FullRunResult> {
     nodes: Object.keys(roles),
     roles,
     options: scenario.workloadOptions ?? {},
-    needsUniqueValues: target.faultModel === undefined && scenario.checkers.some(({ name }) => name !== 'crashes'),
+    needsUniqueValues: !(config.boundaries ?? allowsBoundaries(config)),
   };
   const clientNodes = plan.nodes.filter((node) => target.clientRole === undefined || roles[node] === target.clientRole);
   if (script === undefined) refuseMissingActions(target.name, client, workload, plan);
@@ -163,6 +163,10 @@ async function execute(config: RunConfig): Promise<FullRunResult> {
     await world.close();
   }
 }
+
+/** A scenario's own checkers may rely on unique values, unless its target has a fault model. */
+const allowsBoundaries = ({ target, scenario }: RunConfig): boolean =>
+  target.faultModel !== undefined || scenario.checkers.every(({ name }) => name === 'crashes');
 
 const fingerprintOf = (world: World) => ({ hash: world.hash?.(), trail: world.marks?.().slice() ?? [] });
 

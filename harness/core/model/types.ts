@@ -322,6 +322,8 @@ export interface HistoryHeader extends Provenance {
   readonly facts?: JsonObject;
   /** The simulator also stalled nodes in the middle of handlers, at times drawn from the seed. Absent in older histories. */
   readonly stalls?: true;
+  /** The workload could mix in repeated and boundary values without being asked to. Absent in older histories. */
+  readonly boundaries?: true;
 }
 
 /** The complete record of a run. Checkers and reports need nothing else. */
