@@ -48,6 +48,8 @@ export type Ship = {
 export type Shipped = {
   readonly type: 'shipped';
   readonly epoch: number;
+  /** The epoch of the `Ship` that this answers. */
+  readonly shipEpoch: number;
   /** If true, the logs match and are durable up to `has`. If false, the primary must resend from `has`. */
   readonly matches: boolean;
   readonly has: number;

@@ -110,6 +110,8 @@ export function onShipped(member: Member, from: NodeId, message: Shipped): void 
     enterEpoch(member, message.epoch);
     return;
   }
+  // This node may have sent an earlier epoch's message before it restarted, so `sentAt` would be from another clock.
+  if (message.shipEpoch !== message.epoch) return;
   const progress = leadership?.progress.get(from);
   if (progress === undefined || message.epoch !== log.pledge.epoch || isFromOldProcess(progress, message)) return;
   progress.lastContactAt = Math.max(progress.lastContactAt, message.sentAt);

@@ -68,6 +68,7 @@ function acknowledge(member: Member, to: string, message: Ship, matches: boolean
   send(member, to, {
     type: 'shipped',
     epoch: log.pledge.epoch,
+    shipEpoch: message.epoch,
     matches,
     has,
     sentAt: message.sentAt,

@@ -81,9 +81,10 @@ function leadershipRules(context: Context, replicas: ReadonlyMap<NodeId, Replica
   };
 
   /** Records an acknowledgement. Returns false if it is stale. */
-  function learn(step: RuleStep, { epoch, said, sentAt, matches, has }: Shipped): boolean {
+  function learn(step: RuleStep, { epoch, shipEpoch, said, sentAt, matches, has }: Shipped): boolean {
     const known = replicas.get(step.peer) as ReplicaView;
-    if (epoch !== step.state.epoch || (known.life !== said.life && sentAt < known.lastAck.from)) return false;
+    if (epoch !== step.state.epoch || shipEpoch !== epoch) return false;
+    if (known.life !== said.life && sentAt < known.lastAck.from) return false;
     if (known.life !== said.life) Object.assign(known, { life: said.life, has: 0 });
     if (sentAt > known.lastAck.from) known.lastAck = { from: sentAt, to: sentAt };
     if (matches) known.has = Math.max(known.has, has);
