@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { assert, expect, test } from 'vitest';
 import { runOnce } from '../../../harness/run/run.ts';
 import { flawsOf, runConfigOf } from '../../../harness/run/run-config.ts';
 import { nemeses, workloads } from '../../catalogue.ts';
@@ -13,6 +13,7 @@ test('a wiped replica catches up after it answered a message that the primary se
       .filter(({ name }) => name === 'late-messages-of-3')
       .map((flaw) => ({ target: replication, pattern, flaw })),
   );
+  assert(named);
   const config = runConfigOf(named, 'fixed', 'sim');
   const { valid, anomalies } = await runOnce({ ...config, seed: 0x180f7e60, registries: { workloads, nemeses } });
   expect({ valid, anomalies }).toEqual({ valid: 'valid', anomalies: [] });
