@@ -17,7 +17,7 @@ import { libraries } from '../targets/libraries/index.ts';
 import { baselineCli, baselineCommit, currentCli } from './baseline.ts';
 import { printTable, sum } from './checkers/table.ts';
 
-const maxTimeRatio = 0.4;
+const maxTimeRatio = 0.35;
 const maxBytes = 30e6;
 
 interface Measurement {
