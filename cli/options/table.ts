@@ -112,7 +112,7 @@ const execution = inGroup('Execution', {
     also: { flags: '--test-count <count>' },
     about: 'Run each test with this many seeds',
     read: read.wholeNumber(1, 1_000_000),
-    fallbackText: '8 in sim (5 for all built-in patterns at once, 3 for services, 40 for packages), 1 in docker',
+    fallbackText: '8 in sim (3 for services and for all built-in patterns at once, 40 for packages), 1 in docker',
   }),
   guided: {
     ...toggle('--guided', 'Use coverage-guided search: mutate the faults of runs that reach new behavior (sim only)'),

@@ -19,7 +19,7 @@ function select(flags: Record<string, unknown>, targets: readonly Target[] = [])
 }
 
 it('runs the built-in patterns briefly, on fewer seeds and without the libraries', () => {
-  expect(select({})).toEqual({ seeds: 5, targets: ['lock (brief)'] });
+  expect(select({})).toEqual({ seeds: 3, targets: ['lock (brief)'] });
 });
 
 it("runs the user's own targets, including libraries, in full and on the usual number of seeds", () => {

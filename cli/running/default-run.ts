@@ -7,8 +7,8 @@ import type { SuitePattern } from '../../harness/suite/options.ts';
 import type { Project, SelectedPattern } from '../lookup.ts';
 import { overridesOf, type Settings } from '../options/options.ts';
 
-/** The fewest seeds with which a pattern still gets a crash point. */
-const defaultSeeds = 5;
+/** The built-in references are tested on many more seeds every night, and each further seed adds about a seventh to the time. */
+const defaultSeeds = 3;
 
 export interface Selection {
   readonly chosen: readonly SuitePattern[];

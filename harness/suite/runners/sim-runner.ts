@@ -132,8 +132,9 @@ async function verify(session: Session): Promise<FixedRuns> {
 
 /** If no seed failed, tries a few crash points. They do not count as runs. */
 async function withCrashPoints(session: Session, runs: FixedRuns): Promise<FixedRuns> {
-  const { baseSeed, seeds, share, overrides, crashes } = session.options;
-  const count = Math.floor(seeds / seedsPerCrashPoint);
+  const { baseSeed, seeds, share, overrides, crashes, brief } = session.options;
+  // The default run has fewer seeds than that. It still tries one crash point, unless `--seeds 1` asks for the minimum.
+  const count = Math.max(Math.floor(seeds / seedsPerCrashPoint), brief && seeds > 1 ? 1 : 0);
   if (!crashes || !share.isHome || !isPlanned(overrides) || count === 0 || runs.convicted.length > 0) return runs;
   const result = await attempt(session, { kind: 'crash-trials', ...session.base, seed: seedOf(baseSeed, 0), count });
   return result?.kind === 'crash-trials' ? { ...runs, convicted: result.convicted } : runs;

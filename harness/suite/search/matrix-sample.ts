@@ -1,7 +1,7 @@
 /** The part of a fault matrix that the default run takes. It rotates with the base seed, so that repeated runs cover the rest. */
 import type { FailurePattern } from '../../core/model/target.ts';
 
-/** Two of the default five seeds. With one, a single run in which too little succeeds would make the result inconclusive. */
+/** Two of the default three seeds. With one, a single run in which too little succeeds would make the result inconclusive. */
 const shareOfSeeds = 0.4;
 
 /** The fault matrix with only one of its controls. */
