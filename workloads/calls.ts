@@ -27,6 +27,7 @@ export const calls = defineWorkload({
   name: 'calls',
   about: 'Sends calls at random times, regardless of response times (open loop).',
   generator: (plan) => openLoop(plan.rate, callOperations(plan)),
+  routedBy: 'to',
   checkers: () => [],
 });
 

@@ -99,7 +99,8 @@ async function execute(config: RunConfig): Promise<FullRunResult> {
   const afterFinalReads = (load: StoppedLoad): Promise<void> => {
     // Like the history, the hash and the marks end with the final reads.
     fingerprint = fingerprintOf(world);
-    return checkRecovery({ world, recorder, seal, load, backgroundWork: target.backgroundWork ?? [] });
+    const { backgroundWork = [] } = target;
+    return checkRecovery({ world, recorder, seal, load, backgroundWork, routedBy: workload.routedBy });
   };
   try {
     const {

@@ -1,5 +1,13 @@
 /** Turns the notes of the recovery check (`harness/run/recovery/final-check.ts`) into anomalies. */
-import { type History, type NoRecovery, noRecoveryNote } from '../model/types.ts';
+import {
+  type History,
+  type JsonObject,
+  type NodeId,
+  type NoRecovery,
+  noRecoveryNote,
+  type Operation,
+  type Requests,
+} from '../model/types.ts';
 import type { Anomaly } from '../model/verdict.ts';
 import { formatCount, formatDuration } from './format.ts';
 import { succeeded } from './outcomes.ts';
@@ -27,16 +35,36 @@ function anomalyOf(failure: NoRecovery, history: History): Anomaly {
     const because = `No recovery: ${failure.work} did not resume ${place}. ${context}.`;
     return { name, because, operations: [], at };
   }
-  const { action, key, attempts, error } = failure;
-  const calls = history.operations.filter(
-    (call) => call.action === action && nodes.includes(call.node) && (key === undefined || call.key === key),
-  );
-  const what = key === undefined ? `\`${action}\`` : `\`${action}\` of the key \`${key}\``;
+  const { attempts, error } = failure;
+  const calls = operationsOf(failure, history.operations);
   const lastSuccess = Math.max(0, calls.findLastIndex(succeeded));
   return {
     name,
-    because: `No recovery: ${what} no longer succeeds ${place} (${error}). ${context}: all ${formatCount(attempts)} attempts failed.`,
+    because: `No recovery: ${describe(failure)} no longer succeeds ${place} (${error}). ${context}: all ${formatCount(attempts)} attempts failed.`,
     operations: calls.slice(lastSuccess, lastSuccess + 1 + citedFailures).map(({ index }) => index),
     at,
   };
+}
+
+function describe({ action, key, route }: Requests): string {
+  if (route !== undefined) return `\`${action}\` with \`${route.field}: ${route.value}\``;
+  return key === undefined ? `\`${action}\`` : `\`${action}\` of the key \`${key}\``;
+}
+
+/** The operations that sent these requests to one of `nodes`. */
+export const operationsOf = (
+  { action, key, route, nodes }: Requests & { readonly nodes: readonly NodeId[] },
+  operations: readonly Operation[],
+): Operation[] =>
+  operations.filter(
+    (operation) =>
+      operation.action === action &&
+      nodes.includes(operation.node) &&
+      (key === undefined || operation.key === key) &&
+      (route === undefined || routeOf(operation, route.field) === route.value),
+  );
+
+export function routeOf({ input }: Operation, field: string): string | undefined {
+  const value = (input as JsonObject | null | undefined)?.[field];
+  return typeof value === 'string' ? value : undefined;
 }

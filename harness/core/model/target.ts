@@ -353,6 +353,11 @@ export interface Workload {
    */
   readonly keys?: { count(plan: WorkloadPlan): number; of(invocation: Invocation): readonly string[] };
   /**
+   * A string field of the input that selects the backend of an operation, such as a dependency or a region. After the last heal,
+   * an action must succeed again for every value for which it once did.
+   */
+  readonly routedBy?: string;
+  /**
    * The effect of each action, for `--sabotage`. Use `none` for a read that is allowed to be stale. Default: inferred
    * from the action's name (`read`, `get`, `write`, `add` and so on).
    */

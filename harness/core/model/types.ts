@@ -201,9 +201,17 @@ export const noRecoveryNote = 'no-recovery';
 
 /** An action or a kind of background work that did not work on any of `nodes` while the load was resumed for `waited`. */
 export type NoRecovery = { readonly nodes: readonly NodeId[]; readonly waited: Nanos } & (
-  | { readonly action: string; readonly key?: string; readonly attempts: number; readonly error: string }
+  | (Requests & { readonly attempts: number; readonly error: string })
   | { readonly work: string }
 );
+
+/** The operations of one action, or only those on one key or one route. */
+export type Requests = {
+  readonly action: string;
+  readonly key?: string;
+  /** A field of the input and its value. See `Workload.routedBy`. */
+  readonly route?: { readonly field: string; readonly value: string };
+};
 
 /** The fault of the liveness phase (`Scenario.liveness`), which permanently disables all nodes outside one quorum. */
 export const coreFault = 'quorum-core';

@@ -1,14 +1,12 @@
 /** Lists what worked earlier in a run and has not been seen to work since the last heal. */
+import { operationsOf, routeOf } from '../../core/measure/no-recovery.ts';
 import { hasErrorKind, succeeded } from '../../core/measure/outcomes.ts';
 import { firstFaultAt, lastHealAt } from '../../core/measure/phases.ts';
 import type { BackgroundWork } from '../../core/model/target.ts';
-import type { History, Nanos, NodeId, Observation, Operation } from '../../core/model/types.ts';
+import type { History, Nanos, NodeId, Observation, Operation, Requests } from '../../core/model/types.ts';
 
 /** An action that must succeed again at one of `nodes`. */
-export interface ExpectedAction {
-  readonly action: string;
-  /** Only operations on this key count. Default: all. */
-  readonly key?: string;
+export interface ExpectedAction extends Requests {
   readonly nodes: readonly NodeId[];
   /** How often the load sent it to these nodes. */
   readonly sent: number;
@@ -29,7 +27,7 @@ export const isAnswered = (operation: Operation): boolean =>
 /** A failover also moves the successes from one node to another, but not this often before the first fault. */
 const minAlternations = 3;
 
-export function expectedActions(history: History, members: readonly NodeId[]): ExpectedAction[] {
+export function expectedActions(history: History, members: readonly NodeId[], routedBy?: string): ExpectedAction[] {
   const [faultAt, healAt] = [firstFaultAt(history), lastHealAt(history)];
   const byAction = new Map<string, Operation[]>();
   for (const operation of history.operations) {
@@ -51,15 +49,16 @@ export function expectedActions(history: History, members: readonly NodeId[]): E
       if (last !== undefined && last.calledAt >= healAt && isAnswered(last)) return [];
       return [{ action, nodes, chance, sent: load.filter(({ node }) => nodes.includes(node)).length }];
     });
-    const onKeys = hangingKeys(calls, healAt).map((key) => {
-      return { action, key, nodes: members, chance, sent: load.filter((call) => call.key === key).length };
-    });
-    return [...onNodes, ...onKeys];
+    const parts = [
+      ...hangingKeys(calls, healAt).map((key) => ({ key })),
+      ...(routedBy === undefined ? [] : unprovenRoutes(calls, routedBy, healAt).map((route) => ({ route }))),
+    ].map((part) => ({ action, ...part, nodes: members }));
+    return [...onNodes, ...parts.map((part) => ({ ...part, chance, sent: operationsOf(part, load).length }))];
   });
 }
 
-/** Each expected key is looked up in all operations on every poll. */
-const maxKeys = 5;
+/** Each expected key or route is looked up in all operations on every poll. */
+const maxParts = 5;
 
 /**
  * The keys that once worked, and whose last operation got no answer although it began after the heal. A leaked lock or lease
@@ -71,7 +70,17 @@ function hangingKeys(calls: readonly Operation[], healAt: Nanos): string[] {
   return [...last.values()]
     .filter(({ key, calledAt, completion }) => worked.has(key) && calledAt >= healAt && completion.type === 'info')
     .flatMap(({ key }) => key ?? [])
-    .slice(-maxKeys);
+    .slice(-maxParts);
+}
+
+/** The routes that once worked, unless their last operation began after the heal and was answered. */
+function unprovenRoutes(calls: readonly Operation[], field: string, healAt: Nanos): Required<Requests>['route'][] {
+  const last = new Map(calls.map((call) => [routeOf(call, field), call]));
+  const worked = new Set(calls.filter(succeeded).map((call) => routeOf(call, field)));
+  return [...last]
+    .filter(([value, call]) => worked.has(value) && !(call.calledAt >= healAt && isAnswered(call)))
+    .flatMap(([value]) => (value === undefined ? [] : { field, value }))
+    .slice(-maxParts);
 }
 
 /** If several nodes served side by side, each must do so again. If one served at a time, as a leader does, any node will do. */

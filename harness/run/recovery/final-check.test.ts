@@ -3,8 +3,9 @@ import { nemeses } from '../../../nemeses/index.ts';
 import { repeat, stagger } from '../../core/generators/generators.ts';
 import { milliseconds, seconds } from '../../core/model/define.ts';
 import type { NodeFactory } from '../../core/model/node.ts';
-import type { BackgroundWork, Workload } from '../../core/model/target.ts';
-import type { Json, NodeId } from '../../core/model/types.ts';
+import type { BackgroundWork, ClientFactory, Workload } from '../../core/model/target.ts';
+import type { Json, JsonObject, NodeId } from '../../core/model/types.ts';
+import { defined } from '../../core/util/defined.ts';
 import { parseHistory } from '../../histories/history-file.ts';
 import { notebook } from '../notebook.fixture.ts';
 import { quiet, run } from '../run.fixture.ts';
@@ -127,6 +128,34 @@ test.each([
     target: { ...notebook, node },
     scenario: { ...quiet, faults, rate: 50, concurrency: 5 },
     registries: { workloads: { adds: { ...adds, generator: ({ rate }) => stagger(rate, keyed) } }, nemeses },
+    stalls: false,
+  });
+  const found = verdicts.flatMap(({ anomalies }) => anomalies.map(({ because }) => because));
+  expect(found).toEqual(expected === undefined ? [] : [expect.stringContaining(expected)]);
+});
+
+test.each([
+  { rejectsFor: Number.POSITIVE_INFINITY, routedBy: 'to', expected: '`add` with `to: d0` no longer succeeds' },
+  { rejectsFor: seconds(5), routedBy: 'to', expected: undefined },
+  { rejectsFor: Number.POSITIVE_INFINITY, routedBy: undefined, expected: undefined },
+])('one backend rejects for $rejectsFor ns, with routedBy $routedBy', async ({ rejectsFor, routedBy, expected }) => {
+  const routed = repeat(({ random }) => ({ action: 'add', input: { to: `d${random.int(0, 2)}` } }));
+  const client: ClientFactory = (connection) => ({
+    invoke({ input }, done) {
+      const rejectingFor = connection.now() - milliseconds(400);
+      const isRejected = (input as JsonObject).to === 'd0' && rejectingFor >= 0 && rejectingFor <= rejectsFor;
+      connection.after(milliseconds(1), () =>
+        done(isRejected ? { type: 'fail', error: 'pool is full' } : { type: 'ok', output: null }),
+      );
+    },
+    close() {},
+  });
+  const workload: Workload = { ...adds, ...defined({ routedBy }), generator: ({ rate }) => stagger(rate, routed) };
+  const faults = [{ nemesis: 'pause', first: milliseconds(300), lasts: milliseconds(100) }];
+  const { verdicts } = await run({
+    target: { ...notebook, clients: { adds: client } },
+    scenario: { ...quiet, faults, rate: 50, concurrency: 5 },
+    registries: { workloads: { adds: workload }, nemeses },
     stalls: false,
   });
   const found = verdicts.flatMap(({ anomalies }) => anomalies.map(({ because }) => because));

@@ -5,9 +5,10 @@
  * everything has worked once more or the time is up. What did not is recorded as a note, which the `serving` checker reports.
  */
 import { deathsOf, isRestarted, lastChangeOf } from '../../core/measure/deaths.ts';
+import { operationsOf } from '../../core/measure/no-recovery.ts';
 import { injectedFaults } from '../../core/measure/phases.ts';
 import { commonestError } from '../../core/measure/serving.ts';
-import type { BackgroundWork } from '../../core/model/target.ts';
+import type { BackgroundWork, Workload } from '../../core/model/target.ts';
 import type { History, Nanos, NodeId, Observation, Operation } from '../../core/model/types.ts';
 import { type NoRecovery, noRecoveryNote } from '../../core/model/types.ts';
 import type { World } from '../../core/model/world.ts';
@@ -36,6 +37,7 @@ export interface FinalCheckOptions extends SealableRecorder {
   readonly world: World;
   readonly load: StoppedLoad;
   readonly backgroundWork: readonly BackgroundWork[];
+  readonly routedBy: Workload['routedBy'];
 }
 
 /** The limit for a scenario without `recoverWithin`. */
@@ -66,7 +68,7 @@ export async function checkRecovery(options: FinalCheckOptions): Promise<void> {
   if (injectedFaults(history).length === 0 || hasLostNode(history)) return;
   const members = world.cluster.administration?.members() ?? world.cluster.nodes;
   const expected = {
-    actions: expectedActions(history, members),
+    actions: expectedActions(history, members, options.routedBy),
     work: expectedWork(history, members, backgroundWork),
   };
   if (expected.actions.length + expected.work.length === 0) return;
@@ -83,7 +85,7 @@ export async function checkRecovery(options: FinalCheckOptions): Promise<void> {
   // Without successful requests there may be no work to do.
   const stoppedWork = missing.actions.length === 0 && late.some(isAnswered) ? missing.work : [];
   const failures = [
-    ...withoutImpliedKeys(missing.actions).flatMap((action) => failureOf(action, { all: operations, late }, limit)),
+    ...withoutImplied(missing.actions).flatMap((action) => failureOf(action, { all: operations, late }, limit)),
     ...stoppedWork.map(({ work, nodes }): NoRecovery => ({ work: work.name, nodes, waited: limit })),
   ];
   for (const data of failures) {
@@ -115,7 +117,7 @@ async function awaitExpected(
       world.at(cluster.now(), () => load.pool.control.pace(gentlePace));
     const isPatient = cluster.now() - start < patience;
     actions = actions.filter((action) => {
-      const attempts = attemptsOf(action, operations);
+      const attempts = operationsOf(action, operations);
       return attempts.length === 0 ? isPatient && action.sent >= minSent : !attempts.some(isAnswered);
     });
     observations.push(...(await observe(cluster, new Set(work.flatMap(({ nodes }) => nodes)))));
@@ -132,30 +134,25 @@ async function observe(cluster: World['cluster'], nodes: ReadonlySet<NodeId>): P
   return (await Promise.all(observations)).flat();
 }
 
-const attemptsOf = ({ action, key, nodes }: ExpectedAction, operations: readonly Operation[]): Operation[] =>
-  operations.filter(
-    (operation) =>
-      operation.action === action && nodes.includes(operation.node) && (key === undefined || operation.key === key),
-  );
+const isWhole = ({ key, route }: ExpectedAction): boolean => key === undefined && route === undefined;
 
-/** If an action fails on whole nodes, its keys add nothing. */
-const withoutImpliedKeys = (actions: readonly ExpectedAction[]): ExpectedAction[] =>
-  actions.filter(
-    ({ action, key }) =>
-      key === undefined || !actions.some((other) => other.action === action && other.key === undefined),
-  );
+/** If an action fails on whole nodes, its keys and routes add nothing. */
+const withoutImplied = (actions: readonly ExpectedAction[]): ExpectedAction[] =>
+  actions.filter((part) => isWhole(part) || !actions.some((other) => other.action === part.action && isWhole(other)));
 
 function failureOf(
   expected: ExpectedAction,
   { all, late }: Record<'all' | 'late', readonly Operation[]>,
   waited: Nanos,
 ): NoRecovery[] {
-  const { action, key, nodes, chance } = expected;
+  const { action, key, route, nodes, chance } = expected;
   const failedAmong = (operations: readonly Operation[]): Operation[] =>
-    attemptsOf(expected, operations).filter(({ returnedAt }) => returnedAt !== undefined);
+    operationsOf(expected, operations).filter(({ returnedAt }) => returnedAt !== undefined);
   if ((1 - chance) ** failedAmong(late).length > significance) return [];
   const attempts = failedAmong(all);
-  return [{ action, ...defined({ key }), nodes, waited, attempts: attempts.length, error: commonestError(attempts) }];
+  return [
+    { action, ...defined({ key, route }), nodes, waited, attempts: attempts.length, error: commonestError(attempts) },
+  ];
 }
 
 /** A node that exited for good explains any outage. The `crashes` checker decides whether it was right to exit. */
