@@ -54,6 +54,12 @@ export async function openClusters(
     if (run !== undefined) await removeAll(engine, run);
   };
   const provenances = new Map<string | undefined, Provenance>();
+  /** A target starts a cluster for every run, and each would say the same. */
+  const said = new Set<string>();
+  const sayOnce = (text: string): void => {
+    if (!said.has(text)) progress(text);
+    said.add(text);
+  };
   const provenance = async (run: PlannedRun): Promise<Provenance> => {
     if (run.target.system === undefined) return {};
     const fromFiles = Object.values(settingsOf(run)).map(({ resolvedWith = {} }) => resolvedWith);
@@ -72,7 +78,7 @@ export async function openClusters(
     const world = await createDockerWorld({
       ...options,
       engine,
-      progress,
+      progress: sayOnce,
       keep,
       powerCuttable: schedule.some(({ nemesis }) =>
         dedicatedDiskFaults.some((need) => nemeses[nemesis]?.needs.includes(need)),

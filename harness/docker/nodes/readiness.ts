@@ -81,7 +81,7 @@ export async function untilReady(node: Node, options: ReadinessOptions): Promise
         hasReported = true;
         // A failed readiness check is normal during start-up. Only a crash loop or a wrong port is worth a remark.
         const problem = exitOutput ? `${crashLoop} (${exitOutput})` : wrongPort?.reason;
-        progress?.(`waiting for ${node.id} to start${problem === undefined ? '' : `: ${problem}`}`);
+        progress?.(`waiting for ${node.id} of ${target.name} to start${problem === undefined ? '' : `: ${problem}`}`);
       }
     }
     // Back off, because each poll takes CPU time from a node that is slow to start.
