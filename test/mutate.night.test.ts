@@ -220,3 +220,12 @@ it.each([
 ])('%s exits with %i and explains why', async (words, code, text) => {
   expect(await run(words, folder)).toMatchObject({ code, err: expect.stringContaining(text) });
 });
+
+it('is inconclusive if the time limit ends before a mutant is tried', async () => {
+  const { code, out, err } = await run(['mutate', 'mine', '--seeds', '1', '--time-limit', '1ms'], folder);
+  expect([code, out, err]).toEqual([
+    2,
+    expect.stringContaining('no mutant was scored'),
+    expect.stringContaining('Raise --time-limit'),
+  ]);
+});

@@ -7,7 +7,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { type MutantResult, type MutationResult, scoreOf } from '../../harness/core/model/mutants.ts';
 import type { Target } from '../../harness/core/model/target.ts';
-import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
+import { exitCodes, HarnessError, inconclusiveExitCode } from '../../harness/core/util/errors.ts';
 import { mutantsFolder, saveMutation } from '../../harness/histories/mutations.ts';
 import { type Entry, ownFolder } from '../../harness/mutate/build.ts';
 import { type MutateOptions, type MutateProgress, mutate as mutateTarget } from '../../harness/mutate/mutate.ts';
@@ -74,6 +74,10 @@ export async function mutate(context: Context, name: string, flags: Flags): Prom
   if (context.signal.aborted) return exitCodes.interrupted;
   const errors = result.mutants.filter(({ status }) => status === 'error');
   if (errors.length > 0) throw untestable(errors);
+  if (score === undefined && result.unfinished === true) {
+    context.stderr.write('The time limit ended before any mutant was tried. Raise --time-limit, or lower --seeds.\n');
+    return inconclusiveExitCode;
+  }
   return minScore !== undefined && score !== undefined && score < minScore ? 1 : 0;
 }
 

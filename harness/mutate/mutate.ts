@@ -191,8 +191,8 @@ async function testMutants(
     const notRun = { ...mutant, runs: 0, differed: 0 };
     // Mutants marked as equivalent are not in the build, so they have no coverage.
     if (equal !== undefined) results.push({ ...notRun, status: 'equal', because: equal });
-    else if (entry.runs.length > 0) trials.push({ ...entry, runs: entry.runs.slice(0, tries) });
-    else results.push({ ...notRun, status: entry.inertIn > 0 ? 'survived' : 'unreached', runs: entry.inertIn });
+    else if (entry.runs.length + entry.inertIn > 0) trials.push({ ...entry, runs: entry.runs.slice(0, tries) });
+    else results.push({ ...notRun, status: 'unreached' });
   }
   const isOver = (): boolean => signal?.aborted === true || performance.now() - startedAt > timeLimit;
   let done = 0;
@@ -201,8 +201,9 @@ async function testMutants(
   const queue = timeLimit === Number.POSITIVE_INFINITY ? trials : spread(trials);
   const next = queue[Symbol.iterator]();
   const work = async (): Promise<void> => {
-    for (const { mutant, isLoaded, runs } of next) {
-      const outcome = isOver() ? undefined : await attempt(pool, { id: mutant.id, isLoaded, artifacts }, runs);
+    for (const trial of next) {
+      const { mutant } = trial;
+      const outcome = isOver() ? undefined : await attempt(pool, trial, artifacts);
       results.push({ ...mutant, ...(outcome ?? { status: 'untried', runs: 0, differed: 0 }) });
       if (outcome !== undefined && isFound(outcome)) found++;
       progress?.({ phase: 'mutants', done: ++done, planned: queue.length, found });
@@ -212,9 +213,15 @@ async function testMutants(
   return results;
 }
 
-async function attempt(pool: MutantPool, mutant: Attempted, runs: Reached<MarkedMutant>['runs']): Promise<Outcome> {
+async function attempt(
+  pool: MutantPool,
+  { mutant, isLoaded, runs, inertIn }: Reached<MarkedMutant>,
+  artifacts: Attempted['artifacts'],
+): Promise<Outcome> {
+  // Such a survivor is known in advance. It still waits for its turn, or a time limit would bias the score against the tests.
+  if (runs.length === 0) return { status: 'survived', runs: inertIn, differed: 0 };
   try {
-    return await pool.ask<'attempt'>({ kind: 'attempt', mutant, runs });
+    return await pool.ask<'attempt'>({ kind: 'attempt', mutant: { id: mutant.id, isLoaded, artifacts }, runs });
   } catch (error) {
     if (error instanceof StuckError)
       return { status: 'timed-out', detectedBy: 'hang', because: error.message, runs: 1, differed: 1 };
