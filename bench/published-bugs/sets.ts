@@ -1,6 +1,7 @@
 /** The sets of bugs, and how much of each the suite must find. */
 import type { BugSet } from './bug.ts';
 import { heldOut } from './held-out.ts';
+import { heldOut2 } from './held-out-2.ts';
 import { practice } from './practice.ts';
 import { published } from './published.ts';
 import { subtle } from './subtle.ts';
@@ -23,4 +24,5 @@ export const sets: Readonly<Record<string, Goal>> = {
   'weak-spots': { bugs: weakSpots, found: 1 },
   practice: { bugs: practice, found: 0.95, visible: 0.8 },
   'held-out': { bugs: heldOut, found: 0.95, visible: 0.8 },
+  'held-out-2': { bugs: heldOut2, found: 0.95, visible: 0.8 },
 };

@@ -4,7 +4,7 @@
  */
 import { type BugSet, oneEdit } from './bug.ts';
 
-export const heldOutNext: BugSet = {
+export const heldOut2: BugSet = {
   batch: [
     oneEdit(
       'each-item-postpones-flush',
