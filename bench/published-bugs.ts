@@ -3,7 +3,7 @@
  *
  * Usage: `npx tsx bench/published-bugs.ts [--set name,...] [--seed 1,...] [mechanism[/bug] ...]`
  *
- * The sets and their goals are in `published-bugs/sets.ts`. Without `--set`, all run except `held-out`. A bug counts as found only
+ * The sets and their goals are in `published-bugs/sets.ts`. Without `--set`, all run except the held-out ones. A bug counts as found only
  * if it is found on every base seed. The exit code is 1 if a set misses its goal or a bug could not be tried.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -41,13 +41,17 @@ const baseSeeds = values.seed
   .map((text) =>
     /^\d+$/.test(text) ? Number(text) : refuse(`\`${text}\` is not a seed. Use a list such as 1,101,201.`),
   );
-const chosen = (values.set?.split(',') ?? Object.keys(sets).filter((name) => name !== 'held-out')).map((name) => {
-  const goal = sets[name] ?? refuse(`There is no set \`${name}\`. Available: ${Object.keys(sets).join(', ')}.`);
-  const bugs = Object.entries(goal.bugs)
-    .flatMap(([mechanism, list]) => list.map((bug) => ({ mechanism, bug })))
-    .filter(({ mechanism, bug }) => filters.length === 0 || filters.some((filter) => isNamed(filter, mechanism, bug)));
-  return { name, goal, bugs };
-});
+const chosen = (values.set?.split(',') ?? Object.keys(sets).filter((name) => !name.startsWith('held-out'))).map(
+  (name) => {
+    const goal = sets[name] ?? refuse(`There is no set \`${name}\`. Available: ${Object.keys(sets).join(', ')}.`);
+    const bugs = Object.entries(goal.bugs)
+      .flatMap(([mechanism, list]) => list.map((bug) => ({ mechanism, bug })))
+      .filter(
+        ({ mechanism, bug }) => filters.length === 0 || filters.some((filter) => isNamed(filter, mechanism, bug)),
+      );
+    return { name, goal, bugs };
+  },
+);
 for (const filter of filters) {
   if (!chosen.some(({ bugs }) => bugs.some(({ mechanism, bug }) => isNamed(filter, mechanism, bug))))
     refuse(`No bug of the chosen sets is called \`${filter}\`. Name a mechanism, or a bug as mechanism/bug.`);
