@@ -2,6 +2,7 @@
 import type { BugSet } from './bug.ts';
 import { heldOut } from './held-out.ts';
 import { heldOut2 } from './held-out-2.ts';
+import { heldOut3 } from './held-out-3.ts';
 import { practice } from './practice.ts';
 import { published } from './published.ts';
 import { subtle } from './subtle.ts';
@@ -25,4 +26,5 @@ export const sets: Readonly<Record<string, Goal>> = {
   practice: { bugs: practice, found: 0.95, visible: 0.8 },
   'held-out': { bugs: heldOut, found: 0.95, visible: 0.8 },
   'held-out-2': { bugs: heldOut2, found: 0.95, visible: 0.8 },
+  'held-out-3': { bugs: heldOut3, found: 0.95, visible: 0.8 },
 };
