@@ -8,6 +8,7 @@
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { needsDependency } from '../../../checkers/coordination/needs.ts';
 import { stateMachine } from '../../../checkers/coordination/state-machine.ts';
+import { keepsTimeout } from '../../../checkers/traffic/keeps-timeout.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
@@ -55,6 +56,7 @@ const scenario: Scenario = {
     fastFail,
     promises,
     needsDependency(),
+    keepsTimeout('callTimeoutMs'),
     crashes(),
   ],
 };

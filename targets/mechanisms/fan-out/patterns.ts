@@ -4,6 +4,7 @@ import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { served } from '../../../checkers/availability/served.ts';
 import { deadline } from '../../../checkers/traffic/deadline.ts';
+import { keepsTimeout } from '../../../checkers/traffic/keeps-timeout.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { Control, Scenario } from '../../../harness/core/model/target.ts';
 import type { NodeId, Operation } from '../../../harness/core/model/types.ts';
@@ -12,8 +13,17 @@ import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
 import { often, usual, within } from '../parts/scenario.ts';
 import { aggregate } from './checkers/aggregate.ts';
+import { patience } from './checkers/patience.ts';
 import { fanOutNode, reference } from './fan-out.ts';
 import { queries } from './workloads/queries.ts';
+
+const isComplete = ({ completion }: Operation): boolean =>
+  completion.type === 'ok' && field(completion.output, 'complete') === true;
+
+const always = [crashes(), patience(), keepsTimeout('deadlineMs')];
+
+/** A partial result is an `ok`, so the recovery check would accept one. */
+const recovers = served({ isWell: isComplete });
 
 /** One slow worker and one dead worker. */
 const scenario: Scenario = {
@@ -25,13 +35,10 @@ const scenario: Scenario = {
     { ...often('dependency', { role: 'worker', target: 'random', latencyMs: 130 }), lasts: within(500, 1200) },
     often('kill', { role: 'worker' }),
   ],
-  checkers: [crashes()],
+  checkers: [...always, recovers],
 };
 
 const meetsDeadline = unlessTooBusy(deadline({ withinMs: reference.deadlineMs }), 100);
-
-const isComplete = ({ completion }: Operation): boolean =>
-  completion.type === 'ok' && field(completion.output, 'complete') === true;
 
 const controls: readonly Control[] = [
   {
@@ -42,7 +49,7 @@ const controls: readonly Control[] = [
       rate: 20,
       duration: seconds(3),
       faults: [],
-      checkers: [crashes(), served({ isWell: isComplete, medianMs: 40, recoveryMs: 200 })],
+      checkers: [...always, served({ isWell: isComplete, medianMs: 40, recoveryMs: 200 })],
     },
   },
   {
@@ -54,7 +61,7 @@ const controls: readonly Control[] = [
       duration: seconds(3),
       faults: [{ nemesis: 'kill', options: { role: 'worker' }, first: within(100, 200), lasts: seconds(3) }],
       checkers: [
-        crashes(),
+        ...always,
         served({ isWell: isComplete, medianMs: 2 * reference.patienceMs, recoveryMs: 200, despite: ['kill'] }),
       ],
     },
@@ -69,7 +76,7 @@ const controls: readonly Control[] = [
       faults: [{ nemesis: 'kill', options: { role: 'worker', count: 3 }, first: within(100, 200), lasts: seconds(3) }],
       // Enough time for a second round, in case a task waits behind those of other queries.
       settings: { patienceMs: 50 },
-      checkers: [crashes(), served({ isWell: isComplete, recoveryMs: 200, despite: ['kill'] })],
+      checkers: [...always, served({ isWell: isComplete, recoveryMs: 200, despite: ['kill'] })],
     },
   },
   {
@@ -78,7 +85,7 @@ const controls: readonly Control[] = [
     scenario: {
       ...scenario,
       rate: 20,
-      duration: seconds(3),
+      duration: seconds(5),
       faults: [
         {
           mix: [0.8, 1].map((failureRate) => [
@@ -92,7 +99,7 @@ const controls: readonly Control[] = [
           ]),
         },
       ],
-      checkers: [crashes(), meetsDeadline],
+      checkers: [...always, meetsDeadline, recovers],
     },
   },
 ];
@@ -139,7 +146,7 @@ const partialResults = definePattern({
         faults: [
           { ...often('dependency', { role: 'worker', target: 'random', latencyMs: 900 }), lasts: within(500, 1200) },
         ],
-        checkers: [crashes(), meetsDeadline],
+        checkers: [...always, meetsDeadline],
       },
     }),
   ],
@@ -164,6 +171,6 @@ export const fanOut = defineTarget({
   backgroundWork: [workInMetric('traffic to the worker', 'fan_out_worker_served_total')],
   clients: { queries: askOnce({ completion: (output) => ({ type: 'ok', output }) }) },
   workloads: [queries],
-  checkers: { aggregate },
+  checkers: { aggregate, patience },
   patterns: [partialResults],
 });

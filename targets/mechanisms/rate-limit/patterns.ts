@@ -3,6 +3,7 @@
 import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { admission } from '../../../checkers/traffic/admission.ts';
+import { keepsTimeout } from '../../../checkers/traffic/keeps-timeout.ts';
 import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { Scenario } from '../../../harness/core/model/target.ts';
@@ -43,6 +44,7 @@ function scenariosAt(timeScale: number): { readonly baseline: Scenario; readonly
       unlessTooBusy(admitted, 150 * timeScale),
       unlessTooBusy(books(), 50),
       onlyAsPlanned(shares()),
+      keepsTimeout('timeoutMs'),
       crashes(),
     ],
   };

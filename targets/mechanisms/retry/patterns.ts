@@ -6,6 +6,7 @@ import { goodput } from '../../../checkers/availability/goodput.ts';
 import { masking } from '../../../checkers/availability/masking.ts';
 import { needsDependency } from '../../../checkers/coordination/needs.ts';
 import { amplification, amplificationOf } from '../../../checkers/traffic/amplification.ts';
+import { keepsTimeout } from '../../../checkers/traffic/keeps-timeout.ts';
 import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { FaultRule, Scenario, Signal } from '../../../harness/core/model/target.ts';
@@ -29,7 +30,14 @@ const slow: FaultRule = {
 };
 
 /** Checks that hold under any fault, however slow the host is. */
-const always = [effects(), answers(), retryLimits(), needsDependency({ synced: true }), crashes()];
+const always = [
+  effects(),
+  answers(),
+  retryLimits(),
+  keepsTimeout('deadlineMs'),
+  needsDependency({ synced: true }),
+  crashes(),
+];
 
 const bounded = amplification({ ...retries, saved: 2 * reference.budgetBurst });
 
@@ -232,8 +240,8 @@ const retryStorm = definePattern({
         rate: 30,
         concurrency: 40,
         duration: seconds(3),
-        settings: { hasBudget: false, serviceMs: 1, backoffCapMs: 60 },
-        varied: { settings: { deadlineMs: [1000, 150] } },
+        settings: { hasBudget: false, serviceMs: 1 },
+        varied: { settings: { deadlineMs: [1000, 150], backoffCapMs: [60, 400] } },
         faults: [{ nemesis: 'dependency', options: { failureRate: 1 }, first: within(500, 600), lasts: seconds(1.5) }],
         checkers: [onlyAsPlanned(unlessTooBusy(backoff(), 20)), ...always],
       },

@@ -1,6 +1,7 @@
 /** The `sampling` target and its pattern: samples that are not representative. */
 
 import { crashes } from '../../../checkers/availability/crashes.ts';
+import { keepsTimeout } from '../../../checkers/traffic/keeps-timeout.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { Scenario } from '../../../harness/core/model/target.ts';
 import { callClient } from '../parts/clients.ts';
@@ -22,7 +23,7 @@ const scenario: Scenario = {
   leastSuccess: 0.1,
   // No fault is needed, because the events themselves are skewed.
   faults: [],
-  checkers: [estimate(), sampleSize(), crashes()],
+  checkers: [estimate(), sampleSize(), keepsTimeout('timeoutMs'), crashes()],
 };
 
 /** The same number of events at half the rate, because in-flight events widen the bounds on the true value. */

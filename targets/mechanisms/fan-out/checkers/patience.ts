@@ -1,0 +1,37 @@
+/**
+ * Checks that a result is partial only if its query has waited until the deadline.
+ *
+ * Anomaly: `early-partial-result`.
+ */
+import { breaches } from '../../../../checkers/lib/breaches.ts';
+import { formatDuration } from '../../../../harness/core/measure/format.ts';
+import { isDisturbed } from '../../../../harness/core/measure/phases.ts';
+import { milliseconds } from '../../../../harness/core/model/define.ts';
+import { readSettings } from '../../../../harness/core/model/settings.ts';
+import type { Checker } from '../../../../harness/core/model/verdict.ts';
+import { field } from '../../parts/fields.ts';
+import { reference } from '../fan-out.ts';
+
+/** Clocks run at slightly different rates, and real timers may fire a little early. */
+const minShare = 0.9;
+
+export const patience = (): Checker =>
+  breaches({
+    name: 'patience',
+    anomaly: 'early-partial-result',
+    what: 'partial results',
+    cases({ header, operations, faults, endedAt }) {
+      const deadline = milliseconds(readSettings(reference, header.variant).deadlineMs);
+      // A clock that runs fast makes timers fire early.
+      const ofClocks = { faults: faults.filter(({ nemesis }) => nemesis === 'clock' || nemesis === 'drift'), endedAt };
+      return operations.flatMap(({ index, node, calledAt, returnedAt = endedAt, completion }) => {
+        if (completion.type !== 'ok' || field(completion.output, 'complete') === true) return [];
+        const waited = returnedAt - calledAt;
+        const isEarly = waited < minShare * deadline && !isDisturbed(ofClocks, { from: calledAt, to: returnedAt });
+        const breach = isEarly
+          ? `Early partial result: ${node} gave up after ${formatDuration(waited)} (deadline: ${formatDuration(deadline)}).`
+          : undefined;
+        return { at: returnedAt, operations: [index], breach };
+      });
+    },
+  });
