@@ -7,7 +7,7 @@ import { durationsAround } from '../model/boundaries.ts';
 import type { Control, FailurePattern, FaultPlan, Scenario, Target } from '../model/target.ts';
 import { boundaryLoad } from './boundary-load.ts';
 import { exclusionOf, possibleFaults, toleratedFaults } from './fault-model.ts';
-import { type MatrixCluster, randomPlan, sweepPlan } from './matrix-plan.ts';
+import { type MatrixCluster, randomPlan, sweepPlan, unnoticedPlan } from './matrix-plan.ts';
 
 const generated = new WeakMap<Target, readonly FailurePattern[]>();
 
@@ -51,7 +51,8 @@ interface Base {
 
 /**
  * One control per role, which makes sure that it meets every fault, and one with random faults per distinct scenario. The matrix
- * therefore takes about as long as the target's own patterns. Each workload also gets one with idle gaps and bursts.
+ * therefore takes about as long as the target's own patterns. Each workload also gets one with idle gaps and bursts, and one
+ * with faults that clients must not notice.
  */
 function controlsOf(target: Target): Control[] {
   const bases = basesOf(target);
@@ -78,13 +79,17 @@ function controlsOf(target: Target): Control[] {
     control(`like-${base.name}`, 'random faults at one role', base, randomPlan(cluster)),
   );
   // Without other faults, because together they can leave too little load for a verdict.
-  const idle = bases
-    .filter(({ scenario }, index) => bases.findIndex((base) => base.scenario.workload === scenario.workload) === index)
-    .flatMap((base) => {
-      const load = boundaryLoad({ ...target.reference, ...base.scenario.settings }, base.scenario);
-      return control(`bursts-of-${base.scenario.workload}`, 'idle gaps and bursts', base, [load]);
+  const perWorkload = clusters
+    .filter(({ base }) => bases.find(({ scenario }) => scenario.workload === base.scenario.workload) === base)
+    .flatMap(({ base, cluster }) => {
+      const { workload, settings } = base.scenario;
+      const load = boundaryLoad({ ...target.reference, ...settings }, base.scenario);
+      return [
+        ...control(`bursts-of-${workload}`, 'idle gaps and bursts', base, [load]),
+        ...control(`unnoticed-by-${workload}`, 'clocks set back, or duplicated messages', base, unnoticedPlan(cluster)),
+      ];
     });
-  return random.length === 0 ? sweeps : [...sweeps, ...random, ...idle];
+  return random.length === 0 ? sweeps : [...sweeps, ...random, ...perWorkload];
 }
 
 function basesOf(target: Target): Base[] {

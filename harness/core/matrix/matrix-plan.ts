@@ -56,6 +56,22 @@ export function sweepPlan(cluster: MatrixCluster, role: string): readonly FaultP
   return sequence.length === 0 ? [] : [{ sequence }, slownessBeside(cluster, role), redelivery(cluster)];
 }
 
+/**
+ * Faults that a correct target does not notice, for most of the run: wall clocks are set back, or every message arrives twice.
+ * Nothing else disturbs the run, so that the checkers have no reason to tolerate anything. Empty if the target tolerates neither.
+ */
+export function unnoticedPlan({ roles, tolerates }: MatrixCluster): readonly FaultPlan[] {
+  const atEachRole = (kind: MatrixFault, nemesis: string, options: JsonObject): FaultPlan[] =>
+    roles
+      .filter((role) => tolerates(role, kind))
+      .map((role) => ({ ...fault(nemesis, share(0.7), { ...options, role, target: 'all' }), first: share(0.1, 0.2) }));
+  const choices = [
+    atEachRole('clock', 'clock', { direction: 'backwards' }),
+    atEachRole('redeliver', 'duplicate', { share: 1 }),
+  ].filter((faults) => faults.length > 0);
+  return choices.length === 0 ? [] : [oneOf(choices.map((parallel) => ({ parallel })))];
+}
+
 const oneOf = (plans: readonly FaultPlan[]): FaultPlan => ({ mix: plans.map((of) => [1, of]) });
 
 const isolating = (role: string): JsonObject => ({ shape: 'isolate-random', node: role });

@@ -27,7 +27,7 @@ export const books = (): Checker =>
         ({ completion }) =>
           completion.type === 'info' || (completion.type === 'fail' && completion.error === 'unavailable'),
       );
-      if (isLossy || faults.some(({ nemesis }) => nemesis !== 'clock')) return [];
+      if (isLossy || faults.some(({ nemesis }) => nemesis !== 'clock' && nemesis !== 'duplicate')) return [];
       const last = operations.reduce((latest, { returnedAt = endedAt }) => Math.max(latest, returnedAt), 0);
       const quiet =
         last +
