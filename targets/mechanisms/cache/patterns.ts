@@ -11,6 +11,7 @@ import { field } from '../parts/fields.ts';
 import { often, within } from '../parts/scenario.ts';
 import { above, ratioAbove } from '../parts/signals.ts';
 import { cacheNode } from './cache.ts';
+import { expiry } from './checkers/expiry.ts';
 import { hitRate } from './checkers/hit-rate.ts';
 import { ifQueriesAreFast, stampede } from './checkers/stampede.ts';
 import { texts } from './checkers/texts.ts';
@@ -190,6 +191,24 @@ const staleData = definePattern({
       scenario: keptWarm,
     },
     {
+      name: 'only-reads',
+      about: "nothing is written, so values must expire by their TTL, even while the cache's wall clock is set back",
+      scenario: {
+        ...reads,
+        workloadOptions: { ...reads.workloadOptions, readShare: 1 },
+        concurrency: 10,
+        rate: 40,
+        faults: [
+          {
+            nemesis: 'clock',
+            options: { role: 'cache', target: 'all', direction: 'backwards' },
+            first: within(300, 600),
+            lasts: seconds(3.5),
+          },
+        ],
+      },
+    },
+    {
       name: 'three-tiers-stale',
       about: 'browsers and frontends also cache values, and staleness is bounded by the sum of all TTLs',
       scenario: {
@@ -319,6 +338,6 @@ export const cache = defineTarget({
   ],
   clients: { register: browser((answer) => field(answer, 'value')), pages: browser((answer) => answer) },
   workloads: [pages],
-  checkers: { stampede, 'hit-rate': hitRate },
+  checkers: { stampede, expiry, 'hit-rate': hitRate },
   patterns: [stampedes, staleData, eviction, hotKeys],
 });

@@ -107,12 +107,12 @@ const corruption = definePattern({
     },
     {
       name: 'reads-before-the-sync',
-      about: 'rows are read while their updates are being synced, and then the power fails',
+      about: 'rows are read and deleted again while their updates are being synced, and then the power fails',
       scenario: {
         ...scenario(...powerOnSlowDisk(60)),
         concurrency: 20,
-        rate: 80,
-        workloadOptions: { rows: 4, readShare: 0.6, findShare: 0.1 },
+        rate: 160,
+        workloadOptions: { rows: 4, readShare: 0.5, findShare: 0.1, removeShare: 0.6 },
         checkers: [crashes(), needsSyncedWrite],
       },
     },

@@ -130,6 +130,18 @@ const doubleGrant = definePattern({
       },
     },
     {
+      name: 'many-locks',
+      about: 'most locks are free, and their requests must not get lost while the service reserves a token for another',
+      scenario: {
+        ...faultFree,
+        concurrency: 24,
+        rate: 200,
+        duration: seconds(4),
+        workloadOptions: { keys: 60 },
+        settings: { tokensAtATime: 1 },
+      },
+    },
+    {
       name: 'crowd',
       about: 'more clients than the lock can serve; requests that timed out must not be granted',
       scenario: {

@@ -8,6 +8,7 @@ import { seconds } from '../../../../harness/core/model/define.ts';
 import type { Scenario } from '../../../../harness/core/model/target.ts';
 import { often, usual, within } from '../../parts/scenario.ts';
 import { bounds } from '../checkers/bounds.ts';
+import { expiry } from '../checkers/expiry.ts';
 import { hitRate } from '../checkers/hit-rate.ts';
 import { needsTier } from '../checkers/needs.ts';
 import { queries } from '../checkers/queries.ts';
@@ -19,7 +20,7 @@ import { reference } from '../settings.ts';
 /** The staleness bound if an invalidation is lost: the TTL, plus the time in flight before and after caching. */
 export const staleWithinMs = reference.ttlMs + 1200;
 
-export const always = [bounds(), needsTier, onlyAsPlanned(unlessTooBusy(queries(), 50)), crashes()];
+export const always = [bounds(), expiry(), needsTier, onlyAsPlanned(unlessTooBusy(queries(), 50)), crashes()];
 
 /** A read-heavy load on a few keys. */
 export const reads: Scenario = {
