@@ -10,6 +10,7 @@ import { outcomes } from './mechanisms/batch/checkers/outcomes.ts';
 import { items } from './mechanisms/batch/workloads/items.ts';
 import { poolSize } from './mechanisms/bulkhead/checkers/pool-size.ts';
 import { queueLength } from './mechanisms/bulkhead/checkers/queue-length.ts';
+import { expiry } from './mechanisms/cache/checkers/expiry.ts';
 import { hitRate } from './mechanisms/cache/checkers/hit-rate.ts';
 import { stampede } from './mechanisms/cache/checkers/stampede.ts';
 import { pages } from './mechanisms/cache/workloads/pages.ts';
@@ -18,6 +19,7 @@ import { expelMajority } from './mechanisms/consensus/nemeses/expel-majority.ts'
 import { figureEight } from './mechanisms/consensus/nemeses/figure-eight.ts';
 import { isolateAndRestart } from './mechanisms/consensus/nemeses/isolate-and-restart.ts';
 import { aggregate } from './mechanisms/fan-out/checkers/aggregate.ts';
+import { patience } from './mechanisms/fan-out/checkers/patience.ts';
 import { queries } from './mechanisms/fan-out/workloads/queries.ts';
 import { bystanders } from './mechanisms/partitioning/checkers/bystanders.ts';
 import { isolatedFailure } from './mechanisms/partitioning/checkers/isolated-failure.ts';
@@ -48,14 +50,14 @@ export const extensions = [
   { name: 'retry', checkers: { effects, answers, backoff, 'retry-limits': retryLimits } },
   { name: 'bulkhead', checkers: { 'pool-size': poolSize, 'queue-length': queueLength } },
   { name: 'rate-limit', workloads: [requests], checkers: { books, shares } },
-  { name: 'cache', workloads: [pages], checkers: { stampede, 'hit-rate': hitRate } },
+  { name: 'cache', workloads: [pages], checkers: { stampede, expiry, 'hit-rate': hitRate } },
   { name: 'proxy', checkers: { flapping, capacity, 'dead-backends': deadBackends } },
   { name: 'sampling', workloads: [events], checkers: { estimate, 'sample-size': sampleSize } },
   { name: 'shadow', checkers: { comparison, copies } },
   { name: 'partitioning', checkers: { bystanders, 'isolated-failure': isolatedFailure } },
   { name: 'batch', workloads: [items], checkers: { outcomes } },
   { name: 'stream', workloads: [measurements], checkers: { windows } },
-  { name: 'fan-out', workloads: [queries], checkers: { aggregate } },
+  { name: 'fan-out', workloads: [queries], checkers: { aggregate, patience } },
   { name: 'recoverable-stream', workloads: [measurements], checkers: { windows } },
   { name: 'cascade', nemeses: [split] },
   { name: 'multi-tenant', workloads: [tenants] },

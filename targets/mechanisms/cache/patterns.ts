@@ -31,6 +31,7 @@ import {
   crawledInDocker,
   cutOffInDocker,
   keptWarm,
+  onlyReads,
   overtakenInDocker,
   reads,
   slowStore,
@@ -193,20 +194,7 @@ const staleData = definePattern({
     {
       name: 'only-reads',
       about: "nothing is written, so values must expire by their TTL, even while the cache's wall clock is set back",
-      scenario: {
-        ...reads,
-        workloadOptions: { ...reads.workloadOptions, readShare: 1 },
-        concurrency: 10,
-        rate: 40,
-        faults: [
-          {
-            nemesis: 'clock',
-            options: { role: 'cache', target: 'all', direction: 'backwards' },
-            first: within(300, 600),
-            lasts: seconds(3.5),
-          },
-        ],
-      },
+      scenario: onlyReads,
     },
     {
       name: 'three-tiers-stale',

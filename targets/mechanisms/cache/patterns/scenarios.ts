@@ -67,6 +67,22 @@ export const keptWarm: Scenario = {
   checkers: [...[warmth(), texts(1500)].map((checker) => onlyAsPlanned(unlessTooBusy(checker))), ...always],
 };
 
+/** In the other scenarios, writes replace most values before they expire. */
+export const onlyReads: Scenario = {
+  ...reads,
+  workloadOptions: { ...reads.workloadOptions, readShare: 1 },
+  concurrency: 10,
+  rate: 40,
+  faults: [
+    {
+      nemesis: 'clock',
+      options: { role: 'cache', target: 'all', direction: 'backwards' },
+      first: within(300, 600),
+      lasts: seconds(3.5),
+    },
+  ],
+};
+
 /** The popular pages fit in the cache, but the crawled archive does not. */
 export const crawled: Scenario = {
   ...reads,
