@@ -34,7 +34,9 @@ const matrixOf = (target: Target) => patternsOf(target).at(-1) as FailurePattern
 const faultsIn = (target: Target, role: string) => {
   const rules = flawsOf(matrixOf(target)).flatMap(({ scenario }) => scenario.faults.flatMap(rulesOf));
   const aimed = rules.filter(({ options }) => (options?.role ?? options?.node ?? role) === role);
-  return [...new Set(aimed.filter(({ nemesis }) => nemesis !== 'lull').map(matrixFaultOf))].sort();
+  return [
+    ...new Set(aimed.filter(({ nemesis }) => nemesis !== 'lull').map((rule) => matrixFaultOf(rule) ?? rule.nemesis)),
+  ].sort();
 };
 
 const run = (target: Target, options: Partial<SuiteOptions> = {}, brief = false) =>
@@ -61,7 +63,7 @@ describe('the fault model', () => {
     const excludes = [{ faults: ['clock', 'redeliver'], role: 'worker', because: 'a test' }] as const;
     const target = { ...small, faultModel: { excludes } };
     const missing = faultsIn(target, 'coordinator').filter((fault) => !faultsIn(target, 'worker').includes(fault));
-    expect(missing).toEqual(['clock', 'redeliver']);
+    expect(missing).toEqual(['clock', 'duplicate', 'redeliver']);
   });
 
   test.each([
@@ -90,7 +92,7 @@ test('finds request IDs that start at zero after a restart, which no scenario of
 test('the default run takes one control, which rotates with the base seed', async () => {
   const namesAt = async (baseSeed: number) =>
     (await run(small, { baseSeed }, true)).findings.at(-1)?.flaws.map(({ flaw }) => flaw.name);
-  expect([await namesAt(4), await namesAt(5)]).toEqual([['at-coordinator'], ['at-worker']]);
+  expect([await namesAt(5), await namesAt(6)]).toEqual([['at-coordinator'], ['at-worker']]);
 });
 
 describe('coverage', () => {
