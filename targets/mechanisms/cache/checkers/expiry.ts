@@ -25,7 +25,7 @@ function casesOf(history: History): Case[] {
   if (header.world !== 'sim' || !expires) return [];
   // One timeout is for the query, and one for the fill.
   const limit = milliseconds(ttlMs + staleMs + edgeMs + browserMs + 2 * timeoutMs) + 2 * longestStall(history);
-  const until = faults.find(({ nemesis }) => !harmless.includes(nemesis))?.from ?? endedAt;
+  const until = faults.find(({ nemesis }) => !harmless.includes(nemesis))?.from ?? Number.POSITIVE_INFINITY;
   const loads = loadsOf(history);
   return operations.flatMap(({ index, action, key, calledAt, returnedAt = endedAt, completion }) => {
     if (action !== 'read' || completion.type !== 'ok' || returnedAt >= until) return [];
