@@ -1,7 +1,4 @@
-/**
- * A second set of one bug for each mechanism, written without reading its tests or running the suite. They measure the
- * suite, so do not use them to improve it.
- */
+/** One bug for each mechanism, written without reading its tests. `docs/guides/mutants.md` has the result of the first try. */
 import { type BugSet, oneEdit } from './bug.ts';
 
 export const heldOut2: BugSet = {

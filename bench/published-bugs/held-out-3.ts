@@ -1,4 +1,4 @@
-/** One bug for each mechanism, written without reading its tests or running the suite. */
+/** One bug for each mechanism, written without reading its tests. `docs/guides/mutants.md` has the result of the first try. */
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the strings are source code
 import { type BugSet, oneEdit } from './bug.ts';
 

@@ -1,7 +1,4 @@
-/**
- * One bug for each mechanism, written without reading its tests. They measure the suite, so do not use them to improve it:
- * move a bug to `practice.ts` once a change was made with it in mind, and write a new one.
- */
+/** One bug for each mechanism, written without reading its tests. `docs/guides/mutants.md` has the result of the first try. */
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the strings are source code
 import { type BugSet, oneEdit } from './bug.ts';
 
