@@ -37,7 +37,7 @@ function measure(args: readonly string[], times = 1) {
   if (error) throw new Error('GNU time is missing. Install it as /usr/bin/time.', { cause: error });
   const last = readFileSync(report, 'utf8').trim().split('\n').at(-1) ?? '';
   const [user = 0, system = 0, kibibytes = 0] = last.split(' ').map(Number);
-  return { verdict: stdout.split(' ')[0], seconds: (user + system) / times, megabytes: (kibibytes * 1024) / 1e6 };
+  return { verdict: stdout.split(' ')[0] ?? '', seconds: (user + system) / times, megabytes: (kibibytes * 1024) / 1e6 };
 }
 
 function mark(isMet: boolean): string {
@@ -63,7 +63,8 @@ function compare(name: string, given: Case): void {
   const [ratio, growth] = [after.seconds / before.seconds, after.seconds / tenth.seconds];
   const wasStopped = before.seconds >= Number(values.limit);
   // A set that only misses an element in one read passes Jepsen's weaker checker, which makes the verdict unknown.
-  const expected = wasStopped ? (given.isValid ? ['valid'] : ['invalid', 'unknown']) : [before.verdict];
+  const byConstruction = given.isValid ? ['valid'] : ['invalid', 'unknown'];
+  const expected = before.verdict === 'valid' || before.verdict === 'invalid' ? [before.verdict] : byConstruction;
   const cells = [
     `${name}: ${after.verdict}${mark(expected.includes(after.verdict))}`,
     `${after.seconds.toFixed(1)} s`,
