@@ -229,3 +229,12 @@ test('agrees with brute force on small histories with few values, open operation
     { numRuns: 3000 },
   );
 });
+
+test('a wrong read of a large set is described briefly, with an element that it lacks', () => {
+  const elements = Array.from({ length: 500 }, (_, index) => index);
+  const adds = elements.map((element) => ok('add', element, null, 2 * element, 2 * element + 1));
+  const read = ok('read', null, elements.toSpliced(300, 1), 2000, 2001);
+  const { summary } = check([...adds, read], 'set');
+  expect(summary).toContain('The result lacks 300.');
+  expect(summary.length).toBeLessThan(600);
+});

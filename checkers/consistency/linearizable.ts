@@ -5,6 +5,7 @@
  * otherwise. A pattern should expect both names, because a lost write can look like a stale read.
  */
 
+import { truncate } from '../../harness/core/measure/format.ts';
 import { type History, type Json, type Operation, unknownNode } from '../../harness/core/model/types.ts';
 import type { Anomaly, Checker, Watch } from '../../harness/core/model/verdict.ts';
 import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
@@ -143,23 +144,34 @@ const keyPrefix = (key: string | undefined): string => (key === undefined ? '' :
 const withNode = (message: string, operation: Operation | undefined): string =>
   operation === undefined || operation.node === unknownNode ? message : `${message} (sent to ${operation.node})`;
 
+/** A set may have a million elements. */
+const maxValueLength = 200;
+
 /** Describes a wrong read in plain terms. Returns undefined for other operations. */
 function wrongRead(
-  { possibleStates: states, stale }: Refutation,
+  { possibleStates, stale }: Refutation,
   operation: Operation | undefined,
+  missing: readonly Json[] | undefined,
 ): string | undefined {
   if (operation?.action !== 'read' || operation.completion.type !== 'ok') return undefined;
   const { key, node, process, completion } = operation;
   const isKnown = node !== unknownNode;
   if (!stale && !isKnown) return undefined;
   const reader = isKnown ? `${node} returned` : `client ${process} got`;
-  const read = `${reader} ${key === undefined ? '' : `${key} = `}${JSON.stringify(completion.output)}`;
+  const value = JSON.stringify(completion.output);
+  const read = `${reader} ${key === undefined ? '' : `${key} = `}${truncate(value, maxValueLength)}`;
+  const states = possibleStates.map((state) => truncate(state, maxValueLength));
+  // Two truncated values may look the same.
+  const difference =
+    value.length > maxValueLength && missing !== undefined
+      ? ` The result lacks ${truncate(JSON.stringify(missing[0]), maxValueLength)}${missing.length > 1 ? ' and others' : ''}.`
+      : '';
   // With many concurrent writes, the list of possible values is too long to print.
   const current = states.length > 6 ? `${states.slice(0, 4).join(' or ')}, among others` : states.join(' or ');
   if (!stale) {
-    return `Not linearizable: ${read}, though it ${states.length > 1 ? 'could only be' : 'was'} ${current}.`;
+    return `Not linearizable: ${read}, though it ${states.length > 1 ? 'could only be' : 'was'} ${current}.${difference}`;
   }
-  return `Stale read: ${read} after ${states.length > 2 ? 'later values' : current} had replaced it.`;
+  return `Stale read: ${read} after ${states.length > 2 ? 'later values' : current} had replaced it.${difference}`;
 }
 
 /** For a read of a collection, the acknowledged elements that it lacks. Otherwise the default, the inputs, is right. */
@@ -184,11 +196,12 @@ function anomalyOf(history: History, model: string, key: string | undefined, ref
   const operation = history.operations[stuck];
   const lastChange = stations.findLast(({ changed }) => changed);
   const at = operation?.returnedAt;
+  const values = staleValues(history, refutation);
   return {
     name: stale ? 'stale-read' : 'nonlinearizable',
-    because: wrongRead(refutation, operation) ?? `${keyPrefix(key)}${withNode(message, operation)}.`,
+    because: wrongRead(refutation, operation, values) ?? `${keyPrefix(key)}${withNode(message, operation)}.`,
     operations: [stuck, ...(lastChange && lastChange.operation !== stuck ? [lastChange.operation] : [])],
-    ...defined({ at, values: staleValues(history, refutation) }),
+    ...defined({ at, values }),
     counterexample: {
       ...defined({ key }),
       model,

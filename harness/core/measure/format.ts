@@ -1,4 +1,4 @@
-/** Formats figures for messages and reports. Independent of the locale, so output is the same on every machine. */
+/** Formats figures and text for messages and reports. Independent of the locale, so output is the same on every machine. */
 
 import type { Nanos } from '../model/types.ts';
 
@@ -34,3 +34,7 @@ export function formatDuration(duration: Nanos): string {
   if (size < 999.5e6) return `${scaled(1e6, size < 10e6 ? 1 : 0)} ms`;
   return `${scaled(1e9, 2)} s`;
 }
+
+/** Cuts a text to at most `limit` characters, of which the last is then `…`. */
+export const truncate = (text: string, limit: number): string =>
+  text.length > limit ? `${text.slice(0, limit - 1)}…` : text;
