@@ -6,6 +6,7 @@ import { createRecorder } from '../core/history/history.ts';
 import { faultPairsOf } from '../core/matrix/fault-coverage.ts';
 import { gapsOf } from '../core/measure/coverage.ts';
 import { deathsOf } from '../core/measure/deaths.ts';
+import { truncate } from '../core/measure/format.ts';
 import { successShare } from '../core/measure/serving.ts';
 import { type RunResult, validityOf } from '../core/model/finding.ts';
 import type { Client, Connection, Workload, WorkloadPlan } from '../core/model/target.ts';
@@ -29,7 +30,14 @@ import { playScript } from './script.ts';
 import { drive } from './sequence/drive.ts';
 import { refuseUninstalled } from './uninstalled.ts';
 import { whyTooLittle } from './vacuity/too-little.ts';
-import { refuseUnreachable, servingVerdicts, vacuityOf, whyNoFault, withCoverage } from './vacuity/vacuity.ts';
+import {
+  refuseUnknownRoute,
+  refuseUnreachable,
+  servingVerdicts,
+  vacuityOf,
+  whyNoFault,
+  withCoverage,
+} from './vacuity/vacuity.ts';
 import { drawVaried } from './varied.ts';
 
 export type { RunConfig, WorldFactory };
@@ -138,6 +146,7 @@ async function execute(config: RunConfig): Promise<FullRunResult> {
       (error: unknown) => [`cleanup failed (${errorMessage(error)}); run \`pitchpole doctor --clean\``],
     );
     if (target.system !== undefined) refuseUnreachable(history);
+    if (script === undefined) refuseUnknownRoute(workload, history);
     const checked = checkHistory(history, checkers, config);
     const problems = [...doubts, ...crashesOf(history), ...cleanupErrors];
     const { noFault, gaps } = untestedIn(history, config, clientNodes);
@@ -230,7 +239,7 @@ function checkHistory(
 }
 
 /** Some systems log a whole stack trace in one line. The history keeps the full text. */
-const excerpt = (text: string): string => (text.length > 300 ? `${text.slice(0, 300)}…` : text);
+const excerpt = (text: string): string => truncate(text, 300);
 
 /** A crash that no fault explains is a bug in the node, whatever the checkers say. */
 export const crashesOf = (history: History): string[] =>

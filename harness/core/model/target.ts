@@ -354,7 +354,7 @@ export interface Workload {
   readonly keys?: { count(plan: WorkloadPlan): number; of(invocation: Invocation): readonly string[] };
   /**
    * A string field of the input that selects the backend of an operation, such as a dependency or a region. After the last heal,
-   * an action must succeed again for every value for which it once did.
+   * an action must succeed again for each value for which it once did. At most five values are checked per action.
    */
   readonly routedBy?: string;
   /**

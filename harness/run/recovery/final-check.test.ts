@@ -161,3 +161,10 @@ test.each([
   const found = verdicts.flatMap(({ anomalies }) => anomalies.map(({ because }) => because));
   expect(found).toEqual(expected === undefined ? [] : [expect.stringContaining(expected)]);
 });
+
+test('a `routedBy` that names no field of the input is refused', async () => {
+  const registries = { workloads: { adds: { ...adds, routedBy: 'region' } }, nemeses };
+  await expect(run({ scenario: { ...quiet, rate: 200 }, registries })).rejects.toThrow(
+    "`routedBy: 'region'`, but no operation's input",
+  );
+});

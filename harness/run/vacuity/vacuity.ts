@@ -5,10 +5,11 @@
 
 import { coverageOf } from '../../core/measure/coverage.ts';
 import { formatCount, formatDuration } from '../../core/measure/format.ts';
+import { routeOf } from '../../core/measure/no-recovery.ts';
 import { hasErrorKind } from '../../core/measure/outcomes.ts';
 import { firstFaultAt } from '../../core/measure/phases.ts';
 import { serving } from '../../core/measure/serving.ts';
-import type { Scenario } from '../../core/model/target.ts';
+import type { Scenario, Workload } from '../../core/model/target.ts';
 import { coreFault, type History } from '../../core/model/types.ts';
 import { measured, valid as passed, together, type Verdict } from '../../core/model/verdict.ts';
 import { defined } from '../../core/util/defined.ts';
@@ -61,5 +62,19 @@ export function refuseUnreachable(history: History): void {
     code: 'bad-input',
     message: `No client could connect to \`${header.target}\`: all ${formatCount(operations.length)} operations ended with \`${first.error}\`.`,
     hint: 'Check the port. `connection.address(node, port)` returns the address of a port that the container publishes.',
+  });
+}
+
+/** Fewer operations may all belong to actions without a backend. */
+const minForRoutes = 50;
+
+/** @throws HarnessError if the workload's `routedBy` names no field of any input, so that the recovery check would ignore it */
+export function refuseUnknownRoute({ name, routedBy }: Workload, { operations }: History): void {
+  if (routedBy === undefined || operations.length < minForRoutes) return;
+  if (operations.some((operation) => routeOf(operation, routedBy) !== undefined)) return;
+  throw new HarnessError({
+    code: 'bad-usage',
+    message: `The workload \`${name}\` has \`routedBy: '${routedBy}'\`, but no operation's input has a string field of that name.`,
+    hint: 'Name the field that selects the backend, or remove `routedBy`.',
   });
 }
