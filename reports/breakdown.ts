@@ -1,4 +1,5 @@
 /** Counts a run's outcomes by node, by action and by fault. It needs the whole history, of which a page has only a part. */
+import { truncate } from '../harness/core/measure/format.ts';
 import { latencyOf, percentileOfSorted } from '../harness/core/measure/latency.ts';
 import { succeeded } from '../harness/core/measure/outcomes.ts';
 import { type Recovery, recoveriesOf } from '../harness/core/measure/series.ts';
@@ -105,7 +106,7 @@ function commonErrors(operations: readonly Operation[]): Tally['errors'] {
     .slice(0, maxErrors)
     .map((similar) => {
       const [first = ''] = similar;
-      const text = visible(first.length > maxErrorLength ? `${first.slice(0, maxErrorLength - 1)}…` : first);
+      const text = visible(truncate(first, maxErrorLength));
       return { text: similar.every((error) => error === first) ? text : `${text} (or similar)`, count: similar.length };
     });
 }

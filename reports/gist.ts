@@ -1,4 +1,5 @@
 /** Shortens a result that is too long for its box in a timeline to the part that proves the anomaly. */
+import { truncate } from '../harness/core/measure/format.ts';
 import type { Json, JsonObject, Operation } from '../harness/core/model/types.ts';
 import type { Anomaly } from '../harness/core/model/verdict.ts';
 import { jsonText, plural, visible } from './text.ts';
@@ -122,5 +123,5 @@ export function rowsText({ completion }: Pick<Operation, 'completion'>, { keys, 
   if (best === 0 || rows.length < 4) return undefined;
   const texts = rows.map((row, index) => (scores[index] === best ? JSON.stringify(row) : '…'));
   const list = `[${texts.filter((text, index) => text !== '…' || texts[index - 1] !== '…').join()}]`;
-  return visible(`→ ${list.length > 60 ? `${list.slice(0, 59)}…` : list}`);
+  return visible(`→ ${truncate(list, 60)}`);
 }

@@ -4,7 +4,7 @@
  * Control characters are escaped here. Markup is not: each reporter escapes it for its own format.
  */
 
-import { formatCount, formatDuration } from '../harness/core/measure/format.ts';
+import { formatCount, formatDuration, truncate } from '../harness/core/measure/format.ts';
 import type { Documentation, FailurePattern, Flaw } from '../harness/core/model/target.ts';
 import type { Json, JsonObject, Nanos, Operation, WorldKind } from '../harness/core/model/types.ts';
 import type { CycleStep, Validity } from '../harness/core/model/verdict.ts';
@@ -51,7 +51,7 @@ export const plural = (count: number, noun: string, many = `${noun}s`): string =
 
 export function jsonText(value: Json, limit = 60): string {
   const text = plainText(value);
-  return text.length > limit ? `${text.slice(0, limit - 1)}…` : text;
+  return truncate(text, limit);
 }
 
 /** Rounds to a few significant digits. The raw data has the exact value. */
@@ -97,8 +97,7 @@ function withoutOutcome(output: Json): string | undefined {
   return outcome !== 'ok' ? undefined : Object.keys(rest).length === 0 ? '' : plainText(rest);
 }
 
-const cut = (text: string, limit: number): string =>
-  visible(text.length > limit ? `${text.slice(0, limit - 1)}…` : text);
+const cut = (text: string, limit: number): string => visible(truncate(text, limit));
 
 /** A dependency cycle: `T2 -rw-> T3 -wr-> T2`. */
 export const cycleText = (steps: readonly CycleStep[]): string =>

@@ -4,7 +4,9 @@
  * The reads of a transaction that did not succeed are unknown (`null`). If the output of an `ok` is not a list of steps, its
  * reads are dropped, because an empty read would count as an observation.
  */
+
 import type { AppendOp, RegisterOp, Transaction } from 'pitchpole/elle-ts';
+import { truncate } from '../../harness/core/measure/format.ts';
 import type { Json, Operation } from '../../harness/core/model/types.ts';
 
 /** `list-append` appends to lists and reads them whole. `rw-register` writes and reads registers. */
@@ -82,5 +84,5 @@ function areScalars(values: readonly Json[]): boolean {
 
 function shown(value: Json): string {
   const text = JSON.stringify(value);
-  return text.length > 60 ? `${text.slice(0, 60)}…` : text;
+  return truncate(text, 60);
 }

@@ -3,7 +3,9 @@
  *
  * This does not use zod, which copies every line that it validates and takes longer to load than a small history takes to check.
  */
+
 import type { HistoryLine } from '../core/history/history.ts';
+import { truncate } from '../core/measure/format.ts';
 
 /** Describes what is wrong with a parsed line, or returns undefined if it is a `HistoryLine`. */
 export function problemOf(line: unknown): string | undefined {
@@ -19,7 +21,7 @@ export function problemOf(line: unknown): string | undefined {
   return `\`${issue.path.join('.')}\` of a line of type \`${type}\`: expected ${issue.expected}, found ${found}`;
 }
 
-export const excerpt = (raw: string): string => (raw.length > 60 ? `${raw.slice(0, 60)}…` : raw);
+export const excerpt = (raw: string): string => truncate(raw, 60);
 
 interface Issue {
   readonly path: readonly string[];

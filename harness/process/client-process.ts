@@ -5,11 +5,12 @@
  */
 
 import { parseExactly, withPlainDigits } from '../core/history/exact-json.ts';
+import { truncate } from '../core/measure/format.ts';
 import { errorKinds } from '../core/measure/outcomes.ts';
 import type { Completion, Json, JsonObject } from '../core/model/types.ts';
 import { HarnessError } from '../core/util/errors.ts';
 import { lastOutput } from './last-output.ts';
-import { isObject, truncate } from './message.ts';
+import { isObject } from './message.ts';
 import { startProgram } from './program.ts';
 import { markVariable, type Watchdog } from './watchdog.ts';
 

@@ -4,12 +4,14 @@
  * Overlapping faults are counted, as in the simulator. A node that two faults hold down restarts when both are healed, and
  * a node that restarts during a pause is paused immediately.
  */
+
 import { closeSync, mkdirSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { writeExactly } from '../core/history/exact-json.ts';
+import { truncate } from '../core/measure/format.ts';
 import type { Evidence, JsonObject, NodeEvent, NodeId } from '../core/model/types.ts';
 import { errorMessage, HarnessError } from '../core/util/errors.ts';
 import { lastOutput } from './last-output.ts';
-import { type Envelope, parseMessages, tooLong, truncate } from './message.ts';
+import { type Envelope, parseMessages, tooLong } from './message.ts';
 import { type Program, startProgram } from './program.ts';
 import { markVariable, type Watchdog } from './watchdog.ts';
 

@@ -8,7 +8,7 @@
  */
 
 import { parseExactly } from '../core/history/exact-json.ts';
-import { formatCount } from '../core/measure/format.ts';
+import { formatCount, truncate } from '../core/measure/format.ts';
 import type { JsonObject, NodeId } from '../core/model/types.ts';
 import { HarnessError } from '../core/util/errors.ts';
 
@@ -87,9 +87,6 @@ function parseMessage(node: NodeId, line: string, number: number, isKnown: (name
 
 export const tooLong = (node: NodeId, line: string, number: number): HarnessError =>
   invalidLine(node, line, number, `is longer than ${formatCount(maxLineLength)} characters`);
-
-export const truncate = (text: string, length: number): string =>
-  text.length > length ? `${text.slice(0, length)}…` : text;
 
 export const isObject = (value: unknown): value is object =>
   typeof value === 'object' && value !== null && !Array.isArray(value);

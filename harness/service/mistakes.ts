@@ -1,5 +1,7 @@
 /** Errors for mistakes in the definition of a service. A config file is not always type-checked. */
+
 import { closest, distance } from 'fastest-levenshtein';
+import { truncate } from '../core/measure/format.ts';
 import { HarnessError } from '../core/util/errors.ts';
 
 export const mistake = (message: string, hint: string): HarnessError =>
@@ -29,5 +31,5 @@ export function requireFunction(owner: string, name: string, value: unknown, exa
 export function preview(value: unknown): string {
   if (value instanceof Promise) return 'a promise';
   const text = typeof value === 'bigint' || typeof value === 'number' ? String(value) : String(JSON.stringify(value));
-  return text.length > 100 ? `${text.slice(0, 99)}…` : text;
+  return truncate(text, 100);
 }

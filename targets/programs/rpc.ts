@@ -7,6 +7,7 @@
  * Source: doc/protocol.md of jepsen-io/maelstrom, whose error table says which codes are definite.
  */
 
+import { truncate } from '../../harness/core/measure/format.ts';
 import type { Connection, Reply } from '../../harness/core/model/target.ts';
 import type { Completion, ErrorKind, Json, JsonObject, Nanos, NodeId } from '../../harness/core/model/types.ts';
 import { defined } from '../../harness/core/util/defined.ts';
@@ -73,7 +74,7 @@ function malformed(node: NodeId, type: string, response: JsonObject, problem: st
   const text = JSON.stringify(response);
   return new HarnessError({
     code: 'bad-input',
-    message: `${node} sent an invalid response to \`${type}\` (${problem}): ${text.length > 200 ? `${text.slice(0, 200)}…` : text}`,
+    message: `${node} sent an invalid response to \`${type}\` (${problem}): ${truncate(text, 200)}`,
     hint: "Maelstrom's doc/workloads.md lists the responses that each workload expects.",
   });
 }

@@ -2,6 +2,7 @@
  * Turns the bytes of one TCP connection into exchanges. The protocol is detected from the bytes. If they stop making
  * sense, the unanswered exchanges end, and detection starts again with each following request.
  */
+import { truncate } from '../measure/format.ts';
 import type { CallProtocol, Nanos } from '../model/types.ts';
 import { type Bytes, bigEndian, createReader, littleEndian } from './bytes.ts';
 import { http } from './http.ts';
@@ -113,7 +114,7 @@ export function createDecoder(listener: ExchangeListener, isJoinedMidway = false
 
 function excerptOf(text: string): string {
   const safe = maskSecrets(text.slice(0, 2 * maxExcerpt));
-  return safe.length > maxExcerpt ? `${safe.slice(0, maxExcerpt - 1)}…` : safe;
+  return truncate(safe, maxExcerpt);
 }
 
 const httpStart = /^(GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS|CONNECT) [\w/*]/;

@@ -11,7 +11,7 @@
 import type { History, Operation } from '../model/types.ts';
 import { type Anomaly, type Checker, invalid, unknown, type Verdict, valid } from '../model/verdict.ts';
 import { rejectedCasCount } from './compare-and-set.ts';
-import { formatCount, formatDuration, percent } from './format.ts';
+import { formatCount, formatDuration, percent, truncate } from './format.ts';
 import { isRecoveryLimitFirm, recoveryAnomalies } from './no-recovery.ts';
 import { baselineOutage, failuresAtEnd, isOverload, type Outage } from './outages.ts';
 import { hasErrorKind, isUnsupported, succeeded } from './outcomes.ts';
@@ -120,6 +120,6 @@ export function commonestError(operations: readonly Operation[]): string {
     if (completion.type !== 'ok') counts.set(completion.error, (counts.get(completion.error) ?? 0) + 1);
   }
   const [[text, times] = ['no error message', 0] as const] = [...counts].sort(([, a], [, b]) => b - a);
-  const short = text.length > 120 ? `${text.slice(0, 119)}…` : text;
+  const short = truncate(text, 120);
   return times === operations.length ? short : `${formatCount(times)} times: ${short}`;
 }

@@ -1,4 +1,5 @@
 /** Detects the format of a history from its content. File names are not reliable. */
+import { truncate } from '../../core/measure/format.ts';
 import { HarnessError } from '../../core/util/errors.ts';
 import { readDbcopJson, readDbcopText } from './dbcop.ts';
 import { readDbcopBinary } from './dbcop-binary.ts';
@@ -96,7 +97,7 @@ function firstLine(text: string): { readonly first: string; readonly line: numbe
 }
 
 const notAHistory = (file: string, line: number, found: string): HarnessError => {
-  const shown = found.length > 80 ? `${found.slice(0, 80)}…` : found;
+  const shown = truncate(found, 80);
   return new HarnessError({
     code: 'bad-input',
     message: `${file}:${line}: expected a history, found ${shown === '' ? 'nothing' : JSON.stringify(shown)}.`,

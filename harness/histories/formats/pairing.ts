@@ -3,7 +3,7 @@
  * timestamps and others have them out of order. The times of an operation are therefore the positions of its lines.
  */
 
-import { formatCount } from '../../core/measure/format.ts';
+import { formatCount, truncate } from '../../core/measure/format.ts';
 import { type Completion, type Json, type Operation, unknownNode } from '../../core/model/types.ts';
 import { HarnessError } from '../../core/util/errors.ts';
 import { createSharing } from '../sharing.ts';
@@ -140,8 +140,7 @@ export function pairEvents(events: Iterable<LogEvent>, file: string): ParsedHist
 
 /** The error for a syntax or structure error in an input file. */
 export function malformed(file: string, line: number, expected: string, found?: string): HarnessError {
-  const shown =
-    found === undefined ? '' : `, found ${JSON.stringify(found.length > 80 ? `${found.slice(0, 80)}…` : found)}`;
+  const shown = found === undefined ? '' : `, found ${JSON.stringify(truncate(found, 80))}`;
   return new HarnessError({
     code: 'bad-input',
     message: `${file}:${line}: expected ${expected}${shown}.`,

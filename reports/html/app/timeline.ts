@@ -5,11 +5,11 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { formatCount } from '../../../harness/core/measure/format.ts';
+import { formatCount, truncate } from '../../../harness/core/measure/format.ts';
 import type { Operation } from '../../../harness/core/model/types.ts';
 import type { RunPage } from '../../run-page.ts';
 import { nodeLanes, timeAxis } from '../../summary.ts';
-import { band, bandLabels, hatch, laneLabelWidth, momentLine, nodeLane, shorten, timeScale } from '../view/picture.ts';
+import { band, bandLabels, hatch, laneLabelWidth, momentLine, nodeLane, timeScale } from '../view/picture.ts';
 import { momentsOf, wrongOperations } from '../view/summary.ts';
 
 const laneHeight = 20;
@@ -69,7 +69,7 @@ export function Timeline(props: {
       <button onClick=${() => zoomTo(Math.max(1, zoom / 2))} disabled=${zoom === 1} aria-label="zoom out">−</button>
       <button onClick=${() => zoomTo(Math.min(256, zoom * 2))} disabled=${zoom >= 256} aria-label="zoom in">+</button> ×${zoom}</p>
     <div class="lanes"><svg class="lane-names" width=${laneLabelWidth} height=${bottom + 24} aria-hidden="true">
-      ${lanes.map(({ label }, row) => html`<text x="0" y=${headHeight + row * laneHeight + 14}>${shorten(label, 12)}</text>`)}
+      ${lanes.map(({ label }, row) => html`<text x="0" y=${headHeight + row * laneHeight + 14}>${truncate(label, 12)}</text>`)}
       ${threads.map((thread, row) => html`<text x="0" y=${top + row * laneHeight + 14}>client ${thread}</text>`)}</svg>
     <div class="lane-scroll" ref=${scroll} tabindex="0" role="group" aria-label="Full history"><svg width=${picture} height=${bottom + 24} onClick=${click} role="img" aria-label=${`Full history of the ${run.name}, ${shown} operations; j and k walk through them`}>
       ${hatch('full-hatch')}

@@ -8,6 +8,7 @@
 
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
+import { truncate } from '../../../harness/core/measure/format.ts';
 import type { Fault, Nanos, Operation } from '../../../harness/core/model/types.ts';
 import { type Focus, membershipText, rowsText, stepsText } from '../../gist.ts';
 import { type Axis, type NodeLane, orderAxis, type Span, timeAxis } from '../../summary.ts';
@@ -21,7 +22,6 @@ import {
   markWidth,
   momentLine,
   nodeLane,
-  shorten,
   timeScale,
 } from './picture.ts';
 
@@ -138,13 +138,13 @@ export function Lanes(props: LanesProps): VNode {
     width,
     height,
     html`
-      ${visible.map((lane, row) => html`<text x="0" y=${top + row * nodeHeight + 19}>${shorten(lane.label, 12)}</text>`)}
+      ${visible.map((lane, row) => html`<text x="0" y=${top + row * nodeHeight + 19}>${truncate(lane.label, 12)}</text>`)}
       ${processes.map((process) => {
         const contacted = new Set(
           operations.filter((operation) => operation.process === process).map(({ node }) => node),
         );
         return html`<text x="0" y=${processTop(process) + 18}>client ${process}</text>
-          <text x="0" y=${processTop(process) + 33} class="quiet">at ${shorten([...contacted].join(', '), 9)}</text>`;
+          <text x="0" y=${processTop(process) + 33} class="quiet">at ${truncate([...contacted].join(', '), 9)}</text>`;
       })}`,
     html`
         ${hatch(`${props.id}-hatch`)}
@@ -191,9 +191,9 @@ function placeLabels(
   const wanted = [
     ...faults.map((fault) => {
       const failed = fault.struck.some((evidence) => !evidence.took) ? ' (did not take effect)' : '';
-      return { text: shorten(`▨ ${faultText(fault)}${failed}`, longest), x: axis.x(fault.from), kind: 'fault' };
+      return { text: truncate(`▨ ${faultText(fault)}${failed}`, longest), x: axis.x(fault.from), kind: 'fault' };
     }),
-    ...moments.map(({ at, label, kind }) => ({ text: shorten(label, longest), x: axis.x(at), kind: kind as string })),
+    ...moments.map(({ at, label, kind }) => ({ text: truncate(label, longest), x: axis.x(at), kind: kind as string })),
   ].sort((a, b) => a.x - b.x);
   const ends: number[] = [];
   const placed = wanted.map(({ text, x, kind }) => {
@@ -206,7 +206,7 @@ function placeLabels(
   });
   // A marker line starts below its own label, so that it does not cross it.
   const below = (text: string): number =>
-    ((placed.find((label) => label.text === shorten(text, longest))?.row ?? 0) + 1) * labelHeight;
+    ((placed.find((label) => label.text === truncate(text, longest))?.row ?? 0) + 1) * labelHeight;
   return { placed, rows: ends.length, below };
 }
 

@@ -1,6 +1,8 @@
 /** Shared parts of the timelines: fault bands, node lanes and the time axis. */
+
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
+import { truncate } from '../../../harness/core/measure/format.ts';
 import type { Fault, Nanos } from '../../../harness/core/model/types.ts';
 import type { Axis, NodeLane } from '../../summary.ts';
 import { faultText, timestampText } from '../../text.ts';
@@ -8,9 +10,6 @@ import { faultText, timestampText } from '../../text.ts';
 /** The width of a character in the timelines' monospace font, in pixels. */
 export const characterWidth = 7.3;
 export const laneLabelWidth = 92;
-
-export const shorten = (text: string, limit: number): string =>
-  text.length > limit ? `${text.slice(0, limit - 1)}…` : text;
 
 /** The fill pattern of fault bands. `id` must be unique within the page. */
 export const hatch = (id: string): VNode =>
@@ -41,7 +40,7 @@ export function band(fault: Fault, axis: Axis, top: number, bottom: number, end:
 export function bandLabels(faults: readonly Fault[], axis: Axis, y: number): VNode[] {
   let free = 0;
   return faults.flatMap((fault) => {
-    const text = shorten(`▨ ${faultText(fault)}`, 48);
+    const text = truncate(`▨ ${faultText(fault)}`, 48);
     const width = text.length * characterWidth + 8;
     const x = Math.max(0, Math.min(axis.x(fault.from), axis.width - width));
     if (x < free || width > axis.width) return [];
@@ -72,7 +71,7 @@ export function nodeLane(lane: NodeLane, axis: Axis, y: number, height: number):
   const taken = [...lane.spans.map(({ from }) => axis.x(from)), ...drawn.map(({ at }) => axis.x(at)), axis.width];
   const marks = drawn.map(({ at, label }) => {
     const x = axis.x(at);
-    const text = shorten(label, markLabelLength);
+    const text = truncate(label, markLabelLength);
     const isFree = lane.spans.every(({ from, to }) => x < axis.x(from) - 4 || x > axis.x(to) - 4);
     const space = Math.min(...taken.filter((other) => other > x)) - x;
     const words =

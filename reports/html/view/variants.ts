@@ -4,14 +4,14 @@
  */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import { formatCount } from '../../../harness/core/measure/format.ts';
+import { formatCount, truncate } from '../../../harness/core/measure/format.ts';
 import { type Bin, binsOf } from '../../../harness/core/measure/series.ts';
 import type { History } from '../../../harness/core/model/types.ts';
 import type { FlawPage } from '../../model.ts';
 import { outcomesOf, type RunPage } from '../../run-page.ts';
 import { type Axis, nodeLanes, timeAxis } from '../../summary.ts';
 import { durationText, timestampText } from '../../text.ts';
-import { band, bandLabels, frame, hatch, laneLabelWidth, momentLine, nodeLane, shorten, timeScale } from './picture.ts';
+import { band, bandLabels, frame, hatch, laneLabelWidth, momentLine, nodeLane, timeScale } from './picture.ts';
 import { momentsOf } from './summary.ts';
 import { Table } from './table.ts';
 
@@ -72,7 +72,7 @@ function Picture(props: {
     height,
     runs.map(
       ({ name }, row) => html`<text x="0" y=${(tops[row] ?? 0) + 18} class="strong">${name}</text>
-        ${lanes[row]?.map(({ label }, lane) => html`<text x="0" y=${(tops[row] ?? 0) + headHeight + lane * laneHeight + 14}>${shorten(label, 12)}</text>`)}
+        ${lanes[row]?.map(({ label }, lane) => html`<text x="0" y=${(tops[row] ?? 0) + headHeight + lane * laneHeight + 14}>${truncate(label, 12)}</text>`)}
         <text x="0" y=${(tops[row] ?? 0) + heightOf(row) - 34} class="quiet">operations</text>
         <text x="0" y=${(tops[row] ?? 0) + heightOf(row) - 19} class="quiet">per ${durationText(step).replace(/\.0+ /, ' ')}</text>`,
     ),

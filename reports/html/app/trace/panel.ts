@@ -1,7 +1,9 @@
 /** The trace at the bottom of the window: the selected operation's requests on the left, and the merged records on the right. */
+
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
+import { truncate } from '../../../../harness/core/measure/format.ts';
 import type { Interval } from '../../../../harness/core/measure/phases.ts';
 import type { Omission } from '../../../../harness/core/trace/trace.ts';
 import { plural, sentence, timestampText, visible } from '../../../text.ts';
@@ -38,7 +40,7 @@ export function TracePanel({ history, trace, operation, details, select }: Trace
       ${
         error &&
         html`<p class="trace-note trace-error"><strong>First error in its log lines</strong>${` (${visible(error.nodes.join())}, ${timestampText(error.at)}): `}
-          <code>${visible(error.text.length > 300 ? `${error.text.slice(0, 300)}…` : error.text)}</code></p>`
+          <code>${visible(truncate(error.text, 300))}</code></p>`
       }
       ${trace.problems.map((problem) => html`<p class="trace-note">${sentence(problem)}</p>`)}
       ${limits && html`<p class="trace-note">${limits}</p>`}
