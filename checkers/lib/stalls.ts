@@ -20,3 +20,14 @@ export const stallsWithBacklog = ({ events }: History): Interval[] =>
     const ms = kind === 'note' && name === stallNote ? (data as { readonly ms: number }).ms : 0;
     return ms > 50 ? [{ from: at, to: at + 8e6 * ms }] : [];
   });
+
+/** The total length of the stalls that overlap an interval, at any node. Infinite outside the simulator, which has no such limit. */
+export function stalledDuring({ header, events }: History, { from, to }: Interval): Nanos {
+  if (header.world !== 'sim') return Number.POSITIVE_INFINITY;
+  return events.reduce((total, { at, kind, name, data }) => {
+    if (kind !== 'note' || name !== stallNote) return total;
+    // The note rounds the length to 0.1 ms.
+    const length = ((data as { readonly ms: number }).ms + 0.1) * 1e6;
+    return at <= to && at + length >= from ? total + length : total;
+  }, 0);
+}

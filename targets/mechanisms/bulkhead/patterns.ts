@@ -11,12 +11,13 @@ import { permits } from '../../../checkers/traffic/permits.ts';
 import { refusals } from '../../../checkers/traffic/refusals.ts';
 import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
-import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts';
+import type { FaultPlan, FaultRule, Scenario } from '../../../harness/core/model/target.ts';
+import { loggedCallClient, withAccessLog } from '../parts/access-log.ts';
 import { workInMetric } from '../parts/background-work.ts';
-import { callClient } from '../parts/clients.ts';
 import { atFullStrength } from '../parts/full-strength.ts';
 import { within } from '../parts/scenario.ts';
 import { bulkheadNode, reference } from './bulkhead.ts';
+import { poolModel } from './checkers/pool-model.ts';
 import { poolSize } from './checkers/pool-size.ts';
 import { queueLength } from './checkers/queue-length.ts';
 import { completeIsolation, exhausted, queueOrReject } from './patterns/claims.ts';
@@ -68,6 +69,38 @@ const inDocker: Partial<Scenario> = {
     unlessTooBusy(goodput({ afterMs: 1500 })),
     ...always,
   ],
+};
+
+/** Each service in turn is slow, fails or hangs, independently of the others. */
+const degradations = ['d1', 'd2', 'd3'].map(
+  (target): FaultPlan => ({
+    every: 0,
+    of: {
+      mix: [{ latencyMs: 40 }, { latencyMs: 120, failureRate: 0.5 }, { latencyMs: 400 }].map((how) => [
+        1,
+        { nemesis: 'dependency', options: { target, ...how }, first: within(50, 400), lasts: within(200, 700) },
+      ]),
+    },
+  }),
+);
+
+/** No two limits are equal, so that one cannot stand in for another. */
+const smallPools: Scenario = {
+  ...scenario,
+  rate: 150,
+  duration: seconds(6),
+  settings: { accessLog: true, serviceMs: 25, callTimeoutMs: 250 },
+  varied: { settings: { poolSize: [2, 3], queueLength: [4, 5], waitMs: [70, 180] } },
+  // First all queues fill at the same time.
+  faults: [
+    {
+      sequence: [
+        { nemesis: 'dependency', options: { latencyMs: 400 }, first: within(20, 40), lasts: seconds(0.8) },
+        { parallel: degradations },
+      ],
+    },
+  ],
+  checkers: [poolModel, unlessTooBusy(deadline({ withinMs: 430, slackMs: 1000 })), needsDependency(), crashes()],
 };
 
 const exhaustion = definePattern({
@@ -143,6 +176,11 @@ const exhaustion = definePattern({
         checkers: [poolSize(), ...always],
       },
     },
+    {
+      name: 'small-pools',
+      about: 'all pools and queues fill and drain many times; a model decides which calls run, wait or are rejected',
+      scenario: smallPools,
+    },
   ],
 });
 
@@ -154,10 +192,10 @@ export const bulkhead = defineTarget({
   worlds: ['sim', 'docker'],
   roles: () => ({ c1: 'caller', d1: 'dependency', d2: 'dependency', d3: 'dependency' }),
   defaultNodes: 4,
-  reference,
-  node: bulkheadNode,
+  reference: { ...reference, accessLog: false },
+  node: withAccessLog(bulkheadNode),
   backgroundWork: [workInMetric('traffic to the dependency', 'bulkhead_dependency_served_total')],
-  clients: { calls: callClient },
+  clients: { calls: loggedCallClient },
   checkers: { 'pool-size': poolSize, 'queue-length': queueLength },
   patterns: [exhaustion],
 });
