@@ -14,6 +14,7 @@ import { expiry } from './mechanisms/cache/checkers/expiry.ts';
 import { hitRate } from './mechanisms/cache/checkers/hit-rate.ts';
 import { stampede } from './mechanisms/cache/checkers/stampede.ts';
 import { pages } from './mechanisms/cache/workloads/pages.ts';
+import { scriptedCalls } from './mechanisms/circuit-breaker/workloads/scripted-calls.ts';
 import { deposeAndRestart } from './mechanisms/consensus/nemeses/depose-and-restart.ts';
 import { expelMajority } from './mechanisms/consensus/nemeses/expel-majority.ts';
 import { figureEight } from './mechanisms/consensus/nemeses/figure-eight.ts';
@@ -37,6 +38,7 @@ import { sampleSize } from './mechanisms/sampling/checkers/sample-size.ts';
 import { events } from './mechanisms/sampling/workloads/events.ts';
 import { comparison } from './mechanisms/shadow/checkers/comparison.ts';
 import { copies } from './mechanisms/shadow/checkers/copies.ts';
+import { uniqueWrites } from './mechanisms/shadow/workloads/unique-writes.ts';
 import { windows } from './mechanisms/stream/checkers/windows.ts';
 import { measurements } from './mechanisms/stream/workloads/measurements.ts';
 import { deletions, pairs } from './systems/cassandra/workloads.ts';
@@ -48,12 +50,13 @@ import { bursts } from './systems/resilience4j/workloads.ts';
 export const extensions = [
   { name: 'consensus', nemeses: [isolateAndRestart, figureEight, deposeAndRestart, expelMajority] },
   { name: 'retry', checkers: { effects, answers, backoff, 'retry-limits': retryLimits } },
+  { name: 'circuit-breaker', workloads: [scriptedCalls] },
   { name: 'bulkhead', checkers: { 'pool-size': poolSize, 'queue-length': queueLength } },
   { name: 'rate-limit', workloads: [requests], checkers: { books, shares } },
   { name: 'cache', workloads: [pages], checkers: { stampede, expiry, 'hit-rate': hitRate } },
   { name: 'proxy', checkers: { flapping, capacity, 'dead-backends': deadBackends } },
   { name: 'sampling', workloads: [events], checkers: { estimate, 'sample-size': sampleSize } },
-  { name: 'shadow', checkers: { comparison, copies } },
+  { name: 'shadow', workloads: [uniqueWrites], checkers: { comparison, copies } },
   { name: 'partitioning', checkers: { bystanders, 'isolated-failure': isolatedFailure } },
   { name: 'batch', workloads: [items], checkers: { outcomes } },
   { name: 'stream', workloads: [measurements], checkers: { windows } },

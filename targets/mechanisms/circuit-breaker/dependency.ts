@@ -2,7 +2,7 @@
  * The service behind the breaker. It keeps its own metrics, so that a breaker's counts can be cross-checked.
  *
  * `control({ failureRate, latencyMs })` degrades it beyond its baseline failure rate and latency. Zeros restore the
- * baseline.
+ * baseline. A request may also ask for a failure or a delay, with a `kind` of `{ outcome, delayMs }`.
  */
 import type { Environment, Node } from '../../../harness/core/model/node.ts';
 import type { Json, NodeId } from '../../../harness/core/model/types.ts';
@@ -26,9 +26,10 @@ export function createDependency(environment: Environment, variant: Parameters<t
     const failureRate = Math.max(settings.dependencyFailureRate, degradation.failureRate);
     // Drawn for every request, so that bad requests do not shift the random sequence of good ones.
     const fails = random.chance(failureRate);
-    const latencyMs =
-      settings.dependencyLatencyMs + settings.dependencyJitterMs * random.unit() + degradation.latencyMs;
-    const outcome = kind === 'bad' ? 'bad' : fails ? 'error' : 'ok';
+    const delayMs = degradation.latencyMs + numberField(kind, 'delayMs', 0);
+    const latencyMs = settings.dependencyLatencyMs + settings.dependencyJitterMs * random.unit() + delayMs;
+    const wanted = field(kind, 'outcome') ?? kind;
+    const outcome = wanted === 'bad' ? 'bad' : fails || wanted === 'error' ? 'error' : 'ok';
     concurrent++;
     peak = Math.max(peak, concurrent);
     metrics.add('circuit_breaker_dependency_requests_total');

@@ -12,8 +12,12 @@ import { keepsTimeout } from '../../../checkers/traffic/keeps-timeout.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
+import { loggedCallClient, withAccessLog } from '../parts/access-log.ts';
 import { workInMetric } from '../parts/background-work.ts';
 import { callClient } from '../parts/clients.ts';
+import { often, within } from '../parts/scenario.ts';
+import { admissions } from './checkers/admissions.ts';
+import { scriptedOutcomes } from './checkers/outcomes.ts';
 import { circuitBreakerNode } from './circuit-breaker.ts';
 import { falsePositive, fastFail, protection, recovery, trials } from './patterns/checks.ts';
 import { answersAtOnce, overhead } from './patterns/claims.ts';
@@ -21,6 +25,7 @@ import { promises } from './patterns/promises.ts';
 import { justifiedRejections } from './patterns/rejections.ts';
 import { crowdedTrial, neverTried, openOnHealthy } from './patterns/signals.ts';
 import { reference, settingsOf } from './settings.ts';
+import { maxDelayMs, scriptedCalls } from './workloads/scripted-calls.ts';
 
 /** The transitions that the specification allows. */
 const edges = [
@@ -89,6 +94,40 @@ const allFaults: Scenario = {
     // Long enough to produce rejections in every run.
     { ...degradation({}), first: [seconds(4.8), seconds(5.2)], lasts: [seconds(2), seconds(2.3)] },
   ],
+};
+
+/**
+ * Small limits, so that circuits go through many cycles. No two are equal, so that one cannot stand in for another. A call can outlast
+ * the reset timeout and a trial, and so end in a later period.
+ */
+const scripted: Scenario = {
+  ...scenario,
+  nodes: 3,
+  workload: 'scripted-calls',
+  rate: 160,
+  duration: seconds(12),
+  observeEvery: seconds(1),
+  settings: {
+    accessLog: true,
+    windowMs: 320,
+    buckets: 4,
+    minimumVolume: 6,
+    slowCallMs: 70,
+    callTimeoutMs: 0.6 * maxDelayMs,
+    rampMs: 200,
+    rampFrom: 0.3,
+    dependencyFailureRate: 0,
+  },
+  varied: {
+    settings: {
+      failureRateThreshold: [0.4, 0.5],
+      slowRateThreshold: [0.45, 0.75],
+      trialCalls: [2, 3],
+      resetMs: [60, 150],
+    },
+  },
+  faults: [often('lull', {}, within(50, 500))],
+  checkers: [admissions, scriptedOutcomes, needsDependency(), keepsTimeout('callTimeoutMs'), crashes()],
 };
 
 const falsePositives = definePattern({
@@ -206,6 +245,11 @@ const falsePositives = definePattern({
       },
       inDocker: { ...inDocker, duration: seconds(12) },
     },
+    {
+      name: 'mixed-failures',
+      about: 'changing mixtures of errors, slow calls and timeouts; a model decides which calls must be admitted',
+      scenario: scripted,
+    },
   ],
 });
 
@@ -224,10 +268,11 @@ export const circuitBreaker = defineTarget({
     return roles;
   },
   defaultNodes: 4,
-  reference,
-  node: circuitBreakerNode,
+  reference: { ...reference, accessLog: false },
+  node: withAccessLog(circuitBreakerNode),
   backgroundWork: [workInMetric('traffic to the dependency', 'circuit_breaker_dependency_requests_total')],
-  clients: { calls: callClient },
+  clients: { calls: callClient, 'scripted-calls': loggedCallClient },
+  workloads: [scriptedCalls],
   facts: (variant) => settingsOf(variant),
   patterns: [falsePositives],
 });

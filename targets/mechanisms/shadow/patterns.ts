@@ -3,8 +3,9 @@
 import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { deadline } from '../../../checkers/traffic/deadline.ts';
-import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
-import type { Scenario } from '../../../harness/core/model/target.ts';
+import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts';
+import type { JsonObject } from '../../../harness/core/model/types.ts';
 import { workInMetric } from '../parts/background-work.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
@@ -12,7 +13,9 @@ import { atFullStrength } from '../parts/full-strength.ts';
 import { often, usual, within } from '../parts/scenario.ts';
 import { comparison } from './checkers/comparison.ts';
 import { copies } from './checkers/copies.ts';
+import { mirroring } from './checkers/mirroring.ts';
 import { everyWriteCompared, honestComparisons, needsProduction } from './checkers/needs.ts';
+import { everyDivergenceReported, onlyRealDivergences, productionResponses } from './checkers/report.ts';
 import {
   everythingDiffers,
   foreignWrites,
@@ -23,6 +26,7 @@ import {
   unreportedErrors,
 } from './patterns/claims.ts';
 import { reference, shadowNode } from './shadow.ts';
+import { uniqueWrites } from './workloads/unique-writes.ts';
 
 const killedShadow = { ...often('kill', { role: 'shadow', target: 'all' }), first: within(3200, 4000) };
 
@@ -51,6 +55,43 @@ const inDocker: Partial<Scenario> = {
     { ...killedShadow, first: within(4500, 5000) },
   ],
   checkers: [comparison(), unlessTooBusy(deadline({ withinMs: 100, slackMs: 1200 }), 500), crashes()],
+};
+
+const phase = (lastsMs: number, nemesis: string, options: JsonObject): FaultRule => ({
+  nemesis,
+  options,
+  first: within(500, 700),
+  lasts: milliseconds(lastsMs),
+});
+const slowed = (role: string, latencyMs: number, lastsMs: number): FaultRule =>
+  phase(lastsMs, 'dependency', { role, latencyMs });
+const mirrored = (copiedShare: number, lastsMs: number): FaultRule =>
+  phase(lastsMs, 'operator', { role: 'mirror', command: { change: { copiedShare } }, undo: {} });
+
+/** A healthy shadow stays well below the limit on copies even at the slowest, and a hanging one reaches it well before the timeout. */
+const audited: Scenario = {
+  ...scenario,
+  workload: 'unique-writes',
+  rate: 40,
+  duration: seconds(20),
+  // The shadow must have stored its last copy before its keys are read.
+  settle: seconds(2.5),
+  observeEvery: seconds(1),
+  settings: { timeoutMs: 1200, copies: 20 },
+  faults: [
+    {
+      sequence: [
+        slowed('production', 50, 1000),
+        slowed('shadow', 700, 1500),
+        slowed('shadow', 1500, 4000),
+        mirrored(0.2, 3000),
+        mirrored(0, 800),
+        slowed('production', 1500, 600),
+        slowed('shadow', 50, 1000),
+      ],
+    },
+  ],
+  checkers: [mirroring, onlyRealDivergences, everyDivergenceReported, productionResponses, needsProduction, crashes()],
 };
 
 const divergence = definePattern({
@@ -150,6 +191,12 @@ const divergence = definePattern({
         checkers: [...always, everyWriteCompared],
       },
     },
+    {
+      name: 'audited-writes',
+      about:
+        "either version is slow or hangs, and mirroring is turned down; the shadow's keys and the report must match the writes",
+      scenario: audited,
+    },
   ],
 });
 
@@ -174,7 +221,14 @@ export const shadow = defineTarget({
         return { type: 'ok', output: field(answer, 'value') };
       },
     }),
+    'unique-writes': askOnce({
+      completion: (body) =>
+        field(body, 'outcome') === 'ok'
+          ? { type: 'ok', output: field(body, 'answer') }
+          : { type: 'info', error: String(field(body, 'outcome')) },
+    }),
   },
+  workloads: [uniqueWrites],
   checkers: { comparison, copies },
   patterns: [divergence],
 });

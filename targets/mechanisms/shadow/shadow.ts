@@ -45,11 +45,12 @@ export const shadowNode: NodeFactory = (environment, variant) => {
 const withRole = ({ nodes, roles, self }: Environment, role: string): NodeId =>
   nodes.find((node) => roles[node] === role) ?? self;
 
-/** Forwards requests to production and copies them to the shadow. */
+/** Forwards requests to production and copies them to the shadow. The action `report` returns the divergences so far. */
 function createMirror(environment: Environment, settings: Settings): Node {
   const { metrics, random, clock } = environment;
   const [production, shadow] = [withRole(environment, 'production'), withRole(environment, 'shadow')];
   const calls = createCalls<Json>(environment);
+  const divergences: Json[] = [];
   let underWay = 0;
 
   const ask = (to: NodeId, request: Json, done: (answer: Json | undefined) => void): void => {
@@ -63,6 +64,7 @@ function createMirror(environment: Environment, settings: Settings): Node {
       ? field(real, 'receipt') === field(copy, 'receipt')
       : JSON.stringify(real) === JSON.stringify(copy);
     const isReported = failed ? settings.comparesErrors : !same;
+    if (isReported) divergences.push({ key: field(request, 'key'), failed });
     metrics.add('shadow_compared_total');
     if (isReported) metrics.add('shadow_divergences_total');
     if (failed) metrics.add(isReported ? 'shadow_errors_reported_total' : 'shadow_errors_dropped_total');
@@ -75,6 +77,10 @@ function createMirror(environment: Environment, settings: Settings): Node {
       calls.hear(from, numberField(body, 'id', 0), field(body, 'answer'));
     },
     onRequest(request, reply) {
+      if (field(request, 'action') === 'report') {
+        reply({ outcome: 'ok', answer: { divergences: [...divergences] } });
+        return;
+      }
       let real: Json | undefined;
       let copy: Json | undefined;
       const { copies, copiedShare, isAsynchronous } = settings;
@@ -107,7 +113,7 @@ function createMirror(environment: Environment, settings: Settings): Node {
   };
 }
 
-/** A register store. Production and the shadow run two versions of it. */
+/** A register store. Production and the shadow run two versions of it. Clients can only ask it for its `keys`. */
 function createStore(environment: Environment, { serviceMs, isFenced }: Settings): Node {
   const { self, roles, clock, network, timers, metrics } = environment;
   const role = roles[self] ?? 'production';
@@ -175,7 +181,12 @@ function createStore(environment: Environment, { serviceMs, isFenced }: Settings
       if (journal === undefined) early.push(serve);
       else serve();
     },
-    onRequest: (_, reply) => reply({ outcome: 'error' }),
+    onRequest: (request, reply) =>
+      reply(
+        field(request, 'action') === 'keys'
+          ? { outcome: 'ok', answer: { keys: [...values.keys()] } }
+          : { outcome: 'error' },
+      ),
     inspect: () => ({ role, registers: values.size }),
     control(body) {
       latencyMs = numberField(body, 'latencyMs', 0);

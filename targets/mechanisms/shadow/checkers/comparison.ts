@@ -15,8 +15,8 @@ const name = 'comparison';
 /**
  * Duplicates the logic of versions.ts on purpose. Importing it would make any behaviour of the versions look correct.
  */
-const fails = (input: Json): boolean => Number(input) % 11 === 0;
-const differs = (input: Json): boolean => Number(input) % 7 === 0 || fails(input);
+export const fails = (input: Json): boolean => Number(input) % 11 === 0;
+export const differs = (input: Json): boolean => Number(input) % 7 === 0 || fails(input);
 
 /** The mirror's event for a compared write. Older histories lack `failed`. */
 type Compared = { readonly input: Json; readonly isReported: boolean; readonly failed?: boolean };

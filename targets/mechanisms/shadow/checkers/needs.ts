@@ -9,7 +9,8 @@ import { reference } from '../shadow.ts';
 
 /** The stores ignore the failure rate of the `dependency` nemesis. */
 export const needsProduction = needs({
-  of: ({ action }) => ({ nodes: ['v1'], synced: action !== 'read' }),
+  of: ({ action }) =>
+    action === 'report' || action === 'keys' ? undefined : { nodes: ['v1'], synced: action !== 'read' },
   despite: ['failing'],
 });
 
