@@ -2,14 +2,17 @@
 
 import { backlog } from '../../../../checkers/availability/backlog.ts';
 import { crashes } from '../../../../checkers/availability/crashes.ts';
+import { agreement } from '../../../../checkers/consistency/agreement.ts';
 import { faultFreeChecker } from '../../../../checkers/lib/fault-free.ts';
 import { defineFlaw, definePattern, defineSignal, seconds } from '../../../../harness/core/model/define.ts';
-import type { Resolution, Scenario } from '../../../../harness/core/model/target.ts';
+import type { FaultRule, Resolution, Scenario } from '../../../../harness/core/model/target.ts';
 import type { History, Nanos, VariantSettings } from '../../../../harness/core/model/types.ts';
+import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { field } from '../../parts/fields.ts';
 import { roundsOf } from '../../parts/leaders.ts';
 import { changeSettings } from '../../parts/recovery.ts';
 import { often, within } from '../../parts/scenario.ts';
+import { handoff } from '../checkers/handoff.ts';
 import { protocolControl } from './protocol-controls.ts';
 import { dockerTimeouts, mixedFaults, sets } from './scenario.ts';
 
@@ -97,8 +100,15 @@ const enableAntiEntropy: Resolution = {
 /** With R = W = 1, the other replicas depend on repair to get a write. */
 const eventualConsistency = { copies: 3, read: 1, write: 1, writesBack: false };
 
+const isolation: FaultRule = {
+  nemesis: 'partition',
+  options: { shape: 'isolate-random' },
+  first: within(500, 700),
+  lasts: seconds(3),
+};
+
 /** One node is partitioned and misses all writes to some keys. */
-const missedWrites = (nodes: number, settings: VariantSettings): Scenario => ({
+const missedWrites = (nodes: number, settings: VariantSettings, ...checkers: readonly Checker[]): Scenario => ({
   ...sets,
   nodes,
   rate: 50,
@@ -106,8 +116,8 @@ const missedWrites = (nodes: number, settings: VariantSettings): Scenario => ({
   settle: seconds(4),
   workloadOptions: { keys: 4, operationsPerKey: 4 },
   settings: { ...eventualConsistency, repairs: false, ...settings },
-  faults: [{ nemesis: 'partition', options: { shape: 'isolate-random' }, first: within(500, 700), lasts: seconds(3) }],
-  checkers: [crashes(), converged, backlog({ quorum_hints_waiting: 0 })],
+  faults: [isolation],
+  checkers: [crashes(), ...checkers, backlog({ quorum_hints_waiting: 0 })],
 });
 
 /** Checks that the replicas converge after the writes stop. */
@@ -174,15 +184,32 @@ export const divergence = definePattern({
   controls: [
     {
       name: 'hints-alone',
-      about: 'a partitioned node catches up through hinted handoff alone',
-      // If every node stores every key, hints stay on the coordinator, so a partition cannot drop them. A coordinator
-      // can still crash before storing a hint, so the quorums must overlap for reads to find every write.
-      scenario: missedWrites(3, { compares: false, read: 2, write: 2 }),
+      about:
+        'a partitioned node catches up through hinted handoff alone, although all nodes restart and messages are lost',
+      // If every node stores every key, hints stay on the coordinator, so a partition cannot drop them.
+      scenario: {
+        ...missedWrites(3, { compares: false, hintMs: 20, compareMs: 50 }, handoff),
+        settle: seconds(2.5),
+        faults: [
+          { ...isolation, lasts: seconds(0.8) },
+          { nemesis: 'kill', options: { target: 'all' }, first: within(1100, 1200), lasts: within(10, 50) },
+          // Writes are added to a hint while it is being delivered.
+          {
+            nemesis: 'slow',
+            options: { target: 'all', meanMs: 40, jitterMs: 10 },
+            first: seconds(1.5),
+            lasts: seconds(2),
+          },
+          { nemesis: 'loss', options: { target: 'all', share: 0.3 }, first: seconds(1.5), lasts: seconds(2) },
+        ],
+      },
+      // The time between a write and a kill is not known exactly in containers.
+      inDocker: missedWrites(3, { compares: false, read: 2, write: 2 }),
     },
     {
       name: 'trees-alone',
       about: 'a partitioned node catches up through Merkle tree comparison alone',
-      scenario: missedWrites(4, { hintMs: 60_000, compareMs: 50 }),
+      scenario: missedWrites(4, { hintMs: 60_000, compareMs: 50 }, agreement(), converged),
     },
   ],
 });

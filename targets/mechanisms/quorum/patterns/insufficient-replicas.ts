@@ -1,6 +1,7 @@
 /** `quorum/insufficient-replicas`: a write reaches too few replicas for the next read to find it. */
-import { defineFlaw, definePattern } from '../../../../harness/core/model/define.ts';
+import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
 import { often } from '../../parts/scenario.ts';
+import { bareQuorums } from './bare-quorums.ts';
 import { protocolControl } from './protocol-controls.ts';
 import { mixedFaults, registers } from './scenario.ts';
 
@@ -57,11 +58,12 @@ export const insufficientReplicas = definePattern({
   ],
   controls: [
     protocolControl(registers, { copies: [3, 5] }),
+    ...bareQuorums,
     {
       name: 'one-register',
       about: 'every read returns the latest write while nodes lose their disks, lose power and are partitioned',
-      scenario: { ...registers, concurrency: 15, faults: mixedFaults },
-      inDocker: { faults: [often('kill'), often('partition')] },
+      scenario: { ...registers, concurrency: 15, duration: seconds(3), faults: mixedFaults },
+      inDocker: { duration: registers.duration, faults: [often('kill'), often('partition')] },
     },
   ],
 });
