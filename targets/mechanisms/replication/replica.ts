@@ -31,7 +31,9 @@ export function onShip(member: Member, from: string, message: Ship): void {
   member.visible = Math.max(member.visible, Math.min(end, message.visible));
   apply(member);
   const { heard: echo } = message;
-  if (echo?.life === member.life && member.visible >= message.visible)
+  // Until its first entry commits, a primary does not know which writes its predecessors acknowledged.
+  const isCurrent = log.epochAt(message.visible) === message.epoch;
+  if (echo?.life === member.life && member.visible >= message.visible && isCurrent)
     member.freshAsOf = Math.max(member.freshAsOf, echo.at);
 }
 

@@ -72,8 +72,8 @@ export function readRules({ demand, settings: { mode }, lease }: Context): Rule 
   function learn({ after, entries, heard: echo, visible }: Ship, state: NodeState): void {
     for (const [index, { epoch, command }] of entries.entries())
       keys.set(`${after + index + 1} ${epoch}`, command?.key ?? null);
-    if (echo !== null && echo.life === life && state.visible >= visible && echo.at > fresh.to)
-      fresh = { from: echo.at, to: echo.at };
+    const isUpToDate = state.visible >= visible && epochAt(state, visible) === state.epoch;
+    if (echo !== null && echo.life === life && isUpToDate && echo.at > fresh.to) fresh = { from: echo.at, to: echo.at };
   }
 
   function checkResponse(step: RuleStep, request: Request): void {
