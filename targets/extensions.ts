@@ -30,6 +30,7 @@ import { flapping } from './mechanisms/proxy/checkers/flapping.ts';
 import { books } from './mechanisms/rate-limit/checkers/books.ts';
 import { shares } from './mechanisms/rate-limit/checkers/shares.ts';
 import { requests } from './mechanisms/rate-limit/workloads/requests.ts';
+import { stagedFailovers } from './mechanisms/replication/nemeses/staged-failovers.ts';
 import { answers } from './mechanisms/retry/checkers/answers.ts';
 import { effects } from './mechanisms/retry/checkers/effects.ts';
 import { backoff, retryLimits } from './mechanisms/retry/checkers/schedule.ts';
@@ -49,6 +50,7 @@ import { bursts } from './systems/resilience4j/workloads.ts';
 
 export const extensions = [
   { name: 'consensus', nemeses: [isolateAndRestart, figureEight, deposeAndRestart, expelMajority] },
+  { name: 'replication', nemeses: [stagedFailovers] },
   { name: 'retry', checkers: { effects, answers, backoff, 'retry-limits': retryLimits } },
   { name: 'circuit-breaker', workloads: [scriptedCalls] },
   { name: 'bulkhead', checkers: { 'pool-size': poolSize, 'queue-length': queueLength } },

@@ -17,9 +17,12 @@ const clientOf =
     let number = 0;
     let newest = 0;
     let primary: NodeId | null = null;
-    const requestOf = ({ action, input, key = '' }: Invocation): Request =>
+    /** No replica has reached the largest position, so a semi-synchronous one redirects the read to the primary. */
+    const minPosition = (node?: NodeId): number =>
+      reads === 'primary' && node === undefined ? Number.MAX_SAFE_INTEGER : newest;
+    const requestOf = ({ action, input, key = '', node }: Invocation): Request =>
       action === 'read'
-        ? { action, key, seen: newest }
+        ? { action, key, seen: minPosition(node) }
         : { action: action === 'append' ? 'append' : 'write', key, value: input, session, number: ++number };
     return {
       invoke(invocation, done) {

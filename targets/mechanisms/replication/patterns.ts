@@ -3,6 +3,7 @@ import { defineTarget } from '../../../harness/core/model/define.ts';
 import { workInState } from '../parts/background-work.ts';
 import { field, numberField } from '../parts/fields.ts';
 import { appendClient, registerClient } from './client.ts';
+import { stagedFailovers } from './nemeses/staged-failovers.ts';
 import { asyncLoss } from './patterns/async-loss.ts';
 import { lagSpike } from './patterns/lag-spike.ts';
 import { replicaDrift } from './patterns/replica-drift.ts';
@@ -28,5 +29,6 @@ export const replication = defineTarget({
     ['primary', 'replica'].includes(String(field(state, 'role'))) &&
     others.every((other) => numberField(state, 'length', 0) >= numberField(other, 'visible', 0)),
   facts: (variant) => ({ electionTimeoutMs: settingsOf(variant).leaseMs }),
+  nemeses: [stagedFailovers],
   patterns: [lagSpike, splitBrain, replicaDrift, asyncLoss],
 });

@@ -126,6 +126,7 @@ export const asyncLoss = definePattern({
         ...scenario,
         workload: 'register',
         workloadOptions: { casShare: 0 },
+        duration: seconds(3),
         settings: { mode: 'sync' },
         faults: [
           often('partition', { shape: 'random' }),

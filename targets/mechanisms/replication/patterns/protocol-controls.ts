@@ -8,6 +8,7 @@ import { seconds } from '../../../../harness/core/model/define.ts';
 import type { Control } from '../../../../harness/core/model/target.ts';
 import { lateMessages, recurring } from '../../parts/rules.ts';
 import { often, within } from '../../parts/scenario.ts';
+import { readGuarantees } from '../checkers/reads.ts';
 import { replicationRules } from '../checkers/rules.ts';
 import { common, commonInDocker } from './scenario.ts';
 
@@ -37,7 +38,7 @@ export const protocolControl = (nodes: number): Control => ({
       },
     ],
     rules: replicationRules,
-    checkers: [crashes(), invariants()],
+    checkers: [crashes(), invariants(), ...readGuarantees],
   },
   // Steps are not observable in containers, so only the history is checked.
   inDocker: {

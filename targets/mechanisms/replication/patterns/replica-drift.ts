@@ -1,5 +1,5 @@
 /** `replication/replica-drift`: replicas whose tables differ although they have applied the same log. */
-import { defineFlaw, definePattern, defineSignal } from '../../../../harness/core/model/define.ts';
+import { defineFlaw, definePattern, defineSignal, seconds } from '../../../../harness/core/model/define.ts';
 import type { Resolution, Scenario } from '../../../../harness/core/model/target.ts';
 import type { History, Nanos, NodeId } from '../../../../harness/core/model/types.ts';
 import { field, numberField } from '../../parts/fields.ts';
@@ -85,7 +85,7 @@ export const replicaDrift = definePattern({
     {
       name: 'rebuilt',
       about: 'restarted replicas skip entries, and the checksum comparison triggers a rebuild',
-      scenario: { ...scenario, settings: { exactPosition: false } },
+      scenario: { ...scenario, duration: seconds(3), settings: { exactPosition: false } },
     },
   ],
 });

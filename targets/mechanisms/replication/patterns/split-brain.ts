@@ -7,6 +7,7 @@ import { often, within } from '../../parts/scenario.ts';
 import { reference } from '../settings.ts';
 import { protocolControl } from './protocol-controls.ts';
 import { appends, commonInDocker, recoveryTimes } from './scenario.ts';
+import { stagedFailoverControls } from './staged-failovers.ts';
 
 const isolated = { shape: 'isolate-primary' };
 const scenario: Scenario = {
@@ -89,5 +90,5 @@ export const splitBrain = definePattern({
       signal: multipleLeaders('More than one node accepts writes'),
     }),
   ],
-  controls: [3, 5].map(protocolControl),
+  controls: [protocolControl(3), protocolControl(5), ...stagedFailoverControls],
 });
