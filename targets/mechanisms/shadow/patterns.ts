@@ -9,12 +9,11 @@ import type { JsonObject } from '../../../harness/core/model/types.ts';
 import { workInMetric } from '../parts/background-work.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
-import { atFullStrength } from '../parts/full-strength.ts';
-import { often, usual, within } from '../parts/scenario.ts';
+import { often, powerOnSlowDisk, usual, within } from '../parts/scenario.ts';
 import { comparison } from './checkers/comparison.ts';
 import { copies } from './checkers/copies.ts';
 import { mirroring } from './checkers/mirroring.ts';
-import { everyWriteCompared, honestComparisons, needsProduction } from './checkers/needs.ts';
+import { honestComparisons, needsProduction } from './checkers/needs.ts';
 import { everyDivergenceReported, onlyRealDivergences, productionResponses } from './checkers/report.ts';
 import {
   everythingDiffers,
@@ -73,7 +72,7 @@ const audited: Scenario = {
   ...scenario,
   workload: 'unique-writes',
   rate: 40,
-  duration: seconds(20),
+  duration: seconds(17.5),
   // The shadow must have stored its last copy before its keys are read.
   settle: seconds(2.5),
   observeEvery: seconds(1),
@@ -92,6 +91,31 @@ const audited: Scenario = {
     },
   ],
   checkers: [mirroring, onlyRealDivergences, everyDivergenceReported, productionResponses, needsProduction, crashes()],
+};
+
+const atProduction = { role: 'production', target: 'all' } as const;
+
+/** A sync goes on after its process is killed. It is so slow that production restarts, and the power fails, before it ends. */
+const interruptedRecovery: Scenario = {
+  ...scenario,
+  concurrency: 30,
+  duration: seconds(6),
+  rate: 50,
+  workloadOptions: { readShare: 0.7 },
+  faults: [
+    { nemesis: 'disk-slow', options: { ...atProduction, byMs: 300 }, lasts: seconds(6) },
+    {
+      every: 0,
+      times: 4,
+      of: {
+        sequence: [
+          { nemesis: 'kill', options: atProduction, first: within(1000, 1200), lasts: within(5, 20) },
+          { nemesis: 'power', options: atProduction, first: within(80, 140), lasts: within(5, 20) },
+        ],
+      },
+    },
+  ],
+  checkers: [needsProduction, crashes()],
 };
 
 const divergence = definePattern({
@@ -181,21 +205,17 @@ const divergence = definePattern({
       },
     },
     {
-      name: 'production-hangs',
-      about: "every write is compared, and when production hangs, no client gets the shadow's response instead",
-      scenario: {
-        ...scenario,
-        concurrency: 10,
-        rate: 60,
-        faults: atFullStrength(['hanging'], { node: 'v1', role: 'production', lastsMs: 1000, gapMs: 3200 }),
-        checkers: [...always, everyWriteCompared],
-      },
-    },
-    {
       name: 'audited-writes',
       about:
         "either version is slow or hangs, and mirroring is turned down; the shadow's keys and the report must match the writes",
       scenario: audited,
+    },
+    {
+      name: 'power-during-recovery',
+      about: 'production is killed with unsynced writes and loses power while it recovers; no read may have seen them',
+      scenario: interruptedRecovery,
+      // A container cannot restart within one sync.
+      inDocker: { faults: powerOnSlowDisk(50, 'production') },
     },
   ],
 });

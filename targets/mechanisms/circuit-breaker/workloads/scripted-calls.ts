@@ -47,6 +47,9 @@ function drawPhase(random: Random, now: Nanos): Phase {
   };
 }
 
+/** The caller itself must refuse this call as a client error. */
+const misaddressed = { to: 'nowhere', kind: { outcome: 'bad', delayMs: 0 } } as const;
+
 const callsOf = (plan: WorkloadPlan, last: Phase): Generator => ({
   next({ now, random, free }) {
     const phase = now < last.until ? last : drawPhase(random, now);
@@ -55,7 +58,7 @@ const callsOf = (plan: WorkloadPlan, last: Phase): Generator => ({
       outcome: random.chance(phase.bad) ? 'bad' : random.chance(phase.errors) ? 'error' : 'ok',
       delayMs: random.chance(phase.hanging) ? random.int(maxDelayMs / 2, maxDelayMs) : delayMs,
     };
-    const input = { to: random.pick(nodesOf(plan, 'dependency')), kind };
+    const input = random.chance(0.01) ? misaddressed : { to: random.pick(nodesOf(plan, 'dependency')), kind };
     const invocation = { action: 'call', input, node: random.pick(nodesOf(plan, 'caller')) };
     return { kind: 'invoke', invocation, thread: random.pick(free), next: callsOf(plan, phase) };
   },
