@@ -1,6 +1,7 @@
 /** Each test pairs a failing history with a similar one that passes. */
 import { expect, it } from 'vitest';
 import { event, fail, fault, historyOf, names, note, ok } from '../../../checkers/lib/history.fixture.ts';
+import { stallNote } from '../../../harness/core/model/types.ts';
 import { honoured } from './checkers/honoured.ts';
 
 const lease = { token: 1, ttlMs: 600, waitedMs: 0 };
@@ -16,27 +17,28 @@ it('detects a rejected write under a valid lease, unless the lease is nearly ove
   expect(check({ events: [granted(5)], operations: refused(100), faults }).valid).toBe('valid');
 });
 
-it('detects a client that waits for a free lock', () => {
-  const late = [ok('acquire', 600, lease, 0, 500)];
-  expect(names(check({ events: [granted(490)], operations: late }))).toEqual(['idle-lock']);
-  expect(check({ events: [granted(5)], operations: late }).valid).toBe('valid');
+const acquired = (token: number, from: number, to: number) =>
+  ok('acquire', 600, { token, ttlMs: 600, waitedMs: to - from - 2 }, from, to, { process: token });
+
+it('detects a client that waits for a free lock, unless a fault can have lost a request', () => {
+  const operations = [acquired(1, 0, 5), acquired(2, 10, 900)];
+  expect(names(check({ operations }))).toEqual(['idle-lock']);
+  expect(check({ operations: [acquired(1, 0, 5), acquired(2, 10, 700)] }).valid).toBe('valid');
+  expect(check({ operations, faults: [fault('kill', ['h1'], 1, 2)] }).valid).toBe('valid');
+  expect(check({ operations, events: [note('l1', stallNote, { ms: 140 }, 600)] }).valid).toBe('valid');
 });
 
 it('tolerates waiting after a restart, but only for the maximum TTL', () => {
-  const events = [event('l1', 'killed', 20), event('l1', 'started', 200), granted(1090)];
+  const events = [event('l1', 'started', 0), event('l1', 'killed', 20), event('l1', 'started', 200)];
   const header = { facts: { maximumTtlMs: 600 } };
-  const waited = (from: number) => check({ header, events, operations: [ok('acquire', 600, lease, from, 1100)] });
-  expect(waited(150).valid).toBe('valid');
-  expect(names(waited(250))).toEqual([]);
-  expect(
-    names(
-      check({
-        header,
-        events: [...events.slice(0, 2), granted(1390)],
-        operations: [ok('acquire', 600, lease, 250, 1400)],
-      }),
-    ),
-  ).toEqual(['idle-lock']);
+  const waited = (from: number, to: number) => names(check({ header, events, operations: [acquired(1, from, to)] }));
+  expect([waited(250, 900), waited(150, 1400), waited(250, 1400)]).toEqual([[], [], ['idle-lock']]);
+});
+
+it('detects a request that is granted before a much earlier one', () => {
+  const overtakenFrom = (at: number) =>
+    names(check({ operations: [acquired(1, 0, 5), acquired(3, 10, 1210), acquired(2, at, 610)] }));
+  expect([overtakenFrom(20), overtakenFrom(400)]).toEqual([[], ['overtaken']]);
 });
 
 it('detects an acknowledged release that did not take effect', () => {
@@ -49,6 +51,8 @@ it('detects values that were never written or appear twice', () => {
   const read = (value: number) => [ok('write', 7, { token: 1 }, 0, 10), ok('read', null, [[1, value]], 20, 30)];
   expect(names(check({ operations: read(8) }))).toEqual(['invented-write']);
   expect(check({ operations: read(7) }).valid).toBe('valid');
+  const failed = [fail('write', 7, 0, 10), ok('read', null, [[1, 7]], 20, 30)];
+  expect(names(check({ operations: failed }))).toEqual(['invented-write']);
   const [write] = read(7);
   const twice = [
     write as NonNullable<typeof write>,
@@ -64,4 +68,14 @@ it('detects values that were never written or appear twice', () => {
     ),
   ];
   expect(names(check({ operations: twice }))).toEqual(['doubled-write']);
+});
+
+it('detects a deadlock error for a client that holds no other lock', () => {
+  const refused = (key: string) =>
+    names(
+      check({
+        operations: [ok('acquire', 600, lease, 0, 10, { key: 'a' }), fail('acquire', 600, 20, 30, { key }, 'deadlock')],
+      }),
+    );
+  expect([refused('a'), refused('b')]).toEqual([['false-deadlock'], []]);
 });

@@ -8,25 +8,25 @@ const granted = (token: number, at: number) =>
 const check = (rest: Partial<Parameters<typeof historyOf>[0]>) =>
   leases.check(historyOf({ header: { facts: { maximumTtlMs: 600 } }, ...rest }));
 
-test('detects a lease longer than the maximum or the requested TTL', () => {
+test('detects a lease whose TTL is neither the maximum nor the requested one', () => {
   const lease = (asked: number, ttlMs: number) =>
     check({ events: [granted(1, 5)], operations: [ok('acquire', asked, { token: 1, ttlMs, waitedMs: 0 }, 0, 10)] });
   expect(names(lease(900, 900))).toEqual(['lease-too-long']);
   expect(names(lease(200, 600))).toEqual(['lease-too-long']);
+  expect(names(lease(200, 100))).toEqual(['lease-too-short']);
   expect(lease(900, 600).valid).toBe('valid');
 });
 
 test('detects a grant too soon after a restart, unless the disk was wiped', () => {
-  const restarted = (at: number) => [
-    event('l1', 'started', 0),
-    granted(1, 5),
-    event('l1', 'started', 1000),
-    granted(2, at),
+  const events = [event('l1', 'started', 0), event('l1', 'started', 1000)];
+  const grantedAt = (at: number) => [
+    ok('acquire', 600, { token: 1, ttlMs: 600 }, 2, 5),
+    ok('acquire', 600, { token: 2, ttlMs: 600 }, 1100, at),
   ];
-  expect(names(check({ events: restarted(1500) }))).toEqual(['granted-too-soon']);
-  expect(check({ events: restarted(1600) }).valid).toBe('valid');
+  expect(names(check({ events, operations: grantedAt(1500) }))).toEqual(['granted-too-soon']);
+  expect(check({ events, operations: grantedAt(1600) }).valid).toBe('valid');
   const wiped = fault('wipe', ['l1'], 900, 1000);
-  expect(check({ events: restarted(1500), faults: [wiped] }).valid).toBe('valid');
+  expect(check({ events, operations: grantedAt(1500), faults: [wiped] }).valid).toBe('valid');
 });
 
 test('detects a reused token', () => {

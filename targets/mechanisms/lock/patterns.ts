@@ -16,7 +16,16 @@ import { leases } from './checkers/leases.ts';
 import { waiting } from './checkers/waiting.ts';
 import { lockClient } from './client.ts';
 import { lockNode } from './lock.ts';
-import { faultFree, jumps, often, pairs, pauses, quickRestarts, scenario, singleFaults } from './patterns/scenarios.ts';
+import {
+  jumps,
+  often,
+  pairs,
+  pauses,
+  quickRestarts,
+  redeliveries,
+  scenario,
+  singleFaults,
+} from './patterns/scenarios.ts';
 import { reference, settingsOf } from './settings.ts';
 
 const doubleGrant = definePattern({
@@ -57,11 +66,11 @@ const doubleGrant = definePattern({
       name: 'quiet',
       about: 'few clients, whose leases expire, so the lock must act on its own timers',
       scenario: {
-        ...faultFree,
+        ...scenario,
         concurrency: 4,
         rate: 5,
         duration: seconds(20),
-        workloadOptions: { ttlMs: 150 },
+        workloadOptions: { keys: 2, ttlMs: 200 },
         settings: { tokensAtATime: 3 },
       },
     },
@@ -69,7 +78,7 @@ const doubleGrant = definePattern({
       name: 'many-locks',
       about: 'most locks are free, and their requests must not get lost while the service reserves a token for another',
       scenario: {
-        ...faultFree,
+        ...scenario,
         concurrency: 24,
         rate: 200,
         duration: seconds(4),
@@ -81,11 +90,16 @@ const doubleGrant = definePattern({
       name: 'crowd',
       about: 'more clients than the lock can serve; requests that timed out must not be granted',
       scenario: {
-        ...faultFree,
+        ...scenario,
         concurrency: 16,
         rate: 80,
         duration: seconds(6),
         workloadOptions: { boundaryShare: 0.2 },
+        // Some requests time out while their grant is in flight.
+        faults: [
+          { nemesis: 'slow', options: { role: 'lock', meanMs: 15, jitterMs: 0 }, first: 0, lasts: seconds(6) },
+          redeliveries,
+        ],
       },
     },
     {
@@ -93,15 +107,36 @@ const doubleGrant = definePattern({
       about: 'a restarted lock grants again as soon as its earlier leases have expired',
       scenario: {
         ...scenario,
-        duration: seconds(6),
+        // Enough clients that some send a request after the restart, while the others wait for lost ones.
+        concurrency: 8,
+        workloadOptions: { keys: 8 },
+        duration: seconds(4),
         faults: [{ nemesis: 'power', options: { role: 'lock' }, first: within(800, 1200), lasts: within(5, 20) }],
+      },
+    },
+    {
+      name: 'late-grants',
+      about: 'grants arrive after their lease has expired, and holders must not use them',
+      scenario: {
+        ...scenario,
+        concurrency: 6,
+        workloadOptions: { keys: 3 },
+        settings: { maximumTtlMs: 200 },
+        faults: [
+          {
+            nemesis: 'slow',
+            options: { target: 'all', meanMs: 200, jitterMs: 200 },
+            first: seconds(1),
+            lasts: seconds(2),
+          },
+        ],
       },
     },
     {
       name: 'said-twice',
       about: 'every message is duplicated, and no request may be granted twice',
       scenario: {
-        ...faultFree,
+        ...scenario,
         faults: [
           { nemesis: 'duplicate', options: { target: 'all', share: 1 }, first: within(100, 200), lasts: seconds(4) },
         ],
@@ -213,6 +248,12 @@ const deadlock = definePattern({
           served({ isWell: ({ completion }) => completion.type === 'ok' || !completion.error.includes('deadlock') }),
         ],
       },
+    },
+    {
+      name: 'refused-twice',
+      about: 'requests arrive again after they were refused, and must not be granted then',
+      scenario: { ...pairs, duration: seconds(3), faults: [redeliveries] },
+      inDocker: { faults: [{ nemesis: 'duplicate', options: { target: 'all' }, first: 0, lasts: seconds(3) }] },
     },
     {
       name: 'ordered',

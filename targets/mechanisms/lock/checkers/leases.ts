@@ -1,16 +1,17 @@
 /**
  * Checks the grants of the lock service:
  *
- * - no lease exceeds the maximum or the requested TTL (`lease-too-long`);
+ * - a lease has the requested TTL, up to the maximum (`lease-too-long`, `lease-too-short`);
  * - after a restart, nothing is granted until any earlier lease must have expired (`granted-too-soon`);
  * - tokens strictly increase, across all keys (`token-regression`).
  */
 
 import { longestStall } from '../../../../checkers/lib/stalls.ts';
 import { formatDuration } from '../../../../harness/core/measure/format.ts';
-import type { History, Nanos, NodeEvent, NodeId } from '../../../../harness/core/model/types.ts';
+import type { History, Nanos, NodeEvent, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
 import { numberField } from '../../parts/fields.ts';
+import { isLockService, leasesOf, outputOf } from './client-view.ts';
 
 const name = 'leases';
 
@@ -26,10 +27,11 @@ export const leases: Checker = {
   check(history) {
     const longest = numberField(history.header.facts ?? {}, 'maximumTtlMs', Number.POSITIVE_INFINITY);
     const grants = history.events.filter(({ kind, name: note }) => kind === 'note' && note === 'granted');
-    if (grants.length === 0) return abstained(name, 'no lease was granted');
+    const received = leasesOf(history).map(({ operation }) => operation);
+    if (grants.length + received.length === 0) return abstained(name, 'no lease was granted');
     const anomalies = [
-      ...tooLong(history, longest),
-      ...tooSoon(history, grants, longest),
+      ...wrongTtls(received, longest),
+      ...tooSoon(history, received, longest),
       ...tokenRegressions(history, grants),
     ];
     const text = `${grants.length} leases of at most ${longest} ms`;
@@ -54,25 +56,25 @@ function* tokenRegressions(history: History, grants: readonly NodeEvent[]): Iter
   }
 }
 
-function* tooLong({ operations }: History, longest: number): Iterable<Anomaly> {
-  for (const { action, completion, input, index, process, returnedAt } of operations) {
-    if (action !== 'acquire' || completion.type !== 'ok' || returnedAt === undefined) continue;
-    const ttlMs = numberField(completion.output, 'ttlMs', 0);
-    const limit = Math.min(longest, Number(input));
-    if (ttlMs <= limit) continue;
+function* wrongTtls(received: readonly Operation[], longest: number): Iterable<Anomaly> {
+  for (const operation of received) {
+    const { input, index, process, calledAt } = operation;
+    const [ttlMs, expected] = [outputOf(operation, 'ttlMs'), Math.min(longest, Number(input))];
+    if (ttlMs === expected) continue;
     const because = `Process ${process} was granted a lease of ${ttlMs} ms (operation ${index}; requested: ${input} ms, limit: ${longest} ms).`;
-    yield { name: 'lease-too-long', because, operations: [index], at: returnedAt };
+    yield { name: ttlMs > expected ? 'lease-too-long' : 'lease-too-short', because, operations: [index], at: calledAt };
   }
 }
 
-function* tooSoon(history: History, grants: readonly NodeEvent[], longest: number): Iterable<Anomaly> {
-  const starts = history.events.filter(({ kind }) => kind === 'started');
-  for (const { node, at } of grants) {
-    const start = starts.findLast((event) => event.node === node && event.at <= at);
-    if (start === undefined || !grants.some((other) => other.node === node && other.at < start.at)) continue;
+/** A request that was sent after a restart can only have been granted by the new process. */
+function* tooSoon(history: History, received: readonly Operation[], longest: number): Iterable<Anomaly> {
+  const starts = history.events.filter(({ kind, node }) => kind === 'started' && isLockService(node));
+  const firstGrantAt = Math.min(...received.map(({ returnedAt = history.endedAt }) => returnedAt));
+  for (const { index, calledAt, returnedAt: at = history.endedAt } of received) {
+    const start = starts.findLast((event) => event.at <= calledAt);
+    if (start === undefined || start.at <= firstGrantAt || hasLostData(history, start.node, at)) continue;
     if (at - start.at >= longest * 1e6 - toleranceOf(history)) continue;
-    if (hasLostData(history, node, at)) continue;
-    const because = `${node} granted a lease ${formatDuration(at - start.at)} after a restart, but earlier leases can last ${longest} ms.`;
-    yield { name: 'granted-too-soon', because, operations: [], at };
+    const because = `${start.node} granted a lease ${formatDuration(at - start.at)} after a restart (operation ${index}), but earlier leases can last ${longest} ms.`;
+    yield { name: 'granted-too-soon', because, operations: [index], at };
   }
 }

@@ -3,7 +3,7 @@ import { crashes } from '../../../../checkers/availability/crashes.ts';
 import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { FaultPlan, FaultRule, Scenario } from '../../../../harness/core/model/target.ts';
 import { within } from '../../parts/scenario.ts';
-import { abandoned, underLease } from '../checkers/holders.ts';
+import { underLease } from '../checkers/holders.ts';
 import { honoured } from '../checkers/honoured.ts';
 import { leases } from '../checkers/leases.ts';
 import { needsServers } from '../checkers/needs.ts';
@@ -17,10 +17,8 @@ export const scenario: Scenario = {
   settle: milliseconds(300),
   observeEvery: milliseconds(250),
   faults: [],
-  checkers: [leases, honoured, waiting, needsServers, crashes()],
+  checkers: [leases, honoured, waiting, underLease, needsServers, crashes()],
 };
-
-export const faultFree: Scenario = { ...scenario, checkers: [...scenario.checkers, abandoned, underLease] };
 
 /** Longer than a lease, so that another holder acquires and releases the lock meanwhile. */
 export const pauses: FaultRule = {
@@ -38,6 +36,14 @@ export const jumps: FaultRule = {
   first: within(500, 900),
   lasts: within(300, 600),
   gap: within(300, 600),
+};
+
+/** Sends every request again later, when it has long been granted, refused or cancelled. */
+export const redeliveries: FaultRule = {
+  nemesis: 'redeliver',
+  options: { role: 'holder', share: 1, withinMs: 3000 },
+  first: 0,
+  lasts: seconds(6),
 };
 
 /** Repeats a fault at random intervals, so that faults sometimes overlap. */
