@@ -19,6 +19,7 @@ import { deposeAndRestart } from './mechanisms/consensus/nemeses/depose-and-rest
 import { expelMajority } from './mechanisms/consensus/nemeses/expel-majority.ts';
 import { figureEight } from './mechanisms/consensus/nemeses/figure-eight.ts';
 import { isolateAndRestart } from './mechanisms/consensus/nemeses/isolate-and-restart.ts';
+import { raftRaces } from './mechanisms/consensus/nemeses/raft-races.ts';
 import { aggregate } from './mechanisms/fan-out/checkers/aggregate.ts';
 import { patience } from './mechanisms/fan-out/checkers/patience.ts';
 import { queries } from './mechanisms/fan-out/workloads/queries.ts';
@@ -49,7 +50,7 @@ import { readsAtStandby } from './systems/postgres/workloads.ts';
 import { bursts } from './systems/resilience4j/workloads.ts';
 
 export const extensions = [
-  { name: 'consensus', nemeses: [isolateAndRestart, figureEight, deposeAndRestart, expelMajority] },
+  { name: 'consensus', nemeses: [isolateAndRestart, figureEight, deposeAndRestart, expelMajority, raftRaces] },
   { name: 'replication', nemeses: [stagedFailovers] },
   { name: 'retry', checkers: { effects, answers, backoff, 'retry-limits': retryLimits } },
   { name: 'circuit-breaker', workloads: [scriptedCalls] },

@@ -13,6 +13,7 @@ import { runOnce } from '../../../harness/run/run.ts';
 import { createSimWorld, type SimOptions } from '../../../harness/sim/world.ts';
 import { workloads } from '../../../workloads/index.ts';
 import { nemeses } from '../../catalogue.ts';
+import { racesControl } from './patterns/races.ts';
 import { within } from './patterns/scenario.ts';
 import { consensus } from './patterns.ts';
 
@@ -163,6 +164,21 @@ describe('the reference', () => {
     expect(history.events.filter(({ name }) => name === 'installed')).toHaveLength(1);
     const last = history.observations.slice(-5).map(({ state }) => (state as { readonly applied: number }).applied);
     expect(new Set(last).size).toBe(1);
+  });
+});
+
+describe('the races', () => {
+  const scenario = { ...racesControl.scenario, duration: seconds(15), varied: {} };
+
+  test('pass on the reference, and change the leader often', async () => {
+    const { valid, doubts, history } = await run(scenario, 1);
+    expect({ valid, doubts }).toEqual({ valid: 'valid', doubts: [] });
+    expect(history.events.filter(({ name }) => name === 'leader').length).toBeGreaterThan(8);
+  });
+
+  test('show clients that reads are not confirmed', async () => {
+    const { anomalies } = await run(scenario, 1, { readIndex: false });
+    expect(anomalies).toContain('stale-read');
   });
 });
 

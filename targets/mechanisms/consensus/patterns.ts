@@ -11,6 +11,7 @@ import { expelMajority } from './nemeses/expel-majority.ts';
 import { figureEight } from './nemeses/figure-eight.ts';
 import { isolateAndRestart } from './nemeses/isolate-and-restart.ts';
 import { consensusMembership } from './nemeses/membership.ts';
+import { raftRaces } from './nemeses/raft-races.ts';
 import { electionStormPattern } from './patterns/election-storm.ts';
 import { logCompactionPattern } from './patterns/log-compaction.ts';
 import { overloadPattern } from './patterns/overload.ts';
@@ -42,7 +43,7 @@ export const consensus = defineTarget({
   invariants: consensusInvariants,
   marks: requiredMarks,
   facts: (variant) => ({ electionTimeoutMs: variant.electionTimeoutMs ?? reference.electionTimeoutMs }),
-  nemeses: [isolateAndRestart, figureEight, deposeAndRestart, expelMajority],
+  nemeses: [isolateAndRestart, figureEight, deposeAndRestart, expelMajority, raftRaces],
   patterns: [
     splitBrainPattern,
     electionStormPattern,

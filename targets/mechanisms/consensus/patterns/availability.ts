@@ -1,8 +1,10 @@
 /** Controls for "N/2+1 nodes required": requests succeed while a majority is up, even in a minimal cluster. */
 
+import { crashes } from '../../../../checkers/availability/crashes.ts';
 import { served } from '../../../../checkers/availability/served.ts';
-import { seconds } from '../../../../harness/core/model/define.ts';
-import type { Control, Scenario } from '../../../../harness/core/model/target.ts';
+import { invariants } from '../../../../checkers/coordination/invariants.ts';
+import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
+import type { Control, FaultPlan, FaultRule, Scenario } from '../../../../harness/core/model/target.ts';
 import { raftRules } from '../checkers/raft.ts';
 import { common, commonInDocker, dockerTimeouts, within } from './scenario.ts';
 
@@ -15,6 +17,31 @@ const serving = (...despite: readonly string[]): Scenario => ({
   checkers: [...common.checkers, served({ medianMs: 100, recoveryMs: 1500, despite })],
 });
 
+const lostTransfer: FaultPlan = {
+  at: seconds(1),
+  of: {
+    parallel: [
+      { nemesis: 'loss', options: { target: 'all', share: 1 }, lasts: milliseconds(60) },
+      {
+        nemesis: 'operator',
+        options: { target: 'all', command: { handOver: true } },
+        first: milliseconds(1),
+        lasts: milliseconds(1),
+      },
+    ],
+  },
+};
+
+/** Each outage lasts twice as long as a client retries, and the node that has just returned is needed for the majority. */
+const outages = ['n1', 'n2', 'n1', 'n3'].map(
+  (node, turn): FaultRule => ({
+    nemesis: 'partition',
+    options: { shape: 'isolate-random', node },
+    first: seconds(3.5 + 3.1 * turn),
+    lasts: seconds(3),
+  }),
+);
+
 export const availabilityControls: readonly Control[] = [
   {
     name: 'bare-majority',
@@ -22,6 +49,7 @@ export const availabilityControls: readonly Control[] = [
     scenario: {
       ...serving('kill'),
       nodes: 3,
+      rate: 20,
       duration: seconds(7),
       varied: { settings: { snapshotThreshold: [200, 5], maxBatch: [64, 2] } },
       settings: { snapshotTrailing: 0 },
@@ -31,6 +59,25 @@ export const availabilityControls: readonly Control[] = [
       ],
     },
     inDocker: { ...commonInDocker, settings: dockerTimeouts },
+  },
+  {
+    name: 'isolated-in-turn',
+    about: 'a leadership transfer is lost, then each node is isolated in turn; the other two must keep committing',
+    scenario: {
+      ...common,
+      nodes: 3,
+      workload: 'append',
+      // Enough clients to keep sending requests while earlier ones time out.
+      concurrency: 30,
+      rate: 15,
+      duration: seconds(16),
+      observeEvery: seconds(1),
+      settings: { maxPending: 8, snapshotTrailing: 0 },
+      varied: { settings: { snapshotThreshold: [200, 5] } },
+      faults: [lostTransfer, ...outages],
+      checkers: [crashes(), invariants(), served({ recoveryMs: 1500, despite: ['partition', 'loss', 'operator'] })],
+    },
+    inDocker: { ...commonInDocker, settings: dockerTimeouts, faults: outages },
   },
   {
     name: 'alone',

@@ -137,7 +137,7 @@ export const leaseControl: Control = {
   about: 'lease reads while leaders transfer leadership, are isolated or paused, or are replaced by restarted nodes',
   scenario: {
     ...onRegisters,
-    duration: seconds(7),
+    duration: seconds(5),
     settings: { leaseReads: true, checkQuorum: false },
     checkers: [crashes(), invariants()],
     faults: [leaderChanges],

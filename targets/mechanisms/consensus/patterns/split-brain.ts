@@ -3,6 +3,7 @@ import { defineFlaw, definePattern, seconds } from '../../../../harness/core/mod
 import type { FaultRule } from '../../../../harness/core/model/target.ts';
 import { decisionLatency, healing } from './claims.ts';
 import { leaseControl, leaseFlaws } from './lease-reads.ts';
+import { racesControl } from './races.ts';
 import { common, commonInDocker, dockerTimeouts, recoveryTimes, within } from './scenario.ts';
 import { committedTerms, leadersAtOnce, leadersOfOneTerm } from './signals.ts';
 import { lateMessagesControl } from './step-by-step.ts';
@@ -129,7 +130,7 @@ export const splitBrainPattern = definePattern({
     }),
     ...leaseFlaws,
   ],
-  controls: [leaseControl, lateMessagesControl],
+  controls: [racesControl, leaseControl, lateMessagesControl],
 });
 
 /** One partition, long enough for each side to have its own leader and clients. */

@@ -40,7 +40,7 @@ const stepByStep = (swarm: readonly FaultRule[], { settings, ...more }: Partial<
 });
 
 /** In containers, steps are not observable and faults take longer to inject, so only the history is checked. */
-const inDocker: Partial<Scenario> = {
+export const inDocker: Partial<Scenario> = {
   ...commonInDocker,
   duration: seconds(8),
   settings: dockerTimeouts,

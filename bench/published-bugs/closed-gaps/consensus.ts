@@ -1,0 +1,25 @@
+/** Raft bugs that only white-box rules found, or nothing did, and that clients now observe. */
+import { type Bug, oneEdit } from '../bug.ts';
+
+export const consensus: readonly Bug[] = [
+  oneEdit('longer-log-wins', 'a candidate with a longer but older log is elected, and overwrites committed writes', {
+    file: 'election.ts',
+    from: '(lastTerm === log.lastTerm && lastIndex >= log.last)',
+    to: 'lastIndex >= log.last',
+  }),
+  oneEdit('own-log-counted-before-sync', 'a leader commits an entry that only one follower has synced', {
+    file: 'leader.ts',
+    from: 'Math.min(storage.durableIndex, log.last)',
+    to: 'log.last',
+  }),
+  oneEdit('reply-of-earlier-term-counts', 'a replaced leader confirms a read with a reply from its earlier term', {
+    file: 'leader.ts',
+    from: 'leadership === undefined || message.term < replica.term',
+    to: 'leadership === undefined',
+  }),
+  oneEdit('lease-counted-from-reply', 'a late reply renews the lease of a replaced leader, which serves stale reads', {
+    file: 'lease.ts',
+    from: 'lease.until = first.at +',
+    to: 'lease.until = timeOf(replica) +',
+  }),
+];
