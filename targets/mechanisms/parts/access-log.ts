@@ -5,7 +5,7 @@
  */
 import type { NodeFactory } from '../../../harness/core/model/node.ts';
 import type { History, JsonObject, Nanos, Operation } from '../../../harness/core/model/types.ts';
-import { askOnce, callCompletion } from './clients.ts';
+import { askOnce, callCompletion, callRequest } from './clients.ts';
 import { field } from './fields.ts';
 
 /** The position in the log, and the time on the node's monotonic clock. */
@@ -59,13 +59,7 @@ export const withAccessLog =
 
 /** Like `callClient`, but it also keeps the response of a call that timed out, for its entries in the log. */
 export const loggedCallClient = askOnce({
-  request: ({ action, input, key = '' }) => ({
-    action,
-    key,
-    input,
-    to: field(input, 'to'),
-    kind: field(input, 'kind'),
-  }),
+  request: callRequest,
   completion: (body) => ({ ...callCompletion(body), ...(field(body, 'log') !== null && { output: body }) }),
 });
 

@@ -40,6 +40,14 @@ export const askOnce =
 /** The error of a call that timed out at the caller. Unlike a lost connection, it is attributed to the dependency. */
 export const timeoutError = 'timeout at the dependency';
 
+export const callRequest = ({ action, input, key = '' }: Invocation): Json => ({
+  action,
+  key,
+  input,
+  to: field(input, 'to'),
+  kind: field(input, 'kind'),
+});
+
 export function callCompletion(body: Json): Completion {
   const outcome = field(body, 'outcome');
   if (outcome === 'ok') return { type: 'ok', output: body };
@@ -57,13 +65,7 @@ export function callCompletion(body: Json): Completion {
  * | any other, such as `error` or `rejected` | fail | the call was not executed |
  */
 export const callClient = askOnce({
-  request: ({ action, input, key = '' }) => ({
-    action,
-    key,
-    input,
-    to: field(input, 'to'),
-    kind: field(input, 'kind'),
-  }),
+  request: callRequest,
   completion: callCompletion,
 });
 
