@@ -28,11 +28,11 @@ export const raftRaces = defineNemesis({
   async inject(context, options) {
     const { cluster, load, inflict } = context;
     const { nodes } = cluster;
+    const timeout = durationOption(options, 'electionTimeoutMs', reference.electionTimeoutMs);
     if (nodes.length !== 3) {
       context.skip(`the races need 3 nodes, but there are ${nodes.length}`);
       return undefined;
     }
-    const timeout = durationOption(options, 'electionTimeoutMs', reference.electionTimeoutMs);
     context.record(nodes, 'races between votes, commits, reads and power failures');
     await inflict(cluster.inject({ kind: 'disk-slow', nodes, by: Math.round(syncTime * timeout) }));
     const herd = await load.gather(load.clients, timeout);
