@@ -2,9 +2,9 @@
  * Stages the failovers that random faults rarely produce, one after another. Clients wait, and send bursts of requests at the
  * critical moments, such as right after an election, when the old primary may still be serving.
  *
- * The stages are: the primary is isolated, with and without a restart of the majority; it is paused with acknowledgements in its
- * queue; a replica is isolated; all nodes lose power during a sync; a replica loses the second copy of some writes; and an old
- * primary returns with a longer log than its successor's.
+ * The primary is isolated, with and without a restart of the majority, or paused with acknowledgements in its queue. A replica
+ * is isolated. Writes take so long that clients retry them. Writes on a bare majority meet a power failure, late messages or a
+ * lost disk. An old primary returns with a longer log than its successor's.
  *
  * Options:
  * - `leaseMs`: the primary's lease in milliseconds, which sets the pace. Default: 300.
@@ -28,11 +28,12 @@ interface Stage {
   inject(fault: FaultSpec): Promise<ActiveFault>;
   partition(...groups: readonly (readonly NodeId[])[]): Promise<ActiveFault>;
   restart(kind: 'power' | 'wipe', nodes: readonly NodeId[]): Promise<void>;
+  heal(): Promise<void>;
   wait(leases: number): Promise<void>;
   /** Lets clients send this many requests at once, and waits a moment for the responses. */
   burst(requests?: number): Promise<void>;
-  /** Waits until one of the nodes is primary, for a limited time. */
-  election(among: readonly NodeId[]): Promise<NodeId | undefined>;
+  /** Waits until one of the nodes is primary, for at most `leases`. Default: 4. */
+  election(among: readonly NodeId[], leases?: number): Promise<NodeId | undefined>;
 }
 
 /** The second burst finds the writes of the first one acknowledged. */
@@ -42,8 +43,34 @@ async function serveAfterElection(stage: Stage, among = stage.majority): Promise
   await stage.burst();
 }
 
+/** Of the next majority, only the first node gets the writes. */
+async function writeToBareMajority(stage: Stage, ...faults: readonly FaultSpec[]): Promise<void> {
+  await stage.partition(stage.minority, stage.majority.slice(1));
+  for (const fault of faults) await stage.inject(fault);
+  await stage.burst();
+}
+
+/** A node loses writes that it has not synced, and then forms a majority with the nodes that never got them. */
+const powerDuringSync = (pick: (stage: Stage) => NodeId) => async (stage: Stage) => {
+  const slow = pick(stage);
+  const survivors = [slow, ...stage.majority.slice(1)];
+  await writeToBareMajority(stage, { kind: 'disk-slow', nodes: [slow], by: stage.lease / 5 });
+  await stage.restart('power', stage.nodes);
+  await stage.heal();
+  await stage.partition(
+    survivors,
+    stage.nodes.filter((node) => !survivors.includes(node)),
+  );
+  // This delays the new primary's first commit.
+  await stage.inject({ kind: 'disk-slow', nodes: survivors, by: stage.lease / 8 });
+  await serveAfterElection(stage, survivors);
+};
+
 const stages: readonly ((stage: Stage) => Promise<void>)[] = [
   async function isolatedPrimary(stage) {
+    // The others still hear from the primary, so they must not vote for the one that does not.
+    await stage.partition(stage.minority, stage.majority.slice(0, 1));
+    await stage.election(stage.majority, 2);
     await stage.partition(stage.minority, stage.majority);
     await serveAfterElection(stage);
   },
@@ -71,17 +98,23 @@ const stages: readonly ((stage: Stage) => Promise<void>)[] = [
       await stage.wait(0.1);
     }
   },
-  async function powerDuringSync(stage) {
-    await stage.inject({ kind: 'disk-slow', nodes: stage.nodes, by: stage.lease / 8 });
-    await stage.burst();
-    await stage.wait(0.15);
-    await stage.restart('power', stage.nodes);
-    await serveAfterElection(stage, stage.nodes);
+  async function retriedWrites(stage) {
+    // Clients send a write again after two leases.
+    await stage.inject({ kind: 'disk-slow', nodes: stage.nodes, by: 2.6 * stage.lease });
+    await stage.burst(6);
+    await stage.wait(2);
   },
+  powerDuringSync(({ primary }) => primary),
+  async function lateEntries(stage) {
+    await writeToBareMajority(stage, { kind: 'redelivery', nodes: [stage.primary], share: 1, within: stage.lease / 8 });
+    await stage.wait(0.05);
+    await stage.partition(stage.minority, stage.majority);
+    await serveAfterElection(stage);
+  },
+  powerDuringSync(({ majority }) => majority[0] as NodeId),
   async function lostCopy(stage) {
-    const [wiped, ...lagging] = stage.majority as [NodeId, ...NodeId[]];
-    await stage.partition(stage.minority, lagging);
-    await stage.burst();
+    const wiped = stage.majority[0] as NodeId;
+    await writeToBareMajority(stage);
     await stage.restart('wipe', [wiped]);
     // The wiped node may hear from its peers, but has no time to catch up.
     await stage.inject({ kind: 'slow', nodes: [wiped], mean: stage.lease / 8, jitter: 0 });
@@ -99,6 +132,7 @@ const stages: readonly ((stage: Stage) => Promise<void>)[] = [
     const successor = await stage.election(stage.majority);
     if (successor === undefined) return;
     await stage.burst(4);
+    await stage.wait(0.4);
     const others = stage.nodes.filter((node) => node !== successor);
     await stage.partition([successor], others);
     await old.heal();
@@ -109,7 +143,7 @@ const stages: readonly ((stage: Stage) => Promise<void>)[] = [
 export const stagedFailovers = defineNemesis({
   name: 'staged-failovers',
   about: 'stages rare failovers one after another, and sends bursts of requests at the critical moments',
-  needs: ['cut', 'hold', 'slow', 'pause', 'power', 'wipe', 'disk-slow', 'herd'],
+  needs: ['cut', 'hold', 'slow', 'pause', 'power', 'wipe', 'disk-slow', 'redelivery', 'herd'],
   options: ['leaseMs'],
   async inject(context, options) {
     const { cluster, load } = context;
@@ -135,8 +169,8 @@ async function runStages(context: FaultContext, lease: Nanos, go: (requests: num
     active.push(injected);
     return injected;
   };
-  const election: Stage['election'] = async (among) => {
-    for (const until = cluster.now() + 4 * lease; cluster.now() < until && !over(); await wait(0.04))
+  const election: Stage['election'] = async (among, leases = 4) => {
+    for (const until = cluster.now() + leases * lease; cluster.now() < until && !over(); await wait(0.04))
       for (const node of among) if ((await cluster.inspect(node))?.leads !== undefined) return node;
     return undefined;
   };
@@ -146,6 +180,9 @@ async function runStages(context: FaultContext, lease: Nanos, go: (requests: num
     wait,
     partition: (...groups) => inject({ kind: 'cut', grudge: separate(groups) }),
     restart: async (kind, targets) => void (await (await inject({ kind, nodes: targets })).heal()),
+    async heal() {
+      for (const fault of active.splice(0)) await fault.heal();
+    },
     async burst(requests = 12) {
       await go(requests);
       await wait(0.08);
@@ -169,6 +206,6 @@ async function runStages(context: FaultContext, lease: Nanos, go: (requests: num
       majority,
       minority: [primary, ...replicas],
     });
-    for (const fault of active.splice(0)) await fault.heal();
+    await actions.heal();
   }
 }

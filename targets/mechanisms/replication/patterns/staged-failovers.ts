@@ -19,11 +19,10 @@ const control = (name: string, reads: string, nodes: number, settings: VariantSe
     workloadOptions: { keys: 1, readShare: 0.5, operationsPerKey: 60 },
     concurrency: 45,
     rate: 60,
-    duration: seconds(4),
     settle: milliseconds(600),
     // Small batches leave a replica behind for several round trips.
     settings: { heartbeatMs: 30, leaseMs, batchEntries: 4, ...settings },
-    faults: [{ nemesis: 'staged-failovers', options: { leaseMs }, first: within(300, 400), lasts: seconds(3.6) }],
+    faults: [{ nemesis: 'staged-failovers', options: { leaseMs }, first: within(300, 400), lasts: seconds(4.6) }],
     checkers: [crashes(), needsReplicas],
   },
   // The stages need the simulator's exact timing.
