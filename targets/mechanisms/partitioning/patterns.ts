@@ -16,11 +16,13 @@ import { often, usual, within } from '../parts/scenario.ts';
 import { concurrentMovesAlert, isolateHotSlot, overloadedShard, throttle } from './alerts.ts';
 import { bystanders } from './checkers/bystanders.ts';
 import { isolatedFailure } from './checkers/isolated-failure.ts';
+import { reachable } from './checkers/reachable.ts';
 import { mappings } from './claims.ts';
 import { bankClient, registerClient } from './client.ts';
 import { partitioningNode } from './partitioning.ts';
 import { accounts, crossShard } from './patterns/cross-shard-query.ts';
 import { gossipStorm } from './patterns/gossip-storm.ts';
+import { moveControls } from './patterns/late-deliveries.ts';
 import { lateMoves } from './patterns/protocol-controls.ts';
 import { recovery, resizing } from './patterns/scenario.ts';
 import { reference } from './settings.ts';
@@ -33,7 +35,7 @@ const manyKeys: Scenario = {
   concurrency: 20,
   rate: 300,
   faults: [],
-  checkers: [crashes()],
+  checkers: [crashes(), reachable],
 };
 
 const lostOwnership = definePattern({
@@ -62,13 +64,13 @@ const lostOwnership = definePattern({
   ],
   controls: [
     lateMoves,
+    ...moveControls,
     {
       name: 'moves-under-faults',
       about:
         'slots move and ranges split and merge while shards, routers and the placement service crash, lose power and are partitioned',
       scenario: {
         ...manyKeys,
-        duration: seconds(7),
         settle: seconds(1),
         settings: resizing,
         varied: { settings: { mapping: ['ring', 'range'], slots: [64, 45] } },
@@ -209,7 +211,7 @@ const unavailable = definePattern({
             times: 1,
           },
         ],
-        checkers: [crashes(), isolatedFailure({ atLeast: 0.4 })],
+        checkers: [crashes(), reachable, isolatedFailure({ atLeast: 0.4 })],
       },
     }),
   ],

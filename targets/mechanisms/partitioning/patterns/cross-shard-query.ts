@@ -6,7 +6,10 @@ import { defineFlaw, definePattern, seconds } from '../../../../harness/core/mod
 import type { Scenario } from '../../../../harness/core/model/target.ts';
 import { often, usual } from '../../parts/scenario.ts';
 import { colocatedByMs, colocateKeys, queryLimitMs, scatterGather } from '../alerts.ts';
+import { balances } from '../checkers/balances.ts';
 import { promptQueries } from '../checkers/prompt-queries.ts';
+import { reachable } from '../checkers/reachable.ts';
+import { lostReplies } from './late-deliveries.ts';
 import { lateTransfers } from './protocol-controls.ts';
 import { recovery, resizing } from './scenario.ts';
 
@@ -20,7 +23,7 @@ const bank: Scenario = {
   // A query uses one pool entry per key.
   settings: { pool: 64 },
   faults: [],
-  checkers: [crashes()],
+  checkers: [crashes(), balances, reachable],
 };
 
 export const crossShard = definePattern({
@@ -72,12 +75,12 @@ export const crossShard = definePattern({
   ],
   controls: [
     lateTransfers,
+    lostReplies,
     {
       name: 'transfers-under-faults',
       about: 'transfers run while accounts move between shards and nodes crash, lose power and are partitioned',
       scenario: {
         ...bank,
-        duration: seconds(7),
         settle: seconds(2),
         settings: { ...bank.settings, ...resizing },
         faults: [often('kill'), often('power'), often('partition', { shape: 'random' }), often('slow', { meanMs: 50 })],

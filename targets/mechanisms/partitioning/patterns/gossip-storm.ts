@@ -8,6 +8,8 @@ import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { Scenario } from '../../../../harness/core/model/target.ts';
 import { usual, within } from '../../parts/scenario.ts';
+import { failsFast, spreadMs, suspectedFirst } from '../checkers/failure-detection.ts';
+import { reachable } from '../checkers/reachable.ts';
 import { indirectProbes } from '../gossip.ts';
 
 const gossipEveryMs = 200;
@@ -32,9 +34,6 @@ const boundedTraffic = breaches({
     });
   },
 });
-
-/** Probe targets are random, so updates spread randomly. Most nodes have an update after this time. */
-const spreadMs = 2500;
 
 /** Checks that each node's count of dead members matches the number of killed nodes. */
 const accurateMembership = faultFreeChecker(
@@ -71,7 +70,7 @@ const shardCrashes: Scenario = {
   settle: seconds(5),
   settings: { gossipEveryMs, virtualNodes: 16 },
   faults: [{ nemesis: 'kill', options: { role: 'shard', count: 6 }, first: within(800, 1000), lasts: seconds(5) }],
-  checkers: [crashes(), onlyAsPlanned(boundedTraffic), accurateMembership],
+  checkers: [crashes(), onlyAsPlanned(boundedTraffic), accurateMembership, suspectedFirst, failsFast, reachable],
 };
 
 export const gossipStorm = definePattern({
@@ -98,5 +97,32 @@ export const gossipStorm = definePattern({
       // The smallest cluster that shows the storm.
       inDocker: { nodes: 16 },
     }),
+  ],
+  controls: [
+    {
+      name: 'rejoins',
+      about:
+        'a shard is partitioned until it and the others consider each other dead; after the heal it must serve again',
+      scenario: {
+        ...usual,
+        nodes: 6,
+        workload: 'register',
+        workloadOptions: { keys: 6 },
+        concurrency: 60,
+        rate: 50,
+        duration: seconds(2.5),
+        settle: seconds(1.5),
+        settings: { gossipEveryMs: 120, virtualNodes: 16 },
+        faults: [
+          {
+            nemesis: 'partition',
+            options: { shape: 'isolate-random', node: 's1' },
+            first: within(300, 400),
+            lasts: seconds(2),
+          },
+        ],
+        checkers: [crashes(), suspectedFirst, reachable],
+      },
+    },
   ],
 });
