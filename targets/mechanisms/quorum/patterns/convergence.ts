@@ -4,6 +4,7 @@ import { backlog } from '../../../../checkers/availability/backlog.ts';
 import { crashes } from '../../../../checkers/availability/crashes.ts';
 import { agreement } from '../../../../checkers/consistency/agreement.ts';
 import { faultFreeChecker } from '../../../../checkers/lib/fault-free.ts';
+import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, defineSignal, seconds } from '../../../../harness/core/model/define.ts';
 import type { FaultRule, Resolution, Scenario } from '../../../../harness/core/model/target.ts';
 import type { History, Nanos, VariantSettings } from '../../../../harness/core/model/types.ts';
@@ -188,7 +189,7 @@ export const divergence = definePattern({
         'a partitioned node catches up through hinted handoff alone, although all nodes restart and messages are lost',
       // If every node stores every key, hints stay on the coordinator, so a partition cannot drop them.
       scenario: {
-        ...missedWrites(3, { compares: false, hintMs: 20, compareMs: 50 }, handoff),
+        ...missedWrites(3, { compares: false, write: 2, hintMs: 20, compareMs: 50 }, handoff),
         settle: seconds(2.5),
         faults: [
           { ...isolation, lasts: seconds(0.8) },
@@ -209,7 +210,8 @@ export const divergence = definePattern({
     {
       name: 'trees-alone',
       about: 'a partitioned node catches up through Merkle tree comparison alone',
-      scenario: missedWrites(4, { hintMs: 60_000, compareMs: 50 }, agreement(), converged),
+      // With W = 1, two wiped nodes never recover, so other faults can leave too few final reads to compare.
+      scenario: missedWrites(4, { hintMs: 60_000, compareMs: 50 }, onlyAsPlanned(agreement()), converged),
     },
   ],
 });
