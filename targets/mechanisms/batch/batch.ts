@@ -8,6 +8,7 @@ import { readSettings, type SettingsOf } from '../../../harness/core/model/setti
 import type { Json, VariantSettings } from '../../../harness/core/model/types.ts';
 import { createCalls } from '../parts/calls.ts';
 import { field } from '../parts/fields.ts';
+import { withRequestLog } from '../parts/request-log.ts';
 import { createStore } from './store.ts';
 
 /** Settings of the reference implementation. The last three are safeguards. */
@@ -21,6 +22,8 @@ export const reference = {
   storeMs: 6,
   attempts: 6,
   attemptMs: 250,
+  /** The store keeps a request log, which the `items` workload then reads. */
+  logsRequests: false,
   /** A rejected batch is bisected until the bad item is isolated. */
   halvesRefused: true,
   /** An item is acknowledged only after its batch is stored. */
@@ -34,7 +37,7 @@ export type Settings = SettingsOf<typeof reference>;
 export const batchNode: NodeFactory = (environment, variant) => {
   const settings = readSettings(reference, variant);
   return environment.roles[environment.self] === 'store'
-    ? createStore(environment, settings)
+    ? withRequestLog(environment, settings, (stub) => createStore(stub, settings))
     : createFront(environment, settings);
 };
 

@@ -2,13 +2,17 @@
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { defineFlaw, definePattern, defineTarget } from '../../../harness/core/model/define.ts';
 import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts';
+import type { Completion, Invocation, Json } from '../../../harness/core/model/types.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
+import { readLog } from '../parts/request-log.ts';
 import { often, usual, within } from '../parts/scenario.ts';
+import { patienceFor } from '../parts/slow-motion.ts';
 import { batchNode, reference } from './batch.ts';
 import { outcomes } from './checkers/outcomes.ts';
 import { improvement } from './claims.ts';
 import { controls } from './patterns/controls.ts';
+import { itemDelivery } from './patterns/delivery.ts';
 import { items } from './workloads/items.ts';
 
 const scenario = (...faults: readonly FaultRule[]): Scenario => ({
@@ -65,6 +69,14 @@ const affectsAll = definePattern({
   ],
 });
 
+function completion(body: Json, { action }: Invocation): Completion {
+  if (action === 'stored') return { type: 'ok', output: field(body, 'items') };
+  if (action === readLog.action) return { type: 'ok', output: body };
+  if (field(body, 'stored') === true) return { type: 'ok', output: null };
+  const error = field(body, 'error');
+  return error === null ? { type: 'info', error: String(field(body, 'lost')) } : { type: 'fail', error: String(error) };
+}
+
 export const batch = defineTarget({
   name: 'batch',
   kind: 'mechanism',
@@ -76,18 +88,9 @@ export const batch = defineTarget({
   reference,
   node: batchNode,
   clients: {
-    items: askOnce({
-      completion(body, { action }) {
-        if (action === 'stored') return { type: 'ok', output: field(body, 'items') };
-        if (field(body, 'stored') === true) return { type: 'ok', output: null };
-        const error = field(body, 'error');
-        return error === null
-          ? { type: 'info', error: String(field(body, 'lost')) }
-          : { type: 'fail', error: String(error) };
-      },
-    }),
+    items: (connection, settings) => askOnce({ completion, ...patienceFor(settings) })(connection, settings),
   },
   workloads: [items],
   checkers: { outcomes },
-  patterns: [affectsAll],
+  patterns: [affectsAll, itemDelivery],
 });

@@ -8,6 +8,7 @@ import { readSettings, type SettingsOf } from '../../../harness/core/model/setti
 import type { Json, NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
 import { createDependency } from '../parts/dependency.ts';
 import { field, numberField } from '../parts/fields.ts';
+import { withRequestLog } from '../parts/request-log.ts';
 import { resultOf } from './tasks.ts';
 
 /** Settings of the reference implementation. The last four are safeguards. */
@@ -18,6 +19,8 @@ export const reference = {
   /** Timeout before a task is retried on another worker, and the deadline for the whole query. */
   patienceMs: 120,
   deadlineMs: 500,
+  /** Workers keep a request log, which the `queries` workload then reads. */
+  logsRequests: false,
   /** A task that times out is retried on another worker. */
   retries: true,
   keepsDeadline: true,
@@ -32,14 +35,17 @@ type Settings = SettingsOf<typeof reference>;
 export const fanOutNode: NodeFactory = (environment, variant) => {
   const settings = readSettings(reference, variant);
   if (environment.roles[environment.self] !== 'worker') return createCoordinator(environment, settings);
-  return createDependency(environment, {
+  return withRequestLog(environment, settings, (stub) => createWorker(stub, settings));
+};
+
+const createWorker = (environment: Environment, settings: Settings): Node =>
+  createDependency(environment, {
     prefix: 'fan_out_worker',
     serviceMs: settings.taskMs,
     workers: 1,
     perform: (task, done) =>
       done({ task: field(task, 'task'), value: resultOf(numberField(task, 'query', 0), numberField(task, 'task', 0)) }),
   });
-};
 
 interface Query {
   readonly number: number;

@@ -12,7 +12,9 @@ import { workInMetric } from '../parts/background-work.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
 import { often, usual, within } from '../parts/scenario.ts';
+import { degradedRepeatedly, patienceFor } from '../parts/slow-motion.ts';
 import { aggregate } from './checkers/aggregate.ts';
+import { dispatch } from './checkers/dispatch.ts';
 import { patience } from './checkers/patience.ts';
 import { fanOutNode, reference } from './fan-out.ts';
 import { queries } from './workloads/queries.ts';
@@ -152,6 +154,49 @@ const partialResults = definePattern({
   ],
 });
 
+const taskDispatch = definePattern({
+  id: 'fan-out/dispatch',
+  title: 'Tasks that are sent too often, too late or to the wrong worker',
+  card: {
+    section: 'Mechanism Specifications, M4: Fan-out/Fan-in (P4)',
+    symptoms:
+      'Results are partial although healthy workers had time, or workers are busy with tasks that no query needs any more.',
+    causes:
+      "The coordinator's retry timer fires at the wrong time, outlives its query, or resends tasks that have finished.",
+    detection: "Compare the attempts of each task in the workers' request logs with the query's response.",
+    prevention:
+      'Give each query its own timers, cancel them with the response, and pass the deadline on to the workers.',
+  },
+  worlds: ['sim'],
+  flaws: [],
+  controls: [
+    {
+      name: 'unreliable-workers',
+      about: "workers fail, are slow or hang, and every query is checked against the workers' request logs",
+      scenario: {
+        ...scenario,
+        workloadOptions: { boundaryShare: 0 },
+        rate: 0.5,
+        duration: seconds(80),
+        settle: seconds(15),
+        observeEvery: seconds(10),
+        settings: { logsRequests: true, taskMs: 50, patienceMs: 3000, deadlineMs: 14_000 },
+        faults: ['w1', 'w2', 'random', 'majority'].map((target) =>
+          degradedRepeatedly(
+            { role: 'worker', target },
+            [{ failureRate: 0.7 }, { failureRate: 1 }, { latencyMs: 700 }, { latencyMs: 4000 }],
+            {
+              pause: within(2000, 15_000),
+              lasts: within(8000, 20_000),
+            },
+          ),
+        ),
+        checkers: [...always, dispatch],
+      },
+    },
+  ],
+});
+
 export const fanOut = defineTarget({
   name: 'fan-out',
   kind: 'mechanism',
@@ -169,8 +214,11 @@ export const fanOut = defineTarget({
   reference,
   node: fanOutNode,
   backgroundWork: [workInMetric('traffic to the worker', 'fan_out_worker_served_total')],
-  clients: { queries: askOnce({ completion: (output) => ({ type: 'ok', output }) }) },
+  clients: {
+    queries: (connection, settings) =>
+      askOnce({ completion: (output) => ({ type: 'ok', output }), ...patienceFor(settings) })(connection, settings),
+  },
   workloads: [queries],
   checkers: { aggregate, patience },
-  patterns: [partialResults],
+  patterns: [partialResults, taskDispatch],
 });

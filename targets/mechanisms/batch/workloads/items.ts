@@ -1,6 +1,6 @@
 /**
  * Submits items for storage, a few of which are invalid. Actions: `submit` (input: `{ id, isPoison }`) and a final
- * `stored` (output: the ids of all stored items).
+ * `stored` (output: the ids of all stored items). With the setting `logsRequests`, a final `read-log` returns the store's request log.
  *
  * Options:
  * - `poisonShare`: the share of invalid items. Default: 0.03.
@@ -8,15 +8,15 @@
  */
 
 import type { Generator } from '../../../../harness/core/generators/generator.ts';
-import { openLoop, transform } from '../../../../harness/core/generators/generators.ts';
+import { concat, openLoop } from '../../../../harness/core/generators/generators.ts';
 import { defineWorkload } from '../../../../harness/core/model/define.ts';
 import type { WorkloadPlan } from '../../../../harness/core/model/target.ts';
 import type { NodeId } from '../../../../harness/core/model/types.ts';
-import { defined } from '../../../../harness/core/util/defined.ts';
 import { nodesOf } from '../../../../workloads/calls.ts';
 import { type BoundaryDraw, boundariesOf } from '../../../../workloads/lib/boundaries.ts';
-import { finalReads } from '../../../../workloads/lib/keys.ts';
+import { askEachNode } from '../../../../workloads/lib/final-reads.ts';
 import { numberOption } from '../../../../workloads/lib/options.ts';
+import { readLogs } from '../../../../workloads/lib/read-logs.ts';
 import { needsStore } from '../checkers/needs.ts';
 import { type Item, outcomes } from '../checkers/outcomes.ts';
 
@@ -25,10 +25,7 @@ export const items = defineWorkload({
   about: 'submits items, a few of them invalid; each must have one outcome, independent of the others',
   generator: (plan) => openLoop(plan.rate, itemsAfter({ id: 0, isPoison: false }, mixOf(plan))),
   final: (plan) =>
-    transform(
-      ({ node }) => ({ action: 'stored', input: null, ...defined({ node }) }),
-      finalReads(plan, { live: 1, operationsPerKey: Number.POSITIVE_INFINITY, total: 1 }, nodesOf(plan, 'store')),
-    ),
+    concat(askEachNode(plan, { action: 'stored', input: null }, nodesOf(plan, 'store')), readLogs(plan, 'store')),
   checkers: () => [outcomes(), needsStore],
 });
 

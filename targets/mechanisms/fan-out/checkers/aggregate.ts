@@ -14,7 +14,7 @@ interface QueryResult {
 export const aggregate = ({ tasks = 8 }: { readonly tasks?: number } = {}): Checker => ({
   name,
   check({ operations }: History) {
-    const succeeded = operations.filter(({ completion }) => completion.type === 'ok');
+    const succeeded = operations.filter(({ action, completion }) => action === 'query' && completion.type === 'ok');
     if (succeeded.length === 0) return unknown(name, 'no query succeeded');
     let partial = 0;
     const anomalies = succeeded.flatMap(({ index, input, node, completion, returnedAt }): Anomaly[] => {

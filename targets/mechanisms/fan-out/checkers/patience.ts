@@ -24,8 +24,8 @@ export const patience = (): Checker =>
       const deadline = milliseconds(readSettings(reference, header.variant).deadlineMs);
       // A clock that runs fast makes timers fire early.
       const ofClocks = { faults: faults.filter(({ nemesis }) => nemesis === 'clock' || nemesis === 'drift'), endedAt };
-      return operations.flatMap(({ index, node, calledAt, returnedAt = endedAt, completion }) => {
-        if (completion.type !== 'ok' || field(completion.output, 'complete') === true) return [];
+      return operations.flatMap(({ index, action, node, calledAt, returnedAt = endedAt, completion }) => {
+        if (action !== 'query' || completion.type !== 'ok' || field(completion.output, 'complete') === true) return [];
         const waited = returnedAt - calledAt;
         const isEarly = waited < minShare * deadline && !isDisturbed(ofClocks, { from: calledAt, to: returnedAt });
         const breach = isEarly

@@ -1,6 +1,7 @@
 /**
  * Sends queries that fan out to many workers. Action: `query` (input: `{ query }`, a number; output: `{ total,
  * complete, missing }`). Option: `boundaryShare`, the share of queries that are 0 or repeat the previous one. Default: 0.2.
+ * With the setting `logsRequests`, a final `read-log` returns each worker's request log.
  */
 
 import type { Generator } from '../../../../harness/core/generators/generator.ts';
@@ -8,12 +9,14 @@ import { openLoop } from '../../../../harness/core/generators/generators.ts';
 import { defineWorkload } from '../../../../harness/core/model/define.ts';
 import { nodesOf } from '../../../../workloads/calls.ts';
 import { type BoundaryDraw, boundariesOf } from '../../../../workloads/lib/boundaries.ts';
+import { readLogs } from '../../../../workloads/lib/read-logs.ts';
 import { aggregate } from '../checkers/aggregate.ts';
 
 export const queries = defineWorkload({
   name: 'queries',
   about: 'sends queries that fan out to many workers; each result must be complete or list the missing tasks',
   generator: (plan) => openLoop(plan.rate, queriesFrom(1, nodesOf(plan, 'coordinator'), boundariesOf(plan, 0.2))),
+  final: (plan) => readLogs(plan, 'worker'),
   checkers: () => [aggregate()],
 });
 
