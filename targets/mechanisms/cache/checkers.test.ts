@@ -35,9 +35,9 @@ test('a reader gets what was written', () => {
 test('a warmed key is not reloaded before it expires', () => {
   const of = (loadedAt: number) =>
     outcomeOf(warmth(), {
-      operations: [read('text')],
+      operations: [read('text'), ok('get', 'reader', { tier: 'store' }, loadedAt, loadedAt + 60, { key: 'a' })],
       faults: [fault('operator', ['n1'], 1000, 1100, { options: { command: { warm: true } } })],
-      events: [note('s1', 'load-all', {}, 1010), note('s1', 'load', { key: 'a' }, loadedAt)],
+      events: [note('s1', 'load-all', {}, 1010)],
     });
   expect([of(2500), of(1500), outcomeOf(warmth(), {})]).toEqual(['valid', 'cold-cache', 'abstained']);
 });

@@ -1,39 +1,63 @@
 /**
- * Checks that values expire, without trusting the cache's clock: the store must have been asked for a key within the TTL
- * before each successful read of it. Simulator only.
+ * Checks that values expire in every tier, without trusting the nodes' clocks: each hit needs an earlier read that fetched its
+ * value within the tier's TTL. A cache node may serve a value for `staleMs` longer, but only while it is being reloaded.
+ * Requires the `pages` workload.
  *
  * Anomaly: `outlived-ttl`.
  */
 import { breaches, type Case } from '../../../../checkers/lib/breaches.ts';
-import { longestStall } from '../../../../checkers/lib/stalls.ts';
 import { formatDuration } from '../../../../harness/core/measure/format.ts';
-import { milliseconds } from '../../../../harness/core/model/define.ts';
+import { injectedFaults } from '../../../../harness/core/measure/phases.ts';
 import type { History } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
-import { loadsOf } from '../history.ts';
 import { settingsOf } from '../settings.ts';
-
-/** Any other fault may delay a value on its way into the cache, or load it without a query of its own. */
-const harmless = ['clock', 'duplicate', 'dependency', 'lull'];
+import {
+  type Access,
+  atMost,
+  filledBy,
+  lastFillOf,
+  type Page,
+  pagesOf,
+  servedReads,
+  undisturbedUntil,
+} from './accesses.ts';
 
 export const expiry = (): Checker =>
-  breaches({ name: 'expiry', anomaly: 'outlived-ttl', what: 'simulated reads without message delays', cases: casesOf });
+  breaches({ name: 'expiry', anomaly: 'outlived-ttl', what: 'cache hits', cases: casesOf });
 
 function casesOf(history: History): Case[] {
-  const { header, faults, operations, endedAt } = history;
-  const { expires, ttlMs, staleMs, edgeMs, browserMs, timeoutMs } = settingsOf(header.variant);
-  if (header.world !== 'sim' || !expires) return [];
-  // One timeout is for the query, and one for the fill.
-  const limit = milliseconds(ttlMs + staleMs + edgeMs + browserMs + 2 * timeoutMs) + 2 * longestStall(history);
-  const until = faults.find(({ nemesis }) => !harmless.includes(nemesis))?.from ?? Number.POSITIVE_INFINITY;
-  const loads = loadsOf(history);
-  return operations.flatMap(({ index, action, key, calledAt, returnedAt = endedAt, completion }) => {
-    if (action !== 'read' || completion.type !== 'ok' || returnedAt >= until) return [];
-    const loadedAt = loads.findLast((load) => load.key === key && load.at <= returnedAt)?.at ?? calledAt;
-    const breach =
-      calledAt - loadedAt > limit
-        ? `Outlived TTL: ${key} was served ${formatDuration(calledAt - loadedAt)} after it was loaded (TTL: ${ttlMs} ms).`
-        : undefined;
-    return { at: calledAt, operations: [index], breach };
-  });
+  const { expires, ttlMs, staleMs, edgeMs, browserMs, loadMs } = settingsOf(history.header.variant);
+  const undisturbed = undisturbedUntil(history);
+  // An operator may warm the cache, which fills it without a read.
+  const commandAt = injectedFaults(history).find(({ nemesis }) => nemesis === 'operator')?.from;
+  const limitMsOf = (hit: Access, page: Page): number | undefined => {
+    if (hit.outcome === 'browser') return browserMs;
+    if (hit.outcome === 'edge') return edgeMs;
+    if (hit.outcome === 'store' || !expires || (commandAt !== undefined && hit.to >= commandAt)) return undefined;
+    return hit.to >= undisturbed || mayBeReloading(hit, page) ? ttlMs + staleMs : ttlMs;
+  };
+  return pagesOf(history).flatMap((page) =>
+    servedReads(history, page).flatMap((hit) => {
+      const limitMs = limitMsOf(hit, page);
+      if (limitMs === undefined) return [];
+      const fill = lastFillOf(hit, page, loadMs);
+      const operations = fill === undefined ? [hit.index] : [fill.index, hit.index];
+      return { at: hit.calledAt, operations, breach: breachOf(hit, fill, limitMs) };
+    }),
+  );
+}
+
+const mayBeReloading = (hit: Access, { reads }: Page): boolean =>
+  reads.some(
+    ({ outcome, calledAt, settledAt }) =>
+      calledAt <= hit.to && settledAt >= hit.from && ['store', 'timeout', 'lost'].includes(outcome),
+  );
+
+function breachOf(hit: Access, fill: Access | undefined, limitMs: number): string | undefined {
+  const served = `the ${hit.outcome} served ${hit.key}`;
+  if (fill === undefined) return `Impossible hit: ${served} with a value that no read had fetched for it.`;
+  const age = hit.from - filledBy(fill, hit);
+  return age > atMost(limitMs)
+    ? `Outlived TTL: ${served} ${formatDuration(age)} after it was fetched (limit: ${limitMs} ms).`
+    : undefined;
 }

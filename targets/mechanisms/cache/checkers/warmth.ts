@@ -1,6 +1,6 @@
 /**
- * Checks that warming takes one query, and that warmed keys are not reloaded before their TTL. Only for runs with no
- * writes after the warming.
+ * Checks that warming takes at most one query, and that no reader of a warmed key waits for the store before its TTL. Only
+ * for runs with no writes after the warming.
  */
 
 import { breaches } from '../../../../checkers/lib/breaches.ts';
@@ -9,14 +9,14 @@ import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { field } from '../../parts/fields.ts';
 import { notesOf } from '../../parts/notes.ts';
-import { loadsOf } from '../history.ts';
+import { readersOf, tierOf } from '../history.ts';
 import { settingsOf } from '../settings.ts';
 
 export const warmth = (): Checker =>
   breaches({
     name: 'warmth',
     anomaly: 'cold-cache',
-    what: 'cache warmings and later queries',
+    what: 'cache warmings and later misses',
     cases(history) {
       const warming = history.faults.find(({ options }) => field(options.command ?? null, 'warm') === true);
       if (warming === undefined) return [];
@@ -27,21 +27,23 @@ export const warmth = (): Checker =>
         ({ action, node, returnedAt = from }) => action === 'get' && nodes.includes(node) && returnedAt < from,
       );
       const warm = new Set(asked.map(({ key }) => key));
-      const loads = loadsOf(history)
-        .filter(({ at, key }) => warm.has(key) && at > from && at < from + milliseconds(ttlMs * (1 - jitter)))
-        .map(({ at, key }) => ({
-          at,
-          breach: `${key} was loaded ${formatDuration(at - from)} after it was warmed.`,
+      const until = from + milliseconds(ttlMs * (1 - jitter));
+      const misses = readersOf(history, from)
+        .filter((read) => warm.has(read.key) && tierOf(read) === 'store' && (read.returnedAt ?? until) < until)
+        .map(({ index, key, calledAt }) => ({
+          at: calledAt,
+          operations: [index],
+          breach: `${key} was loaded ${formatDuration(calledAt - from)} after it was warmed.`,
         }));
       return [
         {
           at: from,
           breach:
-            length === nodes.length
+            length <= nodes.length
               ? undefined
               : `Warming at ${nodes.join(' ')} took ${length} queries (expected: one per node).`,
         },
-        ...loads,
+        ...misses,
       ];
     },
   });

@@ -8,7 +8,6 @@ import { seconds } from '../../../../harness/core/model/define.ts';
 import type { Scenario } from '../../../../harness/core/model/target.ts';
 import { often, usual, within } from '../../parts/scenario.ts';
 import { bounds } from '../checkers/bounds.ts';
-import { expiry } from '../checkers/expiry.ts';
 import { hitRate } from '../checkers/hit-rate.ts';
 import { needsTier } from '../checkers/needs.ts';
 import { queries } from '../checkers/queries.ts';
@@ -20,7 +19,9 @@ import { reference } from '../settings.ts';
 /** The staleness bound if an invalidation is lost: the TTL, plus the time in flight before and after caching. */
 export const staleWithinMs = reference.ttlMs + 1200;
 
-export const always = [bounds(), expiry(), needsTier, onlyAsPlanned(unlessTooBusy(queries(), 50)), crashes()];
+export const recovery = { detectionTime: '1-5s', recoveryTime: '1-10s' };
+
+export const always = [bounds(), needsTier, onlyAsPlanned(unlessTooBusy(queries(), 50)), crashes()];
 
 /** A read-heavy load on a few keys. */
 export const reads: Scenario = {
@@ -35,7 +36,7 @@ export const reads: Scenario = {
 };
 export const slowStore = { ...often('dependency', { role: 'store', latencyMs: 250 }), lasts: within(1000, 2000) };
 
-const warmUp = {
+export const warmUp = {
   nemesis: 'operator',
   options: { role: 'front', target: 'random', command: { warm: true } },
   first: within(2000, 2300),
@@ -65,22 +66,6 @@ export const keptWarm: Scenario = {
   settings: { ttlMs: 3000, jitter: 0, timeoutMs: 1000 },
   faults: [warmUp],
   checkers: [...[warmth(), texts(1500)].map((checker) => onlyAsPlanned(unlessTooBusy(checker))), ...always],
-};
-
-/** In the other scenarios, writes replace most values before they expire. */
-export const onlyReads: Scenario = {
-  ...reads,
-  workloadOptions: { ...reads.workloadOptions, readShare: 1 },
-  concurrency: 10,
-  rate: 40,
-  faults: [
-    {
-      nemesis: 'clock',
-      options: { role: 'cache', target: 'all', direction: 'backwards' },
-      first: within(300, 600),
-      lasts: seconds(3.5),
-    },
-  ],
 };
 
 /** The popular pages fit in the cache, but the crawled archive does not. */

@@ -1,0 +1,54 @@
+/** The pattern `cache/hot-key`: one key that saturates its cache node. */
+
+import { unlessTooBusy } from '../../../../checkers/availability/busy-machine.ts';
+import { crashes } from '../../../../checkers/availability/crashes.ts';
+import { deadline } from '../../../../checkers/traffic/deadline.ts';
+import { defineFlaw, definePattern } from '../../../../harness/core/model/define.ts';
+import { above } from '../../parts/signals.ts';
+import { nearCache } from './claims.ts';
+import { reads, recovery } from './scenarios.ts';
+
+export const hotKeys = definePattern({
+  id: 'cache/hot-key',
+  title: 'Hot Key Problems',
+  card: {
+    section: 'Mechanism Specifications, M11: Cache (P11), Common Failure Patterns, 3',
+    symptoms: 'One cache node is saturated and its lookups are slow, while the other nodes are nearly idle.',
+    causes:
+      'Each key lives on one node, and frontends send every read of a popular key there, even when an identical lookup is in flight.',
+    detection:
+      'Compare queue length and request rate across cache nodes, then list the most requested keys of the busiest one.',
+    prevention:
+      'Coalesce concurrent lookups of a key in each frontend. Virtual nodes do not help, because they cannot split a single key.',
+    resolution: 'Cache the hot values in the frontends for a short time, such as one second.',
+    ...recovery,
+  },
+  resolution: nearCache,
+  worlds: ['sim', 'docker'],
+  flaws: [
+    defineFlaw({
+      name: 'one-node-a-key',
+      about: 'concurrent reads are not coalesced, so every read of a hot key goes to the same cache node',
+      switches: { sharesLookups: false },
+      expect: ['late-answer'],
+      scenario: {
+        ...reads,
+        workloadOptions: { ...reads.workloadOptions, distribution: 'hot', hotShare: 0.9, readShare: 0.998 },
+        concurrency: 200,
+        rate: 400,
+        settings: { lookupMs: 3 },
+        checkers: [deadline({ withinMs: 200 }), crashes()],
+      },
+      inDocker: {
+        rate: 80,
+        settings: { lookupMs: 22, timeoutMs: 1500, leaseMs: 1500 },
+        checkers: [unlessTooBusy(deadline({ withinMs: 200, slackMs: 1100 }), 300), crashes()],
+      },
+      signal: above('busy-node', 'One cache node is far busier than the rest', {
+        metric: 'cache_queue_length',
+        limit: 20,
+        what: 'lookups waited',
+      }),
+    }),
+  ],
+});

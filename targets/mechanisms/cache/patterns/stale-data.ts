@@ -1,0 +1,93 @@
+import { staleness } from '../../../../checkers/consistency/staleness.ts';
+import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
+import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
+import { often, within } from '../../parts/scenario.ts';
+import { above } from '../../parts/signals.ts';
+import { warming } from './claims.ts';
+import { editsInEveryTier, racingWrites, racingWritesInDocker, slowReloads } from './edits.ts';
+import { cutOffInDocker, keptWarm, overtakenInDocker, reads, recovery, slowStore, staleWithinMs } from './scenarios.ts';
+
+export const staleData = definePattern({
+  id: 'cache/stale-data',
+  title: 'Stale data',
+  card: {
+    section: 'Mechanism Specifications, M11: Cache (P11), Core Specification',
+    symptoms: 'Reads keep returning a value that was overwritten in the store seconds ago or longer.',
+    causes:
+      'A slow cache fill stores an old value after the write has invalidated the key, or the invalidation is lost and the entry has no TTL.',
+    detection: 'Track the age of served entries, and compare a sample of cached values with the store.',
+    prevention:
+      'Reject a fill if the key was written since the miss (leases), and give every entry a TTL so that a lost invalidation expires.',
+    resolution:
+      'Warming the cache does not reliably help. It replaces the current entries once, but the next late fill or lost invalidation makes them stale again, so remove the cause first.',
+    ...recovery,
+  },
+  resolution: warming,
+  worlds: ['sim', 'docker'],
+  flaws: [
+    defineFlaw({
+      name: 'late-fill',
+      about: 'a value that was loaded before a write is stored after it, and stays until it expires',
+      switches: { refusesLateFills: false },
+      expect: ['too-stale'],
+      scenario: {
+        ...reads,
+        workloadOptions: { ...reads.workloadOptions, readShare: 0.9, keys: 20 },
+        settings: { workers: 30 },
+        duration: seconds(6),
+        // A write easily overtakes a slow query. Without message loss, staleness is bounded by the query time.
+        faults: [{ ...slowStore, lasts: within(2500, 3500) }],
+        checkers: [...reads.checkers, onlyAsPlanned(staleness({ withinMs: 800 }))],
+      },
+      inDocker: overtakenInDocker,
+      signal: above('late-fills', 'The cache holds values that have been overwritten', {
+        metric: 'cache_late_fills_total',
+        limit: 0,
+        what: 'values were cached after a write had replaced them',
+      }),
+    }),
+    defineFlaw({
+      name: 'lost-invalidation',
+      about: 'values never expire, so a lost invalidation leaves a stale value forever',
+      switches: { expires: false },
+      expect: ['too-stale'],
+      scenario: {
+        ...reads,
+        workloadOptions: { ...reads.workloadOptions, readShare: 0.98, keys: 18 },
+        duration: seconds(8),
+        faults: [{ ...often('loss', { target: 'all', share: 0.5 }), lasts: within(2000, 3000) }],
+      },
+      inDocker: cutOffInDocker,
+      signal: above('old-values', 'The cache holds values that have been overwritten', {
+        metric: 'cache_served_age_milliseconds',
+        limit: staleWithinMs,
+        what: 'ms was the age of a served value',
+      }),
+    }),
+  ],
+  controls: [
+    {
+      name: 'kept-warm',
+      about: 'a frontend warms the cache before its values expire, so no reader waits for the store',
+      scenario: keptWarm,
+    },
+    {
+      name: 'slow-reloads',
+      about: "values expire by their TTL and are reloaded once, even while the nodes' wall clocks are set back",
+      scenario: slowReloads,
+    },
+    {
+      name: 'three-tiers-stale',
+      about:
+        'browsers and frontends also cache values, each for its own TTL, and readers are served without the cache nodes',
+      scenario: editsInEveryTier,
+      inDocker: { rate: 100, faults: [slowStore] },
+    },
+    {
+      name: 'racing-writes',
+      about: 'writes race with fills and warming while nodes restart, and no reader gets an invalidated value',
+      scenario: racingWrites,
+      inDocker: racingWritesInDocker,
+    },
+  ],
+});
