@@ -58,3 +58,16 @@ test('corruption of every copy is reported as an error', () => {
   );
   expect(field(openTable(withFlippedBits(files, everywhere)).all(), 'error')).toContain('damaged');
 });
+
+test('a page holds twelve entries with the longest accepted keys', () => {
+  for (const letter of ['k', '語', '"']) {
+    const { request } = openTable(new Map());
+    const write = (length: number, row: number): Json =>
+      field(request('write', `${row.toString(16)}${letter.repeat(length)}`, 1), 'error');
+    const longest = Array.from({ length: 40 }, (_, length) => length).findLast(
+      (length) => field(request('read', `0${letter.repeat(length)}`, null), 'error') === null,
+    );
+    // Pages are encoded only at a checkpoint.
+    for (let count = 0; count < 30; count++) expect(write(longest ?? 0, count % 12)).toBeNull();
+  }
+});

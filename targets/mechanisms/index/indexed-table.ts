@@ -31,7 +31,10 @@ const maxKey = '\uffff';
 const digits = 12;
 const numberKey = (number: number): string => String(number).padStart(digits, '0');
 const entryKey = (number: Json, row: string): string => `${numberKey(number as number)} ${row}`;
-const maxKeyLength = 32;
+/** In bytes of JSON. An index entry holds the key twice, and a page must hold twelve entries. */
+const maxKeyLength = 31;
+const encoder = new TextEncoder();
+const storedLength = (row: string): number => encoder.encode(JSON.stringify(row).slice(1, -1)).length;
 const checkInterval = 200_000_000;
 /** Delay of the background index update if `indexInTransaction` is off. */
 const indexDelay = 5_000_000;
@@ -141,7 +144,7 @@ export const indexedTableNode: NodeFactory = ({ disk, metrics, timers }, variant
       const [action, row, input] = [field(request, 'action'), String(field(request, 'key')), field(request, 'input')];
       const reject = (error: string): void => reply({ error });
       if (!isOpen) return reject('starting');
-      if (row.length > maxKeyLength) return reject(`a row's key has at most ${maxKeyLength} characters`);
+      if (storedLength(row) > maxKeyLength) return reject(`a row's key has at most ${maxKeyLength} bytes`);
       guarded(() => {
         if (action === 'write') return write(row, input as number | null, () => reply({ value: null }));
         const txn = transaction();

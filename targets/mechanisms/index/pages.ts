@@ -67,7 +67,8 @@ export function openPages(disk: Disk, { writeAheadLog, checkpointEvery }: PageOp
     disk.sync(
       file,
       durably(() => {
-        for (const number of logsOn(disk)) disk.remove(logFile(number));
+        // Keep a damaged log, or the next process would serve the pages without its lost changes.
+        if (isIntact) for (const number of logsOn(disk)) disk.remove(logFile(number));
         done();
       }),
     );
