@@ -23,6 +23,7 @@ import { raftRaces } from './mechanisms/consensus/nemeses/raft-races.ts';
 import { aggregate } from './mechanisms/fan-out/checkers/aggregate.ts';
 import { patience } from './mechanisms/fan-out/checkers/patience.ts';
 import { queries } from './mechanisms/fan-out/workloads/queries.ts';
+import { extremeRows } from './mechanisms/index/workloads/extreme-rows.ts';
 import { bystanders } from './mechanisms/partitioning/checkers/bystanders.ts';
 import { isolatedFailure } from './mechanisms/partitioning/checkers/isolated-failure.ts';
 import { capacity } from './mechanisms/proxy/checkers/capacity.ts';
@@ -41,6 +42,7 @@ import { events } from './mechanisms/sampling/workloads/events.ts';
 import { comparison } from './mechanisms/shadow/checkers/comparison.ts';
 import { copies } from './mechanisms/shadow/checkers/copies.ts';
 import { uniqueWrites } from './mechanisms/shadow/workloads/unique-writes.ts';
+import { unauditedBank } from './mechanisms/snapshot/workloads/unaudited-bank.ts';
 import { windows } from './mechanisms/stream/checkers/windows.ts';
 import { measurements } from './mechanisms/stream/workloads/measurements.ts';
 import { deletions, pairs } from './systems/cassandra/workloads.ts';
@@ -62,6 +64,8 @@ export const extensions = [
   { name: 'shadow', workloads: [uniqueWrites], checkers: { comparison, copies } },
   { name: 'partitioning', checkers: { bystanders, 'isolated-failure': isolatedFailure } },
   { name: 'batch', workloads: [items], checkers: { outcomes } },
+  { name: 'index', workloads: [extremeRows] },
+  { name: 'snapshot', workloads: [unauditedBank] },
   { name: 'stream', workloads: [measurements], checkers: { windows } },
   { name: 'fan-out', workloads: [queries], checkers: { aggregate, patience } },
   { name: 'recoverable-stream', workloads: [measurements], checkers: { windows } },

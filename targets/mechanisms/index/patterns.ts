@@ -4,25 +4,27 @@ import { backlog } from '../../../checkers/availability/backlog.ts';
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { served } from '../../../checkers/availability/served.ts';
 import { invariants } from '../../../checkers/coordination/invariants.ts';
-import { defineFlaw, definePattern, defineTarget } from '../../../harness/core/model/define.ts';
-import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts';
+import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
+import type { FaultPlan, FaultRule, Scenario } from '../../../harness/core/model/target.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
-import { often, powerOnSlowDisk, usual, within } from '../parts/scenario.ts';
+import { often, powerDuringRecovery, powerOnSlowDisk, usual, within } from '../parts/scenario.ts';
 import { rebuildIndex, strayEntriesAlert } from './alerts.ts';
 import { needsSyncedWrite } from './checkers/needs.ts';
 import { indexRules } from './checkers/rules.ts';
 import { queryTime, updateCost } from './claims.ts';
 import { indexedTableNode, reference } from './indexed-table.ts';
+import { pageBytes } from './page-format.ts';
+import { extremeRows, isAcceptedIfValid } from './workloads/extreme-rows.ts';
 
-const scenario = (...faults: readonly FaultRule[]): Scenario => ({
+const scenario = (...faults: readonly FaultPlan[]): Scenario => ({
   ...usual,
   workload: 'rows',
   rate: 200,
   faults,
   checkers: [
     crashes(),
-    served({ medianMs: 20, recoveryMs: 200 }),
+    served({ isWell: isAcceptedIfValid, medianMs: 20, recoveryMs: 200 }),
     backlog({ index_stray_entries: 0, index_files: 3 }, { recoveryMs: 200 }),
   ],
 });
@@ -35,6 +37,25 @@ const pageDamage: FaultRule = {
   gap: within(200, 300),
   times: 8,
 };
+const flip = (file: string, byte: number, atMs: number): FaultRule => ({
+  nemesis: 'bit-flip',
+  options: { file, byte, unbounded: 'yes' },
+  first: within(atMs, atMs),
+  lasts: within(10, 20),
+});
+/** Hits page 0 and its copy in turn, after the last `pageDamage`. */
+const firstPageDamage = [0, 1, 0].map((page, turn) => flip('^pages$', page * pageBytes + 10, 3100 + 60 * turn));
+/** Hits both copies of the first record, whatever its length. */
+const logDamage = [16, 64, 128, 256, 512, 1024].map((byte) => flip('^log-', byte, 500));
+
+const rebuild: FaultRule = { nemesis: 'operator', options: { command: { rebuild: true } }, lasts: within(5, 10) };
+
+const client = askOnce({
+  completion(body) {
+    const error = field(body, 'error');
+    return error === null ? { type: 'ok', output: field(body, 'value') } : { type: 'fail', error: String(error) };
+  },
+});
 
 const corruption = definePattern({
   id: 'index/corruption',
@@ -99,6 +120,7 @@ const corruption = definePattern({
       about: 'the trees shrink to empty and lose levels',
       scenario: {
         ...scenario(),
+        duration: seconds(3),
         settings: { fanout: 2 },
         workloadOptions: { rows: 4, removeShare: 0.5 },
         rules: indexRules,
@@ -117,15 +139,79 @@ const corruption = definePattern({
       },
     },
     {
+      name: 'dies-while-starting',
+      about: 'the power fails before a restarted table has synced the log that it recovered',
+      scenario: {
+        ...scenario(...powerDuringRecovery('n1', 40)),
+        concurrency: 12,
+        duration: seconds(2),
+        workloadOptions: { rows: 3, readShare: 0.6, findShare: 0.1 },
+        checkers: [crashes(), needsSyncedWrite],
+      },
+      inDocker: { duration: seconds(5), faults: powerCuts },
+    },
+    {
       name: 'damaged-page',
       about: 'a page is corrupted while the node is down, and its tree is rebuilt from the other tree',
       scenario: {
-        ...scenario(pageDamage),
+        ...scenario(pageDamage, ...firstPageDamage),
+        workload: 'extreme-rows',
+        rate: 120,
         // Keep the log short, because pages in the log would be restored from there.
         settings: { checkpointEvery: 2 },
       },
       // Inject only once: a second corruption before the node is back could destroy both trees.
       inDocker: { faults: [{ ...pageDamage, times: 1 }] },
+    },
+    {
+      name: 'damaged-log',
+      about: 'the log is corrupted, and the table returns no wrong answer, even after another restart',
+      scenario: {
+        ...scenario(...logDamage, { nemesis: 'kill', first: within(700, 750), lasts: within(10, 20) }),
+        rate: 100,
+        duration: seconds(1.2),
+        settings: { checkpointEvery: 1000 },
+        workloadOptions: { rows: 8, findShare: 0.3 },
+        // Both copies of a record are lost, so the table refuses every request from then on.
+        leastSuccess: 0,
+        checkers: [crashes()],
+      },
+      inDocker: { duration: seconds(5), faults: [flip('^log-', 16, 1500)] },
+    },
+    {
+      name: 'fills-and-drains',
+      about: 'the longest keys and largest numbers fill the pages, and then most rows are deleted',
+      scenario: {
+        ...scenario(),
+        workload: 'extreme-rows',
+        workloadOptions: { rows: 80, readShare: 0.03, findShare: 0.07 },
+        duration: seconds(2.2),
+        // With a fanout of 2, more pages become free than the free list can hold.
+        varied: { settings: { fanout: [2, reference.fanout] } },
+        checkers: [crashes(), served({ isWell: isAcceptedIfValid, recoveryMs: 200 })],
+      },
+    },
+    {
+      name: 'dies-in-checkpoints',
+      about: 'the power fails while pages are written in place, and an operator rebuilds the index',
+      scenario: {
+        ...scenario(
+          {
+            nemesis: 'crash-loop',
+            options: { file: '^pages$', everyMs: 60 },
+            first: within(300, 400),
+            lasts: seconds(1.5),
+          },
+          { ...rebuild, first: within(300, 400), gap: within(200, 400) },
+        ),
+        workload: 'extreme-rows',
+        workloadOptions: { rows: 16 },
+        rate: 150,
+        duration: seconds(2),
+        settings: { fanout: 3, checkpointEvery: 3 },
+        checkers: [crashes()],
+      },
+      inDocker: { duration: seconds(5), faults: powerCuts },
     },
   ],
 });
@@ -140,13 +226,7 @@ export const index = defineTarget({
   defaultNodes: 1,
   reference,
   node: indexedTableNode,
-  clients: {
-    rows: askOnce({
-      completion(body) {
-        const error = field(body, 'error');
-        return error === null ? { type: 'ok', output: field(body, 'value') } : { type: 'fail', error: String(error) };
-      },
-    }),
-  },
+  clients: { rows: client, 'extreme-rows': client },
+  workloads: [extremeRows],
   patterns: [corruption],
 });

@@ -2,7 +2,7 @@
 
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import { resolveSpan, type SpanInput } from '../../../harness/core/model/inputs.ts';
-import type { FaultRule, Range } from '../../../harness/core/model/target.ts';
+import type { FaultPlan, FaultRule, Range } from '../../../harness/core/model/target.ts';
 import { defined } from '../../../harness/core/util/defined.ts';
 import { type DurationText, toMillis } from '../../../harness/core/util/duration.ts';
 
@@ -48,5 +48,25 @@ export const powerOnSlowDisk = (byMs: number, role?: string): readonly FaultRule
     first: within(1200, 1800),
     lasts: within(20, 60),
     gap: within(1500, 2000),
+  },
+];
+
+/**
+ * Repeatedly kills a node while it syncs to a slow disk, and cuts the power before the new process has synced what it
+ * recovered. Exposes a node that acts on recovered data too early.
+ */
+export const powerDuringRecovery = (target: string, byMs: number): readonly FaultPlan[] => [
+  { nemesis: 'disk-slow', options: { byMs, target }, first: within(200, 250), lasts: seconds(60) },
+  {
+    during: [within(300, 400), { share: [0.85, 0.85] }],
+    of: {
+      every: within(6 * byMs, 7 * byMs),
+      of: {
+        sequence: [
+          { nemesis: 'kill', options: { target }, lasts: within(1, 2) },
+          { nemesis: 'power', options: { target }, first: within(0.3 * byMs, 0.5 * byMs), lasts: within(1, 2) },
+        ],
+      },
+    },
   },
 ];

@@ -5,26 +5,35 @@ import { crashes } from '../../../checkers/availability/crashes.ts';
 import { served } from '../../../checkers/availability/served.ts';
 import { invariants } from '../../../checkers/coordination/invariants.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
-import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts';
+import type { ClientFactory, FaultPlan, FaultRule, Scenario } from '../../../harness/core/model/target.ts';
 import type { Invocation, Operation } from '../../../harness/core/model/types.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
-import { often, usual, within } from '../parts/scenario.ts';
+import { often, powerDuringRecovery, usual, within } from '../parts/scenario.ts';
 import { bankNode, reference } from './bank.ts';
 import { ownerOf } from './branch.ts';
+import { ledger } from './checkers/ledger.ts';
 import { needsBranches } from './checkers/needs.ts';
 import { branchRules } from './checkers/rules.ts';
+import {
+  damage,
+  damageBeyondRepair,
+  oneBranchAtATime,
+  repeatedCorruption,
+  snapshotCorruption,
+} from './patterns/faults.ts';
+import { unauditedBank } from './workloads/unaudited-bank.ts';
 
 const isAnswered = ({ completion }: Operation): boolean =>
   completion.type === 'ok' || completion.error === 'not enough';
 
-const scenario = (...faults: readonly FaultRule[]): Scenario => ({
+const scenario = (...faults: readonly FaultPlan[]): Scenario => ({
   ...usual,
   workload: 'bank',
   workloadOptions: { selfTransfers: true },
   rate: 150,
   faults,
-  checkers: [crashes(), needsBranches],
+  checkers: [crashes(), needsBranches, ledger()],
 });
 /**
  * If at most one snapshot is corrupt, every branch must stay available and keep only two full snapshots and their
@@ -33,35 +42,11 @@ const scenario = (...faults: readonly FaultRule[]): Scenario => ({
 const strictScenario = (...faults: readonly FaultRule[]): Scenario => ({
   ...scenario(...faults),
   checkers: [
-    crashes(),
-    needsBranches,
+    ...scenario().checkers,
     served({ isWell: isAnswered, medianMs: 25, recoveryMs: 500 }),
     backlog({ snapshot_files: 4 * reference.wholeEvery + 2, snapshot_state_entries: 30, snapshot_unacknowledged: 20 }),
   ],
 });
-
-/** Flips bits in a snapshot file, but not in the log. */
-const snapshotCorruption: FaultRule = {
-  nemesis: 'bit-flip',
-  options: { file: '^snapshot-', unbounded: 'yes', bits: 4 },
-  first: within(300, 900),
-  lasts: within(50, 200),
-  gap: within(900, 1500),
-};
-/**
- * In containers a branch needs seconds to restart and write a new snapshot. A second corruption before then would
- * rightly make it unavailable, so the branches take turns.
- */
-const oneBranchAtATime: Partial<Scenario> = {
-  duration: seconds(12),
-  settle: seconds(2),
-  faults: [1, 2, 3].map((branch) => ({
-    ...snapshotCorruption,
-    options: { ...snapshotCorruption.options, bits: 1, target: `b${branch}` },
-    first: seconds(2 * branch - 1),
-    gap: seconds(5.5),
-  })),
-};
 
 const baseClient = askOnce({
   completion(body) {
@@ -69,6 +54,14 @@ const baseClient = askOnce({
     return error === null ? { type: 'ok', output: field(body, 'value') } : { type: 'fail', error: String(error) };
   },
 });
+
+const client: ClientFactory = (connection, variant) => {
+  const base = baseClient(connection, variant);
+  /** A transfer goes to the branch that owns the source account. Any branch can take a snapshot. */
+  const node = ({ action, input, node: bound = connection.node }: Invocation) =>
+    action === 'transfer' ? ownerOf((input as readonly [string])[0], connection.nodes) : bound;
+  return { ...base, invoke: (invocation, done) => base.invoke({ ...invocation, node: node(invocation) }, done) };
+};
 
 const corruption = definePattern({
   id: 'snapshot/corruption',
@@ -144,6 +137,12 @@ const corruption = definePattern({
       },
     },
     {
+      name: 'dies-while-starting',
+      about: 'the power fails before a restarted branch has synced the log that it recovered',
+      scenario: { ...scenario(...powerDuringRecovery('b1', 40)), concurrency: 12, rate: 100, duration: seconds(1.8) },
+      inDocker: { duration: seconds(5), faults: [often('power')] },
+    },
+    {
       name: 'previous-snapshot',
       about: 'one snapshot at a time is corrupted, and the branch recovers from the earlier ones',
       scenario: strictScenario({
@@ -154,6 +153,30 @@ const corruption = definePattern({
         times: 5,
       }),
       inDocker: oneBranchAtATime,
+    },
+    {
+      name: 'corrupted-again',
+      about: 'every branch loses a snapshot soon after each recovery, also after a failed sync',
+      scenario: {
+        ...scenario(repeatedCorruption),
+        rate: 80,
+        duration: seconds(3),
+      },
+      inDocker: oneBranchAtATime,
+    },
+    {
+      name: 'beyond-repair',
+      about: 'one branch loses all its snapshots and another its log, and neither answers with wrong balances',
+      scenario: {
+        ...scenario(...damageBeyondRepair),
+        workload: 'unaudited-bank',
+        workloadOptions: { readShare: 0.05, boundaryShare: 0.5 },
+        concurrency: 12,
+        duration: seconds(1.6),
+        settings: { snapshotEvery: 1000 },
+        leastSuccess: 0,
+      },
+      inDocker: { duration: seconds(5), faults: [{ ...damage('b2', '^log-'), first: seconds(2) }] },
     },
   ],
 });
@@ -168,17 +191,7 @@ export const snapshot = defineTarget({
   defaultNodes: 3,
   reference,
   node: bankNode,
-  clients: {
-    bank(connection, variant) {
-      const client = baseClient(connection, variant);
-      /** A transfer goes to the branch that owns the source account. Any branch can take a snapshot. */
-      const node = ({ action, input, node: bound = connection.node }: Invocation) =>
-        action === 'transfer' ? ownerOf((input as readonly [string])[0], connection.nodes) : bound;
-      return {
-        ...client,
-        invoke: (invocation, done) => client.invoke({ ...invocation, node: node(invocation) }, done),
-      };
-    },
-  },
+  clients: { bank: client, 'unaudited-bank': client },
+  workloads: [unauditedBank],
   patterns: [corruption],
 });
