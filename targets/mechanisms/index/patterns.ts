@@ -184,7 +184,9 @@ const corruption = definePattern({
       scenario: {
         ...scenario(),
         workload: 'extreme-rows',
-        workloadOptions: { rows: 80, readShare: 0.03, findShare: 0.07 },
+        workloadOptions: { rows: 100, readShare: 0.03, findShare: 0.05 },
+        rate: 280,
+        settings: { checkpointEvery: 10 },
         duration: seconds(2.2),
         // With a fanout of 2, more pages become free than the free list can hold.
         varied: { settings: { fanout: [2, reference.fanout] } },
