@@ -29,6 +29,7 @@ import { isolatedFailure } from './mechanisms/partitioning/checkers/isolated-fai
 import { capacity } from './mechanisms/proxy/checkers/capacity.ts';
 import { deadBackends } from './mechanisms/proxy/checkers/dead-backends.ts';
 import { flapping } from './mechanisms/proxy/checkers/flapping.ts';
+import { sessions } from './mechanisms/proxy/workloads/sessions.ts';
 import { books } from './mechanisms/rate-limit/checkers/books.ts';
 import { shares } from './mechanisms/rate-limit/checkers/shares.ts';
 import { requests } from './mechanisms/rate-limit/workloads/requests.ts';
@@ -59,7 +60,7 @@ export const extensions = [
   { name: 'bulkhead', checkers: { 'pool-size': poolSize, 'queue-length': queueLength } },
   { name: 'rate-limit', workloads: [requests], checkers: { books, shares } },
   { name: 'cache', workloads: [pages], checkers: { stampede, expiry, 'hit-rate': hitRate } },
-  { name: 'proxy', checkers: { flapping, capacity, 'dead-backends': deadBackends } },
+  { name: 'proxy', workloads: [sessions], checkers: { flapping, capacity, 'dead-backends': deadBackends } },
   { name: 'sampling', workloads: [events], checkers: { estimate, 'sample-size': sampleSize } },
   { name: 'shadow', workloads: [uniqueWrites], checkers: { comparison, copies } },
   { name: 'partitioning', checkers: { bystanders, 'isolated-failure': isolatedFailure } },

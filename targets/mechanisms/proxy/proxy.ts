@@ -10,6 +10,7 @@ import { createCalls } from '../parts/calls.ts';
 import { createDependency } from '../parts/dependency.ts';
 import { field, numberField } from '../parts/fields.ts';
 import { ownerOf } from '../parts/hash.ts';
+import { withRequestLog } from '../parts/request-log.ts';
 import { createService } from '../parts/service.ts';
 import { type Backend, createBackends } from './backends.ts';
 import { type Settings, settingsOf } from './settings.ts';
@@ -17,7 +18,13 @@ import { type Settings, settingsOf } from './settings.ts';
 export const proxyNode: NodeFactory = (environment, variant) => {
   const { settings, control } = adjustable(settingsOf, variant);
   if (environment.roles[environment.self] !== 'backend') return { ...createProxy(environment, settings), control };
-  return createDependency(environment, { prefix: 'proxy_backend', serviceMs: settings.serviceMs, workers: 1 });
+  return withRequestLog(environment, settings, (stub) =>
+    createDependency(stub, {
+      prefix: 'proxy_backend',
+      serviceMs: settings.serviceMs,
+      workers: settings.backendWorkers,
+    }),
+  );
 };
 
 /** The retry budget: each request earns this fraction of a retry, up to this maximum. */
@@ -27,7 +34,7 @@ export const [retryShare, maxSavedRetries] = [0.1, 10];
 export const maxQueued = 50;
 
 /** A spare proxy that timed out is skipped for this long. */
-const spareCooldownMs = 1000;
+export const spareCooldownMs = 1000;
 
 function createProxy(environment: Environment, settings: Settings): Node {
   const { self, nodes, roles, clock, network, timers, metrics, note } = environment;
@@ -66,7 +73,7 @@ function createProxy(environment: Environment, settings: Settings): Node {
     metrics.set('proxy_active_connections', inFlight());
     calls.ask(
       backend.id,
-      (id) => ({ type: 'call', id }),
+      (id) => ({ type: 'call', id, session }),
       settings.timeoutMs * 1e6,
       (answer) => {
         backend.requests--;

@@ -8,8 +8,11 @@ const choices = {
 /** `rise`, `fall` and the last five settings are the safeguards. */
 export const reference = {
   algorithm: 'least-connections',
-  /** The service time of a backend, which handles one request at a time. */
+  /** The service time of a backend, and the number of requests that it handles concurrently. */
   serviceMs: 10,
+  backendWorkers: 1,
+  /** Backends keep a request log, which the `sessions` workload reads. */
+  logsRequests: false,
   timeoutMs: 300,
   /** Maximum concurrent requests per backend. */
   mostRequests: 20,

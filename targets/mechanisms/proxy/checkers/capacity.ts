@@ -20,8 +20,8 @@ const warmUp = seconds(0.5);
 export const capacity = ({ backends, atLeast = 0.5 }: CapacityOptions): Checker => ({
   name,
   check(history) {
-    // Each backend serves one request at a time.
-    const perSecond = (backends * 1000) / settingsOf(history.header.variant).serviceMs;
+    const { backendWorkers, serviceMs } = settingsOf(history.header.variant);
+    const perSecond = (backends * backendWorkers * 1000) / serviceMs;
     const overloads = history.faults
       .filter(({ nemesis, skipped }) => nemesis === 'overload' && skipped === undefined)
       .map(({ from, until = history.endedAt }) => ({ from: from + warmUp, to: until }))
