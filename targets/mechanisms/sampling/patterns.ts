@@ -1,13 +1,18 @@
 /** The `sampling` target and its pattern: samples that are not representative. */
 
+import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
 import { crashes } from '../../../checkers/availability/crashes.ts';
+import { masking } from '../../../checkers/availability/masking.ts';
 import { keepsTimeout } from '../../../checkers/traffic/keeps-timeout.ts';
+import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { Scenario } from '../../../harness/core/model/target.ts';
 import { callClient } from '../parts/clients.ts';
 import { within } from '../parts/scenario.ts';
+import { counts } from './checkers/counts.ts';
 import { estimate } from './checkers/estimate.ts';
 import { sampleSize } from './checkers/sample-size.ts';
+import { selection, uniformity } from './checkers/selection.ts';
 import { accuracy } from './patterns/accuracy.ts';
 import { otherRate, wrongEstimate } from './patterns/bias.ts';
 import { reference, samplingNode } from './sampling.ts';
@@ -25,6 +30,9 @@ const scenario: Scenario = {
   faults: [],
   checkers: [estimate(), sampleSize(), keepsTimeout('timeoutMs'), crashes()],
 };
+
+const exact = [counts(), selection(), uniformity()];
+const audited: Scenario = { ...scenario, checkers: [...scenario.checkers, ...exact] };
 
 /** The same number of events at half the rate, because in-flight events widen the bounds on the true value. */
 const inDocker: Partial<Scenario> = { rate: 200, duration: seconds(14) };
@@ -60,18 +68,43 @@ const biasedSample = definePattern({
     {
       name: 'hash',
       about: 'events are sampled by a hash of their ID, so that all nodes keep the same traces',
-      scenario: { ...scenario, settings: { method: 'hash' } },
+      scenario: { ...audited, settings: { method: 'hash', oneOf: 3 } },
     },
     {
       name: 'long-stream',
       about:
-        'the busiest node sees ten times as many events as its sample holds, and old ones must still be represented',
-      scenario: { ...scenario, duration: seconds(17) },
+        'the busiest node sees 10 or 20 times as many events as its sample holds, and old ones must still be represented',
+      scenario: { ...audited, duration: seconds(17), varied: { settings: { size: [400, 200] } } },
     },
     {
       name: 'dead-sampler',
       about: 'a node is down for a while, and no estimate may be made without its sample',
-      scenario: { ...scenario, faults: [{ nemesis: 'kill', first: within(4500, 5000), lasts: within(1200, 1500) }] },
+      scenario: { ...audited, faults: [{ nemesis: 'kill', first: within(4500, 5000), lasts: within(1200, 1500) }] },
+    },
+    {
+      name: 'many-small-samples',
+      about:
+        'an operator keeps changing the sample size while messages are lost, and each new sample must be exact and unbiased',
+      scenario: {
+        ...scenario,
+        workloadOptions: { readShare: 0.2 },
+        duration: seconds(6),
+        settings: { size: 8 },
+        faults: [
+          {
+            nemesis: 'operator',
+            options: { command: { change: { size: 12 } } },
+            first: within(400, 500),
+            lasts: within(200, 400),
+            gap: within(200, 400),
+          },
+          { nemesis: 'loss', options: { target: 'all', share: 0.15 }, first: within(100, 200), lasts: seconds(6) },
+          { nemesis: 'duplicate', options: { target: 'all', share: 0.3 }, first: within(100, 200), lasts: seconds(6) },
+        ],
+        checkers: [...exact, onlyAsPlanned(unlessTooBusy(masking(0.98))), crashes()],
+      },
+      // TCP hides a lost packet behind a retransmission, which delays the later messages too.
+      inDocker: { rate: 100, checkers: [counts(), crashes()] },
     },
   ],
 });

@@ -2,10 +2,7 @@
 import type { Random } from '../../../harness/core/util/random.ts';
 import { hashNumber } from '../parts/hash.ts';
 
-export interface Event {
-  readonly id: number;
-  readonly isError: boolean;
-}
+export type Event = { readonly id: number; readonly isError: boolean };
 
 export interface Sample {
   add(event: Event): void;

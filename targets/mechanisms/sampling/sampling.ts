@@ -75,6 +75,7 @@ export const samplingNode: NodeFactory = (environment, variant) => {
         reply({ outcome: 'ok' });
         return;
       }
+      if (field(body, 'action') === 'sample') return reply({ outcome: 'ok', ids: sample.kept.map(({ id }) => id) });
       const peers = nodes.filter((node) => node !== self);
       const wanted = { count: peers.length, patience: timeoutMs * 1e6, again: 100e6 };
       calls.collect(
