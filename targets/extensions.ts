@@ -33,10 +33,12 @@ import { sessions } from './mechanisms/proxy/workloads/sessions.ts';
 import { books } from './mechanisms/rate-limit/checkers/books.ts';
 import { shares } from './mechanisms/rate-limit/checkers/shares.ts';
 import { requests } from './mechanisms/rate-limit/workloads/requests.ts';
+import { volleys } from './mechanisms/rate-limit/workloads/volleys.ts';
 import { stagedFailovers } from './mechanisms/replication/nemeses/staged-failovers.ts';
 import { answers } from './mechanisms/retry/checkers/answers.ts';
 import { effects } from './mechanisms/retry/checkers/effects.ts';
 import { backoff, retryLimits } from './mechanisms/retry/checkers/schedule.ts';
+import { auditedCalls } from './mechanisms/retry/workloads/audited-calls.ts';
 import { estimate } from './mechanisms/sampling/checkers/estimate.ts';
 import { sampleSize } from './mechanisms/sampling/checkers/sample-size.ts';
 import { events } from './mechanisms/sampling/workloads/events.ts';
@@ -55,10 +57,10 @@ import { bursts } from './systems/resilience4j/workloads.ts';
 export const extensions = [
   { name: 'consensus', nemeses: [isolateAndRestart, figureEight, deposeAndRestart, expelMajority, raftRaces] },
   { name: 'replication', nemeses: [stagedFailovers] },
-  { name: 'retry', checkers: { effects, answers, backoff, 'retry-limits': retryLimits } },
+  { name: 'retry', workloads: [auditedCalls], checkers: { effects, answers, backoff, 'retry-limits': retryLimits } },
   { name: 'circuit-breaker', workloads: [scriptedCalls] },
   { name: 'bulkhead', checkers: { 'pool-size': poolSize, 'queue-length': queueLength } },
-  { name: 'rate-limit', workloads: [requests], checkers: { books, shares } },
+  { name: 'rate-limit', workloads: [requests, volleys], checkers: { books, shares } },
   { name: 'cache', workloads: [pages], checkers: { stampede, expiry, 'hit-rate': hitRate } },
   { name: 'proxy', workloads: [sessions], checkers: { flapping, capacity, 'dead-backends': deadBackends } },
   { name: 'sampling', workloads: [events], checkers: { estimate, 'sample-size': sampleSize } },

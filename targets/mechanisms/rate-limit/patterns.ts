@@ -14,9 +14,11 @@ import { within } from '../parts/scenario.ts';
 import { books } from './checkers/books.ts';
 import { shares } from './checkers/shares.ts';
 import { fairSharing, quotaRefresh } from './patterns/claims.ts';
+import { exactControls } from './patterns/exact.ts';
 import { admittedTooMany, refusedModestUsers } from './patterns/signals.ts';
 import { limiters, rateLimitNode, reference } from './rate-limit.ts';
 import { requests } from './workloads/requests.ts';
+import { volleys } from './workloads/volleys.ts';
 
 const { rate, burst, share, shareMs, timeoutMs } = reference;
 
@@ -43,7 +45,6 @@ function scenariosAt(timeScale: number): { readonly baseline: Scenario; readonly
     checkers: [
       unlessTooBusy(admitted, 150 * timeScale),
       unlessTooBusy(books(), 50),
-      onlyAsPlanned(shares()),
       keepsTimeout('timeoutMs'),
       crashes(),
     ],
@@ -124,6 +125,7 @@ const falseLimiting = definePattern({
       scenario: { ...setBack, settings: { algorithm } },
       inDocker: { ...slowed.setBack, settings: { ...settings, algorithm } },
     })),
+    ...exactControls,
   ],
 });
 
@@ -175,6 +177,33 @@ const overAdmission = definePattern({
         checkers: [crashes()],
       },
     },
+    {
+      name: 'distant-quota-node',
+      about:
+        'the quota node is slow after a short outage, and the limiters must decide some requests from their shares',
+      scenario: {
+        ...baseline,
+        workloadOptions: { burstMs: 0 },
+        rate: 200,
+        duration: seconds(4),
+        faults: [
+          {
+            nemesis: 'partition',
+            options: { shape: 'isolate-random', node: 'q1' },
+            first: within(200, 300),
+            lasts: within(800, 900),
+          },
+          {
+            nemesis: 'slow',
+            options: { role: 'quota', meanMs: 40, jitterMs: 0 },
+            first: within(1500, 1600),
+            lasts: seconds(2.4),
+          },
+        ],
+        checkers: [onlyAsPlanned(shares()), crashes()],
+      },
+      inDocker: { rate: 50 },
+    },
   ],
 });
 
@@ -189,8 +218,8 @@ export const rateLimit = defineTarget({
   reference,
   node: rateLimitNode,
   backgroundWork: [workInMetric('quota lending', 'rate_limit_loans_total')],
-  clients: { requests: callClient },
-  workloads: [requests],
+  clients: { requests: callClient, volleys: callClient },
+  workloads: [requests, volleys],
   checkers: { books, shares },
   patterns: [falseLimiting, overAdmission],
 });

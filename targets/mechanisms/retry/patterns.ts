@@ -1,57 +1,23 @@
 /** The `retry` target and its pattern: retries that keep a dependency overloaded after it has recovered. */
 
 import { unlessTooBusy } from '../../../checkers/availability/busy-machine.ts';
-import { crashes } from '../../../checkers/availability/crashes.ts';
 import { goodput } from '../../../checkers/availability/goodput.ts';
-import { masking } from '../../../checkers/availability/masking.ts';
-import { needsDependency } from '../../../checkers/coordination/needs.ts';
 import { amplification, amplificationOf } from '../../../checkers/traffic/amplification.ts';
-import { keepsTimeout } from '../../../checkers/traffic/keeps-timeout.ts';
 import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
-import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
-import type { FaultRule, Scenario, Signal } from '../../../harness/core/model/target.ts';
-import { callClient } from '../parts/clients.ts';
-import { often, within } from '../parts/scenario.ts';
+import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
+import type { Scenario, Signal } from '../../../harness/core/model/target.ts';
+import { askOnce, callClient, callCompletion } from '../parts/clients.ts';
+import { field } from '../parts/fields.ts';
+import { within } from '../parts/scenario.ts';
 import { above } from '../parts/signals.ts';
 import { answers } from './checkers/answers.ts';
 import { effects } from './checkers/effects.ts';
 import { backoff, retryLimits } from './checkers/schedule.ts';
 import { addedLatency, breaker, successFormula } from './patterns/claims.ts';
+import { controls } from './patterns/controls.ts';
+import { always, bounded, lossy, retries, scenario, slow } from './patterns/scenarios.ts';
 import { reference, retryNode } from './retry.ts';
-
-const retries = { calls: 'retry_calls_total', attempts: 'retry_attempts_total', atMost: 2 };
-
-/** Reduces the dependency's capacity from 200 to 40 calls per second. */
-const slow: FaultRule = {
-  nemesis: 'dependency',
-  options: { latencyMs: 20 },
-  first: within(2000, 2500),
-  lasts: within(2000, 3000),
-};
-
-/** Checks that hold under any fault, however slow the host is. */
-const always = [
-  effects(),
-  answers(),
-  retryLimits(),
-  keepsTimeout('deadlineMs'),
-  needsDependency({ synced: true }),
-  crashes(),
-];
-
-const bounded = amplification({ ...retries, saved: 2 * reference.budgetBurst });
-
-const scenario: Scenario = {
-  workload: 'calls',
-  // Every call may take the whole deadline: rate × deadline, and room for chance.
-  concurrency: 220,
-  rate: 130,
-  duration: seconds(14),
-  settle: milliseconds(500),
-  observeEvery: milliseconds(250),
-  faults: [slow],
-  checkers: [goodput(), bounded, ...always],
-};
+import { auditedCalls } from './workloads/audited-calls.ts';
 
 /**
  * Long enough to show that goodput does not recover by itself. Like most services, the dependency ignores deadlines and
@@ -82,18 +48,6 @@ const layered: Scenario = {
     unlessTooBusy(amplification({ ...retries, atMost: 3 }), 500),
     ...always,
   ],
-};
-
-const lossy: Scenario = {
-  ...scenario,
-  rate: 80,
-  duration: seconds(6),
-  // Without a budget, more calls are retried, which makes a double effect more likely to show.
-  settings: { hasBudget: false },
-  faults: [
-    { nemesis: 'loss', options: { target: 'all', share: 0.3 }, first: within(1000, 1500), lasts: within(2000, 3000) },
-  ],
-  checkers: always,
 };
 
 /** In containers, use fewer and slower calls, so that the dependency saturates before the host does. */
@@ -188,65 +142,7 @@ const retryStorm = definePattern({
       }),
     }),
   ],
-  controls: [
-    {
-      name: 'independent-errors',
-      about: "40% of attempts fail independently and calls make up to three, as the specification's formula assumes",
-      scenario: {
-        ...scenario,
-        rate: 80,
-        duration: seconds(16),
-        settings: { maxAttempts: 3, hasBudget: false },
-        faults: [{ nemesis: 'dependency', options: { failureRate: 0.4 }, first: within(400, 500), lasts: seconds(15) }],
-        checkers: [
-          onlyAsPlanned(unlessTooBusy(masking(0.9), 50)),
-          onlyAsPlanned(unlessTooBusy(backoff(), 20)),
-          ...always,
-        ],
-      },
-    },
-    {
-      name: 'rare-errors',
-      about: '5% of attempts fail, and the retry budget is enough to retry all of them',
-      scenario: {
-        ...scenario,
-        rate: 80,
-        concurrency: 20,
-        duration: seconds(10),
-        settings: { serviceMs: 1, attemptTimeoutMs: 400, budgetShare: 0.3, budgetBurst: 5 },
-        faults: [
-          { nemesis: 'dependency', options: { failureRate: 0.05 }, first: within(100, 200), lasts: seconds(9.5) },
-        ],
-        checkers: [onlyAsPlanned(unlessTooBusy(masking(0.995))), ...always],
-      },
-    },
-    {
-      name: 'restarts-and-duplicates',
-      about: 'the dependency loses power and attempts are duplicated; no effect may be lost or repeated',
-      scenario: {
-        ...lossy,
-        faults: [
-          often('power', { role: 'dependency', target: 'all' }),
-          often('duplicate', { target: 'all', share: 0.3 }, within(1000, 2000)),
-          often('disk-slow', { role: 'dependency', target: 'all' }),
-        ],
-      },
-    },
-    {
-      name: 'every-attempt-fails',
-      about: 'every attempt fails, so calls reach the attempt limit, the backoff cap and the deadline',
-      scenario: {
-        ...scenario,
-        rate: 30,
-        concurrency: 40,
-        duration: seconds(3),
-        settings: { hasBudget: false, serviceMs: 1 },
-        varied: { settings: { deadlineMs: [1000, 150], backoffCapMs: [60, 400] } },
-        faults: [{ nemesis: 'dependency', options: { failureRate: 1 }, first: within(500, 600), lasts: seconds(1.5) }],
-        checkers: [onlyAsPlanned(unlessTooBusy(backoff(), 20)), ...always],
-      },
-    },
-  ],
+  controls,
 });
 
 export const retry = defineTarget({
@@ -259,7 +155,15 @@ export const retry = defineTarget({
   defaultNodes: 3,
   reference,
   node: retryNode,
-  clients: { calls: callClient },
+  clients: {
+    calls: callClient,
+    'audited-calls': askOnce({
+      request: ({ input }) => ({ input, to: field(input, 'to') }),
+      completion: callCompletion,
+      patience: '20s',
+    }),
+  },
+  workloads: [auditedCalls],
   checkers: { effects, answers, backoff, 'retry-limits': retryLimits },
   patterns: [retryStorm],
 });

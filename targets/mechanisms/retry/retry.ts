@@ -11,6 +11,7 @@ import { createCalls } from '../parts/calls.ts';
 import { field, numberField } from '../parts/fields.ts';
 import { createBreakers } from './breakers.ts';
 import { createService } from './service.ts';
+import { withStub } from './stub.ts';
 
 /** The last five settings are the safeguards. */
 export const reference = {
@@ -43,7 +44,8 @@ export type Settings = SettingsOf<typeof reference>;
 
 export const retryNode: NodeFactory = (environment, variant) => {
   const { settings, control } = adjustable((given) => readSettings(reference, given), variant);
-  if (environment.roles[environment.self] === 'dependency') return createService(environment, settings);
+  if (environment.roles[environment.self] === 'dependency')
+    return withStub(environment, (inner) => createService(inner, settings));
   return { ...createCaller(environment, settings), control };
 };
 
@@ -52,6 +54,7 @@ interface Call {
   readonly to: NodeId;
   readonly key: string;
   readonly deadline: Nanos;
+  readonly payload: Json;
   attempts: number;
 }
 
@@ -80,7 +83,7 @@ function createCaller(environment: Environment, settings: Settings): Node {
     if (call.attempts > 1)
       note('retry', { key: call.key, attempts: call.attempts, left: call.deadline - now, patience: left });
     const leftMs = settings.propagatesDeadline ? left / 1e6 : null;
-    const request = (id: number): Json => ({ type: 'call', id, key: call.key, leftMs });
+    const request = (id: number): Json => ({ type: 'call', id, key: call.key, leftMs, payload: call.payload });
     calls.ask(call.to, request, left, (answer) => {
       const isOk = field(answer ?? null, 'outcome') === 'ok';
       record(isOk);
@@ -124,10 +127,11 @@ function createCaller(environment: Environment, settings: Settings): Node {
       metrics.add('retry_calls_total');
       budget = Math.min(settings.budgetBurst, budget + settings.budgetShare);
       const deadline = clock.monotonic() + settings.deadlineMs * 1e6;
-      const call = { to: String(field(body, 'to')), key: `${self} ${keys++}`, deadline, attempts: 0 };
+      const payload = field(body, 'input');
+      const call = { to: String(field(body, 'to')), key: `${self} ${keys++}`, deadline, attempts: 0, payload };
       perform(call, (answer) => {
         const { attempts } = call;
-        if (answer !== undefined) reply({ outcome: 'ok', attempts, effects: field(answer, 'effects') });
+        if (answer !== undefined) reply({ outcome: 'ok', attempts, effects: field(answer, 'effects'), key: call.key });
         else reply({ outcome: attempts === 0 ? 'rejected' : 'timeout', attempts });
       });
     },

@@ -20,3 +20,12 @@ test('duplicates of a call are performed once, during its sync and after a resta
   expect(before.state).toMatchObject({ performed: 1 });
   expect(deliverTwice(before.files).state).toMatchObject({ performed: 1 });
 });
+
+test('after a kill, a recovered effect is not acknowledged until the journal is durable', () => {
+  const { environment, sent, wait } = fakeEnvironment({ files: deliverTwice().files });
+  const service = createService(environment, reference);
+  service.start();
+  service.onMessage('c1', { type: 'call', id: 2, key: 'k' });
+  wait(50);
+  expect(sent).toEqual([]);
+});

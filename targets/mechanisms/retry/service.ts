@@ -1,6 +1,7 @@
 /**
  * The dependency of the retrying callers. Each call's effect is persisted with its idempotency key before the response,
- * so deduplication survives a crash. Each response reports how often its call was performed.
+ * so deduplication survives a crash. Each response reports how often its call was performed, and a client can
+ * read these counts for all keys.
  */
 
 import type { Environment, Node } from '../../../harness/core/model/node.ts';
@@ -30,7 +31,8 @@ export function createService(environment: Environment, { serviceMs, workers, ho
     perform(body, done) {
       const key = String(field(body, 'key'));
       const before = effects.get(key);
-      if (honoursKeys && before !== undefined) {
+      // An effect that a killed process left behind is not durable until the journal is open.
+      if (honoursKeys && before !== undefined && journal !== undefined) {
         done({ effects: before });
         return;
       }
@@ -48,6 +50,7 @@ export function createService(environment: Environment, { serviceMs, workers, ho
   });
   return {
     ...dependency,
+    onRequest: (_, reply) => reply({ outcome: 'ok', effects: Object.fromEntries(effects) }),
     inspect: () => ({ ...(dependency.inspect() as JsonObject), performed, keys: effects.size }),
     start() {
       const opened = openJournal(countedDisk(environment), 'effects', () => {

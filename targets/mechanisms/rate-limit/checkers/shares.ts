@@ -1,6 +1,12 @@
-/** Checks that lending shares pays off: some requests must be decided without asking the quota node. */
+/**
+ * Checks that lending shares pays off: while the network delays the quota node's responses, some requests must be decided faster
+ * than that delay allows.
+ */
 import { rates } from '../../../../checkers/traffic/rates.ts';
+import { injectedFaults } from '../../../../harness/core/measure/phases.ts';
+import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
+import { numberField } from '../../parts/fields.ts';
 
 export const shares = (): Checker =>
   rates({
@@ -11,10 +17,17 @@ export const shares = (): Checker =>
     claim: { atLeast: 0.15 },
     alpha: 1e-6,
     optional: true,
-    samples({ header, operations, observations }) {
+    samples(history) {
+      const { header, operations, endedAt } = history;
       // Outside the simulator, the hit rate of a share depends on the speed of the host.
       if (header.world !== 'sim') return [];
-      const loans = observations.reduce((most, { metrics }) => Math.max(most, metrics.rate_limit_loans_total ?? 0), 0);
-      return [{ what: 'Overall', events: operations.length - loans, trials: operations.length }];
+      return injectedFaults(history)
+        .filter(({ nemesis, nodes }) => nemesis === 'slow' && nodes.includes('q1'))
+        .map(({ options, from, until = endedAt }) => {
+          const delay = milliseconds(numberField(options, 'meanMs', 0) - numberField(options, 'jitterMs', 0));
+          const during = operations.filter(({ calledAt }) => calledAt > from && calledAt + delay < until);
+          const fast = during.filter(({ calledAt, returnedAt = endedAt }) => returnedAt - calledAt < delay);
+          return { what: 'While the quota node was slow', events: fast.length, trials: during.length };
+        });
     },
   });

@@ -12,8 +12,8 @@ export const answers = (): Checker =>
     cases: (history) => [...history.operations.flatMap(answerOf), ...durability(history)],
   });
 
-function answerOf({ index, node, calledAt, completion }: Operation): readonly Case[] {
-  if (completion.type === 'info' || completion.output === undefined) return [];
+function answerOf({ index, action, node, calledAt, completion }: Operation): readonly Case[] {
+  if (action !== 'call' || completion.type === 'info' || completion.output === undefined) return [];
   const { type, output } = completion;
   const attempts = numberField(output, 'attempts', -1);
   const isTrue = type === 'ok' ? attempts > 0 && numberField(output, 'effects', 0) > 0 : attempts === 0;
@@ -28,7 +28,7 @@ function durability({ observations, operations }: History): readonly Case[] {
   if (before === undefined || last === undefined) return [];
   const performed = numberField(last.state, 'performed', 0);
   const { length } = operations.filter(
-    ({ completion, returnedAt = 0 }) => completion.type === 'ok' && returnedAt < before.at,
+    ({ action, completion, returnedAt = 0 }) => action === 'call' && completion.type === 'ok' && returnedAt < before.at,
   );
   return [
     {

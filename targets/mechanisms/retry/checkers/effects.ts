@@ -12,8 +12,8 @@ export const effects = (): Checker => ({
   name,
   check(history) {
     const { operations } = history;
-    const answered = operations.flatMap(({ index, completion, returnedAt = 0 }) =>
-      completion.type === 'ok' ? [{ index, at: returnedAt, ...performed(completion.output) }] : [],
+    const answered = operations.flatMap(({ index, action, completion, returnedAt = 0 }) =>
+      action === 'call' && completion.type === 'ok' ? [{ index, at: returnedAt, ...performed(completion.output) }] : [],
     );
     if (answered.length === 0) return abstained(name, 'no call succeeded');
     const retried = answered.filter(({ attempts }) => attempts > 1).length;
