@@ -177,7 +177,7 @@ export const storageRows = [
   rowsOf('stream/', {
     'provides-real-time': notTried('This requires a real stream processor. Simulated time says nothing about it.'),
     'provides-continuous': illustrated(
-      keeps('stream drops-late-events', 'watermarks'),
+      keeps('stream drops-late-events', 'freshness'),
       'Our processor is written to emit each window as it ends.',
     ),
     'failure-state-loss': illustrated(shows('stream state-not-saved'), 'The flaw is written to drop the state.'),

@@ -2,20 +2,22 @@
 
 import { backlog } from '../../../checkers/availability/backlog.ts';
 import { crashes } from '../../../checkers/availability/crashes.ts';
-import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
+import { served } from '../../../checkers/availability/served.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
-import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts';
+import type { FaultPlan, Scenario } from '../../../harness/core/model/target.ts';
 import { workInState } from '../parts/background-work.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
-import { often, usual } from '../parts/scenario.ts';
-import { checkpoints, watermarks } from './checkers/timing.ts';
+import { crashLoop, killThenPower, slowDisks } from '../parts/restarts/crash-plans.ts';
+import { despiteFaults, slowLinks } from '../parts/restarts/slow-links.ts';
+import { often, usual, within } from '../parts/scenario.ts';
+import { freshness, monotonicResults, watermarks } from './checkers/results.ts';
 import { windows } from './checkers/windows.ts';
 import { reference } from './settings.ts';
 import { streamNode } from './stream.ts';
 import { measurements } from './workloads/measurements.ts';
 
-const scenario = (...faults: readonly FaultRule[]): Scenario => ({
+const scenario = (...faults: readonly FaultPlan[]): Scenario => ({
   ...usual,
   workload: 'measurements',
   rate: 150,
@@ -26,12 +28,27 @@ const scenario = (...faults: readonly FaultRule[]): Scenario => ({
 });
 const restarts = [often('kill', { role: 'processor' }), often('power', { role: 'processor' })];
 
-const restarted: Scenario = { ...scenario(...restarts), checkers: [crashes(), onlyAsPlanned(checkpoints)] };
+const restarted: Scenario = { ...scenario(...restarts), rate: 70 };
+
+const resultCheckers = [crashes(), watermarks, monotonicResults];
+
+/** Clients also read the sink during the load. */
+const withReads = (...faults: readonly FaultPlan[]): Scenario => ({
+  ...scenario(...faults),
+  workloadOptions: { readShare: 0.15 },
+  checkers: resultCheckers,
+});
 
 const faultFree: Scenario = {
-  ...scenario(),
-  checkers: [crashes(), onlyAsPlanned(watermarks), backlog({ stream_open_windows: 6 })],
+  ...withReads(),
+  duration: seconds(4),
+  checkers: [...resultCheckers, freshness, served({ medianMs: 20 }), backlog({ stream_open_windows: 6 })],
 };
+
+const distantNodes = slowLinks(12);
+
+/** A starting source does not answer, so every restart blocks a few clients until they time out. */
+const manyClients = 40;
 
 const stateLoss = definePattern({
   id: 'stream/state-loss',
@@ -107,23 +124,85 @@ const stateLoss = definePattern({
       name: 'sessions',
       about: 'late events merge session windows that were already emitted, while messages are reordered',
       scenario: {
-        ...scenario(...restarts, often('reorder', { target: 'all', byMs: 300 })),
+        ...withReads(...restarts, often('reorder', { target: 'all', byMs: 300 })),
         rate: 60,
         settings: { sessionGapMs: 25 },
+      },
+    },
+    {
+      name: 'keeps-up',
+      about:
+        'after an idle period, one source fills its fetches faster than the processor polls, and results stay timely',
+      scenario: {
+        ...withReads({ nemesis: 'lull', first: within(300, 400), lasts: within(700, 800) }),
+        duration: seconds(4),
+        workloadOptions: { readShare: 0.15, distribution: 'hot', hotShare: 0.95 },
+        settings: { fetch: 2, windowMs: 100, slideMs: 50 },
+        varied: { settings: { latenessMs: [400, 700] } },
+        checkers: [...resultCheckers, freshness],
+      },
+    },
+    {
+      name: 'resumes-from-checkpoint',
+      about:
+        'over slow links, results are timely soon after a restart, because only the last few barriers are replayed',
+      scenario: {
+        ...withReads(distantNodes, {
+          nemesis: 'kill',
+          options: { role: 'processor' },
+          first: within(300, 400),
+          lasts: within(20, 50),
+          gap: within(3600, 3700),
+        }),
+        rate: 50,
+        duration: seconds(7),
+        settings: { windowMs: 200, slideMs: 200 },
+        checkers: [...resultCheckers, despiteFaults([distantNodes], freshness)],
+      },
+    },
+    {
+      name: 'crashes-during-syncs',
+      about:
+        'every node crashes repeatedly on a slow disk, and windows are so short that no later event repairs a lost result',
+      scenario: {
+        ...withReads(
+          slowDisks(15),
+          crashLoop(200, { role: 'source' }),
+          crashLoop(250, { role: 'processor' }),
+          crashLoop(100, { role: 'sink' }),
+          often('kill', {}, within(10, 30)),
+        ),
+        concurrency: manyClients,
+        duration: seconds(3),
+        workloadOptions: { readShare: 0.3, boundaryShare: 0.2 },
+        settings: { windowMs: 15, slideMs: 15, latenessMs: 30, fetch: 4 },
+        varied: { settings: { checkpointEvery: [1, 2] } },
+      },
+    },
+    {
+      name: 'crashes-during-recovery',
+      about:
+        'a source or the sink is killed before a sync, and loses power while it syncs the records that it has recovered',
+      scenario: {
+        ...scenario(slowDisks(40), killThenPower('q1', 'k1')),
+        concurrency: manyClients,
+        rate: 100,
+        duration: seconds(4),
+        settings: { windowMs: 15, slideMs: 15, latenessMs: 30 },
       },
     },
     {
       name: 'all-faults',
       about: 'sources, processor and sink are killed, lose power, are partitioned and crash during disk writes',
       scenario: {
-        ...scenario(
+        ...withReads(
           often('kill'),
           often('power'),
           often('partition', { shape: 'random' }),
           often('duplicate', { target: 'all' }),
           often('crash-loop', { role: 'processor', everyMs: 120 }),
         ),
-        duration: seconds(7),
+        duration: seconds(4),
         varied: { settings: { slideMs: [500, 200], checkpointEvery: [10, 1] } },
       },
     },
@@ -143,7 +222,7 @@ export const stream = defineTarget({
   backgroundWork: [workInState('stream processing', 'offset'), workInState('window output', 'windows')],
   clients: {
     measurements: askOnce({
-      completion: (body, { action }) => ({ type: 'ok', output: action === 'windows' ? field(body, 'windows') : null }),
+      completion: (body, { action }) => ({ type: 'ok', output: action === 'event' ? null : field(body, 'windows') }),
     }),
   },
   workloads: [measurements],

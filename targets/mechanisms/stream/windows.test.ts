@@ -19,6 +19,11 @@ test('a tumbling window must count each of its events once, and no other windows
   expect(anomaliesOf({}, events, { 0: 1, 500: 2, 1000: 2 })).toEqual(['counted-twice']);
 });
 
+test('a window must exist even if its sum is 0', () => {
+  expect(anomaliesOf({}, [event(0, 0)], { 0: 0 })).toEqual([]);
+  expect(anomaliesOf({}, [event(0, 0)], {})).toEqual(['lost-events']);
+});
+
 test('an event must be in every sliding window that covers it', () => {
   expect(anomaliesOf({ slideMs: 250 }, [event(600, 3)], { 250: 3, 500: 3 })).toEqual([]);
   expect(anomaliesOf({ slideMs: 250 }, [event(600, 3)], { 500: 3 })).toEqual(['lost-events']);
