@@ -35,11 +35,11 @@ export const effects = (): Checker => ({
   },
 });
 
-/** The effects in each node's last successful read. Undefined if a node has no successful read. */
+/** The effects in each node's last successful final read. Undefined if a node has none. */
 function effectsByNode(operations: readonly Operation[]): readonly (readonly Effect[])[] | undefined {
   const reads = new Map<string, readonly Effect[] | undefined>();
-  for (const { action, node, completion } of operations) {
-    if (action !== 'effects') continue;
+  for (const { action, input, node, completion } of operations) {
+    if (action !== 'effects' || input === 'partial') continue;
     reads.set(node, completion.type === 'ok' ? (completion.output as unknown as readonly Effect[]) : reads.get(node));
   }
   const lists = [...reads.values()];

@@ -5,16 +5,19 @@ import { crashes } from '../../../checkers/availability/crashes.ts';
 import { served } from '../../../checkers/availability/served.ts';
 import { needsSync } from '../../../checkers/coordination/needs.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
-import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts';
+import type { FaultPlan, Scenario } from '../../../harness/core/model/target.ts';
 import { workInState } from '../parts/background-work.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
+import { crashLoop, killThenPower, slowDisks } from '../parts/restarts/crash-plans.ts';
+import { despiteFaults, slowLinks } from '../parts/restarts/slow-links.ts';
 import { often, usual, within } from '../parts/scenario.ts';
 import { deadLetters } from './checkers/dead-letters.ts';
+import { consumerLag, durableEffects } from './checkers/progress.ts';
 import { eventsNode } from './events.ts';
 import { reference } from './settings.ts';
 
-const scenario = (...faults: readonly FaultRule[]): Scenario => ({
+const scenario = (...faults: readonly FaultPlan[]): Scenario => ({
   ...usual,
   workload: 'publish',
   rate: 120,
@@ -23,6 +26,19 @@ const scenario = (...faults: readonly FaultRule[]): Scenario => ({
   faults,
   checkers: [crashes(), deadLetters, needsSync('publish')],
 });
+
+/** Clients also read the consumers during the load. */
+const withReads = (...faults: readonly FaultPlan[]): Scenario => ({
+  ...scenario(...faults),
+  workloadOptions: { readShare: 0.2 },
+  checkers: [...scenario().checkers, durableEffects],
+});
+
+/** A consumer keeps up only if it gets each key's next event at once, and different keys in parallel. */
+const distantNodes = [slowLinks(8, 'producer'), slowLinks(25, 'consumer')];
+
+const wipe = (target: string) => ({ nemesis: 'wipe', options: { target, unbounded: 'yes' } });
+
 const lossy = often('loss', { target: 'all', share: 0.3 });
 /** Message loss causes retries, which arrive late or twice. */
 const withRetries = scenario(lossy);
@@ -93,15 +109,76 @@ const eventLoss = definePattern({
   controls: [
     {
       name: 'goes-on-where-it-was',
-      about: 'a restarted broker redelivers only the last few events, not its whole log',
+      about:
+        'a restarted broker and restarted producers resend only the last few events, so consumers keep up over slow links',
       scenario: {
-        ...scenario({
-          nemesis: 'power',
-          options: { role: 'broker' },
-          first: within(3500, 3600),
-          lasts: within(50, 100),
-        }),
-        checkers: [crashes(), backlog({ events_redelivered_total: 120 })],
+        ...withReads(
+          ...distantNodes,
+          { nemesis: 'power', options: { role: 'broker' }, first: within(3500, 3600), lasts: within(50, 100) },
+          {
+            nemesis: 'kill',
+            options: { role: 'producer', target: 'all' },
+            first: within(3500, 3600),
+            lasts: within(20, 50),
+          },
+        ),
+        duration: seconds(6),
+        checkers: [crashes(), despiteFaults(distantNodes, consumerLag), backlog({ events_redelivered_total: 120 })],
+      },
+    },
+    {
+      name: 'crashes-during-syncs',
+      about: 'every node crashes repeatedly on a slow disk, from the first event to the last',
+      scenario: {
+        ...withReads(
+          // The broker restarts before it can deliver its very first event.
+          { nemesis: 'loss', options: { role: 'broker', share: 1 }, lasts: within(150, 150) },
+          { nemesis: 'kill', options: { role: 'broker' }, first: within(120, 140), lasts: within(10, 20) },
+          slowDisks(10),
+          crashLoop(200, { role: 'producer' }),
+          crashLoop(400, { role: 'broker' }),
+          crashLoop(60, { role: 'consumer' }),
+          crashLoop(150, { role: 'consumer', by: 'kill' }),
+        ),
+        rate: 70,
+        duration: seconds(3),
+        settle: seconds(1),
+        settings: { againMs: 15, poisonEvery: 3 },
+        workloadOptions: { readShare: 0.2, keys: 12 },
+      },
+    },
+    {
+      name: 'crashes-during-recovery',
+      about:
+        'producers and consumers on slow disks lose power, also while they sync the records that they recovered after a kill',
+      scenario: {
+        ...withReads(
+          slowDisks(40, { role: 'producer' }),
+          slowDisks(40, { role: 'consumer' }),
+          killThenPower('p1', 'c2'),
+          crashLoop(150, { target: 'p2' }),
+          crashLoop(150, { target: 'c1' }),
+        ),
+        concurrency: 10,
+        duration: seconds(3),
+        settle: seconds(1),
+        settings: { againMs: 30 },
+        workloadOptions: { readShare: 0.5, keys: 12 },
+      },
+    },
+    {
+      name: 'old-subscriptions',
+      about:
+        'a consumer loses its disk repeatedly while old messages arrive again, and the other loses it after the last event',
+      scenario: {
+        ...scenario(
+          { nemesis: 'redeliver', options: { share: 0.5, withinMs: 400 }, lasts: seconds(60) },
+          { ...wipe('c1'), first: within(500, 700), lasts: within(10, 30), gap: within(150, 300), times: 3 },
+          { ...wipe('c2'), first: within(1900, 1950), lasts: seconds(60) },
+        ),
+        rate: 60,
+        duration: seconds(2),
+        settle: seconds(1),
       },
     },
     {
@@ -116,7 +193,7 @@ const eventLoss = definePattern({
           often('partition', { shape: 'random' }),
           often('duplicate', { target: 'all' }),
         ),
-        duration: seconds(7),
+        duration: seconds(4),
       },
     },
   ],
