@@ -1,24 +1,11 @@
 import { expect, test } from 'vitest';
-import { historyOf, ok } from '../../../checkers/lib/history.fixture.ts';
 import { slowDisk } from '../parts/environment.fixture.ts';
 import { provePatterns } from '../testing/prove-patterns.ts';
-import { commits } from './checkers/commits.ts';
 import { reference } from './log.ts';
 import { log } from './patterns.ts';
 import { openLog } from './segments.ts';
 
 provePatterns(log, [1, 2, 3]);
-
-test('a consumer must start at the last commit or at a concurrent one', () => {
-  const done = [
-    ok('commit', null, { k0: 3 }, 0, 1),
-    ok('commit', null, { k0: 5 }, 2, 3),
-    ok('commit', null, { k0: 7 }, 4, 9),
-  ];
-  const verdictAt = (k0: number) =>
-    commits.check(historyOf({ operations: [...done, ok('assign', ['k0'], { k0 }, 5, 6)] })).valid;
-  expect([0, 3, 5, 7].map(verdictAt)).toEqual(['invalid', 'invalid', 'valid', 'valid']);
-});
 
 test('a retry is deduplicated after a restart even if its segment has been removed', () => {
   const { disk, sync } = slowDisk(undefined, { overwrites: true });

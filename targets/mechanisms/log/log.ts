@@ -17,6 +17,8 @@ export const reference = {
   pollRecords: 50,
   /** Minimum number of recent records to keep. Older segments are removed. 0 keeps everything. */
   retainRecords: 0,
+  /** For clients: the share of consumer requests before which a copy of an acknowledged message is sent again. */
+  lateCopyShare: 0,
   /** A record is acknowledged only after it is synced. */
   syncBeforeAck: true,
   /** A record's checksum is verified before it is served. */

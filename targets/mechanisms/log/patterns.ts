@@ -7,9 +7,12 @@ import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harne
 import type { Claim, FaultRule, Scenario } from '../../../harness/core/model/target.ts';
 import { kafkaClient } from '../../programs/kafka-client.ts';
 import { textKey } from '../../programs/keys.ts';
+import { crashLoop, slowDisks } from '../parts/restarts/crash-plans.ts';
 import { often, powerOnSlowDisk, usual, within } from '../parts/scenario.ts';
 import { commits } from './checkers/commits.ts';
 import { syncedWrites } from './checkers/needs.ts';
+import { polls } from './checkers/polls.ts';
+import { retention } from './checkers/retention.ts';
 import { idempotentProducer } from './client.ts';
 import { logNode, reference } from './log.ts';
 
@@ -30,20 +33,20 @@ const configurableRetention: Claim = {
 
 const availability = served({ medianMs: 20, recoveryMs: 400 });
 
+/** These hold under any load and any fault. */
+const guarantees = [crashes(), polls, commits, syncedWrites, retention];
+
 const scenario = (...faults: readonly FaultRule[]): Scenario => ({
   ...usual,
   workload: 'kafka',
   faults,
-  checkers: [crashes(), commits, syncedWrites, availability],
+  checkers: [...guarantees, availability],
 });
 /** Corrupts the only copy of the data, which a single-node log must tolerate. */
 const bitFlip = often('bit-flip', { unbounded: 'yes', bits: 3 });
 
-/** Truncates data that was already durable. */
-const cutShort = often('cut-short', { unbounded: 'yes', bytes: 200 });
-
-/** Omits the `commits` checker, because corruption can destroy the latest commits. */
-const damagedBy = (fault: FaultRule): Scenario => ({ ...scenario(fault), checkers: [crashes(), availability] });
+/** Truncates a segment that was already durable. */
+const cutShort = often('cut-short', { unbounded: 'yes', bytes: 200, file: '-\\d+$' });
 
 const corruption = definePattern({
   id: 'log/corruption',
@@ -73,14 +76,14 @@ const corruption = definePattern({
       about: 'a record is served without verifying its checksum',
       switches: { checksum: false },
       expect: ['phantom-read', 'inconsistent-offsets'],
-      scenario: damagedBy(bitFlip),
+      scenario: scenario(bitFlip),
     }),
     defineFlaw({
       name: 'gives-up-the-rest',
       about: 'recovery discards everything after the first corrupt record',
       switches: { readBehindDamage: false },
       expect: ['lost-write'],
-      scenario: damagedBy(bitFlip),
+      scenario: scenario(bitFlip),
     }),
     defineFlaw({
       name: 'gives-offsets-again',
@@ -89,7 +92,7 @@ const corruption = definePattern({
       expect: ['inconsistent-offsets', 'lost-write'],
       // Use one log with one segment, so that the truncation always affects the last segment.
       scenario: {
-        ...damagedBy(cutShort),
+        ...scenario(cutShort),
         settings: { segmentRecords: 1024 },
         workloadOptions: { keys: 1, writesPerKey: 1000 },
       },
@@ -134,7 +137,7 @@ const duplicates = definePattern({
         concurrency: 30,
         rate: 20,
         workloadOptions: { keys: 1, writesPerKey: 1000 },
-        checkers: [crashes(), commits, served({ despite: ['disk-slow'] })],
+        checkers: [...guarantees, served({ despite: ['disk-slow'] })],
       },
     },
     {
@@ -145,18 +148,22 @@ const duplicates = definePattern({
         concurrency: 30,
         rate: 40,
         workloadOptions: { keys: 1, writesPerKey: 1000 },
-        checkers: [crashes(), commits, syncedWrites],
+        checkers: guarantees,
       },
     },
     {
       name: 'dies-while-writing',
       about: 'producers retry while the log crashes between a write and its response, or its disk is slow or fails',
-      scenario: scenario(
-        often('crash-loop', { everyMs: 60 }),
-        often('crash-loop', { everyMs: 60, by: 'kill' }),
-        often('disk-slow', { byMs: 200 }),
-        often('disk-error'),
-      ),
+      scenario: {
+        ...scenario(
+          often('crash-loop', { everyMs: 60 }),
+          often('crash-loop', { everyMs: 60, by: 'kill' }),
+          often('disk-slow', { byMs: 200 }),
+          often('disk-error'),
+        ),
+        settings: { lateCopyShare: 0.3 },
+        workloadOptions: { readCommits: true },
+      },
     },
   ],
 });
@@ -169,7 +176,7 @@ const shortRetention: Scenario = {
   workloadOptions: { keys: 1, writesPerKey: 1000, retains: 30 },
 };
 
-const retention = definePattern({
+const expiry = definePattern({
   id: 'log/retention',
   title: 'Messages that expire unread',
   card: {
@@ -211,14 +218,39 @@ const retention = definePattern({
           nemesis: 'crash-loop',
           options: { everyMs: 30, downMs: 30, by: 'kill' },
           first: within(300, 400),
-          lasts: within(2000, 2500),
+          lasts: within(1200, 1500),
         }),
         concurrency: 20,
         rate: 300,
-        duration: seconds(3),
-        settings: { segmentRecords: 2, retainRecords: 2 },
+        duration: seconds(2),
+        settings: { segmentRecords: 2, retainRecords: 2, lateCopyShare: 0.5 },
         workloadOptions: { keys: 1, writesPerKey: 1000, retains: 1 },
-        checkers: [crashes()],
+        checkers: guarantees,
+      },
+    },
+    {
+      name: 'small-segments',
+      about: 'bursts of sends to three logs arrive while segments expire and the log crashes on a slow, failing disk',
+      scenario: {
+        ...scenario(
+          {
+            nemesis: 'lull',
+            options: { burst: 12 },
+            first: within(50, 100),
+            lasts: within(5, 10),
+            gap: within(60, 120),
+          },
+          slowDisks(8),
+          { nemesis: 'disk-error', first: within(300, 500), lasts: within(5, 10), gap: within(200, 400) },
+          crashLoop(150),
+          crashLoop(150, { file: 'producers' }),
+        ),
+        concurrency: 12,
+        rate: 150,
+        duration: seconds(2),
+        settings: { segmentRecords: 3, retainRecords: 4, pollRecords: 9, lateCopyShare: 0.8 },
+        workloadOptions: { keys: 3, writesPerKey: 1000, retains: 1 },
+        checkers: guarantees,
       },
     },
   ],
@@ -235,5 +267,5 @@ export const log = defineTarget({
   reference,
   node: logNode,
   clients: { kafka: idempotentProducer(kafkaClient, textKey) },
-  patterns: [corruption, duplicates, retention],
+  patterns: [corruption, duplicates, expiry],
 });
