@@ -6,8 +6,7 @@ import { amplification, amplificationOf } from '../../../checkers/traffic/amplif
 import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { Scenario, Signal } from '../../../harness/core/model/target.ts';
-import { askOnce, callClient, callCompletion } from '../parts/clients.ts';
-import { field } from '../parts/fields.ts';
+import { askOnce, callClient, callCompletion, callRequest } from '../parts/clients.ts';
 import { within } from '../parts/scenario.ts';
 import { above } from '../parts/signals.ts';
 import { answers } from './checkers/answers.ts';
@@ -158,7 +157,7 @@ export const retry = defineTarget({
   clients: {
     calls: callClient,
     'audited-calls': askOnce({
-      request: ({ input }) => ({ input, to: field(input, 'to') }),
+      request: callRequest,
       completion: callCompletion,
       patience: '20s',
     }),
