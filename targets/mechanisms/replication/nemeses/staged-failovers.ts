@@ -92,11 +92,11 @@ const stages: readonly ((stage: Stage) => Promise<void>)[] = [
   },
   async function isolatedReplica(stage) {
     const [replica, ...others] = stage.majority;
+    // Writes renew the replica's read lease, so that all of it is left.
+    await stage.burst(6);
     await stage.partition([replica as NodeId], [...stage.minority, ...others]);
-    for (let count = 0; count < 6; count++) {
-      await stage.burst(6);
-      await stage.wait(0.1);
-    }
+    await stage.wait(0.4);
+    for (let count = 0; count < 5; count++) await stage.burst();
   },
   async function retriedWrites(stage) {
     // Clients send a write again after two leases.
