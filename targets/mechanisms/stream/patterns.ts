@@ -167,6 +167,9 @@ const stateLoss = definePattern({
       scenario: {
         ...withReads(
           slowDisks(15),
+          // Longer than the poll interval, so that a fetch is repeated while its barrier is being synced.
+          slowDisks(60, { target: 'q1' }),
+          { nemesis: 'redeliver', options: { role: 'processor', withinMs: 300 }, lasts: seconds(60) },
           crashLoop(200, { role: 'source' }),
           crashLoop(250, { role: 'processor' }),
           crashLoop(100, { role: 'sink' }),
