@@ -1,5 +1,6 @@
 /** The sets of bugs, and how much of each the suite must find. */
 import type { BugSet } from './bug.ts';
+import { closedGaps } from './closed-gaps.ts';
 import { heldOut } from './held-out.ts';
 import { heldOut2 } from './held-out-2.ts';
 import { heldOut3 } from './held-out-3.ts';
@@ -23,6 +24,7 @@ export const sets: Readonly<Record<string, Goal>> = {
   published: { bugs: published, found: 0.9, perMechanism: true, searchesLonger: true },
   subtle: { bugs: subtle, found: 1, searchesLonger: true },
   'weak-spots': { bugs: weakSpots, found: 1 },
+  'closed-gaps': { bugs: closedGaps, found: 1, visible: 1 },
   practice: { bugs: practice, found: 0.95, visible: 0.8 },
   'held-out': { bugs: heldOut, found: 0.95, visible: 0.8 },
   'held-out-2': { bugs: heldOut2, found: 0.95, visible: 0.8 },

@@ -34,6 +34,7 @@ const seconds: Readonly<Record<string, number>> = {
   'crash/snapshot': 700,
   'crash/stream': 250,
 
+  'bugs/closed-gaps': 600,
   'bugs/practice': 300,
   'bugs/published': 450,
   'bugs/subtle': 450,

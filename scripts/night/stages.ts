@@ -83,7 +83,9 @@ function simulatorPieces(firstSeed: number): Piece[] {
     piece('bugs/weak-spots', [bench('published-bugs', '--set', 'weak-spots', '--seed', '1,101,201')], {
       schedule: 'always',
     }),
-    ...['practice', 'published', 'subtle'].map((set) => piece(`bugs/${set}`, [bench('published-bugs', '--set', set)])),
+    ...['closed-gaps', 'practice', 'published', 'subtle'].map((set) =>
+      piece(`bugs/${set}`, [bench('published-bugs', '--set', set)]),
+    ),
     // Each library finding, without pitchpole and with real timers. A script fails if the behaviour is gone.
     piece(
       'libraries',
