@@ -165,6 +165,14 @@ describe('every nemesis', () => {
   const fixed = variantRuns.filter(({ variant, target }) => variant === 'fixed' && target.kind !== 'library');
   const hosts = [...new Map(fixed.map((variant) => [variant.target.name, variant] as const)).values()];
 
+  /** A target's own nemesis may need the number of nodes that its controls have. */
+  const sizeFor = (nemesis: string, target: Target) => {
+    if (!target.nemeses?.some(({ name }) => name === nemesis)) return {};
+    const scenarios = target.patterns.flatMap(({ controls = [] }) => controls.map(({ scenario }) => scenario));
+    const nodes = scenarios.find(({ faults }) => faults.flatMap(nemesesOf).includes(nemesis))?.nodes;
+    return nodes === undefined ? {} : { nodes };
+  };
+
   // The target makes little difference, so each nemesis is tried on three, in rotation.
   const turns = Object.entries(nemeses).map(([name, { about }], turn) => ({ name, about, turn }));
   it.each(turns)('$name: injects and heals, with evidence for both', async ({ name, about, turn }) => {
@@ -178,7 +186,8 @@ describe('every nemesis', () => {
     for (let tried = 0; tried < hosts.length && targetsAffected < 3 && !isHopeless(); tried++) {
       const variant = hosts[(turn + tried) % hosts.length] as VariantRun;
       const before = injected;
-      const { result } = await runVariant(variant, 7, short(variant.flaw.scenario, [oneFault(name)]));
+      const scenario = { ...short(variant.flaw.scenario, [oneFault(name)]), ...sizeFor(name, variant.target) };
+      const { result } = await runVariant(variant, 7, scenario);
       skipped.push(...result.history.faults.flatMap((fault) => fault.skipped ?? []));
       for (const fault of result.history.faults.filter(({ skipped }) => skipped === undefined)) {
         injected++;
