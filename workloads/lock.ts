@@ -29,6 +29,8 @@ export interface LockOptions extends DistributionOptions, FinalReadOptions {
   readonly ttlMs?: number;
   /** The share of requests for a lease of 1 ms, or for one around a duration in the target's settings. Default: 0. */
   readonly boundaryShare?: number;
+  /** The share of operations that ignore the order of a critical section, such as a write after the release. Default: 0. */
+  readonly strayShare?: number;
   /** Maximum writes per critical section. Default: 3. */
   readonly writes?: number;
   /** The role of the nodes that hold locks. Default: `holder`. */
@@ -60,6 +62,7 @@ interface Sections {
   readonly ttlMs: number;
   readonly boundary: BoundaryDraw;
   readonly boundaryTtlsMs: readonly number[];
+  readonly strayShare: number;
   readonly writes: number;
   readonly holders: readonly NodeId[];
 }
@@ -79,6 +82,7 @@ function criticalSections(plan: WorkloadPlan): Generator {
     ttlMs: numberOption(plan.options, 'ttlMs', 600, 1),
     boundary: boundariesOf(plan, 0),
     boundaryTtlsMs: [1, ...windowsMsOf(plan).flatMap((ms) => [Math.max(1, ms - 1), ms, ms + 1, 3 * ms])],
+    strayShare: numberOption(plan.options, 'strayShare', 0),
     writes: numberOption(plan.options, 'writes', 3, 1),
     holders: nodesOf(plan, stringOption(plan.options, 'holder', 'holder')),
   };
@@ -98,6 +102,12 @@ function operationsOf(sections: Sections, inside: ReadonlyMap<number, Section>, 
         thread,
         next: operationsOf(sections, new Map(inside).set(thread, after), action === 'write' ? value + 1 : value),
       });
+      if (sections.strayShare > 0 && random.chance(sections.strayShare)) {
+        const action = random.pick(['acquire', 'write', 'release'] as const);
+        const key = keyName(drawKey(sections.skew, context, sections.keys).place);
+        const input = { acquire: sections.ttlMs, write: value, release: null }[action];
+        return invoke(action, input, section ?? { key, held: false, left: 1 });
+      }
       if (section?.held !== true) {
         const key = keyName(drawKey(sections.skew, context, sections.keys).place);
         const ttlMs = sections.boundary(() => sections.boundaryTtlsMs) ?? sections.ttlMs;

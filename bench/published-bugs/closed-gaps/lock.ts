@@ -22,4 +22,24 @@ export const lock: readonly Bug[] = [
     from: "completed.add(from, id);\n          metrics.add('lock_deadlocks_total');",
     to: "metrics.add('lock_deadlocks_total');",
   }),
+  oneEdit('cancel-keeps-lease', 'a request whose grant was lost blocks the lock until its lease expires', {
+    file: 'lock.ts',
+    from: "if (lease?.node === from && lease.id === id) end(key, 'released');",
+    to: '',
+  }),
+  oneEdit('only-short-cycles-detected', 'three clients that wait for each other stall until a lease expires', {
+    file: 'lock.ts',
+    from: '!seen.has(wanted)',
+    to: 'seen.size < 2',
+  }),
+  oneEdit('rejection-before-sync', 'a rejected write takes effect after the resource has lost power', {
+    file: 'resource.ts',
+    from: 'if (waiting === undefined) reject();\n        else waiting.push(reject);',
+    to: 'reject();',
+  }),
+  oneEdit('release-keeps-lease', 'a holder still writes for a client that has released the lock', {
+    file: 'holder.ts',
+    from: 'const lease = leaseOf(name);\n    leases.delete(name);',
+    to: 'const lease = leaseOf(name);',
+  }),
 ];

@@ -11,6 +11,11 @@ test('detects a write with the wrong token or after the lease has expired', () =
   expect([of(1, 100), of(2, 100), of(1, 700)]).toEqual(['valid', 'acted-without-lease', 'acted-without-lease']);
 });
 
+test('detects a write after the release', () => {
+  const operations = [acquired, ok('release', null, { token: 1 }, 20, 30), ok('write', null, { token: 1 }, 40, 50)];
+  expect(outcomeOf(underLease, { operations })).toBe('acted-without-lease');
+});
+
 test('counts a lease from the request if the grant is late, unless the holder was paused', () => {
   const operations = [ok('acquire', null, { token: 1, ttlMs: 500 }, 0, 400), ok('write', null, { token: 1 }, 700, 701)];
   expect(outcomeOf(underLease, { operations })).toBe('acted-without-lease');

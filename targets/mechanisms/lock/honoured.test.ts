@@ -1,6 +1,6 @@
 /** Each test pairs a failing history with a similar one that passes. */
 import { expect, it } from 'vitest';
-import { event, fail, fault, historyOf, names, note, ok } from '../../../checkers/lib/history.fixture.ts';
+import { event, fail, fault, historyOf, info, names, note, ok } from '../../../checkers/lib/history.fixture.ts';
 import { stallNote } from '../../../harness/core/model/types.ts';
 import { honoured } from './checkers/honoured.ts';
 
@@ -17,6 +17,20 @@ it('detects a rejected write under a valid lease, unless the lease is nearly ove
   expect(check({ events: [granted(5)], operations: refused(100), faults }).valid).toBe('valid');
 });
 
+it('detects a lease that is said to have ended too early under any fault, unless its holder restarted', () => {
+  const faults = [fault('kill', ['l1'], 20, 30)];
+  const refused = (at: number) => [ok('acquire', 600, lease, 0, 10), fail('release', null, at, at + 10, {}, 'run out')];
+  expect(names(check({ faults, operations: refused(500) }))).toEqual(['expired-early']);
+  expect(names(check({ faults, operations: refused(595) }))).toEqual([]);
+  expect(names(check({ faults, operations: refused(500), events: [event('n1', 'started', 100)] }))).toEqual([]);
+});
+
+it('detects a late write that gets no answer, unless a fault explains it', () => {
+  const operations = [ok('acquire', 600, lease, 0, 10), info('write', 7, 590, 2590)];
+  expect(names(check({ operations }))).toEqual(['unanswered']);
+  expect(names(check({ operations, faults: [fault('pause', ['r1'], 500, 3000)] }))).toEqual([]);
+});
+
 const acquired = (token: number, from: number, to: number) =>
   ok('acquire', 600, { token, ttlMs: 600, waitedMs: to - from - 2 }, from, to, { process: token });
 
@@ -26,6 +40,15 @@ it('detects a client that waits for a free lock, unless a fault can have lost a 
   expect(check({ operations: [acquired(1, 0, 5), acquired(2, 10, 700)] }).valid).toBe('valid');
   expect(check({ operations, faults: [fault('kill', ['h1'], 1, 2)] }).valid).toBe('valid');
   expect(check({ operations, events: [note('l1', stallNote, { ms: 140 }, 600)] }).valid).toBe('valid');
+});
+
+it('counts a lock as held for a lost grant, but only until the request is cancelled', () => {
+  const faults = [
+    { ...fault('partition', ['l1'], 0, 100), options: { between: ['holder', 'lock'], direction: 'replies' } },
+  ];
+  const grantedAt = (at: number) =>
+    names(check({ faults, operations: [info('acquire', 4000, 10, 2010), acquired(2, 1000, at)] }));
+  expect([grantedAt(2020), grantedAt(2900)]).toEqual([[], ['idle-lock']]);
 });
 
 it('tolerates waiting after a restart, but only for the maximum TTL', () => {

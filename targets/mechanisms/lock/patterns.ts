@@ -10,22 +10,14 @@ import { served } from '../../../checkers/availability/served.ts';
 import { overtaking } from '../../../checkers/coordination/overtaking.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
-import { within } from '../parts/scenario.ts';
 import { honoured } from './checkers/honoured.ts';
 import { leases } from './checkers/leases.ts';
 import { waiting } from './checkers/waiting.ts';
 import { lockClient } from './client.ts';
 import { lockNode } from './lock.ts';
-import {
-  jumps,
-  often,
-  pairs,
-  pauses,
-  quickRestarts,
-  redeliveries,
-  scenario,
-  singleFaults,
-} from './patterns/scenarios.ts';
+import { leaseControls } from './patterns/controls.ts';
+import { jumps, pairs, pauses, redeliveries, scenario } from './patterns/scenarios.ts';
+import { staleRequests } from './patterns/stale-requests.ts';
 import { reference, settingsOf } from './settings.ts';
 
 const doubleGrant = definePattern({
@@ -61,126 +53,7 @@ const doubleGrant = definePattern({
       inDocker: { duration: seconds(8) },
     }),
   ],
-  controls: [
-    {
-      name: 'quiet',
-      about: 'few clients, whose leases expire, so the lock must act on its own timers',
-      scenario: {
-        ...scenario,
-        concurrency: 4,
-        rate: 5,
-        duration: seconds(20),
-        workloadOptions: { keys: 2, ttlMs: 200 },
-        settings: { tokensAtATime: 3 },
-      },
-    },
-    {
-      name: 'many-locks',
-      about: 'most locks are free, and their requests must not get lost while the service reserves a token for another',
-      scenario: {
-        ...scenario,
-        concurrency: 24,
-        rate: 200,
-        duration: seconds(4),
-        workloadOptions: { keys: 60 },
-        settings: { tokensAtATime: 1 },
-      },
-    },
-    {
-      name: 'crowd',
-      about: 'more clients than the lock can serve; requests that timed out must not be granted',
-      scenario: {
-        ...scenario,
-        concurrency: 16,
-        rate: 80,
-        duration: seconds(6),
-        workloadOptions: { boundaryShare: 0.2 },
-        // Some requests time out while their grant is in flight.
-        faults: [
-          { nemesis: 'slow', options: { role: 'lock', meanMs: 15, jitterMs: 0 }, first: 0, lasts: seconds(6) },
-          redeliveries,
-        ],
-      },
-    },
-    {
-      name: 'opens-again',
-      about: 'a restarted lock grants again as soon as its earlier leases have expired',
-      scenario: {
-        ...scenario,
-        // Enough clients that some send a request after the restart, while the others wait for lost ones.
-        concurrency: 8,
-        workloadOptions: { keys: 8 },
-        duration: seconds(4),
-        faults: [{ nemesis: 'power', options: { role: 'lock' }, first: within(800, 1200), lasts: within(5, 20) }],
-      },
-    },
-    {
-      name: 'late-grants',
-      about: 'grants arrive after their lease has expired, and holders must not use them',
-      scenario: {
-        ...scenario,
-        concurrency: 6,
-        workloadOptions: { keys: 3 },
-        settings: { maximumTtlMs: 200 },
-        faults: [
-          {
-            nemesis: 'slow',
-            options: { target: 'all', meanMs: 200, jitterMs: 200 },
-            first: seconds(1),
-            lasts: seconds(2),
-          },
-        ],
-      },
-    },
-    {
-      name: 'said-twice',
-      about: 'every message is duplicated, and no request may be granted twice',
-      scenario: {
-        ...scenario,
-        faults: [
-          { nemesis: 'duplicate', options: { target: 'all', share: 1 }, first: within(100, 200), lasts: seconds(4) },
-        ],
-      },
-    },
-    {
-      name: 'forgets-nothing',
-      about: 'the lock and the resource restart within milliseconds, while holders pause and messages are delayed',
-      scenario: {
-        ...scenario,
-        concurrency: 6,
-        rate: 80,
-        duration: seconds(8),
-        settle: seconds(1),
-        faults: [quickRestarts],
-        varied: {
-          settings: { maximumTtlMs: [600, 150] },
-          workloadOptions: { keys: [1, 4], ttlMs: [600, 150, 1000], writes: [1, 3] },
-          concurrency: [6, 16],
-        },
-      },
-      inDocker: {
-        duration: seconds(12),
-        faults: [{ every: within(600, 1200), of: { mix: singleFaults.map((rule) => [1, rule] as const) } }],
-      },
-    },
-    {
-      name: 'all-faults',
-      about: 'kills, power failures, pauses, partitions and clock faults on the lock, the holders and the resource',
-      scenario: {
-        ...scenario,
-        concurrency: 6,
-        workloadOptions: { keys: 2, boundaryShare: 0.2 },
-        duration: seconds(7),
-        settle: seconds(1),
-        faults: singleFaults.map(often),
-      },
-      // In containers, injecting and healing a fault takes about a second, so faults run one at a time.
-      inDocker: {
-        duration: seconds(12),
-        faults: [{ every: within(600, 1200), of: { mix: singleFaults.map((rule) => [1, rule] as const) } }],
-      },
-    },
-  ],
+  controls: leaseControls,
 });
 
 const starvation = definePattern({
@@ -252,8 +125,20 @@ const deadlock = definePattern({
     {
       name: 'refused-twice',
       about: 'requests arrive again after they were refused, and must not be granted then',
-      scenario: { ...pairs, duration: seconds(3), faults: [redeliveries] },
+      scenario: { ...pairs, duration: seconds(3), faults: [redeliveries(3000, seconds(6))] },
       inDocker: { faults: [{ nemesis: 'duplicate', options: { target: 'all' }, first: 0, lasts: seconds(3) }] },
+    },
+    {
+      name: 'long-cycles',
+      about: 'three or more clients wait for each other in a cycle, which must be detected too',
+      scenario: {
+        ...pairs,
+        concurrency: 10,
+        rate: 200,
+        duration: seconds(2),
+        workloadOptions: { keys: 6 },
+        settings: { workMs: 0, workJitterMs: 5 },
+      },
     },
     {
       name: 'ordered',
@@ -286,5 +171,5 @@ export const lock = defineTarget({
     const tokens = role === 'holder' ? Object.values(holds ?? {}) : [];
     return tokens.length > 0 ? { term: Math.max(...tokens) } : undefined;
   },
-  patterns: [doubleGrant, starvation, deadlock],
+  patterns: [doubleGrant, starvation, deadlock, staleRequests],
 });

@@ -20,7 +20,7 @@ function expiryOf(history: History, acquire: Operation): Nanos {
   return start + milliseconds(outputOf(acquire, 'ttlMs')) + latency;
 }
 
-/** A holder uses the token that it was granted, and starts no operation after the lease has expired. */
+/** A holder uses the token that it was granted, and starts no operation after the lease has expired or was released. */
 export const underLease = breaches({
   name: 'under-lease',
   anomaly: 'acted-without-lease',
@@ -37,6 +37,7 @@ export const underLease = breaches({
         return [];
       }
       const lease = held.get(session);
+      if (action === 'release') held.delete(session);
       const isHeld = lease?.token === token && calledAt <= lease.until;
       const breach = `${node} performed \`${action}\` with token ${token} without holding that lease.`;
       return [{ at: calledAt, operations: [index], breach: isHeld ? undefined : breach }];

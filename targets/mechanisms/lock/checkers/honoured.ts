@@ -2,11 +2,13 @@
  * Checks that leases are honoured. Without faults:
  *
  * - a holder can write and release under its lease (`lease-not-honoured`);
+ * - every write and release is answered, even if its lease has expired (`unanswered`);
  * - reads succeed (`unread`);
  * - a free lock is granted to the client that has waited longest (`idle-lock`, `overtaken`).
  *
  * Under any fault:
  *
+ * - no client is told that its lease has ended before it can have (`expired-early`);
  * - an acknowledged release took effect (`not-released`);
  * - every value read comes from a write that did not fail (`invented-write`), and appears once (`doubled-write`).
  *
@@ -18,14 +20,18 @@ import { isDisturbed } from '../../../../harness/core/measure/phases.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
+import { durationOption } from '../../../../nemeses/options.ts';
 import { numberField } from '../../parts/fields.ts';
-import { harmlessNemeses, outputOf } from './client-view.ts';
+import { harmlessNemeses, hasLockLostData, outputOf, stalledWithin } from './client-view.ts';
 import { queueAnomalies } from './queueing.ts';
 
 const name = 'honoured';
 
 /** Allows for network and disk latency, and for a holder's work on a write. */
 const slackOf = (history: History): Nanos => milliseconds(300) + 2 * longestStall(history);
+
+/** The tolerated difference in clock rates. */
+const drift = 1e-3;
 
 /** The margin covers a restarted lock's grace period, and messages from that time that are still in flight. */
 const isFaultFree = (history: History, from: Nanos, to: Nanos): boolean =>
@@ -41,37 +47,63 @@ export const honoured: Checker = {
   },
 };
 
-interface Lease {
-  readonly from: Nanos;
-  /** The lease is valid until this time, less the slack. */
-  readonly until: Nanos;
+/** The operations other than `acquire` that did not succeed, each with the `acquire` of the client's last unreleased lease. */
+function* failuresOf({ operations }: History): Iterable<readonly [failed: Operation, acquire: Operation | undefined]> {
+  const held = new Map<string, Operation>();
+  for (const operation of operations.toSorted((a, b) => a.calledAt - b.calledAt)) {
+    const { action, completion, process, key } = operation;
+    const holder = `${process} ${key}`;
+    if (action !== 'acquire' && completion.type !== 'ok') yield [operation, held.get(holder)];
+    if (action === 'acquire' && completion.type === 'ok') held.set(holder, operation);
+    else if (action === 'acquire' || action === 'release') held.delete(holder);
+  }
 }
-
-/** Without faults, a grant arrives right after its lease starts, whatever waiting time the lock service reports. */
-const leaseOf = (acquire: Operation): Lease => {
-  const { calledAt, returnedAt = calledAt } = acquire;
-  return { from: calledAt, until: returnedAt + milliseconds(outputOf(acquire, 'ttlMs')) };
-};
 
 function* refusals(history: History): Iterable<Anomaly> {
   const slack = slackOf(history);
-  const held = new Map<string, Lease>();
-  for (const operation of history.operations.toSorted((a, b) => a.calledAt - b.calledAt)) {
-    const { action, completion, process, key, index, node, calledAt, returnedAt = history.endedAt } = operation;
-    const holder = `${process} ${key}`;
-    const lease = action === 'read' ? { from: calledAt, until: Number.POSITIVE_INFINITY } : held.get(holder);
-    if (action === 'acquire' && completion.type === 'ok') held.set(holder, leaseOf(operation));
-    else if (action === 'acquire' || action === 'release') held.delete(holder);
-    if (action === 'acquire' || completion.type === 'ok' || lease === undefined) continue;
-    if (calledAt + slack > lease.until || !isFaultFree(history, lease.from, returnedAt)) continue;
-    const why = action === 'read' ? 'long after the last fault' : 'under a valid lease and without any fault';
-    yield {
-      name: action === 'read' ? 'unread' : 'lease-not-honoured',
+  for (const [operation, acquire] of failuresOf(history)) {
+    const { action, completion, index, node, calledAt, returnedAt = history.endedAt } = operation;
+    if (completion.type === 'ok') continue;
+    const anomaly = (name: string, why: string): Anomaly => ({
+      name,
       because: `${node} failed to perform \`${action}\` (operation ${index}: ${completion.error}) ${why}.`,
       operations: [index],
       at: returnedAt,
-    };
+    });
+    if (action === 'read' && isFaultFree(history, calledAt, returnedAt))
+      yield anomaly('unread', 'long after the last fault');
+    if (acquire === undefined) continue;
+    // Without faults, a grant arrives right after its lease starts, whatever waiting time the lock service reports.
+    const expiry = (acquire.returnedAt ?? calledAt) + milliseconds(outputOf(acquire, 'ttlMs'));
+    if (calledAt + slack <= expiry && isFaultFree(history, acquire.calledAt, returnedAt))
+      yield anomaly('lease-not-honoured', 'under a valid lease and without any fault');
+    else if (completion.type === 'info' && isUnanswered(history, acquire.calledAt, operation))
+      yield anomaly('unanswered', 'although no fault can have lost the request or its reply');
+    else if (/run out|has been seen/.test(completion.error) && isLeaseIntact(history, acquire, returnedAt))
+      yield anomaly('expired-early', `before the lease of operation ${acquire.index} can have expired`);
   }
+}
+
+/** Whether the operation timed out, and no fault since `from` explains that. A disk that is only a little slow does not. */
+function isUnanswered(history: History, from: Nanos, { calledAt, returnedAt = calledAt }: Operation): boolean {
+  const faults = history.faults.filter(
+    ({ nemesis, options }) => nemesis !== 'disk-slow' || durationOption(options, 'byMs', 200) > milliseconds(10),
+  );
+  const waited = returnedAt - calledAt - stalledWithin(history, { from: calledAt, to: returnedAt });
+  return waited > milliseconds(1500) && isFaultFree({ ...history, faults }, from, returnedAt);
+}
+
+/** Whether the lease was certainly valid until `at`, and its holder still knew of it. */
+function isLeaseIntact(history: History, acquire: Operation, at: Nanos): boolean {
+  const { header, events } = history;
+  const { node, calledAt } = acquire;
+  const length = milliseconds(outputOf(acquire, 'waitedMs') + outputOf(acquire, 'ttlMs'));
+  return (
+    at < calledAt + length * (1 - drift) &&
+    header.variant.monotonicLeases !== false &&
+    !hasLockLostData(history) &&
+    !events.some((event) => event.kind === 'started' && event.node === node && event.at >= calledAt && event.at <= at)
+  );
 }
 
 function* releases({ operations, events }: History): Iterable<Anomaly> {

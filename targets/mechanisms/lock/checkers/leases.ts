@@ -8,19 +8,16 @@
 
 import { longestStall } from '../../../../checkers/lib/stalls.ts';
 import { formatDuration } from '../../../../harness/core/measure/format.ts';
-import type { History, Nanos, NodeEvent, NodeId, Operation } from '../../../../harness/core/model/types.ts';
+import type { History, Nanos, NodeEvent, Operation } from '../../../../harness/core/model/types.ts';
 import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
 import { numberField } from '../../parts/fields.ts';
-import { isLockService, leasesOf, outputOf } from './client-view.ts';
+import { hasLockLostData, hasLostData, isLockService, leasesOf, outputOf } from './client-view.ts';
 
 const name = 'leases';
 
 /** A busy host reports events late. */
 const toleranceOf = (history: History): Nanos =>
   history.header.world === 'sim' ? 1_000_000 + longestStall(history) : 200_000_000;
-
-/** After these faults, a lock service cannot know that it ran before. */
-const dataLossFaults = ['wipe', 'bit-flip', 'cut-short', 'disk-ignores-sync'];
 
 export const leases: Checker = {
   name,
@@ -33,6 +30,7 @@ export const leases: Checker = {
       ...wrongTtls(received, longest),
       ...tooSoon(history, received, longest),
       ...tokenRegressions(history, grants),
+      ...reusedTokens(history, received),
     ];
     const text = `${grants.length} leases of at most ${longest} ms`;
     return anomalies.length === 0
@@ -40,9 +38,6 @@ export const leases: Checker = {
       : invalid(name, anomalies.slice(0, 10), `${text}. ${anomalies[0]?.because}`);
   },
 };
-
-const hasLostData = ({ faults }: History, node: NodeId, before: Nanos): boolean =>
-  faults.some(({ nemesis, nodes, from }) => dataLossFaults.includes(nemesis) && nodes.includes(node) && from <= before);
 
 function* tokenRegressions(history: History, grants: readonly NodeEvent[]): Iterable<Anomaly> {
   let newest = 0;
@@ -53,6 +48,21 @@ function* tokenRegressions(history: History, grants: readonly NodeEvent[]): Iter
       yield { name: 'token-regression', because, operations: [], at };
     }
     newest = Math.max(newest, token);
+  }
+}
+
+/** Clients see this even if the two leases are of different keys. */
+function* reusedTokens(history: History, received: readonly Operation[]): Iterable<Anomaly> {
+  const firstWith = new Map<number, number>();
+  for (const operation of received) {
+    const { index, returnedAt: at = history.endedAt } = operation;
+    const token = outputOf(operation, 'token');
+    const first = firstWith.get(token);
+    if (first === undefined) firstWith.set(token, index);
+    else if (!hasLockLostData(history)) {
+      const because = `Token regression: operations ${first} and ${index} were both granted token ${token}.`;
+      yield { name: 'token-regression', because, operations: [first, index], at };
+    }
   }
 }
 

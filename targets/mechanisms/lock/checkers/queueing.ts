@@ -25,19 +25,38 @@ const rememberedRequests = 1000;
 export function* queueAnomalies(history: History): Iterable<Anomaly> {
   const leases = leasesOf(history);
   const requests = history.operations.filter(({ action }) => action === 'acquire');
+  const lost = requests.filter((request) => mayHaveLostGrant(history, request));
+  // The lock is held for such a request until the holder cancels it.
+  const unseen = lost.map((operation): Lease => {
+    const { calledAt, returnedAt = history.endedAt } = operation;
+    return { operation, from: calledAt, latestEnd: returnedAt };
+  });
+  const possible = [...leases, ...unseen].sort((a, b) => a.from - b.from);
   for (const request of requests) {
     const { key, completion, calledAt, returnedAt = history.endedAt } = request;
     if (completion.type === 'fail' && completion.error.includes('deadlock'))
       yield* falseDeadlock(history, request, leases);
-    if (completion.type === 'fail' || returnedAt - calledAt <= latency) continue;
+    if (completion.type === 'fail' || returnedAt - calledAt <= latency || lost.includes(request)) continue;
     const wait = waitOf(history, request);
     if (wait === undefined) continue;
-    const granted = leases.filter(({ operation }) => operation.key === key);
+    const isOfKey = ({ operation }: Lease): boolean => operation.key === key;
     const abandoned = requests.filter((other) => other.key === key && other.completion.type !== 'ok');
-    yield* idleLock(history, wait, granted, abandoned);
-    if (history.header.variant.fifo !== false) yield* overtaken(history, wait, granted);
+    yield* idleLock(history, wait, possible.filter(isOfKey), abandoned);
+    if (history.header.variant.fifo !== false) yield* overtaken(history, wait, leases.filter(isOfKey));
   }
 }
+
+const dropsOnlyReplies = ({ nemesis, options }: Fault): boolean =>
+  nemesis === 'partition' && options.direction === 'replies' && String(options.between) === 'holder,lock';
+
+const mayHaveLostGrant = (
+  history: History,
+  { completion, calledAt, returnedAt = history.endedAt }: Operation,
+): boolean =>
+  completion.type === 'info' &&
+  injectedFaults(history).some(
+    (fault) => dropsOnlyReplies(fault) && fault.from <= returnedAt && (fault.until ?? returnedAt) >= calledAt,
+  );
 
 interface Wait extends Interval {
   readonly request: Operation;
@@ -57,7 +76,7 @@ function waitOf(history: History, request: Operation): Wait | undefined {
     ({ from, until = endedAt }) => from <= to && until + aftermath >= startedAt,
   );
   const hasRestarted = lifecycle.length > 1;
-  if (!faults.every((fault) => keepsQueue(history, fault, hasRestarted))) return undefined;
+  if (!faults.every((fault) => dropsOnlyReplies(fault) || keepsQueue(history, fault, hasRestarted))) return undefined;
   const gracePeriod = hasRestarted ? milliseconds(numberField(header.facts ?? {}, 'maximumTtlMs', 0)) : 0;
   const delay = faults.reduce((sum, fault) => sum + 2 * delayOf(fault), 0);
   return { request, from: Math.max(calledAt, startedAt + gracePeriod), to, delay };

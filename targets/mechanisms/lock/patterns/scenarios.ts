@@ -2,6 +2,7 @@
 import { crashes } from '../../../../checkers/availability/crashes.ts';
 import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { FaultPlan, FaultRule, Scenario } from '../../../../harness/core/model/target.ts';
+import type { Nanos } from '../../../../harness/core/model/types.ts';
 import { within } from '../../parts/scenario.ts';
 import { underLease } from '../checkers/holders.ts';
 import { honoured } from '../checkers/honoured.ts';
@@ -39,12 +40,12 @@ export const jumps: FaultRule = {
 };
 
 /** Sends every request again later, when it has long been granted, refused or cancelled. */
-export const redeliveries: FaultRule = {
+export const redeliveries = (withinMs: number, lasts: Nanos): FaultRule => ({
   nemesis: 'redeliver',
-  options: { role: 'holder', share: 1, withinMs: 3000 },
+  options: { role: 'holder', share: 1, withinMs },
   first: 0,
-  lasts: seconds(6),
-};
+  lasts,
+});
 
 /** Repeats a fault at random intervals, so that faults sometimes overlap. */
 export const often = (rule: FaultRule): FaultRule => ({ ...rule, first: within(300, 2500), gap: within(800, 2500) });

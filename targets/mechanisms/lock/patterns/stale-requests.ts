@@ -1,0 +1,101 @@
+/** Requests that outlive their lease or their client. The faults are timed to the millisecond, so it needs the simulator. */
+import { definePattern, milliseconds, seconds } from '../../../../harness/core/model/define.ts';
+import type { FaultPlan, FaultRule } from '../../../../harness/core/model/target.ts';
+import { within } from '../../parts/scenario.ts';
+import { redeliveries, scenario } from './scenarios.ts';
+
+/** The lock service gets every request, but some of its replies are lost. */
+const lostReplies: FaultRule = {
+  nemesis: 'partition',
+  options: { between: ['holder', 'lock'], direction: 'replies' },
+  first: within(1000, 2000),
+  lasts: within(300, 700),
+  gap: within(2000, 4000),
+};
+
+/** Clients pause around the power failure, so that no newer token reaches the resource before the copies of old writes do. */
+const powerCutAt = (ms: number, pauseMs: number): FaultRule[] => [
+  { nemesis: 'lull', first: milliseconds(ms - 50), lasts: milliseconds(pauseMs) },
+  { nemesis: 'power', options: { role: 'resource' }, first: milliseconds(ms), lasts: within(2, 5) },
+];
+
+/** The resource loses power twice: first with its writes synced, then during a slow sync. */
+const powerCuts: FaultPlan = {
+  parallel: [
+    ...powerCutAt(400, 450),
+    {
+      nemesis: 'disk-slow',
+      options: { role: 'resource', byMs: 200 },
+      first: milliseconds(800),
+      lasts: milliseconds(220),
+    },
+    ...powerCutAt(1019, 900),
+  ],
+};
+
+export const staleRequests = definePattern({
+  id: 'lock/stale-requests',
+  title: 'Stale requests take effect',
+  card: {
+    section: 'Mechanism Specifications, M13: Lock (P13)',
+    symptoms: 'A lock is held for a client that has stopped waiting, or a write that was rejected appears in the data.',
+    causes: 'A cancellation does not free the lock, or a late copy of a request is treated as a new request.',
+    detection: 'Look for leases that expire unused, and compare the stored writes with the responses that clients got.',
+    prevention: 'Remember cancelled and completed requests, and reject a write only once the newer token is durable.',
+  },
+  worlds: ['sim'],
+  flaws: [],
+  controls: [
+    {
+      name: 'lost-grants',
+      about: 'grants are lost and leases outlast the request timeout, so only a cancellation frees the lock in time',
+      scenario: {
+        ...scenario,
+        concurrency: 6,
+        rate: 6,
+        duration: seconds(30),
+        observeEvery: seconds(2),
+        workloadOptions: { keys: 3, ttlMs: 4000, writes: 1 },
+        settings: { maximumTtlMs: 4000 },
+        faults: [lostReplies, redeliveries(6000, seconds(30))],
+      },
+    },
+    {
+      name: 'careless-clients',
+      about: 'clients act without a lease, ask for a lock that they hold, and work for longer than their lease lasts',
+      scenario: {
+        ...scenario,
+        concurrency: 8,
+        rate: 100,
+        duration: seconds(3),
+        workloadOptions: { keys: 2, ttlMs: 30, boundaryShare: 0.4, strayShare: 0.4 },
+        settings: { maximumTtlMs: 300, workMs: 0, workJitterMs: 100 },
+        faults: [
+          // Some stale writes then arrive while a newer one is being synced.
+          { nemesis: 'disk-slow', options: { role: 'resource', byMs: 10 }, lasts: seconds(3) },
+          {
+            nemesis: 'clock',
+            options: { role: 'holder', target: 'all', mode: 'strobe' },
+            first: seconds(1),
+            lasts: seconds(1),
+          },
+        ],
+      },
+    },
+    {
+      name: 'replayed-writes',
+      about: 'the resource loses power, and must not accept a copy of a write that it has already accepted or rejected',
+      scenario: {
+        ...scenario,
+        concurrency: 30,
+        rate: 600,
+        duration: seconds(2),
+        // Long enough for the lost writes to time out.
+        settle: seconds(1.5),
+        workloadOptions: { keys: 6, ttlMs: 20, boundaryShare: 0.1, writes: 1 },
+        settings: { maximumTtlMs: 300, workMs: 0, workJitterMs: 100 },
+        faults: [powerCuts, redeliveries(900, seconds(2))],
+      },
+    },
+  ],
+});
