@@ -134,8 +134,6 @@ const deadlock = definePattern({
       scenario: {
         ...pairs,
         concurrency: 10,
-        rate: 200,
-        duration: seconds(2),
         workloadOptions: { keys: 6 },
         settings: { workMs: 0, workJitterMs: 5 },
       },

@@ -24,7 +24,9 @@ export const isLockService = (node: NodeId): boolean => node.startsWith('l');
 
 /** The nemeses whose faults must not delay or lose any request. */
 export const harmlessNemeses = ({ header }: History): readonly string[] =>
-  header.variant.monotonicLeases === false ? ['lull', 'duplicate'] : ['lull', 'duplicate', 'clock'];
+  header.variant.monotonicLeases === false
+    ? ['lull', 'hot-key', 'duplicate']
+    : ['lull', 'hot-key', 'duplicate', 'clock'];
 
 export const outputOf = ({ completion }: Operation, name: 'token' | 'ttlMs' | 'waitedMs'): number =>
   completion.type === 'ok' ? numberField(completion.output, name, 0) : 0;

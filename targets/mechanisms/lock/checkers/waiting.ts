@@ -73,8 +73,9 @@ const isDown = ({ events }: History, node: NodeId, at: Nanos): boolean => {
 
 /** Whether one of the nodes was down, under a fault or recently started. A restarted lock grants nothing at first. */
 function isAffectedByFault(history: History, nodes: readonly NodeId[], from: Nanos, to: Nanos): boolean {
-  const { faults, events } = history;
+  const { header, faults, events } = history;
   const settled = from - 1_000_000_000;
+  const opened = Math.min(settled, from - numberField(header.facts ?? {}, 'maximumTtlMs', 0) * 1e6);
   return (
     nodes.some((node) => isDown(history, node, from)) ||
     faults.some(
@@ -84,7 +85,7 @@ function isAffectedByFault(history: History, nodes: readonly NodeId[], from: Nan
         (fault.until ?? to) >= settled &&
         fault.nodes.some((node) => nodes.includes(node)),
     ) ||
-    events.some(({ kind, node, at }) => kind === 'started' && nodes.includes(node) && at >= settled && at <= to)
+    events.some(({ kind, node, at }) => kind === 'started' && nodes.includes(node) && at >= opened && at <= to)
   );
 }
 

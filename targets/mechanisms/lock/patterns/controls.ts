@@ -1,8 +1,14 @@
 /** The controls of `lock/double-grant`, which test the lock's leases and its queue. */
 import { seconds } from '../../../../harness/core/model/define.ts';
-import type { Control } from '../../../../harness/core/model/target.ts';
+import type { Control, FaultRule } from '../../../../harness/core/model/target.ts';
 import { within } from '../../parts/scenario.ts';
 import { often, quickRestarts, redeliveries, scenario, singleFaults } from './scenarios.ts';
+
+/**
+ * The contention is a fault and not part of the load, so that the fault matrix leaves it out. If requests queue for longer than
+ * their holders stay up, no lease ever reaches a client, and the run tests nothing.
+ */
+const oneHotLock: FaultRule = { nemesis: 'hot-key', options: { share: 1 }, lasts: seconds(6) };
 
 export const leaseControls: readonly Control[] = [
   {
@@ -36,18 +42,18 @@ export const leaseControls: readonly Control[] = [
     about: 'more clients than the lock can serve; requests that timed out must not be granted',
     scenario: {
       ...scenario,
-      concurrency: 28,
+      concurrency: 16,
       rate: 80,
       duration: seconds(6),
-      // With a single lock, the requests of crashed holders could occupy it for a whole run.
-      workloadOptions: { keys: 2, boundaryShare: 0.2 },
-      // Some requests time out while their grant is in flight.
+      workloadOptions: { keys: 8, boundaryShare: 0.2 },
       faults: [
+        oneHotLock,
+        // Some requests time out while their grant is in flight.
         { nemesis: 'slow', options: { role: 'lock', meanMs: 15, jitterMs: 0 }, first: 0, lasts: seconds(6) },
         redeliveries(3000, seconds(6)),
       ],
     },
-    inDocker: { faults: [] },
+    inDocker: { faults: [oneHotLock] },
   },
   {
     name: 'opens-again',

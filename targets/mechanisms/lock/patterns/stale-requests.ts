@@ -29,7 +29,7 @@ const powerCuts: FaultPlan = {
       first: milliseconds(800),
       lasts: milliseconds(220),
     },
-    ...powerCutAt(1019, 900),
+    ...powerCutAt(1019, 2950),
   ],
 };
 
@@ -89,10 +89,9 @@ export const staleRequests = definePattern({
         ...scenario,
         concurrency: 30,
         rate: 600,
-        duration: seconds(2),
         // Long enough for the lost writes to time out.
-        settle: seconds(1.5),
-        workloadOptions: { keys: 6, ttlMs: 20, boundaryShare: 0.1, writes: 1 },
+        duration: seconds(4),
+        workloadOptions: { keys: 6, ttlMs: 20, boundaryShare: 0.15, writes: 1 },
         settings: { maximumTtlMs: 300, workMs: 0, workJitterMs: 100 },
         faults: [powerCuts, redeliveries(900, seconds(2))],
       },
