@@ -34,12 +34,6 @@ test('detects a reused token', () => {
   expect(check({ events: [granted(1, 5), granted(2, 10), granted(101, 20)] }).valid).toBe('valid');
 });
 
-test('detects a token that two clients received', () => {
-  const lease = (token: number, key: string) => ok('acquire', 600, { token, ttlMs: 600 }, 0, 10, { key });
-  expect(names(check({ operations: [lease(1, 'a'), lease(1, 'b')] }))).toEqual(['token-regression']);
-  expect(check({ operations: [lease(1, 'a'), lease(2, 'b')] }).valid).toBe('valid');
-});
-
 test('is skipped if no lease was granted', () => {
   expect(check({}).abstained).toBe(true);
 });

@@ -64,6 +64,3 @@ const dataLossFaults = ['wipe', 'bit-flip', 'cut-short', 'disk-ignores-sync'];
 
 export const hasLostData = ({ faults }: History, node: NodeId, before: Nanos): boolean =>
   faults.some(({ nemesis, nodes, from }) => dataLossFaults.includes(nemesis) && nodes.includes(node) && from <= before);
-
-export const hasLockLostData = (history: History): boolean =>
-  history.faults.some(({ nemesis, nodes }) => dataLossFaults.includes(nemesis) && nodes.some(isLockService));

@@ -22,16 +22,13 @@ import type { History, Nanos, Operation } from '../../../../harness/core/model/t
 import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
 import { durationOption } from '../../../../nemeses/options.ts';
 import { numberField } from '../../parts/fields.ts';
-import { harmlessNemeses, hasLockLostData, outputOf, stalledWithin } from './client-view.ts';
+import { harmlessNemeses, hasLostData, outputOf, stalledWithin } from './client-view.ts';
 import { queueAnomalies } from './queueing.ts';
 
 const name = 'honoured';
 
 /** Allows for network and disk latency, and for a holder's work on a write. */
 const slackOf = (history: History): Nanos => milliseconds(300) + 2 * longestStall(history);
-
-/** The tolerated difference in clock rates. */
-const drift = 1e-3;
 
 /** The margin covers a restarted lock's grace period, and messages from that time that are still in flight. */
 const isFaultFree = (history: History, from: Nanos, to: Nanos): boolean =>
@@ -47,23 +44,16 @@ export const honoured: Checker = {
   },
 };
 
-/** The operations other than `acquire` that did not succeed, each with the `acquire` of the client's last unreleased lease. */
-function* failuresOf({ operations }: History): Iterable<readonly [failed: Operation, acquire: Operation | undefined]> {
-  const held = new Map<string, Operation>();
-  for (const operation of operations.toSorted((a, b) => a.calledAt - b.calledAt)) {
-    const { action, completion, process, key } = operation;
-    const holder = `${process} ${key}`;
-    if (action !== 'acquire' && completion.type !== 'ok') yield [operation, held.get(holder)];
-    if (action === 'acquire' && completion.type === 'ok') held.set(holder, operation);
-    else if (action === 'acquire' || action === 'release') held.delete(holder);
-  }
-}
-
 function* refusals(history: History): Iterable<Anomaly> {
   const slack = slackOf(history);
-  for (const [operation, acquire] of failuresOf(history)) {
-    const { action, completion, index, node, calledAt, returnedAt = history.endedAt } = operation;
-    if (completion.type === 'ok') continue;
+  const held = new Map<string, Operation>();
+  for (const operation of history.operations.toSorted((a, b) => a.calledAt - b.calledAt)) {
+    const { action, completion, process, key, index, node, calledAt, returnedAt = history.endedAt } = operation;
+    const holder = `${process} ${key}`;
+    const acquire = held.get(holder);
+    if (action === 'acquire' && completion.type === 'ok') held.set(holder, operation);
+    else if (action === 'acquire' || action === 'release') held.delete(holder);
+    if (action === 'acquire' || completion.type === 'ok') continue;
     const anomaly = (name: string, why: string): Anomaly => ({
       name,
       because: `${node} failed to perform \`${action}\` (operation ${index}: ${completion.error}) ${why}.`,
@@ -93,15 +83,15 @@ function isUnanswered(history: History, from: Nanos, { calledAt, returnedAt = ca
   return waited > milliseconds(1500) && isFaultFree({ ...history, faults }, from, returnedAt);
 }
 
-/** Whether the lease was certainly valid until `at`, and its holder still knew of it. */
+/** Whether the lease was certainly valid until `at`, and its holder still knew of it. Clock rates may differ by 0.1%. */
 function isLeaseIntact(history: History, acquire: Operation, at: Nanos): boolean {
   const { header, events } = history;
   const { node, calledAt } = acquire;
   const length = milliseconds(outputOf(acquire, 'waitedMs') + outputOf(acquire, 'ttlMs'));
   return (
-    at < calledAt + length * (1 - drift) &&
+    at < calledAt + length * 0.999 &&
     header.variant.monotonicLeases !== false &&
-    !hasLockLostData(history) &&
+    !header.nodes.some((other) => hasLostData(history, other, at)) &&
     !events.some((event) => event.kind === 'started' && event.node === node && event.at >= calledAt && event.at <= at)
   );
 }

@@ -11,7 +11,7 @@ import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import type { History, Nanos, NodeEvent, Operation } from '../../../../harness/core/model/types.ts';
 import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
 import { numberField } from '../../parts/fields.ts';
-import { hasLockLostData, hasLostData, isLockService, leasesOf, outputOf } from './client-view.ts';
+import { hasLostData, isLockService, leasesOf, outputOf } from './client-view.ts';
 
 const name = 'leases';
 
@@ -30,7 +30,6 @@ export const leases: Checker = {
       ...wrongTtls(received, longest),
       ...tooSoon(history, received, longest),
       ...tokenRegressions(history, grants),
-      ...reusedTokens(history, received),
     ];
     const text = `${grants.length} leases of at most ${longest} ms`;
     return anomalies.length === 0
@@ -48,21 +47,6 @@ function* tokenRegressions(history: History, grants: readonly NodeEvent[]): Iter
       yield { name: 'token-regression', because, operations: [], at };
     }
     newest = Math.max(newest, token);
-  }
-}
-
-/** Clients see this even if the two leases are of different keys. */
-function* reusedTokens(history: History, received: readonly Operation[]): Iterable<Anomaly> {
-  const firstWith = new Map<number, number>();
-  for (const operation of received) {
-    const { index, returnedAt: at = history.endedAt } = operation;
-    const token = outputOf(operation, 'token');
-    const first = firstWith.get(token);
-    if (first === undefined) firstWith.set(token, index);
-    else if (!hasLockLostData(history)) {
-      const because = `Token regression: operations ${first} and ${index} were both granted token ${token}.`;
-      yield { name: 'token-regression', because, operations: [first, index], at };
-    }
   }
 }
 

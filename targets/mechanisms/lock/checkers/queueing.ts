@@ -25,12 +25,17 @@ const rememberedRequests = 1000;
 export function* queueAnomalies(history: History): Iterable<Anomaly> {
   const leases = leasesOf(history);
   const requests = history.operations.filter(({ action }) => action === 'acquire');
-  const lost = requests.filter((request) => mayHaveLostGrant(history, request));
-  // The lock is held for such a request until the holder cancels it.
-  const unseen = lost.map((operation): Lease => {
-    const { calledAt, returnedAt = history.endedAt } = operation;
-    return { operation, from: calledAt, latestEnd: returnedAt };
-  });
+  const cuts = injectedFaults(history).filter(dropsOnlyReplies);
+  // If its grant was lost, the lock is held for a request until the holder cancels it.
+  const lost = requests.filter(
+    ({ completion, calledAt, returnedAt: to = history.endedAt }) =>
+      completion.type === 'info' && cuts.some(({ from, until = to }) => from <= to && until >= calledAt),
+  );
+  const unseen = lost.map((operation) => ({
+    operation,
+    from: operation.calledAt,
+    latestEnd: operation.returnedAt ?? Infinity,
+  }));
   const possible = [...leases, ...unseen].sort((a, b) => a.from - b.from);
   for (const request of requests) {
     const { key, completion, calledAt, returnedAt = history.endedAt } = request;
@@ -48,15 +53,6 @@ export function* queueAnomalies(history: History): Iterable<Anomaly> {
 
 const dropsOnlyReplies = ({ nemesis, options }: Fault): boolean =>
   nemesis === 'partition' && options.direction === 'replies' && String(options.between) === 'holder,lock';
-
-const mayHaveLostGrant = (
-  history: History,
-  { completion, calledAt, returnedAt = history.endedAt }: Operation,
-): boolean =>
-  completion.type === 'info' &&
-  injectedFaults(history).some(
-    (fault) => dropsOnlyReplies(fault) && fault.from <= returnedAt && (fault.until ?? returnedAt) >= calledAt,
-  );
 
 interface Wait extends Interval {
   readonly request: Operation;

@@ -1,5 +1,6 @@
 /** The loads and faults that the lock's patterns share. */
 import { crashes } from '../../../../checkers/availability/crashes.ts';
+import { fault } from '../../../../harness/core/faults/fault-plan.ts';
 import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { FaultPlan, FaultRule, Scenario } from '../../../../harness/core/model/target.ts';
 import type { Nanos } from '../../../../harness/core/model/types.ts';
@@ -40,12 +41,8 @@ export const jumps: FaultRule = {
 };
 
 /** Sends every request again later, when it has long been granted, refused or cancelled. */
-export const redeliveries = (withinMs: number, lasts: Nanos): FaultRule => ({
-  nemesis: 'redeliver',
-  options: { role: 'holder', share: 1, withinMs },
-  first: 0,
-  lasts,
-});
+export const redeliveries = (withinMs: number, lasts: Nanos): FaultRule =>
+  fault('redeliver', lasts, { role: 'holder', share: 1, withinMs });
 
 /** Repeats a fault at random intervals, so that faults sometimes overlap. */
 export const often = (rule: FaultRule): FaultRule => ({ ...rule, first: within(300, 2500), gap: within(800, 2500) });

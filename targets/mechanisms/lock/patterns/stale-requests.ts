@@ -1,17 +1,12 @@
 /** Requests that outlive their lease or their client. The faults are timed to the millisecond, so it needs the simulator. */
+import { fault } from '../../../../harness/core/faults/fault-plan.ts';
 import { definePattern, milliseconds, seconds } from '../../../../harness/core/model/define.ts';
-import type { FaultPlan, FaultRule } from '../../../../harness/core/model/target.ts';
+import type { FaultRule } from '../../../../harness/core/model/target.ts';
 import { within } from '../../parts/scenario.ts';
 import { redeliveries, scenario } from './scenarios.ts';
 
 /** The lock service gets every request, but some of its replies are lost. */
-const lostReplies: FaultRule = {
-  nemesis: 'partition',
-  options: { between: ['holder', 'lock'], direction: 'replies' },
-  first: within(1000, 2000),
-  lasts: within(300, 700),
-  gap: within(2000, 4000),
-};
+const lostReplies = fault('partition', within(300, 700), { between: ['holder', 'lock'], direction: 'replies' });
 
 /** Clients pause around the power failure, so that no newer token reaches the resource before the copies of old writes do. */
 const powerCutAt = (ms: number, pauseMs: number): FaultRule[] => [
@@ -19,18 +14,10 @@ const powerCutAt = (ms: number, pauseMs: number): FaultRule[] => [
   { nemesis: 'power', options: { role: 'resource' }, first: milliseconds(ms), lasts: within(2, 5) },
 ];
 
-/** The resource loses power twice: first with its writes synced, then during a slow sync. */
-const powerCuts: FaultPlan = {
-  parallel: [
-    ...powerCutAt(400, 450),
-    {
-      nemesis: 'disk-slow',
-      options: { role: 'resource', byMs: 200 },
-      first: milliseconds(800),
-      lasts: milliseconds(220),
-    },
-    ...powerCutAt(1019, 2950),
-  ],
+/** Ends with the second power failure. */
+const slowSync = {
+  ...fault('disk-slow', milliseconds(220), { role: 'resource', byMs: 200 }),
+  first: milliseconds(800),
 };
 
 export const staleRequests = definePattern({
@@ -57,7 +44,10 @@ export const staleRequests = definePattern({
         observeEvery: seconds(2),
         workloadOptions: { keys: 3, ttlMs: 4000, writes: 1 },
         settings: { maximumTtlMs: 4000 },
-        faults: [lostReplies, redeliveries(6000, seconds(30))],
+        faults: [
+          { ...lostReplies, first: within(1000, 2000), gap: within(2000, 4000) },
+          redeliveries(6000, seconds(30)),
+        ],
       },
     },
     {
@@ -73,12 +63,7 @@ export const staleRequests = definePattern({
         faults: [
           // Some stale writes then arrive while a newer one is being synced.
           { nemesis: 'disk-slow', options: { role: 'resource', byMs: 10 }, lasts: seconds(3) },
-          {
-            nemesis: 'clock',
-            options: { role: 'holder', target: 'all', mode: 'strobe' },
-            first: seconds(1),
-            lasts: seconds(1),
-          },
+          { ...fault('clock', seconds(1), { role: 'holder', target: 'all', mode: 'strobe' }), first: seconds(1) },
         ],
       },
     },
@@ -93,7 +78,7 @@ export const staleRequests = definePattern({
         duration: seconds(4),
         workloadOptions: { keys: 6, ttlMs: 20, boundaryShare: 0.15, writes: 1 },
         settings: { maximumTtlMs: 300, workMs: 0, workJitterMs: 100 },
-        faults: [powerCuts, redeliveries(900, seconds(2))],
+        faults: [...powerCutAt(400, 450), slowSync, ...powerCutAt(1019, 2950), redeliveries(900, seconds(2))],
       },
     },
   ],
