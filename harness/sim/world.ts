@@ -158,7 +158,7 @@ function createMessaging(options: WorldOptions & SimOptions, shared: SharedParts
   };
   const networkOptions = { ...networkDefaults, ...options.network };
   const network = createNetwork(nodes.length, scheduler, random.split('network'), networkOptions, { arrive, lose });
-  const redelivery = createRedelivery(scheduler, random.split('redelivery'), (packet) =>
+  const redelivery = createRedelivery(scheduler, random.split('redelivery'), network, (packet) =>
     network.send({ ...packet, id: packets++, incarnation: (hostsByIndex[packet.to] as Host).incarnation() }),
   );
   const send = (from: number, to: NodeId, body: Json): void => {

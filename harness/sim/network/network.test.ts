@@ -184,3 +184,16 @@ it('a held link delivers nothing until every hold is released, and then everythi
   expect(bench.arrived.length).toBe(6);
   expect(bench.lost).toEqual([]);
 });
+
+describe('a flooded link', () => {
+  it('duplicates no packets until the flood has ended', () => {
+    const bench = create({ duplication: 1 });
+    for (let packet = 0; packet < 2000; packet++) bench.send(0, 1);
+    expect([bench.network.isFlooded(0, 1), bench.network.isFlooded(1, 0)]).toEqual([true, false]);
+    bench.settle();
+    expect(bench.arrived).toHaveLength(2500);
+    bench.scheduler.at(bench.scheduler.now + 100 * ms, () => bench.send(0, 1), undefined);
+    bench.settle();
+    expect(bench.arrived).toHaveLength(2502);
+  });
+});

@@ -12,6 +12,7 @@ import type { Scheduler } from '../scheduler.ts';
 import { seal } from '../seal.ts';
 import { createDelay } from './delay.ts';
 import { type ActiveDisturbance, fateOf, type Payload } from './disturbances.ts';
+import { createFloodDetector } from './flood.ts';
 
 /** What the network needs to know of a packet. Nodes are identified by their position in the cluster's node list. */
 export interface Envelope extends Payload {
@@ -46,6 +47,8 @@ export interface SimNetwork<P extends Envelope = Packet> {
   reset(node: number, peers?: readonly number[]): number;
   /** The number of packets that were sent on the link, including lost ones. */
   sent(from: number, to: number): number;
+  /** Whether the link carries so many packets that faults must not add copies. See `flood.ts`. */
+  isFlooded(from: number, to: number): boolean;
   /** Disturbances on the same sender are cumulative. */
   disturb(from: number, by: ActiveDisturbance): void;
   undisturb(from: number, by: ActiveDisturbance): void;
@@ -80,6 +83,7 @@ export function createNetwork<P extends Envelope = Packet>(
   const sentCounts = new Uint32Array(count * count);
   const resetAt = new Float64Array(count * count).fill(-1);
   const latest = reordering ? undefined : new Float64Array(count * count);
+  const floods = createFloodDetector(count * count, scheduler);
 
   const arrive = (packet: P): void => {
     const link = packet.from * count + packet.to;
@@ -118,6 +122,7 @@ export function createNetwork<P extends Envelope = Packet>(
       }
       const link = packet.from * count + packet.to;
       sentCounts[link] = (sentCounts[link] as number) + 1;
+      floods.count(link);
       if (loss > 0 && random.unit() < loss) {
         events.lose(packet, 'loss');
         return;
@@ -130,11 +135,12 @@ export function createNetwork<P extends Envelope = Packet>(
         const sent = body === undefined ? packet : { ...packet, body, checksum: seal(body) };
         // A reordering fault also applies to links that normally preserve order.
         const overtakes = disturbed.some(({ disturbance }) => disturbance.kind === 'reordering');
-        for (const extra of delays) transmit(sent, link, extra, overtakes);
+        for (const extra of floods.isFlooded(link) ? delays.slice(0, 1) : delays)
+          transmit(sent, link, extra, overtakes);
         return;
       }
       transmit(packet, link, 0);
-      if (duplication > 0 && random.unit() < duplication) transmit(packet, link, 0);
+      if (duplication > 0 && random.unit() < duplication && !floods.isFlooded(link)) transmit(packet, link, 0);
     },
     clientDelay: (node) => draw(medians[count * count + node] as number),
     cut(from, to) {
@@ -157,6 +163,7 @@ export function createNetwork<P extends Envelope = Packet>(
     },
     isHeld: (from, to) => (holds[from * count + to] as number) > 0,
     sent: (from, to) => sentCounts[from * count + to] as number,
+    isFlooded: (from, to) => floods.isFlooded(from * count + to),
     reset(node, peers) {
       let lost = 0;
       for (let other = 0; other < count; other++) {

@@ -7,7 +7,7 @@ import { formatDuration, percent } from '../../core/measure/format.ts';
 import type { Random } from '../../core/util/random.ts';
 import type { Injector } from '../injector.ts';
 import type { Scheduler } from '../scheduler.ts';
-import type { Packet } from './network.ts';
+import type { Packet, SimNetwork } from './network.ts';
 
 export interface Redelivery {
   /** Call this for every packet that a node sends. */
@@ -23,17 +23,23 @@ interface ActiveRedelivery extends Pick<FaultOf<'redelivery'>, 'share' | 'within
 }
 
 /** @param resend sends a copy to the receiver's current process */
-export function createRedelivery(scheduler: Scheduler, random: Random, resend: (packet: Packet) => void): Redelivery {
+export function createRedelivery(
+  scheduler: Scheduler,
+  random: Random,
+  network: Pick<SimNetwork, 'isFlooded'>,
+  resend: (packet: Packet) => void,
+): Redelivery {
   const active = new Set<ActiveRedelivery>();
   const deliver = ({ fault, packet }: { readonly fault: ActiveRedelivery; readonly packet: Packet }): void => {
     // A healed fault must have no further effect.
     if (!active.has(fault)) return;
+    if (network.isFlooded(packet.from, packet.to)) return;
     fault.copies++;
     resend(packet);
   };
   return {
     see(packet) {
-      if (active.size === 0 || packet.from === packet.to) return;
+      if (active.size === 0 || packet.from === packet.to || network.isFlooded(packet.from, packet.to)) return;
       for (const fault of active) {
         if (!fault.senders.includes(packet.from) || !random.chance(fault.share)) continue;
         scheduler.at(scheduler.now + Math.ceil(random.unit() * fault.within), deliver, { fault, packet });
