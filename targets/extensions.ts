@@ -20,6 +20,7 @@ import { expelMajority } from './mechanisms/consensus/nemeses/expel-majority.ts'
 import { figureEight } from './mechanisms/consensus/nemeses/figure-eight.ts';
 import { isolateAndRestart } from './mechanisms/consensus/nemeses/isolate-and-restart.ts';
 import { raftRaces } from './mechanisms/consensus/nemeses/raft-races.ts';
+import { replaceMembers } from './mechanisms/consensus/nemeses/replace-members.ts';
 import { aggregate } from './mechanisms/fan-out/checkers/aggregate.ts';
 import { patience } from './mechanisms/fan-out/checkers/patience.ts';
 import { queries } from './mechanisms/fan-out/workloads/queries.ts';
@@ -55,7 +56,10 @@ import { readsAtStandby } from './systems/postgres/workloads.ts';
 import { bursts } from './systems/resilience4j/workloads.ts';
 
 export const extensions = [
-  { name: 'consensus', nemeses: [isolateAndRestart, figureEight, deposeAndRestart, expelMajority, raftRaces] },
+  {
+    name: 'consensus',
+    nemeses: [isolateAndRestart, figureEight, deposeAndRestart, expelMajority, raftRaces, replaceMembers],
+  },
   { name: 'replication', nemeses: [stagedFailovers] },
   { name: 'retry', workloads: [auditedCalls], checkers: { effects, answers, backoff, 'retry-limits': retryLimits } },
   { name: 'circuit-breaker', workloads: [scriptedCalls] },

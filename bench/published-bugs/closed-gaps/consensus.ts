@@ -17,6 +17,16 @@ export const consensus: readonly Bug[] = [
     from: 'leadership === undefined || message.term < replica.term',
     to: 'leadership === undefined',
   }),
+  oneEdit('learners-never-expire', 'a spare that is down blocks all later membership changes', {
+    file: 'leader.ts',
+    from: '  expireLearners(replica, leadership);\n',
+    to: '',
+  }),
+  oneEdit('session-keeps-first-result', "a retried cas gets the result of the session's first update", {
+    file: 'state-machine.ts',
+    from: 'known.value = value;',
+    to: '',
+  }),
   oneEdit('lease-counted-from-reply', 'a late reply renews the lease of a replaced leader, which serves stale reads', {
     file: 'lease.ts',
     from: 'lease.until = first.at +',

@@ -12,6 +12,7 @@ import { figureEight } from './nemeses/figure-eight.ts';
 import { isolateAndRestart } from './nemeses/isolate-and-restart.ts';
 import { consensusMembership } from './nemeses/membership.ts';
 import { raftRaces } from './nemeses/raft-races.ts';
+import { replaceMembers } from './nemeses/replace-members.ts';
 import { electionStormPattern } from './patterns/election-storm.ts';
 import { logCompactionPattern } from './patterns/log-compaction.ts';
 import { overloadPattern } from './patterns/overload.ts';
@@ -43,7 +44,7 @@ export const consensus = defineTarget({
   invariants: consensusInvariants,
   marks: requiredMarks,
   facts: (variant) => ({ electionTimeoutMs: variant.electionTimeoutMs ?? reference.electionTimeoutMs }),
-  nemeses: [isolateAndRestart, figureEight, deposeAndRestart, expelMajority, raftRaces],
+  nemeses: [isolateAndRestart, figureEight, deposeAndRestart, expelMajority, raftRaces, replaceMembers],
   patterns: [
     splitBrainPattern,
     electionStormPattern,

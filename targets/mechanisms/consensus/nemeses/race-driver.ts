@@ -1,4 +1,4 @@
-/** The steps that the schedules of `raft-races` are made of. Durations are in election timeouts. */
+/** The steps that `raft-races` and `replace-members` are made of. Durations are in election timeouts. */
 import type { ActiveFault, Administration, FaultContext, FaultSpec } from '../../../../harness/core/faults/cluster.ts';
 import type { Herd } from '../../../../harness/core/faults/load.ts';
 import type { Nanos, NodeId } from '../../../../harness/core/model/types.ts';
@@ -21,13 +21,17 @@ export interface RaceDriver {
   refuseClients(node: NodeId): Promise<ActiveFault>;
   /** Asks the leader to transfer leadership to its most up-to-date follower. */
   handOver(leader: NodeId): Promise<ActiveFault>;
-  /** Removes a member until the race ends. Returns whether the cluster confirmed it in time. */
-  remove(node: NodeId): Promise<boolean>;
+  /** Adds or removes a member until the race ends. Returns whether the cluster confirmed it in time. */
+  move(node: NodeId, move: 'join' | 'leave', within?: number): Promise<boolean>;
   /** Lets this many clients send one request each, and waits for `duration`. */
   requests(count: number, duration: number): Promise<void>;
   sleep(duration: number): Promise<void>;
   /** Returns the first of the nodes whose state matches, or undefined if none does in time. */
-  until(nodes: readonly NodeId[], matches: (state: ReplicaState) => boolean): Promise<NodeId | undefined>;
+  until(
+    nodes: readonly NodeId[],
+    matches: (state: ReplicaState) => boolean,
+    within?: number,
+  ): Promise<NodeId | undefined>;
   healAll(): Promise<void>;
 }
 
@@ -40,10 +44,11 @@ const patience = 5;
 /** More than a node accepts. */
 const connections = 300;
 
-export function createRaceDriver(context: FaultContext, herd: Herd, electionTimeout: Nanos): RaceDriver {
+/** @param herd the waiting clients. Without it, clients send requests at the scenario's rate. */
+export function createRaceDriver(context: FaultContext, electionTimeout: Nanos, herd?: Herd): RaceDriver {
   const { cluster, random } = context;
   const active: ActiveFault[] = [];
-  const removals: ActiveFault[] = [];
+  const moves: ActiveFault[] = [];
   const inject = async (spec: FaultSpec): Promise<ActiveFault> => {
     const fault = await context.inflict(cluster.inject(spec));
     active.push(fault);
@@ -64,20 +69,20 @@ export function createRaceDriver(context: FaultContext, herd: Herd, electionTime
     },
     refuseClients: (node) => inject({ kind: 'connections', nodes: [node], count: connections }),
     handOver: (node) => inject({ kind: 'control', node, command: { handOver: true }, undo: {} }),
-    async remove(node) {
-      const limit = cluster.now() + patience * electionTimeout;
+    async move(node, move, within = patience) {
+      const limit = cluster.now() + within * electionTimeout;
       const isOver = (): boolean => context.over() || cluster.now() > limit;
-      const moved = await (cluster.administration as Administration).move(node, 'leave', isOver);
-      removals.push(moved);
+      const moved = await (cluster.administration as Administration).move(node, move, isOver);
+      moves.push(moved);
       return moved.evidence.took;
     },
     async requests(count, duration) {
-      if (!context.over()) await herd.go(count);
+      if (!context.over()) await herd?.go(count);
       await driver.sleep(duration);
     },
     sleep: (duration) => cluster.sleep(context.over() ? 0 : duration * electionTimeout),
-    async until(nodes, matches) {
-      const limit = cluster.now() + patience * electionTimeout;
+    async until(nodes, matches, within = patience) {
+      const limit = cluster.now() + within * electionTimeout;
       while (!context.over() && cluster.now() < limit) {
         for (const node of nodes) {
           const state = (await cluster.inspect(node))?.state as ReplicaState | undefined;
@@ -90,8 +95,8 @@ export function createRaceDriver(context: FaultContext, herd: Herd, electionTime
     async healAll() {
       for (const fault of active.splice(0)) await fault.heal();
       // Nodes can rejoin only once the network is healed.
-      for (const removal of removals.splice(0)) {
-        const { took, how } = await removal.heal();
+      for (const moved of moves.splice(0).reverse()) {
+        const { took, how } = await moved.heal();
         if (!took) throw new Error(how);
       }
     },

@@ -71,6 +71,7 @@ const lateReplies: Race = async (driver, leader, follower, other) => {
 
 /** The leader's lease depends on one follower, which restarts just before the other follower asks for its vote. */
 const restartUnderLease: Race = async (driver, leader, follower, other) => {
+  if ((await driver.until([leader], ({ leased }) => leased, commitTime)) === undefined) return;
   await driver.separate(leader, other);
   await driver.sleep(0.9);
   await driver.separate(leader, follower);
@@ -112,28 +113,62 @@ const staleEntries: Race = async (driver, leader, first, second) => {
   if (await transfer(driver, successor, leader, third)) await driver.requests(3, commitTime);
 };
 
+/** A follower loses power as soon as it has caught up, perhaps from a snapshot. Then it has the only copy of new writes. */
+const powerAfterCatchUp: Race = async (driver, leader, follower, lagging) => {
+  const entries = await driver.drop(leader, lagging);
+  await driver.requests(10, 2 * commitTime);
+  await entries.heal();
+  let stalledAt: number | undefined;
+  await driver.until([lagging], ({ commit }) => {
+    stalledAt ??= commit;
+    return commit > stalledAt;
+  });
+  await driver.reboot(lagging);
+  await driver.drop(leader, follower);
+  await driver.requests(3, 2 * commitTime);
+  await driver.powerOff(leader);
+  await driver.reboot(lagging);
+  if ((await driver.until([follower, lagging], leads)) !== undefined) await driver.requests(3, 0.5);
+};
+
 /** The cluster shrinks to two members or one. The others could form a majority of the old membership. */
 const shrink: Race = async (driver, leader, follower, unaware) => {
   await driver.separate(leader, unaware);
-  for (const node of driver.random.pick([[unaware], [unaware, follower]])) if (!(await driver.remove(node))) return;
+  for (const node of driver.random.pick([[unaware], [unaware, follower]]))
+    if (!(await driver.move(node, 'leave'))) return;
   await driver.separate(leader, follower);
   await driver.reboot(follower);
   await driver.sleep(2.5);
   await writeAndRead(driver);
 };
 
-/** Races are listed twice if their outcome depends most on chance. */
+/** The leader removes itself from a cluster of two and gets the replies late. The other member is a majority without it. */
+const leaderLeaves: Race = async (driver, leader, follower, other) => {
+  if (!(await driver.move(other, 'leave'))) return;
+  const replies = await driver.hold(follower, leader);
+  await driver.sleep(0.3);
+  await driver.move(leader, 'leave', commitTime);
+  await driver.drop(leader, follower);
+  await readFromReplacedLeader(driver, leader, [follower], replies);
+};
+
+/** Races are repeated if their outcome depends most on chance. */
 export const races: readonly Race[] = [
+  twoCandidates,
   twoCandidates,
   powerAfterCommit,
   powerAfterCommit,
+  powerAfterCatchUp,
   lateReplies,
+  lateReplies,
+  restartUnderLease,
   restartUnderLease,
   restartUnderLease,
   repliesOfEarlierTerm,
   longerLog,
   staleEntries,
   shrink,
+  leaderLeaves,
 ];
 
 /** Clients are spread over all nodes, so if there are two leaders, one of them misses a write of the other. */

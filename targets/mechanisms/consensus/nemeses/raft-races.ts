@@ -3,10 +3,10 @@
  * at the moments when a broken rule loses a write or returns stale data, so a short history is enough to show it.
  *
  * - Two candidates ask for the same vote, and the voter loses power in between.
- * - The leader and its only up-to-date follower lose power right after a commit.
+ * - The leader and its only up-to-date follower lose power right after a commit, or after a snapshot is installed.
  * - A replaced leader gets reads, and late acknowledgements from its last term or an earlier one.
  * - A former leader with uncommitted entries rejoins, or runs for election again.
- * - The cluster shrinks while a member is cut off.
+ * - The cluster shrinks while a member is cut off, or a leader is replaced before it learns that its own removal is committed.
  *
  * Options:
  * - `electionTimeoutMs`: the replicas' election timeout, which all delays are scaled to. Default: 300.
@@ -37,7 +37,7 @@ export const raftRaces = defineNemesis({
     await inflict(cluster.inject({ kind: 'disk-slow', nodes, by: Math.round(syncTime * timeout) }));
     const herd = await load.gather(load.clients, timeout);
     await inflict(Promise.resolve(herd));
-    return awaitOnHeal(runRaces(context, createRaceDriver(context, herd, timeout)));
+    return awaitOnHeal(runRaces(context, createRaceDriver(context, timeout, herd)));
   },
 });
 

@@ -80,6 +80,29 @@ export const availabilityControls: readonly Control[] = [
     inDocker: { ...commonInDocker, settings: dockerTimeouts, faults: outages },
   },
   {
+    name: 'replaced-members',
+    about: 'a failed member is replaced, then leaders retire until one node is left; the cluster must keep committing',
+    scenario: {
+      ...common,
+      workload: 'append',
+      concurrency: 20,
+      rate: 10,
+      duration: seconds(12),
+      observeEvery: seconds(1),
+      settings: { members: 3, electionTimeoutMs: 150, snapshotTrailing: 0 },
+      varied: { settings: { snapshotThreshold: [200, 3] } },
+      faults: [
+        { nemesis: 'replace-members', options: { electionTimeoutMs: 150 }, first: seconds(1), lasts: seconds(11) },
+      ],
+      checkers: [crashes(), invariants(), served({ despite: ['replace-members'] })],
+    },
+    inDocker: {
+      ...commonInDocker,
+      settings: { ...dockerTimeouts, members: 3 },
+      faults: [{ nemesis: 'membership', options: { move: 'replace' }, first: seconds(3), lasts: seconds(6) }],
+    },
+  },
+  {
     name: 'alone',
     about: 'a single-node cluster is its own majority',
     scenario: { ...serving(), nodes: 1, duration: seconds(3) },

@@ -103,7 +103,7 @@ export const leaseFlaws = [
     expect: expected,
     scenario: {
       ...onRegisters,
-      duration: seconds(7),
+      duration: seconds(5),
       settings: { leaseReads: true, electionTimeoutMs: 600 },
       faults: [transferThenDropInbound],
     },
@@ -137,7 +137,7 @@ export const leaseControl: Control = {
   about: 'lease reads while leaders transfer leadership, are isolated or paused, or are replaced by restarted nodes',
   scenario: {
     ...onRegisters,
-    duration: seconds(5),
+    duration: seconds(3),
     settings: { leaseReads: true, checkQuorum: false },
     checkers: [crashes(), invariants()],
     faults: [leaderChanges],

@@ -5,6 +5,7 @@ import type { FaultPlan } from '../../../../harness/core/model/target.ts';
 import { often } from '../../parts/scenario.ts';
 import { moreSnapshots } from './claims.ts';
 import { logGrowth } from './log-growth.ts';
+import { retryControls } from './retries.ts';
 import { common, commonInDocker, dockerTimeouts, lost, recoveryTimes, within } from './scenario.ts';
 import { diskUsage, gapAfterSnapshot, membershipReverted, sessionTables } from './signals.ts';
 import { changingMembersControl } from './step-by-step.ts';
@@ -194,7 +195,7 @@ export const logCompactionPattern = definePattern({
       scenario: {
         ...common,
         workload: 'register',
-        duration: seconds(6),
+        duration: seconds(4),
         settings: { members: 4, snapshotThreshold: 5, snapshotTrailing: 1 },
         faults: [fallsBehind],
       },
@@ -214,5 +215,6 @@ export const logCompactionPattern = definePattern({
       },
     },
     changingMembersControl,
+    ...retryControls,
   ],
 });

@@ -33,10 +33,10 @@ export const overloadPattern = definePattern({
         ...common,
         checkers: [...common.checkers, onlyAsPlanned(electionStorm(tolerated))],
         workload: 'register',
-        duration: seconds(8),
+        duration: seconds(6),
         // The replica processes 100 requests per second.
         settings: { requestMs: 10, mostWaiting: 10 },
-        faults: [{ nemesis: 'overload', options: { factor: 7 }, first: within(1500, 1600), lasts: within(4000, 4200) }],
+        faults: [{ nemesis: 'overload', options: { factor: 7 }, first: within(1500, 1600), lasts: within(3000, 3200) }],
       },
       inDocker: {
         ...commonInDocker,

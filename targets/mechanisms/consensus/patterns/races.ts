@@ -5,7 +5,7 @@ import { seconds } from '../../../../harness/core/model/define.ts';
 import type { Control } from '../../../../harness/core/model/target.ts';
 import { inDocker } from './step-by-step.ts';
 
-const duration = seconds(36);
+const duration = seconds(42);
 
 export const racesControl: Control = {
   name: 'races',

@@ -64,7 +64,7 @@ export const unsyncedLogPattern = definePattern({
       scenario: {
         ...common,
         workload: 'append',
-        duration: seconds(6),
+        duration: seconds(4),
         faults: [crashesDuringWrites],
         varied: {
           settings: {
