@@ -4,6 +4,8 @@ import { closedGaps } from './closed-gaps.ts';
 import { heldOut } from './held-out.ts';
 import { heldOut2 } from './held-out-2.ts';
 import { heldOut3 } from './held-out-3.ts';
+import { heldOut4 } from './held-out-4.ts';
+import { heldOut5 } from './held-out-5.ts';
 import { practice } from './practice.ts';
 import { published } from './published.ts';
 import { subtle } from './subtle.ts';
@@ -29,4 +31,6 @@ export const sets: Readonly<Record<string, Goal>> = {
   'held-out': { bugs: heldOut, found: 0.95, visible: 0.8 },
   'held-out-2': { bugs: heldOut2, found: 0.95, visible: 0.8 },
   'held-out-3': { bugs: heldOut3, found: 0.95, visible: 0.8 },
+  'held-out-4': { bugs: heldOut4, found: 0.95, visible: 0.8 },
+  'held-out-5': { bugs: heldOut5, found: 0.95, visible: 0.8 },
 };
