@@ -1,5 +1,4 @@
 /** The `bank` workload without its final reads, for runs after which a branch must refuse every request. */
-import { conservation } from '../../../../checkers/transactions/conservation.ts';
 import { defineWorkload } from '../../../../harness/core/model/define.ts';
 import { bank } from '../../../../workloads/bank.ts';
 
@@ -7,5 +6,6 @@ export const unauditedBank = defineWorkload({
   name: 'unaudited-bank',
   about: 'transfers and reads of all accounts, without final reads',
   generator: bank.generator,
-  checkers: () => [conservation({ mayBeNegative: false })],
+  // The other checker, `transfers`, needs the final reads.
+  checkers: (options) => bank.checkers(options).filter(({ name }) => name === 'conservation'),
 });
