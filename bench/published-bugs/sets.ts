@@ -6,6 +6,8 @@ import { heldOut2 } from './held-out-2.ts';
 import { heldOut3 } from './held-out-3.ts';
 import { heldOut4 } from './held-out-4.ts';
 import { heldOut5 } from './held-out-5.ts';
+import { heldOut6 } from './held-out-6.ts';
+import { heldOut7 } from './held-out-7.ts';
 import { practice } from './practice.ts';
 import { published } from './published.ts';
 import { subtle } from './subtle.ts';
@@ -33,4 +35,6 @@ export const sets: Readonly<Record<string, Goal>> = {
   'held-out-3': { bugs: heldOut3, found: 0.95, visible: 0.8 },
   'held-out-4': { bugs: heldOut4, found: 0.95, visible: 0.8 },
   'held-out-5': { bugs: heldOut5, found: 0.95, visible: 0.8 },
+  'held-out-6': { bugs: heldOut6, found: 0.95, visible: 0.8 },
+  'held-out-7': { bugs: heldOut7, found: 0.95, visible: 0.8 },
 };
