@@ -20,3 +20,11 @@ test('a retry is deduplicated after a restart even if its segment has been remov
   sync();
   expect(offsets).toEqual([0, 0]);
 });
+
+test('a key does not recover the segments of another key that begins with its name', () => {
+  const { disk, sync } = slowDisk(undefined, { overwrites: true });
+  const open = (key: string) => openLog(disk, key, reference, () => {});
+  open('orders-1').append(['first', 'producer', 1], () => {});
+  sync();
+  expect(open('orders').length()).toBe(0);
+});

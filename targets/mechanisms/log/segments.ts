@@ -37,7 +37,8 @@ export function openLog(disk: Disk, key: string, settings: Settings, ready: () =
   const { segmentRecords, pollRecords, retainRecords, checksum, readBehindDamage, keepsOffsets } = settings;
   const segmentOf = (offset: number): number => Math.floor(offset / segmentRecords);
   const fileOf = (segment: number): string => `${key}-${String(segment).padStart(6, '0')}`;
-  const files = disk.list().filter((file) => file.startsWith(`${key}-`));
+  // The files of the key `a-1` also begin with `a-`.
+  const files = disk.list().filter((file) => file === fileOf(Number(file.slice(key.length + 1))));
   const segments = files.map((file) => Number(file.slice(key.length + 1)));
   const recovered = new Map<number, Message>();
   for (const file of files) {
