@@ -26,5 +26,8 @@ test('a key does not recover the segments of another key that begins with its na
   const open = (key: string) => openLog(disk, key, reference, () => {});
   open('orders-1').append(['first', 'producer', 1], () => {});
   sync();
-  expect(open('orders').length()).toBe(0);
+  const offsets: number[] = [];
+  open('orders').append(['second', 'producer', 2], (offset) => offsets.push(offset));
+  sync();
+  expect(offsets).toEqual([0]);
 });
