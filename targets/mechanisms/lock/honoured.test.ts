@@ -31,6 +31,12 @@ it('detects a late write that gets no answer, unless a fault explains it', () =>
   expect(names(check({ operations, faults: [fault('pause', ['r1'], 500, 3000)] }))).toEqual([]);
 });
 
+it('accepts a write that gets no answer while the resource is starting', () => {
+  expect(
+    names(check({ operations: [ok('acquire', 30, { token: 1, ttlMs: 30 }, 0, 5), info('write', 7, 7, 2007)] })),
+  ).toEqual([]);
+});
+
 const acquired = (token: number, from: number, to: number) =>
   ok('acquire', 600, { token, ttlMs: 600, waitedMs: to - from - 2 }, from, to, { process: token });
 

@@ -74,8 +74,12 @@ function* refusals(history: History): Iterable<Anomaly> {
   }
 }
 
+/** The resource drops writes until it has opened its journal, which takes a few syncs. */
+const startUpTime = milliseconds(100);
+
 /** Whether the operation timed out, and no fault since `from` explains that. A disk that is only a little slow does not. */
 function isUnanswered(history: History, from: Nanos, { calledAt, returnedAt = calledAt }: Operation): boolean {
+  if (calledAt < startUpTime + stalledWithin(history, { from: 0, to: calledAt })) return false;
   const faults = history.faults.filter(
     ({ nemesis, options }) => nemesis !== 'disk-slow' || durationOption(options, 'byMs', 200) > milliseconds(10),
   );
