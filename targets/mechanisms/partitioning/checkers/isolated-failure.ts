@@ -5,7 +5,7 @@
 
 import { rates, type Sample } from '../../../../checkers/traffic/rates.ts';
 import { isDisturbed } from '../../../../harness/core/measure/phases.ts';
-import type { History } from '../../../../harness/core/model/types.ts';
+import type { Fault, History } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 
 export const isolatedFailure = ({ atLeast }: { readonly atLeast: number }): Checker =>
@@ -24,16 +24,23 @@ export const isolatedFailure = ({ atLeast }: { readonly atLeast: number }): Chec
 const warmUp = 300_000_000;
 const minRequests = 20;
 
+/** After another fault, its requests may fill a pool until they time out. */
+const recovery = 2_000_000_000;
+
+const isOnlyFault = (fault: Fault, { faults, endedAt }: History): boolean =>
+  !isDisturbed(
+    { faults: faults.filter((other) => other !== fault), endedAt },
+    { from: fault.from, to: fault.until ?? endedAt },
+    { after: recovery },
+  );
+
 const samplesOf = (history: History): readonly Sample[] =>
   history.faults
     .filter(({ nemesis, nodes, skipped }) => nemesis === 'kill' && nodes.length === 1 && skipped === undefined)
+    .filter((fault) => isOnlyFault(fault, history))
     .flatMap(({ nodes, from, until = history.endedAt }): Sample[] => {
       const requests = history.operations.filter(
-        ({ calledAt, phase }) =>
-          calledAt >= from + warmUp &&
-          calledAt < until &&
-          phase !== 'final' &&
-          !isDisturbed(history, { from: calledAt, to: calledAt }, { after: 0, besides: ['kill'] }),
+        ({ calledAt, phase }) => calledAt >= from + warmUp && calledAt < until && phase !== 'final',
       );
       if (requests.length < minRequests) return [];
       const failed = requests.filter(
