@@ -30,7 +30,7 @@ export const lock: readonly Bug[] = [
   oneEdit('only-short-cycles-detected', 'three clients that wait for each other stall until a lease expires', {
     file: 'lock.ts',
     from: '!seen.has(wanted)',
-    to: 'seen.size < 2',
+    to: 'seen.size < 2 && !seen.has(wanted)',
   }),
   oneEdit('rejection-before-sync', 'a rejected write takes effect after the resource has lost power', {
     file: 'resource.ts',
