@@ -165,12 +165,19 @@ describe('every nemesis', () => {
   const fixed = variantRuns.filter(({ variant, target }) => variant === 'fixed' && target.kind !== 'library');
   const hosts = [...new Map(fixed.map((variant) => [variant.target.name, variant] as const)).values()];
 
-  /** A target's own nemesis may need the number of nodes that its controls have. */
-  const sizeFor = (nemesis: string, target: Target) => {
-    if (!target.nemeses?.some(({ name }) => name === nemesis)) return {};
-    const scenarios = target.patterns.flatMap(({ controls = [] }) => controls.map(({ scenario }) => scenario));
-    const nodes = scenarios.find(({ faults }) => faults.flatMap(nemesesOf).includes(nemesis))?.nodes;
-    return nodes === undefined ? {} : { nodes };
+  /** A target's own nemesis may need the cluster and the load of the control that uses it. */
+  const runWith = (nemesis: string, variant: VariantRun) => {
+    const { target, flaw } = variant;
+    const control = target.patterns
+      .flatMap(({ controls = [] }) => controls.map(({ scenario }) => scenario))
+      .find(({ faults }) => faults.flatMap(nemesesOf).includes(nemesis));
+    if (control === undefined || !target.nemeses?.some(({ name }) => name === nemesis))
+      return runVariant(variant, 7, short(flaw.scenario, [oneFault(nemesis)]));
+    const faults = control.faults.filter((plan) => nemesesOf(plan).includes(nemesis));
+    return runVariant({ ...variant, settings: { ...target.reference, ...control.settings } }, 7, {
+      ...control,
+      faults,
+    });
   };
 
   // The target makes little difference, so each nemesis is tried on three, in rotation.
@@ -186,8 +193,7 @@ describe('every nemesis', () => {
     for (let tried = 0; tried < hosts.length && targetsAffected < 3 && !isHopeless(); tried++) {
       const variant = hosts[(turn + tried) % hosts.length] as VariantRun;
       const before = injected;
-      const scenario = { ...short(variant.flaw.scenario, [oneFault(name)]), ...sizeFor(name, variant.target) };
-      const { result } = await runVariant(variant, 7, scenario);
+      const { result } = await runWith(name, variant);
       skipped.push(...result.history.faults.flatMap((fault) => fault.skipped ?? []));
       for (const fault of result.history.faults.filter(({ skipped }) => skipped === undefined)) {
         injected++;

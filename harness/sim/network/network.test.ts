@@ -89,7 +89,8 @@ describe('delays', () => {
 describe('network options', () => {
   it('loss and duplication occur at about the configured rates, and never by default', () => {
     const bench = create({ loss: 0.2, duplication: 0.1 });
-    for (let i = 0; i < 10_000; i++) bench.send(0, 1);
+    // Spread out, because a flooded link makes no copies.
+    for (let i = 0; i < 10_000; i++) bench.scheduler.at(i * ms, () => bench.send(0, 1), undefined);
     bench.settle();
     expect(bench.lost.length).toBeGreaterThan(1800);
     expect(bench.lost.length).toBeLessThan(2200);
