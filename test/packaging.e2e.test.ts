@@ -51,7 +51,7 @@ describe('from its own tarball, without any install script', () => {
   });
 
   it('`npx pitchpole run` reproduces patterns and writes their report', () => {
-    expect(inside(installed, 'npx', 'pitchpole', 'run', 'lock', '--seeds', '5')).toMatch(/^4 PASS/m);
+    expect(inside(installed, 'npx', 'pitchpole', 'run', 'lock', '--seed', '1', '--seeds', '5')).toMatch(/^5 PASS/m);
     const [run] = readdirSync(join(installed, '.pitchpole', 'runs'));
     expect(readdirSync(join(installed, '.pitchpole', 'runs', run as string))).toContain('index.html');
   });
