@@ -100,7 +100,13 @@ const smallPools: Scenario = {
       ],
     },
   ],
-  checkers: [poolModel, unlessTooBusy(deadline({ withinMs: 430, slackMs: 1000 })), needsDependency(), crashes()],
+  checkers: [
+    poolModel,
+    unlessTooBusy(deadline({ withinMs: 430, slackMs: 1000 })),
+    // A paused dependency applies a degradation later than the history says.
+    onlyAsPlanned(needsDependency()),
+    crashes(),
+  ],
 };
 
 const exhaustion = definePattern({

@@ -211,7 +211,8 @@ const unavailable = definePattern({
             times: 1,
           },
         ],
-        checkers: [crashes(), reachable, isolatedFailure({ atLeast: 0.4 })],
+        // Without `reachable`: the final reads of so many clients may rightly overflow a pool.
+        checkers: [crashes(), isolatedFailure({ atLeast: 0.4 })],
       },
     }),
   ],
