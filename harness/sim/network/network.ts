@@ -47,7 +47,7 @@ export interface SimNetwork<P extends Envelope = Packet> {
   reset(node: number, peers?: readonly number[]): number;
   /** The number of packets that were sent on the link, including lost ones. */
   sent(from: number, to: number): number;
-  /** Whether the link carries so many packets that faults must not add copies. See `flood.ts`. */
+  /** Whether the link is over the packet rate above which faults add no copies. See `flood.ts`. */
   isFlooded(from: number, to: number): boolean;
   /** Disturbances on the same sender are cumulative. */
   disturb(from: number, by: ActiveDisturbance): void;

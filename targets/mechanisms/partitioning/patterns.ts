@@ -211,7 +211,7 @@ const unavailable = definePattern({
             times: 1,
           },
         ],
-        // Without `reachable`: the final reads of so many clients may rightly overflow a pool.
+        // Without `reachable`: 120 clients make their final reads at once, and a full pool may reject them.
         checkers: [crashes(), isolatedFailure({ atLeast: 0.4 })],
       },
     }),
