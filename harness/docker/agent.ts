@@ -122,6 +122,8 @@ async function perform(request: AgentRequest): Promise<Omit<AgentReply, 'id'>> {
       return { device: await faults.disk(request.node, request.megabytes, request.files) };
     case 'power-cut':
       return { evidence: await faults.powerCut(request.node, request.folder) };
+    case 'await-release':
+      return { evidence: await faults.awaitRelease(request.node) };
     case 'await-write':
       return { evidence: await faults.awaitWrite(request.node, request.folder) };
     case 'tear-write':

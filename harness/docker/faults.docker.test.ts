@@ -1,6 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import type { Evidence } from '../core/model/types.ts';
 import { connectEngine } from './engine/engine.ts';
+import { baseImage } from './images/images.ts';
 import { leftoversOf } from './testing/leftovers.ts';
 import { createToyWorld, type ToyWorld } from './testing/toy-world.ts';
 
@@ -171,10 +172,28 @@ test('a power cut loses what was not synced and keeps what was', async () => {
   for (let lost = 0; lost < 5; lost++) await world.answer('n2', { verb: 'append', sync: false });
   expect((await world.cluster.inspect('n2'))?.state).toMatchObject({ count: count + 5 });
   const active = await world.cluster.inject({ kind: 'power', nodes: ['n2'] });
-  tookEffect(active.evidence, /^n2: process \d+ was killed, its disk rejects writes, its port refuses connections$/);
+  tookEffect(
+    active.evidence,
+    /^n2: process \d+ was killed, its disk rejects writes, its port refuses connections, its disk is unmounted$/,
+  );
   tookEffect(await active.heal(), /n2: started.*an unsynced file written just before the cut was lost$/);
   expect((await world.cluster.inspect('n2'))?.state).toMatchObject({ count });
   expect(world.events('power-cut').at(-1)).toMatchObject({ node: 'n2' });
+});
+
+test('after a power cut, a node gets a working disk even if the old mount is slow to go', async () => {
+  const { count } = await world.answer<{ count: number }>('n2', { verb: 'append', sync: true });
+  // Any container that starts on the host holds a copy of all mounts for a moment. This one holds the node's for longer.
+  const { Mountpoint } = await engine.getVolume(`pitchpole-${world.runId}-n2`).inspect();
+  const holder = await engine.createContainer({
+    Image: await baseImage({ engine }),
+    Entrypoint: ['sleep', '2'],
+    HostConfig: { Binds: [`${Mountpoint}:/held`], NetworkMode: 'none', AutoRemove: true },
+  });
+  await holder.start();
+  const active = await world.cluster.inject({ kind: 'power', nodes: ['n2'] });
+  expect([active.evidence, await active.heal()]).toMatchObject([{ took: true }, { took: true }]);
+  expect(await world.answer('n2', { verb: 'append', sync: true })).toMatchObject({ count: count + 1 });
 });
 
 test('the data of a node that is already down can be wiped and corrupted', async () => {

@@ -177,6 +177,7 @@ function laneOf(request: AgentRequest, journal: Journal): LaneName {
     case 'trap-call':
     case 'disarm-call':
     case 'release-call':
+    case 'await-release':
       return 'none';
     case 'reset':
       return 'packets';

@@ -109,11 +109,13 @@ export type AgentRequest =
   | { readonly do: 'disk'; readonly node: NodeId; readonly megabytes: number; readonly files?: number }
   /** Shuts down the file system without flushing, then kills the node. */
   | { readonly do: 'power-cut'; readonly node: NodeId; readonly folder: string }
+  /** Waits until the disk can be mounted afresh. Send after `power-cut` or `tear-write`, once the container has exited. */
+  | { readonly do: 'await-release'; readonly node: NodeId }
   /** Waits up to 2 s for the node to write to a file. */
   | { readonly do: 'await-write'; readonly node: NodeId; readonly folder: string }
   /** Cuts the power between a write and its sync. */
   | { readonly do: 'tear-write'; readonly node: NodeId; readonly folder: string }
-  /** Restores part of the last write. Send after `tear-write`, once the container has exited. */
+  /** Restores part of the last write. Send after `tear-write` and `await-release`. */
   | { readonly do: 'torn-write'; readonly node: NodeId; readonly folder: string }
   /** Applies the active faults to the new processes of a restarted node. */
   | { readonly do: 'restarted'; readonly node: NodeId }

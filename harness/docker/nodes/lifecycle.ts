@@ -109,7 +109,10 @@ export function createLifecycle(
     action: (node: ContainerNode) => Promise<Evidence>,
   ): Promise<Evidence> => {
     downCounts.set(id, (downCounts.get(id) ?? 0) + 1);
-    return serialized(id, () => bringDown(injector, nodeOf(id), kind, action));
+    return serialized(id, async () => {
+      const evidence = await bringDown(injector, nodeOf(id), kind, action);
+      return kind === 'power-cut' ? join([evidence, await agent.prove({ do: 'await-release', node: id })]) : evidence;
+    });
   };
 
   return {

@@ -3,19 +3,22 @@ import type { Evidence, NodeId } from '../../../core/model/types.ts';
 import type { AgentContext } from '../context.ts';
 import type { ProcessControl } from '../process-control.ts';
 import { containerPids, unlessGone } from '../processes.ts';
-import { canaryIsGone, cutPower, isShutDown } from './power.ts';
-import { retryUntilMountable, withData } from './storage.ts';
+import { canaryIsGone, cutPower, isShutDown, untilReleased } from './power.ts';
+import { deviceOf, withData } from './storage.ts';
 import { holdSync } from './syncs.ts';
 import { type FileSnapshots, restorePrefix, snapshotRecentFiles, waitForWrite } from './torn-write.ts';
 
 /** The requests of the same names are described in `protocol.ts`. */
 export interface PowerFaults {
   powerCut(node: NodeId, folder: string): Promise<Evidence>;
+  awaitRelease(node: NodeId): Promise<Evidence>;
   awaitWrite(node: NodeId, folder: string): Promise<Evidence>;
   tearWrite(node: NodeId, folder: string): Promise<Evidence>;
   tornWrite(node: NodeId, folder: string): Promise<Evidence>;
   powerRestored(node: NodeId, folder: string): Promise<Evidence>;
 }
+
+const releaseTimeoutMs = 20_000;
 
 export function createPowerFaults(context: AgentContext, processes: ProcessControl): PowerFaults {
   const { pidOf } = context;
@@ -37,6 +40,11 @@ export function createPowerFaults(context: AgentContext, processes: ProcessContr
 
   return {
     powerCut,
+    async awaitRelease(node) {
+      const device = deviceOf(context, node);
+      const took = device === undefined || (await untilReleased(device, releaseTimeoutMs));
+      return { took, how: `its disk ${took ? 'is unmounted' : 'is still mounted elsewhere on the host'}` };
+    },
     async awaitWrite(node, folder) {
       const pid = await pidOf(node);
       const took =
@@ -56,9 +64,7 @@ export function createPowerFaults(context: AgentContext, processes: ProcessContr
     async tornWrite(node, folder) {
       const snapshot = snapshots.get(node) ?? [];
       snapshots.delete(node);
-      const evidence = await retryUntilMountable(() =>
-        withData(context, node, undefined, folder, async (path) => restorePrefix(path, snapshot)),
-      );
+      const evidence = await withData(context, node, undefined, folder, async (path) => restorePrefix(path, snapshot));
       return { ...evidence, how: `${node}: ${evidence.how}` };
     },
     async powerRestored(node, folder) {

@@ -4,8 +4,9 @@
  *
  * A canary file, written without a sync just before the cut, shows whether unsynced data was lost.
  */
-import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 
 const imageFolder = '/journal/disks';
@@ -78,6 +79,21 @@ export function isShutDown(folder: string): boolean {
   } catch {
     return true;
   }
+}
+
+/**
+ * Waits until the kernel has released the device's file system. Until then, a new mount gets the one that was shut down,
+ * and every access fails. The engine's unmount is not enough: a container that is starting has a copy of all mounts.
+ *
+ * @returns false if it is still in use after `limitMs`
+ */
+export async function untilReleased(device: string, limitMs: number): Promise<boolean> {
+  const deadline = performance.now() + limitMs;
+  while (existsSync(`/sys/fs/ext4/${basename(device)}`)) {
+    if (performance.now() > deadline) return false;
+    await sleep(5);
+  }
+  return true;
 }
 
 export function canaryIsGone(folder: string): boolean {

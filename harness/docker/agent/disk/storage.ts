@@ -70,7 +70,8 @@ function engineRoots(): string[] {
   return ['1', ...engines].map((pid) => `/proc/${pid}/root`);
 }
 
-const deviceOf = (context: AgentContext, node: NodeId): string | undefined => {
+/** The loop device of the node's dedicated disk, if it has one. */
+export const deviceOf = (context: AgentContext, node: NodeId): string | undefined => {
   const disk = context.leases('disk').find((lease) => lease.node === node);
   return disk === undefined ? undefined : loopDevicesOf(disk.image)[0];
 };
@@ -82,19 +83,6 @@ async function withMount<T>(device: string, action: (dataPath: string) => Promis
     return await action(mountPoint);
   } finally {
     await execa('umount', [mountPoint]);
-  }
-}
-
-/** After a power cut the disk stays shut down until the engine unmounts it, shortly after the container exits. */
-export async function retryUntilMountable<T>(attempt: () => Promise<T>, limitMs = 5000): Promise<T> {
-  const deadline = performance.now() + limitMs;
-  for (;;) {
-    try {
-      return await attempt();
-    } catch (error) {
-      if (performance.now() > deadline) throw error;
-      await sleep(20);
-    }
   }
 }
 
