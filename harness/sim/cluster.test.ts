@@ -162,4 +162,20 @@ describe('evidence', () => {
     await paused.heal();
     expect(await ask('n1', { verb: 'read' }, 100 * ms)).toMatchObject({ kind: 'answer' });
   });
+
+  it('of a command stays true if the node stalls before it reaches an earlier, queued undo', async () => {
+    for (let seed = 1; seed <= 30; seed++) {
+      const { cluster, ask, pass } = create({ seed, stalls: true });
+      await pass(10 * ms);
+      const fail = () =>
+        cluster.inject({ kind: 'control', node: 'n1', command: { failing: true }, undo: { failing: false } });
+      const first = await fail();
+      const paused = await cluster.inject({ kind: 'pause', nodes: ['n1'] });
+      await pass(1000 * ms);
+      await first.heal();
+      await paused.heal();
+      expect((await fail()).evidence.took).toBe(true);
+      expect(await ask('n1', { verb: 'read' }, 500 * ms)).toEqual({ kind: 'lost', reason: 'timeout' });
+    }
+  });
 });

@@ -10,12 +10,13 @@ import { methodsOf } from '../core/faults/cluster-methods.ts';
 import { type FaultTable, injectFrom } from '../core/faults/faults.ts';
 import { createAdministration, membershipMethod } from '../core/faults/membership.ts';
 import type { Reply } from '../core/model/target.ts';
-import type { Evidence, Json, Nanos, NodeId } from '../core/model/types.ts';
+import type { Json, Nanos, NodeId } from '../core/model/types.ts';
 import { clockFaults } from './clock-faults.ts';
+import { controlFault } from './control-fault.ts';
 import { createTrap, tearWrite } from './disk/crash-points.ts';
 import { diskFaults, diskMeans } from './disk/disk-faults.ts';
 import { eventCode } from './fingerprint.ts';
-import { type ClusterParts, createInjector, type Injector } from './injector.ts';
+import { type ClusterParts, createInjector } from './injector.ts';
 import { connectionFaults } from './network/idle-connections.ts';
 import { networkFaults, trafficOf } from './network/network-faults.ts';
 import { processFaults } from './process-faults.ts';
@@ -139,40 +140,3 @@ export const unsupportedFaults: ReadonlyMap<Capability, string> = new Map([
   ['upgrade', 'simulated nodes do not run from an image'],
   ['segment-reset', 'only for unmodified programs; the messages of mechanisms do not travel over TCP'],
 ]);
-
-const controlFault =
-  ({ hostOf, activate }: Injector): NonNullable<FaultTable['control']> =>
-  async ({ node, command, undo }) => {
-    const host = hostOf(node);
-    let incarnation = 0;
-    const sendCommand = (body: Json): Evidence => {
-      if (!host.up() || host.paused()) {
-        const state = host.up() ? 'paused' : 'down';
-        return { took: false, how: `${node} is ${state} and cannot accept commands`, nothingToDo: true };
-      }
-      if (host.process()?.node?.control === undefined)
-        return { took: false, how: `${node} does not accept commands`, nothingToDo: true };
-      const answer = host.call((running) => copyJson(running.control?.(body) ?? null));
-      return answer === undefined
-        ? { took: false, how: `${node} crashed on the command ${JSON.stringify(body)}` }
-        : { took: true, how: `${node} received ${JSON.stringify(body)} and replied ${JSON.stringify(answer)}` };
-    };
-    return activate(
-      `control ${node} ${JSON.stringify(command)}`,
-      () => {
-        incarnation = host.incarnation();
-        return sendCommand(command);
-      },
-      () => {
-        if (host.incarnation() !== incarnation || !host.up()) {
-          return {
-            took: true,
-            how: `${node}: the process that received the command has exited, so there is nothing to undo`,
-          };
-        }
-        if (!host.paused()) return sendCommand(undo);
-        host.dispatch(() => host.process()?.node?.control?.(undo), undefined);
-        return { took: true, how: `${node} is paused; ${JSON.stringify(undo)} is queued` };
-      },
-    );
-  };

@@ -100,13 +100,7 @@ const smallPools: Scenario = {
       ],
     },
   ],
-  checkers: [
-    poolModel,
-    unlessTooBusy(deadline({ withinMs: 430, slackMs: 1000 })),
-    // A paused dependency applies a degradation later than the history says.
-    onlyAsPlanned(needsDependency()),
-    crashes(),
-  ],
+  checkers: [poolModel, unlessTooBusy(deadline({ withinMs: 430, slackMs: 1000 })), needsDependency(), crashes()],
 };
 
 const exhaustion = definePattern({
