@@ -211,8 +211,7 @@ const unavailable = definePattern({
             times: 1,
           },
         ],
-        // Without `reachable`: 120 clients make their final reads at once, and a full pool may reject them.
-        checkers: [crashes(), isolatedFailure({ atLeast: 0.4 })],
+        checkers: [crashes(), reachable, isolatedFailure({ atLeast: 0.4 })],
       },
     }),
   ],

@@ -18,6 +18,8 @@ const retryDelay = 20_000_000;
 const maxRetries = 30;
 const timestampTimeout = 300_000_000;
 
+export const poolIsFull = 'too many requests wait';
+
 type Transfer = { readonly from: string; readonly to: string; readonly amount: number; readonly initial: number };
 
 export function createRouter(
@@ -39,7 +41,7 @@ export function createRouter(
     const busy = waiting.get(pool) ?? 0;
     if (busy >= settings.pool || isDead(shard)) {
       metrics.add('partition_refused_total');
-      reply({ error: isDead(shard) ? 'the shard is down' : 'too many requests wait' });
+      reply({ error: isDead(shard) ? 'the shard is down' : poolIsFull });
       return;
     }
     waiting.set(pool, busy + 1);

@@ -9,6 +9,7 @@ import {
   names,
   ok,
 } from '../../../../checkers/lib/history.fixture.ts';
+import { poolIsFull } from '../router.ts';
 import { balances } from './balances.ts';
 import { failsFast, suspectedFirst } from './failure-detection.ts';
 import { reachable } from './reachable.ts';
@@ -32,6 +33,19 @@ test('the last final read of each key through each router must succeed', () => {
     );
   expect(check('n1').valid).toBe('valid');
   expect(names(check('n2'))).toEqual(['unreachable-key']);
+});
+
+test('a full pool may reject a final read only if other requests can have filled it', () => {
+  const check = (others: number) => {
+    const rejected = fail('read', null, 1, 2, { key: 'k0', phase: 'final' });
+    const operations = [
+      ...Array.from({ length: others }, (_, index) => ok('read', null, 1, 0, 3, { key: `k${index + 1}` })),
+      { ...rejected, completion: { type: 'fail', error: poolIsFull } } as const,
+    ];
+    return names(reachable.check(historyOf({ header: { variant: { pool: 2 } }, operations })));
+  };
+  expect(check(2)).toEqual([]);
+  expect(check(1)).toEqual(['unreachable-key']);
 });
 
 /** s1 has all slots, and is killed at 1 s. */

@@ -3,22 +3,40 @@
  * that is never resolved affects only a few keys, and the recovery check accepts a rejection as an answer. Simulator only.
  */
 import { breaches } from '../../../../checkers/lib/breaches.ts';
+import type { History, Operation } from '../../../../harness/core/model/types.ts';
+import { poolIsFull } from '../router.ts';
 
 export const reachable = breaches({
   name: 'reachable',
   anomaly: 'unreachable-key',
   what: 'final reads in the simulator',
-  cases({ header, operations }) {
-    const reads = header.world === 'sim' ? operations.filter(({ phase }) => phase === 'final') : [];
+  cases(history) {
+    const reads = history.header.world === 'sim' ? history.operations.filter(({ phase }) => phase === 'final') : [];
     // A failed read is retried, so only the last attempt counts.
     const lastAttempts = new Map(reads.map((read) => [`${read.node} ${read.key}`, read]));
-    return [...lastAttempts.values()].map(({ index, node, key = 'the accounts', completion, calledAt }) => ({
-      at: calledAt,
-      operations: [index],
-      breach:
-        completion.type === 'ok'
-          ? undefined
-          : `Unreachable key: ${node} could not read ${key} after all faults were healed (${completion.error}).`,
-    }));
+    return [...lastAttempts.values()]
+      .filter((read) => !wasCrowdedOut(read, history))
+      .map(({ index, node, key = 'the accounts', completion, calledAt }) => ({
+        at: calledAt,
+        operations: [index],
+        breach:
+          completion.type === 'ok'
+            ? undefined
+            : `Unreachable key: ${node} could not read ${key} after all faults were healed (${completion.error}).`,
+      }));
   },
 });
+
+/** Whether the router rejected the read while enough other requests were open to fill its pool. That says nothing about the key. */
+function wasCrowdedOut(read: Operation, { header, operations, endedAt }: History): boolean {
+  const { completion, calledAt: from, returnedAt: to = endedAt } = read;
+  if (completion.type === 'ok' || completion.error !== poolIsFull) return false;
+  const others = operations.filter(
+    (other) =>
+      other !== read &&
+      other.node === read.node &&
+      other.calledAt <= to &&
+      from <= (other.returnedAt ?? other.calledAt),
+  );
+  return others.length >= Number(header.variant.pool);
+}
