@@ -4,16 +4,18 @@
  *
  * Anomaly: `late-answer`.
  */
+
 import { formatDuration } from '../../harness/core/measure/format.ts';
 import { isDisturbed } from '../../harness/core/measure/phases.ts';
 import { milliseconds } from '../../harness/core/model/define.ts';
+import { maxMessageDelay } from '../../harness/core/model/simulator-limits.ts';
 import type { History, Operation } from '../../harness/core/model/types.ts';
 import type { Checker } from '../../harness/core/model/verdict.ts';
 import { breaches, type Case } from '../lib/breaches.ts';
 import { stallsWithBacklog } from '../lib/stalls.ts';
 
-/** The simulated network may delay the request and the response by 80 ms each, and short stalls add to that. */
-const slack = milliseconds(220);
+/** The request, the response and a few short stalls. */
+const slack = 2 * maxMessageDelay + milliseconds(60);
 
 /** @param setting the name of the setting that holds the timeout, in ms */
 export const keepsTimeout = (setting: string): Checker =>

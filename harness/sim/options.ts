@@ -1,5 +1,7 @@
 /** The simulator's options. The defaults model a healthy rack with realistic tail latency. */
+
 import type { DiskOperation } from '../core/faults/cluster.ts';
+import { maxClockDriftPpm, maxClockOffset, maxMessageDelay, maxSyncTime } from '../core/model/simulator-limits.ts';
 import type { Nanos, NodeId } from '../core/model/types.ts';
 import type { Trace } from './fingerprint.ts';
 import type { DelayOptions } from './network/delay.ts';
@@ -64,7 +66,7 @@ export interface DiskExtent {
 }
 
 export const networkDefaults: NetworkOptions = {
-  delay: { median: [250_000, 700_000], spread: 0.25, tailChance: 0.004, tailShape: 1.1, max: 80_000_000 },
+  delay: { median: [250_000, 700_000], spread: 0.25, tailChance: 0.004, tailShape: 1.1, max: maxMessageDelay },
   loss: 0,
   duplication: 0,
   reordering: true,
@@ -72,11 +74,11 @@ export const networkDefaults: NetworkOptions = {
 };
 
 export const diskDefaults: DiskOptions = {
-  sync: { median: [300_000, 900_000], spread: 0.35, tailChance: 0.005, tailShape: 1.1, max: 60_000_000 },
+  sync: { median: [300_000, 900_000], spread: 0.35, tailChance: 0.005, tailShape: 1.1, max: maxSyncTime },
   survive: 0.35,
   tear: 0.3,
 };
 
-export const clockDefaults: ClockOptions = { offset: 2_000_000, driftPpm: 50 };
+export const clockDefaults: ClockOptions = { offset: maxClockOffset, driftPpm: maxClockDriftPpm };
 
 export const startJitterDefault: Nanos = 5_000_000;

@@ -9,16 +9,16 @@ import type { Interval } from '../../../../harness/core/measure/phases.ts';
 import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { readSettings } from '../../../../harness/core/model/settings.ts';
 import type { Json, Nanos, Operation } from '../../../../harness/core/model/types.ts';
-import { field } from '../../parts/fields.ts';
 import {
   arrivalOf,
   departureOf,
   type LoggedRequest,
   overlap,
   requestLogsOf,
-  startUpTime,
   timerAfter,
-} from '../../parts/request-log.ts';
+} from '../../parts/checkers/logged-requests.ts';
+import { field } from '../../parts/fields.ts';
+import { startUpTime } from '../../parts/request-log.ts';
 import { reference, type Settings } from '../batch.ts';
 
 interface Run {

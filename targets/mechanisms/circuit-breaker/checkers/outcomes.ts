@@ -1,8 +1,10 @@
 /** Checks that each admitted call ends with the response that it asked the dependency for, or with a timeout at the right time. */
+
 import { breaches } from '../../../../checkers/lib/breaches.ts';
 import { stalledDuring } from '../../../../checkers/lib/stalls.ts';
 import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import { isDisturbed } from '../../../../harness/core/measure/phases.ts';
+import { maxMessageDelay } from '../../../../harness/core/model/simulator-limits.ts';
 import type { History } from '../../../../harness/core/model/types.ts';
 import { accessLogsOf, type LoggedCall } from '../../parts/access-log.ts';
 import { field } from '../../parts/fields.ts';
@@ -10,8 +12,7 @@ import { expectedSettings } from '../patterns/calls-index.ts';
 import type { Settings } from '../settings.ts';
 import type { Script } from '../workloads/scripted-calls.ts';
 
-/** The simulated network may delay the request and the response by 80 ms each. */
-const roundTripMs = 160;
+const roundTripMs = (2 * maxMessageDelay) / 1e6;
 
 /** Covers clock drift. Times are only checked in the simulator. */
 const toleranceMs = 1;

@@ -10,17 +10,16 @@ import type { Interval } from '../../../../harness/core/measure/phases.ts';
 import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { readSettings, type SettingsOf } from '../../../../harness/core/model/settings.ts';
 import type { Nanos, Operation } from '../../../../harness/core/model/types.ts';
-import { field, numberField } from '../../parts/fields.ts';
 import {
   arrivalOf,
   departureOf,
   type LoggedRequest,
   overlap,
-  readLog,
   requestLogsOf,
-  startUpTime,
   timerAfter,
-} from '../../parts/request-log.ts';
+} from '../../parts/checkers/logged-requests.ts';
+import { field, numberField } from '../../parts/fields.ts';
+import { readLog, startUpTime } from '../../parts/request-log.ts';
 import { reference } from '../fan-out.ts';
 
 interface Run {

@@ -1,14 +1,7 @@
 /** What the clients' operations alone say about the leases of a run. */
 
-import type { Interval } from '../../../../harness/core/measure/phases.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
-import {
-  type History,
-  type Nanos,
-  type NodeId,
-  type Operation,
-  stallNote,
-} from '../../../../harness/core/model/types.ts';
+import type { History, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import { numberField } from '../../parts/fields.ts';
 
 export interface Lease {
@@ -47,16 +40,6 @@ export function leasesOf({ operations, endedAt }: History): readonly Lease[] {
       };
     })
     .sort((a, b) => a.from - b.from);
-}
-
-/** The total length of the stalls that overlap the interval, on any node. */
-export function stalledWithin({ events }: History, { from, to }: Interval): Nanos {
-  let total = 0;
-  for (const { name, at, data = null } of events) {
-    const length = name === stallNote ? milliseconds(numberField(data, 'ms', 0)) : 0;
-    if (at <= to && at + length >= from) total += length;
-  }
-  return total;
 }
 
 /** After these faults, a lock service cannot know that it ran before. */

@@ -2,9 +2,10 @@
 
 import { breaches } from '../../../../checkers/lib/breaches.ts';
 import { outagesOf } from '../../../../checkers/lib/outages.ts';
+import { stalledDuring } from '../../../../checkers/lib/stalls.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
-import { outputOf, stalledWithin } from './client-view.ts';
+import { outputOf } from './client-view.ts';
 
 /** The longest time that a request takes from a client to its holder, plus the drift of the clocks. */
 const latency: Nanos = milliseconds(100);
@@ -15,7 +16,7 @@ function expiryOf(history: History, acquire: Operation): Nanos {
   const wasPaused = outagesOf(history).some(
     (outage) => outage.node === node && outage.from <= returnedAt && outage.to >= calledAt,
   );
-  const delay = wasPaused ? returnedAt - calledAt : stalledWithin(history, { from: calledAt, to: returnedAt });
+  const delay = wasPaused ? returnedAt - calledAt : stalledDuring(history, { from: calledAt, to: returnedAt });
   const start = Math.min(returnedAt, calledAt + delay + milliseconds(outputOf(acquire, 'waitedMs')));
   return start + milliseconds(outputOf(acquire, 'ttlMs')) + latency;
 }

@@ -15,14 +15,14 @@
  * Only the simulator's timing is exact enough to prove that a lease was valid or a lock was free.
  */
 
-import { longestStall } from '../../../../checkers/lib/stalls.ts';
+import { longestStall, stalledDuring } from '../../../../checkers/lib/stalls.ts';
 import { isDisturbed } from '../../../../harness/core/measure/phases.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
 import { durationOption } from '../../../../nemeses/options.ts';
 import { numberField } from '../../parts/fields.ts';
-import { harmlessNemeses, hasLostData, outputOf, stalledWithin } from './client-view.ts';
+import { harmlessNemeses, hasLostData, outputOf } from './client-view.ts';
 import { queueAnomalies } from './queueing.ts';
 
 const name = 'honoured';
@@ -75,15 +75,15 @@ function* refusals(history: History): Iterable<Anomaly> {
 }
 
 /** The resource drops writes until it has opened its journal, which takes a few syncs. */
-const startUpTime = milliseconds(100);
+const journalOpensWithin = milliseconds(100);
 
 /** Whether the operation timed out, and no fault since `from` explains that. A disk that is only a little slow does not. */
 function isUnanswered(history: History, from: Nanos, { calledAt, returnedAt = calledAt }: Operation): boolean {
-  if (calledAt < startUpTime + stalledWithin(history, { from: 0, to: calledAt })) return false;
+  if (calledAt < journalOpensWithin + stalledDuring(history, { from: 0, to: calledAt })) return false;
   const faults = history.faults.filter(
     ({ nemesis, options }) => nemesis !== 'disk-slow' || durationOption(options, 'byMs', 200) > milliseconds(10),
   );
-  const waited = returnedAt - calledAt - stalledWithin(history, { from: calledAt, to: returnedAt });
+  const waited = returnedAt - calledAt - stalledDuring(history, { from: calledAt, to: returnedAt });
   return waited > milliseconds(1500) && isFaultFree({ ...history, faults }, from, returnedAt);
 }
 

@@ -4,6 +4,7 @@
  * fault can have lost its request, or left an unanswered one in the queue.
  */
 
+import { stalledDuring } from '../../../../checkers/lib/stalls.ts';
 import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import { type Interval, injectedFaults } from '../../../../harness/core/measure/phases.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
@@ -11,7 +12,7 @@ import type { Fault, History, Nanos, Operation } from '../../../../harness/core/
 import type { Anomaly } from '../../../../harness/core/model/verdict.ts';
 import { durationOption } from '../../../../nemeses/options.ts';
 import { numberField } from '../../parts/fields.ts';
-import { harmlessNemeses, isLockService, type Lease, leasesOf, stalledWithin } from './client-view.ts';
+import { harmlessNemeses, isLockService, type Lease, leasesOf } from './client-view.ts';
 
 /** Allows for two messages or syncs with the simulator's longest delay. */
 const latency: Nanos = milliseconds(200);
@@ -99,7 +100,7 @@ function* idleLock(
     if (free.to - free.from <= latency) continue;
     // A request that timed out may have been granted, and holds the lock until its cancellation arrives.
     const cancelled = abandoned.filter(({ returnedAt = free.to }) => returnedAt >= free.from && returnedAt <= free.to);
-    const limit = latency + (cancelled.length + 2) * delay + stalledWithin(history, free);
+    const limit = latency + (cancelled.length + 2) * delay + stalledDuring(history, free);
     if (free.to - free.from <= limit) continue;
     yield {
       name: 'idle-lock',
@@ -113,7 +114,7 @@ function* idleLock(
 
 function* overtaken(history: History, wait: Wait, leases: readonly Lease[]): Iterable<Anomaly> {
   const { request, to, delay } = wait;
-  const margin = latency + delay + stalledWithin(history, { from: request.calledAt, to });
+  const margin = latency + delay + stalledDuring(history, { from: request.calledAt, to });
   const later = leases.find(
     ({ operation: { calledAt, returnedAt = to } }) => calledAt > request.calledAt + margin && returnedAt + margin < to,
   );
@@ -131,7 +132,7 @@ function* falseDeadlock(history: History, request: Operation, leases: readonly L
   const { process, key, node, index, calledAt } = request;
   // A restarted lock service grants a copy of an old request, so a client may hold a lease without knowing it.
   if (injectedFaults(history).some(({ nemesis }) => nemesis === 'redeliver')) return;
-  const margin = latency + stalledWithin(history, { from: calledAt - latency, to: calledAt });
+  const margin = latency + stalledDuring(history, { from: calledAt - latency, to: calledAt });
   const mayHoldAnother = leases.some(
     ({ operation, latestEnd }) =>
       operation.process === process &&

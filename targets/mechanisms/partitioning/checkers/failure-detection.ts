@@ -1,11 +1,12 @@
 /** Checks the failure detector by its effect on clients: a router rejects requests for a shard that it considers dead. */
+
 import { breaches } from '../../../../checkers/lib/breaches.ts';
 import { faultFreeChecker, type Sample } from '../../../../checkers/lib/fault-free.ts';
 import { outagesOf } from '../../../../checkers/lib/outages.ts';
+import { stallsOf } from '../../../../checkers/lib/stalls.ts';
 import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import { firstFaultAt, loadOperations } from '../../../../harness/core/measure/phases.ts';
-import { type History, stallNote } from '../../../../harness/core/model/types.ts';
-import { numberField } from '../../parts/fields.ts';
+import type { History } from '../../../../harness/core/model/types.ts';
 import { ownersOf, slotOf } from '../ring.ts';
 import { settingsOf } from '../settings.ts';
 
@@ -21,10 +22,8 @@ export const suspectedFirst = breaches({
     if (history.header.world !== 'sim') return [];
     const period = settingsOf(history.header.variant).gossipEveryMs * 1e6;
     // A stall that delays a probe can start a suspicion too.
-    const stall = history.events.find(
-      ({ name, data }) => name === stallNote && numberField(data ?? null, 'ms', 0) * 1e6 > period / 3,
-    );
-    const since = Math.min(firstFaultAt(history), stall?.at ?? history.endedAt);
+    const stall = stallsOf(history).find(({ from, to }) => to - from > period / 3);
+    const since = Math.min(firstFaultAt(history), stall?.from ?? history.endedAt);
     const limit = minSuspicionPeriods * period;
     return history.operations.flatMap(({ index, node, completion, returnedAt: at = history.endedAt }) => {
       if (completion.type !== 'fail' || completion.error !== 'the shard is down') return [];

@@ -4,6 +4,7 @@
  *
  * The faults may lose messages and restart nodes. They must not delay a message or pause a node.
  */
+
 import { byKey } from '../../../../checkers/consistency/weak-consistency.ts';
 import { breaches } from '../../../../checkers/lib/breaches.ts';
 import { limitedError } from '../../../../checkers/traffic/admission.ts';
@@ -11,6 +12,7 @@ import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import { type Interval, injectedFaults, isDisturbed } from '../../../../harness/core/measure/phases.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import { readSettings } from '../../../../harness/core/model/settings.ts';
+import { maxMessageDelay } from '../../../../harness/core/model/simulator-limits.ts';
 import { type History, type Nanos, type Operation, stallNote } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { notesOf } from '../../parts/notes.ts';
@@ -49,8 +51,7 @@ export const tokens = (): Checker =>
     },
   });
 
-/** The simulated network delays a message by up to 80 ms. */
-const latency = milliseconds(90);
+const latency = maxMessageDelay + milliseconds(10);
 /** A simulated clock drifts by up to 50 ppm. */
 const drift = 1e-4;
 const lossless = ['clock', 'duplicate', 'redeliver', 'operator'];

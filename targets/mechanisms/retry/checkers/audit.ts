@@ -1,10 +1,11 @@
 /** Joins each scripted call with the attempts that the dependency's stub received for it. */
+import { stalledDuring } from '../../../../checkers/lib/stalls.ts';
 import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import { readSettings } from '../../../../harness/core/model/settings.ts';
-import { type History, type Nanos, type Operation, stallNote } from '../../../../harness/core/model/types.ts';
+import { maxMessageDelay, maxSyncTime } from '../../../../harness/core/model/simulator-limits.ts';
+import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import { field } from '../../parts/fields.ts';
-import { notesOf } from '../../parts/notes.ts';
 import { reference, type Settings } from '../retry.ts';
 import type { Attempt, Audit, Failure, Scripted } from '../stub.ts';
 
@@ -50,8 +51,8 @@ export interface TimedCall extends AuditedCall {
   readonly slack: Nanos;
 }
 
-/** In the simulator, two messages take up to 80 ms each, and a sync takes up to 60 ms and may wait for another. */
-const latency = milliseconds(300);
+/** Two messages, a sync that waits for another, and a margin. */
+const latency = 2 * maxMessageDelay + 2 * maxSyncTime + milliseconds(20);
 
 export const settingsOf = ({ header }: History): Settings => readSettings(reference, header.variant);
 
@@ -59,14 +60,11 @@ export const settingsOf = ({ header }: History): Settings => readSettings(refere
 export function timedCalls(history: History): TimedCall[] {
   if (history.header.world !== 'sim') return [];
   const { deadlineMs, attemptTimeoutMs, backoffMs, backoffCapMs } = settingsOf(history);
-  const stalls = notesOf<{ ms: number }>(history, stallNote);
   return callsInAudit(history).map((call) => {
     const { input, calledAt, returnedAt, clockError } = call;
     const deadline = calledAt + milliseconds(deadlineMs);
-    const nodes = [call.node, field(input, 'to')];
-    let stalled = 0;
-    for (const { node, at, ms } of stalls)
-      if (at <= returnedAt && at + ms * 1e6 >= calledAt && nodes.includes(node)) stalled += ms * 1e6;
+    const nodes = [call.node, String(field(input, 'to'))];
+    const stalled = stalledDuring(history, { from: calledAt, to: returnedAt }, nodes);
     const attempts = call.attempts.map((attempt, index) => {
       const failure = (input as Scripted).script[index];
       const endedAt = Math.min(deadline, attempt.at + (failure === 'silence' ? milliseconds(attemptTimeoutMs) : 0));

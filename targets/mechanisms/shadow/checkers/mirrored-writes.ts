@@ -1,9 +1,11 @@
 /** Works out, from the shadow's keys and the injected faults, which requests were mirrored and how long each copy was in flight. */
+
 import { stalledDuring } from '../../../../checkers/lib/stalls.ts';
 import { injectedFaults } from '../../../../harness/core/measure/phases.ts';
 import { isAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import { readSettings } from '../../../../harness/core/model/settings.ts';
+import { maxMessageDelay, maxSyncTime } from '../../../../harness/core/model/simulator-limits.ts';
 import type { Fault, History, Json, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import { field, numberField } from '../../parts/fields.ts';
 import { reference } from '../shadow.ts';
@@ -31,8 +33,8 @@ export function finalList({ operations }: History, action: string, name: string)
 /** Faults that neither lose nor delay a message, nor restart a node. */
 const predictable = ['dependency', 'operator', 'lull', 'clock', 'duplicate'];
 
-/** The simulator delays each of two messages by at most 80 ms, and each of two queued syncs by at most 60 ms. */
-const slowestResponse = milliseconds(280);
+/** Two messages, and a sync that waits for another. */
+const slowestResponse = 2 * maxMessageDelay + 2 * maxSyncTime;
 
 /** Allows for the start of the nodes, for a copy on its way to the shadow, and for a command that reaches a stalled node. */
 const margin = milliseconds(200);

@@ -4,7 +4,7 @@
  */
 import type { Interval } from '../../../../../harness/core/measure/phases.ts';
 import type { Nanos, NodeId } from '../../../../../harness/core/model/types.ts';
-import { overlap, timerAfter } from '../../../parts/request-log.ts';
+import { overlap, timerAfter } from '../../../parts/checkers/logged-requests.ts';
 import { maxSavedRetries, retryShare } from '../../proxy.ts';
 import { downtimesOf, ejectionsOf } from './pool.ts';
 import type { Attempt, Call, Traffic } from './traffic.ts';

@@ -4,9 +4,9 @@
  */
 
 import type { Nanos } from '../../../../../harness/core/model/types.ts';
+import { departureOf, overlap } from '../../../parts/checkers/logged-requests.ts';
 import { timeoutError } from '../../../parts/clients.ts';
 import { field } from '../../../parts/fields.ts';
-import { departureOf, overlap } from '../../../parts/request-log.ts';
 import { spareTimeoutError } from '../../workloads/sessions.ts';
 import { type Call, trafficChecker } from './traffic.ts';
 

@@ -6,8 +6,8 @@
 import type { Case } from '../../../../../checkers/lib/breaches.ts';
 import { formatDuration } from '../../../../../harness/core/measure/format.ts';
 import type { Nanos, NodeId } from '../../../../../harness/core/model/types.ts';
+import { timerAfter } from '../../../parts/checkers/logged-requests.ts';
 import { ownerOf } from '../../../parts/hash.ts';
-import { timerAfter } from '../../../parts/request-log.ts';
 import type { Settings } from '../../settings.ts';
 import { type Decision, decisionsOf } from './decisions.ts';
 import { type Traffic, trafficChecker } from './traffic.ts';

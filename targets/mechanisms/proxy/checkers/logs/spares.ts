@@ -4,8 +4,8 @@
  */
 import { injectedFaults } from '../../../../../harness/core/measure/phases.ts';
 import type { NodeId } from '../../../../../harness/core/model/types.ts';
+import { departureOf, overlap, timerAfter } from '../../../parts/checkers/logged-requests.ts';
 import { ownerOf } from '../../../parts/hash.ts';
-import { departureOf, overlap, timerAfter } from '../../../parts/request-log.ts';
 import { maxQueued, spareCooldownMs } from '../../proxy.ts';
 import { spareTimeoutError } from '../../workloads/sessions.ts';
 import { outcomeOf } from './responses.ts';

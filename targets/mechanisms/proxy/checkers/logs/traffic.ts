@@ -4,8 +4,9 @@ import type { Interval } from '../../../../../harness/core/measure/phases.ts';
 import { onlyAsPlanned } from '../../../../../harness/core/model/as-planned.ts';
 import type { History, Nanos, NodeId, Operation } from '../../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../../harness/core/model/verdict.ts';
+import { type LoggedRequest, requestLogsOf, timerAfter } from '../../../parts/checkers/logged-requests.ts';
 import { field } from '../../../parts/fields.ts';
-import { type LoggedRequest, readLog, requestLogsOf, timerAfter } from '../../../parts/request-log.ts';
+import { readLog } from '../../../parts/request-log.ts';
 import { type Settings, settingsOf } from '../../settings.ts';
 
 /** A request or health check that a proxy sent to a backend. */
