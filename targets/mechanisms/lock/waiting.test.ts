@@ -53,6 +53,18 @@ test('allows a second lease for one request only if it was delivered again after
   expect(names(twice(100, 'duplicate'))).toEqual(['granted-to-nobody']);
 });
 
+test('allows a lost grant before the one that the client saw only if the service restarted in between', () => {
+  const lostGrant = (startedAt: number) =>
+    waiting.check(
+      historyOf({
+        events: [event('l1', 'started', startedAt), granted(1, 5), granted(2, 700)].sort((a, b) => a.at - b.at),
+        operations: [asks(2, 2, 701)],
+      }),
+    );
+  expect(lostGrant(100).valid).toBe('valid');
+  expect(names(lostGrant(0))).toEqual(['granted-to-nobody']);
+});
+
 test('is skipped if no lease was granted', () => {
   expect(waiting.check(historyOf({ events: [event('l1', 'started', 0)] })).abstained).toBe(true);
 });

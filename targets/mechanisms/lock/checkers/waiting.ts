@@ -129,6 +129,13 @@ function mayBeRedelivered(
   );
 }
 
+/** If a grant is lost and the service restarts, the holder's repeated request gets a second lease, and the client sees only that. */
+const wasRepeatedAfterRestart = (
+  { events }: History,
+  { lock, from }: Lease,
+  { returnedAt = from }: Operation,
+): boolean => events.some(({ node, kind, at }) => node === lock && kind === 'started' && from < at && at <= returnedAt);
+
 function* unclaimed(history: History, leases: readonly Lease[], acquires: readonly Operation[]): Iterable<Anomaly> {
   const received = new Set(
     acquires.map(
@@ -136,7 +143,8 @@ function* unclaimed(history: History, leases: readonly Lease[], acquires: readon
     ),
   );
   const open = acquires.filter(({ completion }) => completion.type !== 'ok');
-  for (const { lock, key, holder, token, from } of leases) {
+  for (const lease of leases) {
+    const { lock, key, holder, token, from } = lease;
     if (received.has(`${key} ${token}`)) continue;
     // Match the lease to a request that is still waiting, or else to the most recently abandoned one.
     const fits = (operation: Operation): boolean =>
@@ -150,6 +158,7 @@ function* unclaimed(history: History, leases: readonly Lease[], acquires: readon
     const unanswered = acquires.find((operation) => operation.completion.type !== 'ok' && fits(operation));
     if (unanswered !== undefined && isAffectedByFault(history, [lock, holder], unanswered.calledAt, from)) continue;
     if (mayBeRedelivered(history, lock, from, acquires.filter(fits))) continue;
+    if (acquires.some((acquire) => fits(acquire) && wasRepeatedAfterRestart(history, lease, acquire))) continue;
     const why =
       abandonedAt === undefined
         ? 'all its requests had been answered'
