@@ -12,7 +12,7 @@ import type { Settings } from './settings.ts';
 import { readAll, type TransactionContext, updateBoth } from './transactions.ts';
 import type { RowAnswer } from './versions.ts';
 
-const requestTimeout = 1_500_000_000;
+export const requestTimeout = 1_500_000_000;
 /** Backoff and retry limit for a request whose slot is moving. */
 const retryDelay = 20_000_000;
 const maxRetries = 30;

@@ -36,16 +36,16 @@ test('the last final read of each key through each router must succeed', () => {
 });
 
 test('a full pool may reject a final read only if other requests can have filled it', () => {
-  const check = (others: number) => {
-    const rejected = fail('read', null, 1, 2, { key: 'k0', phase: 'final' });
-    const operations = [
-      ...Array.from({ length: others }, (_, index) => ok('read', null, 1, 0, 3, { key: `k${index + 1}` })),
-      { ...rejected, completion: { type: 'fail', error: poolIsFull } } as const,
-    ];
+  const check = (...others: Draft[]) => {
+    const rejected = fail('read', null, 2000, 2001, { key: 'k0', phase: 'final' });
+    const operations = [...others, { ...rejected, completion: { type: 'fail', error: poolIsFull } } as const];
     return names(reachable.check(historyOf({ header: { variant: { pool: 2 } }, operations })));
   };
-  expect(check(2)).toEqual([]);
-  expect(check(1)).toEqual(['unreachable-key']);
+  const open = ok('read', null, 1, 1999, 2002);
+  expect(check(open, { ...open })).toEqual([]);
+  expect(check(open, info('read', null, 900, 1000))).toEqual([]);
+  expect(check(open, info('read', null, 100, 200))).toEqual(['unreachable-key']);
+  expect(check(open, ok('read', null, 1, 900, 1000))).toEqual(['unreachable-key']);
 });
 
 /** s1 has all slots, and is killed at 1 s. */

@@ -3,8 +3,8 @@
  * that is never resolved affects only a few keys, and the recovery check accepts a rejection as an answer. Simulator only.
  */
 import { breaches } from '../../../../checkers/lib/breaches.ts';
-import type { History, Operation } from '../../../../harness/core/model/types.ts';
-import { poolIsFull } from '../router.ts';
+import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
+import { poolIsFull, requestTimeout } from '../router.ts';
 
 export const reachable = breaches({
   name: 'reachable',
@@ -32,11 +32,11 @@ function wasCrowdedOut(read: Operation, { header, operations, endedAt }: History
   const { completion, calledAt: from, returnedAt: to = endedAt } = read;
   if (completion.type === 'ok' || completion.error !== poolIsFull) return false;
   const others = operations.filter(
-    (other) =>
-      other !== read &&
-      other.node === read.node &&
-      other.calledAt <= to &&
-      from <= (other.returnedAt ?? other.calledAt),
+    (other) => other !== read && other.node === read.node && other.calledAt <= to && from <= leftPoolBy(other),
   );
   return others.length >= Number(header.variant.pool);
 }
+
+/** A request stays in the pool until the router gives up on it, even if its client has already done so. */
+const leftPoolBy = ({ completion, calledAt, returnedAt = calledAt }: Operation): Nanos =>
+  completion.type === 'info' ? returnedAt + requestTimeout : returnedAt;

@@ -18,10 +18,16 @@ export const partitioningRules = protocolRules(settingsOf, (run) => {
   const context: Context = { ...run, shards, routers, owners, taken: owners.map(() => 0), given: owners.map(() => 0) };
   const rows = rowRules(context);
   const timestamps = { last: 0 };
+  const everReceived = new Set<string>();
   return ({ node }) => {
     const { rule, isDead } = gossipRules(context, node);
     if (shards.includes(node))
-      return eachStep(rule, servingRules(context, rows), handoverRules(context), loadReportRules(context));
+      return eachStep(
+        rule,
+        servingRules(context, rows),
+        handoverRules(context),
+        loadReportRules(context, everReceived),
+      );
     if (routers.includes(node)) return eachStep(rule, routerRules(context, isDead));
     return eachStep(placementRules(context, timestamps), rule);
   };

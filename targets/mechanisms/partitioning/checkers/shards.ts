@@ -84,18 +84,20 @@ export function handoverRules({ demand, owners, taken, given }: Context): Rule {
   };
 }
 
-export function loadReportRules({ demand, settings }: Context): Rule {
+/** @param everReceived the requests that any process of any shard has received */
+export function loadReportRules({ demand, settings }: Context, everReceived: Set<string>): Rule {
   const seen = new Set<string>();
   let slots: number[] = [];
-  /**
-   * The first reports are not checked: they exclude duplicates from before a restart, which only the node can identify.
-   */
-  let reports = 0;
+  /** The next reports that cannot be predicted. Requests that arrive before the first one count towards the second. */
+  let unchecked = 2;
   return (step) => {
-    const { received, peer } = step;
+    const { node, received, peer } = step;
     if (received?.kind === 'request' && !seen.has(`${peer} ${received.id}`)) {
       seen.add(`${peer} ${received.id}`);
       slots.push(received.request.slot);
+      // After a restart, a duplicate counts unless the journal has the request, and only the node knows that.
+      if (everReceived.has(`${node} ${peer} ${received.id}`)) unchecked = Math.max(unchecked, 1);
+      everReceived.add(`${node} ${peer} ${received.id}`);
     }
     const period = timerOf(step, 'report');
     if (period === undefined) return;
@@ -103,7 +105,7 @@ export function loadReportRules({ demand, settings }: Context): Rule {
     const countOf = (slot: number): number => slots.filter((other) => other === slot).length;
     const maxCount = Math.max(0, ...slots.map(countOf));
     demand(areSentTo(sent, ['m1']), 'a shard must report its load to the placement service');
-    for (const { body } of ++reports > 4 ? sent : [])
+    for (const { body } of unchecked === 0 ? sent : [])
       demand(
         body.busy === Math.min(1, (slots.length * settings.requestMs) / (period / 1e6)) &&
           countOf(body.hottest) === maxCount &&
@@ -111,5 +113,6 @@ export function loadReportRules({ demand, settings }: Context): Rule {
         'a load report must state the utilisation and the hottest slot',
       );
     slots = [];
+    unchecked = Math.max(0, unchecked - 1);
   };
 }
