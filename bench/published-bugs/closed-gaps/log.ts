@@ -26,8 +26,8 @@ export const log: readonly Bug[] = [
     'the producer snapshot includes a message that a power failure erases, and its retry is acknowledged without an append',
     {
       file: 'segments.ts',
-      from: '[...newest].filter(([, { offset }]) => offset < first + segmentRecords)',
-      to: '[...newest]',
+      from: 'producers.save([...expired],',
+      to: 'producers.save([...newest],',
     },
   ),
 ];

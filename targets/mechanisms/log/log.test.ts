@@ -21,6 +21,23 @@ test('a retry is deduplicated after a restart even if its segment has been remov
   expect(offsets).toEqual([0, 0]);
 });
 
+test('a retry is deduplicated even if a power failure has undone the removal of an older segment', () => {
+  const { disk, sync, files } = slowDisk(undefined, { overwrites: true });
+  const open = () => openLog(disk, 'k0', { ...reference, segmentRecords: 1, retainRecords: 1 }, () => {});
+  const before = open();
+  before.append(['first', 'patient', 1], () => {});
+  const oldest = files.get('k0-000000') as Uint8Array;
+  before.append(['second', 'patient', 2], () => {});
+  before.append(['other', 'busy', 1], () => {});
+  sync();
+  expect(disk.list()).not.toContain('k0-000001');
+  files.set('k0-000000', oldest);
+  const offsets: number[] = [];
+  open().append(['second', 'patient', 2], (offset) => offsets.push(offset));
+  sync();
+  expect(offsets).toEqual([1]);
+});
+
 test('a key does not recover the segments of another key that begins with its name', () => {
   const { disk, sync } = slowDisk(undefined, { overwrites: true });
   const open = (key: string) => openLog(disk, key, reference, () => {});

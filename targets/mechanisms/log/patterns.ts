@@ -227,6 +227,7 @@ const expiry = definePattern({
         workloadOptions: { keys: 1, writesPerKey: 1000, retains: 1 },
         checkers: guarantees,
       },
+      inDocker: { duration: seconds(5), faults: [often('kill')] },
     },
     {
       name: 'small-segments',

@@ -62,8 +62,10 @@ export function openLog(disk: Disk, key: string, settings: Settings, ready: () =
   /** Each producer's latest message, and the callbacks that wait for each offset to be synced. */
   const newest = new Map<Json, LatestMessage>();
   const waiting = new Map<number, (() => void)[]>();
-  const remember = (offset: number, [, producer, number]: Message): void => {
-    if (settings.knowsProducers && producer !== null) newest.set(producer, { number, offset });
+  const remember = (offset: number, [, producer, number]: Message, latest = newest): void => {
+    // A power failure can bring back a removed segment, whose messages are older than those in the producer snapshot.
+    const isLatest = number >= (latest.get(producer)?.number ?? 0);
+    if (settings.knowsProducers && producer !== null && isLatest) latest.set(producer, { number, offset });
   };
 
   let pendingSteps = files.length + (retainRecords === 0 ? 1 : 2);
@@ -74,8 +76,9 @@ export function openLog(disk: Disk, key: string, settings: Settings, ready: () =
   for (const file of files) disk.sync(file, durably(onOpenStep));
   /** Like Kafka's producer snapshots, this deduplicates retries of messages whose segment has been removed. */
   const producers = retainRecords === 0 ? undefined : openDurableValue(disk, `${key}.producers`, onOpenStep);
-  for (const [producer, last] of (producers?.found ?? []) as readonly (readonly [Json, LatestMessage])[])
-    newest.set(producer, last);
+  /** Each producer's latest message in the removed segments. Its newer messages may not be durable yet. */
+  const expired = new Map((producers?.found ?? []) as readonly (readonly [Json, LatestMessage])[]);
+  for (const [producer, last] of expired) newest.set(producer, last);
   for (const [offset, message] of recovered) remember(offset, message);
 
   let isRemoving = false;
@@ -85,8 +88,9 @@ export function openLog(disk: Disk, key: string, settings: Settings, ready: () =
     const others = records.slice(segmentRecords, durable - first);
     if (others.filter((message) => message !== undefined).length < retainRecords) return;
     isRemoving = true;
-    const expiring = [...newest].filter(([, { offset }]) => offset < first + segmentRecords);
-    producers.save(expiring, () => {
+    for (const [index, message] of records.slice(0, segmentRecords).entries())
+      if (message !== undefined) remember(first + index, message, expired);
+    producers.save([...expired], () => {
       const file = fileOf(segmentOf(first));
       if (disk.list().includes(file)) disk.remove(file);
       first += segmentRecords;
