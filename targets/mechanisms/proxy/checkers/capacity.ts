@@ -2,7 +2,10 @@
  * Checks that an overloaded system keeps at least half of its capacity, instead of wasting it on requests that time
  * out.
  */
+import { stallsOf } from '../../../../checkers/lib/stalls.ts';
+import type { Interval } from '../../../../harness/core/measure/phases.ts';
 import { seconds } from '../../../../harness/core/model/define.ts';
+import type { History, Nanos } from '../../../../harness/core/model/types.ts';
 import { abstained, type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
 import { settingsOf } from '../settings.ts';
 
@@ -31,7 +34,7 @@ export const capacity = ({ backends, atLeast = 0.5 }: CapacityOptions): Checker 
       const done = history.operations.filter(
         ({ completion, returnedAt = 0 }) => completion.type === 'ok' && returnedAt >= from && returnedAt < to,
       );
-      return { from, rate: (done.length / (to - from)) * 1e9 };
+      return { from, rate: (done.length / workingTime(history, { from, to }, backends)) * 1e9 };
     });
     const worst = served.reduce((least, sample) => (sample.rate < least.rate ? sample : least));
     const text = `goodput under overload was ${Math.round(worst.rate)} calls/s (capacity: ${perSecond} calls/s)`;
@@ -43,3 +46,13 @@ export const capacity = ({ backends, atLeast = 0.5 }: CapacityOptions): Checker 
     );
   },
 });
+
+/** The length of the interval without the simulator's stalls. A backend's stall idles that backend, and the proxy's idles all. */
+function workingTime(history: History, interval: Interval, backends: number): Nanos {
+  let time = interval.to - interval.from;
+  for (const { node, from, to } of stallsOf(history)) {
+    const overlap = Math.max(0, Math.min(to, interval.to) - Math.max(from, interval.from));
+    time -= node.startsWith('b') ? overlap / backends : overlap;
+  }
+  return time;
+}
