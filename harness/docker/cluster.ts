@@ -106,7 +106,10 @@ export function createCluster(parts: ClusterParts): Cluster {
     },
   };
   const links: Cluster['links'] = async () => (await agent.ask({ do: 'links' }).finally(acted)).links;
-  const inject = countingTraffic({ nodes: ids, links, inject: onNodesWithData(injectFrom(table, cannot), injector) });
+  const inject = countingTraffic(
+    { nodes: ids, links, inject: onNodesWithData(injectFrom(table, cannot), injector) },
+    { nodesKeepCounts: true },
+  );
 
   return {
     world: 'docker',

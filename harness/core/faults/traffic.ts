@@ -36,21 +36,46 @@ function filterOf(fault: FaultSpec, nodes: readonly NodeId[]): LinkFilter | unde
   }
 }
 
-/** Wraps `inject` so that the heal of a fault on links reports the packets that were sent on them meanwhile. */
-export const countingTraffic =
-  ({ inject, links, nodes }: Pick<Cluster, 'inject' | 'links' | 'nodes'>): Cluster['inject'] =>
-  async (fault) => {
+function takenDownBy(fault: FaultSpec): readonly NodeId[] {
+  switch (fault.kind) {
+    case 'kill':
+    case 'stop':
+    case 'power':
+    case 'wipe':
+    case 'disk-rot':
+    case 'upgrade':
+      return fault.nodes;
+    default:
+      return [];
+  }
+}
+
+/**
+ * Wraps `inject` so that the heal of a fault on links reports the packets that were sent on them meanwhile.
+ *
+ * @param nodesKeepCounts the two ends of a link keep its count, so it is lost if a fault takes both down
+ */
+export function countingTraffic(
+  { inject, links, nodes }: Pick<Cluster, 'inject' | 'links' | 'nodes'>,
+  { nodesKeepCounts = false } = {},
+): Cluster['inject'] {
+  const takenDown: NodeId[] = [];
+  return async (fault) => {
+    if (nodesKeepCounts) takenDown.push(...takenDownBy(fault));
     const isSelected = filterOf(fault, nodes);
     if (isSelected === undefined || links === undefined) return inject(fault);
+    const earlier = takenDown.length;
     // Counting runs beside the injection and the heal, so that it delays neither.
     const count = () => links().catch(() => undefined);
     const [before, active] = await Promise.all([count(), inject(fault)]);
     const healAndCount = async (): Promise<Evidence> => {
       const [after, evidence] = await Promise.all([count(), active.heal()]);
-      if (before === undefined || after === undefined) {
-        return { ...evidence, how: `${evidence.how}; the traffic on these links could not be counted` };
-      }
+      const uncounted = { ...evidence, how: `${evidence.how}; the traffic on these links could not be counted` };
+      if (before === undefined || after === undefined) return uncounted;
       const affected = packetsOn(after, isSelected) - packetsOn(before, isSelected);
+      const lost = takenDown.slice(earlier);
+      if (affected === 0 && lost.some((from) => lost.some((to) => from !== to && isSelected(from, to))))
+        return uncounted;
       const sent = `the system sent ${formatCount(affected)} packets on these links during the fault`;
       const inUse = linksInUse(after).map(({ ends }) => ends.join(' ↔ '));
       const how = affected > 0 ? sent : `no traffic: ${sent} (links in use: ${inUse.join(', ') || 'none'})`;
@@ -63,6 +88,7 @@ export const countingTraffic =
     };
     return { ...active, heal };
   };
+}
 
 /** Whether the traffic on the fault's links was counted, and there was none. */
 function isIdle({ healed }: Fault): boolean {
