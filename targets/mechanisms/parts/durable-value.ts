@@ -18,33 +18,41 @@ export function openDurableValue(disk: Disk, name: string, ready: () => void): D
   const files = [`${name}.0`, `${name}.1`] as const;
   const read = (file: string) => unseal(disk.read(file) ?? new Uint8Array(), { checksum: true, goOn: true });
   const newest = files.flatMap(read).sort(([a], [b]) => b - a)[0];
-  let [number, value] = newest ?? [0, null];
+  const recovered = newest ?? [0, null];
+  let [number, value] = recovered;
   let waiting: (() => void)[] = [];
-  let isWriting = false;
+  let isWriting = true;
 
-  const write = (): void => {
-    isWriting = true;
-    const callbacks = waiting;
-    waiting = [];
-    const file = files[++number % 2] as string;
-    disk.write(file, 0, sealTwice(number, value));
+  const write = (content: Json, callbacks: readonly (() => void)[]): void => {
+    const file = files[number % 2] as string;
+    disk.write(file, 0, sealTwice(number, content));
     disk.sync(
       file,
       durably(() => {
-        isWriting = false;
         for (const durable of callbacks) durable();
-        if (!isWriting && waiting.length > 0) write();
+        writeWaiting();
       }),
     );
   };
-  const save: DurableValue['save'] = (next, durable) => {
-    value = next;
-    waiting.push(durable);
-    if (!isWriting) write();
+  const writeWaiting = (): void => {
+    const callbacks = waiting;
+    waiting = [];
+    isWriting = callbacks.length > 0;
+    if (!isWriting) return;
+    number++;
+    write(value, callbacks);
   };
 
   for (const file of files) disk.append(file, new Uint8Array());
-  // Save again: a value that the previous process failed to sync is readable, but not durable until it is rewritten.
-  disk.syncDirectory(durably(() => save(value, ready)));
-  return { found: newest?.[1], save };
+  // A value that the previous process failed to sync is readable, but not durable until it is rewritten. It goes to the
+  // same file, because the other one may hold the only durable copy.
+  disk.syncDirectory(durably(() => write(recovered[1], [ready])));
+  return {
+    found: newest?.[1],
+    save(next, durable) {
+      value = next;
+      waiting.push(durable);
+      if (!isWriting) writeWaiting();
+    },
+  };
 }
