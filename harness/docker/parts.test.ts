@@ -9,7 +9,7 @@ import { reasonOf } from './engine/engine.ts';
 import { createFiles } from './entry/files.ts';
 import { createTimers } from './entry/timers.ts';
 import { exposition } from './entry.ts';
-import { isMemoryTooLowError, isStoppingError } from './faults/limit-faults.ts';
+import { isMemoryTooLowError } from './faults/limit-faults.ts';
 import { tarball } from './images/tarball.ts';
 import { isTaken } from './nodes/network.ts';
 import { untilReady } from './nodes/readiness.ts';
@@ -69,18 +69,13 @@ describe('a rejection by the engine', () => {
     expect(isMemoryTooLowError(message)).toBe(false);
   });
 
-  test.each(['cannot update a stopped container', 'Cannot update container f3e5853b: ttrpc: closed: unknown'])(
-    'of an update to a stopping container is recognised from `%s`',
-    (message) => expect([isStoppingError(message), isMemoryTooLowError(message)]).toEqual([true, false]),
-  );
-
-  test('for another reason matches none of these', () => {
+  test('for another reason matches neither', () => {
     for (const message of [
       'permission denied',
       'network name pitchpole-1 already used',
       'Minimum memory limit allowed is 6MB',
     ]) {
-      expect([isMemoryTooLowError(message), isTaken(message), isStoppingError(message)]).toEqual([false, false, false]);
+      expect([isMemoryTooLowError(message), isTaken(message)]).toEqual([false, false]);
     }
   });
 });

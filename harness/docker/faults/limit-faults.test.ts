@@ -7,24 +7,53 @@ import { createLimits } from './limit-faults.ts';
 function container() {
   let HostConfig = { NanoCpus: 1e9, Memory: 512 };
   let isRemoved = false;
+  /** The errors for the next updates. */
+  const refusals: Error[] = [];
   return {
+    refusals,
     share: () => HostConfig.NanoCpus / 1e9,
     remove() {
       isRemoved = true;
     },
     async update(settings: typeof HostConfig) {
       if (isRemoved) throw new Error('No such container: 1');
+      if (refusals.length > 0) throw refusals.shift();
       HostConfig = settings;
     },
     inspect: async () => ({ HostConfig }),
   };
 }
 
-test('a container that an upgrade recreates keeps the active limits', async () => {
-  const old = container();
-  const node = { container: old, limits: { Memory: 512, NanoCpus: 1e9 } };
+function setUp() {
+  const node = { container: container(), limits: { Memory: 512, NanoCpus: 1e9 } };
   const activeFault: Injector['activeFault'] = (evidence, heal) => ({ evidence, heal });
-  const { faults, reapply } = createLimits({ nodeOf: () => node as unknown as ContainerNode, activeFault });
+  return { node, ...createLimits({ nodeOf: () => node as unknown as ContainerNode, activeFault }) };
+}
+
+const engineError = (statusCode: number, message: string) => Object.assign(new Error(message), { statusCode });
+
+test.each([
+  'cannot update a stopped container',
+  'Cannot update container f3e5853b: ttrpc: closed: unknown',
+  'Cannot update container 8ed52e87: container not created: not found',
+])('a limit is healed although the container is exiting and the engine says `%s`', async (message) => {
+  const { node, faults } = setUp();
+  const active = await faults.cpu({ kind: 'cpu', nodes: ['n1'], share: 0.5 });
+  node.container.refusals.push(engineError(500, message), engineError(500, message));
+  expect(await active.heal()).toMatchObject({ took: true });
+  expect(node.container.share()).toBe(1);
+});
+
+test('a limit that the engine finds invalid is not retried, and the evidence gives the reason', async () => {
+  const { node, faults } = setUp();
+  node.container.refusals.push(engineError(400, 'Minimum memory limit allowed is 6MB'));
+  const { evidence } = await faults.memory({ kind: 'memory', nodes: ['n1'], bytes: 1 });
+  expect(evidence).toEqual({ took: false, how: expect.stringContaining('Minimum memory limit') });
+});
+
+test('a container that an upgrade recreates keeps the active limits', async () => {
+  const { node, faults, reapply } = setUp();
+  const old = node.container;
   expect(await reapply('n1')).toEqual([]);
   const first = await faults.cpu({ kind: 'cpu', nodes: ['n1'], share: 0.5 });
   expect(old.share()).toBe(0.5);

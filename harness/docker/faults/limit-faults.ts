@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { ActiveFault } from '../../core/faults/cluster.ts';
 import type { FaultOf, FaultTable, Limit } from '../../core/faults/faults.ts';
 import type { Evidence, NodeId } from '../../core/model/types.ts';
-import { reasonOf } from '../engine/engine.ts';
+import { reasonOf, statusOf } from '../engine/engine.ts';
 import type { ContainerNode } from '../nodes/container-node.ts';
 import { type Injector, join } from './injector.ts';
 
@@ -68,27 +68,37 @@ export function createLimits({ nodeOf, activeFault }: Pick<Injector, 'nodeOf' | 
   }
 }
 
+/** How long the engine may take to notice that a container has exited. */
+const exitLimitMs = 10_000;
+
 /**
  * Applies the limits, raising the memory limit until the kernel accepts it. cgroup v1 rejects a limit below current
  * usage, whereas cgroup v2 kills the processes.
+ *
+ * While a container exits, for example because it ran out of memory, the engine refuses updates until it has recorded
+ * the exit. The error differs with the runtime and the stage of the exit, so any other error is retried for a while.
  */
 async function updateLimits(
   container: ContainerNode['container'],
   { NanoCpus, Memory }: { readonly NanoCpus: number; readonly Memory: number },
   maxMemory: number,
 ): Promise<number> {
-  let bytes = Memory;
-  for (let attempt = 0; ; attempt++) {
+  const deadline = performance.now() + exitLimitMs;
+  for (let bytes = Memory; ; ) {
     try {
       await container.update({ NanoCpus, Memory: bytes, MemorySwap: bytes });
       return bytes;
     } catch (error) {
-      if (isStoppingError(reasonOf(error)) && attempt < 40) await pause(50);
-      else if (bytes >= maxMemory || !isMemoryTooLowError(reasonOf(error))) throw error;
-      else bytes = Math.min(maxMemory, Math.ceil(bytes * 1.2));
+      const reason = reasonOf(error);
+      if (bytes < maxMemory && isMemoryTooLowError(reason)) bytes = Math.min(maxMemory, Math.ceil(bytes * 1.2));
+      else if (isRejected(error) || isReplaced(reason) || performance.now() > deadline) throw error;
+      else await pause(50);
     }
   }
 }
+
+/** The engine found the request itself invalid, such as a share of CPU that is too small. */
+const isRejected = (error: unknown): boolean => statusOf(error) === 400;
 
 /**
  * Matches the errors for a memory limit below current usage: from the kernel (cgroup v1, passed on by crun), from runc
@@ -96,12 +106,6 @@ async function updateLimits(
  */
 export const isMemoryTooLowError = (message: string): boolean =>
   /busy|unable to set memory limit|rejecting memory(\+swap)? limit/i.test(message);
-
-/**
- * Matches the errors for a container that is stopping, or whose shim has disconnected. The update succeeds a moment
- * later. Exported for its test.
- */
-export const isStoppingError = (message: string): boolean => /stopped container|ttrpc: closed/i.test(message);
 
 /** During a run, only an upgrade removes a container. */
 const isReplaced = (message: string): boolean => /no such container|marked for removal/i.test(message);
