@@ -59,12 +59,12 @@ describe('firewall rules', () => {
     expect(rulesFor('n1', drops, nodes, 'ab12')).not.toContain('NFQUEUE');
   });
 
-  test('of loss and duplicates apply to packets for other nodes, and do not duplicate a duplicate', () => {
+  test('lose incoming packets, duplicate outgoing ones, and do not duplicate a duplicate', () => {
     const lines = rulesFor('n1', [], nodes, 'ab12', () => ({ loss: 0.25, queued: false, twice: 0.5 })).split('\n');
     const drop = '-m statistic --mode random --probability 0.250000000 -j DROP';
     expect(lines.filter((line) => line.includes('DROP'))).toEqual([
-      `-A PP-ab12-OUT -d 198.19.1.12 ${drop}`,
-      `-A PP-ab12-OUT -d 198.19.1.13 ${drop}`,
+      `-A PP-ab12-IN -s 198.19.1.12 ${drop}`,
+      `-A PP-ab12-IN -s 198.19.1.13 ${drop}`,
     ]);
     const doubling = lines.slice(lines.indexOf('*mangle')).filter((line) => line.includes('198.19.1.12'));
     expect(doubling.map((line) => line.replace(/.*-j /, ''))).toEqual([

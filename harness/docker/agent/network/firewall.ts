@@ -7,6 +7,9 @@
  *
  * UDP is dropped only at the receiver, so a few datagrams may get through in that interval. Dropping at the sender
  * would return EPERM, which no real network does, and a failure detector such as memberlist would then suspect no node.
+ *
+ * Loss is applied only at the receiver too. TCP treats a segment that its own firewall drops as not yet sent, and sends it
+ * again without a timeout or backoff.
  */
 import type { NodeId } from '../../../core/model/types.ts';
 import type { Drop, NodeLocation } from '../protocol.ts';
@@ -26,17 +29,17 @@ export function union(grudges: Iterable<readonly Drop[]>): Drop[] {
   return [...seen.values()];
 }
 
-/** What happens to the packets that a node sends to one other container. */
-export interface Outgoing {
-  /** The share of packets to drop. */
+/** What happens to the packets between a node and one other container. */
+export interface PeerRules {
+  /** The share of incoming packets to drop. */
   readonly loss: number;
-  /** Whether packets pass through the daemon in `queue.ts` while it is running. */
+  /** Whether outgoing packets pass through the daemon in `queue.ts` while it is running. */
   readonly queued: boolean;
-  /** The share of packets to duplicate. Undefined if duplication was never used, which leaves the mangle table alone. */
+  /** The share of outgoing packets to duplicate. Undefined if duplication was never used, which leaves the mangle table alone. */
   readonly twice: number | undefined;
 }
 
-const untouched: Outgoing = { loss: 0, queued: false, twice: undefined };
+const untouched: PeerRules = { loss: 0, queued: false, twice: undefined };
 /** Marks both copies of a duplicated packet, so that the copy is not duplicated again. */
 const mark = '0x5050';
 
@@ -49,7 +52,7 @@ export function rulesFor(
   drops: readonly Drop[],
   nodes: Readonly<Record<NodeId, NodeLocation>>,
   run: string,
-  outgoingTo: (peer: NodeId) => Outgoing = () => untouched,
+  rulesOf: (peer: NodeId) => PeerRules = () => untouched,
 ): string {
   const { into, out, twice: doubled } = chains(run);
   const address = (id: NodeId): string => {
@@ -57,14 +60,14 @@ export function rulesFor(
     if (place === undefined) throw new Error(`there is no node ${id}`);
     return place.address;
   };
-  const others = Object.keys(nodes).flatMap((id) => (id === node ? [] : [{ id, ...outgoingTo(id) }]));
+  const others = Object.keys(nodes).flatMap((id) => (id === node ? [] : [{ id, ...rulesOf(id) }]));
   const lines = ['*filter', `:${into} - [0:0]`, `:${out} - [0:0]`];
   for (const [from, to] of drops) {
     if (to === node) lines.push(`-A ${into} -s ${address(from)} -j DROP`);
     if (from === node) lines.push(`-A ${out} -d ${address(to)} ! -p udp -j DROP`);
   }
   for (const { id, loss, queued } of others) {
-    if (loss > 0) lines.push(`-A ${out} -d ${address(id)} ${chance(loss)} -j DROP`);
+    if (loss > 0) lines.push(`-A ${into} -s ${address(id)} ${chance(loss)} -j DROP`);
     if (queued) lines.push(`-A ${out} -d ${address(id)} -j NFQUEUE --queue-num ${queueNumber} --queue-bypass`);
   }
   if (others.some(({ twice }) => twice !== undefined)) {

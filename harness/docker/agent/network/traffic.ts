@@ -71,14 +71,11 @@ export function createTraffic(context: AgentContext): Traffic {
       doubled.add(id);
     }
     const queued = daemons.has(id) ? (totals.queueOf(id) ?? []).map(({ address }) => address) : [];
-    const input = rulesFor(id, totals.drops(), containers, run, (to) => {
-      const { loss, twice } = totals.of(id, to);
-      return {
-        loss,
-        queued: queued.includes(context.locationOf(to).address),
-        twice: doubled.has(id) ? twice : undefined,
-      };
-    });
+    const input = rulesFor(id, totals.drops(), containers, run, (peer) => ({
+      loss: totals.of(peer, id).loss,
+      queued: queued.includes(context.locationOf(peer).address),
+      twice: doubled.has(id) ? totals.of(id, peer).twice : undefined,
+    }));
     const { failed, message } = await execa('nsenter', [...inNet(pid), 'iptables-restore', '-w', '--noflush'], {
       input,
       reject: false,
@@ -103,8 +100,10 @@ export function createTraffic(context: AgentContext): Traffic {
     return released.reduce<number>((sum, number) => sum + (number ?? 0), 0);
   };
 
-  const touchedBy = (fault: NetworkFault): NodeId[] =>
-    fault.kind === 'disturb' ? [...fault.nodes] : [...new Set(fault.drops.flat())];
+  const touchedBy = (fault: NetworkFault): NodeId[] => {
+    if (fault.kind !== 'disturb') return [...new Set(fault.drops.flat())];
+    return [...(fault.disturbance.kind === 'loss' ? fault.peers : fault.nodes)];
+  };
   const verify = (fault: NetworkFault): Promise<Evidence> => {
     if (fault.kind !== 'disturb') return checks.links(touchedBy(fault));
     return fault.disturbance.kind === 'slow' ? checks.delays(fault) : checks.disturbance(fault);
