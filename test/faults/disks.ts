@@ -1,6 +1,18 @@
 import { expect } from 'vitest';
 import type { ActiveFault, Capability } from '../../harness/core/faults/cluster.ts';
-import { type Check, expectHealthyLink, expectInjected, heal, inspect, measure, ms } from './helpers.ts';
+import {
+  type Check,
+  expectHealthyDisk,
+  expectHealthyLink,
+  expectInjected,
+  expectProgress,
+  expectRefusedWrites,
+  heal,
+  inspect,
+  measure,
+  ms,
+} from './helpers.ts';
+import { recordBytes } from './probe.ts';
 
 export const diskChecks: Readonly<Partial<Record<Capability, Check>>> = {
   'disk-full': rejectsWrites('disk-full', /ENOSPC/),
@@ -11,27 +23,27 @@ export const diskChecks: Readonly<Partial<Record<Capability, Check>>> = {
     const active = await expectInjected(testbed.cluster.inject({ kind: 'disk-slow', nodes: ['n1'], by: 300 * ms }));
     await testbed.pass(500);
     await inspect(testbed, 'n1');
-    expect((await measure(testbed, 'n1', 2000)).syncMs).toBeGreaterThan(200);
+    await expectProgress(testbed, async () =>
+      expect((await measure(testbed, 'n1', 2000)).syncMs ?? 0).toBeGreaterThan(200),
+    );
     await heal(active);
     await testbed.pass(1000);
     await inspect(testbed, 'n1');
-    expect((await measure(testbed, 'n1')).syncMs).toBeLessThan(200);
+    await expectProgress(testbed, async () => expect((await measure(testbed, 'n1')).syncMs).toBeLessThan(200));
   },
 
   async 'disk-error'(testbed) {
     const active = await expectInjected(testbed.cluster.inject({ kind: 'disk-error', nodes: ['n1'], share: 0.5 }));
-    expect((await measure(testbed, 'n1')).failedSyncs).toBeGreaterThan(5);
+    await expectProgress(testbed, async () => expect((await measure(testbed, 'n1')).failedSyncs).toBeGreaterThan(5));
     await heal(active);
     await testbed.pass(200);
-    const healthy = await measure(testbed, 'n1');
-    expect([healthy.failedSyncs, healthy.syncs > 5]).toEqual([0, true]);
+    await expectHealthyDisk(testbed);
   },
 
   async 'disk-ignores-sync'(testbed) {
     const { cluster } = testbed;
     const ignoring = await expectInjected(cluster.inject({ kind: 'disk-ignores-sync', nodes: ['n1'], share: 1 }));
-    const { syncs, failedSyncs } = await measure(testbed, 'n1');
-    expect([failedSyncs, syncs > 10]).toEqual([0, true]);
+    await expectHealthyDisk(testbed);
     const last = await inspect(testbed, 'n1');
     // Only a power failure reveals which data never reached the disk.
     await heal(await expectInjected(cluster.inject({ kind: 'power', nodes: ['n1'] })));
@@ -51,13 +63,15 @@ export const diskChecks: Readonly<Partial<Record<Capability, Check>>> = {
     const after = await inspect(testbed, 'n1');
     expect(after.damaged).toBeGreaterThan(0);
     await testbed.pass(500);
-    const found = await inspect(testbed, 'n1');
+    const { found, syncs } = await inspect(testbed, 'n1');
+    // The node keeps writing until it is stopped, so remove far more than it can add in that time.
+    const bytes = Math.floor((found + syncs) / 2) * recordBytes;
     const shortened = await expectInjected(
-      testbed.cluster.inject({ kind: 'disk-rot', nodes: ['n1'], corruption: { kind: 'truncate', bytes: 640 } }),
+      testbed.cluster.inject({ kind: 'disk-rot', nodes: ['n1'], corruption: { kind: 'truncate', bytes } }),
     );
     await heal(shortened);
     const short = await inspect(testbed, 'n1');
-    expect(short.found).toBeLessThan(found.found + found.syncs - 5);
+    expect(short.found).toBeLessThan(found + syncs - 5);
   },
 
   async 'crash-point'(testbed) {
@@ -94,13 +108,10 @@ export const diskChecks: Readonly<Partial<Record<Capability, Check>>> = {
 function rejectsWrites(kind: 'disk-full' | 'disk-read-only', message: RegExp): Check {
   return async (testbed) => {
     const active = await expectInjected(testbed.cluster.inject({ kind, nodes: ['n1'] }));
-    const refused = await measure(testbed, 'n1');
-    expect(refused.refusedWrites).toBeGreaterThan(5);
-    expect(refused.refusal).toMatch(message);
-    expect((await measure(testbed, 'n2')).refusedWrites).toBe(0);
+    await expectRefusedWrites(testbed, message);
+    await expectHealthyDisk(testbed, 'n2');
     await heal(active);
     await testbed.pass(200);
-    const healthy = await measure(testbed, 'n1');
-    expect([healthy.refusedWrites, healthy.syncs > 5]).toEqual([0, true]);
+    await expectHealthyDisk(testbed);
   };
 }

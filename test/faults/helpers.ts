@@ -1,5 +1,5 @@
 /** Helpers for the fault checks: advance time, send requests, and measure what the probes observe. */
-import { expect } from 'vitest';
+import { expect, onTestFailed, vi } from 'vitest';
 import type { ActiveFault, Cluster } from '../../harness/core/faults/cluster.ts';
 import type { Reply } from '../../harness/core/model/target.ts';
 import type { Json, Nanos, NodeId } from '../../harness/core/model/types.ts';
@@ -69,18 +69,45 @@ export async function measure(
 
 export const expectInjected = async (pending: Promise<ActiveFault>): Promise<ActiveFault> => {
   const active = await pending;
-  expect(active.evidence).toMatchObject({ took: true });
+  // The container checks share a cluster, so a fault that stayed active would fail the later checks too.
+  onTestFailed(async () => void (await active.heal()));
+  expect(active.evidence.took, active.evidence.how).toBe(true);
   return active;
 };
 export const heal = async (active: ActiveFault): Promise<void> => {
-  expect(await active.heal()).toMatchObject({ took: true });
+  const { took, how } = await active.heal();
+  expect(took, how).toBe(true);
 };
 
+/**
+ * Measures until the node has made the expected progress. A busy host can stall a container or its disk for a whole
+ * window, so containers get up to 20 s. In the simulator, the first measurement must pass.
+ */
+export const expectProgress = (testbed: Testbed, check: () => Promise<void>): Promise<void> =>
+  inContainers(testbed) ? vi.waitFor(check, { timeout: 20_000 }) : check();
+
 /** Asserts that most messages on a link arrive, without duplicates. */
-export async function expectHealthyLink(testbed: Testbed, from: NodeId = 'n1', to: NodeId = 'n2'): Promise<void> {
-  const healthy = await measureLink(testbed, from, to);
-  expect(healthy.count).toBeGreaterThan(healthy.sent * 0.7);
-  expect(healthy.duplicates).toBe(0);
-}
+export const expectHealthyLink = (testbed: Testbed, from: NodeId = 'n1', to: NodeId = 'n2'): Promise<void> =>
+  expectProgress(testbed, async () => {
+    const { count, sent, duplicates } = await measureLink(testbed, from, to);
+    expect(count).toBeGreaterThan(Math.max(20, sent * 0.7));
+    expect(duplicates).toBe(0);
+  });
+
+/** Asserts that a node writes and syncs without errors. */
+export const expectHealthyDisk = (testbed: Testbed, node: NodeId = 'n1'): Promise<void> =>
+  expectProgress(testbed, async () => {
+    const { syncs, failedSyncs, refusedWrites } = await measure(testbed, node);
+    expect({ failedSyncs, refusedWrites }).toEqual({ failedSyncs: 0, refusedWrites: 0 });
+    expect(syncs).toBeGreaterThan(10);
+  });
+
+/** Asserts that the writes of `n1` throw. */
+export const expectRefusedWrites = (testbed: Testbed, message: RegExp): Promise<void> =>
+  expectProgress(testbed, async () => {
+    const { refusedWrites, refusal } = await measure(testbed, 'n1');
+    expect(refusedWrites).toBeGreaterThan(5);
+    expect(refusal).toMatch(message);
+  });
 
 export const inContainers = ({ cluster }: Testbed): boolean => cluster.world === 'docker';

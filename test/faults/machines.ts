@@ -2,7 +2,20 @@
 import { expect } from 'vitest';
 import type { Capability } from '../../harness/core/faults/cluster.ts';
 import { mostConnections } from '../../harness/core/model/node.ts';
-import { type Check, expectHealthyLink, expectInjected, heal, inContainers, inspect, measure, ms } from './helpers.ts';
+import {
+  type Check,
+  expectHealthyDisk,
+  expectHealthyLink,
+  expectInjected,
+  expectProgress,
+  expectRefusedWrites,
+  heal,
+  inContainers,
+  inspect,
+  measure,
+  ms,
+  type Testbed,
+} from './helpers.ts';
 
 export const machineChecks: Readonly<Partial<Record<Capability, Check>>> = {
   async clock(testbed) {
@@ -29,16 +42,12 @@ export const machineChecks: Readonly<Partial<Record<Capability, Check>>> = {
   },
 
   async cpu(testbed) {
-    const before = await measure(testbed, 'n1');
     const active = await expectInjected(testbed.cluster.inject({ kind: 'cpu', nodes: ['n1'], share: 0.02 }));
     await testbed.pass(300);
-    const starved = await measure(testbed, 'n1');
-    // The tick rate must drop clearly, or the limit had no effect.
-    expect(starved.ticks / starved.monotonicMs).toBeLessThan((0.6 * before.ticks) / before.monotonicMs);
+    await expectProgress(testbed, async () => expect(await relativeSpeed(testbed)).toBeLessThan(0.6));
     await heal(active);
     await testbed.pass(500);
-    const after = await measure(testbed, 'n1');
-    expect(after.ticks / after.monotonicMs).toBeGreaterThan((0.6 * before.ticks) / before.monotonicMs);
+    await expectProgress(testbed, async () => expect(await relativeSpeed(testbed)).toBeGreaterThan(0.6));
   },
 
   async memory(testbed) {
@@ -75,12 +84,17 @@ export const machineChecks: Readonly<Partial<Record<Capability, Check>>> = {
   async files(testbed) {
     await inspect(testbed, 'n1');
     const active = await expectInjected(testbed.cluster.inject({ kind: 'files', nodes: ['n1'], count: 4 }));
-    const refused = await measure(testbed, 'n1');
-    expect(refused.refusedWrites).toBeGreaterThan(5);
-    expect(refused.refusal).toMatch(/EMFILE/);
+    await expectRefusedWrites(testbed, /EMFILE/);
     await heal(active);
     await testbed.pass(200);
-    const healthy = await measure(testbed, 'n1');
-    expect([healthy.refusedWrites, healthy.syncs > 5]).toEqual([0, true]);
+    await expectHealthyDisk(testbed);
   },
 };
+
+/** The tick rate of `n1` divided by that of `n2` in about the same window, so that the host's load cancels out. */
+async function relativeSpeed(testbed: Testbed): Promise<number> {
+  const before = await inspect(testbed, 'n2');
+  const { ticks, monotonicMs } = await measure(testbed, 'n1');
+  const after = await inspect(testbed, 'n2');
+  return ticks / monotonicMs / ((after.sent - before.sent) / (after.monotonicMs - before.monotonicMs));
+}

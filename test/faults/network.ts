@@ -5,6 +5,7 @@ import {
   type Check,
   expectHealthyLink,
   expectInjected,
+  expectProgress,
   heal,
   inContainers,
   inspect,
@@ -20,7 +21,7 @@ export const networkChecks: Readonly<Partial<Record<Capability, Check>>> = {
     expect((await measureLink(testbed, 'n1', 'n2')).count).toBe(0);
     // In containers, the reverse direction stalls too, because TCP acknowledgements are dropped. Other links still work.
     const other = inContainers(testbed) ? 'n3' : 'n1';
-    expect((await measureLink(testbed, 'n2', other)).count).toBeGreaterThan(20);
+    await expectHealthyLink(testbed, 'n2', other);
     expect((await testbed.ask('n1', 'hello', 2000 * ms)).kind).toBe('answer');
     await heal(active);
     await testbed.pass(500);
@@ -41,7 +42,7 @@ export const networkChecks: Readonly<Partial<Record<Capability, Check>>> = {
       // TCP has at most ten segments in flight, and a link drops its queue after a second of silence. Only those ten
       // segments arrive.
       expect(healed.how).toMatch(/\b[1-9]\d* held packets were released/);
-      await expect.poll(() => testbed.ask('n2', waiting, 2000 * ms)).not.toEqual(received);
+      await expect.poll(() => testbed.ask('n2', waiting, 2000 * ms), { timeout: 20_000 }).not.toEqual(received);
       await testbed.pass(500);
       await expectHealthyLink(testbed);
       return;
@@ -73,36 +74,37 @@ export const networkChecks: Readonly<Partial<Record<Capability, Check>>> = {
       testbed.cluster.inject({ kind: 'slow', nodes: ['n1'], mean: 100 * ms, jitter: 20 * ms }),
     );
     await testbed.pass(300);
-    expect((await measure(testbed, 'n1')).roundTripMs).toBeGreaterThan(75);
+    await expectProgress(testbed, async () => expect((await measure(testbed, 'n1')).roundTripMs).toBeGreaterThan(75));
     await heal(active);
     await testbed.pass(500);
     await inspect(testbed, 'n1');
-    expect((await measure(testbed, 'n1')).roundTripMs).toBeLessThan(75);
+    await expectProgress(testbed, async () => expect((await measure(testbed, 'n1')).roundTripMs).toBeLessThan(75));
   },
 
   async loss(testbed) {
-    const steady = await measure(testbed, 'n1');
     // In containers, TCP retransmits quickly, so a node notices only a higher loss rate.
     const share = inContainers(testbed) ? 0.8 : 0.5;
     const active = await expectInjected(testbed.cluster.inject({ kind: 'loss', nodes: ['n1'], share }));
     await testbed.pass(100);
-    const lossy = await measureLink(testbed, 'n1', 'n2');
-    const { roundTripMs } = await measure(testbed, 'n1');
-    if (inContainers(testbed)) expect(roundTripMs ?? 1000).toBeGreaterThan(2 * (steady.roundTripMs ?? 0) + 3);
-    else expect(lossy.count).toBeLessThan(lossy.sent * 0.8);
-    expect((await measureLink(testbed, 'n2', 'n3')).count).toBeGreaterThan(20);
+    await expectProgress(testbed, async () => {
+      const { count, sent } = await measureLink(testbed, 'n1', 'n2');
+      expect(count).toBeLessThan(sent * 0.7);
+    });
+    await expectHealthyLink(testbed, 'n2', 'n3');
     await heal(active);
-    await testbed.pass(3000);
+    await testbed.pass(500);
     await expectHealthyLink(testbed);
   },
 
   async duplication(testbed) {
     const active = await expectInjected(testbed.cluster.inject({ kind: 'duplication', nodes: ['n1'], share: 0.5 }));
-    const doubled = await measureLink(testbed, 'n1', 'n2');
-    // In containers, TCP removes duplicates, so check the packet counts in the evidence.
-    if (inContainers(testbed)) expect(active.evidence.how).toMatch(/n1: [1-9]\d* of \d+ datagrams were duplicated/);
-    else expect(doubled.duplicates).toBeGreaterThan(doubled.count * 0.2);
-    expect(doubled.count).toBeGreaterThan(20);
+    await expectProgress(testbed, async () => {
+      const doubled = await measureLink(testbed, 'n1', 'n2');
+      // In containers, TCP removes duplicates, so check the packet counts in the evidence.
+      if (inContainers(testbed)) expect(active.evidence.how).toMatch(/n1: [1-9]\d* of \d+ datagrams were duplicated/);
+      else expect(doubled.duplicates).toBeGreaterThan(doubled.count * 0.2);
+      expect(doubled.count).toBeGreaterThan(20);
+    });
     await heal(active);
     await testbed.pass(200);
     await expectHealthyLink(testbed);
@@ -129,11 +131,13 @@ export const networkChecks: Readonly<Partial<Record<Capability, Check>>> = {
     const active = await expectInjected(
       testbed.cluster.inject({ kind: 'reordering', nodes: ['n1'], share: 0.3, by: 50 * ms }),
     );
-    const shuffled = await measureLink(testbed, 'n1', 'n2');
-    // In containers, TCP restores the order, so check the packet counts in the evidence.
-    if (inContainers(testbed)) expect(active.evidence.how).toMatch(/n1: [1-9]\d* of \d+ datagrams were reordered/);
-    else expect(shuffled.late).toBeGreaterThan(shuffled.count * 0.1);
-    expect(shuffled.count).toBeGreaterThan(20);
+    await expectProgress(testbed, async () => {
+      const shuffled = await measureLink(testbed, 'n1', 'n2');
+      // In containers, TCP restores the order, so check the packet counts in the evidence.
+      if (inContainers(testbed)) expect(active.evidence.how).toMatch(/n1: [1-9]\d* of \d+ datagrams were reordered/);
+      else expect(shuffled.late).toBeGreaterThan(shuffled.count * 0.1);
+      expect(shuffled.count).toBeGreaterThan(20);
+    });
     await heal(active);
     await testbed.pass(500);
     expect((await measureLink(testbed, 'n1', 'n2')).late).toBe(0);

@@ -45,7 +45,7 @@ type Members = { readonly version: number; readonly members: readonly NodeId[] }
 
 /** Milliseconds between messages, and between writes. */
 export const tickMs = 10;
-const record = 64;
+export const recordBytes = 64;
 const pad = 'x'.repeat(200);
 
 interface Tick {
@@ -97,7 +97,7 @@ export const probeNode: NodeFactory = ({ self, nodes, timers, network, disk, clo
   };
 
   const write = (): void => {
-    const bytes = new Uint8Array(record).fill(7);
+    const bytes = new Uint8Array(recordBytes).fill(7);
     try {
       disk.append('log', bytes);
     } catch (error) {
@@ -158,8 +158,8 @@ export const probeNode: NodeFactory = ({ self, nodes, timers, network, disk, clo
         disk.append('log', new Uint8Array(0));
         disk.syncDirectory(() => {});
       } else {
-        counters.found = Math.floor(log.length / record);
-        counters.torn = log.length % record;
+        counters.found = Math.floor(log.length / recordBytes);
+        counters.torn = log.length % recordBytes;
         if (counters.torn > 0) disk.truncate('log', log.length - counters.torn);
         for (let at = 0; at < log.length; at++) if (log[at] !== 7) counters.damaged++;
       }

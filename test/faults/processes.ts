@@ -11,7 +11,7 @@ export const processChecks: Readonly<Partial<Record<Capability, Check>>> = {
 
   async pause(testbed) {
     const active = await expectInjected(testbed.cluster.inject({ kind: 'pause', nodes: ['n1'] }));
-    expect((await measureLink(testbed, 'n2', 'n3')).count).toBeGreaterThan(20);
+    await expectHealthyLink(testbed, 'n2', 'n3');
     expect((await testbed.ask('n1', 'hello', 200 * ms)).kind).toBe('lost');
     await heal(active);
     expect(await testbed.ask('n1', 'hello', 2000 * ms)).toEqual({ kind: 'answer', body: 'hello' });
