@@ -34,11 +34,14 @@ export const capacity = ({ backends, atLeast = 0.5 }: CapacityOptions): Checker 
       const done = history.operations.filter(
         ({ completion, returnedAt = 0 }) => completion.type === 'ok' && returnedAt >= from && returnedAt < to,
       );
-      return { from, rate: (done.length / workingTime(history, { from, to }, backends)) * 1e9 };
+      const required = (atLeast * perSecond * workingTime(history, { from, to }, backends)) / (to - from);
+      return { from, rate: (done.length / (to - from)) * 1e9, required };
     });
-    const worst = served.reduce((least, sample) => (sample.rate < least.rate ? sample : least));
-    const text = `goodput under overload was ${Math.round(worst.rate)} calls/s (capacity: ${perSecond} calls/s)`;
-    if (worst.rate >= atLeast * perSecond) return valid(name, text);
+    const worst = served.reduce((least, next) =>
+      next.rate - next.required < least.rate - least.required ? next : least,
+    );
+    const text = `goodput under overload was ${Math.round(worst.rate)} calls/s (capacity: ${perSecond}, required: ${Math.round(worst.required)})`;
+    if (worst.rate >= worst.required) return valid(name, text);
     return invalid(
       name,
       [{ name: 'goodput-collapse', because: `Goodput collapse: ${text}.`, operations: [], at: worst.from }],
@@ -47,12 +50,12 @@ export const capacity = ({ backends, atLeast = 0.5 }: CapacityOptions): Checker 
   },
 });
 
-/** The length of the interval without the simulator's stalls. A backend's stall idles that backend, and the proxy's idles all. */
+/** The length of the interval without the simulator's stalls. A backend's stall idles that backend, and the proxy's may idle all. */
 function workingTime(history: History, interval: Interval, backends: number): Nanos {
   let time = interval.to - interval.from;
   for (const { node, from, to } of stallsOf(history)) {
     const overlap = Math.max(0, Math.min(to, interval.to) - Math.max(from, interval.from));
     time -= node.startsWith('b') ? overlap / backends : overlap;
   }
-  return time;
+  return Math.max(0, time);
 }
