@@ -11,9 +11,9 @@ import { formatDuration } from '../../harness/core/measure/format.ts';
 import { type Interval, isDisturbed } from '../../harness/core/measure/phases.ts';
 import { onlyAsPlanned } from '../../harness/core/model/as-planned.ts';
 import type { History, Nanos } from '../../harness/core/model/types.ts';
-import { stallNote } from '../../harness/core/model/types.ts';
 import type { Anomaly, Checker } from '../../harness/core/model/verdict.ts';
 import { abstained, invalid, valid } from '../../harness/core/model/verdict.ts';
+import { stallsOf } from './stalls.ts';
 
 export interface FaultFreeOptions {
   /** Grace period after the start of the run, a heal or a restart after a crash, in ms. Default: 1,000. */
@@ -67,13 +67,14 @@ export const faultFreeChecker = (
 function faultFreeFilter(history: History, options: FaultFreeOptions): (sample: Sample) => boolean {
   const { recoveryMs = 1000, despite = [] } = options;
   const after = recoveryMs * 1e6;
-  const pauses = history.events.flatMap(({ at, node, kind, name, data }): Interval[] => {
-    // A stall counts twice, because the node then has a backlog to work off.
-    if (name === stallNote) return [{ from: at, to: at + 2e6 * (data as { readonly ms: number }).ms }];
+  // A stall counts twice, because the node then has a backlog to work off.
+  const stalls = stallsOf(history).map(({ from, to }) => ({ from, to: to + (to - from) }));
+  const crashes = history.events.flatMap(({ at, node, kind }): Interval[] => {
     if (kind !== 'crashed') return [];
     const restart = history.events.find((other) => other.node === node && other.kind === 'started' && other.at >= at);
     return [{ from: at, to: (restart?.at ?? history.endedAt) + after }];
   });
+  const pauses = [...stalls, ...crashes];
   return (sample) =>
     sample.from >= after &&
     !isDisturbed(history, sample, { after, besides: despite }) &&

@@ -18,7 +18,7 @@ const flaws = testedTargets.flatMap((target) =>
   target.patterns
     .filter(({ worlds }) => worlds.includes('docker'))
     .flatMap((pattern) =>
-      // The controls of mechanisms run only in the simulator.
+      // The controls of mechanisms are left out to save time.
       pattern.flaws.map((flaw: Flaw) => ({
         name: `${pattern.id} ${flaw.name}`,
         target,

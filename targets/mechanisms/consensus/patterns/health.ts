@@ -3,6 +3,8 @@
  * committed entries. They catch bugs that lose no data, such as a follower that never catches up or entries that wait
  * for the next heartbeat.
  */
+
+import { stalledDuring, stallsOf } from '../../../../checkers/lib/stalls.ts';
 import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import type {
   Fault,
@@ -13,7 +15,6 @@ import type {
   NodeId,
   Operation,
 } from '../../../../harness/core/model/types.ts';
-import { stallNote } from '../../../../harness/core/model/types.ts';
 import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
 import { numberField } from '../../parts/fields.ts';
 import { reference } from '../settings.ts';
@@ -23,7 +24,7 @@ const name = 'health';
 /** The effects of a fault may persist for this many election timeouts. */
 const recoveryTimeouts = 5;
 /** Shorter stalls do not disturb the cluster. */
-const toleratedStallMs = 40;
+const toleratedStall: Nanos = 40_000_000;
 /** The specification promises "5-50ms per decision". Without faults, the median must be well below the upper end. */
 const medianLimit: Nanos = 25_000_000;
 /** A median of fewer fault-free operations is not meaningful. */
@@ -50,15 +51,18 @@ export const health: Checker = {
 type IsFaultFree = (from: Nanos, until: Nanos) => boolean;
 
 /** An interval is fault-free if there is a leader and the cluster has recovered from all faults, crashes and stalls. */
-function faultFreeTest({ header, events, faults, observations, endedAt }: History): IsFaultFree {
+function faultFreeTest(history: History): IsFaultFree {
+  const { header, events, faults, observations, endedAt } = history;
   const recovery = recoveryTimeouts * 1e6 * Number(header.variant.electionTimeoutMs ?? reference.electionTimeoutMs);
   const leaderSeenAt = observations.filter(({ leads }) => leads !== undefined).map(({ at }) => at);
   // Node starts before the first election do not count as disturbances.
   const [first = endedAt] = leaderSeenAt;
+  const disturbedAt = [
+    ...events.filter(disturbs).map(({ at }) => at),
+    ...stallsOf(history).flatMap(({ from, to }) => (to - from > toleratedStall ? [from] : [])),
+  ];
   const disturbed = [
-    ...events
-      .filter((event) => event.at > first && disturbs(event))
-      .map(({ at }) => [at - recovery, at + recovery] as const),
+    ...disturbedAt.filter((at) => at > first).map((at) => [at - recovery, at + recovery] as const),
     ...faults.filter(wasInjected).map(({ from, until = endedAt }) => [from, until + recovery] as const),
   ];
   return (from, until) =>
@@ -67,8 +71,7 @@ function faultFreeTest({ header, events, faults, observations, endedAt }: Histor
 }
 
 /** Membership changes count too. They are noted on completion, but a leader that removes itself leaves earlier. */
-const disturbs = (event: NodeEvent): boolean =>
-  event.kind !== 'note' || event.name === 'members' || stalledMs(event) > toleratedStallMs;
+const disturbs = (event: NodeEvent): boolean => event.kind !== 'note' || event.name === 'members';
 
 const wasInjected = ({ skipped }: Fault): boolean => skipped === undefined;
 
@@ -82,7 +85,8 @@ function needlessElections({ events }: History, isFaultFree: IsFaultFree): Anoma
   return [{ name: 'needless-election', because, operations: [], at: found.at }];
 }
 
-function slowDecisions({ header, operations, events }: History, isFaultFree: IsFaultFree): Anomaly[] {
+function slowDecisions(history: History, isFaultFree: IsFaultFree): Anomaly[] {
+  const { header, operations } = history;
   const baseline = operations.filter(
     ({ completion, calledAt, returnedAt }) =>
       completion.type === 'ok' && returnedAt !== undefined && isFaultFree(calledAt, returnedAt),
@@ -91,10 +95,9 @@ function slowDecisions({ header, operations, events }: History, isFaultFree: IsF
   // If requests have a processing cost, each request ahead in the queue adds that cost.
   const limit =
     medianLimit + 2e6 * Number(batchMs ?? 0) + 1e6 * Number(requestMs ?? 0) * (1 + Number(mostWaiting ?? 0));
-  const stalls = events.filter(({ name: note }) => note === stallNote);
   return [true, false].flatMap((reads): Anomaly[] => {
     const times = nonOverlapping(baseline.filter(({ action }) => (action === 'read') === reads))
-      .filter((operation) => !stalls.some((stall) => overlaps(stall, operation)))
+      .filter(({ calledAt, returnedAt = calledAt }) => stalledDuring(history, { from: calledAt, to: returnedAt }) === 0)
       .map(latencyOf)
       .sort((a, b) => a - b);
     const median = times[Math.floor(times.length / 2)];
@@ -110,12 +113,6 @@ function nonOverlapping(operations: readonly Operation[]): Operation[] {
   for (const operation of operations) if (operation.calledAt >= (apart.at(-1)?.returnedAt ?? 0)) apart.push(operation);
   return apart;
 }
-
-const overlaps = (stall: NodeEvent, { calledAt, returnedAt = calledAt }: Operation): boolean =>
-  stall.at <= returnedAt && stall.at + 1e6 * stalledMs(stall) >= calledAt;
-
-const stalledMs = ({ name: note, data = null }: NodeEvent): number =>
-  note === stallNote ? numberField(data, 'ms', 0) : 0;
 
 const latencyOf = ({ calledAt, returnedAt = calledAt }: Operation): Nanos => returnedAt - calledAt;
 

@@ -7,15 +7,15 @@
 
 import { byKey } from '../../../../checkers/consistency/weak-consistency.ts';
 import { breaches } from '../../../../checkers/lib/breaches.ts';
+import { stallsOf } from '../../../../checkers/lib/stalls.ts';
 import { limitedError } from '../../../../checkers/traffic/admission.ts';
 import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import { type Interval, injectedFaults, isDisturbed } from '../../../../harness/core/measure/phases.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import { readSettings } from '../../../../harness/core/model/settings.ts';
 import { maxMessageDelay } from '../../../../harness/core/model/simulator-limits.ts';
-import { type History, type Nanos, type Operation, stallNote } from '../../../../harness/core/model/types.ts';
+import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
-import { notesOf } from '../../parts/notes.ts';
 import { algorithms } from '../limits.ts';
 import { reference } from '../rate-limit.ts';
 
@@ -59,7 +59,7 @@ const lossless = ['clock', 'duplicate', 'redeliver', 'operator'];
 function modelOf(history: History) {
   const settings = readSettings(reference, history.header.variant, { algorithm: algorithms });
   const { algorithm, rate, burst, shareMs } = settings;
-  const stalls = notesOf<{ ms: number }>(history, stallNote);
+  const stalls = stallsOf(history);
   const resets = [
     ...history.events.filter(({ kind, node }) => kind === 'started' && node === 'q1').map(({ at }) => at),
     ...injectedFaults(history).flatMap(({ nemesis, from }) => (nemesis === 'operator' ? [from] : [])),
@@ -77,7 +77,7 @@ function modelOf(history: History) {
     requestOf(operation: Operation): Request {
       const { calledAt, returnedAt = history.endedAt, completion } = operation;
       const settledAt = stalls.reduce(
-        (end, { at, ms }) => (at <= end && at + ms * 1e6 >= returnedAt ? end + ms * 1e6 : end),
+        (end, { from, to }) => (from <= end && to >= returnedAt ? end + (to - from) : end),
         returnedAt + milliseconds(shareMs) + latency,
       );
       const isLossy = isDisturbed(history, { from: calledAt, to: settledAt }, { besides: lossless });
