@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import type { Json } from '../../harness/core/model/types.ts';
 import { type Draft, fail, fault, historyOf, info, names, ok } from '../lib/history.fixture.ts';
 import { kafka } from './kafka.ts';
 
@@ -252,6 +253,15 @@ describe('retention', () => {
   test('loses messages that had to be retained', () => {
     expect(names(checkRetaining(2, ...sent, gone(1, [[2, 12]])))).toEqual(['lost-write']);
     expect(names(checkRetaining(undefined, ...sent, gone(1, [[2, 12]])))).toEqual(['lost-write']);
+  });
+
+  test('may be reported by a poll without messages, and then only the expired ones may be skipped', () => {
+    const follow = (at: number, entries: Json) => ok('poll', ['a'], { a: entries }, at, at + 5, { process: 7 });
+    const skips = (expired: number) => {
+      const polls = [follow(100, [[0, 10]]), follow(110, [[expired, { expired: true }]]), follow(120, [[3, 13]])];
+      return names(checkRetaining(1, ...sent, send(13, 3, 30), ...polls)).includes('poll-skip');
+    };
+    expect([skips(2), skips(1)]).toEqual([false, true]);
   });
 
   test('causes a skip if the poll does not report it', () => {

@@ -144,11 +144,16 @@ function checkWithinPolls(polls: readonly Poll[], logs: Logs): Anomaly[] {
   });
 }
 
+/** The last message that a client polled from a log, and the last expiry that it has been told of since. */
+interface Position extends Pick<Sighting, 'offset' | 'operation'> {
+  expired?: Whole;
+}
+
 /** Compares each poll of a client with its previous one, unless an assign came between them. */
 function checkBetweenPolls(operations: readonly Operation[], polls: readonly Poll[], logs: Logs): Anomaly[] {
   const pollsByOperation = new Map<Operation, Poll[]>();
   for (const poll of polls) append(pollsByOperation, poll.operation, poll);
-  const clients = new Map<number, Map<string, Pick<Sighting, 'offset' | 'operation'>>>();
+  const clients = new Map<number, Map<string, Position>>();
   const anomalies: Anomaly[] = [];
   for (const operation of operations) {
     const { process, action, phase } = operation;
@@ -156,16 +161,23 @@ function checkBetweenPolls(operations: readonly Operation[], polls: readonly Pol
     if (action === 'assign') clients.delete(process);
     for (const { key, offsets, expired } of pollsByOperation.get(operation) ?? []) {
       const [first, last] = [offsets[0], offsets.at(-1)];
-      if (first === undefined || last === undefined) continue;
       const previous = clients.get(process)?.get(key);
+      if (previous !== undefined && expired !== undefined) previous.expired = expired;
+      if (first === undefined || last === undefined) continue;
       if (previous !== undefined) {
-        const from = expired === undefined || compareWhole(expired, previous.offset) < 0 ? previous.offset : expired;
+        const from = resumesAfter(previous, first);
         anomalies.push(...checkPollOrder(logs, { key, from, to: first, polls: [previous.operation, operation] }));
       }
       clients.set(process, (clients.get(process) ?? new Map()).set(key, { offset: last, operation }));
     }
   }
   return anomalies;
+}
+
+/** The offset after which a client must get every message, given that its next one is at `next`. */
+function resumesAfter({ offset, expired = offset }: Position, next: Whole): Whole {
+  const skippable = compareWhole(expired, next) < 0 ? expired : plus(next, -1);
+  return compareWhole(skippable, offset) > 0 ? skippable : offset;
 }
 
 function checkPollOrder(logs: Logs, advance: Advance): Anomaly[] {
