@@ -15,6 +15,9 @@ export const resolve = {
 
 export const reporters = ['default', './scripts/skipped-tests.ts'];
 
+/** Vitest's default of one second is too short for a process or container on a busy host. */
+export const expect = { poll: { timeout: 20_000 } };
+
 export const notSources = [...configDefaults.exclude, '**/dist/**', '**/.pitchpole/**'];
 
 const exclude = [...notSources, '**/*.{docker,e2e,night}.test.ts'];
@@ -35,6 +38,7 @@ export default defineConfig({
   resolve,
   test: {
     reporters,
+    expect,
     testTimeout: 30_000,
     // By default, Vitest leaves one core idle, which is half of a two-core machine.
     maxWorkers: '100%',

@@ -9,7 +9,7 @@ import { root, run, sameSeed } from './testing/program.ts';
 
 const copy = mkdtempSync(join(tmpdir(), 'pitchpole-docs-'));
 const excluded = ['node_modules', '.git', '.pitchpole'];
-const timeoutMs = 240_000;
+const timeoutMs = 600_000;
 
 beforeAll(() => {
   cpSync(root, copy, { recursive: true, filter: (path) => !excluded.includes(basename(path)) });

@@ -19,9 +19,7 @@ afterAll(async () => {
 /** After each test, every node must respond and receive messages from its peers. */
 afterEach(async () => {
   for (const node of world.cluster.nodes) {
-    await expect
-      .poll(() => world.ask(node, { verb: 'echo', value: node }), { timeout: 10_000 })
-      .toEqual({ kind: 'answer', body: node });
+    await expect.poll(() => world.ask(node, { verb: 'echo', value: node })).toEqual({ kind: 'answer', body: node });
   }
   for (const [to, from] of [
     ['n1', 'n2'],
@@ -29,7 +27,7 @@ afterEach(async () => {
     ['n3', 'n1'],
   ] as const) {
     const before = await messageCount(to, from);
-    await expect.poll(() => messageCount(to, from), { timeout: 10_000 }).toBeGreaterThan(before);
+    await expect.poll(() => messageCount(to, from)).toBeGreaterThan(before);
   }
 });
 
@@ -139,7 +137,7 @@ test('a node that is started during its pause is paused at once', async () => {
   // Long enough for an unpaused process to start and greet its peers.
   const fromPaused = await messageCount('n2', 'n1');
   const fromOther = await messageCount('n2', 'n3');
-  await expect.poll(() => messageCount('n2', 'n3'), { timeout: 10_000 }).toBeGreaterThan(fromOther + 60);
+  await expect.poll(() => messageCount('n2', 'n3')).toBeGreaterThan(fromOther + 60);
   expect(await messageCount('n2', 'n1')).toBe(fromPaused);
   expect(await world.cluster.inspect('n1')).toBe(undefined);
   tookEffect(await pause.heal(), /resumed/);

@@ -110,5 +110,5 @@ test('counts survive a restart', async () => {
   await injectFor(0, { kind: 'kill', nodes: ['api-1'] });
   const restarted = await sent();
   expect(restarted).toBeGreaterThanOrEqual(before);
-  await expect.poll(sent, { timeout: 10_000 }).toBeGreaterThan(restarted + 5);
+  await expect.poll(sent).toBeGreaterThan(restarted + 5);
 });

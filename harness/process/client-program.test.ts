@@ -149,6 +149,6 @@ test('the process and its descendants are gone after the last client closes', as
   expect(output.every((id) => existsSync(`/proc/${id}`))).toBe(true);
   client.close();
   const left = (): string[] => readdirSync('/proc').filter((name) => output.includes(Number(name)));
-  await expect.poll(left, { timeout: 20_000 }).toEqual([]);
+  await expect.poll(left).toEqual([]);
   expect(readFileSync(log, 'utf8')).toBe('said\n');
 });

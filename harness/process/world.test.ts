@@ -131,7 +131,7 @@ describe('a fault', () => {
     const { how } = await active.heal();
     expect(how).toMatch(/\b[1-9]\d*\b/);
     // Messages in flight may still be affected.
-    await expect.poll(() => isAffected(80), { timeout: 10_000 }).toEqual([false, false]);
+    await expect.poll(() => isAffected(80)).toEqual([false, false]);
   });
 
   const forward = (node: NodeId, request: JsonObject, timeout = 1000): Promise<Reply> =>

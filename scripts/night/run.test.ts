@@ -81,7 +81,7 @@ it('an interrupt ends the whole process group even if it ignores SIGTERM, and re
     },
   });
   const ready = () => /^ready (\d+) (.+)$/m.exec(readFileSync(log, 'utf8'));
-  await expect.poll(ready, { timeout: 20_000 }).not.toBeNull();
+  await expect.poll(ready).not.toBeNull();
   const [, pid, temporary = ''] = ready() ?? [];
   expect(existsSync(temporary)).toBe(true);
   interrupt.abort();
@@ -91,5 +91,5 @@ it('an interrupt ends the whole process group even if it ignores SIGTERM, and re
   expect(existsSync(temporary)).toBe(false);
   // In a container without an init process, a killed orphan stays a zombie.
   const state = () => spawnSync('ps', ['-o', 'state=', '-p', String(pid)], { encoding: 'utf8' }).stdout.trim();
-  await expect.poll(state, { timeout: 20_000 }).toMatch(/^Z?$/);
+  await expect.poll(state).toMatch(/^Z?$/);
 });

@@ -42,7 +42,7 @@ export const networkChecks: Readonly<Partial<Record<Capability, Check>>> = {
       // TCP has at most ten segments in flight, and a link drops its queue after a second of silence. Only those ten
       // segments arrive.
       expect(healed.how).toMatch(/\b[1-9]\d* held packets were released/);
-      await expect.poll(() => testbed.ask('n2', waiting, 2000 * ms), { timeout: 20_000 }).not.toEqual(received);
+      await expect.poll(() => testbed.ask('n2', waiting, 2000 * ms)).not.toEqual(received);
       await testbed.pass(500);
       await expectHealthyLink(testbed);
       return;

@@ -51,7 +51,7 @@ const openFiles = (pid: string): string[] =>
   readdirSync(`/proc/${pid}/fd`).map((fd) => readlinkSync(`/proc/${pid}/fd/${fd}`));
 
 async function expectNothingLeft(folder: string): Promise<void> {
-  await expect.poll(() => [...processesIn(folder), ...readdirSync(folder)], { timeout: 10_000 }).toEqual([]);
+  await expect.poll(() => [...processesIn(folder), ...readdirSync(folder)]).toEqual([]);
 }
 
 describe.skipIf(lacksServers('the servers in lockstep'))('the servers in lockstep', () => {
