@@ -31,3 +31,9 @@ test.skipIf(!canTrace).each([
     child.kill('SIGKILL');
   }
 });
+
+test.skipIf(!canTrace)('a process without a vDSO, such as one that is exiting, is not watched', async () => {
+  const child = spawn('true');
+  await once(child, 'exit');
+  expect(await watchClock([child.pid as number])).toBe('unseen');
+});

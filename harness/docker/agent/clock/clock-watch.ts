@@ -3,7 +3,6 @@
  * use the caller's address to distinguish it from a program that calls the kernel directly and gets the real time.
  */
 import { execa } from 'execa';
-import { isGone, stateOf } from '../processes.ts';
 import { tracing } from '../ptrace.ts';
 import { vdsoRange } from './vdso.ts';
 
@@ -13,11 +12,10 @@ export type ClockReading = 'skewed' | 'true' | 'unseen';
 /** Returns as soon as any of the processes reads the skewed clock. */
 export async function watchClock(pids: readonly number[], limitMs = 300): Promise<ClockReading> {
   const ranges = pids.flatMap((pid) => {
-    // Some of the processes may have exited by now.
-    if (pids.length > 1 && isGone(stateOf(pid))) return [];
-    const { low, high } = vdsoRange(pid);
-    return [pid, low, high].map(String);
+    const range = vdsoRange(pid);
+    return range === undefined ? [] : [pid, range.low, range.high].map(String);
   });
+  if (ranges.length === 0) return 'unseen';
   const { stdout } = await execa('perl', ['-e', script, String(limitMs / 1000), ...ranges], { reject: false });
   return stdout === 'skewed' || stdout === 'true' ? stdout : 'unseen';
 }

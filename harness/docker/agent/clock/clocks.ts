@@ -94,7 +94,7 @@ export function createClocks({ leases, pidOf, held }: AgentContext): Clocks {
     async inject({ node, watched }) {
       const evidence = await apply(node);
       const pid = watched && evidence.took ? await pidOf(node) : undefined;
-      const reading = pid === undefined ? undefined : await unlessGone(pid, () => watchClock(containerPids(pid)));
+      const reading = pid === undefined ? undefined : await watchClock(containerPids(pid));
       if (reading === undefined) return evidence;
       return { took: reading !== 'true', how: `${evidence.how}; ${readings[reading]}` };
     },

@@ -60,7 +60,7 @@ export async function setClockOffset(
  */
 export async function patchClock(pid: number, first: bigint, isPaused: IsPaused): Promise<PatchedClock> {
   if (process.arch !== 'x64') throw new Error(`clock faults need x86-64, but this host is ${process.arch}`);
-  const { low, high } = vdsoRange(pid);
+  const { low, high } = await waitForVdso(pid);
   const memory = openSync(`/proc/${pid}/mem`, 'r+');
   try {
     const image = read(memory, low, high - low);
@@ -117,14 +117,38 @@ export async function patchClock(pid: number, first: bigint, isPaused: IsPaused)
   }
 }
 
-export function vdsoRange(pid: number): { low: number; high: number } {
-  const line = readFileSync(`/proc/${pid}/maps`, 'utf8')
-    .split('\n')
-    .find((text) => text.endsWith('[vdso]'));
-  const match = /^([0-9a-f]+)-([0-9a-f]+)/.exec(line ?? '');
-  if (match === null) throw new Error(`process ${pid} has no vDSO`);
+interface AddressRange {
+  readonly low: number;
+  readonly high: number;
+}
+
+/** Undefined while the process is exiting or in the middle of an exec, and after it is gone. */
+export function vdsoRange(pid: number): AddressRange | undefined {
+  const [, low, high] = /^([0-9a-f]+)-([0-9a-f]+) .*\[vdso\]$/m.exec(mapsOf(pid)) ?? [];
+  if (low === undefined || high === undefined) return undefined;
   // User addresses are below 2^53, so plain numbers hold them.
-  return { low: Number.parseInt(match[1] as string, 16), high: Number.parseInt(match[2] as string, 16) };
+  return { low: Number.parseInt(low, 16), high: Number.parseInt(high, 16) };
+}
+
+function mapsOf(pid: number): string {
+  try {
+    return readFileSync(`/proc/${pid}/maps`, 'utf8');
+  } catch (error) {
+    if (isGone(stateOf(pid))) return '';
+    throw error;
+  }
+}
+
+/** `spawn` returns before the kernel has mapped the new program's vDSO, which takes a while on a busy host. */
+async function waitForVdso(pid: number, limitMs = 5000): Promise<AddressRange> {
+  const deadline = performance.now() + limitMs;
+  for (;;) {
+    const range = vdsoRange(pid);
+    if (range !== undefined) return range;
+    if (isGone(stateOf(pid))) throw new Error(`process ${pid} is gone`);
+    if (performance.now() > deadline) throw new Error(`process ${pid} has no vDSO`);
+    await sleep(2);
+  }
 }
 
 async function whileOutside(
