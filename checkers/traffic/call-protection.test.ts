@@ -47,6 +47,21 @@ test('a deadline does not apply before all nodes have started', () => {
   expect(checker.check(historyOf({ operations, header: { nodes: ['n1'] } })).valid).toBe('invalid');
 });
 
+test('a call that is made before all nodes have started may delay others for as long as a fault may', () => {
+  const early = info('call', null, 0, 300);
+  const check = (...operations: (typeof early)[]) =>
+    deadline({ withinMs: 300, slackMs: 100 }).check(
+      historyOf({
+        operations: [...operations, ok('call', null, null, 2000, 2010)],
+        events: [event('n1', 'started', 5)],
+        header: { nodes: ['n1'] },
+      }),
+    ).valid;
+  expect(check(early, ok('call', null, null, 110, 580))).toBe('valid');
+  expect(check(early, ok('call', null, null, 510, 980))).toBe('invalid');
+  expect(check(ok('call', null, null, 110, 580))).toBe('invalid');
+});
+
 const limit = admission({ rate: 10, burst: 10 });
 const granted = (at: number) => ok('request', null, null, at, at + 2, { key: 'u1' });
 const refused = (at: number) => fail('request', null, at, at + 2, { key: 'u1' }, 'limited');

@@ -21,10 +21,17 @@ export interface DeadlineOptions {
 
 const name = 'deadline';
 
-/** When all nodes had started for the first time. The deadline does not apply to earlier calls. */
-function allUpAt({ events, header }: History): Nanos {
+/** How long after a fault calls may still be late. */
+const recoveryTime = milliseconds(500);
+
+/**
+ * When the deadline starts to apply: once all nodes have started. To a call that is made earlier, a node is down as in
+ * a fault, and what that call leaves behind, such as a lease, can delay others. They get the same time to recover.
+ */
+function appliesFrom({ events, header, operations }: History): Nanos {
   const first = header.nodes.map((id) => events.find(({ node, kind }) => node === id && kind === 'started')?.at ?? 0);
-  return Math.max(0, ...first);
+  const allUpAt = Math.max(0, ...first);
+  return operations.some(({ calledAt }) => calledAt < allUpAt) ? allUpAt + recoveryTime : allUpAt;
 }
 
 /** @example deadline({ withinMs: '1s' }) */
@@ -32,8 +39,8 @@ export const deadline = ({ withinMs, slackMs = 200 }: DeadlineOptions): Checker 
   name,
   check(history) {
     const { endedAt } = history;
-    const readyAt = allUpAt(history);
-    const otherFaults = { after: milliseconds(500), besides: ['dependency'] };
+    const readyAt = appliesFrom(history);
+    const otherFaults = { after: recoveryTime, besides: ['dependency'] };
     const calls = loadOperations(history).filter(
       ({ calledAt, returnedAt = endedAt }) =>
         calledAt >= readyAt && !isDisturbed(history, { from: calledAt, to: returnedAt }, otherFaults),
