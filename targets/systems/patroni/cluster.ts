@@ -1,6 +1,10 @@
 /**
  * PostgreSQL with failover managed by Patroni. Each container also runs a member of the etcd cluster that holds the
  * leader key, so an isolated node loses its etcd quorum too.
+ *
+ * With the setting `separateEtcd`, etcd runs alone in a helper, which receives no faults. Tests that pause a node need
+ * that: an etcd leader that resumes can revoke leases that were renewed in the meantime
+ * (https://github.com/etcd-io/etcd/issues/15247), which removes the leader key of a healthy primary.
  */
 import type { System } from '../../../harness/core/model/target.ts';
 import type { NodeId, VariantSettings } from '../../../harness/core/model/types.ts';
@@ -10,8 +14,9 @@ import { queryOnce } from '../postgres/connection.ts';
 import { preamble, prepareScript } from '../postgres/start.ts';
 
 const apiPort = 8008;
+const etcdHelper = 'etcd';
 
-/** Environment: `PATRONI_CONFIGURATION`. Arguments: the etcd command. */
+/** Environment: `PATRONI_CONFIGURATION`. Arguments: the etcd command, if the node runs a member. */
 const startScript = `${preamble}
 "$@" &
 chmod 1777 /tmp /dev/shm /data
@@ -31,14 +36,21 @@ export const system: System = {
     // Precompile: Patroni starts several Python processes, and none of them can write the bytecode cache.
     prepare: `${prepareScript}python3 -m compileall -q /usr/lib/python3* /opt/patroni/wheels`,
   },
-  container: (node, nodes, variant) => ({
-    image: 'patroni',
-    command: ['bash', '-c', startScript, 'patroni', ...(etcd.container(node, nodes, variant).command ?? [])],
-    environment: { PATRONI_CONFIGURATION: JSON.stringify(configurationOf(node, variant)) },
-    // The other ports open long before PostgreSQL's. Declare them, or they look like a server on the wrong port.
-    ports: [port, apiPort, clientPort, peerPort],
-    dataFolder: '/data',
-  }),
+  container(node, nodes, variant) {
+    const member = variant.separateEtcd === true ? undefined : etcd.container(node, nodes, variant);
+    return {
+      image: 'patroni',
+      command: ['bash', '-c', startScript, 'patroni', ...(member?.command ?? [])],
+      environment: { PATRONI_CONFIGURATION: JSON.stringify(configurationOf(node, variant)) },
+      // The other ports open long before PostgreSQL's. Declare them, or they look like a server on the wrong port.
+      ports: [port, apiPort, ...(member === undefined ? [] : [clientPort, peerPort])],
+      dataFolder: '/data',
+    };
+  },
+  helpers: (_, variant) =>
+    variant.separateEtcd === true
+      ? { [etcdHelper]: { ...etcd.container(etcdHelper, [etcdHelper], variant), image: 'patroni' } }
+      : {},
   async assemble(addresses, { synchronousMode }) {
     // Patroni promotes no standby until it has designated a synchronous one.
     const named = `select 1 from pg_stat_replication where sync_state = 'sync' and current_setting('synchronous_standby_names') <> '*'`;
@@ -47,11 +59,11 @@ export const system: System = {
   },
 };
 
-const configurationOf = (node: NodeId, { synchronousMode }: VariantSettings) => ({
+const configurationOf = (node: NodeId, { synchronousMode, separateEtcd }: VariantSettings) => ({
   scope: 'pitchpole',
   name: node,
   restapi: { listen: `0.0.0.0:${apiPort}`, connect_address: `${node}:${apiPort}` },
-  etcd3: { host: `${node}:${clientPort}` },
+  etcd3: { host: `${separateEtcd === true ? etcdHelper : node}:${clientPort}` },
   watchdog: { mode: 'off' },
   bootstrap: {
     method: 'template',

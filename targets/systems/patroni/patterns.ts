@@ -5,7 +5,7 @@ import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '
 import type { Scenario } from '../../../harness/core/model/target.ts';
 import { killAll } from '../parts/crashes.ts';
 import { installOf } from '../parts/library.ts';
-import { allOfRole, faultsInTurn } from '../parts/scenarios.ts';
+import { allOfRole } from '../parts/scenarios.ts';
 import { registerClient, setClient, transactionClient } from '../postgres/client.ts';
 import { leads } from '../postgres/cluster.ts';
 import { library } from '../postgres/connection.ts';
@@ -71,8 +71,23 @@ const consistency = definePattern({
   controls: [
     {
       name: 'set',
-      about: 'sets must lose no writes in synchronous mode',
-      scenario: adds(115, faultsInTurn(outage)),
+      about: 'sets must lose no writes in synchronous mode, under a partition and a kill',
+      scenario: adds(75, [
+        {
+          nemesis: 'partition',
+          options: { shape: 'random' },
+          first: [seconds(2), seconds(3)],
+          lasts: outage,
+          times: 1,
+        },
+        {
+          nemesis: 'kill',
+          options: { target: 'primary', patienceMs: 20_000 },
+          first: [seconds(42), seconds(43)],
+          lasts: outage,
+          times: 1,
+        },
+      ]),
     },
     {
       name: 'pauses',
@@ -87,6 +102,7 @@ const consistency = definePattern({
             gap: seconds(10),
           },
         ]),
+        settings: { separateEtcd: true },
         // Only a third of the clients use the primary, and there is none for much of the run.
         leastSuccess: 0.01,
       },
@@ -102,7 +118,7 @@ export const patroni = defineTarget({
   worlds: ['docker'],
   roles: allOfRole('server'),
   defaultNodes: 3,
-  reference: { synchronousMode: true, isolation: 'serializable', readsAtStandbys: false },
+  reference: { synchronousMode: true, isolation: 'serializable', readsAtStandbys: false, separateEtcd: false },
   system,
   clients: {
     register: registerClient,
