@@ -92,7 +92,7 @@ function describe({ log, table, visible, leadership, primary }: Member) {
     visible,
     length: log.length,
     durable: log.durable,
-    starts: log.starts,
+    starts: [...log.starts],
     table: { position, checksum: table.checksumAt(position) ?? 0 },
   };
 }
