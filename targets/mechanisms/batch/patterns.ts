@@ -3,7 +3,7 @@ import { crashes } from '../../../checkers/availability/crashes.ts';
 import { defineFlaw, definePattern, defineTarget } from '../../../harness/core/model/define.ts';
 import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts';
 import type { Completion, Invocation, Json } from '../../../harness/core/model/types.ts';
-import { askOnce } from '../parts/clients.ts';
+import { askOnce, listIn } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
 import { readLog } from '../parts/request-log.ts';
 import { often, usual, within } from '../parts/scenario.ts';
@@ -70,8 +70,8 @@ const affectsAll = definePattern({
 });
 
 function completion(body: Json, { action }: Invocation): Completion {
-  if (action === 'stored') return { type: 'ok', output: field(body, 'items') };
-  if (action === readLog.action) return { type: 'ok', output: body };
+  if (action === 'stored') return { type: 'ok', output: listIn(body, 'items') };
+  if (action === readLog.action) return { type: 'ok', output: { log: listIn(body, 'log') } };
   if (field(body, 'stored') === true) return { type: 'ok', output: null };
   const error = field(body, 'error');
   return error === null ? { type: 'info', error: String(field(body, 'lost')) } : { type: 'fail', error: String(error) };

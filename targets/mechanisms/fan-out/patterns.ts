@@ -7,9 +7,9 @@ import { deadline } from '../../../checkers/traffic/deadline.ts';
 import { keepsTimeout } from '../../../checkers/traffic/keeps-timeout.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { Control, Scenario } from '../../../harness/core/model/target.ts';
-import type { NodeId, Operation } from '../../../harness/core/model/types.ts';
+import type { Completion, Invocation, Json, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import { workInMetric } from '../parts/background-work.ts';
-import { askOnce } from '../parts/clients.ts';
+import { askOnce, listIn } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
 import { often, usual, within } from '../parts/scenario.ts';
 import { degradedRepeatedly, patienceFor } from '../parts/slow-motion.ts';
@@ -197,6 +197,11 @@ const taskDispatch = definePattern({
   ],
 });
 
+function completion(body: Json, { action }: Invocation): Completion {
+  listIn(body, action === 'query' ? 'missing' : 'log');
+  return { type: 'ok', output: body };
+}
+
 export const fanOut = defineTarget({
   name: 'fan-out',
   kind: 'mechanism',
@@ -215,8 +220,7 @@ export const fanOut = defineTarget({
   node: fanOutNode,
   backgroundWork: [workInMetric('traffic to the worker', 'fan_out_worker_served_total')],
   clients: {
-    queries: (connection, settings) =>
-      askOnce({ completion: (output) => ({ type: 'ok', output }), ...patienceFor(settings) })(connection, settings),
+    queries: (connection, settings) => askOnce({ completion, ...patienceFor(settings) })(connection, settings),
   },
   workloads: [queries],
   checkers: { aggregate, patience },

@@ -37,6 +37,16 @@ export const askOnce =
     };
   };
 
+/**
+ * Returns the list `body[name]` of a response.
+ * @throws if the list is missing or has gaps, so that checkers can rely on its shape
+ */
+export function listIn(body: Json, name: string): readonly Json[] {
+  const list = field(body, name);
+  if (Array.isArray(list) && list.every((element) => element !== null && element !== undefined)) return list;
+  throw new Error(`the response has no valid list \`${name}\``);
+}
+
 /** The error of a call that timed out at the caller. Unlike a lost connection, it is attributed to the dependency. */
 export const timeoutError = 'timeout at the dependency';
 

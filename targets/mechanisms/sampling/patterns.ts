@@ -7,7 +7,8 @@ import { keepsTimeout } from '../../../checkers/traffic/keeps-timeout.ts';
 import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { Scenario } from '../../../harness/core/model/target.ts';
-import { callClient } from '../parts/clients.ts';
+import type { Completion, Invocation, Json } from '../../../harness/core/model/types.ts';
+import { askOnce, callCompletion, callRequest, listIn } from '../parts/clients.ts';
 import { within } from '../parts/scenario.ts';
 import { counts } from './checkers/counts.ts';
 import { estimate } from './checkers/estimate.ts';
@@ -109,6 +110,12 @@ const biasedSample = definePattern({
   ],
 });
 
+function completion(body: Json, { action }: Invocation): Completion {
+  const completed = callCompletion(body);
+  if (completed.type === 'ok' && action !== 'observe') listIn(body, action === 'sample' ? 'ids' : 'parts');
+  return completed;
+}
+
 export const sampling = defineTarget({
   name: 'sampling',
   kind: 'mechanism',
@@ -119,7 +126,7 @@ export const sampling = defineTarget({
   defaultNodes: 3,
   reference,
   node: samplingNode,
-  clients: { events: callClient },
+  clients: { events: askOnce({ request: callRequest, completion }) },
   workloads: [events],
   checkers: { estimate, 'sample-size': sampleSize },
   patterns: [biasedSample],

@@ -6,8 +6,7 @@ import { served } from '../../../checkers/availability/served.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { FaultPlan, Scenario } from '../../../harness/core/model/target.ts';
 import { workInState } from '../parts/background-work.ts';
-import { askOnce } from '../parts/clients.ts';
-import { field } from '../parts/fields.ts';
+import { askOnce, listIn } from '../parts/clients.ts';
 import { crashLoop, killThenPower, slowDisks } from '../parts/restarts/crash-plans.ts';
 import { despiteFaults, slowLinks } from '../parts/restarts/slow-links.ts';
 import { often, usual, within } from '../parts/scenario.ts';
@@ -225,7 +224,7 @@ export const stream = defineTarget({
   backgroundWork: [workInState('stream processing', 'offset'), workInState('window output', 'windows')],
   clients: {
     measurements: askOnce({
-      completion: (body, { action }) => ({ type: 'ok', output: action === 'event' ? null : field(body, 'windows') }),
+      completion: (body, { action }) => ({ type: 'ok', output: action === 'event' ? null : listIn(body, 'windows') }),
     }),
   },
   workloads: [measurements],
