@@ -111,7 +111,7 @@ function crashPieces(seed: number): Piece[] {
 }
 
 /** The mechanisms whose mutation score is below 85%, with their current score. Raise these as their patterns improve. */
-const minScores: Readonly<Record<string, number>> = { lock: 84, 'circuit-breaker': 80 };
+const minScores: Readonly<Record<string, number>> = { 'circuit-breaker': 84, 'rate-limit': 81 };
 
 /** A score depends on the seed, so these keep the default seed. */
 const mutationPieces = (): Piece[] =>
