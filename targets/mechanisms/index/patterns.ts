@@ -6,7 +6,7 @@ import { served } from '../../../checkers/availability/served.ts';
 import { invariants } from '../../../checkers/coordination/invariants.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { FaultPlan, FaultRule, Scenario } from '../../../harness/core/model/target.ts';
-import { askOnce } from '../parts/clients.ts';
+import { askOnce, listIn } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
 import { often, powerDuringRecovery, powerOnSlowDisk, usual, within } from '../parts/scenario.ts';
 import { rebuildIndex, strayEntriesAlert } from './alerts.ts';
@@ -51,9 +51,10 @@ const logDamage = [16, 64, 128, 256, 512, 1024].map((byte) => flip('^log-', byte
 const rebuild: FaultRule = { nemesis: 'operator', options: { command: { rebuild: true } }, lasts: within(5, 10) };
 
 const client = askOnce({
-  completion(body) {
+  completion(body, { action }) {
     const error = field(body, 'error');
-    return error === null ? { type: 'ok', output: field(body, 'value') } : { type: 'fail', error: String(error) };
+    if (error !== null) return { type: 'fail', error: String(error) };
+    return { type: 'ok', output: action === 'find' ? listIn(body, 'value') : field(body, 'value') };
   },
 });
 
