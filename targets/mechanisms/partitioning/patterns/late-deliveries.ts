@@ -79,12 +79,13 @@ export const lostReplies: Control = {
     workload: 'bank',
     concurrency: 60,
     rate: 50,
-    duration: seconds(3),
+    // A read needs a reply for every account, so few succeed while replies are lost. The last second has no faults.
+    duration: seconds(4),
     settle: seconds(2),
     settings: { pool: 64 },
     faults: [
-      throughout('loss', { role: 'shard', target: 'all', share: 0.08 }),
-      throughout('reorder', { role: 'router', target: 'all', share: 0.04, byMs: 1600 }),
+      { ...throughout('loss', { role: 'shard', target: 'all', share: 0.08 }), lasts: seconds(2.8) },
+      { ...throughout('reorder', { role: 'router', target: 'all', share: 0.04, byMs: 1600 }), lasts: seconds(2.8) },
       { nemesis: 'power', options: { role: 'placement' }, first: within(1000, 2000), lasts: within(10, 50) },
       { nemesis: 'kill', options: { role: 'router' }, first: within(500, 600), lasts: within(10, 50) },
     ],
