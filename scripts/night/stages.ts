@@ -111,12 +111,17 @@ function crashPieces(seed: number): Piece[] {
 }
 
 /** The mechanisms whose mutation score is below 85%, with their current score. Raise these as their patterns improve. */
-const minScores: Readonly<Record<string, number>> = { 'circuit-breaker': 84, 'rate-limit': 81 };
+const minScores: Readonly<Record<string, number>> = { 'circuit-breaker': 84 };
+
+/** The checker `books` skips seed 1, and the default number of tries does not reach its scenarios on another seed. */
+const moreTries: Readonly<Record<string, Command>> = { 'rate-limit': ['--tries', '60'] };
 
 /** A score depends on the seed, so these keep the default seed. */
 const mutationPieces = (): Piece[] =>
   mechanisms().map((name) =>
-    piece(`mutants/${name}`, [pitchpole('mutate', name, '--min-score', String(minScores[name] ?? 85))]),
+    piece(`mutants/${name}`, [
+      pitchpole('mutate', name, '--min-score', String(minScores[name] ?? 85), ...(moreTries[name] ?? [])),
+    ]),
   );
 
 function systemPieces(firstSeed: number): Piece[] {
