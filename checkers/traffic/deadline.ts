@@ -1,6 +1,7 @@
 /**
  * Checks that every call ends within its deadline, successfully or not, whatever its dependencies do. Calls that overlap a
- * fault of any nemesis other than `dependency` are ignored: a paused caller cannot keep a deadline.
+ * fault of any nemesis other than `dependency` are ignored: a paused caller cannot keep a deadline. If the load begins before
+ * all nodes have started, calls made until 500 ms after the last start are ignored too.
  *
  * Anomaly: `late-answer`.
  */
