@@ -92,6 +92,7 @@ function describe({ log, table, visible, leadership, primary }: Member) {
     visible,
     length: log.length,
     durable: log.durable,
+    // Copied, so that a log without the list fails in the node and not in a rule that reads it.
     starts: [...log.starts],
     table: { position, checksum: table.checksumAt(position) ?? 0 },
   };
