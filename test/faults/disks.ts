@@ -11,6 +11,7 @@ import {
   inspect,
   measure,
   ms,
+  recordsOf,
 } from './helpers.ts';
 import { recordBytes } from './probe.ts';
 
@@ -49,7 +50,8 @@ export const diskChecks: Readonly<Partial<Record<Capability, Check>>> = {
     await heal(await expectInjected(cluster.inject({ kind: 'power', nodes: ['n1'] })));
     await heal(ignoring);
     const { found, damaged } = await inspect(testbed, 'n1');
-    expect(damaged > 0 || found < last.found + last.syncs).toBe(true);
+    // If the file's size reached the disk and its data did not, the lost records are damaged instead of missing.
+    expect(found - damaged / recordBytes).toBeLessThan(recordsOf(last));
     await expectHealthyLink(testbed);
   },
 
@@ -63,15 +65,15 @@ export const diskChecks: Readonly<Partial<Record<Capability, Check>>> = {
     const after = await inspect(testbed, 'n1');
     expect(after.damaged).toBeGreaterThan(0);
     await testbed.pass(500);
-    const { found, syncs } = await inspect(testbed, 'n1');
+    const records = recordsOf(await inspect(testbed, 'n1'));
     // The node keeps writing until it is stopped, so remove far more than it can add in that time.
-    const bytes = Math.floor((found + syncs) / 2) * recordBytes;
+    const bytes = Math.floor(records / 2) * recordBytes;
     const shortened = await expectInjected(
       testbed.cluster.inject({ kind: 'disk-rot', nodes: ['n1'], corruption: { kind: 'truncate', bytes } }),
     );
     await heal(shortened);
     const short = await inspect(testbed, 'n1');
-    expect(short.found).toBeLessThan(found + syncs - 5);
+    expect(short.found).toBeLessThan(records - 5);
   },
 
   async 'crash-point'(testbed) {

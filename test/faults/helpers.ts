@@ -17,6 +17,8 @@ export type Check = (testbed: Testbed) => Promise<void>;
 
 export const window = 1000;
 export const ms = 1_000_000;
+/** How long to wait, in milliseconds, for something that must happen. A busy host can stall a container for seconds. */
+export const patience = 20_000;
 
 export async function inspect({ cluster, pass }: Testbed, node: NodeId): Promise<ProbeState> {
   for (let attempt = 0; attempt < 200; attempt++) {
@@ -67,6 +69,12 @@ export async function measure(
   };
 }
 
+/** The number of records that a node has appended and tried to sync. A record stays in the file if its sync fails. */
+export const recordsOf = ({ found, syncs, failedSyncs }: ProbeState): number => found + syncs + failedSyncs;
+
+export const expectAnswer = async (testbed: Testbed, node: NodeId, body = 'hello'): Promise<void> =>
+  expect(await testbed.ask(node, body, patience * ms)).toEqual({ kind: 'answer', body });
+
 export const expectInjected = async (pending: Promise<ActiveFault>): Promise<ActiveFault> => {
   const active = await pending;
   // The container checks share a cluster, so a fault that stayed active would fail the later checks too.
@@ -79,12 +87,9 @@ export const heal = async (active: ActiveFault): Promise<void> => {
   expect(took, how).toBe(true);
 };
 
-/**
- * Measures until the node has made the expected progress. A busy host can stall a container or its disk for a whole
- * window, so containers get up to 20 s. In the simulator, the first measurement must pass.
- */
+/** Measures until the node has made the expected progress. In the simulator, the first measurement must pass. */
 export const expectProgress = (testbed: Testbed, check: () => Promise<void>): Promise<void> =>
-  inContainers(testbed) ? vi.waitFor(check, { timeout: 20_000 }) : check();
+  inContainers(testbed) ? vi.waitFor(check, { timeout: patience }) : check();
 
 /** Asserts that most messages on a link arrive, without duplicates. */
 export const expectHealthyLink = (testbed: Testbed, from: NodeId = 'n1', to: NodeId = 'n2'): Promise<void> =>
