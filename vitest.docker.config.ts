@@ -10,7 +10,8 @@ export default defineConfig({
     reporters,
     expect,
     fileParallelism: false,
-    testTimeout: 120_000,
-    hookTimeout: 180_000,
+    // The slowest tests take up to 90 s on a busy host, and the first one to need an image also builds it.
+    testTimeout: 300_000,
+    hookTimeout: 300_000,
   },
 });

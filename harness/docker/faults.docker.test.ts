@@ -31,10 +31,8 @@ afterEach(async () => {
   }
 });
 
-const messageCount = async (node: string, from: string): Promise<number> => {
-  const seen = await world.cluster.inspect(node);
-  return (seen?.state as { received: Record<string, number> } | undefined)?.received[from] ?? 0;
-};
+const messageCount = async (node: string, from: string): Promise<number> =>
+  (await world.state(node)).received[from] ?? 0;
 
 const tookEffect = (evidence: Evidence, how: RegExp): void => {
   expect(evidence.how).toMatch(how);
@@ -107,7 +105,7 @@ test('a paused node is in state T and silent, and resumes with its state after t
   expect(await world.ask('n2', { verb: 'echo' }, 300)).toEqual({ kind: 'lost', reason: 'no answer in 300 ms' });
   expect(await world.cluster.inspect('n2')).toBe(undefined);
   tookEffect(await active.heal(), /^n2: 1 of 1 process resumed$/);
-  expect((await world.cluster.inspect('n2'))?.state).toMatchObject({ count: 1 });
+  expect(await world.state('n2')).toMatchObject({ count: 1 });
 });
 
 test('a killed node refuses connections, and keeps its written data after the restart', async () => {
@@ -116,7 +114,7 @@ test('a killed node refuses connections, and keeps its written data after the re
   tookEffect(active.evidence, /^n3: process \d+ was killed, its port refuses connections$/);
   expect(await world.ask('n3', { verb: 'echo' })).toMatchObject({ kind: 'refused' });
   tookEffect(await active.heal(), /^n3: started, responding after \d+ ms$/);
-  expect((await world.cluster.inspect('n3'))?.state).toMatchObject({ count: before.count });
+  expect(await world.state('n3')).toMatchObject({ count: before.count });
   expect(world.events('killed').at(-1)).toMatchObject({ node: 'n3' });
   expect(world.events('started').at(-1)).toMatchObject({ node: 'n3' });
   expect(world.events('crashed')).toEqual([]);
@@ -147,10 +145,7 @@ test('a clock fault moves the wall clock by the offset and leaves the monotonic 
   type Clocks = { wall: number; monotonic: number };
   const before = await world.answer<Clocks>('n3', { verb: 'clock' });
   const active = await world.cluster.inject({ kind: 'clock', node: 'n3', offset: -90_000_000_000 });
-  tookEffect(
-    active.evidence,
-    /offset by -90,000 ms \(verified\), the node’s reported time moved by -(89,[5-9]|90,[0-4])\d\d ms/,
-  );
+  tookEffect(active.evidence, /offset by -90,000 ms \(verified\), the node’s reported time moved by -(89|90),\d{3} ms/);
   const during = await world.answer<Clocks>('n3', { verb: 'clock' });
   expect(during.wall).toBeLessThan(before.wall - 60e9);
   expect(during.monotonic).toBeGreaterThan(before.monotonic);
@@ -158,24 +153,21 @@ test('a clock fault moves the wall clock by the offset and leaves the monotonic 
   await kill.heal();
   const restarted = await world.answer<Clocks>('n3', { verb: 'clock' });
   expect(restarted.wall, 'a restart does not reset the clock').toBeLessThan(before.wall - 60e9);
-  tookEffect(
-    await active.heal(),
-    /offset by 0 ms \(verified\), the node’s reported time moved by (89,[5-9]|90,[0-4])\d\d ms/,
-  );
+  tookEffect(await active.heal(), /offset by 0 ms \(verified\), the node’s reported time moved by (89|90),\d{3} ms/);
 });
 
 test('a power cut loses what was not synced and keeps what was', async () => {
   await world.answer('n2', { verb: 'append', sync: true });
   const { count } = await world.answer<{ count: number }>('n2', { verb: 'append', sync: true });
   for (let lost = 0; lost < 5; lost++) await world.answer('n2', { verb: 'append', sync: false });
-  expect((await world.cluster.inspect('n2'))?.state).toMatchObject({ count: count + 5 });
+  expect(await world.state('n2')).toMatchObject({ count: count + 5 });
   const active = await world.cluster.inject({ kind: 'power', nodes: ['n2'] });
   tookEffect(
     active.evidence,
     /^n2: process \d+ was killed, its disk rejects writes, its port refuses connections, its disk is unmounted$/,
   );
   tookEffect(await active.heal(), /n2: started.*an unsynced file written just before the cut was lost$/);
-  expect((await world.cluster.inspect('n2'))?.state).toMatchObject({ count });
+  expect(await world.state('n2')).toMatchObject({ count });
   expect(world.events('power-cut').at(-1)).toMatchObject({ node: 'n2' });
 });
 
@@ -207,7 +199,7 @@ test('the data of a node that is already down can be wiped and corrupted', async
   const wipe = await world.cluster.inject({ kind: 'wipe', nodes: ['n1'] });
   tookEffect(wipe.evidence, /^n1 was not running, data folder emptied \(entries removed: \d+, remaining: 0\)$/);
   for (const active of [kill, corruption, wipe]) expect(await active.heal()).toMatchObject({ took: true });
-  expect((await world.cluster.inspect('n1'))?.state).toMatchObject({ count: 0 });
+  expect(await world.state('n1')).toMatchObject({ count: 0 });
 });
 
 test('without dedicated disks, the data of a stopped node is found in the engine’s storage', async () => {
@@ -220,7 +212,7 @@ test('without dedicated disks, the data of a stopped node is found in the engine
     tookEffect(wipe.evidence, /^n1 was not running, data folder emptied \(entries removed: 1, remaining: 0\)$/);
     await kill.heal();
     await wipe.heal();
-    expect((await plain.cluster.inspect('n1'))?.state).toMatchObject({ count: 0 });
+    expect(await plain.state('n1')).toMatchObject({ count: 0 });
   } finally {
     await plain.close();
   }

@@ -54,9 +54,17 @@ beforeAll(async () => {
 });
 afterAll(() => world?.close());
 
-async function injectFor(milliseconds: number, fault: FaultSpec) {
+const packetsTo = async (node: string): Promise<number> =>
+  (await cluster.links?.())?.find(({ to }) => to === node)?.packets ?? 0;
+
+async function untilPacketTo(node: string): Promise<void> {
+  const before = await packetsTo(node);
+  await expect.poll(() => packetsTo(node)).toBeGreaterThan(before);
+}
+
+async function injectAndHeal(fault: FaultSpec, meanwhile?: () => Promise<void>) {
   const { evidence, heal } = await cluster.inject(fault);
-  await pause(milliseconds);
+  await meanwhile?.();
   const healed = await heal();
   expect([evidence, healed]).toMatchObject([{ took: true }, { took: true }]);
   return { evidence, healed };
@@ -67,7 +75,8 @@ test('a cut between nodes that only hold an idle connection affects no traffic',
     ['cache', ['api-1']],
     ['api-1', ['cache']],
   ]);
-  const { healed } = await injectFor(1200, { kind: 'cut', grudge });
+  // Long enough for a keepalive.
+  const { healed } = await injectAndHeal({ kind: 'cut', grudge }, () => pause(1200));
   expect(healed).toMatchObject({ affected: 0, how: expect.stringContaining('no traffic') });
 });
 
@@ -81,15 +90,17 @@ test('only the link to the helper is in use, whatever probes and keepalives were
 });
 
 test('a reset closes the connection to the helper and no other', async () => {
-  const { evidence } = await injectFor(0, { kind: 'reset', nodes: ['api-1'], peers: ['db'] });
+  const { evidence } = await injectAndHeal({ kind: 'reset', nodes: ['api-1'], peers: ['db'] });
   expect(evidence.affected).toBe(1);
-  const idle = await injectFor(0, { kind: 'reset', nodes: ['cache'], peers: ['api-1'] });
+  const idle = await injectAndHeal({ kind: 'reset', nodes: ['cache'], peers: ['api-1'] });
   expect(idle.evidence.affected).toBe(1);
 });
 
 test('overlapping delays apply to their own links', async () => {
   const toCache = await cluster.inject({ kind: 'slow', nodes: ['api-1'], peers: ['cache'], mean: 250e6, jitter: 0 });
-  const toDb = await injectFor(0, { kind: 'slow', nodes: ['api-1'], peers: ['db'], mean: 20e6, jitter: 0 });
+  const toDb = await injectAndHeal({ kind: 'slow', nodes: ['api-1'], peers: ['db'], mean: 20e6, jitter: 0 }, () =>
+    untilPacketTo('db'),
+  );
   const delay = Number(/api-1 ([\d.]+)/.exec(toDb.evidence.how)?.[1]);
   expect(delay).toBeGreaterThanOrEqual(20);
   expect(delay).toBeLessThan(250);
@@ -101,14 +112,14 @@ test.each<FaultSpec>([
   { kind: 'loss', nodes: ['db'], peers: ['api-1'], share: 0.2 },
   { kind: 'cut', grudge: new Map([['api-1', ['db']]]) },
 ])('a $kind of the replies of a helper affects traffic', async (fault) => {
-  expect((await injectFor(300, fault)).healed.affected).toBeGreaterThan(0);
+  const { healed } = await injectAndHeal(fault, () => untilPacketTo('api-1'));
+  expect(healed.affected).toBeGreaterThan(0);
 });
 
 test('counts survive a restart', async () => {
-  const sent = async () => (await cluster.links?.())?.find(({ to }) => to === 'db')?.packets ?? 0;
-  const before = await sent();
-  await injectFor(0, { kind: 'kill', nodes: ['api-1'] });
-  const restarted = await sent();
+  const before = await packetsTo('db');
+  await injectAndHeal({ kind: 'kill', nodes: ['api-1'] });
+  const restarted = await packetsTo('db');
   expect(restarted).toBeGreaterThanOrEqual(before);
-  await expect.poll(sent).toBeGreaterThan(restarted + 5);
+  await expect.poll(() => packetsTo('db')).toBeGreaterThan(restarted + 5);
 });

@@ -49,13 +49,13 @@ describe('a node in a container', () => {
     await expect
       .poll(async () => (await world.cluster.inspect('n1'))?.state)
       .toMatchObject({ self: 'n1', received: { n1: expect.any(Number), n2: expect.any(Number) } });
-    expect((await world.cluster.inspect('n1'))?.leads).toEqual({ term: 1 });
+    await expect.poll(() => world.cluster.inspect('n1')).toMatchObject({ leads: { term: 1 } });
     expect((await world.cluster.inspect('n2'))?.leads).toBe(undefined);
   });
 
   test('exposes its metrics, also in Prometheus format', async () => {
     await world.answer('n2', { verb: 'echo' });
-    expect((await world.cluster.inspect('n2'))?.metrics.requests_total).toBeGreaterThan(0);
+    await expect.poll(async () => (await world.cluster.inspect('n2'))?.metrics.requests_total).toBeGreaterThan(0);
     const text = await (await fetch(`http://${world.connection(0, 'n2').address('n2', ports.clients)}/metrics`)).text();
     expect(text).toMatch(/^requests_total \d+$/m);
   });
@@ -166,7 +166,7 @@ describe('a system without a recipe', () => {
   test('runs in any image that the engine has, and `ready` is retried if it hangs', async () => {
     const own = await start(await baseImage({ engine }));
     try {
-      expect((await own.cluster.inspect('n1'))?.state).toBe('served');
+      await expect.poll(() => own.cluster.inspect('n1')).toMatchObject({ state: 'served' });
     } finally {
       await own.close();
     }

@@ -4,6 +4,7 @@ import type { Capability } from '../../harness/core/faults/cluster.ts';
 import { mostConnections } from '../../harness/core/model/node.ts';
 import {
   type Check,
+  expectAnswer,
   expectHealthyDisk,
   expectHealthyLink,
   expectInjected,
@@ -14,6 +15,7 @@ import {
   inspect,
   measure,
   ms,
+  patience,
   type Testbed,
 } from './helpers.ts';
 
@@ -54,17 +56,16 @@ export const machineChecks: Readonly<Partial<Record<Capability, Check>>> = {
     const active = await expectInjected(
       testbed.cluster.inject({ kind: 'memory', nodes: ['n1'], bytes: 128 * 2 ** 20 }),
     );
-    expect((await testbed.ask('n1', 'grow', 5000 * ms)).kind).toBe('lost');
+    expect((await testbed.ask('n1', 'grow', patience * ms)).kind).toBe('lost');
     // The node ran out of memory and died.
     expect(await testbed.cluster.inspect('n1')).toBeUndefined();
     await heal(active);
     await heal(await expectInjected(testbed.cluster.inject({ kind: 'kill', nodes: ['n1'] })));
-    expect((await testbed.ask('n1', 'grow', 5000 * ms)).kind).toBe('answer');
+    await expectAnswer(testbed, 'n1', 'grow');
   },
 
   async connections(testbed) {
-    const waiting = testbed.ask('n1', 'hello', 2000 * ms);
-    expect((await waiting).kind).toBe('answer');
+    await expectAnswer(testbed, 'n1');
     const active = await expectInjected(
       testbed.cluster.inject({ kind: 'connections', nodes: ['n1'], count: mostConnections + 50 }),
     );
@@ -73,11 +74,10 @@ export const machineChecks: Readonly<Partial<Record<Capability, Check>>> = {
     const refused = crowded.filter(({ kind }) => kind !== 'answer').length;
     expect(refused).toBeGreaterThan(inContainers(testbed) ? 15 : 29);
     // The other nodes are unaffected.
-    expect((await testbed.ask('n2', 'hello', 2000 * ms)).kind).toBe('answer');
+    await expectAnswer(testbed, 'n2');
     await expectHealthyLink(testbed, 'n2', 'n3');
     await heal(active);
-    const after = await Promise.all(Array.from({ length: 30 }, () => testbed.ask('n1', 'hello', 2000 * ms)));
-    expect(after.filter(({ kind }) => kind !== 'answer')).toEqual([]);
+    await Promise.all(Array.from({ length: 30 }, () => expectAnswer(testbed, 'n1')));
     await expectHealthyLink(testbed);
   },
 

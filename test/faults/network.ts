@@ -3,6 +3,7 @@ import type { Capability } from '../../harness/core/faults/cluster.ts';
 import type { NodeId } from '../../harness/core/model/types.ts';
 import {
   type Check,
+  expectAnswer,
   expectHealthyLink,
   expectInjected,
   expectProgress,
@@ -12,6 +13,7 @@ import {
   measure,
   measureLink,
   ms,
+  patience,
 } from './helpers.ts';
 
 export const networkChecks: Readonly<Partial<Record<Capability, Check>>> = {
@@ -22,7 +24,7 @@ export const networkChecks: Readonly<Partial<Record<Capability, Check>>> = {
     // In containers, the reverse direction stalls too, because TCP acknowledgements are dropped. Other links still work.
     const other = inContainers(testbed) ? 'n3' : 'n1';
     await expectHealthyLink(testbed, 'n2', other);
-    expect((await testbed.ask('n1', 'hello', 2000 * ms)).kind).toBe('answer');
+    await expectAnswer(testbed, 'n1');
     await heal(active);
     await testbed.pass(500);
     await expectHealthyLink(testbed);
@@ -35,14 +37,14 @@ export const networkChecks: Readonly<Partial<Record<Capability, Check>>> = {
     const held = await measureLink(testbed, 'n1', 'n2');
     expect(held.count).toBe(0);
     const waiting = { of: 'n1', until: (await inspect(testbed, 'n1')).sent };
-    const received = await testbed.ask('n2', waiting, 2000 * ms);
+    const received = await testbed.ask('n2', waiting, patience * ms);
     const healed = await active.heal();
     expect(healed).toMatchObject({ took: true });
     if (inContainers(testbed)) {
       // TCP has at most ten segments in flight, and a link drops its queue after a second of silence. Only those ten
       // segments arrive.
       expect(healed.how).toMatch(/\b[1-9]\d* held packets were released/);
-      await expect.poll(() => testbed.ask('n2', waiting, 2000 * ms)).not.toEqual(received);
+      await expect.poll(() => testbed.ask('n2', waiting, patience * ms)).not.toEqual(received);
       await testbed.pass(500);
       await expectHealthyLink(testbed);
       return;
@@ -63,7 +65,7 @@ export const networkChecks: Readonly<Partial<Record<Capability, Check>>> = {
     await testbed.pass(200);
     expect((await waiting).kind).toBe('lost');
     await heal(active);
-    expect((await testbed.ask('n1', 'hello', 2000 * ms)).kind).toBe('answer');
+    await expectAnswer(testbed, 'n1');
     await testbed.pass(500);
     await expectHealthyLink(testbed);
   },
@@ -149,8 +151,10 @@ export const networkChecks: Readonly<Partial<Record<Capability, Check>>> = {
       testbed.cluster.inject({ kind: 'bandwidth', nodes: ['n1'], bytesPerSecond: 5000 }),
     );
     await testbed.pass(1000);
-    const narrow = await measureLink(testbed, 'n1', 'n2');
-    expect(narrow.count).toBeLessThan(narrow.sent * 0.5);
+    await expectProgress(testbed, async () => {
+      const { count, sent } = await measureLink(testbed, 'n1', 'n2');
+      expect(count).toBeLessThan(sent * 0.5);
+    });
     await heal(active);
     // The simulator queues all excess traffic, whereas containers queue one second's worth.
     await testbed.pass(inContainers(testbed) ? 2000 : 15_000);

@@ -1,7 +1,17 @@
 /** Checks for process faults: crashes, pauses, control commands and membership changes. */
 import { expect } from 'vitest';
 import type { ActiveFault, Capability } from '../../harness/core/faults/cluster.ts';
-import { type Check, expectHealthyLink, expectInjected, heal, inspect, measureLink, ms, window } from './helpers.ts';
+import {
+  type Check,
+  expectAnswer,
+  expectHealthyLink,
+  expectInjected,
+  heal,
+  inspect,
+  measureLink,
+  ms,
+  window,
+} from './helpers.ts';
 
 export const processChecks: Readonly<Partial<Record<Capability, Check>>> = {
   kill: restarts('kill', 'kept'),
@@ -14,7 +24,7 @@ export const processChecks: Readonly<Partial<Record<Capability, Check>>> = {
     await expectHealthyLink(testbed, 'n2', 'n3');
     expect((await testbed.ask('n1', 'hello', 200 * ms)).kind).toBe('lost');
     await heal(active);
-    expect(await testbed.ask('n1', 'hello', 2000 * ms)).toEqual({ kind: 'answer', body: 'hello' });
+    await expectAnswer(testbed, 'n1');
     await expectHealthyLink(testbed);
   },
 

@@ -73,7 +73,7 @@ test('helpers start first, and nodes see the files that they wrote', async () =>
     const get = async (name: string) => (await fetch(`http://${connection.address(name)}`)).json();
     expect(await get('n1')).toEqual({ user: 1000, migrated: true, word: 'hello' });
     expect(await get('db')).toEqual({ user: 0, migrated: false });
-    expect(await world.cluster.inspect('n1')).toMatchObject({ state: {} });
+    await expect.poll(() => world.cluster.inspect('n1')).toMatchObject({ state: {} });
     expect(world.cluster.nodes).toEqual(['n1']);
   } finally {
     await world.close();

@@ -1,4 +1,5 @@
 /** A Docker world of toy nodes for the container tests, with access to its history and a request helper. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { createRecorder } from '../../core/history/history.ts';
 import type { Reply } from '../../core/model/target.ts';
@@ -13,7 +14,18 @@ export interface ToyWorld extends DockerWorld {
   ask(node: NodeId, body: Json, timeoutMs?: number): Promise<Reply>;
   /** Sends a request and returns the response body. */
   answer<T>(node: NodeId, body: Json): Promise<T>;
+  /** Inspects a running node. On a busy host it can miss the deadline of one inspection, so this waits for it. */
+  state(node: NodeId): Promise<ToyState>;
 }
+
+interface ToyState {
+  /** The number of messages from each node. */
+  readonly received: Readonly<Record<NodeId, number>>;
+  /** The length of the log. */
+  readonly count: number;
+}
+
+const patienceMs = 20_000;
 
 export async function createToyWorld(nodes: number, options: DockerOptions = {}): Promise<ToyWorld> {
   const roles = toy.roles(nodes);
@@ -41,7 +53,7 @@ export async function createToyWorld(nodes: number, options: DockerOptions = {})
     entry,
     ...options,
   });
-  const ask = (node: NodeId, body: Json, timeoutMs = 2000): Promise<Reply> =>
+  const ask = (node: NodeId, body: Json, timeoutMs = patienceMs): Promise<Reply> =>
     new Promise((resolve) => world.connection(0, node).request(node, body, timeoutMs * 1e6, resolve));
   return {
     ...world,
@@ -55,6 +67,13 @@ export async function createToyWorld(nodes: number, options: DockerOptions = {})
       const reply = await ask(node, body);
       if (reply.kind !== 'answer') throw new Error(`${node} did not answer: ${reply.reason}`);
       return reply.body as T;
+    },
+    async state(node) {
+      for (const deadline = performance.now() + patienceMs; performance.now() < deadline; await sleep(20)) {
+        const seen = await world.cluster.inspect(node);
+        if (seen !== undefined) return seen.state as unknown as ToyState;
+      }
+      throw new Error(`${node} does not respond to inspection`);
     },
   };
 }
