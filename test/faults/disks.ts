@@ -8,12 +8,14 @@ import {
   expectProgress,
   expectRefusedWrites,
   heal,
+  inContainers,
   inspect,
   measure,
   ms,
   recordsOf,
+  type Testbed,
 } from './helpers.ts';
-import { recordBytes } from './probe.ts';
+import { type ProbeState, recordBytes } from './probe.ts';
 
 export const diskChecks: Readonly<Partial<Record<Capability, Check>>> = {
   'disk-full': rejectsWrites('disk-full', /ENOSPC/),
@@ -91,10 +93,7 @@ export const diskChecks: Readonly<Partial<Record<Capability, Check>>> = {
   },
 
   async 'torn-write'(testbed) {
-    const before = await inspect(testbed, 'n1');
-    const pending = testbed.cluster.tearWrite('n1');
-    await testbed.pass(200);
-    const active = await expectInjected(pending as Promise<ActiveFault>);
+    const { before, active } = await tearWrite(testbed);
     expect(active.evidence.how).toMatch(/[\d,]+ of [\d,]+ bytes/);
     expect(await testbed.cluster.inspect('n1')).toBeUndefined();
     await heal(active);
@@ -106,6 +105,24 @@ export const diskChecks: Readonly<Partial<Record<Capability, Check>>> = {
     await expectHealthyLink(testbed);
   },
 };
+
+/**
+ * The fault waits only briefly for a write. If a busy host stalls the container for that long, the fault reports that it
+ * had nothing to tear. Only that outcome is tried again.
+ */
+async function tearWrite(testbed: Testbed): Promise<{ before: ProbeState; active: ActiveFault }> {
+  for (let attempts = inContainers(testbed) ? 5 : 1; attempts > 0; attempts--) {
+    const before = await inspect(testbed, 'n1');
+    const pending = testbed.cluster.tearWrite('n1');
+    await testbed.pass(200);
+    const active = await pending;
+    if (active === undefined) continue;
+    await expectInjected(Promise.resolve(active));
+    if (!active.evidence.how.includes('nothing could be torn')) return { before, active };
+    await heal(active);
+  }
+  throw new Error('the fault never found a write to tear');
+}
 
 function rejectsWrites(kind: 'disk-full' | 'disk-read-only', message: RegExp): Check {
   return async (testbed) => {
