@@ -10,7 +10,7 @@
 import type { Client, ClientFactory, Connection, Reply } from '../../../harness/core/model/target.ts';
 import type { Completion, Invocation, Json, Nanos, NodeId } from '../../../harness/core/model/types.ts';
 import { type Duration, toNanos } from '../../../harness/core/util/duration.ts';
-import { field } from './fields.ts';
+import { field, isFullList } from './fields.ts';
 
 export interface AskOnceOptions {
   /** Builds the request body. Default: the operation's action, input and key. */
@@ -43,7 +43,7 @@ export const askOnce =
  */
 export function listIn(body: Json, name: string): readonly Json[] {
   const list = field(body, name);
-  if (Array.isArray(list) && list.every((element) => element !== null && element !== undefined)) return list;
+  if (isFullList(list)) return list as readonly Json[];
   throw new Error(`the response has no valid list \`${name}\``);
 }
 

@@ -12,3 +12,7 @@ export function numberField(body: Json, name: string, fallback: number): number 
   const value = field(body, name);
   return typeof value === 'number' ? value : fallback;
 }
+
+/** Whether `value` is a list without missing elements. A faulty node can send anything, whatever the message's type says. */
+export const isFullList = (value: unknown): value is readonly unknown[] =>
+  Array.isArray(value) && value.every((element) => element !== null && element !== undefined);

@@ -1,6 +1,7 @@
 /** Protocol rules for SWIM: probe targets, probe forwarding and the dissemination of membership updates. */
 
 import type { NodeId } from '../../../../harness/core/model/types.ts';
+import { isFullList } from '../../parts/fields.ts';
 import { allSent, jsonEquals, timerOf } from '../../parts/rules.ts';
 import type { GossipMessage } from '../gossip.ts';
 import { indirectProbes } from '../gossip.ts';
@@ -40,7 +41,10 @@ export function gossipRules(
         sent.length === indirectProbes && sent.every(({ body }) => body.target === unresponsive),
         'an unresponsive node must be probed indirectly',
       );
-    for (const { to, body } of sent) checkUpdates(to, body.news);
+    for (const { to, body } of sent) {
+      if (isFullList(body.news)) checkUpdates(to, body.news);
+      else demand(false, 'a gossip message must carry a list of updates');
+    }
   }
 
   function learn(step: RuleStep, node: NodeId, rank: number): void {

@@ -1,7 +1,7 @@
 /** Protocol rules for the placement service: slot moves, routing table updates and timestamps. */
 
 import type { NodeId } from '../../../../harness/core/model/types.ts';
-import { numberField } from '../../parts/fields.ts';
+import { isFullList, numberField } from '../../parts/fields.ts';
 import { allSent, appendsOf, areSentTo, timerOf } from '../../parts/rules.ts';
 import type { GossipMessage } from '../gossip.ts';
 import type { Message, Owner } from '../messages.ts';
@@ -65,7 +65,8 @@ export function placementRules(
     if (body.kind === 'table') {
       table = body.owners;
       demand(
-        table.length === settings.slots &&
+        isFullList(table) &&
+          table.length === settings.slots &&
           table.every(({ shard, epoch }, slot) => owners[slot]?.[epoch] === shard && epoch <= (taken[slot] ?? 0)),
         'the routing table must list the owner of each slot',
       );
