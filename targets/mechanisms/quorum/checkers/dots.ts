@@ -1,12 +1,15 @@
 /** A naive model of version vectors as sets of dots. It is slow, but shares no code with the nodes. */
 
+import { isFullList } from '../../parts/fields.ts';
 import type { Settings } from '../settings.ts';
 import type { Cell, Context, Dot } from '../versions.ts';
 
+/** A faulty node can send a malformed entry, which counts as no dots. */
 const dotsOf = (context: Context): Dot[] =>
-  Object.entries(context).flatMap(([name, [upTo = 0, ...beyond]]) =>
-    [...Array.from({ length: upTo }, (_, index) => index + 1), ...beyond].map((count): Dot => [name, count]),
-  );
+  Object.entries(context).flatMap(([name, counts]) => {
+    const [upTo = 0, ...beyond] = isFullList(counts) ? counts : [];
+    return [...Array.from({ length: upTo }, (_, index) => index + 1), ...beyond].map((count): Dot => [name, count]);
+  });
 
 const compare = ([name, count]: Dot, [otherName, otherCount]: Dot): number =>
   Number(name > otherName) - Number(name < otherName) || count - otherCount;
