@@ -151,10 +151,13 @@ export const networkChecks: Readonly<Partial<Record<Capability, Check>>> = {
       testbed.cluster.inject({ kind: 'bandwidth', nodes: ['n1'], bytesPerSecond: 5000 }),
     );
     await testbed.pass(1000);
+    // Wait for a window in which the sender exceeds the limit, and judge only that one.
+    let narrow = { count: 0, sent: 0 };
     await expectProgress(testbed, async () => {
-      const { count, sent } = await measureLink(testbed, 'n1', 'n2');
-      expect(count).toBeLessThan(sent * 0.5);
+      narrow = await measureLink(testbed, 'n1', 'n2');
+      expect(narrow.sent).toBeGreaterThan(60);
     });
+    expect(narrow.count).toBeLessThan(narrow.sent * 0.5);
     await heal(active);
     // The simulator queues all excess traffic, whereas containers queue one second's worth.
     await testbed.pass(inContainers(testbed) ? 2000 : 15_000);
