@@ -120,9 +120,11 @@ export interface Selection {
 }
 
 /** Leaves out what `replay` does not need: a control has only one variant, and a pattern's only control needs no name. */
-export function selectionOf({ id, flaws, controls = [] }: FailurePattern, flaw: Flaw, variant: VariantName): Selection {
+export function selectionOf(pattern: FailurePattern, flaw: Flaw, variant: VariantName): Selection {
+  const { id, flaws, controls = [], isGenerated = false } = pattern;
   if (flaw.expect.length > 0 || variant !== 'fixed') return { pattern: id, flaw: flaw.name, variant };
-  return flaws.length + controls.length === 1 ? { pattern: id } : { pattern: id, flaw: flaw.name };
+  // The result of a default run lists only one of the fault matrix's controls.
+  return flaws.length + controls.length === 1 && !isGenerated ? { pattern: id } : { pattern: id, flaw: flaw.name };
 }
 
 export const selectionFlags = ({ flaw, variant }: Selection): string[] => [
