@@ -1,7 +1,9 @@
 /** Sends an operator's command to a node, and its undo at the heal. A node gets them in the order in which they were sent. */
 import type { FaultTable } from '../core/faults/faults.ts';
+import { isDiskError } from '../core/measure/deaths.ts';
 import type { Node } from '../core/model/node.ts';
 import type { Evidence, Json } from '../core/model/types.ts';
+import type { Host } from './host.ts';
 import type { Injector } from './injector.ts';
 import { copyJson } from './seal.ts';
 
@@ -15,6 +17,27 @@ export function controlFault({ hostOf, activate }: Injector): NonNullable<FaultT
     for (const undo of undos) running.control?.(undo);
   };
 
+  const deliver = (host: Host, body: Json): Evidence => {
+    const text = JSON.stringify(body);
+    let isOtherFault = false;
+    const answer = host.call((running) => {
+      try {
+        // A resumed node may stall with an undo still in its backlog, which would later cancel this command.
+        deliverUndos(running);
+        return copyJson(running.control?.(body) ?? null);
+      } catch (error) {
+        // A command that writes to the disk can meet a crash point, which has already ended the process, or a disk fault.
+        isOtherFault = !host.up() || isDiskError(String(error));
+        throw error;
+      }
+    });
+    if (answer !== undefined)
+      return { took: true, how: `${host.id} received ${text} and replied ${JSON.stringify(answer)}` };
+    return isOtherFault
+      ? { took: false, how: `another fault stopped ${host.id} during the command ${text}`, nothingToDo: true }
+      : { took: false, how: `${host.id} crashed on the command ${text}` };
+  };
+
   return async ({ node, command, undo }) => {
     const host = hostOf(node);
     let incarnation = 0;
@@ -25,14 +48,7 @@ export function controlFault({ hostOf, activate }: Injector): NonNullable<FaultT
       }
       if (host.process()?.node?.control === undefined)
         return { took: false, how: `${node} does not accept commands`, nothingToDo: true };
-      const answer = host.call((running) => {
-        // A resumed node may stall with an undo still in its backlog, which would later cancel this command.
-        deliverUndos(running);
-        return copyJson(running.control?.(body) ?? null);
-      });
-      return answer === undefined
-        ? { took: false, how: `${node} crashed on the command ${JSON.stringify(body)}` }
-        : { took: true, how: `${node} received ${JSON.stringify(body)} and replied ${JSON.stringify(answer)}` };
+      return deliver(host, body);
     };
     const heal = (): Evidence => {
       const running = host.process()?.node;

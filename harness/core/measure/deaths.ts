@@ -50,6 +50,10 @@ export const fatalNeeds = (needs: readonly string[]): readonly string[] => needs
 export const isReversible = (mayKill: readonly string[]): boolean =>
   mayKill.some((need) => causeOf(need)?.permanent === undefined);
 
+/** Whether the message is that of a disk error which only a fault causes. */
+export const isDiskError = (message: string): boolean =>
+  ['disk-full', 'disk-read-only', 'disk-error'].some((need) => causeOf(need)?.output.test(message));
+
 const causeOf = (need: string): Cause | undefined =>
   Object.hasOwn(causes, need) ? causes[need as Capability] : undefined;
 
