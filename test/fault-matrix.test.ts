@@ -6,11 +6,14 @@ import { patternsOf } from '../harness/core/matrix/fault-matrix.ts';
 import { type FaultModel, matrixFaultOf, validateFaultModel } from '../harness/core/matrix/fault-model.ts';
 import type { FaultPair } from '../harness/core/model/finding.ts';
 import type { FailurePattern, Target } from '../harness/core/model/target.ts';
+import type { History } from '../harness/core/model/types.ts';
+import { unknown, valid } from '../harness/core/model/verdict.ts';
 import { flawsOf } from '../harness/run/run-config.ts';
 import type { SuiteOptions } from '../harness/suite/options.ts';
 import { suite } from '../harness/suite/suite.fixture.ts';
 import { nemeses } from '../nemeses/index.ts';
 import { untestedLine } from '../reports/fault-coverage.ts';
+import { findingReplay } from '../reports/model.ts';
 import { fanOutNode } from '../targets/mechanisms/fan-out/fan-out.ts';
 import { fanOut } from '../targets/mechanisms/fan-out/patterns.ts';
 import { queries } from '../targets/mechanisms/fan-out/workloads/queries.ts';
@@ -93,6 +96,35 @@ test('the default run takes one control, which rotates with the base seed', asyn
   const namesAt = async (baseSeed: number) =>
     (await run(small, { baseSeed }, true)).findings.at(-1)?.flaws.map(({ flaw }) => flaw.name);
   expect([await namesAt(5), await namesAt(6)]).toEqual([['at-coordinator'], ['at-worker']]);
+});
+
+test("the default run's replay command names the control that ran", async () => {
+  const { findings } = await run(small, { baseSeed: 6 }, true);
+  expect(findings.map(findingReplay).at(-1)).toContain('fan-out/fault-matrix --flaw at-worker --seed');
+});
+
+describe("if most runs of the default run's control prove nothing", () => {
+  /** The result if the runs on the given seeds prove nothing. The sample starts with the seeds 6 and 7. */
+  const resultWithout = async (...idleSeeds: number[]) => {
+    const idle = {
+      name: 'serving',
+      check: ({ header }: History) => (idleSeeds.includes(header.seed) ? unknown : valid)('serving', 'a test'),
+    };
+    const [pattern] = small.patterns;
+    const controls = flawsOf(pattern).map((own) => ({ ...own, scenario: { ...own.scenario, checkers: [idle] } }));
+    const target = { ...small, patterns: [{ ...pattern, controls }] };
+    const found = (await run(target, { baseSeed: 6, seeds: 3 }, true)).findings.at(-1)?.flaws[0];
+    return [found?.status, found?.fixedTried];
+  };
+
+  test('it takes more seeds, until half of its runs have passed', async () => {
+    expect(await resultWithout(6)).toEqual(['reproduced', 2]);
+    expect(await resultWithout(6, 7)).toEqual(['reproduced', 4]);
+  });
+
+  test('it is inconclusive after eight seeds', async () => {
+    expect(await resultWithout(6, 7, 8, 10, 12)).toEqual(['unknown', 8]);
+  });
 });
 
 describe('coverage', () => {

@@ -12,6 +12,7 @@ import type { SuiteOptions, SuitePattern, SuiteProgress } from './options.ts';
 import type { Plan } from './repeats.ts';
 import { createProgressFile, type FlawProgress, lengthOf, progressKey } from './results/progress.ts';
 import type { SimOptions } from './runners/session.ts';
+import { spareSeedsOfSample } from './search/matrix-sample.ts';
 import type { Share } from './shard.ts';
 
 /** One flaw to test. All flaws of a pattern share one `PatternState`. */
@@ -105,6 +106,8 @@ export function jobsOf(
     isFirst: flaw.name === flawsOf(pattern)[0]?.name,
     crashes: index === 0 && pattern.isGenerated !== true,
     brief: isBrief(suitePattern, options),
+    // A shard does not know the results of the others.
+    spareSeeds: isSampled(suitePattern, options) && options.shard === undefined ? spareSeedsOfSample : 0,
     save(progress) {
       if (log === undefined) return;
       log.flaws[progressKey(pattern.id, flaw.name)] = progress;
@@ -113,10 +116,11 @@ export function jobsOf(
     doing: notify,
     announce: (failure) => notify('failed', failure),
     tick(variant, runs) {
+      const unplanned = variant === 'flawed' ? runs : Math.max(0, done + runs - planned);
       done += runs;
       all.done += runs;
-      if (variant === 'flawed') planned += runs;
-      if (variant === 'flawed') all.planned += runs;
+      planned += unplanned;
+      all.planned += unplanned;
       notify([flaw.name, variantLabel(flaw, variant)].filter((part) => part !== undefined).join(': '));
     },
   }));

@@ -80,9 +80,7 @@ function check(history: History, { least = 0.05, ownSockets = false }: ServingOp
     );
   }
   if (served < least * load.length) {
-    return inconclusive(
-      `only ${counts} (${percent(served / load.length)}; the scenario's \`leastSuccess\` requires ${percent(least)})`,
-    );
+    return inconclusive(`only ${counts}, but the scenario's \`leastSuccess\` requires ${percent(least)}`);
   }
   const failures = least === 0 ? [] : failuresAtEnd(history);
   if (failures.length === 0) return valid(name, counts, details);

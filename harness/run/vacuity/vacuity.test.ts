@@ -59,7 +59,7 @@ describe('a run is vacuous', () => {
     );
     const { valid, vacuous } = await run(seldom);
     expect(valid).toBe('unknown');
-    expect(vacuous).toMatch(/^only \d+ of \d+ operations succeeded .*`leastSuccess` requires 5%/);
+    expect(vacuous).toMatch(/^only \d+ of \d+ operations succeeded, .*`leastSuccess` requires 5%/);
     const modest = await run({ ...seldom, scenario: { ...quiet, leastSuccess: 0 } });
     expect(modest.valid).toBe('valid');
   });

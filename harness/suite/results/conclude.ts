@@ -57,6 +57,12 @@ export function conclude(flaw: Flaw, evidence: Evidence): Conclusion {
 export const suspectOf = ({ convicted, alarmed, unknown, tried }: FixedRuns): RunResult | undefined =>
   convicted[0] ?? alarmed[0] ?? blockingRuns(unknown, tried)[0];
 
+/** Whether only runs that prove nothing keep the fixed variant from passing, so that more seeds could decide it. */
+export const lacksEvidence = (runs: FixedRuns): boolean => {
+  const suspect = suspectOf(runs);
+  return suspect?.valid === 'unknown' && suspect.vacuous !== undefined;
+};
+
 /** The inconclusive runs that prevent a pass. Runs that merely prove nothing do so only if they are the majority. */
 function blockingRuns(inconclusive: readonly RunResult[], tried: number): readonly RunResult[] {
   const unreliable = inconclusive.filter(({ vacuous }) => vacuous === undefined);

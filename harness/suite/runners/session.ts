@@ -23,6 +23,8 @@ export interface SimOptions extends ExamineOptions {
    * short failure of the pattern's first flaw is shrunk. The same seeds are checked, and an unexpected result is treated in full.
    */
   readonly brief: boolean;
+  /** The number of seeds that the fixed variant may add while most of its runs prove nothing. */
+  readonly spareSeeds: number;
   /** This is the pattern's first flaw, which its page opens with. */
   readonly isFirst: boolean;
   /** Mutates the schedules of runs that reach new paths (`corpus.ts`). */

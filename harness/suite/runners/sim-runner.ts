@@ -12,6 +12,7 @@ import type { FixedRuns, RunResult, Searched } from '../../core/model/finding.ts
 import { defined } from '../../core/util/defined.ts';
 import { isPlanned, scenarioOf, seedOf, type VariantName } from '../../run/run-config.ts';
 import type { Runner } from '../examine.ts';
+import { lacksEvidence } from '../results/conclude.ts';
 import { gapsOf, withInterval } from '../results/progress.ts';
 import { addFixedRuns, addSearches, allPassed, compact, fixedRunsOf, problemsIn } from '../results/runs.ts';
 import { createMutator, type Mutator } from '../search/corpus.ts';
@@ -98,7 +99,7 @@ export async function search(session: Session): Promise<Searched> {
 }
 
 async function verify(session: Session): Promise<FixedRuns> {
-  const { baseSeed, share, tick, brief } = session.options;
+  const { baseSeed, share, spareSeeds, tick, brief } = session.options;
   const keep = brief && share.isHome ? seedOf(baseSeed, 0) : undefined;
   const mutator = mutatorOf(session, 'fixed');
   let size = 5;
@@ -122,8 +123,10 @@ async function verify(session: Session): Promise<FixedRuns> {
       saveProgress(session, 'fixed', { acquitted: total, done }, mutator);
     }
   };
-  for (let end = share.from; end < share.to && needsMore(); ) {
-    end = Math.min(share.to, mutator?.endOf(end) ?? share.to);
+  const needsSeed = (index: number): boolean =>
+    index < share.to || (index < share.to + spareSeeds && lacksEvidence(total));
+  for (let end = share.from; needsSeed(end) && needsMore(); ) {
+    end = end < share.to ? Math.min(share.to, mutator?.endOf(end) ?? share.to) : end + 1;
     const gaps = gapsOf(done, end, share.from).map(([from, to]) => ({ from, to }));
     await Promise.all(Array.from({ length: session.pool.width }, () => runGaps(gaps)));
   }
