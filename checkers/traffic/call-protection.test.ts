@@ -1,5 +1,6 @@
 /** Checkers for call protection: isolation, deadlines, rate limits and permits. */
 import { expect, test } from 'vitest';
+import { stallNote } from '../../harness/core/model/types.ts';
 import { event, fail, fault, follows, historyOf, info, ok } from '../lib/history.fixture.ts';
 import { admission } from './admission.ts';
 import { isolation } from './bulkhead.ts';
@@ -37,6 +38,17 @@ test('a deadline applies to all calls except those that overlap another fault', 
   expect(check(fault('dependency', ['d1'], 900, 2000)).valid).toBe('invalid');
   expect(check(fault('pause', ['c1'], 900, 2000)).valid).toBe('valid');
   expect(check(fault('pause', ['c1'], 0, 2000)).abstained).toBe(true);
+});
+
+test.each([
+  ['the caller, for as long as the call was late', 'valid', 'n1', 1300, 200],
+  ['the caller, for less than that', 'invalid', 'n1', 1300, 150],
+  ['the caller, mostly before the call', 'invalid', 'n1', 850, 200],
+  ['another node', 'invalid', 'n2', 1300, 200],
+])('a late call during a stall of %s is %s', (_, expected, node, at, ms) => {
+  const operations = [{ ...info('call', null, 1000, 1600), node: 'n1' }];
+  const events = [{ ...event(node, 'note', at, stallNote), data: { ms } }];
+  expect(deadline({ withinMs: 300, slackMs: 100 }).check(historyOf({ operations, events })).valid).toBe(expected);
 });
 
 test('a deadline does not apply before all nodes have started', () => {

@@ -1,17 +1,19 @@
 /**
  * Checks that every call ends within its deadline, successfully or not, whatever its dependencies do. Calls that overlap a
  * fault of any nemesis other than `dependency` are ignored: a paused caller cannot keep a deadline. If the load begins before
- * all nodes have started, calls made until 500 ms after the last start are ignored too.
+ * all nodes have started, calls made until 500 ms after the last start are ignored too. In the simulator, the time for which
+ * the caller was stalled does not count.
  *
  * Anomaly: `late-answer`.
  */
 
 import { formatCount, formatDuration } from '../../harness/core/measure/format.ts';
-import { isDisturbed, loadOperations } from '../../harness/core/measure/phases.ts';
+import { type Interval, isDisturbed, loadOperations } from '../../harness/core/measure/phases.ts';
 import { milliseconds } from '../../harness/core/model/define.ts';
-import type { History, Nanos } from '../../harness/core/model/types.ts';
+import type { History, Nanos, NodeId } from '../../harness/core/model/types.ts';
 import type { Checker } from '../../harness/core/model/verdict.ts';
 import { abstained, invalid, valid } from '../../harness/core/model/verdict.ts';
+import { stallsOf } from '../lib/stalls.ts';
 
 export interface DeadlineOptions {
   /** The deadline, in ms. */
@@ -35,6 +37,11 @@ function appliesFrom({ events, header, operations }: History): Nanos {
   return operations.some(({ calledAt }) => calledAt < allUpAt) ? allUpAt + recoveryTime : allUpAt;
 }
 
+const stalledWithin = (history: History, id: NodeId, call: Interval): Nanos =>
+  stallsOf(history)
+    .filter(({ node }) => node === id)
+    .reduce((total, { from, to }) => total + Math.max(0, Math.min(to, call.to) - Math.max(from, call.from)), 0);
+
 /** @example deadline({ withinMs: '1s' }) */
 export const deadline = ({ withinMs, slackMs = 200 }: DeadlineOptions): Checker => ({
   name,
@@ -47,9 +54,10 @@ export const deadline = ({ withinMs, slackMs = 200 }: DeadlineOptions): Checker 
         calledAt >= readyAt && !isDisturbed(history, { from: calledAt, to: returnedAt }, otherFaults),
     );
     if (calls.length === 0) return abstained(name, 'skipped: every call overlapped another fault', ['late-answer']);
-    const late = calls.filter(
-      ({ calledAt, returnedAt = endedAt }) => returnedAt - calledAt > milliseconds(withinMs + slackMs),
-    );
+    const late = calls.filter(({ node, calledAt, returnedAt = endedAt }) => {
+      const excess = returnedAt - calledAt - milliseconds(withinMs + slackMs);
+      return excess > 0 && excess > stalledWithin(history, node, { from: calledAt, to: returnedAt });
+    });
     const limit = formatDuration(withinMs * 1e6);
     const text = `${formatCount(late.length)} of ${formatCount(calls.length)} calls took longer than ${limit} plus ${formatDuration(slackMs * 1e6)} of slack`;
     if (late.length === 0) return valid(name, text);
