@@ -4,7 +4,7 @@ import { deadline } from '../../checkers/traffic/deadline.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../harness/core/model/define.ts';
 import type { Environment } from '../../harness/core/model/node.ts';
 import { readSettings } from '../../harness/core/model/settings.ts';
-import type { VariantSettings } from '../../harness/core/model/types.ts';
+import type { Nanos, VariantSettings } from '../../harness/core/model/types.ts';
 import { promises } from '../mechanisms/circuit-breaker/patterns/promises.ts';
 import type { Guard } from './shared/caller.ts';
 import { withinCapacity } from './shared/capacity.ts';
@@ -42,7 +42,7 @@ const reference = {
   ...circuitReference,
   /** Maximum concurrent calls per dependency. 0 means no limit. */
   capacity: 0,
-  /** Reset the counts after a window without calls. */
+  /** Calls from before the last window cannot make up the minimum volume. */
   forgets: true,
   /** Reject a call at its timeout, even if the request ignores the abort signal. */
   isAggressive: true,
@@ -80,23 +80,27 @@ function cockatielGuard(environment: Environment, variant: VariantSettings): Gua
 
 type Settings = ReturnType<typeof readSettings<typeof reference, Record<never, never>>>;
 
-/** The library's `SamplingBreaker`. With `forgets`, it is replaced after a window without calls. */
+/**
+ * The library's `SamplingBreaker`, whose window stretches with every gap between calls. With `forgets`, it is replaced after a
+ * window without calls, and opens the circuit only if the last window had enough calls.
+ */
 function samplingBreaker({ SamplingBreaker }: Cockatiel, { clock }: Environment, settings: Settings): Breaker {
   const { windowMs, minimumVolume, forgets } = settings;
   const create = (): Breaker =>
     new SamplingBreaker({ threshold: 0.5, duration: windowMs, minimumRps: minimumVolume / (windowMs / 1000) });
   let breaker = create();
-  let last = clock.monotonic();
-  const current = (): Breaker => {
+  if (!forgets) return breaker;
+  let recentCalls: readonly Nanos[] = [];
+  const countCall = (): Breaker => {
     const now = clock.monotonic();
-    if (forgets && now - last > windowMs * 1e6) breaker = create();
-    last = now;
+    recentCalls = [...recentCalls.filter((at) => now - at <= milliseconds(windowMs)), now];
+    if (recentCalls.length === 1) breaker = create();
     return breaker;
   };
   return {
     state: null,
-    success: (state) => current().success(state),
-    failure: (state) => current().failure(state),
+    success: (state) => countCall().success(state),
+    failure: (state) => countCall().failure(state) && recentCalls.length >= minimumVolume,
   };
 }
 
@@ -115,7 +119,7 @@ const breaking = definePattern({
     detection:
       'Whenever the circuit opens, compare the number of calls in the last window with `minimumRps`. Alert on calls that take longer than their timeout.',
     prevention:
-      'Replace the `SamplingBreaker` after a window without calls. For the lost signal, upgrade to 4.0.0 or use `TimeoutStrategy.Aggressive`, which rejects the call on time but leaves its request running.',
+      'Replace the `SamplingBreaker` after a window without calls, and let it open the circuit only if the last window had enough calls. For the lost signal, upgrade to 4.0.0 or use `TimeoutStrategy.Aggressive`, which rejects the call on time but leaves its request running.',
   },
   worlds: ['sim'],
   flaws: [
