@@ -123,7 +123,8 @@ const eventLoss = definePattern({
           },
         ),
         duration: seconds(6),
-        checkers: [crashes(), despiteFaults(distantNodes, consumerLag), backlog({ events_redelivered_total: 120 })],
+        // On 500 seeds, retries over the slow links redeliver 85 to 125 events. A broker that forgets its position redelivers about 320.
+        checkers: [crashes(), despiteFaults(distantNodes, consumerLag), backlog({ events_redelivered_total: 160 })],
       },
     },
     {
