@@ -62,8 +62,15 @@ const limiterNode: NodeFactory = (environment, variant) => {
   };
 };
 
-/** A fixed window starts at a key's first request, so twice the points can be consumed around its end. */
-const windows = { rate: reference.points, burst: reference.points, slack: reference.points };
+/**
+ * Limits that allow the points of this many windows in quick succession, and a rejection once those of one window are used up.
+ * A fixed window starts at a key's first request, so two windows can be consumed around its end.
+ */
+const windows = (count: number) => ({
+  rate: reference.points,
+  burst: ((count + 1) * reference.points) / 2,
+  slack: ((count - 1) * reference.points) / 2,
+});
 const keepers = ({ header }: { readonly header: { readonly nodes: readonly string[] } }) => header.nodes;
 const checkedBy = (scenario: Scenario, ...checkers: Scenario['checkers']): Scenario => ({
   ...scenario,
@@ -136,12 +143,13 @@ export const rateLimiterFlexible = defineTarget({
         {
           name: 'eager-user',
           about: 'the scenario of the built-in rate limiter: many users, one of whom far exceeds the limit',
-          scenario: checkedBy(eagerUser, admission({ ...windows, keepers })),
+          scenario: checkedBy(eagerUser, admission({ ...windows(2), keepers })),
         },
         {
           name: 'clocks-set-back',
           about: 'as `eager-user`, with the clock set back; windows end by timer and must not be affected',
-          scenario: checkedBy(clocksSetBack, admission({ ...windows, keepers })),
+          // The heal sets the clock forward again, which ends one more window early.
+          scenario: checkedBy(clocksSetBack, admission({ ...windows(3), keepers })),
         },
       ],
     }),
