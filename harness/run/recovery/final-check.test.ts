@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { nemeses } from '../../../nemeses/index.ts';
-import { repeat, stagger } from '../../core/generators/generators.ts';
+import { concat, once, repeat, sleep, stagger } from '../../core/generators/generators.ts';
 import { milliseconds, seconds } from '../../core/model/define.ts';
 import type { NodeFactory } from '../../core/model/node.ts';
 import type { BackgroundWork, ClientFactory, Workload } from '../../core/model/target.ts';
@@ -160,6 +160,31 @@ test.each([
   });
   const found = verdicts.flatMap(({ anomalies }) => anomalies.map(({ because }) => because));
   expect(found).toEqual(expected === undefined ? [] : [expect.stringContaining(expected)]);
+});
+
+test('one request after the heal is too little to show that work has stopped', async () => {
+  const node: NodeFactory = ({ metrics }) => ({
+    start() {},
+    onMessage() {},
+    inspect: () => ({}),
+    onRequest(_, reply) {
+      metrics.add('served');
+      reply(null);
+    },
+  });
+  const add = once({ action: 'add', input: 0 });
+  const backgroundWork: BackgroundWork[] = [{ name: 'serving', progress: ({ metrics }) => metrics.served }];
+  const faults = [{ nemesis: 'pause', first: milliseconds(300), lasts: milliseconds(100) }];
+  const { anomalies } = await run({
+    target: { ...notebook, node, backgroundWork },
+    scenario: { ...quiet, faults, concurrency: 1, observeEvery: milliseconds(250) },
+    registries: {
+      workloads: { adds: { ...adds, generator: () => concat(sleep('100ms'), add, sleep('14s'), add) } },
+      nemeses,
+    },
+    stalls: false,
+  });
+  expect(anomalies).toEqual([]);
 });
 
 test('a `routedBy` that names no field of the input is refused', async () => {

@@ -47,6 +47,8 @@ const pollInterval: Nanos = 50_000_000;
 const patience: Nanos = 1_000_000_000;
 /** An action that the whole load sent less often is not worth that wait. */
 const minSent = 5;
+/** Work may advance only with successful requests, and it has to do so repeatedly. Fewer of them prove nothing. */
+const minRequestsForWork = 5;
 /** Failures in a row count only if a healthy system is less likely than this to produce them. */
 const significance = 1e-3;
 /** After a third of the limit the load slows down to this, so that a system that is merely overloaded can catch up. */
@@ -82,8 +84,8 @@ export async function checkRecovery(options: FinalCheckOptions): Promise<void> {
   if (load.isAborted()) return;
   // Earlier failures may be those of a system that has recovered since.
   const late = operations.filter(({ calledAt }) => calledAt >= at + limit / 2);
-  // Without successful requests there may be no work to do.
-  const stoppedWork = missing.actions.length === 0 && late.some(isAnswered) ? missing.work : [];
+  const hadWork = late.some(isAnswered) && operations.filter(isAnswered).length >= minRequestsForWork;
+  const stoppedWork = missing.actions.length === 0 && hadWork ? missing.work : [];
   const failures = [
     ...withoutImplied(missing.actions).flatMap((action) => failureOf(action, { all: operations, late }, limit)),
     ...stoppedWork.map(({ work, nodes }): NoRecovery => ({ work: work.name, nodes, waited: limit })),
