@@ -110,7 +110,7 @@ describe("if most runs of the default run's control prove nothing", () => {
       name: 'serving',
       check: ({ header }: History) => (idleSeeds.includes(header.seed) ? unknown : valid)('serving', 'a test'),
     };
-    const [pattern] = small.patterns;
+    const pattern = small.patterns[0] as FailurePattern;
     const controls = flawsOf(pattern).map((own) => ({ ...own, scenario: { ...own.scenario, checkers: [idle] } }));
     const target = { ...small, patterns: [{ ...pattern, controls }] };
     const found = (await run(target, { baseSeed: 6, seeds: 3 }, true)).findings.at(-1)?.flaws[0];

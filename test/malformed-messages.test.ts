@@ -1,6 +1,7 @@
 /** Protocol rules read what a faulty node sends. A malformed message must fail the run, and not make the rules throw. */
 import { expect, test } from 'vitest';
 import type { NodeFactory } from '../harness/core/model/node.ts';
+import type { Flaw } from '../harness/core/model/target.ts';
 import type { Json } from '../harness/core/model/types.ts';
 import { runOnce } from '../harness/run/run.ts';
 import { flawsOf } from '../harness/run/run-config.ts';
@@ -21,7 +22,7 @@ const sending =
   };
 
 test.each(['news', 'owners'])('partitioning fails if a message has missing %s', async (name) => {
-  const [{ scenario }] = partitioning.patterns.flatMap(flawsOf).filter((flaw) => flaw.scenario.rules !== undefined);
+  const { scenario } = partitioning.patterns.flatMap(flawsOf).find((flaw) => flaw.scenario.rules) as Flaw;
   const { anomalies } = await runOnce({
     target: { ...partitioning, node: sending(partitioning.node as NodeFactory, name) },
     settings: { ...partitioning.reference, ...scenario.settings },
