@@ -28,6 +28,7 @@ import { handOver } from './transfer.ts';
 import { createView, type View } from './view.ts';
 
 /** The inspected state until recovery finishes. It shows that the previous process's volatile state is gone. */
+// Stryker disable next-line ObjectLiteral: only `inspect` returns it, and diagnostic code is not mutated
 const starting = { role: 'starting' };
 
 export const consensusNode: NodeFactory = (environment, variant): Node => {
