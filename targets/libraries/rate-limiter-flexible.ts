@@ -1,7 +1,7 @@
 /** The in-memory limiter of rate-limiter-flexible (https://github.com/animir/node-rate-limiter-flexible). */
 
 import { crashes } from '../../checkers/availability/crashes.ts';
-import { admission } from '../../checkers/traffic/admission.ts';
+import { type AdmissionOptions, admission } from '../../checkers/traffic/admission.ts';
 import { defineFlaw, definePattern, defineTarget } from '../../harness/core/model/define.ts';
 import type { NodeFactory } from '../../harness/core/model/node.ts';
 import { readSettings } from '../../harness/core/model/settings.ts';
@@ -66,7 +66,7 @@ const limiterNode: NodeFactory = (environment, variant) => {
  * Limits that allow the points of this many windows in quick succession, and a rejection once those of one window are used up.
  * A fixed window starts at a key's first request, so two windows can be consumed around its end.
  */
-const windows = (count: number) => ({
+const windows = (count: number): AdmissionOptions => ({
   rate: reference.points,
   burst: ((count + 1) * reference.points) / 2,
   slack: ((count - 1) * reference.points) / 2,
