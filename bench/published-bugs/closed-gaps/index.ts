@@ -30,4 +30,13 @@ export const index: readonly Bug[] = [
       to: "if (!isOpen && action === 'write') return reject('starting');",
     },
   ),
+  oneEdit(
+    'log-not-resynced',
+    'Recovered pages are written before their log is durable, so a power failure can keep half of a transaction.',
+    {
+      file: 'pages.ts',
+      from: '{ replayed, checkpointEvery',
+      to: '{ replayed: [], checkpointEvery',
+    },
+  ),
 ];

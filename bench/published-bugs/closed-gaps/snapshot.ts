@@ -12,8 +12,8 @@ export const snapshot: readonly Bug[] = [
     'A log whose sync failed is not rewritten, so the fallback to an older snapshot loses transfers.',
     {
       file: 'saved-state.ts',
-      from: 'resyncLogs(disk, logs, ready)',
-      to: 'ready()',
+      from: 'replayed: logs',
+      to: 'replayed: []',
     },
   ),
   oneEdit('kept-counts-deltas', 'After a restart, an incremental snapshot is kept as the fallback, without its base.', {

@@ -49,7 +49,8 @@ export function openPages(disk: Disk, { writeAheadLog, checkpointEvery }: PageOp
    */
   const dirty = new Set<PageNumber>();
   let isIntact = true;
-  for (const number of logsOn(disk)) {
+  const replayed = logsOn(disk);
+  for (const number of replayed) {
     const found = readLog(disk, number);
     isIntact &&= found.isIntact;
     for (const [page, content] of found.records.flat() as unknown as readonly (readonly [PageNumber, Json])[]) {
@@ -73,7 +74,7 @@ export function openPages(disk: Disk, { writeAheadLog, checkpointEvery }: PageOp
       }),
     );
   };
-  const log = openLog(disk, { checkpointEvery, checkpoint }, ready);
+  const log = openLog(disk, { replayed, checkpointEvery, checkpoint }, ready);
 
   return {
     read(page) {

@@ -152,6 +152,21 @@ const corruption = definePattern({
       inDocker: { duration: seconds(5), faults: powerCuts },
     },
     {
+      name: 'dies-while-writing-back',
+      about: 'the power fails while a restarted table writes the pages of transactions that were never synced',
+      scenario: {
+        ...scenario(...powerDuringRecovery('n1', 40)),
+        concurrency: 12,
+        rate: 100,
+        duration: seconds(2),
+        // Spread the rows over many pages, so that older records of the log don't restore them all.
+        settings: { fanout: 3 },
+        workloadOptions: { rows: 40, readShare: 0.1, findShare: 0.1 },
+        checkers: [crashes()],
+      },
+      inDocker: { duration: seconds(5), faults: powerCuts },
+    },
+    {
       name: 'damaged-page',
       about: 'a page is corrupted while the node is down, and its tree is rebuilt from the other tree',
       scenario: {

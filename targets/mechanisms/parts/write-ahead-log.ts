@@ -17,6 +17,8 @@ export interface WriteAheadLog {
 }
 
 export interface LogOptions {
+  /** The logs whose records the caller has replayed. */
+  readonly replayed: readonly number[];
   /** Number of records after which a checkpoint is taken, as soon as no append is in flight. */
   readonly checkpointEvery: number;
   /**
@@ -30,16 +32,17 @@ export const logFile = (number: number): string => `log-${String(number).padStar
 export const logsOn = (disk: Disk): readonly number[] =>
   disk.list().flatMap((file) => (file.startsWith('log-') ? [Number(file.slice('log-'.length))] : []));
 
-/** Opens the log. Takes an initial checkpoint and then calls `ready`. */
-export function openLog(disk: Disk, { checkpointEvery, checkpoint }: LogOptions, ready: () => void): WriteAheadLog {
+/** Opens the log. Makes the replayed logs durable, takes an initial checkpoint and then calls `ready`. */
+export function openLog(disk: Disk, options: LogOptions, ready: () => void): WriteAheadLog {
+  const { replayed, checkpointEvery, checkpoint } = options;
   let current = Math.max(0, ...logsOn(disk));
   let [appended, durable, atCheckpoint] = [0, 0, 0];
   const waiting: { readonly until: number; readonly action: () => void }[] = [];
   /** Appends that wait for a checkpoint to finish, so that the log before the checkpoint stays complete. */
-  let deferred: (() => void)[] | undefined;
+  let deferred: (() => void)[] | undefined = [];
 
   const startCheckpoint = (then: () => void): void => {
-    deferred = [];
+    deferred ??= [];
     const next = current + 1;
     checkpoint(next, () => {
       disk.append(logFile(next), new Uint8Array());
@@ -61,7 +64,8 @@ export function openLog(disk: Disk, { checkpointEvery, checkpoint }: LogOptions,
     if (deferred === undefined && durable === appended && durable - atCheckpoint >= checkpointEvery)
       startCheckpoint(() => {});
   };
-  startCheckpoint(ready);
+  // Otherwise a power failure could keep part of the checkpoint and lose the records that would complete it.
+  resyncLogs(disk, replayed, () => startCheckpoint(ready));
 
   return {
     append(record, then) {
@@ -84,21 +88,21 @@ export function openLog(disk: Disk, { checkpointEvery, checkpoint }: LogOptions,
   };
 }
 
-/**
- * Rewrites and syncs logs that may be needed again. Data that the previous process failed to sync is readable, but not
- * durable until it is rewritten.
- */
-export function resyncLogs(disk: Disk, logs: readonly number[], done: () => void): void {
+/** Data that the previous process failed to sync is readable, but not durable until it is rewritten. */
+function resyncLogs(disk: Disk, logs: readonly number[], done: () => void): void {
   const [first, ...rest] = logs;
   if (first === undefined) {
     done();
     return;
   }
-  disk.write(logFile(first), 0, disk.read(logFile(first)) ?? new Uint8Array());
-  disk.sync(
-    logFile(first),
-    durably(() => resyncLogs(disk, rest, done)),
-  );
+  const next = (): void => resyncLogs(disk, rest, done);
+  const bytes = disk.read(logFile(first)) ?? new Uint8Array();
+  if (bytes.length === 0) {
+    next();
+    return;
+  }
+  disk.write(logFile(first), 0, bytes);
+  disk.sync(logFile(first), durably(next));
 }
 
 /**

@@ -7,7 +7,7 @@ import type { Disk } from '../../../harness/core/model/node.ts';
 import type { Json } from '../../../harness/core/model/types.ts';
 import { durably } from '../parts/journal.ts';
 import { seal, unseal } from '../parts/sealed-records.ts';
-import { logFile, logsOn, openLog, readLog, resyncLogs, type WriteAheadLog } from '../parts/write-ahead-log.ts';
+import { logFile, logsOn, openLog, readLog, type WriteAheadLog } from '../parts/write-ahead-log.ts';
 
 export interface SavingOptions {
   readonly snapshotEvery: number;
@@ -91,11 +91,10 @@ export function openSavedState(
     if (options.syncBeforeRemoving) disk.sync('new', durably(replace));
     else replace();
   };
-  const opened = (): void => resyncLogs(disk, logs, ready);
   return {
     state,
     redone: logs.length,
-    log: openLog(disk, { checkpointEvery: options.snapshotEvery, checkpoint }, opened),
+    log: openLog(disk, { replayed: logs, checkpointEvery: options.snapshotEvery, checkpoint }, ready),
   };
 }
 
