@@ -2,12 +2,13 @@
 import { formatCount, formatDuration } from '../../../../harness/core/measure/format.ts';
 import { succeeded } from '../../../../harness/core/measure/outcomes.ts';
 import { injectedFaults, loadOperations } from '../../../../harness/core/measure/phases.ts';
-import { seconds } from '../../../../harness/core/model/define.ts';
+import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import { type Checker, invalid, unknown, valid } from '../../../../harness/core/model/verdict.ts';
 import { errorOf } from '../checkers.ts';
 import { type Execution, failures } from './backend.ts';
 import { firstBackend } from './layout.ts';
+import { patienceMs } from './routes.ts';
 
 const distinct = <T>(items: readonly T[]): T[] => [...new Set(items)];
 
@@ -99,8 +100,10 @@ function outageOf(requests: readonly Operation[], { since, from, until }: Window
   if (during.length === 0) return notMeasured('no request was sent');
   if (last === undefined) return { text: `none of ${formatCount(during.length)} requests failed`, isMeasured: true };
   const count = `${formatCount(failed.length)} of ${formatCount(during.length)}`;
+  // Later requests do not show a recovery: the backend comes back before their clients give up.
+  const lastConclusiveAt = until - milliseconds(patienceMs);
   const text =
-    until - last.calledAt < seconds(2)
+    lastConclusiveAt - last.calledAt < seconds(2)
       ? `requests still failed when it came back after ${formatDuration(until - from)} (${count})`
       : `requests failed for ${formatDuration(last.calledAt - from)} (${count})`;
   return { text, isMeasured: true };

@@ -81,7 +81,8 @@ function duplicates({ responseTimeouts, retries }: FailurePolicy): Probe {
 }
 
 function recovery({ ejectsAfter, readmitsAfter, warmUp = 0, health }: FailurePolicy): Probe {
-  const lasts = Math.max(4, Math.min(ejectsAfter, maxWait)) + 4;
+  // After the ejection, 4 s of requests must have time to fail before the backend comes back.
+  const lasts = Math.max(4, Math.min(ejectsAfter, maxWait)) + 4 + patienceMs / 1000;
   const killedAt = Math.min(warmUp, maxWait) + 3;
   const pausedAt = killedAt + lasts + Math.min(readmitsAfter, maxWait) + 6;
   const target = { target: firstBackend };

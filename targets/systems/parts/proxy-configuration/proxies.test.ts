@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
+import { fault, historyOf, ok } from '../../../../checkers/lib/history.fixture.ts';
 import { configure } from '../../../../harness/configuration/configure.ts';
 import type { Configuration } from '../../../../harness/core/model/configuration.ts';
 import type { Target } from '../../../../harness/core/model/target.ts';
@@ -10,8 +11,8 @@ import { nginx } from '../../nginx/patterns.ts';
 import { folderWith } from '../../testing/run-configuration.ts';
 import { failures } from './backend.ts';
 import { selfSignedPem } from './certificate.ts';
-import { executedOnce } from './checkers.ts';
-import { exampleOf } from './routes.ts';
+import { executedOnce, outages } from './checkers.ts';
+import { exampleOf, patienceMs } from './routes.ts';
 
 /** Adapts the first file, and returns the text of all files as the proxy gets them. */
 function adapted(target: Target, files: Readonly<Record<string, string>>, set: Readonly<Record<string, string>> = {}) {
@@ -141,5 +142,29 @@ describe('executedOnce', () => {
 
   test('fails if a request was executed twice', () => {
     expect(validityOf([...failed, { id: 0, route: '/a', node: 'n3' }])).toBe('invalid');
+  });
+});
+
+describe('outages', () => {
+  const [pausedAt, resumedAt] = [3000, 13_000];
+
+  /** The result for a proxy that sends every request to the paused backend until `ejectedAt`. Times are in ms. */
+  function summaryOf(ejectedAt: number) {
+    const operations = Array.from({ length: 140 }, (_, id) => {
+      const calledAt = 50 + 100 * id;
+      const answeredAt = calledAt >= pausedAt && calledAt < ejectedAt ? Math.max(calledAt, resumedAt) : calledAt;
+      const answered = ok('add', id, { group: 'shop', backend: 'n2' }, calledAt, answeredAt + 1);
+      if (answeredAt - calledAt < patienceMs) return answered;
+      return { ...answered, completion: { type: 'info', error: 'shop: no response' } } as const;
+    });
+    return outages.check(historyOf({ operations, faults: [fault('pause', ['n2'], pausedAt, resumedAt)] })).summary;
+  }
+
+  test('measures how long a proxy takes to eject a silent backend', () => {
+    expect(summaryOf(pausedAt + 4000)).toBe('Silent backend: requests failed for 3.95 s (40 of 100)');
+  });
+
+  test('requests that succeed because the backend resumes are no recovery', () => {
+    expect(summaryOf(Infinity)).toMatch(/^Silent backend: requests still failed when it came back after 10/);
   });
 });
