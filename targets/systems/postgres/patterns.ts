@@ -212,10 +212,11 @@ const consistency = definePattern({
       about: 'list transactions at one busy server must be serializable',
       scenario: {
         ...isolated,
-        workloadOptions: { consistency: 'serializable', keys: 5, writesPerKey: 8 },
+        // Transactions must overlap even on a fast host, and short-lived keys make many of them meet on new rows.
+        workloadOptions: { consistency: 'serializable', keys: 5, writesPerKey: 3, minLength: 3, maxLength: 6 },
         concurrency: 10,
-        rate: 600,
-        duration: seconds(60),
+        rate: 3000,
+        duration: seconds(30),
       },
     },
     killAll(),
