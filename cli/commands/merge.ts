@@ -2,8 +2,8 @@
  * `pitchpole merge`: combines the shards of a suite into one result and one report. Missing shards are listed, and the exit
  * code is that of the whole suite.
  */
-import { copyFileSync, existsSync, mkdirSync, readdirSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { copyFileSync, existsSync, lstatSync, readdirSync, realpathSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
 import { type Finding, type RunResult, type SuiteResult, shardText } from '../../harness/core/model/finding.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { createRunId, mapRuns, readSuite } from '../../harness/histories/store.ts';
@@ -46,13 +46,14 @@ export async function merge(context: Context, folders: readonly string[], flags:
     [...newest.values()].map(({ folder, suite }) => withFiles(suite, (file) => join(folder, file))),
     { id: createRunId(first.suite.baseSeed, new Date()), unfinished: unfinishedOf(runs) },
   );
-  const store = openStore(context.folder, settings, merged.id);
+  if (settings.results !== undefined) refuseShardFolder(resolve(context.folder, settings.results), shards);
+  const patterns = merged.findings.map(({ pattern }) => pattern.id);
+  const store = openStore(context.folder, settings, merged.id, { patterns });
   /** Copies a file next to the report, under the name that it would have in an unsharded run. */
   const copyToStore = (path: string): string => {
-    const folder = runs.find((run) => path.startsWith(`${run}/`)) ?? dirname(path);
-    const name = path.slice(folder.length + 1);
-    mkdirSync(dirname(join(store.folder, name)), { recursive: true });
-    if (existsSync(path)) copyFileSync(path, join(store.folder, name));
+    const name = basename(path);
+    const copy = join(store.folder, name);
+    if (existsSync(path) && !lstatSync(copy, { throwIfNoEntry: false })) copyFileSync(path, copy);
     return name;
   };
   const parts = [...newest.values()].flatMap(({ suite }) => suite.findings);
@@ -62,13 +63,21 @@ export async function merge(context: Context, folders: readonly string[], flags:
   const paths = await writeReportFiles(suite, store.folder, settings, context.variables);
   for (const reporter of createReporters(settings, context)) {
     const { version, world, baseSeed, seeds } = suite;
-    const patterns = suite.findings.map(({ pattern }) => pattern.id);
     const targets = patterns.length > 1 ? { targets: targetsOf(suite.findings) } : {};
     reporter.start({ version, world, baseSeed, seeds, patterns, ...targets });
     for (const finding of suite.findings) reporter.finding(finding);
     reporter.end(suite, paths);
   }
   return exitCodeOfSuite(suite, settings);
+}
+
+function refuseShardFolder(results: string, shards: readonly { readonly folder: string }[]): void {
+  if (!existsSync(results) || shards.every(({ folder }) => realpathSync(folder) !== realpathSync(results))) return;
+  throw new HarnessError({
+    code: 'bad-usage',
+    message: `The merged result would replace the shard in \`${results}\`.`,
+    hint: 'Pass another folder to --results.',
+  });
 }
 
 /** A failure is a known one if it was in every shard that saw it. */

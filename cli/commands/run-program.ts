@@ -105,7 +105,7 @@ async function runSeed(
     ...flagsOf(overrides),
     ...programFlags(settings),
   ];
-  const store = openStore(context.folder, settings, createRunId(seed, new Date()));
+  const store = openStore(context.folder, settings, createRunId(seed, new Date()), { patterns: [pattern.id] });
   const file = `program-${workload}.jsonl`;
   const logs = resolve(store.folder, `program-${workload}`);
   const history = store.openHistory(file);

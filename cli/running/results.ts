@@ -1,23 +1,49 @@
 /** Chooses the results folder of a run, deletes old runs, and finds the previous run's result. */
-import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { SuiteResult } from '../../harness/core/model/finding.ts';
-import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { prune, type RunGroup, writeManifest } from '../../harness/histories/retention.ts';
 import { createStore, latestRun, type RunStore, readSuite, type StoreOptions } from '../../harness/histories/store.ts';
 import type { Settings } from '../options/options.ts';
+import { isReserved, ownFiles, recordRun } from './own-files.ts';
 
 type Folders = Pick<Settings, 'out' | 'results'>;
+
+interface OpenOptions extends Pick<StoreOptions, 'full' | 'resumes'> {
+  /** The IDs of the patterns, which determine the names of the files. */
+  readonly patterns?: readonly string[];
+}
 
 export function openStore(
   folder: string,
   { out, results }: Folders,
   id: string,
-  options: Pick<StoreOptions, 'full' | 'resumes'> = {},
+  { patterns = [], ...options }: OpenOptions = {},
 ): RunStore {
-  const explicit = results === undefined ? undefined : emptied(resolve(folder, results));
-  return createStore(resolve(folder, out), id, { ...options, ...defined({ folder: explicit }) });
+  if (results === undefined) return createStore(resolve(folder, out), id, options);
+  const explicit = resolve(folder, results);
+  removeEarlierRun(explicit, patterns);
+  const store = createStore(resolve(folder, out), id, { ...options, folder: explicit });
+  recordRun(explicit, patterns, 'started');
+  return {
+    ...store,
+    saveResult(result) {
+      store.saveResult(result);
+      recordRun(explicit, patterns, 'finished');
+    },
+  };
+}
+
+/** Removes what a run wrote before it was refused. */
+export function discardRun({ folder }: RunStore, { results }: Folders): void {
+  if (results === undefined) {
+    rmSync(folder, { recursive: true, force: true });
+    return;
+  }
+  for (const name of ownFiles(folder)) rmSync(join(folder, name));
+  // The folder remains a results folder, whatever else the user keeps in it.
+  if (readdirSync(folder).length > 0) recordRun(folder, [], 'finished');
 }
 
 interface FinishedRun {
@@ -53,19 +79,18 @@ export function lastResult(folder: string, { out, results }: Folders): SuiteResu
   });
 }
 
-const resultFiles = /^(result\.json|progress\.json|\.reserve|.*\.jsonl)$/;
-
-/** Keeps the folder itself, which may be a mounted volume. */
-function emptied(folder: string): string {
-  mkdirSync(folder, { recursive: true });
-  const names = readdirSync(folder);
-  if (names.length > 0 && !names.some((name) => resultFiles.test(name))) {
+/** Deletes nothing if it refuses the folder. Keeps the folder itself, which may be a mounted volume. */
+function removeEarlierRun(folder: string, patterns: readonly string[]): void {
+  if (!existsSync(folder) || !statSync(folder).isDirectory()) return;
+  const own = new Set(ownFiles(folder));
+  const foreign = readdirSync(folder).filter((name) => !own.has(name));
+  const obstacle = foreign.find((name) => isReserved(name, patterns)) ?? (own.size === 0 ? foreign[0] : undefined);
+  if (obstacle !== undefined) {
     throw new HarnessError({
       code: 'bad-usage',
-      message: `The folder \`${folder}\` contains files that are not results, and --results would delete them.`,
-      hint: 'Pass an empty or new folder to --results.',
+      message: `The results cannot be written to \`${folder}\`: it contains \`${obstacle}\`, which is not part of an earlier run.`,
+      hint: `${own.size === 0 ? 'Pass' : 'Move it, or pass'} an empty or new folder to --results.`,
     });
   }
-  for (const name of names) rmSync(join(folder, name), { recursive: true, force: true });
-  return folder;
+  for (const name of own) rmSync(join(folder, name));
 }

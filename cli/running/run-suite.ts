@@ -1,6 +1,5 @@
 /** Runs a suite for the command line: opens the results folder, notifies the reporters and writes the reports. */
 import { createHash, randomInt } from 'node:crypto';
-import { rmSync } from 'node:fs';
 import { configPatternIds } from '../../harness/configuration/probes.ts';
 import { type Finding, type Shard, type SuiteResult, shardText } from '../../harness/core/model/finding.ts';
 import { defined } from '../../harness/core/util/defined.ts';
@@ -26,7 +25,7 @@ import type { Clusters } from './clusters.ts';
 import { describeMachine } from './machine.ts';
 import { acceptance, exitCodeOfSuite, isAcceptable } from './outcome.ts';
 import { describeProvenance } from './provenance.ts';
-import { applyRetention, openStore } from './results.ts';
+import { applyRetention, discardRun, openStore } from './results.ts';
 import type { Stopped } from './resume.ts';
 import { isSimulatedService, type Simulation, worldFlags } from './simulated-services.ts';
 
@@ -89,13 +88,18 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
     isFull = true;
     stop.abort();
   };
-  const store = openStore(context.folder, settings, id, { full, resumes: stopped !== undefined });
+  const patterns = chosen.map(({ pattern }) => pattern.id);
+  const starts = request.configuration === undefined ? [] : all.filter((name) => name.endsWith('/config-start'));
+  const store = openStore(context.folder, settings, id, {
+    patterns: [...patterns, ...starts],
+    full,
+    resumes: stopped !== undefined,
+  });
   const isLarge = world === 'sim' && chosen.length > largeSuite && settings.histories === 'auto';
   const compact = isLarge ? createCompactStore(store, version) : undefined;
   const live = createLiveFile(store.folder, store.write);
   const reporters = [...createReporters(settings, context), live.reporter];
   const notify = (what: (reporter: Reporter) => void): void => reporters.forEach(what);
-  const patterns = chosen.map(({ pattern }) => pattern.id);
   const resume = ['npx pitchpole run --resume', shellWord(store.folder), ...configFlags(project.configFile)].join(' ');
   const start = { version, world, baseSeed, seeds, patterns, ...(world === 'sim' ? { resume } : {}) };
   notify((reporter) => reporter.start({ ...start, ...defined({ shard, targets: summarized(request) }) }));
@@ -167,7 +171,7 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
   } catch (error) {
     // Nothing was run, so `--resume` must not find this folder.
     const refused = error instanceof HarnessError && error.code === 'bad-usage';
-    if (refused && stopped === undefined) rmSync(store.folder, { recursive: true, force: true });
+    if (refused && stopped === undefined) discardRun(store, settings);
     throw error;
   } finally {
     live.remove();

@@ -1,13 +1,13 @@
 /**
  * Deletes old runs. A run's folder has a manifest that lists the files that pitchpole wrote, and a folder is deleted only if it
- * holds nothing else. Folders without a manifest, such as those of earlier releases and those named with `--results`, are
+ * holds nothing else. Folders without such a manifest, such as those of earlier releases and those named with `--results`, are
  * never touched.
  */
 import { lstatSync, readdirSync, readFileSync, renameSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { z } from 'zod';
 
-const manifestName = '.manifest.json';
+export const manifestName = '.manifest.json';
 
 const manifestSchema = z.object({
   /** The folder's name. A folder that the user has copied or renamed is theirs. */
@@ -80,7 +80,7 @@ function remove(folder: string, { files }: Manifest): void {
 }
 
 /** Leaves out what is missing or is not a regular file. */
-const sizesOf = (folder: string, names: Iterable<string>): Manifest['files'] =>
+export const sizesOf = (folder: string, names: Iterable<string>): Manifest['files'] =>
   Object.fromEntries(
     [...names].flatMap((name) => {
       const stats = lstatSync(join(folder, name), { throwIfNoEntry: false });

@@ -4,7 +4,7 @@
  * Functions cannot be stored. A pattern that is read back has its texts, no checkers, and signals that never fire. That is
  * enough to report the results but not to run it again.
  */
-import { randomBytes } from 'node:crypto';
+import { randomBytes, randomUUID } from 'node:crypto';
 import {
   closeSync,
   existsSync,
@@ -154,8 +154,8 @@ function makeNew(folder: string): boolean {
  * even if the process is killed.
  */
 function reserve(folder: string): () => void {
-  const file = join(folder, '.reserve');
-  const descriptor = openSync(file, 'w');
+  const file = join(folder, `.reserve-${randomUUID()}`);
+  const descriptor = openSync(file, 'wx');
   let isOpen = true;
   const release = (): void => {
     if (isOpen) closeSync(descriptor);
