@@ -36,13 +36,13 @@ export interface ServiceFlags {
   readonly [name: string]: unknown;
 }
 
-interface Subject extends SelectedPattern {
+export interface Subject extends SelectedPattern {
   readonly workload: Workload;
   readonly application: Application;
 }
 
 /** @throws HarnessError if the target has no actions */
-function subjectOf(target: Target): Subject {
+export function subjectOf(target: Target): Subject {
   const workload = target.workloads?.find(applicationIn);
   const application = workload && applicationIn(workload);
   const controls = target.patterns.flatMap(({ controls = [] }) => controls);
