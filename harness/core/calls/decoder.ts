@@ -117,10 +117,13 @@ function excerptOf(text: string): string {
   return truncate(safe, maxExcerpt);
 }
 
-const httpStart = /^(GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS|CONNECT) [\w/*]/;
+const httpStart = /^(CONNECT \w|[A-Z-]{3,20} (\/|\* |https?:))/;
+/** Other text protocols look much the same, so only common commands count. Memcached's are in lower case. */
+const inlineRedisStart =
+  /^(ping|PING|AUTH|SELECT|CLIENT|INFO|ECHO|MULTI|EXISTS|DEL|[HM]?[GS]ET|INCR(BY)?|[LR]PUSH|[SXZ]ADD)\s/;
+const incompleteStart = /^(\0.{0,9}|\*\d{0,7}\r?\n?|p|pi|ping?|[A-Z-]{1,20}( (\*|h|htt?|https?)?)?)$/s;
 /** Version 3 of PostgreSQL's protocol, and the code of its requests for encryption or cancellation. */
 const postgresVersions = [3, 1234];
-const detectionBytes = 11;
 
 /** Returns undefined if more bytes are needed. */
 function detect(bytes: Bytes, greeting: Bytes, isMidway: boolean): CallProtocol | undefined {
@@ -132,8 +135,8 @@ function detect(bytes: Bytes, greeting: Bytes, isMidway: boolean): CallProtocol 
     return 'postgres';
   if (isMidway && isPostgresQuery(bytes)) return 'postgres';
   if (isMidway && isMysqlQuery(bytes)) return 'mysql';
-  const mayMatchLater = bytes === '\x16' || /^(\0|\*\d*\r?\n?$|[A-Z]+ ?$)/.test(bytes);
-  return mayMatchLater && bytes.length < detectionBytes ? undefined : 'tcp';
+  if (bytes === '\x16' || incompleteStart.test(bytes)) return undefined;
+  return !isMidway && greeting === '' && inlineRedisStart.test(bytes) ? 'redis' : 'tcp';
 }
 
 /** A Query, Parse or Bind message that is complete. */

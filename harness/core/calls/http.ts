@@ -4,8 +4,9 @@ import { type Exchange, type Exchanges, maxExcerpt, maxPending, type Parsers } f
 
 /** The only headers that are recorded. They identify a request, and none is a credential. */
 const shownHeaders = /^((x-)?(idempotency-key|request-id|correlation-id)|if-match|retry-after)$/;
+/** Only at the root or below a customary prefix, because `/jobs/ready` is a call. */
 const healthCheck =
-  /^(GET|HEAD) \S*\/_?(health(z|check|-check|y)?|ready|readyz|readiness|livez|liveness|ping|metrics)(\/(live|ready)\w*)?\/?$/;
+  /^(GET|HEAD) (\/(api|v\d+|actuator|_?internal|[_q-]))*\/_?(health(z|check|-check|y)?|ready|readyz|readiness|livez|liveness|ping|metrics)(\/(live|ready)\w*)?\/?$/;
 
 interface Head {
   shown: string;
@@ -38,7 +39,7 @@ function* requests(exchanges: Exchanges, pending: Pending[]): Parser {
   while (pending.length < maxPending) {
     const line = yield 'line';
     if (line === '') continue;
-    const [, method, target = ''] = /^([A-Z]{3,10}) (\S+) HTTP\/1\.[01]$/.exec(line) ?? [];
+    const [, method, target = ''] = /^([A-Z-]{3,20}) (\S+) HTTP\/1\.[01]$/.exec(line) ?? [];
     if (method === undefined) return;
     const head = yield* readHead();
     if (head === undefined) return;

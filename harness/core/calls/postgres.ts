@@ -98,7 +98,10 @@ function* replies(exchanges: Exchanges, pending: Pending[]): Parser {
       result.status = type === 's' ? 'more rows follow' : body.slice(0, -1);
       const count = /\d+$/.exec(result.status)?.[0];
       if (count !== undefined) result.rows = Math.max(result.rows ?? 0, Number(count));
-      if (oldest.kind === 'execute') finish(pending.shift() as Pending);
+      if (oldest.kind !== 'execute') continue;
+      // Sync commits an implicit transaction, which can still fail. So the statement ends as a simple query does.
+      if (pending[1]?.kind === 'sync') pending.splice(0, 2, { ...oldest, kind: 'query' });
+      else finish(pending.shift() as Pending);
     } else if (type === 'E') {
       const field = (code: string) =>
         body

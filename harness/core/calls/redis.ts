@@ -4,7 +4,7 @@ import { masked, mentionsSecret } from './mask.ts';
 import { type Exchange, type Exchanges, maxExcerpt, maxPending, type Parsers } from './protocol.ts';
 
 /** Logins, health checks, and what clients send when they connect. */
-const notCalls = /^(AUTH|HELLO|PING|INFO|CLIENT|COMMAND|SELECT|QUIT|READONLY)$/;
+const notCalls = /^(AUTH|HELLO|PING|INFO|CLIENT|COMMAND|SELECT|QUIT|RESET|READONLY)$/;
 const withSubcommand = /^(ACL|CLUSTER|CONFIG|FUNCTION|MEMORY|OBJECT|PUBSUB|SCRIPT|SENTINEL|XGROUP|XINFO)$/;
 /** For these, 0 means that nothing was found or changed. */
 const counting = /^(EXISTS|H?DEL|UNLINK|[HLX]LEN|[SZ]CARD|ZCOUNT|[LSZ]REM|ZREMRANGEBYSCORE|XACK|XDEL|H?SETNX|SADD)$/;
@@ -17,10 +17,14 @@ interface Session {
   readonly pending: { readonly exchange: Exchange | undefined; readonly hasSecret: boolean }[];
   /** Subscribers also get messages that answer no command. Monitors and replicas get nothing else. */
   mode: 'commands' | 'subscribed' | 'streaming';
+  /** The server counts the subscriptions to shard channels separately. */
+  isListening: { channels?: boolean; shards?: boolean };
+  /** As set by `CLIENT REPLY`. */
+  replying: 'ON' | 'OFF' | 'SKIP';
 }
 
 export function redis(exchanges: Exchanges): Parsers {
-  const session: Session = { exchanges, pending: [], mode: 'commands' };
+  const session: Session = { exchanges, pending: [], mode: 'commands', isListening: {}, replying: 'ON' };
   return { requests: requests(session), replies: replies(session) };
 }
 
@@ -33,14 +37,14 @@ function show(bytes: Bytes): string {
 function* requests(session: Session): Parser {
   while (session.pending.length < maxPending) {
     const header = yield 'line';
-    const count = header[0] === '*' ? sizeOf(header) : 0;
+    const inline = header[0] === '*' ? undefined : wordsOf(header);
+    const count = inline?.length ?? sizeOf(header);
+    if (count === 0) continue;
     if (!(count > 0)) return;
     let [label, text, hasSecret] = ['', '', false];
     for (let index = 0; index < count; index++) {
-      const line = yield 'line';
-      if (line[0] !== '$' || !(sizeOf(line) >= 0)) return;
-      const word = yield sizeOf(line);
-      yield 2;
+      const word = inline?.[index] ?? (yield* bulkString());
+      if (word === undefined) return;
       if (index === 0 || (index === 1 && withSubcommand.test(label))) {
         if (!/^[a-z][\w.-]{0,31}$/i.test(word)) return;
         label = `${label} ${word.toUpperCase()}`.trim();
@@ -53,15 +57,49 @@ function* requests(session: Session): Parser {
         hasSecret ||= /^[\w:.-]{1,200}$/.test(word) && (mentionsSecret(word) || /^sess(ion)?s?:/i.test(word));
       }
     }
+    const isAnswered = expectsReply(session, label + text);
     if (/^(MONITOR|P?SYNC)$/.test(label)) {
       session.mode = 'streaming';
       yield Number.POSITIVE_INFINITY;
     } else if (/^[PS]?(UN)?SUBSCRIBE$/.test(label)) session.mode = 'subscribed';
     else {
       const exchange = notCalls.test(label) ? undefined : session.exchanges.open(label, label + text);
-      session.pending.push({ exchange, hasSecret });
+      if (isAnswered) session.pending.push({ exchange, hasSecret });
+      else session.exchanges.end(exchange);
     }
   }
+}
+
+/** An inline command is a line of words, which may be quoted. */
+const wordsOf = (line: Bytes): readonly Bytes[] =>
+  [...line.matchAll(/"((?:[^"\\]|\\.)*)"?|'([^']*)'?|\S+/g)].map(([word, double, single]) => double ?? single ?? word);
+
+function* bulkString(): Parser<Bytes | undefined> {
+  const line = yield 'line';
+  if (line[0] !== '$' || !(sizeOf(line) >= 0)) return undefined;
+  const word = yield sizeOf(line);
+  yield 2;
+  return word;
+}
+
+/** Takes each command in order. */
+function expectsReply(session: Session, command: string): boolean {
+  const before = session.replying;
+  const wish = command === 'RESET' ? 'ON' : /^CLIENT REPLY (ON|OFF|SKIP)$/i.exec(command)?.[1]?.toUpperCase();
+  if (wish === 'ON' || wish === 'OFF') session.replying = wish;
+  else if (before !== 'OFF') session.replying = wish === 'SKIP' ? wish : 'ON';
+  return (wish ?? before) === 'ON';
+}
+
+/** Takes each reply in order. In RESP2, a published message looks like any list, so the subscriptions decide. */
+function isPubSub(session: Session, text: string): boolean {
+  if (session.mode !== 'subscribed') return false;
+  if (text === 'RESET') session.isListening = {};
+  const { isListening } = session;
+  const prefix = /^\[([ps]?)(un)?subscribe,/.exec(text)?.[1];
+  if (prefix === undefined) return Object.values(isListening).includes(true) && /^\[[ps]?message,/.test(text);
+  isListening[prefix === 's' ? 'shards' : 'channels'] = !text.endsWith(', 0]');
+  return true;
 }
 
 function* replies(session: Session): Parser {
@@ -70,8 +108,7 @@ function* replies(session: Session): Parser {
     if (session.mode === 'streaming') yield Number.POSITIVE_INFINITY;
     const text = yield* value(line, 0);
     if (text === undefined) return;
-    const isMessage = session.mode === 'subscribed' && /^\[[ps]?(message|(un)?subscribe),/.test(text);
-    if (isMessage || line[0] === '>' || line[0] === '|') continue;
+    if (line[0] === '>' || line[0] === '|' || isPubSub(session, text)) continue;
     const { exchange, hasSecret } = session.pending.shift() ?? {};
     const isError = line[0] === '-' || line[0] === '!';
     // The last form is a cursor with no items, as from SCAN or XAUTOCLAIM.

@@ -1,4 +1,4 @@
-/** Connections in each protocol, written by hand from its specification, with the calls that they hold. */
+/** Connections in each protocol, written from its specification, with the calls that they hold. */
 import type { Bytes } from '../bytes.ts';
 import { createDecoder } from '../decoder.ts';
 import type { Side } from '../match.ts';
@@ -70,6 +70,8 @@ const postgres: Transcript = {
     tell(pg('1'), pg('2'), pg('E', 'SERROR\0C23505\0Mduplicate key\0\0'), ready),
     ask(pg('P', '\0UPDATE users SET password = $1\0\0\0'), execute('', 'hunter2'), sync, pg('Q', 'COMMIT\0')),
     tell(pg('1'), pg('2'), pg('A', '\0\0\0\x01jobs\0\0'), pg('C', 'UPDATE 2\0'), ready, pg('C', 'COMMIT\0'), ready),
+    ask(pg('P', '\0DELETE FROM users\0\0\0'), execute(''), sync),
+    tell(pg('1'), pg('2'), pg('C', 'DELETE 1\0'), pg('E', 'SERROR\0C23503\0Mdeferred constraint\0\0'), ready),
   ],
   calls: [
     'BEGIN | begin | BEGIN',
@@ -79,6 +81,7 @@ const postgres: Transcript = {
     `INSERT orders | INSERT INTO "orders" VALUES ($1) -- '8' | no reply`,
     'UPDATE users | UPDATE users SET password = *** -- *** | UPDATE 2',
     'COMMIT | COMMIT | COMMIT',
+    'DELETE users | DELETE FROM users | ERROR 23503: deferred constraint (error)',
   ],
 };
 
@@ -183,7 +186,7 @@ const http: Transcript = {
   ],
 };
 
-const record = (type: number): Bytes => `${little(type, 1)}\x03\x03${big(7, 2)}hunter2`;
+const record = (type: number, size = 7): Bytes => `${little(type, 1)}\x03\x03${big(size, 2)}${'hunter2'.padEnd(size)}`;
 const encrypted = (label: string): string[] =>
   [1, 2].map((count) => `${label} | exchange ${count} of this connection | answered`);
 const twoExchanges = [ask(record(23), record(23)), tell(record(23), record(23)), ask(record(23)), tell(record(23))];
@@ -193,7 +196,54 @@ export const transcripts: Readonly<Record<string, Transcript>> = {
   mysql,
   'MySQL with query attributes': mysqlWithAttributes,
   redis,
+  'Redis with inline commands and without replies': {
+    turns: [
+      ask('PING\r\n\r\n', 'CLIENT REPLY SKIP\r\n', 'set a "b c"\r\n', command('INCR', 'n')),
+      ask('client reply off\r\n', 'CLIENT REPLY SKIP\r\n', 'DEL a\r\n', 'DEL b\r\n', 'RESET\r\n', 'GET n\r\n'),
+      tell('+PONG\r\n:1\r\n+RESET\r\n$1\r\n1\r\n'),
+    ],
+    calls: [
+      'SET | SET a "b c" | no reply',
+      'INCR | INCR n | 1',
+      'DEL | DEL a | no reply',
+      'DEL | DEL b | no reply',
+      'GET | GET n | 1',
+    ],
+  },
+  'Redis before and after a subscription': {
+    turns: [
+      ask(command('HGETALL', 'a'), command('SUBSCRIBE', 'c'), command('UNSUBSCRIBE'), command('HGETALL', 'b')),
+      tell(command('message', 'x'), command('subscribe', 'c', '1'), command('message', 'c', 'y')),
+      tell(command('unsubscribe', 'c', '0'), command('message', 'z')),
+    ],
+    calls: ['HGETALL | HGETALL a | [message, x]', 'HGETALL | HGETALL b | [message, z]'],
+  },
   http,
+  'HTTP with other methods, and paths that resemble health checks': {
+    turns: ['VERSION-CONTROL /a', 'GET /jobs/ready', 'GET /api/v1/ready', 'GET /ads/7/metrics'].flatMap((line) => [
+      ask(lines(`${line} HTTP/1.1`)),
+      tell(lines('HTTP/1.1 200 OK', 'Content-Length: 0')),
+    ]),
+    calls: [
+      'VERSION-CONTROL /a | VERSION-CONTROL /a | 200 OK',
+      'GET /jobs/ready | GET /jobs/ready | 200 OK',
+      'GET /ads/:id/metrics | GET /ads/7/metrics | 200 OK',
+    ],
+  },
+  'TLS 1.3 with session tickets after the first request': {
+    turns: [
+      ...[ask(record(22)), tell(record(22), record(23)), ask(record(20), record(23, 69), record(23))],
+      tell(record(23, 282), record(23, 282)),
+    ],
+    calls: ['TLS exchange | exchange 1 of this connection | no reply'],
+  },
+  'TLS 1.3 with a client certificate and a closing alert': {
+    turns: [
+      ...[ask(record(22)), tell(record(22), record(23)), ask(record(23, 811), record(23, 281), record(23, 69))],
+      ...[tell(record(23, 1001)), ...twoExchanges, ask(record(23, 19))],
+    ],
+    calls: encrypted('TLS exchange'),
+  },
   'TLS 1.2 within PostgreSQL': {
     turns: [
       ...[ask(big(8, 4), big(80877103, 4)), tell('S'), ask(record(22)), tell(record(22))],
