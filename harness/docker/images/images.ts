@@ -22,13 +22,14 @@ import { tarball } from './tarball.ts';
 /** Increment when the build process changes, so that old images are not reused. */
 const generation = 1;
 
-/** The fault agent's tools: namespaces, loop devices, packet filters, file systems and Perl. */
+/** The fault agent's tools: namespaces, loop devices, packet filters, file systems, and Perl with `Time::HiRes`. */
 const basePackages = [
-  ...['bash', 'dash', 'coreutils', 'libc-bin', 'grep', 'sed', 'findutils', 'hostname', 'procps', 'tar', 'perl-base'],
+  ...['bash', 'dash', 'coreutils', 'libc-bin', 'grep', 'sed', 'findutils', 'hostname', 'procps', 'tar', 'perl'],
   ...['util-linux', 'mount', 'iptables', 'iproute2', 'e2fsprogs'],
 ];
 /** The libraries that the Node binary needs. The official image already has them. */
 const nodeLibraries = ['libc6', 'libstdc++6', 'libgcc-s1'];
+const locale = 'ENV LANG=C.UTF-8';
 
 /** Returns the base image's reference, building it if needed. Mechanism nodes and the fault agent run on it. */
 export async function baseImage(options: ImageOptions): Promise<string> {
@@ -39,8 +40,9 @@ export async function baseImage(options: ImageOptions): Promise<string> {
   const pullError = await pull(from, options);
   try {
     if (pullError === undefined) {
-      const run = `RUN ${installLine(basePackages)}`;
-      await buildFromLines(engine, reference, 'base', [`FROM ${from}`, run], progress);
+      progress?.('building the base image');
+      const run = `RUN ${installLine(basePackages)} && mkdir -p /data`;
+      await buildFromLines(engine, reference, 'base', [`FROM ${from}`, run, locale, 'ENTRYPOINT []'], progress);
     } else {
       progress?.(`cannot pull ${from} (${pullError}): building the base image from this host's Debian packages`);
       await bootstrapBase(engine, reference, progress);
@@ -155,7 +157,7 @@ async function bootstrapBase(engine: Engine, reference: string, progress?: (text
     const names = packages.map((file) => file.split('/').pop() as string);
     const changes = [
       'ENV PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
-      'ENV LANG=C.UTF-8',
+      locale,
       `LABEL ${imageLabel}=base`,
       // Lets a derived image skip the packages that are already present.
       `LABEL ${bootstrapLabel}=${names.map((name) => name.split('_')[0]).join(',')}`,
