@@ -3,13 +3,20 @@
  * over the attached stdin and stdout, because `docker exec` would cost 50 ms per request.
  */
 import { createInterface } from 'node:readline';
-import { PassThrough } from 'node:stream';
+import { type Duplex, PassThrough } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import { formatDuration } from '../core/measure/format.ts';
 import type { Evidence } from '../core/model/types.ts';
 import { HarnessError } from '../core/util/errors.ts';
-import { type AgentEvent, type AgentReply, type AgentRequest, heartbeatTimeoutMs } from './agent/protocol.ts';
+import { lastOutputOf, recentLineCount } from '../system/last-output.ts';
+import {
+  type AgentEvent,
+  type AgentReply,
+  type AgentRequest,
+  agentSocket,
+  heartbeatTimeoutMs,
+} from './agent/protocol.ts';
 import { agentProgram } from './bundle.ts';
 import {
   type Engine,
@@ -57,17 +64,46 @@ export async function startAgent({ engine, run, image, disks }: AgentOptions): P
   const container = await engine.createContainer(
     agentContainer({ run, image, disks, socket: await engineSocket(engine) }),
   );
-  await container.putArchive(tarball([{ name: 'agent.mjs', bytes: await agentProgram() }]), { path: '/' });
-  const stream = await container.attach({ stream: true, stdin: true, stdout: true, stderr: true, hijack: true });
+  let stream: Duplex | undefined;
+  try {
+    await container.putArchive(tarball([{ name: 'agent.mjs', bytes: await agentProgram() }]), { path: '/' });
+    stream = await attach(container);
+    const link = linkTo(container, stream);
+    await container.start();
+    return link;
+  } catch (error) {
+    stream?.destroy();
+    await ignoreIfGone(container.remove({ force: true, v: true }));
+    throw error;
+  }
+}
+
+/** `container.attach` also sends its options as a body, which Podman and some socket proxies pass on to the agent's stdin. */
+function attach({ id, modem }: Docker.Container): Promise<Duplex> {
+  const request = {
+    method: 'POST',
+    path: `/containers/${id}/attach?`,
+    options: { stream: true, stdin: true, stdout: true, stderr: true },
+    file: Buffer.alloc(0),
+    hijack: true,
+    isStream: true,
+    statusCodes: {},
+  };
+  return new Promise((resolve, reject) =>
+    modem.dial(request, (error: unknown, stream: unknown) => (error ? reject(error) : resolve(stream as Duplex))),
+  );
+}
+
+function linkTo(container: Docker.Container, stream: Duplex): AgentLink {
   const [out, err] = [new PassThrough(), new PassThrough()];
-  engine.modem.demuxStream(stream, out, err);
+  container.modem.demuxStream(stream, out, err);
 
   const pending = new Map<number, { resolve(reply: AgentReply): void; reject(error: Error): void }>();
-  let lastError = '';
+  let errors: string[] = [];
   let dead = false;
   let silentBeats = 0;
   let onEvent = (_: AgentEvent): void => {};
-  const exitError = (): Error => new Error(`the fault agent exited: ${lastError || 'no output'}`);
+  const exitError = (): Error => new Error(`the fault agent exited: ${lastOutputOf(errors) || 'no output'}`);
   const onExit = (): void => {
     dead = true;
     clearInterval(heartbeat);
@@ -75,7 +111,7 @@ export async function startAgent({ engine, run, image, disks }: AgentOptions): P
     pending.clear();
   };
   createInterface({ input: err }).on('line', (line) => {
-    lastError = line;
+    errors = [...errors.slice(1 - recentLineCount), line];
   });
   createInterface({ input: out }).on('line', (line) => {
     const reply = JSON.parse(line) as AgentReply | AgentEvent;
@@ -105,11 +141,10 @@ export async function startAgent({ engine, run, image, disks }: AgentOptions): P
     write({ do: 'beat' });
     silentBeats = pending.size === 0 ? 0 : silentBeats + 1;
     if (silentBeats !== maxUnansweredBeats) return;
-    lastError = `no response for ${(maxUnansweredBeats * heartbeatMs) / 1000} s`;
+    errors = [`no response for ${(maxUnansweredBeats * heartbeatMs) / 1000} s`];
     container.kill().catch(() => {});
   }, heartbeatMs);
   heartbeat.unref();
-  await container.start();
 
   const ask = (request: AgentRequest): Promise<AgentReply> =>
     new Promise((resolve, reject) => {
@@ -234,7 +269,7 @@ function agentContainer({
       SecurityOpt: ['seccomp=unconfined', 'apparmor=unconfined', 'label=disable'],
       Memory: 256 * 1024 * 1024,
       PidsLimit: 256,
-      Binds: [`${socket}:/var/run/docker.sock`, ...(disks ? ['/dev:/dev'] : [])],
+      Binds: [`${socket}:${agentSocket}`, ...(disks ? ['/dev:/dev'] : [])],
       ...(journalFrom === undefined ? {} : { VolumesFrom: [journalFrom] }),
       ...(disks
         ? {

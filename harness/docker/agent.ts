@@ -13,7 +13,13 @@ import { socketCaller } from './agent/engine-call.ts';
 import { createFaults } from './agent/faults.ts';
 import { openJournal } from './agent/journal.ts';
 import { createLane } from './agent/lane.ts';
-import { type AgentEvent, type AgentReply, type AgentRequest, heartbeatTimeoutMs } from './agent/protocol.ts';
+import {
+  type AgentEvent,
+  type AgentReply,
+  type AgentRequest,
+  agentSocket,
+  heartbeatTimeoutMs,
+} from './agent/protocol.ts';
 import { removeRun } from './agent/removal.ts';
 import { reason } from './agent/tool-errors.ts';
 
@@ -25,7 +31,7 @@ const label = process.env.PITCHPOLE_LABEL ?? '';
 const self = process.env.HOSTNAME ?? '';
 if (run === '' || !label.endsWith(`=${run}`)) throw new Error('the agent was started without a run id');
 
-const call = socketCaller('/var/run/docker.sock');
+const call = socketCaller(agentSocket);
 const faults = createFaults({ run, call, journal: openJournal('/journal/leases.jsonl') });
 
 // Requests that change packet filters run one at a time, as do requests on processes and disks. Heartbeats, packet
@@ -77,6 +83,8 @@ async function perform(request: AgentRequest): Promise<Omit<AgentReply, 'id'>> {
   switch (request.do) {
     case 'beat':
       return {};
+    case 'time':
+      return { now: Number(process.hrtime.bigint()) };
     case 'examine':
       return { abilities: await probeAbilities() };
     case 'examine-calls':

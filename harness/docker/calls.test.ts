@@ -36,13 +36,13 @@ async function record(captureError?: string) {
   const agent = {
     async ask(request: AgentRequest) {
       if (request.do === 'capture' && captureError !== undefined) throw new Error(captureError);
-      return { id: 1, flushed: { unanswered: [call], missedPackets: 0, now: Number(process.hrtime.bigint()) } };
+      return { id: 1, flushed: { unanswered: [call], missedPackets: 0 } };
     },
     onEvent(listener: typeof emit) {
       emit = listener;
     },
   } as unknown as AgentLink;
-  const clock = { now: () => 0, sinceBegin: Number, act() {} };
+  const clock = { now: () => 0, fromEngine: Number, act() {} };
   const recording = createCallRecording({ run: 'r', recorder, clock, mask: (text) => text });
   await recording.start(agent, {});
   await recording.begin([]);

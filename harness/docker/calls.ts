@@ -24,7 +24,7 @@ export interface CallRecording {
 export interface RecordingOptions {
   readonly run: string;
   readonly recorder: Pick<Recorder, 'call' | 'event' | 'header'>;
-  readonly clock: Pick<RunClock, 'now' | 'sinceBegin' | 'act'>;
+  readonly clock: Pick<RunClock, 'now' | 'fromEngine' | 'act'>;
   /** Hides the credentials that clients have sent, which a service may pass on. */
   mask(text: string): string;
   readonly progress?: ((text: string) => void) | undefined;
@@ -34,12 +34,10 @@ export function createCallRecording({ run, recorder, clock, mask, progress }: Re
   let agent: AgentLink | undefined;
   const log = createCallLog(recorder, clock.now, progress);
   let redact = mask;
-  /** Converts the agent's monotonic clock to ours. They differ if the engine runs in a virtual machine. */
-  let clockOffset = 0;
   let missedAtBegin = 0;
   const springs = new Map<number, (call: Call) => void>();
 
-  const timeOf = (at: number) => clock.sinceBegin(BigInt(Math.round(at + clockOffset)));
+  const timeOf = (at: number) => clock.fromEngine(BigInt(Math.round(at)));
   const adopt = (call: Call): Call => ({
     ...call,
     request: redact(call.request),
@@ -72,10 +70,7 @@ export function createCallRecording({ run, recorder, clock, mask, progress }: Re
     async begin(containers) {
       if (agent === undefined) return;
       redact = (text) => mask(containers.reduce((result, node) => node.redact(result), text));
-      const before = Number(process.hrtime.bigint());
-      await flush().then(({ now, missedPackets }) => {
-        const after = Number(process.hrtime.bigint());
-        if (now < before || now > after) clockOffset = (before + after) / 2 - now;
+      await flush().then(({ missedPackets }) => {
         missedAtBegin = missedPackets;
       }, giveUp);
     },

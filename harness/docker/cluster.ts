@@ -57,7 +57,7 @@ export function createCluster(parts: ClusterParts): Cluster {
   const { nodeOf, activeFault } = injector;
   const inspect = createInspector(parts, injector);
   const active = { cuts: 0 };
-  const limits = createLimits(injector);
+  const limits = createLimits(injector, parts.resources);
 
   const post = async (node: ContainerNode, path: string, body: Json, timeoutMs: number): Promise<Reply> => {
     const port = node.port(ports.clients);

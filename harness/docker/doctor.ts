@@ -4,17 +4,19 @@
  */
 
 import { randomBytes } from 'node:crypto';
+import type { Capability } from '../core/faults/faults.ts';
 import { membershipMethod } from '../core/faults/membership.ts';
 import type { ImageRecipe } from '../core/model/target.ts';
 import type { WorldKind } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';
 import { diskFaultKinds, diskFaults } from './agent/disk/disk-faults.ts';
-import { type Abilities, type Ability, type AbilityName, impossible } from './agent/protocol.ts';
+import { type Ability, impossible } from './agent/protocol.ts';
 import { type AgentLink, startAgent } from './agent-link.ts';
 import { connectEngine, type Engine, reasonOf, requireEngine } from './engine/engine.ts';
-import { noCpuController, resourcesOf } from './engine/resources.ts';
-import { findRunResources, type RunResources, sweep } from './engine/sweep.ts';
-import { engineFaults } from './faults/capabilities.ts';
+import { resourcesOf } from './engine/resources.ts';
+import { findRunResources, type RunResources, removeAll, sweep } from './engine/sweep.ts';
+import { tryFaults } from './fault-trials.ts';
+import { engineAbilities } from './faults/capabilities.ts';
 import { baseImage, targetImage } from './images/images.ts';
 import { requireExternalImage } from './images/pull.ts';
 
@@ -29,7 +31,7 @@ export interface Diagnosis {
   readonly world?: WorldKind;
   /** Unsupported on every host, so not a problem with this one. */
   readonly never?: true;
-  /** Only some projects need it, so its absence does not fail `doctor`. */
+  /** Only some projects need it, or this platform cannot have it, so its absence does not fail `doctor`. */
   readonly optional?: true;
 }
 
@@ -70,7 +72,7 @@ export async function examineEngine(options: ExamineOptions = {}): Promise<Diagn
       const engine = options.engine ?? connectEngine();
       return { engine, ...(await requireEngine(engine)) };
     },
-    ({ version, apiVersion }) => `Docker ${version}, API ${apiVersion}`,
+    ({ name, version, apiVersion }) => `${name} ${version}, API ${apiVersion}`,
   );
   if (reached === undefined) return findings;
   const { engine } = reached;
@@ -88,14 +90,17 @@ export async function examineEngine(options: ExamineOptions = {}): Promise<Diagn
       (reference) => reference,
     );
   }
-  if (base !== undefined) findings.push(...(await examineAgent(engine, base)));
-  findings.push(...leftovers(clean ? await sweep(engine) : await findRunResources(engine), clean));
-  return findings;
+  const runs = clean ? await sweep(engine) : await findRunResources(engine);
+  if (base !== undefined) findings.push(...(await examineFaults(engine, base, progress)));
+  return [...findings, ...leftovers(runs, clean)];
 }
 
 const disks =
   'Enable loop devices and ext4 on the Docker host; without them, nemeses that need a dedicated disk are skipped.';
-const cpuController = 'Delegate the `cpu` cgroup controller to your user; without it, this nemesis is skipped.';
+const rootless =
+  'Use an engine that runs as root and may open loop devices; without them, nemeses that need a dedicated disk are skipped.';
+const controller = (name: string): string =>
+  `Delegate the \`${name}\` cgroup controller to your user; without it, this nemesis is skipped.`;
 const queue =
   'Load the kernel modules `nfnetlink_queue` and `xt_NFQUEUE`; without them, nemeses that delay packets are skipped.';
 const filters =
@@ -104,8 +109,11 @@ const x64 = 'This fault needs x86-64; on other architectures, this nemesis is sk
 const clocks =
   "Use another kernel on the Docker host: this kernel's vDSO has no room for the clock patch, so this nemesis is skipped.";
 const tracing = 'The engine must allow containers to use SYS_PTRACE; without it, this nemesis is skipped.';
+const unexpected = 'If this happens again on an idle machine, report it with the output of `pitchpole doctor --json`.';
 
-const remedies: Partial<Record<AbilityName, string>> = {
+const remedies: Partial<Record<Capability, string>> = {
+  cpu: controller('cpu'),
+  memory: controller('memory'),
   hold: queue,
   slow: queue,
   reordering: queue,
@@ -121,12 +129,46 @@ const remedies: Partial<Record<AbilityName, string>> = {
   reset: 'The kernel needs INET_DIAG_DESTROY; without it, resets are skipped.',
 };
 
-/** The remedy for an unsupported fault, which depends on the reason. Exported for its test. */
-export function remedyFor(name: AbilityName, reason: string): string | undefined {
-  const usual = remedies[name];
-  if (usual !== tracing) return usual;
-  if (/x86-64/.test(reason)) return x64;
-  return /vDSO/.test(reason) ? clocks : tracing;
+/** The finding about a fault. The remedy depends on why it is unsupported. Exported for its test. */
+export function diagnoseFault(name: Capability, ability: Ability): Diagnosis {
+  if ('means' in ability) return { name, ok: true, means: ability.means, world: 'docker' };
+  const { reason } = ability;
+  const unsupported: Diagnosis = { name, ok: false, means: reason, world: 'docker' };
+  const remedy = remedies[name];
+  if (name in impossible) return { ...unsupported, never: true };
+  if (/x86-64/.test(reason)) return { ...unsupported, optional: true, remedy: x64 };
+  if (/INET_DIAG_DESTROY/.test(reason)) return { ...unsupported, optional: true, ...defined({ remedy }) };
+  if (/vDSO/.test(reason)) return { ...unsupported, remedy: clocks };
+  if (remedy === disks && /permission denied|not permitted/i.test(reason)) return { ...unsupported, remedy: rootless };
+  return { ...unsupported, ...defined({ remedy }) };
+}
+
+/** Exported for its test. */
+export function agentRemedy(reason: string): string {
+  if (/no response for/.test(reason)) return 'Give the engine more CPU, or stop other programs, and try again.';
+  if (/socket|\.sock/i.test(reason)) return 'The engine must allow a container to mount its socket.';
+  return /capabilit|permitted|denied|not allowed|namespace/i.test(reason)
+    ? 'The engine must allow containers to use SYS_ADMIN, NET_ADMIN, SYS_PTRACE and the host’s PID namespace.'
+    : unexpected;
+}
+
+/** A run skips the faults that the agent finds unsupported. It relies on all others, so these are also tried on containers. */
+async function examineFaults(engine: Engine, image: string, progress?: (text: string) => void): Promise<Diagnosis[]> {
+  const findings = await examineAgent(engine, image);
+  const supported = findings.filter(({ ok }) => ok).map(({ name }) => name);
+  if (supported.length === 0) return findings;
+  progress?.('trying each fault on two containers');
+  try {
+    const failures = await tryFaults(engine, image, supported);
+    const remedy = `A run with this fault would be inconclusive. ${unexpected}`;
+    return findings.map((finding) => {
+      const means = failures.get(finding.name);
+      return means === undefined ? finding : { ...finding, ok: false, means, remedy };
+    });
+  } catch (error) {
+    const known = findings.filter(({ ok, world }) => !ok || world === undefined);
+    return [...known, { name: 'containers', ok: false, means: reasonOf(error), remedy: unexpected }];
+  }
 }
 
 async function examineAgent(engine: Engine, image: string): Promise<Diagnosis[]> {
@@ -134,40 +176,24 @@ async function examineAgent(engine: Engine, image: string): Promise<Diagnosis[]>
   try {
     const agent = await startAgent({ engine, run, image, disks: true });
     try {
-      const { abilities = {} as Abilities } = await agent.ask({ do: 'examine' });
-      const rows = Object.entries(abilities) as [AbilityName, Ability][];
-      const { canLimitCpu } = await resourcesOf(engine);
+      const abilities = {
+        ...engineAbilities(await resourcesOf(engine)),
+        ...(await agent.ask({ do: 'examine' })).abilities,
+        control: { means: 'a request to a mechanism’s node, which simulates a slow or failing dependency' },
+        membership: { means: membershipMethod },
+      };
       return [
         { name: 'fault agent', ok: true, means: 'starts and responds' },
-        ...engineFaults.map(
-          ([name, means]): Diagnosis =>
-            name === 'cpu' && !canLimitCpu
-              ? { name, ok: false, means: noCpuController, remedy: cpuController, world: 'docker' }
-              : { name, ok: true, means, world: 'docker' },
-        ),
-        ...rows.map(([name, ability]): Diagnosis => {
-          if ('means' in ability) return { name, ok: true, means: ability.means, world: 'docker' };
-          const unsupported: Diagnosis = { name, ok: false, means: ability.reason, world: 'docker' };
-          const remedy = remedyFor(name, ability.reason);
-          if (name in impossible) return { ...unsupported, never: true };
-          return remedy === undefined ? unsupported : { ...unsupported, remedy };
-        }),
-        {
-          name: 'control',
-          ok: true,
-          means: 'a request to a mechanism’s node, which simulates a slow or failing dependency',
-          world: 'docker',
-        },
-        { name: 'membership', ok: true, means: membershipMethod, world: 'docker' },
+        ...Object.entries(abilities).map(([name, ability]) => diagnoseFault(name as Capability, ability)),
         await examineCalls(agent),
       ];
     } finally {
       await agent.finish();
+      await removeAll(engine, run);
     }
   } catch (error) {
-    const remedy =
-      'The engine must allow containers to use SYS_ADMIN, NET_ADMIN, SYS_PTRACE and the host’s PID namespace.';
-    return [{ name: 'fault agent', ok: false, means: reasonOf(error), remedy }];
+    const means = reasonOf(error);
+    return [{ name: 'fault agent', ok: false, means, remedy: agentRemedy(means) }];
   }
 }
 

@@ -33,7 +33,7 @@ import type { ContainerNode } from './nodes/container-node.ts';
 import { ask } from './nodes/http.ts';
 import { createLogCollector } from './nodes/log-collector.ts';
 import { type Started, startUp } from './nodes/start-up.ts';
-import { createRunClock, type RunClock } from './run-clock.ts';
+import { createRunClock, measureEngineOffset, type RunClock } from './run-clock.ts';
 
 export interface DockerOptions {
   readonly engine?: Engine;
@@ -47,6 +47,8 @@ export interface DockerOptions {
   readonly offline?: boolean | undefined;
   /** Keep the containers and network after the run. The first sweep after this process has exited removes them. */
   readonly keep?: boolean;
+  /** Do not remove the leftovers of dead runs first. */
+  readonly skipSweep?: boolean;
 }
 
 export interface DockerWorld extends World {
@@ -119,7 +121,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     if (clientNode !== undefined) await target.prepare?.(connection(0, clientNode), recorder.header.workload);
     await watchLinks(started);
     await calls?.begin(containers);
-    clock.begin();
+    clock.begin(await measureEngineOffset(started.agent));
     for (const { id: node } of nodes) recorder.event({ at: 0, node, kind: 'started' });
     if (proof !== undefined && nodes[0] !== undefined) {
       recorder.event({ at: 0, node: nodes[0].id, kind: 'note', name: assembledNote, data: proof });

@@ -21,7 +21,7 @@ export const cpu = limitNemesis('cpu', 'limits the CPU time of nodes', (options)
 }));
 
 /**
- * Lowers the memory limit.
+ * Lowers the memory limit. If a node already uses more, the limit is set up to 20% above its usage, so the kernel kills it only if it grows.
  *
  * - `megabytes`: The limit, in MiB. Default: 64.
  * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.

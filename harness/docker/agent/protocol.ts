@@ -15,6 +15,9 @@ import type { Call, Evidence, Nanos, NodeId } from '../../core/model/types.ts';
 /** If the controller is silent for this long, the agent considers it dead and removes the run. */
 export const heartbeatTimeoutMs = 10_000;
 
+/** Where the agent finds the engine. Some engines cannot copy files into a container that has a mount below the link `/var/run`. */
+export const agentSocket = '/run/docker.sock';
+
 /** A node's container and its fixed address on the run's private network. */
 export interface NodeLocation {
   readonly container: string;
@@ -81,6 +84,8 @@ export type AgentRequest =
   | { readonly do: 'examine-calls' }
   /** The heartbeat, which keeps the agent from cleaning up. It gets no reply. */
   | { readonly do: 'beat' }
+  /** Returns `now`. */
+  | { readonly do: 'time' }
   /** Returns the host's `Abilities`. */
   | { readonly do: 'examine' }
   /** Replaces the set of nodes. */
@@ -164,7 +169,9 @@ export interface AgentReply {
   readonly connections?: number;
   readonly listeners?: readonly Listener[];
   readonly links?: readonly LinkTraffic[] | undefined;
-  readonly flushed?: { readonly unanswered: readonly Call[]; readonly missedPackets: number; readonly now: number };
+  readonly flushed?: { readonly unanswered: readonly Call[]; readonly missedPackets: number };
+  /** The monotonic clock of the engine's host. */
+  readonly now?: Nanos;
   /** The number of calls that a trap counted. */
   readonly matches?: number;
   /** The number of resources that `finish` removed. */

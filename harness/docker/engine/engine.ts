@@ -26,14 +26,15 @@ export const imageLabel = 'pitchpole.image';
 export const connectEngine = (): Engine => new Docker(engineOptions(process.env));
 
 /**
- * Returns the engine's version.
+ * Returns the engine's name and version.
  * @throws HarnessError if the engine is unreachable or not local
  */
-export async function requireEngine(engine: Engine): Promise<{ version: string; apiVersion: string }> {
+export async function requireEngine(engine: Engine): Promise<{ name: string; version: string; apiVersion: string }> {
   await requireLocalEngine(engine);
   try {
-    const { Version, ApiVersion } = await engine.version();
-    return { version: Version, apiVersion: ApiVersion };
+    const { Version, ApiVersion, Components } = await engine.version();
+    const name = Components?.some(({ Name }) => Name.startsWith('Podman')) ? 'Podman' : 'Docker';
+    return { name, version: Version, apiVersion: ApiVersion };
   } catch (cause) {
     throw new HarnessError({
       code: 'missing',
@@ -86,12 +87,18 @@ interface ProgressMessage {
   /** Deprecated in API 1.48, in favour of `errorDetail`. */
   readonly error?: string;
   readonly stream?: string;
-  readonly status?: string;
 }
 
-/** Reads the engine's progress stream to its end. Rejects if it contains an error. */
+/** Enough of a build step's output to explain its failure. */
+const failureLineCount = 20;
+
+/**
+ * Reads the engine's progress stream to its end, and reports each step of a build. If it contains an error, reports the last
+ * output of the failed step and rejects.
+ */
 export async function drain(stream: NodeJS.ReadableStream, progress?: (text: string) => void): Promise<void> {
   let failure: string | undefined;
+  let output: string[] = [];
   let rest = '';
   stream.on('data', (chunk: Buffer) => {
     const lines = (rest + chunk.toString()).split('\n');
@@ -101,10 +108,15 @@ export async function drain(stream: NodeJS.ReadableStream, progress?: (text: str
       const message = JSON.parse(line) as ProgressMessage;
       if (message.errorDetail !== undefined) failure = message.errorDetail.message ?? message.error ?? 'unknown error';
       else failure = message.error ?? failure;
-      const text = (message.stream ?? message.status)?.trim();
-      if (text) progress?.(text);
+      const text = message.stream?.trim() ?? '';
+      if (/^step \d+\/\d+/i.test(text)) {
+        progress?.(text);
+        output = [];
+      } else if (text !== '') output = [...output, ...text.split('\n')].slice(-failureLineCount);
     }
   });
   await once(stream, 'end');
-  if (failure !== undefined) throw new Error(failure);
+  if (failure === undefined) return;
+  for (const text of output) progress?.(text);
+  throw new Error(failure);
 }

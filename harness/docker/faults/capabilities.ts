@@ -2,8 +2,8 @@
 import type { Capability } from '../../core/faults/cluster.ts';
 import { membershipMethod } from '../../core/faults/membership.ts';
 import { diskFaultKinds, diskFaults } from '../agent/disk/disk-faults.ts';
-import type { Abilities, Ability } from '../agent/protocol.ts';
-import { noCpuController } from '../engine/resources.ts';
+import type { Ability } from '../agent/protocol.ts';
+import type { EngineResources } from '../engine/resources.ts';
 import type { ClusterParts } from './injector.ts';
 
 /** The faults that need dedicated disks. See `DockerOptions.powerCuttable`. */
@@ -14,27 +14,30 @@ export const dedicatedDiskFaults: readonly Capability[] = [
 ];
 
 /** The faults that do not need the fault agent. */
-export const engineFaults = [
-  ['stop', 'the engine sends the stop signal, and SIGKILL after the stop timeout (default: SIGTERM, 10 s)'],
-  ['upgrade', 'the engine recreates the container from the other image, keeping its volume and address'],
-  ['cpu', 'the engine updates the container (cgroup)'],
-  ['memory', 'the engine updates the container (cgroup)'],
-  ['connections', 'idle connections from the controller to the published port on loopback'],
-] as const satisfies readonly (readonly [Capability, string])[];
+export const engineAbilities = ({ canLimitCpu, canLimitMemory }: EngineResources) =>
+  ({
+    stop: { means: 'the engine sends the stop signal, and SIGKILL after the stop timeout (default: SIGTERM, 10 s)' },
+    upgrade: { means: 'the engine recreates the container from the other image, keeping its volume and address' },
+    cpu: limitAbility('CPU', canLimitCpu),
+    memory: limitAbility('memory', canLimitMemory),
+    connections: { means: 'idle connections from the controller to the published port on loopback' },
+  }) satisfies Partial<Record<Capability, Ability>>;
+
+const limitAbility = (controller: string, isPresent: boolean): Ability =>
+  isPresent
+    ? { means: 'the engine updates the container (cgroup)' }
+    : { reason: `this engine has no ${controller} controller, which is usual for rootless Docker` };
 
 export function capabilitiesOf(parts: ClusterParts) {
-  const { target, abilities } = parts;
-  const can = new Map<Capability, string>(engineFaults);
+  const { target } = parts;
+  const abilities = { ...engineAbilities(parts.resources), ...parts.abilities };
+  const can = new Map<Capability, string>();
   const cannot = new Map<Capability, string>();
-  for (const [name, ability] of Object.entries(abilities) as [keyof Abilities, Ability][]) {
+  for (const [name, ability] of Object.entries(abilities) as [Capability, Ability][]) {
     const reason = whyUnsupported(parts, name);
     if (reason !== undefined) cannot.set(name, reason);
     else if ('means' in ability) can.set(name, ability.means);
     else cannot.set(name, ability.reason);
-  }
-  if (!parts.resources.canLimitCpu) {
-    can.delete('cpu');
-    cannot.set('cpu', noCpuController);
   }
   if (target.node === undefined && target.system?.control === undefined) {
     cannot.set('control', `${target.name} has no control handler`);

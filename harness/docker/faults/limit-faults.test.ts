@@ -20,14 +20,15 @@ function container() {
       if (refusals.length > 0) throw refusals.shift();
       HostConfig = settings;
     },
+    stats: async () => ({ memory_stats: { usage: 400, stats: { active_file: 70, inactive_file: 200 } } }),
     inspect: async () => ({ HostConfig }),
   };
 }
 
-function setUp() {
+function setUp(hasCgroupV2 = false) {
   const node = { container: container(), limits: { Memory: 512, NanoCpus: 1e9 } };
   const activeFault: Injector['activeFault'] = (evidence, heal) => ({ evidence, heal });
-  return { node, ...createLimits({ nodeOf: () => node as unknown as ContainerNode, activeFault }) };
+  return { node, ...createLimits({ nodeOf: () => node as unknown as ContainerNode, activeFault }, { hasCgroupV2 }) };
 }
 
 const engineError = (statusCode: number, message: string) => Object.assign(new Error(message), { statusCode });
@@ -49,6 +50,15 @@ test('a limit that the engine finds invalid is not retried, and the evidence giv
   node.container.refusals.push(engineError(400, 'Minimum memory limit allowed is 6MB'));
   const { evidence } = await faults.memory({ kind: 'memory', nodes: ['n1'], bytes: 1 });
   expect(evidence).toEqual({ took: false, how: expect.stringContaining('Minimum memory limit') });
+});
+
+test.each([
+  [100, 144],
+  [200, 200],
+])('on cgroup v2, a memory limit of %i becomes %i if 130 cannot be reclaimed', async (bytes, limit) => {
+  const { node, faults } = setUp(true);
+  const { evidence } = await faults.memory({ kind: 'memory', nodes: ['n1'], bytes });
+  expect([evidence.took, (await node.container.inspect()).HostConfig.Memory]).toEqual([true, limit]);
 });
 
 test('a container that an upgrade recreates keeps the active limits', async () => {

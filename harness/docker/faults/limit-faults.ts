@@ -4,6 +4,7 @@ import type { ActiveFault } from '../../core/faults/cluster.ts';
 import type { FaultOf, FaultTable, Limit } from '../../core/faults/faults.ts';
 import type { Evidence, NodeId } from '../../core/model/types.ts';
 import { reasonOf, statusOf } from '../engine/engine.ts';
+import type { EngineResources } from '../engine/resources.ts';
 import type { ContainerNode } from '../nodes/container-node.ts';
 import { type Injector, join } from './injector.ts';
 
@@ -15,7 +16,10 @@ export interface Limits {
   reapply(id: NodeId): Promise<readonly Evidence[]>;
 }
 
-export function createLimits({ nodeOf, activeFault }: Pick<Injector, 'nodeOf' | 'activeFault'>): Limits {
+export function createLimits(
+  { nodeOf, activeFault }: Pick<Injector, 'nodeOf' | 'activeFault'>,
+  { hasCgroupV2 }: Pick<EngineResources, 'hasCgroupV2'>,
+): Limits {
   const limited = new Map<NodeId, EngineLimit[]>();
 
   /** Applies the lowest active limits to each container and reads them back. */
@@ -29,7 +33,8 @@ export function createLimits({ nodeOf, activeFault }: Pick<Injector, 'nodeOf' | 
             Math.min(fallback, ...(limited.get(id) ?? []).filter((each) => each.kind === kind).map(amountOf));
           const wanted = { NanoCpus: lowest('cpu', defaults.NanoCpus), Memory: lowest('memory', maxMemory) };
           try {
-            const memory = await updateLimits(container, wanted, maxMemory);
+            const used = hasCgroupV2 && wanted.Memory < maxMemory ? await unreclaimableMemory(container) : 0;
+            const memory = await updateLimits(container, wanted, used, maxMemory);
             const { HostConfig } = await container.inspect();
             const took = HostConfig.NanoCpus === wanted.NanoCpus && HostConfig.Memory === memory;
             const note =
@@ -71,9 +76,15 @@ export function createLimits({ nodeOf, activeFault }: Pick<Injector, 'nodeOf' | 
 /** How long the engine may take to notice that a container has exited. */
 const exitLimitMs = 10_000;
 
+/** The memory in use, without the page cache. 0 if the container is not running. */
+async function unreclaimableMemory(container: ContainerNode['container']): Promise<number> {
+  const { usage = 0, stats } = (await container.stats({ stream: false, 'one-shot': true })).memory_stats ?? {};
+  return usage - (stats?.active_file ?? 0) - (stats?.inactive_file ?? 0);
+}
+
 /**
- * Applies the limits, raising the memory limit until the kernel accepts it. cgroup v1 rejects a limit below current
- * usage, whereas cgroup v2 kills the processes.
+ * Applies the limits, raising the memory limit in steps until it is above the memory in use. cgroup v1 rejects a lower limit.
+ * cgroup v2 would kill the processes, so it needs `used`.
  *
  * While a container exits, for example because it ran out of memory, the engine refuses updates until it has recorded
  * the exit. The error differs with the runtime and the stage of the exit, so any other error is retried for a while.
@@ -81,16 +92,20 @@ const exitLimitMs = 10_000;
 async function updateLimits(
   container: ContainerNode['container'],
   { NanoCpus, Memory }: { readonly NanoCpus: number; readonly Memory: number },
+  used: number,
   maxMemory: number,
 ): Promise<number> {
   const deadline = performance.now() + exitLimitMs;
-  for (let bytes = Memory; ; ) {
+  const raise = (bytes: number): number => Math.min(maxMemory, Math.ceil(bytes * 1.2));
+  let bytes = Memory;
+  while (bytes < Math.min(used, maxMemory)) bytes = raise(bytes);
+  for (;;) {
     try {
       await container.update({ NanoCpus, Memory: bytes, MemorySwap: bytes });
       return bytes;
     } catch (error) {
       const reason = reasonOf(error);
-      if (bytes < maxMemory && isMemoryTooLowError(reason)) bytes = Math.min(maxMemory, Math.ceil(bytes * 1.2));
+      if (bytes < maxMemory && isMemoryTooLowError(reason)) bytes = raise(bytes);
       else if (isRejected(error) || isReplaced(reason) || performance.now() > deadline) throw error;
       else await pause(50);
     }

@@ -63,7 +63,8 @@ export async function pull(
     return undefined;
   });
   try {
-    await drain(await engine.pull(reference, defined({ authconfig, platform })), progress);
+    progress?.(`pulling ${reference}`);
+    await drain(await engine.pull(reference, defined({ authconfig, platform })));
     fresh.add(reference);
     return undefined;
   } catch (error) {

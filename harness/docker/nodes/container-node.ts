@@ -11,6 +11,7 @@ import { createRestartPolicy, policyOf } from '../../system/restart-policy.ts';
 import { type Engine, reasonOf } from '../engine/engine.ts';
 import type { ResourceLimits } from '../engine/resources.ts';
 import { type Attachment, createOutput } from './output.ts';
+import { publishedPorts } from './ports.ts';
 
 export interface ContainerNode {
   readonly id: NodeId;
@@ -137,7 +138,7 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
     });
     // The restart policy may already have begun the next start.
     if (attachment === current && state === 'starting') state = 'running';
-    const published = await publishedPorts(container);
+    const published = await publishedPorts(container, setting.ports);
     if (attachment === current && state === 'running') ports = published;
   }
 
@@ -195,14 +196,4 @@ async function exitStateOf(container: Docker.Container): Promise<{ ExitCode: num
     // The container has been removed.
     return { ExitCode: -1, OOMKilled: false };
   }
-}
-
-async function publishedPorts(container: Docker.Container): Promise<Map<number, number>> {
-  const { NetworkSettings } = await container.inspect();
-  const ports = new Map<number, number>();
-  for (const [name, bindings] of Object.entries(NetworkSettings.Ports ?? {})) {
-    const hostPort = bindings?.[0]?.HostPort;
-    if (hostPort !== undefined) ports.set(Number.parseInt(name, 10), Number(hostPort));
-  }
-  return ports;
 }

@@ -1,8 +1,11 @@
 /** The private network of a run. */
-import { randomBytes } from 'node:crypto';
+import { randomInt } from 'node:crypto';
 import type Docker from 'dockerode';
 import { HarnessError } from '../../core/util/errors.ts';
 import { type Engine, reasonOf } from '../engine/engine.ts';
+
+/** The /24 networks from 198.19.0.0 on. The last ones of the range are left out, because OrbStack has used one for itself. */
+const subnetCount = 240;
 
 /**
  * The addresses come from the range that RFC 2544 reserves for benchmarks, so they do not shadow a network of the host. Choosing
@@ -16,9 +19,9 @@ export async function createNetwork(
   Labels: Record<string, string>,
   isolated = false,
 ): Promise<{ name: string; prefix: string }> {
-  const first = randomBytes(1)[0] as number;
-  for (let attempt = 0; attempt < 256; attempt++) {
-    const prefix = `198.19.${(first + attempt) % 256}`;
+  const first = randomInt(subnetCount);
+  for (let attempt = 0; attempt < subnetCount; attempt++) {
+    const prefix = `198.19.${(first + attempt) % subnetCount}`;
     // Docker's own `internal` networks cannot publish ports. A default gateway that no container has drops as much.
     const noGateway = isolated ? { AuxiliaryAddresses: { DefaultGatewayIPv4: `${prefix}.2` } } : {};
     try {
@@ -41,7 +44,7 @@ export async function createNetwork(
       if (!isTaken(reasonOf(error))) throw error;
     }
   }
-  throw new Error('all 256 networks of 198.19.0.0/16 are in use');
+  throw new Error(`all of pitchpole's ${subnetCount} networks in 198.19.0.0/16 are in use`);
 }
 
 /** An engine that does not know the option, such as Podman, leaves it out of the network. */

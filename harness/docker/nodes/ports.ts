@@ -1,8 +1,33 @@
-/** Probes of a published port on loopback. */
+/** Finds and probes a container's published ports on loopback. */
 import { connect } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type Docker from 'dockerode';
 
+const publishLimitMs = 30_000;
 /** The engine's proxy accepts connections even if the container does not listen, and then closes them at once. */
 const heldMs = 100;
+
+/**
+ * Returns the loopback port for each of a started container's ports, or fewer if it has exited. An engine in a virtual machine
+ * may report them only some time after the start.
+ */
+export async function publishedPorts(
+  container: Docker.Container,
+  wanted: readonly number[],
+): Promise<Map<number, number>> {
+  for (const deadline = performance.now() + publishLimitMs; ; await sleep(20)) {
+    const { NetworkSettings, State } = await container.inspect();
+    const ports = new Map<number, number>();
+    for (const port of wanted) {
+      const published = Number(NetworkSettings.Ports?.[`${port}/tcp`]?.[0]?.HostPort);
+      if (published > 0) ports.set(port, published);
+    }
+    const missing = wanted.find((port) => !ports.has(port));
+    if (missing === undefined || !State.Running) return ports;
+    if (performance.now() > deadline)
+      throw new Error(`the engine did not publish port ${missing} within ${publishLimitMs / 1000} s`);
+  }
+}
 
 /** Whether the port accepts a connection and keeps it open. */
 export function isServed(port: number): Promise<boolean> {

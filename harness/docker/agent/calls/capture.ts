@@ -88,7 +88,7 @@ export async function startCapture(
       const missedPackets = await tap.sync();
       report();
       isReporting = true;
-      return { unanswered: flows.unanswered(), missedPackets, now: Number(process.hrtime.bigint()) };
+      return { unanswered: flows.unanswered(), missedPackets };
     },
     arm: (trap, request) =>
       inOrder(async () => {
