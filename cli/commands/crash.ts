@@ -41,6 +41,7 @@ import { plural, replayCommand, selectionOf } from '../../reports/text.ts';
 import type { Context } from '../context.ts';
 import { findPattern, flawNamed, openProject, type Project, type SelectedPattern } from '../lookup.ts';
 import { flagsOf, overridesOf, resolveSettings } from '../options/options.ts';
+import { refuseNemeses, refuseWorkload } from '../options/validate-options.ts';
 import * as read from '../options/values.ts';
 import { overwrite } from '../output/screen.ts';
 
@@ -97,6 +98,8 @@ export async function crash(context: Context, id: string, flags: Flags): Promise
     });
   }
   refuseFlags(flags, serviceFlags, 'a service');
+  refuseNemeses(settings, project);
+  refuseWorkload(settings, [chosen], project);
   const plan: Plan = {
     config: project.configFile && relativePath(project.configFile, context.folder),
     chosen,

@@ -40,6 +40,7 @@ import type { Context } from '../context.ts';
 import { findPattern, flawNamed, openProject, type Project, type SelectedPattern } from '../lookup.ts';
 import { flagsOf, overridesOf, resolveSettings } from '../options/options.ts';
 import { refuseUnknownSettings } from '../options/set.ts';
+import { refuseNemeses, refuseWorkload } from '../options/validate-options.ts';
 import * as read from '../options/values.ts';
 import { writeReportFiles } from '../output/reporting.ts';
 import type { Registry } from '../registry.ts';
@@ -91,6 +92,8 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   refuseWorld(stored === undefined ? inChosenWorld(chosen, resolved) : chosen, world);
   refuseForSimulatedServices([chosen], { origins, settings: { ...settings, world } });
   refuseUnknownSettings(chosen.target, changes.set);
+  refuseNemeses(settings, project);
+  refuseWorkload(settings, [chosen], project);
   const log = (text: string): void => context.stderr.write(`${text}\n`);
   const simulation = isSimulatedService(chosen, world)
     ? await prepareServices(context, { project, chosen: [chosen], nodes })
