@@ -43,7 +43,13 @@ export const jepsenWorkloads: Readonly<Record<string, WorkloadCheck>> = {
     about: 'transfers between accounts; every read of all balances has the same total and no negative balance',
     actions: ['read', 'transfer', 'txn'],
     initial: 'the total of all balances',
-    checker: (initial) => ({ name: 'bank', check: (history) => bank(history, initial) }),
+    checker: (initial) => ({ name: 'bank', check: (history) => bank(history, initial, false) }),
+  },
+  'bank-negative-balances': {
+    about: 'transfers between accounts that may be overdrawn; every read of all balances has the same total',
+    actions: ['read', 'transfer', 'txn'],
+    initial: 'the total of all balances',
+    checker: (initial) => ({ name: 'bank', check: (history) => bank(history, initial, true) }),
   },
   'long-fork': elleWorkload('long-fork', 'all reads see writes in the same order', ['txn'], ({ operations }) => {
     const transactions = registersOf(operations);
@@ -175,7 +181,7 @@ export function balancesOf(value: Json): readonly (readonly [Key, number | null]
   return balances.length > 0 && balances.every(isBalance) ? balances : undefined;
 }
 
-function bank(history: History, initial: Json | undefined): Verdict {
+function bank(history: History, initial: Json | undefined, negativeBalances: boolean): Verdict {
   const transactions = transactionsOf<BankOp>(history, ({ action, completion }) => {
     if (completion.type !== 'ok' || (action !== 'read' && action !== 'txn')) return undefined;
     return balancesOf(completion.output)?.map(([account, balance]) => ['r', account, balance]);
@@ -197,5 +203,5 @@ function bank(history: History, initial: Json | undefined): Verdict {
     return { ...transaction, ops: [...accounts].map((account): BankOp => ['r', account, null]) };
   });
   const about = `the balances add up to ${total} in every read`;
-  return verdictOf('bank', about, checkBank(withNilReads, { accounts: [...accounts], total }));
+  return verdictOf('bank', about, checkBank(withNilReads, { accounts: [...accounts], total, negativeBalances }));
 }

@@ -250,3 +250,14 @@ it('a stored run is checked at the consistency level of its run', async () => {
   expect(await verdictOf('')).toBe('invalid');
   expect(await verdictOf('"workloadOptions":{"consistency":"serializable"},')).toBe('valid');
 });
+
+it('an overdrawn bank names the model that allows it, which still checks the total', async () => {
+  const overdrawn = edn(...read(0, '{0 5, 1 5}'), ...read(0, '{0 -2, 1 12}'));
+  const model = 'bank-negative-balances';
+  expect(await checked(overdrawn, { model: 'bank' })).toMatchObject({
+    verdict: 'invalid',
+    because: expect.stringContaining(`--model ${model}`),
+  });
+  expect(await checked(overdrawn, { model })).toMatchObject({ verdict: 'valid' });
+  expect(await checked(overdrawn, { model, initial: 11 })).toMatchObject({ verdict: 'invalid' });
+});

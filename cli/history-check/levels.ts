@@ -77,6 +77,9 @@ export function checkModel(history: History, options: ModelOptions): ModelResult
   if (result.verdict !== 'invalid' || verdict === undefined) return result;
   const hints = [failedWriteHint(history, verdict)];
   const { model, initial } = options;
+  if (model === 'bank' && verdict.anomalies.some(({ name }) => name === 'negative-value')) {
+    hints.push('If the test allows negative balances, pass --model bank-negative-balances.');
+  }
   if (initial === undefined && (model === 'rw-register' || models[model]?.startingWith !== undefined)) {
     // Naming the level skips the weaker ones.
     const consistency = options.consistency ?? (model === 'rw-register' ? undefined : 'linearizable');
