@@ -2,7 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { parseAllDocuments } from 'yaml';
-import { isSecretName, type VariableUse } from '../core/util/secrets.ts';
+import { isSecretName } from '../core/secrets/classify.ts';
+import type { VariableUse } from '../core/util/secrets.ts';
 import { interpolate } from './resolve/built-in/variables.ts';
 import { isMapping } from './resolve/request.ts';
 

@@ -11,6 +11,7 @@ import { truncate } from '../core/measure/format.ts';
 import type { Evidence, JsonObject, NodeEvent, NodeId } from '../core/model/types.ts';
 import { errorMessage, HarnessError } from '../core/util/errors.ts';
 import { lastOutput } from './last-output.ts';
+import { maskLog } from './log-file.ts';
 import { type Envelope, parseMessages, tooLong } from './message.ts';
 import { type Program, startProgram } from './program.ts';
 import { markVariable, type Watchdog } from './watchdog.ts';
@@ -177,6 +178,7 @@ export class Machine {
     program?.signal('SIGKILL');
     closeSync(this.#log);
     await program?.ended;
+    maskLog(this.#options.logFile);
   }
 
   #start(): { program: Program; initialized: Promise<void> } {

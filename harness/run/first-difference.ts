@@ -4,6 +4,7 @@
  * A hash does not reveal its input, so the run is repeated with tracing. A nondeterministic run may repeat by chance, so
  * several pairs are tried.
  */
+import type { Secrets } from '../core/secrets/secrets.ts';
 import { type EventCode, eventCode } from '../sim/fingerprint.ts';
 import type { TimedEvent } from '../sim/services/difference.ts';
 import { createSimWorld } from '../sim/world.ts';
@@ -28,14 +29,19 @@ export async function firstDifference(run: (createWorld: WorldFactory) => Promis
 export async function firstDifferenceOfService(run: (createWorld: WorldFactory) => Promise<unknown>): Promise<string> {
   const { createServiceWorld } = await import('../sim/services/world.ts');
   const { differenceOfEvents } = await import('../sim/services/difference.ts');
+  const masks: Secrets['mask'][] = [];
+  const mask = (text: string): string => masks.reduce((result, next) => next(result), text);
   const eventsOfRun = async (): Promise<TimedEvent[]> => {
     const events: TimedEvent[] = [];
-    await run((options) => createServiceWorld(options, (event) => events.length < maxEvents && events.push(event)));
+    await run((options) => {
+      if (options.secrets !== undefined) masks.push(options.secrets.mask);
+      return createServiceWorld(options, (event) => events.length < maxEvents && events.push(event));
+    });
     return events;
   };
   const first = await eventsOfRun();
   for (let pair = 0; pair < pairs; pair++) {
-    const difference = differenceOfEvents(first, await eventsOfRun());
+    const difference = differenceOfEvents(first, await eventsOfRun(), mask);
     if (difference !== undefined) return difference;
   }
   return `${pairs + 1} more executions were identical, so the first differing event is unknown`;

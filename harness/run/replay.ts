@@ -36,7 +36,7 @@ export interface Origin
 }
 
 export type ReplayOptions = Origin &
-  Pick<RunConfig, 'registries' | 'createWorld' | 'messages' | 'sink' | 'signal' | 'logs'>;
+  Pick<RunConfig, 'registries' | 'createWorld' | 'messages' | 'sink' | 'rewrite' | 'signal' | 'logs'>;
 
 export interface Replay {
   readonly run: FullRunResult;
@@ -44,7 +44,13 @@ export interface Replay {
   readonly digest: string;
 }
 
-export async function replay({ overrides: requested = {}, nodes, sink, ...options }: ReplayOptions): Promise<Replay> {
+export async function replay({
+  overrides: requested = {},
+  nodes,
+  sink,
+  rewrite,
+  ...options
+}: ReplayOptions): Promise<Replay> {
   const { sourceWorld = options.world, load, ...config } = options;
   const { target, flaw, variant, world, settings } = config;
   const overrides = withSwarmDuration(flaw, sourceWorld, requested);
@@ -54,7 +60,11 @@ export async function replay({ overrides: requested = {}, nodes, sink, ...option
     ...(load === undefined ? {} : { recoverWithin: load.recoverWithin ?? 0, failover: load.failover === true }),
     ...defined({ nodes }),
   };
-  const hash = createHash('sha256');
+  let hash = createHash('sha256');
+  const replace = (lines: readonly string[]): void => {
+    hash = lines.reduce((sum, line) => sum.update(line).update('\n'), createHash('sha256'));
+    rewrite?.(lines);
+  };
   const run = await runOnce({
     messages: true,
     ...config,
@@ -63,6 +73,7 @@ export async function replay({ overrides: requested = {}, nodes, sink, ...option
     stopEarly: overrides.stopEarly ?? false,
     ...changesOf(overrides),
     ...(sourceWorld === world ? {} : { sourceWorld }),
+    ...(rewrite && { rewrite: replace }),
     sink(line) {
       hash.update(line).update('\n');
       sink?.(line);

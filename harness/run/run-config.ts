@@ -78,8 +78,10 @@ export interface RunConfig {
   readonly fork?: Fork;
   /** Stops the load as soon as an online checker finds a violation. Default: false. */
   readonly stopEarly?: boolean;
-  /** Receives each line of the history as it is recorded. */
+  /** Receives each line of the history as it is recorded. Those of a simulated service come at the end, unless `rewrite` is set. */
   readonly sink?: (line: string) => void;
+  /** Receives all lines again at the end if any holds a secret, which may not have been known when `sink` got the line. */
+  readonly rewrite?: (lines: readonly string[]) => void;
   /** Receives, at the end, every mark that the nodes reached, in order. Simulator only. */
   readonly marked?: (trail: readonly string[]) => void;
   /** Records the messages between nodes. Default: false. */

@@ -1,6 +1,7 @@
 /** Performs one run in any world: from a scenario, target settings and a seed to a history and its verdicts. */
 
 import { nemesesOf } from '../core/faults/fault-plan.ts';
+import { serviceOf } from '../core/faults/topology.ts';
 import { whyNoTraffic } from '../core/faults/traffic.ts';
 import { createRecorder } from '../core/history/history.ts';
 import { faultPairsOf } from '../core/matrix/fault-coverage.ts';
@@ -10,12 +11,16 @@ import { truncate } from '../core/measure/format.ts';
 import { successShare } from '../core/measure/serving.ts';
 import { type RunResult, validityOf } from '../core/model/finding.ts';
 import type { Client, Connection, Workload, WorkloadPlan } from '../core/model/target.ts';
-import type { History, NodeId } from '../core/model/types.ts';
+import type { History, HistoryHeader, NodeId } from '../core/model/types.ts';
 import { type Checker, unknown, type Verdict } from '../core/model/verdict.ts';
 import type { World } from '../core/model/world.ts';
+import { maskedRun } from '../core/secrets/masked-run.ts';
+import { unmasked } from '../core/secrets/records.ts';
+import { createSecrets, type Secrets } from '../core/secrets/secrets.ts';
 import { defined } from '../core/util/defined.ts';
 import { errorMessage, HarnessError } from '../core/util/errors.ts';
 import { createForkingRandom } from '../core/util/random.ts';
+import { learnVariables } from '../core/util/secrets.ts';
 import { createSimWorld } from '../sim/world.ts';
 import { prepareHeader } from './header.ts';
 import { interpret } from './interpreter.ts';
@@ -46,15 +51,19 @@ export type { RunConfig, WorldFactory };
 export type FullRunResult = RunResult & { readonly history: History; readonly interrupted: boolean };
 
 /**
- * Runs a target once and checks the history.
+ * Runs a target once and checks the history. Secrets are masked in the result.
  *
  * @throws HarnessError for an unknown name or an invalid option. Any other error is a bug.
  */
 export async function runOnce(config: RunConfig): Promise<FullRunResult> {
-  return execute(config.script === undefined ? drawVaried(config) : config);
+  const drawn = config.script === undefined ? drawVaried(config) : config;
+  // Only real programs are given secrets.
+  if (config.target.system === undefined && config.world !== 'process') return execute(drawn);
+  const secrets = createSecrets();
+  return maskedRun(secrets, config, (sink) => execute({ ...drawn, ...defined({ sink }) }, secrets));
 }
 
-async function execute(config: RunConfig): Promise<FullRunResult> {
+async function execute(config: RunConfig, secrets?: Secrets): Promise<FullRunResult> {
   const { target, scenario, settings, script, seed, registries } = config;
   const startedAt = performance.now();
   refuseUninstalled(target);
@@ -79,6 +88,7 @@ async function execute(config: RunConfig): Promise<FullRunResult> {
   if (script === undefined) refuseMissingActions(target.name, client, workload, plan);
   const header = await prepareHeader(config, workload, plan);
   const checkers = [...workload.checkers(plan.options), ...scenario.checkers];
+  if (secrets !== undefined) learnSecrets(secrets, header);
   const online = createOnlineChecker(createRecorder(header, config.sink), config.stopEarly === true ? checkers : []);
   const { recorder, seal } = createSealableRecorder(online.recorder);
   const final =
@@ -94,7 +104,7 @@ async function execute(config: RunConfig): Promise<FullRunResult> {
     recorder,
     messages: config.messages ?? false,
     ...defined({ fork: config.fork, signal: config.signal, logs: config.logs, stalls: header.stalls }),
-    ...defined({ rules: scenario.rules }),
+    ...defined({ rules: scenario.rules, secrets }),
   });
   const sabotage = config.variant === 'flawed' ? config.flaw?.sabotage : undefined;
   const saboteur = sabotage && createSaboteur(sabotage, workload, { random: random.split('sabotage'), recorder });
@@ -117,27 +127,31 @@ async function execute(config: RunConfig): Promise<FullRunResult> {
       interrupted,
       stoppedAt,
       isExhausted = false,
-    } = await (config.driver === undefined ? interpret : drive.bind(undefined, config.driver))({
-      world,
-      recorder,
-      random,
-      concurrency: header.concurrency,
-      clientNodes,
-      ...(script === undefined ? { shape: shapeOf(workload, plan) } : {}),
-      generator:
-        script === undefined ? workload.generator({ ...plan, soFar: recorder.soFar }) : playScript(script, 'main'),
-      duration: plan.duration,
-      settle: scenario.settle,
-      ...(config.stopEarly === true ? { violation: online.violation } : {}),
-      observeEvery: scenario.observeEvery,
-      schedule: header.schedule,
-      nemeses: registries.nemeses,
-      open: (connection) =>
-        saboteur?.client(openClient(connection), connection, () => openClient(connection)) ?? openClient(connection),
-      ...defined({ final, finalTimeout: workload.finalTimeout, liveness: scenario.liveness, signal: config.signal }),
-      ...defined({ recoverWithin: header.load?.recoverWithin, failover: header.load?.failover }),
-      ...(checksRecovery(config) ? { afterFinalReads } : {}),
-    });
+    } = await (config.driver === undefined ? interpret : drive.bind(undefined, config.driver, secrets?.mask ?? String))(
+      {
+        world,
+        recorder,
+        random,
+        concurrency: header.concurrency,
+        clientNodes,
+        ...(script === undefined ? { shape: shapeOf(workload, plan) } : {}),
+        generator:
+          script === undefined
+            ? workload.generator({ ...plan, soFar: recorder.soFar })
+            : playScript(secrets ? unmasked(script, secrets) : script, 'main'),
+        duration: plan.duration,
+        settle: scenario.settle,
+        ...(config.stopEarly === true ? { violation: online.violation } : {}),
+        observeEvery: scenario.observeEvery,
+        schedule: header.schedule,
+        nemeses: registries.nemeses,
+        open: (connection) =>
+          saboteur?.client(openClient(connection), connection, () => openClient(connection)) ?? openClient(connection),
+        ...defined({ final, finalTimeout: workload.finalTimeout, liveness: scenario.liveness, signal: config.signal }),
+        ...defined({ recoverWithin: header.load?.recoverWithin, failover: header.load?.failover }),
+        ...(checksRecovery(config) ? { afterFinalReads } : {}),
+      },
+    );
     const { hash, trail } = fingerprint ?? fingerprintOf(world);
     config.marked?.(trail);
     // Checking can be slow and needs no live system, so the world is closed first. The history is valid even if that fails.
@@ -172,6 +186,15 @@ async function execute(config: RunConfig): Promise<FullRunResult> {
   } finally {
     await world.close();
   }
+}
+
+/** Clients may pass on any variable of our own environment. */
+function learnSecrets(secrets: Secrets, header: HistoryHeader): void {
+  const { target, nodes, images = [], secrets: listed } = header;
+  learnVariables(secrets, process.env, listed);
+  // A tag may be a commit hash, which looks like a token.
+  const tags = images.flatMap(({ name }) => name.split(':'));
+  for (const name of [target, ...nodes, ...nodes.map(serviceOf), ...tags]) secrets.exempt(name);
 }
 
 /** A scenario's own checkers may rely on unique values, unless its target has a fault model. */

@@ -11,7 +11,7 @@ it('keeps the latest lines, within its limit, in one file', () => {
   const path = join(folder, 'n1.log');
   const log = createNodeLog(path, 1000);
   for (let line = 0; line < 500; line++) log.write(`line ${line}`);
-  log.close();
+  log.close(String);
   log.write('too late');
   const text = readFileSync(path, 'utf8');
   expect(readdirSync(folder)).toEqual(['n1.log']);
@@ -24,6 +24,6 @@ it('keeps all of a short output', () => {
   const path = join(folder, 'n2.log');
   const log = createNodeLog(path, 1000);
   for (let line = 0; line < 70; line++) log.write(`line ${line}`);
-  log.close();
+  log.close(String);
   expect(readFileSync(path, 'utf8').split('\n')).toHaveLength(71);
 });

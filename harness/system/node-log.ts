@@ -6,8 +6,8 @@ import { isDiskFull } from '../core/util/errors.ts';
 
 export interface NodeLog {
   write(line: string): void;
-  /** Merges the rotated part into one file and ignores further writes. */
-  close(): void;
+  /** Merges the rotated part into one file, and ignores further writes. `mask` hides the secrets that were learned late. */
+  close(mask: (line: string) => string): void;
 }
 
 /** @param maxBytes the approximate size limit */
@@ -34,19 +34,21 @@ export function createNodeLog(path: string, maxBytes = 8 * 1024 * 1024): NodeLog
     appendFileSync(path, text);
     size += text.length;
   };
-  const merge = (): void => {
+  const merge = (mask: (line: string) => string): void => {
     const note = hasDropped ? '(earlier lines were left out)\n' : '';
-    writeFileSync(path, `${note}${readFileSync(older, 'utf8')}${existsSync(path) ? readFileSync(path, 'utf8') : ''}`);
-    rmSync(older);
+    const parts = [older, path].filter(existsSync).map((file) => readFileSync(file, 'utf8'));
+    if (parts.length === 0) return;
+    rmSync(older, { force: true });
+    writeFileSync(path, note + parts.join('').split('\n').map(mask).join('\n'));
   };
   return {
     write(line) {
       if (!closed) untilFull(() => append(`${line}\n`));
     },
-    close() {
+    close(mask) {
       if (closed) return;
       closed = true;
-      if (existsSync(older)) untilFull(merge);
+      untilFull(() => merge(mask));
     },
   };
 }

@@ -8,6 +8,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createRecorder } from '../core/history/history.ts';
 import type { Connection } from '../core/model/target.ts';
 import type { Completion, HistoryHeader } from '../core/model/types.ts';
+import { createSecrets } from '../core/secrets/secrets.ts';
 import type { Trace } from '../core/trace/trace.ts';
 import { defined } from '../core/util/defined.ts';
 import { type HttpActions, httpClient } from '../service/http-client.ts';
@@ -33,7 +34,7 @@ function start(limits?: TraceOptions['limits']) {
   const file = join(folder, 'run.trace.json.gz');
   const recorder = createRecorder({} as HistoryHeader);
   const clock = { now: 5e9 };
-  const trace = createTraceRecorder(file, recorder, () => clock.now, defined({ limits }));
+  const trace = createTraceRecorder(file, createSecrets(), recorder, () => clock.now, defined({ limits }));
   const connection = {
     node: 'api',
     address: () => `127.0.0.1:${(server.address() as AddressInfo).port}`,
@@ -45,7 +46,7 @@ function start(limits?: TraceOptions['limits']) {
     clock,
     trace,
     perform(call: HttpActions[string]): Promise<Completion> {
-      const invocation = { action: 'call', key: 'order-18', input: null };
+      const invocation = { action: 'call', key: 'order-18', input: 't0ps3cr3t' };
       const index = recorder.invoke(invocation, 0, 'api', clock.now, 'main');
       const client = httpClient({ call }, { headers, timeoutMs: '1m' })(connection, {});
       return new Promise((resolve) =>
@@ -72,7 +73,7 @@ it('masks secrets wherever they reappear, but leaves the key and the completion 
   expect(completion).toEqual({ type: 'ok', output: ['t0ps3cr3t', 'acme-4711', 'hunter"22', 'order-18'] });
   const { requests, logs, masked } = await saved();
   expect(masked).toEqual([
-    { index: 0, input: null, completion: { type: 'ok', output: ['***', '***', '***', 'order-18'] } },
+    { index: 0, input: '***', completion: { type: 'ok', output: ['***', '***1***', '***2***', 'order-18'] } },
   ]);
   expect(requests).toMatchObject([
     {

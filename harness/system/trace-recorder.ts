@@ -8,8 +8,10 @@ import type { Recorder } from '../core/history/history.ts';
 import { injectedFaults } from '../core/measure/phases.ts';
 import type { SystemContainer } from '../core/model/container.ts';
 import type { Nanos, NodeId, Operation } from '../core/model/types.ts';
+import { masked } from '../core/secrets/classify.ts';
+import { createRecordMask, mapStrings } from '../core/secrets/records.ts';
+import type { Secrets } from '../core/secrets/secrets.ts';
 import { distanceTo, sizeOfLine, sizeOfRequest, totalSize, withinBudget } from '../core/trace/budget.ts';
-import { createSecrets, type Secrets } from '../core/trace/secrets.ts';
 import type { BodyExcerpt, LogLine, Omission, RequestRecorder, Trace, TracedRequest } from '../core/trace/trace.ts';
 import { defined } from '../core/util/defined.ts';
 import { isDiskFull } from '../core/util/errors.ts';
@@ -17,16 +19,12 @@ import { isDiskFull } from '../core/util/errors.ts';
 export interface TracedNode {
   readonly id: NodeId;
   readonly setting: Pick<SystemContainer, 'aliases'>;
-  /** Masks the secrets in the node's environment. */
-  redact(text: string): string;
 }
 
 export interface TraceRecorder {
   output(node: NodeId, text: string): void;
   /** Records the requests of the operation that a client process has just been given. Of others, such as those of `setup`, only the secrets are kept. */
   requestsOf(process: number): RequestRecorder;
-  /** Masks the secrets that clients have sent or received so far. */
-  mask(text: string): string;
   /**
    * Writes the file.
    *
@@ -55,14 +53,17 @@ function realStopwatch(): () => Nanos {
   return () => Number(process.hrtime.bigint() - created);
 }
 
-/** @param now the run's clock, which stands at 0 while the containers start */
+/**
+ * @param file undefined if the run is not stored. Its requests are still searched for secrets, because its verdicts are shown.
+ * @param now the run's clock, which stands at 0 while the containers start
+ */
 export function createTraceRecorder(
-  file: string,
+  file: string | undefined,
+  secrets: Secrets,
   recorder: Pick<Recorder, 'soFar'>,
   now: () => Nanos,
   { limits = defaultLimits, elapsed = realStopwatch() }: TraceOptions = {},
 ): TraceRecorder {
-  const secrets = createSecrets();
   /** A fault matters most when it begins and when it ends. The first anomaly of a run is often near its start. */
   const moments = (): Nanos[] => [
     0,
@@ -77,28 +78,30 @@ export function createTraceRecorder(
   };
   return {
     output(node, text) {
+      if (file === undefined) return;
       const list = lines.get(node) ?? createBoundedList('log line', limits.lines, sizeOfLine, lineMoments);
       lines.set(node, list);
       list.add({ at: elapsed(), node, text: held(text) });
     },
     requestsOf(client) {
       const operation = recorder.soFar().operations.findLast(({ process }) => process === client);
-      const isOpen = operation !== undefined && operation.returnedAt === undefined;
-      const { index = -1, key } = operation ?? {};
+      const isOpen = file !== undefined && operation !== undefined && operation.returnedAt === undefined;
+      const { index = -1, key = '', action = '' } = operation ?? {};
+      for (const name of [key, action]) secrets.exempt(name);
       const excerptOf = (body: string): BodyExcerpt => {
         const text = held(body);
-        secrets.learnText(text, key);
+        secrets.learnText(text);
         return { text, length: body.length };
       };
       return ({ body, configured, ...sent }) => {
-        secrets.learnHeaders(sent.headers, configured, key);
-        secrets.learnText(sent.path, key);
+        secrets.learnHeaders(sent.headers, configured);
+        secrets.learnText(sent.path);
         const request: Mutable<TracedRequest> = { operation: index, at: now(), ...sent };
         if (body !== undefined) request.body = excerptOf(body);
         if (isOpen) requests.add(request);
         return {
           responded(status, responseHeaders) {
-            secrets.learnHeaders(responseHeaders, {}, key);
+            secrets.learnHeaders(responseHeaders);
             Object.assign(request, { endedAt: now(), status, responseHeaders });
           },
           read(text) {
@@ -111,25 +114,25 @@ export function createTraceRecorder(
         };
       };
     },
-    mask: secrets.maskKnown,
     save(containers, inOrder = (all) => all.sort((a, b) => a.at - b.at)) {
-      // The run never began, so there is no report.
-      if (now() === 0) return;
+      // A run that never began has no report.
+      if (file === undefined || now() === 0) return;
       const zero = elapsed() - now();
       const logs = [...lines.values()].map((list) => list.all());
       const sent = requests.all();
       const arrived = logs.flatMap(({ kept }) => kept);
-      const redact = (text: string): string => containers.reduce((result, node) => node.redact(result), text);
+      // This comes first, because it learns the secrets in the operations' results.
+      const operations = maskedOperations(recorder.soFar().operations, secrets);
       write(file, {
         version: 1,
         services: Object.fromEntries(containers.map((node) => [node.id, serviceOf(node)])),
-        requests: sent.kept.map((request) => maskedRequest(request, secrets, redact)),
+        requests: sent.kept.map((request) => maskedRequest(request, secrets)),
         logs: inOrder(arrived).map(({ at, node, text }) => ({
           at: at - zero,
           node,
           text: cut(secrets.mask(text)),
         })),
-        masked: recorder.soFar().operations.flatMap((operation) => maskedOperation(operation, secrets)),
+        masked: operations,
         omissions: [
           ...sent.omissions,
           ...logs
@@ -152,11 +155,10 @@ function serviceOf({ id, setting }: TracedNode): string {
   return setting.aliases?.includes(service) === true ? service : id;
 }
 
-/** @param redact masks the secrets in the containers' environment */
-function maskedRequest(request: TracedRequest, secrets: Secrets, redact: (text: string) => string): TracedRequest {
-  const text = (raw: string): string => cut(redact(secrets.mask(raw)));
+function maskedRequest(request: TracedRequest, secrets: Secrets): TracedRequest {
+  const text = (raw: string): string => cut(secrets.mask(raw));
   const headers = (list: TracedRequest['headers']): TracedRequest['headers'] =>
-    secrets.maskHeaders(list).map(([name, value]) => [name, cut(redact(value))]);
+    secrets.maskHeaders(list).map(([name, value]) => [name, cut(value)]);
   const body = (excerpt: BodyExcerpt): BodyExcerpt => ({ ...excerpt, text: text(excerpt.text) });
   return {
     ...request,
@@ -171,15 +173,16 @@ function maskedRequest(request: TracedRequest, secrets: Secrets, redact: (text: 
   };
 }
 
-/** Empty if the operation holds no secret. */
-function maskedOperation({ index, input, completion }: Operation, secrets: Secrets): NonNullable<Trace['masked']> {
-  const text = JSON.stringify({ input, completion });
-  if (secrets.maskKnown(text) === text) return [];
-  const mask = (_: string, value: unknown): unknown => (typeof value === 'string' ? secrets.maskKnown(value) : value);
-  const masked = JSON.parse(text, mask) as Pick<Operation, 'input' | 'completion'>;
-  return [
-    { index, input: masked.input, completion: { ...masked.completion, type: completion.type } as typeof completion },
-  ];
+/** The page also hides the secrets that the history keeps for a replay. Empty if there are none. */
+function maskedOperations(operations: readonly Operation[], secrets: Secrets): NonNullable<Trace['masked']> {
+  const inHistory = createRecordMask(secrets);
+  inHistory.learn(operations);
+  const hide = <T>(data: T): T => mapStrings(data, (text) => secrets.replaceLearned(text, () => masked));
+  return inHistory.apply(operations).flatMap(({ index, input, completion }) => {
+    const [shown, output] = [hide(input), hide(completion.output)];
+    if (shown === input && output === completion.output) return [];
+    return [{ index, input: shown, completion: { ...completion, ...defined({ output }) } }];
+  });
 }
 
 /** A full disk costs the trace, but does not fail the run. */

@@ -11,6 +11,8 @@ export interface Controls {
   readonly recorder: Pick<Recorder, 'event' | 'fault' | 'heal' | 'soFar'>;
   /** Starts an operation on a free client, and returns its index in the history. */
   invoke(invocation: Invocation, node: NodeId): number;
+  /** Masks secrets in a text that is shown before the run has ended. */
+  mask(text: string): string;
   /** Waits on the world's clock. Rejects once the run is interrupted, which ends the driver. */
   sleep(duration: Nanos): Promise<void>;
 }

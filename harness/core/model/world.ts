@@ -2,6 +2,7 @@
 
 import type { Cluster } from '../faults/cluster.ts';
 import type { Recorder } from '../history/history.ts';
+import type { Secrets } from '../secrets/secrets.ts';
 import type { Rules } from './rules.ts';
 import type { Connection, Target } from './target.ts';
 import type { Nanos, NodeId, VariantSettings, WorldKind } from './types.ts';
@@ -47,6 +48,8 @@ export interface WorldOptions {
   readonly rules?: Rules;
   /** Path prefix for node output: `n1` logs to `<logs>.n1.log`. Containers only. */
   readonly logs?: string;
+  /** The run's secrets. A world of real programs adds theirs, and masks its logs and its trace. */
+  readonly secrets?: Secrets;
   /** Aborts the wait for nodes that are still starting. */
   readonly signal?: AbortSignal;
 }

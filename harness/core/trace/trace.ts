@@ -58,7 +58,7 @@ export interface Trace {
   /** In order of time. */
   readonly logs: readonly LogLine[];
   readonly omissions: readonly Omission[];
-  /** What reports show of the operations that hold a secret. The history has their exact values, which checkers need. */
+  /** What reports show of the operations that still hold a secret in the history, such as a password in an input. */
   readonly masked?: readonly Pick<Operation, 'index' | 'input' | 'completion'>[];
 }
 

@@ -4,9 +4,11 @@
  *
  * A published port changes with every start. While the container is down it has none, and its old port may belong to another node.
  */
+
 import type Docker from 'dockerode';
 import type { SystemContainer } from '../../core/model/container.ts';
 import type { NodeId } from '../../core/model/types.ts';
+import type { Secrets } from '../../core/secrets/secrets.ts';
 import { createRestartPolicy, policyOf } from '../../system/restart-policy.ts';
 import { type Engine, reasonOf } from '../engine/engine.ts';
 import type { ResourceLimits } from '../engine/resources.ts';
@@ -47,7 +49,7 @@ export interface ContainerNode {
   lastOutput(): string;
   /** The number of lines that the container has written. */
   lines(): number;
-  /** Masks the secrets in the container's environment. */
+  /** Masks the run's secrets. */
   redact(text: string): string;
 }
 
@@ -61,6 +63,8 @@ export interface Exit {
 }
 
 export interface NodeListener {
+  /** Learns the secrets of each container before it starts. */
+  readonly secrets: Secrets;
   /** Receives each line of stdout. */
   line(node: NodeId, text: string): void;
   /** Receives each line of stdout and stderr, with secrets removed. */

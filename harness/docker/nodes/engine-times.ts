@@ -5,8 +5,10 @@
  * The engine may run in a virtual machine with a clock of its own, so the offset between the clocks is estimated from the lines
  * that arrived fastest. It is not the very fastest: a busy engine sometimes stamps a line after it has passed it on.
  */
+
 import type { NodeId } from '../../core/model/types.ts';
 import type { LogLine } from '../../core/trace/trace.ts';
+import { maxLogLine } from '../../core/util/lines.ts';
 import type { ContainerNode } from './container-node.ts';
 
 /** Reading more would delay the end of the run. Earlier lines keep the time of their arrival. */
@@ -25,7 +27,7 @@ export async function readStamped(node: ContainerNode): Promise<LogLine[]> {
       if (stamp === undefined) return [];
       // A double holds the nanoseconds since 1970 to a quarter of a microsecond.
       const at = Date.parse(second + zone) * 1e6 + Number(`0${fraction}`) * 1e9;
-      return Number.isNaN(at) ? [] : [{ at, node: node.id, text: node.redact(line.slice(stamp.length)) }];
+      return Number.isNaN(at) ? [] : [{ at, node: node.id, text: node.redact(line.slice(stamp.length, maxLogLine)) }];
     });
   } catch {
     return [];

@@ -4,11 +4,10 @@
  * If one fails, the error is thrown only after all the others have settled. Otherwise a container could appear after the run has
  * been removed.
  */
-import { readFileSync } from 'node:fs';
 import type Docker from 'dockerode';
 import type { SystemContainer } from '../../core/model/container.ts';
 import type { NodeId } from '../../core/model/types.ts';
-import { createRedactor } from '../../system/redactor.ts';
+import { learnContainer } from '../../system/container-secrets.ts';
 import { type EngineResources, limitsOf } from '../engine/resources.ts';
 import { type NodeSettings, ports, settingsVariable } from '../entry/settings.ts';
 import { type PackedFile, tarball } from '../images/tarball.ts';
@@ -80,31 +79,15 @@ async function createNode(id: NodeId, setting: SystemContainer, options: FleetOp
     return container;
   };
   const container = await create(options.imageOf(setting.image));
+  const { secrets } = options.listener;
+  if (program === undefined) learnContainer(secrets, { ...setting, environment: await environmentOf(container) });
   // The nodes of a mechanism have no secrets, and their output must reach the history unchanged.
-  const redact = program === undefined ? createRedactor(await secretsOf(container, setting)) : (text: string) => text;
+  const redact = program === undefined ? secrets.mask : (text: string) => text;
   return createContainerNode({ ...options, id, setting, address, limits, create, redact }, container);
 }
 
-/** Candidates for redaction: the container's environment and mounted secrets, and our environment, which clients may pass on. */
-async function secretsOf(container: Docker.Container, { mounts = [] }: SystemContainer) {
+/** It includes the variables of the image. */
+async function environmentOf(container: Docker.Container): Promise<Record<string, string>> {
   const { Config } = await container.inspect();
-  const variables = (Config.Env ?? []).map((line) => {
-    const [name = '', ...value] = line.split('=');
-    return [name, value.join('=')] as const;
-  });
-  const files = mounts
-    .filter(({ to }) => to.startsWith('/run/secrets/'))
-    .map(
-      (mount) => ['SECRET', 'content' in mount ? mount.content : 'from' in mount ? textOf(mount.from) : ''] as const,
-    );
-  return [...variables, ...files, ...Object.entries(process.env)];
-}
-
-function textOf(path: string | URL): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    // A folder, or a file that only the container may read.
-    return '';
-  }
+  return Object.fromEntries((Config.Env ?? []).map((line) => line.split(/=(.*)/s)));
 }

@@ -1,9 +1,11 @@
 /** Collects the output of a run's containers. Notes and crashes go into the history, and all output into log files and the trace. */
+
 import type { Agent } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Connection } from '../../core/model/target.ts';
 import type { Json, NodeId } from '../../core/model/types.ts';
 import type { WorldOptions } from '../../core/model/world.ts';
+import { createSecrets } from '../../core/secrets/secrets.ts';
 import { traceName } from '../../core/trace/trace.ts';
 import type { HarnessError } from '../../core/util/errors.ts';
 import { helperExitError, mayFinish } from '../../system/helpers.ts';
@@ -25,7 +27,7 @@ export interface LogCollector {
   flushNotes(nodes: readonly ContainerNode[], http: Agent): Promise<void>;
   /** Returns a connection whose HTTP requests go into the trace. */
   traced(connection: Connection): Connection;
-  /** Masks the secrets that clients have sent or received so far. */
+  /** Masks the secrets that are known so far. */
   mask(text: string): string;
   /** Writes the trace. Call this before the containers are removed. */
   saveTrace(containers: readonly ContainerNode[]): Promise<void>;
@@ -35,7 +37,12 @@ export interface LogCollector {
 const flushTimeoutMs = 300;
 
 export function createLogCollector(
-  { target, recorder, logs: prefix }: Pick<WorldOptions, 'target' | 'recorder' | 'logs'>,
+  {
+    target,
+    recorder,
+    logs: prefix,
+    secrets = createSecrets(),
+  }: Pick<WorldOptions, 'target' | 'recorder' | 'logs' | 'secrets'>,
   { helpers, all }: Preparation,
   clock: RunClock,
   logOf: ((node: NodeId) => string) | undefined,
@@ -43,21 +50,22 @@ export function createLogCollector(
   const logs = new Map(logOf === undefined ? [] : all.map((id) => [id, createNodeLog(logOf(id))]));
   // The output of a built-in mechanism is already in the history, as notes.
   const isTraced = prefix !== undefined && target.system !== undefined;
-  const trace = isTraced ? createTraceRecorder(traceName(prefix), recorder, clock.now) : undefined;
-  const mask = (text: string): string => trace?.mask(text) ?? text;
+  const trace = createTraceRecorder(isTraced ? traceName(prefix) : undefined, secrets, recorder, clock.now);
+  const mask = target.system === undefined ? String : secrets.mask;
   /** The number of notes received from each node. */
   const noteCounts = new Map<NodeId, number>();
   let failure: HarnessError | undefined;
   const listener: NodeListener = {
+    secrets,
     output(node, text) {
-      logs.get(node)?.write(mask(text));
-      trace?.output(node, text);
+      logs.get(node)?.write(text);
+      trace.output(node, text);
     },
     line(node, text) {
       if (target.system !== undefined || clock.isOver()) return;
       const { at, name, data } = JSON.parse(text) as { at: string; name: string; data: Json };
       noteCounts.set(node, (noteCounts.get(node) ?? 0) + 1);
-      recorder.event({ at: clock.sinceBegin(BigInt(at)), node, kind: 'note', name, data });
+      recorder.event({ at: clock.fromEngine(BigInt(at)), node, kind: 'note', name, data });
     },
     exited(node, setting, { at, code, lastOutput, restarts }) {
       if (node in helpers) {
@@ -68,7 +76,7 @@ export function createLogCollector(
       }
       // Restarting until a dependency is up is part of a normal start.
       if (restarts && clock.now() === 0) return;
-      const name = lastOutput === '' ? 'the process exited without output' : mask(lastOutput);
+      const name = lastOutput === '' ? 'the process exited without output' : lastOutput;
       const restart = restarts ? { data: { restartedAfterCode: code } } : {};
       if (!clock.isOver()) recorder.event({ at: clock.sinceBegin(at), node, kind: 'crashed', name, ...restart });
     },
@@ -91,15 +99,15 @@ export function createLogCollector(
         }),
       );
     },
-    traced: (connection) => ({ ...connection, traceRequests: () => trace?.requestsOf(connection.process) }),
+    traced: (connection) => ({ ...connection, traceRequests: () => trace.requestsOf(connection.process) }),
     mask,
     async saveTrace(containers) {
-      if (trace === undefined || clock.now() === 0) return;
+      if (!isTraced || clock.now() === 0) return;
       const stamped = (await Promise.all(containers.map(readStamped))).flat();
       trace.save(containers, (arrived) => withEngineTimes(arrived, stamped));
     },
     close() {
-      for (const log of logs.values()) log.close();
+      for (const log of logs.values()) log.close(mask);
     },
   };
 }

@@ -1,8 +1,8 @@
 /** Follows the output of a container across its restarts. */
 import { once } from 'node:events';
-import { createInterface } from 'node:readline';
 import { type Duplex, PassThrough } from 'node:stream';
 import type Docker from 'dockerode';
+import { createLineSplitter, type LineSplitter } from '../../core/util/lines.ts';
 import { lastOutputOf, recentLineCount } from '../../system/last-output.ts';
 import type { Engine } from '../engine/engine.ts';
 
@@ -24,6 +24,12 @@ export interface Output {
   count(): number;
 }
 
+/** The notes of a built-in node are lines of JSON, which cannot be cut like a log line. */
+const maxNoteLength = 32_000_000;
+
+const follow = (input: PassThrough, { write, flush }: LineSplitter): void =>
+  void input.setEncoding('utf8').on('data', write).once('end', flush);
+
 export function createOutput(
   engine: Engine,
   isTty: boolean,
@@ -42,19 +48,19 @@ export function createOutput(
       else engine.modem.demuxStream(stream, stdout, stderr);
       stream.on('error', () => {});
       last = [];
-      const readers = [stdout, stderr].map((input) => createInterface({ input }));
-      readers[0]?.on('line', listener.line);
-      for (const reader of readers) {
-        reader.on('line', (text) => {
+      follow(stdout, createLineSplitter(listener.line, maxNoteLength));
+      for (const input of [stdout, stderr]) {
+        const splitter = createLineSplitter((text) => {
           const redacted = redact(text);
           count++;
           last = [...last.slice(1 - recentLineCount), redacted];
           listener.output(redacted);
         });
+        follow(input, splitter);
       }
       let isDetached = false;
       return {
-        drained: Promise.all(readers.map((reader) => once(reader, 'close'))),
+        drained: Promise.all([once(stdout, 'end'), once(stderr, 'end')]),
         ended: new Promise((resolve) => {
           const end = (): void => {
             stdout.end();

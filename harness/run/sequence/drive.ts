@@ -8,7 +8,7 @@ import type { Interpreted, InterpreterOptions } from '../interpreter.ts';
 class Stopped extends Error {}
 
 /** @throws any error from the driver or a client */
-export async function drive(driver: Driver, options: InterpreterOptions): Promise<Interpreted> {
+export async function drive(driver: Driver, mask: Controls['mask'], options: InterpreterOptions): Promise<Interpreted> {
   const { world, recorder, random, signal, open } = options;
   const { cluster } = world;
   const { clientNodes = cluster.nodes } = options;
@@ -44,7 +44,7 @@ export async function drive(driver: Driver, options: InterpreterOptions): Promis
   };
 
   void sleep(0)
-    .then(() => driver({ cluster, clientNodes, random, recorder, invoke, sleep }))
+    .then(() => driver({ cluster, clientNodes, random, recorder, invoke, mask, sleep }))
     .then(
       (reasons) => {
         doubts = reasons;

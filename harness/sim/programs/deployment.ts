@@ -1,28 +1,32 @@
 /** What `createProgramWorld` runs: a program in place of each container of a system. */
+
 import type { SystemContainer } from '../../core/model/container.ts';
 import type { Connection } from '../../core/model/target.ts';
 import type { NodeId } from '../../core/model/types.ts';
+import type { SecretSources } from '../../system/container-secrets.ts';
 import type { Program } from './machine.ts';
 
-/** The settings of a container that the simulator applies. `environment` is only searched for secrets to mask. */
-export type ProgramSettings = Pick<
-  SystemContainer,
-  | 'ports'
-  | 'hostname'
-  | 'aliases'
-  | 'environment'
-  | 'after'
-  | 'conditions'
-  | 'once'
-  | 'restart'
-  | 'stopSignal'
-  | 'stopTimeout'
-  | 'dockerDefaults'
->;
+/** The settings of a container that the simulator applies, and those that it searches for secrets to mask. */
+export type ProgramSettings = SecretSources &
+  Pick<
+    SystemContainer,
+    | 'ports'
+    | 'hostname'
+    | 'aliases'
+    | 'after'
+    | 'conditions'
+    | 'once'
+    | 'restart'
+    | 'stopSignal'
+    | 'stopTimeout'
+    | 'dockerDefaults'
+  >;
 
 export interface DeployedProgram {
   readonly program: Program;
   readonly settings: ProgramSettings;
+  /** The real folders from which it may load an env file with secrets. */
+  readonly folders?: readonly string[];
   /**
    * Stands in for the container's health check. It runs in the clients' process, and `address` is the `ip:port` of the
    * first port. Default: the program listens on that port, or has none.

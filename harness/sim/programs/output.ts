@@ -1,4 +1,6 @@
 /** Splits a process's console output into lines. */
+import { createLineSplitter } from '../../core/util/lines.ts';
+
 export type OutputStream = 'stdout' | 'stderr';
 
 export interface Output {
@@ -8,16 +10,13 @@ export interface Output {
 }
 
 export function createOutput(onLine: (stream: OutputStream, text: string) => void): Output {
-  const unfinished = { stdout: '', stderr: '' };
-  const write: Output['write'] = (stream, text) => {
-    const lines = (unfinished[stream] + text).split('\n');
-    unfinished[stream] = lines.pop() ?? '';
-    for (const line of lines) onLine(stream, line.endsWith('\r') ? line.slice(0, -1) : line);
-  };
+  const stdout = createLineSplitter((line) => onLine('stdout', line));
+  const stderr = createLineSplitter((line) => onLine('stderr', line));
   return {
-    write,
+    write: (stream, text) => (stream === 'stdout' ? stdout : stderr).write(text),
     flush() {
-      for (const stream of ['stdout', 'stderr'] as const) if (unfinished[stream] !== '') write(stream, '\n');
+      stdout.flush();
+      stderr.flush();
     },
   };
 }

@@ -1,5 +1,7 @@
 /** Finds the first event at which two executions of a service differ. */
+
 import type { Nanos } from '../../core/model/types.ts';
+import type { Secrets } from '../../core/secrets/secrets.ts';
 import type { SimEvent } from '../programs/journal.ts';
 
 /** An event with the time on the run's clock, which does not run during start-up. */
@@ -9,21 +11,27 @@ export type TimedEvent = SimEvent & { readonly now: Nanos | undefined };
 const context = 24;
 
 /** Returns undefined if the lists are the same. */
-export function differenceOfEvents(first: readonly TimedEvent[], second: readonly TimedEvent[]): string | undefined {
+export function differenceOfEvents(
+  first: readonly TimedEvent[],
+  second: readonly TimedEvent[],
+  mask: Secrets['mask'],
+): string | undefined {
   for (let index = 0; index < Math.max(first.length, second.length); index++) {
-    const description = compare(first[index], second[index]);
+    const description = compare(first[index], second[index], mask);
     if (description !== undefined) return `the first event that differs is number ${index + 1}: ${description}`;
   }
   return undefined;
 }
 
-function compare(a: TimedEvent | undefined, b: TimedEvent | undefined): string | undefined {
+function compare(a: TimedEvent | undefined, b: TimedEvent | undefined, mask: Secrets['mask']): string | undefined {
   const isSame = a?.at === b?.at && a?.node === b?.node && a?.what === b?.what;
   const [left, right] = [a?.bytes, b?.bytes];
   if (left !== undefined && right !== undefined && a?.node === b?.node && Buffer.compare(left, right) !== 0) {
-    const offset = left.findIndex((byte, index) => byte !== right[index]);
-    const excerpt = (bytes: Uint8Array): string => excerptOf(bytes, offset < 0 ? left.length : offset);
-    return `${textOf(a)}, with ${excerpt(left)} in one execution and ${excerpt(right)} in the other`;
+    const [one = '', other = ''] = [left, right].map((bytes) => mask(Buffer.from(bytes).toString('latin1')));
+    if (one === other) return `${textOf(a)}, with another secret in each execution`;
+    let offset = 0;
+    while (one[offset] === other[offset]) offset++;
+    return `${textOf(a)}, with ${excerptOf(one, offset)} in one execution and ${excerptOf(other, offset)} in the other`;
   }
   return isSame ? undefined : `in one execution ${textOf(a)}; in the other ${textOf(b)}`;
 }
@@ -34,7 +42,7 @@ function textOf(event: TimedEvent | undefined): string {
   return `${node} ${now === undefined ? 'during start-up' : `at ${(now / 1e9).toFixed(6)} s`} (${what})`;
 }
 
-function excerptOf(bytes: Uint8Array, offset: number): string {
-  const text = Buffer.from(bytes.subarray(Math.max(0, offset - context), offset + context)).toString('latin1');
+function excerptOf(whole: string, offset: number): string {
+  const text = whole.slice(Math.max(0, offset - context), offset + context);
   return `\`${text.replace(/[^ -~]/g, '.')}\``;
 }

@@ -103,6 +103,7 @@ async function runLive(
       ...defined({ createWorld, schedule }),
       messages: world === 'process',
       sink: history.sink,
+      rewrite: (lines) => store.saveHistory(file, lines),
       logs: join(store.folder, logsName(file)),
     });
     return { ...run, file, ...listLogs(store.folder, file, run.history.header.nodes) };

@@ -1,0 +1,123 @@
+/**
+ * Masks histories and verdicts field by field, so that names, IDs and structure stay as they are.
+ *
+ * Checkers compare data, so each secret in it gets a placeholder of its own: `***API_TOKEN***` for that of a variable, which a
+ * replay restores, and `***1***` for any other.
+ */
+import type { Completion, Invocation, Script } from '../model/types.ts';
+import { isOrdinary, isSecretName, masked, type Replacer, replaceUrlPasswords } from './classify.ts';
+import type { Secrets } from './secrets.ts';
+
+/** An operation, or its line of the history. */
+export type OperationPart = Partial<Invocation & { readonly completion: Completion }>;
+
+export interface RecordMask {
+  /** Call it with operations before they are masked. */
+  learn(operations: readonly OperationPart[]): void;
+  /** Masks a history, one of its lines, or a run's result. Returns the same object if it has no secret. */
+  apply<T>(record: T): T;
+}
+
+const textFields = new Set('error request reply how skipped summary because why remark doubts vacuous'.split(' '));
+const dataFields = new Set('input output key keys values state'.split(' '));
+/** Data with fields of text among it. */
+const noteFields = new Set(['data', 'details']);
+/** A replay needs the settings, and messages have no content. */
+const exactFields = new Set(['header', 'variant', 'options', 'messages']);
+/** Only the start of a long output is searched for new secrets. */
+const maxLearnedText = 6000;
+
+export function createRecordMask(secrets: Secrets): RecordMask {
+  const numbers = new Map<string, number>();
+  /** The test made these up, and a replay could not restore them. */
+  const inInputs = new Set<string>();
+  const placeholderOf: Replacer = (secret) => {
+    const name = secrets.names.get(secret);
+    if (name !== undefined) return placeholder(name);
+    if (inInputs.has(secret) || secret.includes(masked)) return secret;
+    if (!numbers.has(secret)) numbers.set(secret, numbers.size + 1);
+    return placeholder(String(numbers.get(secret)));
+  };
+  /** An ordinary word stays, because a checker may know it: `status === 'paid'`. */
+  const replace = (text: string, replacer: Replacer): string =>
+    replaceUrlPasswords(
+      secrets.replaceLearned(text, (secret) => (isOrdinary(secret) ? secret : replacer(secret))),
+      replacer,
+    );
+  // Equal strings stay equal, even if a secret is learned between them.
+  const maskData = memoized((text) => replace(text, placeholderOf));
+  const isSecretField = memoized((name) => isSecretName(name, 'field'));
+  const learnText = memoized((text) => secrets.learnText(text.slice(0, maxLearnedText)));
+  const learnOutput = (text: string, field: string): string => {
+    if (isOrdinary(text)) return text;
+    if (isSecretField(field)) secrets.learn(text);
+    else learnText(text);
+    return text;
+  };
+  const noteInput: Replacer = (secret) => {
+    inInputs.add(secret);
+    return secret;
+  };
+  const maskNote = (text: string, field: string): string => (textFields.has(field) ? secrets.mask : maskData)(text);
+  const apply = (record: unknown): unknown =>
+    mapChildren(record, (value, field = '') => {
+      const isCrash = field === 'name' && (record as { readonly kind?: string }).kind === 'crashed';
+      if (isCrash || textFields.has(field)) return mapStrings(value, secrets.mask);
+      if (dataFields.has(field)) return mapStrings(value, maskData);
+      if (noteFields.has(field)) return mapStrings(value, maskNote);
+      return exactFields.has(field) ? value : apply(value);
+    });
+  return {
+    learn(operations) {
+      for (const { action, completion } of operations) {
+        if (action !== undefined) secrets.exempt(action);
+        mapStrings(completion?.output, learnOutput);
+      }
+      for (const { key, input } of operations) mapStrings([key, input], (text) => replace(text, noteInput));
+    },
+    apply: <T>(record: T) => apply(record) as T,
+  };
+}
+
+/** Puts the secrets of variables back into a script that was made from a masked history. */
+export function unmasked(script: Script, { names }: Secrets): Script {
+  const values = new Map([...names].map(([value, name]) => [placeholder(name), value]));
+  return mapStrings(script, (text) => text.replace(/\*{3}[^*]+\*{3}/g, (found) => values.get(found) ?? found));
+}
+
+/** Changes every string in JSON data, including the keys of objects. `field` is the name of the nearest field. */
+export function mapStrings<T>(data: T, change: (text: string, field: string) => string): T {
+  const changeKey = (key: string): string => change(key, '');
+  const visit = (value: unknown, field: string): unknown => {
+    if (typeof value !== 'object') return typeof value === 'string' ? change(value, field) : value;
+    return mapChildren(value, (child, key = field) => visit(child, key), changeKey);
+  };
+  return visit(data, '') as T;
+}
+
+const placeholder = (name: string): string => `${masked}${name}${masked}`;
+
+/** Returns the same list or object if nothing in it has changed. */
+function mapChildren(
+  value: unknown,
+  change: (child: unknown, key?: string) => unknown,
+  changeKey = (key: string): string => key,
+): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) {
+    const items = value.map((item) => change(item));
+    return items.every((item, index) => item === value[index]) ? value : items;
+  }
+  const entries = Object.entries(value).map(([key, child]) => [changeKey(key), change(child, key)] as const);
+  return entries.every(([key, child]) => child === Reflect.get(value, key)) ? value : Object.fromEntries(entries);
+}
+
+function memoized<T>(compute: (text: string) => T): (text: string) => T {
+  const results = new Map<string, T>();
+  return (text) => {
+    // V8 hashes a string of 16,384 characters or more by its length alone, which would make the map quadratic.
+    if (text.length >= 16_384) return compute(text);
+    if (!results.has(text)) results.set(text, compute(text));
+    return results.get(text) as T;
+  };
+}

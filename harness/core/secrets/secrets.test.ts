@@ -1,0 +1,49 @@
+import { expect, it } from 'vitest';
+import { learnVariables } from '../util/secrets.ts';
+import { createSecrets } from './secrets.ts';
+
+const secrets = createSecrets();
+const redact = secrets.mask;
+learnVariables(
+  secrets,
+  Object.fromEntries([
+    ['POSTGRES_PASSWORD', 'hunter2'],
+    ['DATABASE_URL', 'postgres://app:s%40fe-one@db:5432/app'],
+    ['SIGNING', 'AKIAABCDEFGHIJKLMNOP'],
+    ['TLS_PRIVATE_KEY', '-----BEGIN PRIVATE KEY-----\nMIIEvQIBADANBg\n-----END PRIVATE KEY-----'],
+    ['ALLOW_EMPTY_PASSWORD', 'yes'],
+    ['API_TOKEN', 'abc'],
+    ['QUOTED_SECRET', 'a "b" \\ c'],
+    ['PWD', '/srv/app'],
+    ['NODE_VERSION', '20.20.2'],
+    ['EMPTY_SECRET', ''],
+    ['DB_PW', 'order'],
+    ['PGPASSWORD', 'postgres'],
+    ['MAX_TOKENS', '500'],
+    ['PEPPER', 'made-up-pepper'],
+    ['OTHER', 'by-its-use'],
+    ['ALERT_WEBHOOK', 'https://hooks.test/services/T0-made-up'],
+  ]),
+  ['OTHER'],
+);
+
+it.each([
+  ['connecting with hunter2 to db', 'connecting with *** to db'],
+  ['dsn=postgres://app:s%40fe-one@db:5432/app', 'dsn=postgres://app:***@db:5432/app'],
+  ['the password is s@fe-one', 'the password is ***'],
+  ['key AKIAABCDEFGHIJKLMNOP', 'key ***'],
+  ['MIIEvQIBADANBg', '***'],
+  ['{"secret":"a \\"b\\" \\\\ c"}', '{"secret":"***"}'],
+  ['token=abc, not abcdef', 'token=***, not abcdef'],
+  ['made-up-pepper, by-its-use, made-up-pe…', '***, ***, ***…'],
+  ['POST /services/T0-made-up', 'POST /services/***'],
+  ['order, order-18, orders', '***, order-18, orders'],
+  ['HTTP 500 from postgres://postgres:postgres@postgres', 'HTTP 500 from postgres://postgres:***@postgres'],
+  ['another: redis://:somebody-elses@cache', 'another: redis://:***@cache'],
+])('redacts `%s` to `%s`', (line, redacted) => expect(redact(line)).toBe(redacted));
+
+it('leaves other text unchanged', () => {
+  const line = 'yes, node 20.20.2 serves /srv/app on http://0.0.0.0:8080/a@b and 10.0.0.1:80';
+  expect(redact(line)).toBe(line);
+  expect(createSecrets().mask(line)).toBe(line);
+});
