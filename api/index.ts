@@ -132,6 +132,7 @@ export type {
   /** Options of `runOnce`. */
   RunConfig,
 } from '../harness/run/run.ts';
+export type { Accepted } from '../harness/service/accept.ts';
 export { type Action, type ActionContext, type Actions, action } from '../harness/service/actions/action.ts';
 export {
   type HttpActions,

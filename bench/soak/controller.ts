@@ -6,7 +6,8 @@
 import { every, fault, mix } from '../../harness/core/faults/fault-plan.ts';
 import { milliseconds, seconds } from '../../harness/core/model/define.ts';
 import type { FaultPlan } from '../../harness/core/model/target.ts';
-import { crashesOf, runOnce } from '../../harness/run/run.ts';
+import { crashesOf } from '../../harness/run/crashes.ts';
+import { runOnce } from '../../harness/run/run.ts';
 import { presets } from '../../nemeses/presets.ts';
 import { nemeses } from '../../targets/catalogue.ts';
 import { common } from '../../targets/mechanisms/consensus/patterns/scenario.ts';

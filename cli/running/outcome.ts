@@ -1,5 +1,6 @@
 /** The exit code of a suite, and the known failures that the config file accepts until a given date. */
 import type { KnownFailure } from '../../harness/config.ts';
+import { actionsWorkload } from '../../harness/core/measure/application.ts';
 import {
   type Finding,
   type FindingStatus,
@@ -28,8 +29,18 @@ export function exitCodeOfSuite(
   if (status === 'regressed' || status === 'not-reproduced') return 1;
   if (missing !== undefined) return inconclusiveExitCode;
   if (status === 'reproduced') return 0;
-  return failOn === 'unknown' || done.some(({ flaws }) => flaws.some(isMostlyInconclusive)) ? inconclusiveExitCode : 0;
+  return failOn === 'unknown' || done.some(isUndecided) ? inconclusiveExitCode : 0;
 }
+
+/** One inconclusive seed of an application is enough, because it may be the one that met a rare bug. */
+const isUndecided = ({ target, flaws }: Finding): boolean =>
+  flaws.some(
+    (found) =>
+      isMostlyInconclusive(found) ||
+      (found.status === 'unknown' &&
+        found.fixedUnknown > 0 &&
+        found.flaw.scenario.workload === actionsWorkload(target)),
+  );
 
 /**
  * Applies `knownFailures`.

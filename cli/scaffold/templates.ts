@@ -30,6 +30,8 @@ actions: {
   //   run: ({ key, input, post }) => post('/orders', input, { 'idempotency-key': key }),
   // }),
 },
+// The path is a guess. Remove this line when \`visit\` requests one that exists.
+accept: { statuses: { visit: [404] } },
 
 // What must be true despite the faults. See node_modules/pitchpole/docs/guides/test-an-application.md.
 invariants: [

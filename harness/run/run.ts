@@ -5,9 +5,8 @@ import { serviceOf } from '../core/faults/topology.ts';
 import { whyNoTraffic } from '../core/faults/traffic.ts';
 import { createRecorder } from '../core/history/history.ts';
 import { faultPairsOf } from '../core/matrix/fault-coverage.ts';
+import { isApplication } from '../core/measure/application.ts';
 import { gapsOf } from '../core/measure/coverage.ts';
-import { deathsOf } from '../core/measure/deaths.ts';
-import { truncate } from '../core/measure/format.ts';
 import { successShare } from '../core/measure/serving.ts';
 import { type RunResult, validityOf } from '../core/model/finding.ts';
 import type { Client, Connection, Workload, WorkloadPlan } from '../core/model/target.ts';
@@ -22,6 +21,7 @@ import { errorMessage, HarnessError } from '../core/util/errors.ts';
 import { createForkingRandom } from '../core/util/random.ts';
 import { learnVariables } from '../core/util/secrets.ts';
 import { createSimWorld } from '../sim/world.ts';
+import { crashesOf } from './crashes.ts';
 import { prepareHeader } from './header.ts';
 import { interpret } from './interpreter.ts';
 import type { LoadShape } from './load.ts';
@@ -162,11 +162,12 @@ async function execute(config: RunConfig, secrets?: Secrets): Promise<FullRunRes
     if (target.system !== undefined) refuseUnreachable(history);
     if (script === undefined) refuseUnknownRoute(workload, history);
     const checked = checkHistory(history, checkers, config);
-    const problems = [...doubts, ...crashesOf(history), ...cleanupErrors];
+    const problems = [...doubts, ...crashesOf(history, scenario), ...cleanupErrors];
     const { noFault, gaps } = untestedIn(history, config, clientNodes);
     const endedEarly = interrupted || stoppedAt !== undefined;
     const tooLittle = noFault ?? (endedEarly ? undefined : whyTooLittle(config, { history, ...checked, isExhausted }));
-    const vacuous = problems.length + gaps.length === 0 ? vacuityOf(checked.verdicts, tooLittle) : undefined;
+    const vacuous =
+      problems.length + gaps.length === 0 ? vacuityOf(checked.verdicts, tooLittle, isApplication(history)) : undefined;
     const warnings = [...problems, ...gaps, ...(tooLittle === undefined ? [] : [tooLittle])];
     return {
       seed,
@@ -239,40 +240,30 @@ async function worldFactoryOf({ world, target, registries: { nemeses } }: RunCon
   };
 }
 
-/** Runs the checkers and the signal. A checker that throws is inconclusive. */
+/** Runs the checkers and the signal. A checker that throws is inconclusive, but a mistake in an invariant is an error. */
 function checkHistory(
   history: History,
   checkers: readonly Checker[],
   { target, scenario, flaw }: RunConfig,
 ): Pick<RunResult, 'verdicts' | 'anomalies' | 'signal'> {
+  let mistake: HarnessError | undefined;
   const verdicts = [
     ...servingVerdicts(history, target.system !== undefined, scenario),
     ...checkers.map((checker): Verdict => {
       try {
         return checker.check(history);
       } catch (error) {
+        if (error instanceof HarnessError && isApplication(history)) mistake ??= error;
         return unknown(checker.name, `the checker threw: ${errorMessage(error)}`);
       }
     }),
   ];
   const names = new Set(verdicts.flatMap(({ anomalies }) => anomalies.map(({ name }) => name)));
+  if (mistake !== undefined && names.size === 0) throw mistake;
   const signal = flaw?.signal?.fires(history);
   const all = scenario.checkCoverage === true ? withCoverage(verdicts, history) : verdicts;
   return { verdicts: all, anomalies: [...names].sort(), ...defined({ signal }) };
 }
-
-/** Some systems log a whole stack trace in one line. The history keeps the full text. */
-const excerpt = (text: string): string => truncate(text, 300);
-
-/** A crash that no fault explains is a bug in the node, whatever the checkers say. */
-export const crashesOf = (history: History): string[] =>
-  deathsOf(history)
-    .filter((death) => death.of !== 'fault')
-    .slice(0, 3)
-    .map(
-      ({ event: { node, at, name }, fault }) =>
-        `${node} crashed after ${(at / 1e9).toFixed(3)} s${fault === undefined ? '' : `, possibly because of ${fault.nemesis}`}: ${excerpt(name ?? 'no reason given')}`,
-    );
 
 const notAFunction = (target: string, workload: string, client: unknown): HarnessError =>
   new HarnessError({

@@ -4,10 +4,16 @@
  * A wrong `ok` or `fail` leads to a wrong verdict, so the outcome depends on every request that the operation sent, not only
  * on the last response. Anything uncertain is `info`.
  */
+import { parseExactly, withPlainDigits, writeBigInts } from '../core/history/exact-json.ts';
+import { truncate } from '../core/measure/format.ts';
+import { errorKinds, hasErrorKind } from '../core/measure/outcomes.ts';
 import type { Connection } from '../core/model/target.ts';
 import type { Completion, Json, NodeId } from '../core/model/types.ts';
 import type { RequestRecorder } from '../core/trace/trace.ts';
+import { defined } from '../core/util/defined.ts';
 import { type DurationText, toMillis } from '../core/util/duration.ts';
+import { classify, type Failure, RedirectError, StatusError } from './http-errors.ts';
+import { type Exchange, notesOf } from './http-notes.ts';
 import { type HttpHeaders, type HttpRequest, mergeHeaders, type Reply, sendPlain, viaFetch } from './http-request.ts';
 import { bodyText, observeResponse } from './http-trace.ts';
 import { refuseUnknownKeys } from './mistakes.ts';
@@ -50,32 +56,18 @@ export interface HttpOptions {
 
 const hasSafeMethod = ({ method = 'GET' }: RequestInit): boolean =>
   ['GET', 'HEAD', 'OPTIONS'].includes(method.toUpperCase());
-/** Proxies and gateways send these when they give up on a backend that may still apply the request. */
-const abandonedStatuses = [408, 460, 499];
 /** The number of characters of a response body to keep in the history. */
 const maxBodyLength = 200;
-
-class StatusError extends Error {
-  readonly status: number;
-  readonly body: string;
-  /** True if the status proves that the request had no effect. */
-  readonly rejected: boolean;
-
-  constructor({ status, redirected }: Reply, body: string) {
-    super(`HTTP ${status} ${body}`.trim());
-    this.status = status;
-    this.body = body;
-    this.rejected = status >= 400 && status < 500 && !abandonedStatuses.includes(status) && !redirected;
-  }
-}
-
-class RedirectError extends Error {}
 
 export interface SessionOptions extends Required<HttpOptions> {
   readonly timeoutMs: number;
   /** The operation changes nothing, whatever methods it uses. */
   readonly isRead: boolean;
+  /** Parse a JSON integer that a number would round, such as a 64-bit ID, as a string of digits. */
+  readonly hasExactIntegers?: boolean;
 }
+
+type Problem = Pick<Failure, 'message' | 'kind'>;
 
 type Transport<Result extends Reply> = (url: URL, request: HttpRequest) => Promise<Result>;
 
@@ -104,7 +96,10 @@ export async function overHttp(
   const urlOf = (service: string, port: number | undefined, path: string): string =>
     `http://${connection.address(service, port)}${path}`;
   const at: HttpRequests['at'] = (service, port) => ({
-    ...requestsOver((path, request) => session.send(service, urlOf(service, port, path), request, plain)),
+    ...requestsOver(
+      (path, request) => session.send(service, urlOf(service, port, path), request, plain),
+      options.hasExactIntegers ? parseWithDigits : JSON.parse,
+    ),
     send: (path, request) => session.send(service, urlOf(service, port, path), request, viaFetch),
     at,
     address(other, otherPort) {
@@ -115,14 +110,14 @@ export async function overHttp(
   try {
     const completion = await perform(at(node), session);
     const uncertainty = session.uncertainty();
-    return uncertainty === undefined ? completion : { type: isRead ? 'fail' : 'info', error: uncertainty };
+    return uncertainty === undefined ? completion : completionOf(isRead ? 'fail' : 'info', uncertainty);
   } catch (error) {
     const failure = classify(error, timeoutMs);
     if (failure === undefined) throw error;
-    if (isRead) return rejection(error, failure.message);
-    if (!failure.rejected) return { type: 'info', error: failure.message };
-    if (!session.mayHaveWritten()) return rejection(error, failure.message);
-    return { type: 'info', error: `${failure.message} (another request of this operation may have been applied)` };
+    if (isRead || (failure.rejected && !session.mayHaveWritten())) return rejection(failure);
+    if (!failure.rejected) return completionOf('info', failure);
+    const message = `${failure.message} (another request of this operation may have been applied)`;
+    return completionOf('info', { message, ...defined({ kind: session.uncertainty() ? 'other' : failure.kind }) });
   } finally {
     session.close();
   }
@@ -135,7 +130,8 @@ function openSession(
 ) {
   let pendingWrites = 0;
   let hasWritten = false;
-  let uncertainty: string | undefined;
+  let uncertainty: Problem | undefined;
+  const exchanges: Exchange[] = [];
   let endedNotFound = false;
   let isClosed = false;
 
@@ -166,16 +162,17 @@ function openSession(
       },
     );
     if (observer !== undefined) observeResponse(response, observer, explain);
+    exchanges.push({ url, status: response.status });
     endedNotFound = isSafe && response.status === 404;
     // A follower may redirect a read to the leader. Another path, such as a login page, does not hold the value.
     if (response.redirected && request.redirect === undefined && resourceOf(response.url) !== resourceOf(url)) {
       await response.body?.cancel();
-      throw new RedirectError(`redirected to ${response.url.slice(0, maxBodyLength)}`);
+      throw new RedirectError(`redirected to ${truncate(response.url, maxBodyLength)}`);
     }
     if (response.ok) return response;
     const body = await response.text().catch(() => '');
     const location = response.headers.get('location') ?? null;
-    throw new StatusError(response, (location === null ? body : `to ${location}`).slice(0, maxBodyLength));
+    throw new StatusError(response, truncate(location === null ? body : `to ${location}`, maxBodyLength));
   }
 
   const send = async <Result extends Reply>(
@@ -190,15 +187,17 @@ function openSession(
     if (isWrite) pendingWrites++;
     try {
       const response = await exchange(to, new URL(url), request, transport);
-      if (response.status === 202 && !trustAccepted) uncertainty ??= 'HTTP 202: accepted, but not confirmed';
-      if (response.status === 207 && isWrite) uncertainty ??= 'HTTP 207: parts of the request may have failed';
+      if (response.status === 202 && !trustAccepted)
+        uncertainty ??= { message: 'HTTP 202: accepted, but not confirmed' };
+      if (response.status === 207 && isWrite)
+        uncertainty ??= { message: 'HTTP 207: parts of the request may have failed' };
       hasWritten ||= isWrite;
       return response;
     } catch (error) {
       const failure = classify(error, timeoutMs);
       // With `redirect: 'follow'`, a refused connection may be the second one.
       const rejected = failure?.rejected === true && (request.redirect !== 'follow' || error instanceof StatusError);
-      if (isWrite && !rejected) uncertainty ??= failure?.message ?? String(error);
+      if (isWrite && !rejected) uncertainty ??= failure ?? { message: String(error) };
       throw error;
     } finally {
       if (isWrite) pendingWrites--;
@@ -208,8 +207,11 @@ function openSession(
   return {
     send,
     /** The reason why the outcome is unknown even if the action returned normally, such as a timeout that it caught. */
-    uncertainty: () => uncertainty ?? (pendingWrites > 0 ? 'a request was still in flight' : undefined),
+    uncertainty: () => uncertainty ?? (pendingWrites > 0 ? { message: 'a request was still in flight' } : undefined),
     endedNotFound: () => endedNotFound,
+    notes: () => notesOf(exchanges),
+    /** Whether anything that the operation did got another answer than 404. */
+    hasReached: () => hasWritten || exchanges.some(({ status }) => status !== 404),
     mayHaveWritten: () => hasWritten || pendingWrites > 0 || uncertainty !== undefined,
     /** The operation talks to a service by other means, so a later rejection no longer proves that it had no effect. */
     bypass() {
@@ -225,13 +227,22 @@ const resourceOf = (url: string | URL): string => new URL(url).pathname.replace(
 
 function requestsOver(
   send: (path: string, request: RequestInit) => Promise<Reply>,
+  parse: (text: string) => Json,
 ): Omit<HttpRequests, 'address' | 'at' | 'send'> {
+  const parseBody = async (response: Reply): Promise<Json> => {
+    const text = await response.text();
+    try {
+      return text === '' ? null : parse(text);
+    } catch {
+      return text;
+    }
+  };
   const withBody =
     (method: string) =>
     async <Body>(path: string, body?: unknown, headers: HttpHeaders = {}): Promise<Body> => {
       if (body === undefined) return (await parseBody(await send(path, { method, headers }))) as Body;
       const withType = mergeHeaders({ 'content-type': 'application/json' }, headers);
-      return (await parseBody(await send(path, { method, headers: withType, body: JSON.stringify(body) }))) as Body;
+      return (await parseBody(await send(path, { method, headers: withType, body: writeBigInts(body) }))) as Body;
     };
   return {
     async get<Body>(path: string, headers: HttpHeaders = {}) {
@@ -249,31 +260,19 @@ function requestsOver(
   };
 }
 
-async function parseBody(response: Reply): Promise<Json> {
-  const text = await response.text();
-  if (text === '') return null;
-  try {
-    return JSON.parse(text) as Json;
-  } catch {
-    return text;
-  }
-}
+const parseWithDigits = (text: string): Json =>
+  /\d{16}/.test(text) ? withPlainDigits(parseExactly(text) as Json) : (JSON.parse(text) as Json);
 
-/** Describes an HTTP or network error. Returns undefined for any other error, which comes from the action's own code. */
-function classify(error: unknown, timeoutMs: number): { message: string; rejected: boolean } | undefined {
-  if (error instanceof StatusError) return error;
-  if (!(error instanceof Error)) return undefined;
-  if (error instanceof RedirectError) return { message: error.message, rejected: false };
-  if (error.name === 'TimeoutError') return { message: `no answer within ${timeoutMs} ms`, rejected: false };
-  // `fetch` puts the network error in `cause`.
-  const { code, message } = (error.cause ?? {}) as { readonly code?: string; readonly message?: string };
-  if (code === undefined && message === undefined) return undefined;
-  return { message: [code, message].filter(Boolean).join(': '), rejected: code === 'ECONNREFUSED' };
+/** Without a `kind`, checkers classify an error by its words. So it is set if those of the body would mislead them. */
+function completionOf(type: 'fail' | 'info', { message: error, kind }: Problem): Completion {
+  const byWords = errorKinds.filter((other) => hasErrorKind({ type, error }, other)).join() || 'other';
+  return { type, error, ...(byWords !== kind && defined({ kind })) };
 }
 
 /** Checkers recognize a conflict by the error `precondition`, so the response is kept in `output`. */
-function rejection(error: unknown, message: string): Completion {
-  if (!(error instanceof StatusError)) return { type: 'fail', error: message };
-  const { status, body } = error;
-  return { type: 'fail', error: status === 409 || status === 412 ? 'precondition' : message, output: { status, body } };
+function rejection(failure: Failure): Completion {
+  if (!(failure instanceof StatusError)) return completionOf('fail', failure);
+  const { status, body } = failure;
+  const problem = status === 409 || status === 412 ? { message: 'precondition' } : failure;
+  return { ...completionOf('fail', problem), output: { status, body } };
 }

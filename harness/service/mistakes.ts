@@ -3,6 +3,7 @@
 import { closest, distance } from 'fastest-levenshtein';
 import { truncate } from '../core/measure/format.ts';
 import { HarnessError } from '../core/util/errors.ts';
+import { toJson } from './json.ts';
 
 export const mistake = (message: string, hint: string): HarnessError =>
   new HarnessError({ code: 'bad-usage', message, hint });
@@ -30,6 +31,11 @@ export function requireFunction(owner: string, name: string, value: unknown, exa
 /** A value as JSON, short enough for a sentence. */
 export function preview(value: unknown): string {
   if (value instanceof Promise) return 'a promise';
-  const text = typeof value === 'bigint' || typeof value === 'number' ? String(value) : String(JSON.stringify(value));
+  const text =
+    typeof value === 'bigint' || typeof value === 'number'
+      ? String(value)
+      : value === undefined
+        ? 'undefined'
+        : JSON.stringify(toJson(value));
   return truncate(text, 100);
 }

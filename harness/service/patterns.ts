@@ -1,4 +1,6 @@
 /** The tests of a user's service: one pattern for each combination of workload and fault. */
+
+import { actionsWorkload } from '../core/measure/application.ts';
 import { milliseconds, seconds } from '../core/model/define.ts';
 import type {
   ClientFactory,
@@ -12,6 +14,7 @@ import type {
 import type { JsonObject, Nanos, NodeId, VariantSettings, WorldKind } from '../core/model/types.ts';
 import type { Checker } from '../core/model/verdict.ts';
 import { HarnessError } from '../core/util/errors.ts';
+import type { Accepted } from './accept.ts';
 import type { HttpClient } from './http-client.ts';
 
 /** The part of a `Service` that decides which tests it gets. */
@@ -23,6 +26,7 @@ interface Suite extends Pick<System, 'helpers'> {
   readonly checkers?: readonly Checker[];
   readonly scenario?: Partial<Scenario>;
   readonly reference?: VariantSettings;
+  readonly accept?: Accepted;
   readonly inspect?: unknown;
   readonly leads?: unknown;
 }
@@ -149,7 +153,7 @@ function inRounds(steps: readonly Step[]): Test {
 }
 
 function patternOf(
-  { name, worlds, clients, checkers = [], inspect, scenario }: Suite,
+  { name, worlds, clients, checkers = [], inspect, scenario, accept }: Suite,
   workload: string,
   test: string,
   plan: Test & Pick<Scenario, 'concurrency'>,
@@ -160,7 +164,7 @@ function patternOf(
     ...scenario?.workloadOptions,
   };
   // An action costs more than a read or a write, may be sent twice, and often leaves work for a queue.
-  const rate = workload === `${name}/actions` ? 50 : 100;
+  const rate = workload === actionsWorkload(name) ? 50 : 100;
   // Without `inspect`, a sample only shows that the node is up.
   const observeEvery = inspect === undefined ? seconds(1) : milliseconds(250);
   const isBaseline = plan.faults.length === 0;
@@ -177,7 +181,17 @@ function patternOf(
       {
         name: test,
         about: isBaseline ? 'The workload without faults' : `The workload under ${test}`,
-        scenario: { ...load, ...plan, rate, observeEvery, workload, checkers, ...scenario, workloadOptions },
+        scenario: {
+          ...load,
+          ...plan,
+          rate,
+          observeEvery,
+          workload,
+          checkers,
+          acceptedCrashes: accept?.crashes ?? [],
+          ...scenario,
+          workloadOptions,
+        },
       },
     ],
   };

@@ -2,14 +2,17 @@
  * Builds a target for the user's own service from its containers or programs, and its clients. The service has no known bug to
  * reproduce, so each combination of workload and fault becomes a pattern that it must pass.
  */
+
+import { actionsWorkload } from '../core/measure/application.ts';
 import type { ClientFactory, Connection, FaultPlan, Scenario, System, Target } from '../core/model/target.ts';
 import type { VariantSettings, WorldKind } from '../core/model/types.ts';
 import type { Checker } from '../core/model/verdict.ts';
 import { defined } from '../core/util/defined.ts';
+import { type Accepted, validateAccepted } from './accept.ts';
 import { type Actions, resolveActions } from './actions/action.ts';
 import { clientOf, settingsOf } from './actions/client.ts';
 import { setUp, tryOut } from './actions/trial.ts';
-import { type Application, workloadOf } from './actions/workload.ts';
+import { type Application, assembled, workloadOf } from './actions/workload.ts';
 import type { HttpClient } from './http-client.ts';
 import type { HttpOptions, HttpRequests } from './http-session.ts';
 import type { Invariant } from './invariants/invariant.ts';
@@ -32,6 +35,8 @@ export interface Service extends Partial<Pick<System, 'container' | 'helpers' | 
   readonly actions?: Actions;
   /** What must be true whatever the actions and faults were. */
   readonly invariants?: readonly Invariant[];
+  /** Errors and crashes that are normal for this service: `{ statuses: { order: [503] }, crashes: ['worker'] }`. */
+  readonly accept?: Accepted;
   /** Runs once before the load, for example to create accounts. */
   setup?(requests: HttpRequests): Promise<unknown>;
   /** Options for the requests of actions, invariants and `setup`. Default: a timeout of 2 s, and 202 counts as accepted. */
@@ -76,6 +81,7 @@ const serviceKeys: Readonly<Record<keyof Service | 'services', 0>> = {
   assemble: 0,
   actions: 0,
   invariants: 0,
+  accept: 0,
   setup: 0,
   http: 0,
   clients: 0,
@@ -100,6 +106,7 @@ const scenarioKeys: Readonly<Record<keyof Scenario, 0>> = {
   recoverWithin: 0,
   failover: 0,
   checkCoverage: 0,
+  acceptedCrashes: 0,
   leastSuccess: 0,
   checkers: 0,
   settings: 0,
@@ -124,7 +131,19 @@ export function defineService(definition: Service): Target {
   const { leads, ...status } = statusHooks(service, isClientNode);
   const http = settingsOf(service.http);
   const application = applicationOf(service);
-  const workload = application && workloadOf(`${name}/actions`, application);
+  const workload = application && workloadOf(actionsWorkload(name), application);
+  if (service.accept !== undefined) {
+    const members = Object.values(services).flat();
+    validateAccepted(service.accept, {
+      actions: [...(application?.actions.keys() ?? [])],
+      invariants: application?.invariants.map((invariant) => invariant.name) ?? [],
+      services: [
+        ...Object.keys(services),
+        ...members,
+        ...Object.keys((service.accept?.crashes && helpers?.(members, reference)) ?? {}),
+      ],
+    });
+  }
   const given = Object.entries(service.clients ?? {});
   const clients = {
     ...(application && workload && { [workload.name]: clientOf(application, http) }),
@@ -189,11 +208,13 @@ function applicationOf({
   checkers = [],
   http,
   setup,
+  accept,
 }: Service): Application | undefined {
   if (!Array.isArray(invariants))
     throw mistake(`\`invariants\` must be a list, not ${preview(invariants)}.`, 'Put them in brackets.');
   if (actions !== undefined) {
-    if (invariants.length + checkers.length > 0) return { actions: resolveActions(actions), invariants };
+    if (invariants.length + checkers.length > 0)
+      return assembled({ actions: resolveActions(actions), invariants, acceptedStatuses: accept?.statuses });
     throw mistake(
       `The service \`${name}\` has actions, but nothing checks their results.`,
       'Add at least one invariant.',

@@ -26,6 +26,13 @@ export function writeExactly(value: Json): string {
   return text.includes(escapedMark) ? text.replace(marked, '$1') : text;
 }
 
+/** Like `JSON.stringify`, but writes a BigInt as a number. */
+export const writeBigInts = (value: unknown): string =>
+  JSON.stringify(value, (_, item: unknown) => (typeof item === 'bigint' ? `${mark}${item}` : item)).replace(
+    marked,
+    '$1',
+  );
+
 /** Replaces marked strings with plain digit strings, which is how histories store large integers. */
 export function withPlainDigits(value: Json): Json {
   const text = JSON.stringify(value);

@@ -30,7 +30,8 @@ function anomalyOf(failure: NoRecovery, history: History): Anomaly {
   const name = 'no-recovery';
   const at = lastHealAt(history);
   const place = nodes.length === 1 ? `on ${nodes[0]}` : 'on any node';
-  const context = `The last fault was healed at ${formatDuration(at)}, and the load was resumed for ${formatDuration(waited)} after the final reads`;
+  const faults = at === 0 ? 'There was no fault' : `The last fault was healed at ${formatDuration(at)}`;
+  const context = `${faults}, and the load was resumed for ${formatDuration(waited)} after the final reads`;
   if ('work' in failure) {
     const because = `No recovery: ${failure.work} did not resume ${place}. ${context}.`;
     return { name, because, operations: [], at };

@@ -43,7 +43,10 @@ export function baselineOutage(history: History, load: readonly Operation[]): Ou
  * Whether a growing queue explains the outage: the operations timed out, and one of the last successes had already
  * waited most of that time. A system that hangs answers promptly until it stops.
  */
-export function isOverload({ operations, from }: Outage, load: readonly Operation[]): boolean {
+export function isOverload(
+  { operations, from }: Pick<Outage, 'operations' | 'from'>,
+  load: readonly Operation[],
+): boolean {
   const timeout = operations.find(({ completion }) => hasErrorKind(completion, 'timeout'));
   const lastSuccesses = load.filter((operation) => operation.calledAt <= from && succeeded(operation)).slice(-3);
   return timeout !== undefined && lastSuccesses.some((success) => latencyOf(success) > latencyOf(timeout) / 2);

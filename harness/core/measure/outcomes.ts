@@ -44,6 +44,10 @@ export const isUnsupported = ({ completion }: Completed): boolean =>
 export const succeeded = (operation: Completed): boolean =>
   operation.completion.type === 'ok' || failedPrecondition(operation);
 
+/** A rejected request, such as an order for a sold-out item, shows that the node is at work. */
+export const isAnswered = (operation: Completed): boolean =>
+  succeeded(operation) || hasErrorKind(operation.completion, 'bad-request');
+
 /** When the last success returned (-1 if there was none), and how long a wait may still be just one slow response. */
 export function responsivenessOf(operations: readonly Operation[]): {
   readonly lastSuccessAt: Nanos;

@@ -10,11 +10,12 @@
 
 import type { History, Operation } from '../model/types.ts';
 import { type Anomaly, type Checker, invalid, unknown, type Verdict, valid } from '../model/verdict.ts';
+import { isApplication, withoutInvariantReads } from './application.ts';
 import { rejectedCasCount } from './compare-and-set.ts';
 import { formatCount, formatDuration, percent, truncate } from './format.ts';
 import { isRecoveryLimitFirm, recoveryAnomalies } from './no-recovery.ts';
 import { baselineOutage, failuresAtEnd, isOverload, type Outage } from './outages.ts';
-import { hasErrorKind, isUnsupported, succeeded } from './outcomes.ts';
+import { hasErrorKind, isAnswered, isUnsupported, succeeded } from './outcomes.ts';
 import { loadOperations } from './phases.ts';
 
 export interface ServingOptions {
@@ -37,20 +38,24 @@ export const serving = (options: ServingOptions = {}): Checker => ({
 });
 
 /** The share of the load's operations that succeeded, or undefined if there were none. */
-export function successShare(history: Pick<History, 'operations'>): number | undefined {
-  const load = loadOperations(history);
+export function successShare(history: Pick<History, 'operations'> & Partial<History>): number | undefined {
+  const { header } = history;
+  const load =
+    header === undefined ? loadOperations(history) : withoutInvariantReads({ header }, loadOperations(history));
   return load.length === 0 ? undefined : load.filter(succeeded).length / load.length;
 }
 
 function check(history: History, { least = 0.05, ownSockets = false }: ServingOptions): Verdict {
-  const load = loadOperations(history);
+  const load = withoutInvariantReads(history, loadOperations(history));
   if (load.length === 0) return unknown(name, 'no operations ran: increase the duration or the rate');
-  const served = load.filter(succeeded).length;
+  // An application may refuse most requests, as when an item is sold out. Its `actions` checker looks closer.
+  const isServed = isApplication(history) ? isAnswered : succeeded;
+  const served = load.filter(isServed).length;
   const counts = `${formatCount(served)} of ${formatCount(load.length)} operations succeeded`;
   const details = { served, asked: load.length };
   const inconclusive = (reason: string): Verdict => unknown(name, reason, details);
 
-  const outage = baselineOutage(history, load);
+  const outage = baselineOutage(history, loadOperations(history));
   if (outage !== undefined && isOverload(outage, load)) {
     return inconclusive(
       `${counts}, and the latency grew until all of them timed out, before any fault: the load is more than the system can serve, so lower --rate or --concurrency`,
@@ -69,7 +74,7 @@ function check(history: History, { least = 0.05, ownSockets = false }: ServingOp
   if (served === 0) return inconclusive(`${noneOf(load, 'operations')}: check the client's address and requests`);
   const untested = [...new Set(load.map(({ action }) => action))]
     .map((action) => load.filter((operation) => operation.action === action))
-    .find((calls) => calls.length >= minAttempts && !calls.some((call) => succeeded(call) || isUnsupported(call)));
+    .find((calls) => calls.length >= minAttempts && !calls.some((call) => isServed(call) || isUnsupported(call)));
   if (untested !== undefined) {
     return inconclusive(`${counts}, but ${noneOf(untested, `\`${untested[0]?.action}\` operations`)}`);
   }

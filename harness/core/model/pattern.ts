@@ -89,6 +89,11 @@ export interface Scenario {
    */
   readonly checkCoverage?: boolean;
   /**
+   * The services or nodes that may crash. If this is set, any other crash before the first fault is a failure. Otherwise a crash
+   * makes the run inconclusive. Default for `defineService`: its `accept.crashes`, or an empty list.
+   */
+  readonly acceptedCrashes?: readonly string[];
+  /**
    * The minimum share of operations that must succeed for a run to pass. Use 0 to test a system whose job is to reject
    * requests, such as a rate limiter. That also turns off the recovery check. Default: 0.05.
    */

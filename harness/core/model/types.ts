@@ -42,9 +42,35 @@ export type ErrorKind = 'timeout' | 'unreachable' | 'precondition' | 'unsupporte
  * `error` describes the problem. Checkers classify it by `kind`, or by common error texts if there is no `kind`.
  */
 export type Completion =
-  | { readonly type: 'ok'; readonly output: Json }
-  | { readonly type: 'fail'; readonly error: string; readonly kind?: ErrorKind; readonly output?: Json }
-  | { readonly type: 'info'; readonly error: string; readonly kind?: ErrorKind; readonly output?: Json };
+  | { readonly type: 'ok'; readonly output: Json; readonly notes?: CompletionNotes }
+  | ({ readonly type: 'fail' } & CompletionError)
+  | ({ readonly type: 'info' } & CompletionError);
+
+type CompletionError = {
+  readonly error: string;
+  readonly kind?: ErrorKind;
+  readonly output?: Json;
+  readonly notes?: CompletionNotes;
+};
+
+/** The keys that lead to a value inside another. */
+export type JsonPath = readonly string[];
+
+/** What the output of an application's action or read does not show. */
+export type CompletionNotes = {
+  /** The paths that got nothing but HTTP 404. */
+  readonly notFound?: readonly string[];
+  /** A response was HTTP 202, so the work may still be pending. */
+  readonly deferred?: true;
+  /** One path was requested several times, as for the pages of a list. */
+  readonly paged?: true;
+  /** Where the output has a BigInt or an infinite number, as text. */
+  readonly numbers?: readonly JsonPath[];
+  /** The user's function threw. */
+  readonly thrown?: 'assertion' | 'error';
+  /** The read returned NaN, or a value of the wrong type. */
+  readonly unusable?: true;
+};
 
 /** A request that a generator produces and a client performs. */
 export interface Invocation {
@@ -307,6 +333,8 @@ export interface HistoryHeader extends Provenance {
   readonly workload: string;
   /** The workload's options, such as the consistency level to check. Absent in older histories. */
   readonly workloadOptions?: JsonObject;
+  /** For a real system or a program: the names of the run's checkers, so that `check` notices a missing one. Absent in older histories. */
+  readonly checkers?: readonly string[];
   /** The model for the linearizability checker, such as `cas-register`, if the workload has one. */
   readonly model?: string;
   readonly schedule: readonly ScheduledFault[];

@@ -1,10 +1,10 @@
 /** Waits until a system has recovered from a fault: its nodes are ready, and clients succeed as they did before. */
 import type { Cluster } from '../../core/faults/cluster.ts';
+import { isApplication, withoutInvariantReads } from '../../core/measure/application.ts';
 import { deathsOf, isRestarted, lastChangeOf } from '../../core/measure/deaths.ts';
-import { succeeded } from '../../core/measure/outcomes.ts';
+import { isAnswered, succeeded } from '../../core/measure/outcomes.ts';
 import { commonestError } from '../../core/measure/serving.ts';
 import type { History, Nanos, NodeEvent, NodeId, Operation } from '../../core/model/types.ts';
-import { isAnswered } from './expectations.ts';
 import { watchWorkers } from './workers.ts';
 
 export interface RecoveryOptions {
@@ -26,6 +26,8 @@ export interface Recovery {
 const pollInterval: Nanos = 100_000_000;
 /** How long to wait for something that may never happen in a healthy system, such as a success of one particular action. */
 const patience: Nanos = 5_000_000_000;
+/** How long to wait for an application's action to be sent at all. */
+const rareActionWait: Nanos = 1_000_000_000;
 
 /** Observes the system before its first fault. What does not work then is not expected to work after a fault either. */
 export async function watchRecovery(options: RecoveryOptions): Promise<Recovery> {
@@ -88,9 +90,24 @@ export async function watchRecovery(options: RecoveryOptions): Promise<Recovery>
     });
     if (problem !== undefined) return problem;
     // Reads often work again before writes do.
-    const actions = new Set(earlier.filter(succeeded).map(({ action }) => action));
-    await poll(patience, () => [...actions].find((action) => isFailing(recent(), action)));
-    return undefined;
+    const actions = new Set(
+      withoutInvariantReads(soFar(), earlier)
+        .filter(succeeded)
+        .map(({ action }) => action),
+    );
+    if (!isApplication(soFar())) {
+      await poll(patience, () => [...actions].find((action) => isFailing(recent(), action)));
+      return undefined;
+    }
+    // The next fault might restart the service, and so hide that one of its actions did not recover from this one.
+    return poll(since + recoverWithin - cluster.now(), () => {
+      for (const action of required.length === 0 ? [] : actions) {
+        const attempts = recent().filter((operation) => operation.action === action);
+        if (attempts.some(isAnswered) || (attempts.length === 0 && cluster.now() - since > rareActionWait)) continue;
+        return `no \`${action}\` succeeded (${commonestError(attempts)})`;
+      }
+      return undefined;
+    });
   };
 
   return { untilReady, untilRecovered: async () => (await untilReady()) ?? untilServing() };

@@ -1,6 +1,7 @@
 /** Lists what worked earlier in a run and has not been seen to work since the last heal. */
+import { isApplication } from '../../core/measure/application.ts';
 import { operationsOf, routeOf } from '../../core/measure/no-recovery.ts';
-import { hasErrorKind, succeeded } from '../../core/measure/outcomes.ts';
+import { isAnswered, succeeded } from '../../core/measure/outcomes.ts';
 import { firstFaultAt, lastHealAt } from '../../core/measure/phases.ts';
 import type { BackgroundWork } from '../../core/model/target.ts';
 import type { History, Nanos, NodeId, Observation, Operation, Requests } from '../../core/model/types.ts';
@@ -20,10 +21,6 @@ export interface ExpectedWork {
   readonly nodes: readonly NodeId[];
 }
 
-/** A rejected request, such as an order for a sold-out item, shows that the node is at work. */
-export const isAnswered = (operation: Operation): boolean =>
-  succeeded(operation) || hasErrorKind(operation.completion, 'bad-request');
-
 /** A failover also moves the successes from one node to another, but not this often before the first fault. */
 const minAlternations = 3;
 
@@ -41,7 +38,9 @@ export function expectedActions(history: History, members: readonly NodeId[], ro
     const baseline = load.filter(({ returnedAt = faultAt }) => returnedAt < faultAt);
     const served = baseline.filter(succeeded);
     // If the first fault came too early for a baseline, the whole load shows what the system can do.
-    const sample = served.length > 0 ? baseline : load;
+    const whole = served.length > 0 ? baseline : load;
+    // An application's action may have stopped working in the baseline.
+    const sample = isApplication(history) ? whole.slice(0, whole.findLastIndex(succeeded) + 1) : whole;
     const chance = sample.filter(succeeded).length / (sample.length + 1);
     if (chance === 0) return [];
     const onNodes = groupsOf(served, members).flatMap((nodes) => {

@@ -4,8 +4,10 @@
  * Often the history already shows that. Otherwise the load resumes after the final reads, spread evenly over the nodes, until
  * everything has worked once more or the time is up. What did not is recorded as a note, which the `serving` checker reports.
  */
+import { isApplication } from '../../core/measure/application.ts';
 import { deathsOf, isRestarted, lastChangeOf } from '../../core/measure/deaths.ts';
 import { operationsOf } from '../../core/measure/no-recovery.ts';
+import { isAnswered } from '../../core/measure/outcomes.ts';
 import { injectedFaults } from '../../core/measure/phases.ts';
 import { commonestError } from '../../core/measure/serving.ts';
 import type { BackgroundWork, Workload } from '../../core/model/target.ts';
@@ -21,7 +23,6 @@ import {
   expectedActions,
   expectedWork,
   hasResumed,
-  isAnswered,
   observationsSinceHeal,
 } from './expectations.ts';
 import type { SealableRecorder } from './sealable-recorder.ts';
@@ -67,7 +68,7 @@ export function checksRecovery({ scenario, script, world, variant, flaw }: RunCo
 export async function checkRecovery(options: FinalCheckOptions): Promise<void> {
   const { world, recorder, load, backgroundWork } = options;
   const history = recorder.soFar();
-  if (injectedFaults(history).length === 0 || hasLostNode(history)) return;
+  if ((injectedFaults(history).length === 0 && !isApplication(history)) || hasLostNode(history)) return;
   const members = world.cluster.administration?.members() ?? world.cluster.nodes;
   const expected = {
     actions: expectedActions(history, members, options.routedBy),

@@ -14,15 +14,18 @@ import { coreFault, type History } from '../../core/model/types.ts';
 import { measured, valid as passed, together, type Verdict } from '../../core/model/verdict.ts';
 import { defined } from '../../core/util/defined.ts';
 import { HarnessError } from '../../core/util/errors.ts';
+import { crashVerdicts } from '../crashes.ts';
 
-/** Runs the `serving` checker, which applies to every run. A pass says nothing about the target, so it is omitted. */
+/** Runs the checks that apply to every run. A pass says nothing about the target, so it is omitted. */
 export function servingVerdicts(
   history: History,
   ownSockets: boolean,
-  { leastSuccess: least }: Pick<Scenario, 'leastSuccess'> = {},
+  scenario: Pick<Scenario, 'leastSuccess' | 'acceptedCrashes'> = {},
 ): readonly Verdict[] {
-  const options = { ownSockets, ...defined({ least }) };
-  return [serving(options).check(history)].filter(({ valid }) => valid !== 'valid');
+  const options = { ownSockets, ...defined({ least: scenario.leastSuccess }) };
+  return [...crashVerdicts(history, scenario), serving(options).check(history)].filter(
+    ({ valid }) => valid !== 'valid',
+  );
 }
 
 /** Adds a measurement of what the faults covered, except to a run that it would turn from inconclusive into a pass. */
@@ -35,9 +38,15 @@ export function withCoverage(verdicts: readonly Verdict[], history: History): re
  * The reason why the run is vacuous, unless a checker found a violation.
  *
  * @param idle the result of `whyNoFault` or `whyTooLittle`
+ * @param isApplication what its checkers could not decide may be a rare bug, which other seeds must not outvote
  */
-export function vacuityOf(verdicts: readonly Verdict[], idle: string | undefined): string | undefined {
+export function vacuityOf(
+  verdicts: readonly Verdict[],
+  idle: string | undefined,
+  isApplication = false,
+): string | undefined {
   if (together(verdicts) === 'invalid') return undefined;
+  if (isApplication && together(verdicts) === 'unknown') return undefined;
   return idle ?? verdicts.find(({ checker, valid }) => checker === 'serving' && valid === 'unknown')?.summary;
 }
 

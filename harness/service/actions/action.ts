@@ -35,7 +35,8 @@ export type Actions = Readonly<Record<string, Action | ((context: ActionContext)
  * Defines an action for `defineService`, and gives `run` the type of its input.
  *
  * The action is *accepted* if `run` returns, and *rejected* if the connection was refused or the status was 4xx. After a timeout,
- * a broken connection, a 5xx status or any other error, its outcome is *unknown*.
+ * a broken connection, a 5xx status or an error of your own driver, its outcome is *unknown*. A failed assertion in `run` is a
+ * violation, and a programming error stops the test.
  *
  * @example
  * action({

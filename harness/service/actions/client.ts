@@ -1,12 +1,12 @@
 /** The client that performs actions and the reads of invariants. */
-import { promisedClient } from '../../core/model/define.ts';
 import type { ClientFactory, Connection } from '../../core/model/target.ts';
-import type { Completion, Invocation } from '../../core/model/types.ts';
-import { errorMessage } from '../../core/util/errors.ts';
+import type { Completion, CompletionNotes, Invocation } from '../../core/model/types.ts';
+import { HarnessError } from '../../core/util/errors.ts';
 import { type HttpOptions, overHttp, type SessionOptions, sessionOptions } from '../http-session.ts';
 import type { Invariant } from '../invariants/invariant.ts';
-import { toJson } from '../json.ts';
-import { preview } from '../mistakes.ts';
+import { placeOf, type Stored, store } from '../json.ts';
+import { mistake, preview } from '../mistakes.ts';
+import { describeThrown, isAssertion, isProgrammingError } from '../thrown.ts';
 import type { Action } from './action.ts';
 import type { Application } from './workload.ts';
 
@@ -16,10 +16,13 @@ export type Settings = Omit<SessionOptions, 'isRead'>;
 const patientTimeoutMs = 10_000;
 /** A driver of the user's may have no timeout, and an operation that never ends would block its client for good. */
 const timeoutsPerOperation = 5;
+const maxOutputMb = 32;
 
 /** An application takes responsibility for a request when it answers 202, and its invariants check that it does the work. */
-export const settingsOf = (options: HttpOptions = {}): Settings =>
-  sessionOptions('`http`', { timeoutMs: 2000, trustAccepted: true, ...options });
+export const settingsOf = (options: HttpOptions = {}): Settings => ({
+  ...sessionOptions('`http`', { timeoutMs: 2000, trustAccepted: true, ...options }),
+  hasExactIntegers: true,
+});
 
 export const patient = (settings: Settings): Settings => ({
   ...settings,
@@ -28,12 +31,13 @@ export const patient = (settings: Settings): Settings => ({
 
 export const clientOf =
   ({ actions, invariants }: Application, settings: Settings): ClientFactory =>
-  (connection) =>
-    promisedClient((invocation) => {
+  (connection) => ({
+    close() {},
+    invoke(invocation, done) {
       const action = actions.get(invocation.action);
       const invariant = invariants.find(({ name }) => name === invocation.action);
       const limitMs = timeoutsPerOperation * settings.timeoutMs;
-      return new Promise((resolve, reject) => {
+      return new Promise<Completion>((resolve, reject) => {
         let pending: Promise<Completion>;
         if (action !== undefined) pending = perform(connection, action, invocation, settings);
         else if (invariant !== undefined) pending = read(connection, invariant, settings);
@@ -41,8 +45,9 @@ export const clientOf =
         pending.then(resolve, reject);
         const error = `no answer within ${limitMs} ms`;
         connection.after(limitMs * 1e6, () => resolve({ type: action ? 'info' : 'fail', error, kind: 'timeout' }));
-      });
-    });
+      }).then(done);
+    },
+  });
 
 class Rejection extends Error {}
 
@@ -57,24 +62,57 @@ function perform(
   settings: Settings,
 ): Promise<Completion> {
   const { key = '', input, node = connection.node } = invocation;
-  return overHttp(connection, node, { ...settings, isRead: false }, async (requests) => {
+  return overHttp(connection, node, { ...settings, isRead: false }, async (requests, session) => {
     try {
       const result = await action.run({ ...requests, key, input: structuredClone(input), reject });
-      return { type: 'ok', output: toJson(result) };
+      // A lookup that finds nothing may be one step of an action, but not all of it.
+      const { notFound, ...others } = session.notes();
+      return success(bounded(invocation.action, result), {
+        ...others,
+        ...(notFound && !session.hasReached() && { notFound }),
+      });
     } catch (error) {
       if (error instanceof Rejection) return { type: 'fail', error: error.message, kind: 'precondition' };
       throw error;
     }
-  });
+  }).catch((error: unknown) => thrown(error, 'info', `The action \`${invocation.action}\``));
 }
 
-/** Never throws: during a fault, a read can go wrong in any way. The checker reports an invariant that could not be read. */
+/** During a fault, a read can go wrong in many ways. The checker decides whether that matters. */
 export function read(connection: Connection, invariant: Invariant, settings: Settings): Promise<Completion> {
-  return overHttp(connection, connection.node, { ...patient(settings), isRead: true }, async (requests) => {
+  return overHttp(connection, connection.node, { ...patient(settings), isRead: true }, async (requests, session) => {
     const result = await invariant.read?.(requests);
-    const output = toJson(result);
-    if (result !== undefined && invariant.accepts(output)) return { type: 'ok', output };
-    const error = `it returned ${preview(result)} instead of ${invariant.expects}`;
-    return { type: 'fail', error, kind: 'bad-request' };
-  }).catch((error: unknown) => ({ type: 'fail', error: errorMessage(error) || String(error) }));
+    const stored = bounded(invariant.name, result);
+    const { json, nan } = stored;
+    if (result !== undefined && nan === undefined && invariant.accepts(json)) return success(stored, session.notes());
+    const error = `it returned ${nan ? `NaN${placeOf(nan)}` : `${preview(result)} instead of ${invariant.expects}`}`;
+    return { type: 'fail', error, kind: 'bad-request', notes: { ...session.notes(), unusable: true } };
+  }).catch((error: unknown) => thrown(error, 'fail', `The \`read\` of the invariant \`${invariant.name}\``));
+}
+
+function bounded(name: string, result: unknown): Stored {
+  const stored = store(result);
+  if (stored.size <= maxOutputMb * 1e6) return stored;
+  throw mistake(
+    `\`${name}\` returned ${Math.round(stored.size / 1e6)} MB, but a history stores at most ${maxOutputMb} MB per operation.`,
+    'Return only the part that the invariants need.',
+  );
+}
+
+function success({ json, numbers }: Stored, ofRequests: CompletionNotes): Completion {
+  const notes = { ...ofRequests, ...(numbers.length > 0 && { numbers }) };
+  return { type: 'ok', output: json, ...(Object.keys(notes).length > 0 && { notes }) };
+}
+
+/** @throws HarnessError for a programming error, which says nothing about the service */
+function thrown(error: unknown, type: 'fail' | 'info', owner: string): Completion {
+  if (error instanceof HarnessError && error.code === 'bad-usage') throw error;
+  const text = describeThrown(error);
+  if (isProgrammingError(error)) {
+    const hint = `Fix the function.${/\bnull\b/.test(text) ? ' Note that `get` returns null for a 404.' : ''}`;
+    throw new HarnessError({ code: 'broken', message: `${owner} threw ${text}.`, hint, cause: error });
+  }
+  // Its words may quote a response, so only its code can say that the service was not reached.
+  const kind = /^E(CONN|HOST|NET|PIPE)/.test(Object(error).code) ? 'unreachable' : 'other';
+  return { type, error: text, kind, notes: { thrown: isAssertion(error) ? 'assertion' : 'error' } };
 }

@@ -27,7 +27,7 @@ function waiting(invocation: Invocation, polling: Polling, notBefore: Nanos, dea
         update({ invocation: completed, completion, at }) {
           if (completed !== attempt) return inFlight;
           if (polling.isDone(completion) || now >= deadline) return nothing;
-          return waiting(invocation, polling, at + polling.pause, deadline);
+          return waiting(invocation, polling, Math.min(at + polling.pause, deadline), deadline);
         },
       };
       return { kind: 'invoke', invocation: attempt, next: inFlight };

@@ -4,10 +4,10 @@ import { applyUpdate, mix, stagger } from '../../core/generators/generators.ts';
 import { hasErrorKind } from '../../core/measure/outcomes.ts';
 import { milliseconds, seconds } from '../../core/model/define.ts';
 import type { Completion, Invocation, Nanos } from '../../core/model/types.ts';
-import { errorMessage } from '../../core/util/errors.ts';
 import type { Random } from '../../core/util/random.ts';
 import { toJson } from '../json.ts';
 import { mistake } from '../mistakes.ts';
+import { describeThrown } from '../thrown.ts';
 import type { Action } from './action.ts';
 
 /** The pauses before the retries of a request. The last one outlasts a short outage. */
@@ -26,7 +26,7 @@ export function requestOf(name: string, action: Action, index: number, random: R
   try {
     input = action.input?.({ random, index });
   } catch (error) {
-    throw mistake(`The \`input\` of the action \`${name}\` threw: ${errorMessage(error)}.`, 'Fix the function.');
+    throw mistake(`The \`input\` of the action \`${name}\` threw ${describeThrown(error)}.`, 'Fix the function.');
   }
   if (input instanceof Promise) {
     throw mistake(`The \`input\` of the action \`${name}\` is async.`, 'Send requests in `run` or in `setup` instead.');

@@ -1,10 +1,11 @@
 /** What happens before the load: the user's `setup`, and a trial that reports mistakes in the invariants at once. */
 import type { Connection } from '../../core/model/target.ts';
 import type { Completion } from '../../core/model/types.ts';
-import { errorMessage } from '../../core/util/errors.ts';
 import { type HttpRequests, overHttp } from '../http-session.ts';
 import { pastOf } from '../invariants/past.ts';
+import { restore } from '../json.ts';
 import { mistake, preview } from '../mistakes.ts';
+import { describeThrown } from '../thrown.ts';
 import { patient, read, type Settings } from './client.ts';
 import { requestOf } from './requests.ts';
 import type { Application } from './workload.ts';
@@ -32,7 +33,7 @@ export async function setUp(
     overHttp(connection, connection.node, { ...patient(settings), isRead: false }, async (requests) => {
       await setup(requests);
       return { type: 'ok', output: null };
-    }).catch((error: unknown): Completion => ({ type: 'info', error: errorMessage(error) })),
+    }).catch((error: unknown): Completion => ({ type: 'info', error: describeThrown(error) })),
     setupLimitMs,
   );
   if (completion.type === 'ok') return;
@@ -54,7 +55,7 @@ export async function tryOut(
     let completion: Completion = { type: 'ok', output: null };
     for (let attempt = 0; attempt < trialAttempts; attempt++) {
       completion = await inTime(read(connection, invariant, settings), patient(settings).timeoutMs);
-      if (completion.type === 'ok' || completion.kind === 'bad-request' || /^no answer/.test(completion.error)) break;
+      if (completion.type === 'ok' || completion.notes?.unusable || /^no answer/.test(completion.error)) break;
       await pause(100);
     }
     if (completion.type !== 'ok') {
@@ -66,7 +67,7 @@ export async function tryOut(
       );
     }
     for (const check of [invariant.always, invariant.eventually, invariant.sometimes]) {
-      check?.(completion.output, pastOf([]), completion.output);
+      check?.(restore(completion), pastOf([]), restore(completion));
     }
   }
 }

@@ -2,47 +2,46 @@
  * Turns actions and invariants into a workload. Every read of an invariant is an operation in the history, and every invariant is
  * a checker, so they are stored, reported and replayed like any other.
  */
-import type { Generator } from '../../core/generators/generator.ts';
-import { phases, timeLimit } from '../../core/generators/generators.ts';
+import { nothing, phases } from '../../core/generators/generators.ts';
 import { any } from '../../core/generators/generators-by-thread.ts';
-import { formatCount } from '../../core/measure/format.ts';
-import { milliseconds, seconds } from '../../core/model/define.ts';
-import type { Effect, Workload, WorkloadPlan } from '../../core/model/target.ts';
-import type { Completion, History, Invocation } from '../../core/model/types.ts';
-import { type Checker, unknown, valid } from '../../core/model/verdict.ts';
-import { checkerOf, isSettled } from '../invariants/checker.ts';
-import type { Invariant } from '../invariants/invariant.ts';
-import { pastOf } from '../invariants/past.ts';
-import { mistake, preview, suggestion } from '../mistakes.ts';
+import type { Effect, Workload } from '../../core/model/target.ts';
+import type { Accepted } from '../accept.ts';
+import { checkerOf } from '../invariants/checker.ts';
+import { type Invariant, knowingActions, unknownAction } from '../invariants/invariant.ts';
+import { readOf } from '../invariants/readings.ts';
+import { mistake, preview } from '../mistakes.ts';
 import type { Action } from './action.ts';
+import { actionsChecker } from './checker.ts';
+import { finalPhase, finalTimeoutOf, isOk, pause } from './final-phase.ts';
 import { poll } from './poll.ts';
-import { isWorthRetrying, requests } from './requests.ts';
+import { requests } from './requests.ts';
 
 export interface Application {
   readonly actions: ReadonlyMap<string, Action>;
   readonly invariants: readonly Invariant[];
+  readonly acceptedStatuses?: Accepted['statuses'];
 }
 
-const pause = milliseconds(250);
-/** How long a request or a read is retried at the end of the run. */
-export const retryLimit = seconds(20);
-
-const isOk = ({ type }: Completion): boolean => type === 'ok';
-export const readOf = ({ name }: Invariant): Invocation => ({ action: name, input: null });
+/** Tells each invariant about the rest of the application. @throws HarnessError if they do not fit together */
+export function assembled(application: Application): Application {
+  refuseMismatches(application);
+  const { actions, acceptedStatuses } = application;
+  const invariants = application.invariants.map((invariant) => ({
+    ...knowingActions(invariant, [...actions.keys()]),
+    acceptsNotFound: acceptedStatuses?.[invariant.name]?.[0] === 404,
+  }));
+  return { ...application, invariants };
+}
 
 /** The actions and invariants that a workload was made from, if it was. */
 export const applicationIn = (workload: Workload): Application | undefined =>
   'application' in workload ? (workload.application as Application) : undefined;
 
 export function workloadOf(name: string, application: Application): Workload & { readonly application: Application } {
-  refuseMismatches(application);
   const { actions, invariants } = application;
   const effects = effectsOf(application);
   const read = invariants.filter((invariant) => invariant.read !== undefined);
   const watched = read.filter(({ always, sometimes }) => always !== undefined || sometimes !== undefined);
-  const awaited = read.filter(({ eventually }) => eventually !== undefined);
-  const readEach = (within?: number): Generator =>
-    any(...watched.map((invariant) => poll(readOf(invariant), { pause, isDone: isOk, ...(within && { within }) })));
   return {
     name,
     about: `The actions ${[...actions.keys()].join(', ')}, checked against their invariants.`,
@@ -54,41 +53,17 @@ export function workloadOf(name: string, application: Application): Workload & {
     generator: ({ rate }) =>
       phases(
         // The first reads see the initial state, such as the total that must be conserved.
-        readEach(),
+        any(...watched.map((invariant) => poll(readOf(invariant), { pause, isDone: isOk }))),
         any(
           requests(actions, rate),
           ...watched.map((invariant) => poll(readOf(invariant), { pause: invariant.every, isDone: () => false })),
         ),
       ),
-    final: (plan) =>
-      phases(
-        timeLimit(retryLimit, { next: (context) => retryUnknown(actions, plan).next(context) }),
-        any(...awaited.map((invariant) => awaitSettled(invariant, plan))),
-        readEach(retryLimit),
-      ),
-    finalTimeout: 2 * retryLimit + Math.max(0, ...awaited.map(({ within }) => within)),
-    checkers: () => [...invariants.map(checkerOf), everyActionAccepted([...actions.keys()])],
+    final: ({ soFar }) => (soFar === undefined ? nothing : finalPhase(application, soFar)),
+    finalTimeout: finalTimeoutOf(application),
+    checkers: () => [...invariants.map(checkerOf), actionsChecker(application)],
   };
 }
-
-/** A caller retries until it knows the outcome. That also makes the invariants strict for these requests. */
-function retryUnknown(actions: Application['actions'], { soFar }: WorkloadPlan): Generator {
-  const past = pastOf(soFar?.().operations ?? []);
-  const open = [...actions]
-    .flatMap(([name, { idempotent }]) => (idempotent === true ? past.requests(name) : []))
-    .filter(({ outcome }) => outcome === 'unknown');
-  const isDone = (completion: Completion): boolean => !isWorthRetrying(completion);
-  return any(
-    ...open.map(({ action, key, input }) => poll({ action, key, input }, { pause, within: seconds(5), isDone })),
-  );
-}
-
-const awaitSettled = (invariant: Invariant, { soFar }: WorkloadPlan): Generator =>
-  poll(readOf(invariant), {
-    pause,
-    within: invariant.within,
-    isDone: (completion) => isOk(completion) && isSettled(invariant, soFar?.().operations ?? []),
-  });
 
 /** For `--sabotage`. Only actions that an invariant names are known to write. */
 function effectsOf({ actions, invariants }: Application): Readonly<Record<string, Effect>> {
@@ -99,24 +74,6 @@ function effectsOf({ actions, invariants }: Application): Readonly<Record<string
   const names = [...actions.keys(), ...invariants.map(({ name }) => name)];
   return Object.fromEntries(names.map((name) => [name, effectOf(name)]));
 }
-
-/** An invariant holds trivially if the service rejects every request. */
-const everyActionAccepted = (names: readonly string[]): Checker => ({
-  name: 'actions',
-  check({ operations }: History) {
-    for (const name of names) {
-      const calls = operations.filter(({ action }) => action === name);
-      if (calls.some(({ completion }) => isOk(completion))) continue;
-      const last = calls.at(-1)?.completion;
-      if (last === undefined || last.type === 'ok') {
-        return unknown('actions', `\`${name}\` never ran: increase its weight or the duration`);
-      }
-      const reason = last.output === undefined ? last.error : preview(last.output);
-      return unknown('actions', `none of ${formatCount(calls.length)} \`${name}\` requests was accepted (${reason})`);
-    }
-    return valid('actions', 'every action was accepted at least once');
-  },
-});
 
 function refuseMismatches({ actions, invariants }: Application): void {
   const names = new Set([...actions.keys(), 'actions', 'serving']);
@@ -131,9 +88,6 @@ function refuseMismatches({ actions, invariants }: Application): void {
     if (names.has(name)) throw mistake(`The name \`${name}\` is already in use.`, 'Give the invariant another name.');
     names.add(name);
     const missing = invariant.actions.find((action) => !actions.has(action));
-    if (missing !== undefined) {
-      const hint = suggestion(missing, [...actions.keys()]);
-      throw mistake(`The invariant \`${name}\` names the action \`${missing}\`, which does not exist.`, hint);
-    }
+    if (missing !== undefined) throw unknownAction(name, missing, [...actions.keys()]);
   }
 }

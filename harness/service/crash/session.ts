@@ -5,10 +5,11 @@ import { milliseconds, seconds } from '../../core/model/define.ts';
 import type { Controls } from '../../core/model/driver.ts';
 import type { Call, Invocation, Nanos, NodeId, Operation } from '../../core/model/types.ts';
 import type { Action } from '../actions/action.ts';
+import { retryLimit } from '../actions/final-phase.ts';
 import { isWorthRetrying, requestOf } from '../actions/requests.ts';
-import { type Application, readOf, retryLimit } from '../actions/workload.ts';
-import { isSettled, isViolated } from '../invariants/checker.ts';
+import type { Application } from '../actions/workload.ts';
 import type { Invariant } from '../invariants/invariant.ts';
+import { isSettled, isViolated, readOf } from '../invariants/readings.ts';
 import { competingInput } from './competing-input.ts';
 import { type Background, backgroundOf, linkOf, type OwnCall, ownCalls, signatureOf, startOf } from './traffic.ts';
 

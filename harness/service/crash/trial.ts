@@ -9,7 +9,7 @@ import { serviceOf } from '../../core/faults/topology.ts';
 import { formatDuration } from '../../core/measure/format.ts';
 import { milliseconds, seconds } from '../../core/model/define.ts';
 import type { Call, Evidence, Nanos, NodeId, Operation } from '../../core/model/types.ts';
-import { retryLimit } from '../actions/workload.ts';
+import { retryLimit } from '../actions/final-phase.ts';
 import { pointNemesis } from './blame.ts';
 import { maxRejections, type Profile, refusalOf } from './discover.ts';
 import type { Point } from './points.ts';

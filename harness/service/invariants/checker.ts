@@ -1,145 +1,154 @@
-/** Checks an invariant against its reads in the history. */
+/** Checks an invariant against its reads in the history. A pass needs reads that could have shown a violation. */
 import { formatCount, formatDuration } from '../../core/measure/format.ts';
-import type { Json, Operation } from '../../core/model/types.ts';
-import { type Anomaly, type Checker, invalid, unknown, type Verdict, valid } from '../../core/model/verdict.ts';
+import type { History, Nanos, Operation } from '../../core/model/types.ts';
+import {
+  type Anomaly,
+  type Checker,
+  invalid,
+  measured,
+  unknown,
+  type Verdict,
+  valid,
+} from '../../core/model/verdict.ts';
+import { mayRepeatRows } from './entries.ts';
 import type { Breach, Invariant } from './invariant.ts';
 import { pastOf } from './past.ts';
+import { isCatchingUp } from './progress.ts';
+import { type Reading, readingsOf } from './readings.ts';
+import { whyNotFound, whyUnusable } from './unusable-reads.ts';
 
 const maxAnomalies = 20;
 
-/** A successful read, or the whole history for an invariant that reads nothing. */
-interface Reading {
-  readonly operation?: Operation;
-  readonly value: Json;
-  breaches(kind: 'always' | 'eventually' | 'sometimes'): readonly Breach[];
-}
+type Sighting = readonly [breach: Breach, reading: Reading];
 
-function readingsOf(invariant: Invariant, operations: readonly Operation[]): readonly Reading[] {
-  const reads =
-    invariant.read === undefined
-      ? [undefined]
-      : operations.filter(({ action, completion }) => action === invariant.name && completion.type === 'ok');
-  const initial = reads[0]?.completion.output ?? null;
-  return reads.map((operation) => {
-    const value = operation?.completion.output ?? null;
-    const breaches: Reading['breaches'] = (kind) =>
-      invariant[kind]?.(value, pastOf(operations, operation), initial) ?? [];
-    return { ...(operation && { operation }), value, breaches };
-  });
-}
-
-/** Whether polling can stop: the latest read satisfies the invariant, or the check throws, which the checker will report. */
-export function isSettled(invariant: Invariant, operations: readonly Operation[]): boolean {
-  try {
-    return readingsOf(invariant, operations).at(-1)?.breaches('eventually').length === 0;
-  } catch {
-    return true;
-  }
-}
-
-/** Whether the latest read violates `always`. A check that throws is left to the checker. */
-export function isViolated(invariant: Invariant, operations: readonly Operation[]): boolean {
-  try {
-    return (readingsOf(invariant, operations).at(-1)?.breaches('always').length ?? 0) > 0;
-  } catch {
-    return false;
-  }
-}
-
+/** The checker throws a `HarnessError` if one of the user's functions throws, unless another read shows a violation. */
 export const checkerOf = (invariant: Invariant): Checker => ({
   name: invariant.name,
-  check: ({ operations }) => check(invariant, operations),
+  check: (history) => check(invariant, history),
 });
 
-function check(invariant: Invariant, operations: readonly Operation[]): Verdict {
+function check(invariant: Invariant, history: History): Verdict {
   const { name } = invariant;
+  const { operations } = history;
+  const attempts = operations.filter(({ action }) => action === name);
+  const finalAttempts = attempts.filter(({ phase }) => phase === 'final');
   const readings = readingsOf(invariant, operations);
-  const final = readings.filter(({ operation }) => operation === undefined || operation.phase === 'final');
-  const attempts = operations.filter(({ action, phase }) => action === name && phase === 'final');
+  const account = invariant.account?.(readings, pastOf(operations));
+  const unusedReads = attempts.filter(({ completion }) => completion.type !== 'ok').length;
+  const watched = sinceFirst(finalAttempts, readings.at(-1));
+  const details = {
+    reads: attempts.length - unusedReads,
+    unusedReads,
+    watched,
+    ...(account && { entries: account.counts }),
+  };
+
+  const notFound = whyNotFound(invariant, attempts);
+  // If not even the first read found anything, a violation says more about the path than about the service.
+  if (notFound !== undefined && readings.every(({ value }) => value === null)) return unknown(name, notFound, details);
   const untested = invariant.untested?.(
     readings.map(({ value }) => value),
     pastOf(operations),
   );
   // If the reads cannot be matched with the requests, everything would look lost.
-  const late = untested === undefined ? outcomeAtDeadline(invariant, final, attempts, operations) : [];
-  const anomalies = [...firstSightings(readings, operations), ...(typeof late === 'string' ? [] : late)];
-  anomalies.sort((a, b) => (a.operations[0] ?? 0) - (b.operations[0] ?? 0));
-  const [first] = anomalies;
-  if (first !== undefined) {
+  const late = untested === undefined ? outcomeAtEnd(invariant, readings, finalAttempts, operations) : [];
+  const anomalies = anomaliesOf(
+    [
+      ...readings.flatMap((reading) => violationsIn(reading)),
+      ...(account?.breaches ?? []).map((breach): Sighting => [breach, readings.at(-1) as Reading]),
+      ...(typeof late === 'string' ? [] : late),
+    ],
+    operations,
+  );
+  if (anomalies[0] !== undefined) {
     const count = anomalies.length === 1 ? '' : ` There are ${formatCount(anomalies.length)} violations in all.`;
-    return invalid(name, anomalies.slice(0, maxAnomalies), `${first.because}${count}`);
+    return invalid(name, anomalies.slice(0, maxAnomalies), `${anomalies[0].because}${count}`, details);
   }
+  const hasHappened = readings.some((reading) => reading.breaches('sometimes').length === 0);
+  for (const { errors } of readings) if (errors.length > 0) throw errors[0];
+
   if (invariant.sometimes !== undefined) {
-    return readings.some((reading) => reading.breaches('sometimes').length === 0)
-      ? valid(name, 'happened at least once')
-      : unknown(name, `\`${name}\` never happened: change the actions' inputs or increase the duration`);
+    return hasHappened
+      ? valid(name, 'happened at least once', details)
+      : unknown(name, `\`${name}\` never happened: change the actions' inputs or increase the duration`, details);
   }
-  if (final.length === 0) return unknown(name, `\`${name}\` could not be read after the faults${lastError(attempts)}`);
-  if (typeof late === 'string') return unknown(name, late);
-  if (untested !== undefined) return unknown(name, `\`${name}\` was not tested: ${untested}`);
-  if (invariant.always === undefined) return valid(name, `held ${sinceFirst(attempts, final.at(-1))} after the faults`);
-  return valid(name, invariant.read === undefined ? 'held' : `held in ${formatCount(readings.length)} reads`);
+  if (invariant.read === undefined && untested === undefined) return valid(name, 'held');
+  const isUnread = invariant.read !== undefined && finalAttempts.at(-1)?.completion.type !== 'ok';
+  const doubt = [
+    whyUnusable(invariant, attempts, history),
+    isUnread && `\`${name}\` could not be read after the faults${lastError(finalAttempts)}`,
+    notFound,
+    late,
+    untested && `\`${name}\` was not tested: ${untested}`,
+    account?.doubt,
+  ].find((reason) => typeof reason === 'string');
+  if (doubt !== undefined) return unknown(name, doubt, details);
+  const unused = unusedReads === 0 ? '' : ` (${formatCount(unusedReads)} more failed)`;
+  const summary = `\`${name}\` held: ${formatCount(readings.length)} reads${unused}, watched for ${formatDuration(watched)} after the load.`;
+  return measured(valid(name, account === undefined ? summary : `${summary} ${account.summary}`, details));
 }
 
-/** The violations of `always`, each with the first read that showed it. */
-function firstSightings(readings: readonly Reading[], operations: readonly Operation[]): readonly Anomaly[] {
-  const seen = new Set<string>();
-  return readings.flatMap((reading) => {
-    const identify = ({ name, subject }: Breach): string => JSON.stringify([name, subject]);
-    const fresh = reading.breaches('always').filter((breach) => !seen.has(identify(breach)));
-    for (const breach of fresh) seen.add(identify(breach));
-    return fresh.map((breach) => anomalyOf(breach, `${breach.because}.`, reading, operations));
-  });
-}
+const violationsIn = (reading: Reading): readonly Sighting[] =>
+  reading
+    .breaches('always')
+    .filter(({ name }) => name !== 'duplicate-effect' || !mayRepeatRows(reading))
+    .map((breach) => [breach, reading]);
 
-/** The violations of `eventually` that remained at the deadline, or the reason why that cannot be decided. */
-function outcomeAtDeadline(
-  { name, eventually, within }: Invariant,
-  final: readonly Reading[],
+/** The violations of `eventually` at its deadline or in the last read, or the reason why that cannot be decided. */
+function outcomeAtEnd(
+  { name, within }: Invariant,
+  readings: readonly Reading[],
   attempts: readonly Operation[],
   operations: readonly Operation[],
-): readonly Anomaly[] | string {
-  const last = final.at(-1);
-  if (eventually === undefined || last === undefined) return [];
-  if (final.findLast((reading) => reading.breaches('eventually').length === 0) !== undefined) return [];
-  const elapsed = ({ operation }: Reading): number => (operation?.calledAt ?? 0) - (attempts[0]?.calledAt ?? 0);
-  if (elapsed(last) < within) {
+): readonly Sighting[] | string {
+  const final = readings.filter(({ operation }) => operation?.phase === 'final');
+  const holds = (reading: Reading): boolean => reading.breaches('eventually').length === 0;
+  const deadline = final.findIndex((reading) => sinceFirst(attempts, reading) >= within);
+  const inTime = deadline < 0 ? final : final.slice(0, deadline + 1);
+  const hasHeld = inTime.some(holds);
+  const failing = hasHeld ? final.slice(final.findLastIndex(holds) + 1) : inTime;
+  const last = failing.at(-1);
+  if (last === undefined) return [];
+  if (!hasHeld && deadline < 0) {
     return `\`${name}\` did not hold yet, and could not be read at its deadline of ${formatDuration(within)}${lastError(attempts)}`;
   }
-  const remaining = last.breaches('eventually');
-  const earlier = final.findLast((reading) => elapsed(reading) <= 0.75 * within)?.breaches('eventually').length ?? 0;
-  if (remaining.length < earlier || isMoving(final.filter((reading) => elapsed(reading) >= 0.75 * within))) {
+  if (isCatchingUp(failing, operations)) {
     return `the system was still catching up on \`${name}\` after ${formatDuration(within)}: increase \`within\` or lower the rate`;
   }
-  const limit = `, ${sinceFirst(attempts, last)} after the load and the faults had ended (limit: ${formatDuration(within)}).`;
-  return remaining.map((breach) => anomalyOf(breach, `${breach.because}${limit}`, last, operations));
+  const limit = hasHeld ? ', although the invariant had held in between' : ` (limit: ${formatDuration(within)})`;
+  const when = `, ${formatDuration(sinceFirst(attempts, last))} after the load and the faults had ended${limit}`;
+  return last.breaches('eventually').map((breach) => [{ ...breach, because: `${breach.because}${when}` }, last]);
 }
 
-/** Whether a number, or the length of a list, has moved in one direction only, as a backlog does while it drains. */
-function isMoving(readings: readonly Reading[]): boolean {
-  const sizes = readings.map(({ value }) =>
-    Array.isArray(value) ? value.length : typeof value === 'number' ? value : 0,
-  );
-  const directions = new Set(sizes.slice(1).map((size, index) => Math.sign(size - (sizes[index] as number))));
-  return directions.has(1) !== directions.has(-1);
+/** Reports each violation with the first read that showed it. */
+function anomaliesOf(sightings: readonly Sighting[], operations: readonly Operation[]): readonly Anomaly[] {
+  const firstReads = new Map<string, Reading>();
+  return sightings
+    .filter(([{ name, subject }, reading]) => {
+      const identity = JSON.stringify([name, subject]);
+      if (!firstReads.has(identity)) firstReads.set(identity, reading);
+      return firstReads.get(identity) === reading;
+    })
+    .map(([breach, reading]) => anomalyOf(breach, reading, operations))
+    .sort((a, b) => (a.operations[0] ?? 0) - (b.operations[0] ?? 0));
 }
 
-function anomalyOf(breach: Breach, because: string, { operation }: Reading, all: readonly Operation[]): Anomaly {
+function anomalyOf(breach: Breach, { operation }: Reading, all: readonly Operation[]): Anomaly {
   const { name, key, subject, operations = [] } = breach;
   const until = operation?.returnedAt ?? Number.POSITIVE_INFINITY;
   const withKey = key === undefined ? [] : all.filter((other) => other.key === key && other.calledAt <= until);
   const proof = [...operations, ...withKey, ...(operation === undefined ? [] : [operation])];
   return {
     name,
-    because,
+    because: `${breach.because}.`,
     operations: [...new Set(proof.map(({ index }) => index))].sort((a, b) => a - b),
     ...(subject !== undefined && { values: [subject] }),
     ...(operation?.returnedAt !== undefined && { at: operation.returnedAt }),
   };
 }
 
-const sinceFirst = ([first]: readonly Operation[], reading: Reading | undefined): string =>
-  formatDuration((reading?.operation?.calledAt ?? 0) - (first?.calledAt ?? 0));
+const sinceFirst = ([first]: readonly Operation[], reading: Reading | undefined): Nanos =>
+  first === undefined ? 0 : Math.max(0, (reading?.operation?.calledAt ?? 0) - first.calledAt);
 
 function lastError(attempts: readonly Operation[]): string {
   const completion = attempts.at(-1)?.completion;

@@ -3,9 +3,10 @@ import { formatCount, formatDuration } from '../../core/measure/format.ts';
 import { seconds } from '../../core/model/define.ts';
 import type { Json, JsonObject } from '../../core/model/types.ts';
 import type { DurationText } from '../../core/util/duration.ts';
-import { errorMessage } from '../../core/util/errors.ts';
 import type { HttpRequests } from '../http-session.ts';
 import { mistake, preview, requireFunction } from '../mistakes.ts';
+import { describeThrown } from '../thrown.ts';
+import { accountFor, isLatestPage, newEntries } from './entries.ts';
 import { type Breach, common, type Invariant, ownerOf } from './invariant.ts';
 import type { ActionRequest, HistorySoFar } from './past.ts';
 
@@ -13,12 +14,14 @@ import type { ActionRequest, HistorySoFar } from './past.ts';
 export interface AtMostOnceOptions<Input = JsonObject, Output = JsonObject> {
   /** The action that causes the effect. */
   readonly action: string;
-  /** Lists the effects so far: one entry for each, with the key of its request. Entries of no known request are ignored. */
-  read(requests: HttpRequests): Promise<readonly (string | number)[]>;
+  /** Lists all effects so far: one entry for each, with the key of its request. An entry that nothing explains prevents a pass. */
+  read(requests: HttpRequests): Promise<readonly (string | number | bigint)[]>;
   /** The entry of a request in that list, if it is not its key: `({ output }) => output.id`. */
   id?(request: { readonly key: string; readonly input: Input; readonly output: Output }): unknown;
   /** The pause between reads during the load. Default: 1 s. */
   readonly every?: DurationText;
+  /** How long to watch for a duplicate after the faults. Allow for your longest retry or redelivery delay. Default: 60 s. */
+  readonly within?: DurationText;
 }
 
 /** Options of `exactlyOnce`. */
@@ -37,8 +40,8 @@ export function atMostOnce<Input = JsonObject, Output = JsonObject>(
   name: string,
   options: AtMostOnceOptions<Input, Output>,
 ): Invariant {
-  const { invariant, tally } = counting(name, options, []);
-  return { ...invariant, always: (value, history) => duplicates(name, tally(value, history)) };
+  const { invariant, tally } = counting(name, options, false);
+  return { ...invariant, always: (...read) => duplicates(name, tally(...read)) };
 }
 
 /**
@@ -52,14 +55,14 @@ export function exactlyOnce<Input = JsonObject, Output = JsonObject>(
   name: string,
   options: ExactlyOnceOptions<Input, Output>,
 ): Invariant {
-  const { invariant, tally } = counting(name, options, ['within']);
+  const { invariant, tally } = counting(name, options, true);
   return {
     ...invariant,
-    always(value, history) {
-      const counts = tally(value, history);
+    always(...read) {
+      const counts = tally(...read);
       return [...duplicates(name, counts), ...rejectedButApplied(name, counts)];
     },
-    eventually: (value, history) => missing(name, tally(value, history)),
+    eventually: (...read) => missing(name, tally(...read)),
   };
 }
 
@@ -70,8 +73,8 @@ interface Count {
   readonly effects: number;
 }
 
-function counting<Input, Output>(name: string, options: AtMostOnceOptions<Input, Output>, more: readonly string[]) {
-  const base = common(name, options, ['action', 'id', 'every', ...more], true);
+function counting<Input, Output>(name: string, options: AtMostOnceOptions<Input, Output>, isExact: boolean) {
+  const base = common(name, options, ['action', 'id', 'every', 'within'], true);
   const { action, id, every } = options;
   if (typeof action !== 'string') {
     throw mistake(`${ownerOf(name)} needs the name of an action as \`action\`.`, "For example: action: 'order'.");
@@ -86,21 +89,22 @@ function counting<Input, Output>(name: string, options: AtMostOnceOptions<Input,
       let problem: string;
       try {
         const entry = id({ key, input: input as Input, output: output as Output });
+        // A template makes text even of a missing ID.
+        if (outcome !== 'accepted' && /\b(undefined|null)\b/.test(String(entry))) return [];
         if (isEntry(entry)) return [String(entry)];
         problem = `returned ${preview(entry)}`;
       } catch (error) {
-        problem = `threw (${errorMessage(error)})`;
+        problem = `threw ${describeThrown(error)}`;
       }
       if (outcome !== 'accepted') return [];
       const message = `The \`id\` of the invariant \`${name}\` ${problem} for the response ${preview(output)}.`;
-      throw mistake(message, 'Return a string or a number.');
+      throw mistake(message, 'Return a string, a BigInt, or a number that is small enough to be exact.');
     });
     return [...new Set(entries)];
   };
 
-  const tally = (value: Json, history: HistorySoFar): readonly Count[] => {
-    const listed = new Map<string, number>();
-    for (const entry of (value as readonly Json[]).map(String)) listed.set(entry, (listed.get(entry) ?? 0) + 1);
+  const tally = (value: Json, history: HistorySoFar, initial: Json): readonly Count[] => {
+    const listed = newEntries(value, initial);
     const owners = new Map<string, ActionRequest[]>();
     for (const request of history.requests(action)) {
       for (const entry of entriesOf(request)) owners.set(entry, [...(owners.get(entry) ?? []), request]);
@@ -112,22 +116,27 @@ function counting<Input, Output>(name: string, options: AtMostOnceOptions<Input,
     ...base,
     actions: [action],
     ...(every === undefined && { every: seconds(1) }),
-    expects: 'a list of strings or numbers',
+    expects: 'a list of strings, BigInts or numbers below 2^53',
     accepts: (value) => Array.isArray(value) && value.every(isEntry),
+    account: (reads, history) => accountFor({ name, action, isExact, entriesOf }, reads, history),
     untested(values, history) {
-      const all = values.flat() as readonly Json[];
-      const counts = tally([...new Set(all)], history);
+      if (isLatestPage(values)) return '`read` returns only the latest entries: read all pages of the list';
+      const all = values.flatMap((value) =>
+        [...newEntries(value, values[0] ?? null)].flatMap(([entry, count]) => (count > 0 ? [entry] : [])),
+      );
+      const counts = tally([...new Set(all)], history, []);
       if (counts.some(({ effects }) => effects > 0)) return undefined;
       const accepted = counts.find(({ requests }) => requests.some(isAccepted));
       if (accepted === undefined) return `no \`${action}\` was accepted`;
-      if (all.length === 0) return more.includes('within') ? undefined : '`read` always returned an empty list';
+      if (all.length === 0) return isExact ? undefined : '`read` never returned a new entry';
       return `\`read\` returned entries such as ${preview(all.at(-1))}, but none of a request, such as ${preview(accepted.entry)}: change \`read\` or \`id\``;
     },
   };
   return { invariant, tally };
 }
 
-const isEntry = (value: unknown): value is string | number => typeof value === 'string' || typeof value === 'number';
+const isEntry = (value: unknown): boolean =>
+  typeof value === 'number' ? Math.abs(value) <= Number.MAX_SAFE_INTEGER : ['string', 'bigint'].includes(typeof value);
 const isAccepted = ({ outcome }: ActionRequest): boolean => outcome === 'accepted';
 const times = (count: number): string => (count === 1 ? 'once' : `${formatCount(count)} times`);
 

@@ -4,11 +4,13 @@
  */
 import { milliseconds, seconds } from '../../core/model/define.ts';
 import type { Json, Nanos, Operation } from '../../core/model/types.ts';
+import { defined } from '../../core/util/defined.ts';
 import { type DurationText, parseDuration } from '../../core/util/duration.ts';
-import { errorMessage } from '../../core/util/errors.ts';
+import { HarnessError } from '../../core/util/errors.ts';
 import type { HttpRequests } from '../http-session.ts';
 import { isObject } from '../json.ts';
-import { mistake, preview, refuseUnknownKeys, requireFunction } from '../mistakes.ts';
+import { mistake, preview, refuseUnknownKeys, requireFunction, suggestion } from '../mistakes.ts';
+import { describeThrown, isAssertion } from '../thrown.ts';
 import type { HistorySoFar } from './past.ts';
 
 /** One violation of an invariant, with its proof. */
@@ -34,6 +36,24 @@ export interface Breach extends InvariantViolation {
 /** @param initial the value of the first read, before any action */
 type Rule = (value: Json, history: HistorySoFar, initial: Json) => readonly Breach[];
 
+/** What a read returned. An invariant without `read` has no operation. */
+export interface ReadValue {
+  readonly operation: Operation | undefined;
+  readonly value: Json;
+}
+
+/** What all reads of a run contained, set against all of its requests. */
+export interface Account {
+  readonly counts: Readonly<Record<string, number>>;
+  /** The counts as a sentence. */
+  readonly summary: string;
+  readonly breaches: readonly Breach[];
+  /** Why the run cannot pass. */
+  readonly doubt: string | undefined;
+}
+
+export const defaultWithin = seconds(60);
+
 /** A promise that the application makes. Create one with `always`, `eventually`, `sometimes` or a ready-made invariant. */
 export interface Invariant {
   /** The name of its checker, and of its reads in the history. */
@@ -50,21 +70,27 @@ export interface Invariant {
   readonly every: Nanos;
   /** The deadline of `eventually`. */
   readonly within: Nanos;
+  /** The user has set `within`, and so expects effects to come late. */
+  readonly isWithinGiven?: boolean;
+  /** Its `read` may get nothing but HTTP 404. */
+  readonly acceptsNotFound?: boolean;
   /** Must find nothing in any read. */
   readonly always?: Rule;
-  /** Must find nothing in one of the final reads. */
+  /** Must find nothing by the deadline, and in the last read. */
   readonly eventually?: Rule;
   /** Must find nothing in at least one read. */
   readonly sometimes?: Rule;
   /** Why these values prove nothing, if they do not. */
   untested?(values: readonly Json[], history: HistorySoFar): string | undefined;
+  /** Accounts for the entries of all reads. */
+  account?(reads: readonly ReadValue[], history: HistorySoFar): Account;
 }
 
 /** Options of `always` and `sometimes`. */
 export interface InvariantOptions<Value> {
   /** Reads a value from the API or a database. Without it, `check` runs once, at the end, on the whole history. */
   read?(requests: HttpRequests): Promise<Value>;
-  /** Decides whether the invariant holds for the value, as JSON. It must not be async or have side effects. */
+  /** Decides whether the invariant holds for the value, as JSON with BigInts. It must not be async or have side effects. */
   check(value: Value, history: HistorySoFar): CheckResult;
   /** The pause between reads during the load. Default: 250 ms. */
   readonly every?: DurationText;
@@ -88,7 +114,8 @@ export const always = <Value = null>(name: string, options: InvariantOptions<Val
 });
 
 /**
- * An invariant that must come to hold after the load has ended and all faults are healed. It is polled until its deadline.
+ * An invariant that must come to hold after the load has ended and all faults are healed. It is polled until its deadline,
+ * and must still hold in the last read.
  *
  * @example
  * eventually('queue drains', { read: ({ get }) => get<number>('/backlog'), check: (backlog) => backlog === 0 });
@@ -135,9 +162,44 @@ export function common(name: string, options: CommonOptions, keys: readonly stri
     if (nanos !== undefined && nanos > 0) return nanos;
     throw mistake(`${owner} has ${preview(given)} as \`${option}\`.`, "Give a duration with a unit, such as '30s'.");
   };
-  const [every, within] = [duration('every', milliseconds(250)), duration('within', seconds(60))];
-  return { name, actions: [], read, expects: 'a value', accepts: () => true, every, within };
+  const [every, within] = [duration('every', milliseconds(250)), duration('within', defaultWithin)];
+  return {
+    name,
+    actions: [],
+    read,
+    expects: 'a value',
+    accepts: () => true,
+    every,
+    within,
+    isWithinGiven: options.within !== undefined,
+  };
 }
+
+/** Makes `history.requests` refuse a name that is no action. It would return an empty list, for which any check holds. */
+export function knowingActions(invariant: Invariant, actions: readonly string[]): Invariant {
+  const guarded = (history: HistorySoFar): HistorySoFar => ({
+    get operations() {
+      return history.operations;
+    },
+    requests(action) {
+      if (actions.includes(action)) return history.requests(action);
+      throw unknownAction(invariant.name, action, actions);
+    },
+  });
+  const guard = (rule: Rule | undefined): Rule | undefined =>
+    rule && ((value, history, initial) => rule(value, guarded(history), initial));
+  const { always, eventually, sometimes } = invariant;
+  return {
+    ...invariant,
+    ...defined({ always: guard(always), eventually: guard(eventually), sometimes: guard(sometimes) }),
+  };
+}
+
+export const unknownAction = (name: string, action: string, actions: readonly string[]): HarnessError =>
+  mistake(
+    `${ownerOf(name)} names the action \`${action}\`, which does not exist.`,
+    suggestion(String(action), actions),
+  );
 
 function ruleOf<Value>(name: string, { check, read }: InvariantOptions<Value>): Rule {
   const owner = ownerOf(name);
@@ -147,11 +209,12 @@ function ruleOf<Value>(name: string, { check, read }: InvariantOptions<Value>): 
     try {
       result = check(structuredClone(value) as Value, history);
     } catch (error) {
-      const hint = 'Return false or a sentence to report a violation.';
-      throw mistake(
-        `The \`check\` of the invariant \`${name}\` threw for ${preview(value)}: ${errorMessage(error)}.`,
-        hint,
-      );
+      if (error instanceof HarnessError) throw error;
+      result = describeThrown(error);
+      if (!isAssertion(error)) {
+        const message = `The \`check\` of the invariant \`${name}\` threw for ${preview(value)}: ${result}.`;
+        throw mistake(message, 'Fix the function. To report a violation, return false or a sentence.');
+      }
     }
     if (result === true) return [];
     const fallback = read === undefined ? 'the check returned false' : `the read returned ${preview(value)}`;

@@ -1,5 +1,6 @@
 /** The history as an invariant sees it at the moment of a read. */
 import type { Json, Operation } from '../../core/model/types.ts';
+import { restore } from '../json.ts';
 
 /** One request of an action, with all its repeats. */
 export interface ActionRequest {
@@ -69,7 +70,7 @@ function requestOf(action: string, key: string, operations: readonly Operation[]
     key,
     input: operations[0]?.input ?? null,
     outcome,
-    output: success?.completion.output ?? null,
+    output: success === undefined ? null : restore(success.completion),
     operations,
   };
 }

@@ -1,0 +1,30 @@
+/** How the service answered one attempt of an action. The status decides, never the words of the body. */
+import { hasErrorKind } from '../../core/measure/outcomes.ts';
+import type { Completion } from '../../core/model/types.ts';
+
+/**
+ * - `refused`: an ordinary refusal, such as "sold out".
+ * - `denied`: the request did not get as far as the business logic, as with a lost session or a wrong path.
+ * - `error`: a 5xx status.
+ * - `exception`: the action's own code or driver threw.
+ * - `unknown`: a timeout, a broken or refused connection, or a redirect.
+ */
+export type Answer = 'accepted' | 'refused' | 'denied' | 'error' | 'exception' | 'unknown';
+
+const denials = [401, 403, 404, 405, 407, 429];
+
+/** The HTTP status that ended the attempt, or 0. */
+export function statusOf(completion: Completion): number {
+  if (completion.type === 'ok') return completion.notes?.notFound === undefined ? 0 : 404;
+  return Number(/^HTTP (\d{3})/.exec(completion.error)?.[1] ?? 0);
+}
+
+/** @param accepted the statuses that the user has declared normal for this action */
+export function answerOf(completion: Completion, accepted: readonly number[] = []): Answer {
+  const status = statusOf(completion);
+  if (completion.notes?.thrown !== undefined) return 'exception';
+  if (denials.includes(status) && !accepted.includes(status)) return 'denied';
+  if (completion.type === 'ok') return 'accepted';
+  if (status >= 500) return 'error';
+  return hasErrorKind(completion, 'precondition') || hasErrorKind(completion, 'bad-request') ? 'refused' : 'unknown';
+}

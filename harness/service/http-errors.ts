@@ -1,0 +1,42 @@
+/** What a failed HTTP request proves. The status decides, never the words of the body. */
+import type { ErrorKind } from '../core/model/types.ts';
+import type { Reply } from './http-request.ts';
+
+export interface Failure {
+  readonly message: string;
+  /** True if the request certainly had no effect. */
+  readonly rejected: boolean;
+  readonly kind?: ErrorKind;
+}
+
+/** Proxies and gateways send these when they give up on a backend that may still apply the request. */
+const abandonedStatuses = [408, 460, 499, 504];
+
+export class StatusError extends Error implements Failure {
+  readonly status: number;
+  readonly body: string;
+  readonly rejected: boolean;
+  readonly kind: ErrorKind;
+
+  constructor({ status, redirected }: Reply, body: string) {
+    super(`HTTP ${status} ${body}`.trim());
+    this.status = status;
+    this.body = body;
+    this.rejected = status >= 400 && status < 500 && !abandonedStatuses.includes(status) && !redirected;
+    this.kind = this.rejected ? 'bad-request' : abandonedStatuses.includes(status) ? 'timeout' : 'other';
+  }
+}
+
+export class RedirectError extends Error {}
+
+/** Describes an HTTP or network error. Returns undefined for any other error, which comes from the action's own code. */
+export function classify(error: unknown, timeoutMs: number): Failure | undefined {
+  if (error instanceof StatusError) return error;
+  if (!(error instanceof Error)) return undefined;
+  if (error instanceof RedirectError) return { message: error.message, rejected: false, kind: 'other' };
+  if (error.name === 'TimeoutError') return { message: `no answer within ${timeoutMs} ms`, rejected: false };
+  // `fetch` puts the network error in `cause`.
+  const { code, message } = (error.cause ?? {}) as { readonly code?: string; readonly message?: string };
+  if (code === undefined && message === undefined) return undefined;
+  return { message: [code, message].filter(Boolean).join(': '), rejected: code === 'ECONNREFUSED' };
+}
