@@ -155,14 +155,15 @@ const pollInterval: Nanos = 50_000_000;
  * traffic.
  *
  * @param since Only consider traffic from this time on. Default: the last second.
+ * @param except A former leader, which may not know that it has been replaced.
  */
-export async function primaryOf(cluster: Cluster, since?: Nanos): Promise<NodeId | undefined> {
-  if (cluster.hub !== undefined) return cluster.hub(since);
+export async function primaryOf(cluster: Cluster, since?: Nanos, except?: NodeId): Promise<NodeId | undefined> {
+  if (cluster.hub !== undefined) return cluster.hub(since, except);
   const inspections = await Promise.all(cluster.nodes.map((node) => cluster.inspect(node)));
   let primary: NodeId | undefined;
   let highest = Number.NEGATIVE_INFINITY;
   inspections.forEach((inspection, index) => {
-    if (inspection?.leads === undefined || inspection.leads.term <= highest) return;
+    if (inspection?.leads === undefined || inspection.leads.term <= highest || cluster.nodes[index] === except) return;
     highest = inspection.leads.term;
     primary = cluster.nodes[index];
   });

@@ -19,6 +19,7 @@ test.concurrent.for([
   ['lin-kv', 'primary.py applies-twice', 3, /stale-read|nonlinearizable/],
   ['pn-counter', 'primary.py applies-twice', 2, /impossible-sum|wrong-sum/],
   ['lin-kv', 'raft.py local-reads', 2, /stale-read|nonlinearizable/],
+  ['lin-kv', 'raft.py small-quorum', 2, /stale-read|nonlinearizable/],
   ['kafka', 'primary.py late-commits', 12, /nonmonotonic-commit/],
   ['kafka', 'primary.py last-commit-wins', 2, /nonmonotonic-commit/],
 ] as const)('%s fails for %s', async ([workload, program, runs, anomaly], { expect }) => {

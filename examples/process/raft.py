@@ -1,15 +1,16 @@
 """
-Raft (Ongaro and Ousterhout, 2014) for the lin-kv workload, with three optional bugs. It has no dependencies.
+Raft (Ongaro and Ousterhout, 2014) for the lin-kv workload, with four optional bugs. It has no dependencies.
 
     pitchpole run -w process --workload lin-kv --nodes 5 --nemesis partition --bin "python3 examples/process/raft.py"
     pitchpole run -w process --workload lin-kv --nodes 5 --nemesis partition --bin "python3 examples/process/raft.py two-votes"
     pitchpole run -w process --workload lin-kv --nodes 5 --nemesis partition --bin "python3 examples/process/raft.py two-logs"
     pitchpole run -w process --workload lin-kv --nodes 5 --nemesis partition --bin "python3 examples/process/raft.py local-reads"
+    pitchpole run -w process --workload lin-kv --nodes 5 --nemesis partition --bin "python3 examples/process/raft.py small-quorum"
 
 `two-votes` votes for every candidate that asks, so a term can have two leaders. `two-logs` appends new entries from the leader
 but keeps conflicting ones, so it applies entries that were never committed. `local-reads` lets a leader answer reads from
-its own state, although another leader may have replaced it. A numeric argument sets the minimum election timeout in seconds
-(default: 0.4). The maximum is twice that.
+its own state, although another leader may have replaced it. `small-quorum` takes two of five nodes for a majority.
+A numeric argument sets the minimum election timeout in seconds (default: 0.4). The maximum is twice that.
 
 All requests go through the log, including reads. A follower forwards them to the leader, which responds to the client directly.
 """
@@ -20,7 +21,7 @@ import select
 import sys
 import time
 
-flaws = {"two-votes", "two-logs", "local-reads"} & set(sys.argv[1:])
+flaws = {"two-votes", "two-logs", "local-reads", "small-quorum"} & set(sys.argv[1:])
 numbers = [float(word) for word in sys.argv[1:] if word.replace(".", "", 1).isdigit()]
 shortest = numbers[0] if numbers else 0.4
 heartbeat = shortest / 5
@@ -67,7 +68,7 @@ class Raft:
         return [node for node in self.ids if node != self.id]
 
     def majority(self):
-        return len(self.ids) // 2 + 1
+        return len(self.ids) // 2 + (0 if "small-quorum" in flaws else 1)
 
     def reset_election_timer(self):
         self.deadline = time.monotonic() + shortest * (1 + random.random())

@@ -20,7 +20,7 @@ export interface ClusterParts {
   readonly router: Router;
   now(): Nanos;
   sleep(duration: Nanos): Promise<void>;
-  leader(since?: Nanos): NodeId | undefined;
+  leader(since?: Nanos, except?: NodeId): NodeId | undefined;
   /** Called after each injection and heal, because the run may be waiting for it. */
   onChange(): void;
 }

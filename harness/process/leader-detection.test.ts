@@ -45,6 +45,16 @@ describe('the leader, inferred from traffic,', () => {
     expect(detector.leader(at)).toBeUndefined();
   });
 
+  it('is the successor if a former leader that still has a follower is left out', () => {
+    const { detector, at } = exchange(5, [
+      [0, 1],
+      [2, 3],
+      [2, 4],
+    ]);
+    expect(detector.leader(at)).toBeUndefined();
+    expect(detector.leader(at, 0, 0)).toBe(2);
+  });
+
   it('ignores messages older than a second or than `since`', () => {
     const pairs = [
       [0, 1],

@@ -9,8 +9,12 @@ import type { Nanos } from '../core/model/types.ts';
 export interface LeaderDetector {
   /** Records a delivered message between two node indices. */
   delivered(from: number, to: number, at: Nanos): void;
-  /** The leader's index according to the messages since `since`. Undefined if there is none, or if it is unclear. */
-  leader(now: Nanos, since?: Nanos): number | undefined;
+  /**
+   * The leader's index according to the messages since `since`. Undefined if there is none, or if it is unclear.
+   *
+   * @param except a node whose messages do not count
+   */
+  leader(now: Nanos, since?: Nanos, except?: number): number | undefined;
 }
 
 /** How long messages count. A leader contacts every follower within this time. */
@@ -32,9 +36,9 @@ export function createLeaderDetector(nodeCount: number): LeaderDetector {
       prunedAt = at;
       prune(at);
     },
-    leader(now, since = now - window) {
+    leader(now, since = now - window, except = -1) {
       prune(now);
-      const recent = messages.filter(({ at }) => at >= since);
+      const recent = messages.filter(({ from, to, at }) => at >= since && from !== except && to !== except);
       // With two nodes, both are involved in every message.
       if (nodeCount < 3 || recent.length < minMessages) return undefined;
       const counts = new Array<number>(nodeCount).fill(0);

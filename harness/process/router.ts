@@ -20,7 +20,7 @@ export interface Router {
   /** The number of messages that the node has exchanged with other nodes. */
   traffic(node: NodeId): { readonly sent: number; readonly received: number };
   /** The leader according to the traffic since the given time on the timer queue's clock. */
-  leader(since?: Nanos): NodeId | undefined;
+  leader(since?: Nanos, except?: NodeId): NodeId | undefined;
 }
 
 export interface RouterOptions {
@@ -114,7 +114,7 @@ export function createRouter(options: RouterOptions): Router {
     network,
     services: services.network,
     traffic: (node) => countersOf(ids.indexOf(node)),
-    leader: (since) => ids[leaderDetector.leader(timers.now, since) ?? -1],
+    leader: (since, except = '') => ids[leaderDetector.leader(timers.now, since, ids.indexOf(except)) ?? -1],
     route(from, envelope) {
       const { dest, body } = envelope;
       const to = machines.get(dest);

@@ -125,7 +125,7 @@ export async function createProcessWorld(options: WorldOptions & ProcessOptions)
       router,
       now,
       sleep: (duration) => new Promise((resolve) => timers.at(timers.now + Math.max(0, duration), resolve, undefined)),
-      leader: (since) => router.leader(since === undefined ? undefined : start + since),
+      leader: (since, except) => router.leader(since === undefined ? undefined : start + since, except),
       onChange: loop.wake,
     }),
     at: (time, action) => timers.at(start + time, loop.guard, action),

@@ -23,6 +23,27 @@ test('first loses the replies of the leader, then isolates it until clients have
   expect(long).toBeGreaterThan(8000);
 });
 
+test.each([
+  [4, 2],
+  [5, 2],
+  [7, 3],
+])('of %i nodes, cuts the leader off both alone and in a group of %i', async (count, size) => {
+  const { grudges } = await injectWith(partitions, {}, { nodes: count, leads: { n1: 1 }, durationMs: 30_000 });
+  const sides = grudges.map((grudge) => count - (grudge.get('n1')?.length ?? 0));
+  expect(sides).toEqual(expect.arrayContaining([1, size]));
+});
+
+test('mixes in shapes that leave the leader with a majority', async () => {
+  const { grudges } = await injectWith(partitions, {}, { nodes: 5, leads: { n1: 1 }, durationMs: 300_000 });
+  expect(grudges.map((grudge) => grudge.get('n1')?.length)).toContain(2);
+});
+
+test('cuts only the nodes with the given role', async () => {
+  const roles = { n1: 'replica', n2: 'replica', n3: 'replica', db: 'store' };
+  const { grudges } = await injectWith(partitions, { role: 'replica' }, { roles, durationMs: 60_000 });
+  expect(new Set(grudges.flatMap((grudge) => [...grudge].flat(2)))).toEqual(new Set(nodes));
+});
+
 test('without a leader, cuts each direction of one node, and still makes a long partition within 10 s', async () => {
   const { grudges, log } = await injectWith(partitions, {}, { nodes: 3, durationMs: 10_000 });
   expect(nodes.map((node) => [mute(node, nodes), deaf(node, nodes)])).toContainEqual(grudges.slice(0, 2));

@@ -2,9 +2,12 @@
  * Repeatedly isolates the leader until another is elected, then heals and isolates the new one. Some bugs only appear
  * when a former leader is re-elected, which takes many leader changes in a short time.
  *
+ * With four or more nodes, the leader keeps up to half of the cluster on its side in one of every four isolations, which exposes
+ * a quorum that is too small. After the fourth comes a random shape of `partition`, such as a bridge or a ring.
+ *
  * After measuring how long an election takes, it also delays packets by a fraction of that time and separates two of
  * the remaining nodes, so that both run for the same term without knowing of each other. If no leader can be found, it
- * uses random shapes of `partition`, alternating between short and long ones.
+ * uses only random shapes, alternating between short and long ones.
  *
  * Between partitions, short one-way cuts drop the packets that the leader sends. Requests then take effect but their replies
  * are lost, which exposes retries that are applied twice. Without a leader it cuts a random node, in one direction after the
@@ -18,7 +21,8 @@
  */
 import type { ActiveFault, FaultContext } from '../../harness/core/faults/cluster.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
-import type { Nanos, NodeId } from '../../harness/core/model/types.ts';
+import type { JsonObject, Nanos, NodeId } from '../../harness/core/model/types.ts';
+import { defined } from '../../harness/core/util/defined.ts';
 import { durationOption } from '../options.ts';
 import { awaitOnHeal, candidates, primaryOf, sleepUnlessOver } from '../select-nodes.ts';
 import { deaf, mute, separate } from './grudge.ts';
@@ -33,7 +37,7 @@ const replyLossInterval: Nanos = 6000 * ms;
 
 export const partitions = defineNemesis({
   name: 'partitions',
-  about: 'repeatedly isolates the leader until another one is elected',
+  about: 'repeatedly isolates the leader, alone or with a minority, until another one is elected',
   needs: ['cut', 'slow'],
   options: ['role', 'clientTimeoutMs'],
   async inject(context, options) {
@@ -46,7 +50,7 @@ export const partitions = defineNemesis({
     context.record(nodes, 'isolating each new leader');
     // Start the first cut before returning, to provide the fault's evidence.
     const first = await startReplyLoss(context, nodes, await findLeader(context, nodes, 0));
-    return awaitOnHeal(partitionRepeatedly(context, nodes, first, clientTimeout));
+    return awaitOnHeal(partitionRepeatedly(context, options, first, clientTimeout));
   },
 });
 
@@ -59,20 +63,21 @@ interface ActivePartition {
 
 async function partitionRepeatedly(
   context: FaultContext,
-  nodes: readonly NodeId[],
+  options: JsonObject,
   finishFirstReplyLoss: () => Promise<void>,
   clientTimeout: Nanos,
 ): Promise<void> {
   const { cluster, load, over } = context;
+  const nodes = candidates(cluster, options);
   await finishFirstReplyLoss();
   let lastReplyLoss = cluster.now();
   let extraReplyLosses = 0;
   let election: Nanos | undefined;
   let misses = 0;
-  let isolations = 0;
+  let turns = 0;
   for (;;) {
     // Only a cluster that has had a leader is worth the long wait.
-    const leader = await findLeader(context, nodes, isolations === 0 && misses > 0 ? 2 : misses);
+    const leader = await findLeader(context, nodes, turns === 0 && misses > 0 ? 2 : misses);
     if (over()) return;
     if (extraReplyLosses > 0 || cluster.now() - lastReplyLoss >= replyLossInterval) {
       extraReplyLosses--;
@@ -81,13 +86,22 @@ async function partitionRepeatedly(
       lastReplyLoss = cluster.now();
       continue;
     }
-    const { faults, slowdown, since } = await startPartition(context, nodes, leader, election);
+    const turn = turns % 5;
+    // Two equal halves elect no leader, so an even cluster is split later, when the length of an election is known.
+    const companions = turn === (nodes.length % 2 === 1 ? 0 : 2) ? Math.floor(nodes.length / 2) - 1 : 0;
+    const { faults, slowdown, since } = await (leader === undefined || turn === 4
+      ? startRandomShape(context, options)
+      : startIsolation(context, nodes, leader, companions, election));
+    if (leader !== undefined) turns++;
     misses = leader === undefined ? misses + 1 : 0;
     if (leader === undefined) {
       // Every second partition is about as long as Maelstrom's, so that nodes and clients time out.
       await (misses % 2 === 1 ? sleep(context, 1000, 2000) : sleep(context, 5000, 15_000));
+    } else if (turn === 4) {
+      // Long enough for a side without the leader to elect its own.
+      await sleepUnlessOver(context, election ?? 0, pollInterval);
+      await sleep(context, 500, 1000);
     } else {
-      const turn = isolations++ % 4;
       // Requests during the election would block their clients. A leader that is never replaced gets no such pause.
       const pausesClients = turn === 1 && election !== undefined && load.can.has('herd');
       const pause = pausesClients ? await context.inflict(load.hush()) : undefined;
@@ -135,12 +149,7 @@ async function startReplyLoss(
   };
 }
 
-async function startPartition(
-  context: FaultContext,
-  nodes: readonly NodeId[],
-  leader: NodeId | undefined,
-  election: Nanos | undefined,
-): Promise<ActivePartition> {
+async function startRandomShape(context: FaultContext, options: JsonObject): Promise<ActivePartition> {
   const { cluster, random } = context;
   const faults: ActiveFault[] = [];
   const inflict = async (pending: Promise<ActiveFault>): Promise<ActiveFault> => {
@@ -148,16 +157,25 @@ async function startPartition(
     faults.push(active);
     return active;
   };
-  if (leader === undefined) {
-    const shapes = ['halves', 'isolate-random', 'one-way', ...(nodes.length > 3 ? ['majorities-ring', 'bridge'] : [])];
-    const shape = nodes.length < 3 ? 'halves' : random.pick(shapes);
-    await partition.inject({ ...context, inflict, record: () => {} }, { shape });
-    return { faults, since: cluster.now() };
-  }
+  const count = candidates(cluster, options).length;
+  const shapes = ['halves', 'isolate-random', 'one-way', ...(count > 3 ? ['majorities-ring', 'bridge'] : [])];
+  const shape = count < 3 ? 'halves' : random.pick(shapes);
+  await partition.inject({ ...context, inflict, record: () => {} }, { shape, ...defined({ role: options.role }) });
+  return { faults, since: cluster.now() };
+}
+
+/** @param companions the number of nodes that stay connected to the leader */
+async function startIsolation(
+  { cluster, random, inflict }: FaultContext,
+  nodes: readonly NodeId[],
+  leader: NodeId,
+  companions: number,
+  election: Nanos | undefined,
+): Promise<ActivePartition> {
   const others = random.shuffle(nodes.filter((node) => node !== leader));
-  const grudge = new Map(separate([[leader], others]));
+  const grudge = new Map(separate([[leader, ...others.slice(0, companions)], others.slice(companions)]));
   let slowdown: ActiveFault | undefined;
-  if (election !== undefined && random.chance(0.7)) {
+  if (companions === 0 && election !== undefined && random.chance(0.7)) {
     const [rivalA, rivalB, ...voters] = others as [NodeId, NodeId, ...NodeId[]];
     // In a cluster of three, the two remaining nodes must stay connected to elect a leader.
     const rivals = voters.length > 1;
@@ -171,8 +189,8 @@ async function startPartition(
       cluster.inject({ kind: 'slow', nodes: rivals ? voters : nodes, mean: delay, jitter: delay }),
     );
   }
-  await inflict(cluster.inject({ kind: 'cut', grudge }));
-  return { faults, slowdown, since: cluster.now() };
+  const cut = await inflict(cluster.inject({ kind: 'cut', grudge }));
+  return { faults: slowdown === undefined ? [cut] : [slowdown, cut], slowdown, since: cluster.now() };
 }
 
 const sleep = (context: FaultContext, minMs: number, maxMs: number): Promise<void> =>
@@ -195,8 +213,8 @@ async function waitForLeader(
 ): Promise<NodeId | undefined> {
   const end = cluster.now() + limit;
   while (!over()) {
-    const found = await primaryOf(cluster, since);
-    if (found !== undefined && found !== except) return found;
+    const found = await primaryOf(cluster, since, except);
+    if (found !== undefined) return found;
     if (cluster.now() >= end) return undefined;
     await cluster.sleep(pollInterval);
   }

@@ -195,8 +195,9 @@ export interface Cluster extends ClusterMethods {
    * report leadership themselves.
    *
    * @param since Start of the interval to examine, in nanoseconds. Default: 1 s ago.
+   * @param except A node whose messages do not count, such as a former leader that still has followers.
    */
-  hub?(since?: Nanos): NodeId | undefined;
+  hub?(since?: Nanos, except?: NodeId): NodeId | undefined;
   /**
    * Restarts nodes that crashed on their own, as a supervisor would, unless a fault keeps them down. Resolves to
    * `undefined` if there was nothing to restart.

@@ -3,6 +3,8 @@
  *
  * - `target: 'next'` takes each service in turn.
  * - `role: 'peers'` takes each group of replicas that talk to each other, and drops the fault if there is none.
+ * - `node: 'next'`, with `role: 'peers'`, takes each of these replicas in turn, with companions up to half of its group. That puts
+ *   the leader in a minority even if nothing says which node leads.
  * - `between: 'next'` takes each link in turn. The nemesis resolves that one (`link-rotation.ts`).
  *
  * When the schedule has ended, such faults are repeated for whatever they have not reached.
@@ -11,7 +13,8 @@ import type { Cluster } from '../../core/faults/cluster.ts';
 import { linksLeft } from '../../core/faults/link-rotation.ts';
 import { membersNamed, serviceOf } from '../../core/faults/topology.ts';
 import { isMiss } from '../../core/measure/coverage.ts';
-import type { NodeId, ScheduledFault } from '../../core/model/types.ts';
+import type { JsonObject, NodeId, ScheduledFault } from '../../core/model/types.ts';
+import { defined } from '../../core/util/defined.ts';
 import type { Random } from '../../core/util/random.ts';
 import type { RecoveryOptions } from '../recovery/between-faults.ts';
 
@@ -28,8 +31,9 @@ const smallestGroup: Readonly<Record<string, number>> = { bridge: 3, 'majorities
 
 /** The fault without the options that `resolve` fills in, which its nemesis would refuse. */
 export function withoutRotation(fault: ScheduledFault): ScheduledFault {
-  const { target, ...others } = fault.options;
-  return target === 'next' ? { ...fault, options: others } : fault;
+  const rotating = fault.options.role === 'peers' ? ['target', 'node'] : ['target'];
+  const others = Object.entries(fault.options).filter(([name, value]) => value !== 'next' || !rotating.includes(name));
+  return { ...fault, options: Object.fromEntries(others) };
 }
 
 export function createRotation({ cluster, clientNodes, soFar }: RecoveryOptions, random: Random): Rotation {
@@ -74,10 +78,13 @@ export function createRotation({ cluster, clientNodes, soFar }: RecoveryOptions,
         unchecked.push(resolved);
         return resolved;
       }
-      if (options.role !== 'peers' || membersNamed('peers', cluster).length > 0) return fault;
-      const groups = await peerGroups(cluster, clientNodes, smallestGroup[String(options.shape)] ?? 2);
-      const role = groups[takeTurn(fault, groups.length) % groups.length];
-      return role === undefined ? undefined : { ...fault, options: { ...options, role } };
+      if (options.role !== 'peers') return fault;
+      const isNamed = membersNamed('peers', cluster).length > 0;
+      const smallest = smallestGroup[String(options.shape)] ?? 2;
+      const groups = isNamed ? ['peers'] : await peerGroups(cluster, clientNodes, smallest);
+      const choices = groups.flatMap((role) => (options.node === 'next' ? minoritiesOf(role, cluster) : [{ role }]));
+      const choice = choices[takeTurn(fault, choices.length) % choices.length];
+      return choice && { ...fault, options: { ...options, ...choice, ...defined({ companions: options.companions }) } };
     },
     async nextRound() {
       const hasTime = extraFaults < maxExtraFaults;
@@ -90,6 +97,13 @@ export function createRotation({ cluster, clientNodes, soFar }: RecoveryOptions,
       return [...missedTurns(), ...due.map(({ fault }) => fault)];
     },
   };
+}
+
+/** The options of `partition` that cut off each member of the group. Two members can be split in only one way. */
+function minoritiesOf(role: string, cluster: Cluster): JsonObject[] {
+  const members = membersNamed(role, cluster);
+  const companions = Math.floor(members.length / 2) - 1;
+  return members.slice(members.length === 2 ? 1 : 0).map((node) => ({ role, node, companions }));
 }
 
 /** The client nodes' role and the services with replicas, if each member talks to another. */
