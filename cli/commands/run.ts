@@ -60,6 +60,7 @@ export async function run(context: Context, filters: readonly string[], flags: F
   const asked = { ...settled.settings, ...failed?.seeds };
   // A config file may set `guided` for all runs, so only the flag is refused where it does not apply.
   if (settled.origins.guided === 'flag') refuseGuided(asked);
+  if (asked.world === 'process') refuseBuild(settled);
   refuseWithSabotage(asked);
   refuseNemeses(asked, project);
   if (asked.world === 'process') {
@@ -76,6 +77,7 @@ export async function run(context: Context, filters: readonly string[], flags: F
   refuseWorkload(settings, wanted, project);
   refuseScenarios(wanted, project, settings);
   const docker = settings.world === 'docker';
+  if (!docker) refuseBuild(settled);
   const log = (text: string): void => context.stderr.write(`${text}\n`);
   for (const { name, untested } of new Set(wanted.map(({ target }) => target))) {
     if (untested !== undefined)
@@ -86,7 +88,7 @@ export async function run(context: Context, filters: readonly string[], flags: F
     ? { chosen: wanted }
     : await prepareServices(context, { project, chosen: wanted, nodes, mayOmit: filters.length === 0 });
   const clusters = docker
-    ? await (await import('../running/clusters.ts')).openClusters(project, settings.keepCluster, log)
+    ? await (await import('../running/clusters.ts')).openClusters(project, settings.keepCluster, log, settings)
     : undefined;
   try {
     const { result } = await runChosen(context, {
@@ -259,4 +261,10 @@ function showConfig({ settings, origins }: ResolvedSettings, { configFile }: Pro
     stdout.write(`${name.padEnd(12)} ${shown.padEnd(20)} ${origins[name as keyof typeof origins]}\n`);
   }
   return 0;
+}
+
+function refuseBuild({ settings, origins }: ResolvedSettings): void {
+  if (!settings.build || origins.build !== 'flag') return;
+  const message = '--build is for containers only: this run uses no images.';
+  throw new HarnessError({ code: 'bad-usage', message, hint: 'Remove it, or add `-w docker`.' });
 }

@@ -25,6 +25,7 @@ const notInTest: readonly SettingName[] = [
   'lastFailed',
   'repeat',
   'against',
+  'build',
 ];
 const hiddenInTest: readonly SettingName[] = ['image', 'keepCluster', 'offline'];
 

@@ -161,6 +161,7 @@ const containers = inGroup('Containers', {
     read: read.wholeNumber(1, 10_000),
     fallback: 1,
   }),
+  build: toggle('--build', 'Build the images of a Compose file first, even if they exist'),
   offline: toggle('--offline', 'Never pull images or fetch remote Compose files'),
   keepCluster: toggle('--keep-cluster', 'Leave the last containers running for inspection'),
 });
@@ -182,7 +183,7 @@ const output = inGroup('Output', {
   }),
   results: optional({
     flags: '--results <folder>',
-    about: 'Write the results directly to this folder, after emptying it',
+    about: 'Write the results directly to this folder, replacing the files of an earlier run',
     read: read.word,
     fallbackText: 'a new subfolder of --out',
   }),

@@ -38,6 +38,7 @@ export async function openClusters(
   project: Project,
   keep: boolean,
   progress: (text: string) => void,
+  { build = project.config.build === true }: { readonly build?: boolean | undefined } = {},
 ): Promise<Clusters> {
   const engine = connectEngine();
   const { version, apiVersion } = await requireEngine(engine);
@@ -65,7 +66,7 @@ export async function openClusters(
     const fromFiles = Object.values(settingsOf(run)).map(({ resolvedWith = {} }) => resolvedWith);
     const isOwn = userTargets.some(({ name }) => name === run.target.name);
     const variables = mergeVariables([...fromFiles, configVariables(isOwn ? project.configFile : undefined)]);
-    return { images: await usedImages(run, { engine, progress }), ...variables };
+    return { images: await usedImages(run, { engine, progress }, build), ...variables };
   };
   const createWorld: WorldFactory = async (options) => {
     const { pattern, images, variables, secrets } = options.recorder.header;

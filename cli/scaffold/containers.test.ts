@@ -12,7 +12,7 @@ function sectionOf(services: string, port?: number) {
   let remarks = '';
   const stderr = { write: (text: string) => (remarks += text) };
   const { lines, path } = fromCompose({ folder, stderr } as unknown as Context, ['compose.yaml'], undefined, port);
-  return { ports: /ports: \{ (.*?) \}/.exec(lines.join('\n'))?.[1], path, remarks };
+  return { ports: /ports: \{ (.*?) \}/.exec(lines.join('\n'))?.[1], path, remarks, nodes: lines[1] };
 }
 
 test.each([
@@ -48,4 +48,33 @@ test.each([
   ['curl -f http://localhost:9000/metrics', '/'],
 ])('with the health check `%s`, the example requests %s', (command, path) => {
   expect(sectionOf(`api: { image: api, ports: [3000], healthcheck: { test: "${command}" } }`).path).toBe(path);
+});
+
+test.each([
+  [
+    'traces: { image: jaegertracing/all-in-one, ports: [16686] }',
+    'wallet: { image: w, ports: [3100] }',
+    'wallet: [3100]',
+  ],
+  ['bus: { image: "nats:2", ports: [4222], expose: [8222] }', 'talk: { image: t, ports: [3000] }', 'talk: [3000]'],
+  [
+    'search-server: { image: opensearchproject/opensearch, ports: [9200] }',
+    'ui: { image: u, expose: [81] }',
+    'ui: [81]',
+  ],
+  ['store: { image: postgres }, a-runner: { image: r }', 'flows: { image: f, ports: [5678] }', 'flows: [5678]'],
+  ['a: { image: a, ports: [81] }', 'b: { image: b, ports: [82], depends_on: [a] }', 'b: [82]'],
+  ['etcd: { image: etcd, ports: [2379] }', 'edge: { image: e, ports: [9443, 9180, 9080] }', 'edge: [9080]'],
+  ['s3: { image: minio/minio, ports: [9000] }', 'wiki: { image: w, environment: [PORT=81] }', 'wiki: [81]'],
+])('beside %s, requests go to %s in either order', (other, application, ports) => {
+  expect(sectionOf(`${other}, ${application}`).ports).toBe(ports);
+  expect(sectionOf(`${application}, ${other}`).ports).toBe(ports);
+});
+
+test('a service that is named like a task is no node, unless it always restarts', () => {
+  const services = 'api: { image: a, ports: [80] }, db-init: { image: a }, setup-queue: { image: a, restart: always }';
+  expect(sectionOf(services)).toMatchObject({
+    nodes: expect.stringContaining("['api', 'setup-queue']"),
+    remarks: expect.stringContaining('db-init looks like a one-off task'),
+  });
 });

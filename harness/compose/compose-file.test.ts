@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, describe, expect, test, vi } from 'vitest';
+import { containerOptions, type Placement } from '../docker/nodes/container-options.ts';
 import { type ComposeOptions, composeFile } from './compose-file.ts';
 
 // differential.test.ts covers both resolvers.
@@ -96,6 +97,7 @@ services:
 
 describe('mounts', () => {
   test('a writable bind mount is a copy, which its readers see too', () => {
+    mkdirSync(join(folder, 'settings'));
     const { writer, reader } = containers(`
 services:
   writer: { image: a, volumes: ["./shared:/out", "./settings:/settings:ro"] }
@@ -107,6 +109,30 @@ services:
     ]);
     expect(reader?.mounts).toEqual([{ copy: join(folder, 'shared'), to: '/in', writable: false }]);
     expect(writer?.dataFolder).toBeUndefined();
+  });
+
+  test('a missing read-only folder is empty if Compose would create it', () => {
+    const long = '{ type: bind, source: ./absent, target: /long, read_only: true }';
+    expect(containers(`services: { a: { image: a, volumes: ["./absent:/short:ro", ${long}] } }`).a?.mounts).toEqual([
+      { copy: join(folder, 'absent'), to: '/short', writable: false },
+      { from: join(folder, 'absent'), to: '/long', writable: false },
+    ]);
+  });
+
+  test("an external or remote volume is a new one, with a notice, and one that binds the user's folder is a copy", () => {
+    const { a } = containers(`
+services: { a: { image: a, volumes: ["old:/old", "nfs:/nfs:nocopy", "bound:/bound"] } }
+volumes:
+  old: { external: true }
+  nfs: { driver_opts: { type: nfs, o: addr=files.invalid, device: ":/rows" } }
+  bound: { driver: local, driver_opts: { type: none, o: bind, device: ./rows } }
+`);
+    expect(a?.mounts).toEqual([
+      { volume: 'old', to: '/old' },
+      { volume: 'nfs', to: '/nfs', noCopy: true },
+      { copy: join(folder, 'rows'), to: '/bound' },
+    ]);
+    expect(a?.notices).toEqual([expect.stringContaining('`old` (`external`)'), expect.stringContaining('`nfs`')]);
   });
 
   test('an anonymous volume belongs to one container', () => {
@@ -183,16 +209,36 @@ test('one message names every unsupported key', () => {
   const attempt = () =>
     containers(`
 services:
-  a: { image: a, privileged: true, read_only: false, cap_add: [NET_ADMIN], x-note: ignored, volumes: ["old:/old"] }
-  b: { image: b, volumes: [{ type: tmpfs, target: /tmp }], networks: { default: { ipv4_address: 10.0.0.2 } } }
-volumes: { old: { external: true } }
+  a: { image: a, privileged: true, read_only: false, cap_add: [NET_ADMIN], x-note: ignored }
+  b: { image: b, volumes: [{ type: npipe, target: /tmp }], networks: { default: { ipv4_address: 10.0.0.2 } } }
 `);
-  const keys = ['a.privileged', 'a.cap_add', 'type: tmpfs', 'default.ipv4_address', 'volumes.old.external'];
+  const keys = ['a.privileged', 'a.cap_add', 'type: npipe', 'default.ipv4_address'];
   for (const key of keys) expect(attempt).toThrow(key);
   expect(attempt).not.toThrow(/read_only|x-note/);
 });
 
 test.each([
+  ['cap_add: [CHOWN, cap_sys_time]', 'cap_add: cap_sys_time'],
+  ['cap_add: [ALL]', 'cap_add: ALL'],
+  ['cap_add: [DAC_READ_SEARCH]', 'cap_add: DAC_READ_SEARCH'],
+  ['security_opt: ["seccomp:unconfined"]', 'security_opt: seccomp:unconfined'],
+  ['sysctls: { vm.max_map_count: 262144, net.core.somaxconn: 1 }', 'sysctls: vm.max_map_count'],
+  ['oom_score_adj: -500', 'oom_score_adj: -500'],
+  ['ipc: host', 'ipc: host'],
+  ['cgroup: host', 'cgroup: host'],
+  ['network_mode: host', 'network_mode: host'],
+  ['pid: host', 'pid'],
+])('of `%s`, only what could reach the host is refused', (keys, refused) => {
+  expect(() => containers(`services: { a: { image: a, ${keys} } }`)).toThrow(`honour: \`services.a.${refused}\`.`);
+});
+
+test('a container that is defined by hand cannot get such a value either', () => {
+  const setting = { image: 'a', ports: [], runtimeOptions: { cap_add: ['SYS_TIME'] } };
+  expect(() => containerOptions(setting, 'a', { id: 'a' } as Placement)).toThrow('cap_add: SYS_TIME');
+});
+
+test.each([
+  ['services: { a: { image: a, read_only: true, configs: [c] } }\nconfigs: { c: { content: x } }', 'read_only'],
   ['services: { a: { command: go } }', 'image'],
   ['services: { a: { image: "$' + '{NOWHERE:?say which}" } }', 'NOWHERE'],
   ['services: { b: { image: b } }', 'has no service `a`'],

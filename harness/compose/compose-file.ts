@@ -6,6 +6,7 @@ import { HarnessError } from '../core/util/errors.ts';
 import { recordVariables } from '../core/util/secrets.ts';
 import { hostPath } from '../docker/storage/mounts.ts';
 import { type ComposeService, type Deployment, deploymentOf } from './containers.ts';
+import { withPlainBinds } from './mounts.ts';
 import { resolveProject } from './resolve/index.ts';
 import { type Project, projectSchema, unsupportedKeys } from './schema.ts';
 import { variableUses } from './variable-uses.ts';
@@ -91,12 +92,15 @@ export function composeFile(files: Path | readonly Path[], options: ComposeOptio
 
 function readDeployment(paths: readonly string[], options: ComposeOptions): Deployment {
   const { profiles = [], envFiles = [], ports = {}, dataFolders = {}, maxCopyBytes } = options;
-  const { project, variables, files } = resolveProject(paths, { profiles, envFiles: envFiles.map(hostPath) });
+  const { project, variables, files, invocation } = resolveProject(paths, {
+    profiles,
+    envFiles: envFiles.map(hostPath),
+  });
   const unsupported = (reasons: readonly string[]): HarnessError =>
     refusal(
       files,
       `uses what pitchpole cannot honour: ${[...new Set(reasons)].join(', ')}`,
-      'Remove or `!reset` these in a second file for the test, and pass both files to `composeFile`.',
+      'Remove or `!reset` these in a second file for the test, and pass both files: repeat `--compose`, or give `composeFile` a list.',
     );
   const parsed = projectSchema.safeParse(project);
   if (!parsed.success) throw unsupported(unsupportedKeys(parsed.error));
@@ -109,7 +113,8 @@ function readDeployment(paths: readonly string[], options: ComposeOptions): Depl
   const reasons: string[] = [];
   const refuse = (reason: string): void => void reasons.push(reason);
   const resolvedWith = processVariables(parsed.data, files, envFiles.map(hostPath));
-  const deployment = deploymentOf(parsed.data, { variables, ports, dataFolders, maxCopyBytes, resolvedWith, refuse });
+  const context = { variables, ports, dataFolders, maxCopyBytes, resolvedWith, invocation, refuse };
+  const deployment = deploymentOf(withPlainBinds(parsed.data), context);
   if (reasons.length > 0) throw unsupported(reasons);
   return deployment;
 }

@@ -12,15 +12,17 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { basename, join } from 'node:path';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { createRecorder } from '../core/history/history.ts';
 import type { HistoryHeader } from '../core/model/types.ts';
 import { connectEngine, runLabel } from '../docker/engine/engine.ts';
+import { buildImages } from '../docker/images/compose-build.ts';
 import { baseImage } from '../docker/images/images.ts';
 import { createDockerWorld } from '../docker/world.ts';
 import { defineService } from '../service/service.ts';
 import { type ComposeOptions, composeFile } from './compose-file.ts';
+import { hasCompose, testEnvironment } from './resolve/testing/fixtures.ts';
 
 const engine = connectEngine();
 const root = mkdtempSync(join(tmpdir(), 'pitchpole-compose-'));
@@ -54,15 +56,17 @@ function project(services: string): string {
   return folder;
 }
 
-async function start(folder: string, nodes: readonly string[], options?: ComposeOptions) {
+async function start(folder: string, nodes: readonly string[], options?: ComposeOptions, clientNodes = nodes) {
   const target = defineService({
     name: 'app',
     nodes,
+    clientNodes,
     clients: {},
     ...composeFile(join(folder, 'compose.yaml'), options),
   });
   const roles = target.roles(target.defaultNodes);
   const recorder = createRecorder({ nodes: Object.keys(roles), schedule: [] } as unknown as HistoryHeader);
+  const said: string[] = [];
   const world = await createDockerWorld({
     target,
     variant: {},
@@ -71,6 +75,7 @@ async function start(folder: string, nodes: readonly string[], options?: Compose
     recorder,
     messages: false,
     powerCuttable: true,
+    progress: (text) => said.push(text),
   });
   const sh = async (node: string, body: string): Promise<string> => {
     const response = await fetch(`http://${world.connection(0, node).address(node)}`, {
@@ -86,7 +91,7 @@ async function start(folder: string, nodes: readonly string[], options?: Compose
     return evidence.how;
   };
   const eventsOf = (id: string) => recorder.soFar().events.flatMap(({ node, kind }) => (node === id ? [kind] : []));
-  return { world, sh, injectAndHeal, eventsOf };
+  return { world, sh, injectAndHeal, eventsOf, said };
 }
 
 /** The content and metadata of everything in a folder. */
@@ -228,4 +233,109 @@ volumes: { shared: {} }
   } finally {
     await world.close();
   }
+});
+
+test('a hardened container gets its restrictions, and faults still work on it', async () => {
+  const folder = project(`
+services:
+  api: { <<: *app }
+  db:
+    <<: *app
+    read_only: true
+    cap_drop: [ALL]
+    cap_add: [NET_BIND_SERVICE]
+    security_opt: ["no-new-privileges:true"]
+    ulimits: { nofile: { soft: 900, hard: 1000 } }
+    shm_size: 8m
+    tmpfs: ["/scratch:size=2m"]
+    sysctls: { net.core.somaxconn: 77 }
+    extra_hosts: ["outside:host-gateway"]
+    volumes: ["rows:/var/lib/db", "./absent:/settings:ro"]
+volumes: { rows: { external: true } }
+`);
+  const { world, sh, injectAndHeal, said } = await start(folder, ['api', 'db']);
+  onTestFinished(world.close);
+  expect(await sh('db', 'cat /proc/1/status')).toMatch(/CapBnd:\s0+400\n.*NoNewPrivs:\s1/s);
+  expect(await sh('db', 'ulimit -Hn; cat /proc/sys/net/core/somaxconn')).toBe('1000\n77');
+  expect(await sh('db', 'df -k --output=size /dev/shm /scratch')).toMatch(/8192\s+2048$/);
+  expect(await sh('db', 'touch /new /settings/new')).toMatch(/Read-only.*\n.*Read-only/);
+  expect(await sh('db', 'getent hosts outside')).toMatch(/^198\.19\.\d+\.2\s/);
+  expect(said).toContainEqual(expect.stringContaining('`rows` (`external`)'));
+  expect(readdirSync(folder)).not.toContain('absent');
+
+  const nodes = ['db'];
+  for (const fault of [
+    { kind: 'pause', nodes },
+    { kind: 'cut', grudge: new Map([['db', ['api']]]) },
+    { kind: 'slow', nodes, mean: 20e6, jitter: 0 },
+    { kind: 'clock', node: 'db', offset: 60e9 },
+    { kind: 'files', nodes, count: 100 },
+    { kind: 'disk-full', nodes },
+    { kind: 'disk-read-only', nodes },
+    { kind: 'disk-error', nodes, share: 1 },
+  ] as const) {
+    const { evidence, heal } = await world.cluster.inject(fault);
+    expect([evidence, await heal()], fault.kind).toMatchObject([{ took: true }, { took: true }]);
+  }
+  await sh('db', 'touch /var/lib/db/row /scratch/row; sync -f /var/lib/db');
+  await injectAndHeal('power', 'db');
+  expect(await sh('db', 'ls /var/lib/db/row; ls /scratch')).toBe('/var/lib/db/row');
+  await injectAndHeal('wipe', 'db');
+  expect(await sh('db', 'ls /var/lib/db')).toBe('');
+});
+
+test('start-up accepts a one-off task and an unused port, and reports a crash loop', async () => {
+  const folder = project(`
+services:
+  api:
+    <<: *app
+    restart: always
+    command: [sh, -c, "echo >> /starts; test $$(wc -l < /starts) = 3 && exec node /server.mjs; echo no library; exit 7"]
+  billing: { <<: *app, ports: [9229] }
+  migrate: { <<: *app, command: "true", restart: on-failure }
+  worker: { <<: *app }
+`);
+  const { world, sh, injectAndHeal, eventsOf, said } = await start(
+    folder,
+    ['api', 'billing', 'migrate', 'worker'],
+    {},
+    ['api'],
+  );
+  onTestFinished(world.close);
+  expect(said).toContain('api keeps exiting with code 7: no library');
+  const { evidence } = await world.cluster.inject({ kind: 'kill', nodes: ['migrate'] });
+  expect(evidence).toMatchObject({ nothingToDo: true });
+  expect(eventsOf('migrate')).not.toContain('crashed');
+
+  await injectAndHeal('kill', 'billing');
+  expect(await world.cluster.inspect('billing')).toBeDefined();
+  // After a fault, no exit is the end of a task.
+  await expect(sh('worker', 'exit 0')).rejects.toThrow();
+  await vi.waitFor(() => expect(eventsOf('worker')).toEqual(['started', 'crashed']), 30_000);
+});
+
+test.skipIf(!hasCompose('the build through Compose'))('an image is built if it is missing, or on request', async () => {
+  vi.stubEnv('PITCHPOLE_COMPOSE', testEnvironment().PITCHPOLE_COMPOSE);
+  const folder = project('services: { api: { build: . } }');
+  const built = engine.getImage(`${basename(folder).toLowerCase()}-api`);
+  const ids = new Set<string>();
+  onTestFinished(async () => {
+    vi.unstubAllEnvs();
+    for (const id of ids) await engine.getImage(id).remove();
+  });
+  const build = async (dockerfile: string, rebuild: boolean): Promise<string | undefined> => {
+    writeFileSync(join(folder, 'Dockerfile'), dockerfile);
+    const setting = composeFile(join(folder, 'compose.yaml')).container('api', [], {});
+    await buildImages([setting], { engine: connectEngine(), offline: true }, rebuild);
+    const { Id, Config } = await built.inspect();
+    ids.add(Id);
+    return Config.Labels.version;
+  };
+  await expect(build('ARG TAG=1\nFROM registry.invalid/base:$TAG', false)).rejects.toThrow(
+    'download `registry.invalid/base:1`',
+  );
+  await expect(build(`FROM ${image}\nCOPY absent.txt /`, false)).rejects.toThrow('absent.txt');
+  expect(await build(`FROM ${image} AS base\nFROM base\nLABEL version=1`, false)).toBe('1');
+  expect(await build(`FROM ${image}\nLABEL version=2`, false)).toBe('1');
+  expect(await build(`FROM ${image}\nLABEL version=2`, true)).toBe('2');
 });

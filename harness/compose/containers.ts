@@ -1,9 +1,12 @@
 /** Turns the services of a Compose project into containers, one for each replica. */
 import type { HealthCheck, ImageBuild, RestartPolicy, SystemContainer } from '../core/model/container.ts';
+import { type RuntimeOptions, runtimeKeys } from '../core/model/runtime-options.ts';
 import type { NodeId } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';
-import { type MountContext, storageOf } from './mounts.ts';
-import type { Project, Service } from './schema.ts';
+import { type MountContext, storageOf, tmpfsOf } from './mounts.ts';
+import { noticesOf } from './notices.ts';
+import type { ResolvedProject } from './resolve/index.ts';
+import { isUnset, type Project, type Service } from './schema.ts';
 
 /** A service of a Compose project. */
 export interface ComposeService {
@@ -27,6 +30,7 @@ export interface DeploymentOptions extends Pick<MountContext, 'variables' | 'max
   readonly ports: Readonly<Record<string, readonly number[]>>;
   readonly dataFolders: Readonly<Record<string, string>>;
   readonly resolvedWith: SystemContainer['resolvedWith'];
+  readonly invocation: ResolvedProject['invocation'];
 }
 
 /** Each published port costs the engine a proxy process. */
@@ -48,12 +52,18 @@ export function deploymentOf(project: Project, options: DeploymentOptions): Depl
       if (ports.length > maxPorts) refuse(`\`services.${name}.ports\` with ${ports.length} ports (limit: ${maxPorts})`);
       const containerName = service.container_name ?? `${project.name}-${name}-${index + 1}`;
       const aliases = [name, containerName, service.hostname ?? name, ...aliasesOf(name, project)];
+      const notices = noticesOf(name, service, project);
       const container: SystemContainer = {
         image: imageOf(name, service, project),
         ports,
         aliases: [...new Set(aliases)].filter((alias) => alias !== id),
         dockerDefaults: true,
-        ...defined({ resolvedWith: options.resolvedWith }),
+        ...defined({
+          resolvedWith: options.resolvedWith,
+          build: buildOf(name, service, project, options),
+          runtimeOptions: runtimeOptionsOf(service),
+          notices: notices.length === 0 ? undefined : notices,
+        }),
         ...processOf(service),
         ...storageOf(id, service, options.dataFolders[name], context),
         ...dependenciesOf(service, services),
@@ -86,14 +96,13 @@ function processOf(service: Service): Partial<SystemContainer> {
     ...defined({
       pull: (['always', 'never'] as const).find((policy) => policy === service.pull_policy),
       platform: service.platform,
-      build: buildOf(service),
       command: service.command ?? undefined,
       entrypoint: service.entrypoint ?? undefined,
       hostname: service.hostname,
       user: service.user,
       workingFolder: service.working_dir,
       memory: limitOf(limits?.memory ?? service.mem_limit),
-      cpus: limitOf(limits?.cpus ?? service.cpus),
+      cpus: limitOf(limits?.cpus ?? service.cpus ?? (service.cpu_quota ?? 0) / (service.cpu_period ?? 100_000)),
       pids: limitOf(limits?.pids ?? service.pids_limit),
       healthCheck: service.healthcheck && healthCheckOf(service.healthcheck),
       restart: restartPolicyOf(service),
@@ -109,10 +118,23 @@ function processOf(service: Service): Partial<SystemContainer> {
 const withValues = (variables: Service['environment'] = {}): Record<string, string> =>
   Object.fromEntries(Object.entries(variables).flatMap(([name, value]) => (value === null ? [] : [[name, value]])));
 
-function buildOf({ build }: Service): ImageBuild | undefined {
-  const { context, dockerfile, dockerfile_inline: inline, target, args } = build ?? {};
+function runtimeOptionsOf(service: Service): RuntimeOptions | undefined {
+  const values = { ...service, tmpfs: tmpfsOf(service) };
+  const keys = runtimeKeys.filter((key) => !isUnset(values[key]));
+  return keys.length === 0 ? undefined : Object.fromEntries(keys.map((key) => [key, values[key]]));
+}
+
+function buildOf(name: string, service: Service, project: Project, options: DeploymentOptions): ImageBuild | undefined {
+  const { context, dockerfile, dockerfile_inline: inline, target, args, pull: pulls = false } = service.build ?? {};
   if (context === undefined) return undefined;
-  return { context, args: withValues(args), ...defined({ dockerfile, inline, target }) };
+  // A name that Compose has made up must not be looked for in a registry.
+  const when = service.pull_policy === 'build' ? 'always' : service.image === undefined ? 'missing' : 'unavailable';
+  return {
+    context,
+    args: withValues(args),
+    ...defined({ dockerfile, inline, target }),
+    compose: { service: name, image: imageOf(name, service, project), ...options.invocation(), when, pulls },
+  };
 }
 
 /** 0 and -1 mean no limit. */

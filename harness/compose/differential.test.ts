@@ -13,15 +13,30 @@ import { type Fixture, hasCompose, listFixtures } from './resolve/testing/fixtur
 
 /** The projects that cannot be deployed, with the keys that the refusal must name. */
 const refused: Record<string, readonly string[]> = {
-  'cpu-and-reservations': ['cpu_shares', 'memswap_limit', 'shm_size'],
-  'fixed-addresses': ['ipv4_address', 'ipam.config', 'driver_opts', 'outside.external'],
+  'fixed-addresses': ['ipv4_address'],
   'host-paths': ['propagation'],
-  'kernel-settings': ['extra_hosts', 'sysctls', 'ulimits'],
-  privileges: ['cap_add', 'cap_drop', 'dns', 'group_add', 'privileged', 'read_only', 'security_opt'],
+  privileges: ['cap_add: NET_ADMIN', 'privileged'],
   'shared-namespaces': ['network_mode'],
   'swarm-settings': ['devices'],
-  tmpfs: ['one.tmpfs', 'type: tmpfs'],
-  'volume-options': ['nocopy', 'subpath', 'driver_opts', 'outside.external'],
+  'volume-options': ['subpath'],
+};
+
+/** The keys whose values the engine takes as they are. */
+const unchangedKeys = {
+  cap_add: 'CapAdd',
+  cgroup: 'CgroupnsMode',
+  cpu_shares: 'CpuShares',
+  cpuset: 'CpusetCpus',
+  dns: 'Dns',
+  dns_opt: 'DnsOptions',
+  dns_search: 'DnsSearch',
+  group_add: 'GroupAdd',
+  ipc: 'IpcMode',
+  oom_score_adj: 'OomScoreAdj',
+  read_only: 'ReadonlyRootfs',
+  security_opt: 'SecurityOpt',
+  storage_opt: 'StorageOpt',
+  sysctls: 'Sysctls',
 };
 
 const machine = { memory: 2 ** 36, cpus: 64, canLimitCpu: true };
@@ -87,6 +102,12 @@ function deployed(id: string, setting: SystemContainer) {
     lifecycle: [HostConfig.Init, options.StopSignal, options.StopTimeout],
     restart: restart === undefined ? 'no' : restart.on === 'exit' ? 'always' : `on-failure:${restart.maxAttempts ?? 0}`,
     health: Healthcheck,
+    unchanged: Object.values(unchangedKeys).map((key) => (HostConfig as Json)[key]),
+    dropped: HostConfig.CapDrop,
+    sharedMemory: HostConfig.ShmSize,
+    hosts: HostConfig.ExtraHosts,
+    ulimits: HostConfig.Ulimits?.map(({ Name, Soft, Hard }) => `${Name} ${Soft} ${Hard}`).sort() ?? [],
+    tmpfs: Object.entries(HostConfig.Tmpfs ?? {}).map((entry) => entry.filter(Boolean).join(':')),
     mounts: Object.fromEntries([...(dataFolder === undefined ? [] : [[dataFolder, 'volume rw']]), ...access]),
     dependencies: Object.fromEntries(
       after.map((other) => [withoutReplica(other), conditions?.[other] ?? 'completed_successfully']),
@@ -125,10 +146,13 @@ function expected(name: string, project: Json) {
       `${project[kind][source].file ?? 'text'} ro`,
     ]),
   );
-  const volumes = (service.volumes ?? []).map(({ type, source, target, read_only: isReadOnly }: Json) => [
-    target.replace(/(.)\/$/, '$1'),
-    type === 'volume' ? `volume ${isReadOnly ? 'ro' : 'rw'}` : isReadOnly ? `${source} ro` : `copy of ${source} rw`,
-  ]);
+  const inMemory = (service.volumes ?? []).filter(({ type }: Json) => type === 'tmpfs');
+  const volumes = (service.volumes ?? [])
+    .filter(({ type }: Json) => type !== 'tmpfs')
+    .map(({ type, source, target, read_only: isReadOnly }: Json) => [
+      target.replace(/(.)\/$/, '$1'),
+      type === 'volume' ? `volume ${isReadOnly ? 'ro' : 'rw'}` : isReadOnly ? `${source} ro` : `copy of ${source} rw`,
+    ]);
   const stopTimeout = nanos(service.stop_grace_period);
   return {
     process: [
@@ -168,6 +192,20 @@ function expected(name: string, project: Json) {
             StartPeriod: nanos(health.start_period),
             StartInterval: nanos(health.start_interval),
           },
+    unchanged: Object.keys(unchangedKeys).map((key) => service[key]),
+    dropped: ['SYS_TIME', 'SYS_ADMIN', ...(service.cap_drop ?? [])],
+    sharedMemory: service.shm_size && Number(service.shm_size),
+    hosts: service.extra_hosts?.map((entry: string) => entry.replace('=', ':')).sort(),
+    ulimits: Object.entries<Json>(service.ulimits ?? {}).map(([kind, limit]) => {
+      const { soft = 0, hard = 0 } = typeof limit === 'number' ? { soft: limit, hard: limit } : limit;
+      return `${kind} ${soft} ${hard > 2 ** 53 ? -1 : hard}`;
+    }),
+    tmpfs: [
+      ...(service.tmpfs ?? []),
+      ...inMemory.map(({ target, tmpfs }: Json) =>
+        tmpfs ? `${target}:size=${tmpfs.size},mode=${tmpfs.mode.toString(8)}` : target,
+      ),
+    ],
     mounts: Object.fromEntries([...volumes, ...files]),
     dependencies: Object.fromEntries(
       Object.entries<Json>(service.depends_on ?? {})

@@ -1,5 +1,5 @@
 /** Turns the volumes, secrets and configs of a Compose service into mounts, and finds the folder that holds its data. */
-import { posix } from 'node:path';
+import { isAbsolute, posix } from 'node:path';
 import type { Mount, SystemContainer } from '../core/model/container.ts';
 import { defined } from '../core/util/defined.ts';
 import { likelyData, looksLikeData } from '../docker/storage/data-folder.ts';
@@ -20,9 +20,34 @@ export interface MountContext {
 type VolumeUse = NonNullable<Service['volumes']>[number];
 type Storage = Pick<SystemContainer, 'mounts' | 'dataFolder' | 'dataFolderCandidates'>;
 
+/** The project in which each volume that only binds a folder of the host (`o: bind`) is the bind mount that it stands for. */
+export function withPlainBinds(project: Project): Project {
+  const plain = (use: VolumeUse): VolumeUse => {
+    const { o = '', device = '' } = project.volumes?.[use.source ?? '']?.driver_opts ?? {};
+    return /(^|,)r?bind(,|$)/.test(o) && isAbsolute(device) ? { ...use, type: 'bind', source: device } : use;
+  };
+  const services = Object.entries(project.services).map(([name, service]) => [
+    name,
+    { ...service, volumes: service.volumes?.map(plain) },
+  ]);
+  return { ...project, services: Object.fromEntries(services) };
+}
+
+/** The mount options of each folder in memory, from both `tmpfs` and `volumes`. */
+export function tmpfsOf({ tmpfs = [], volumes = [] }: Service): Record<string, string> {
+  const long = volumes
+    .filter(({ type }) => type === 'tmpfs')
+    .map(({ target, read_only, tmpfs: { size, mode } = {} }) => {
+      const options = [read_only && 'ro', size && `size=${size}`, mode && `mode=${mode.toString(8)}`];
+      return [target, options.filter(Boolean).join(',')];
+    });
+  const all = [...tmpfs.map((entry) => entry.split(/:(.*)/)), ...long];
+  return Object.fromEntries(all.map(([folder = '', options = '']) => [normalFolder(folder), options]));
+}
+
 /** @param chosen the data folder that the user has named */
 export function storageOf(id: string, service: Service, chosen: string | undefined, context: MountContext): Storage {
-  const volumes = service.volumes ?? [];
+  const volumes = (service.volumes ?? []).filter(({ type }) => type !== 'tmpfs');
   const usesOf = (use: VolumeUse): VolumeUse[] =>
     [...context.containers.values()]
       .flatMap((other) => other.volumes ?? [])
@@ -33,6 +58,9 @@ export function storageOf(id: string, service: Service, chosen: string | undefin
     (use.type === 'volume' || kindOf(use.source ?? '') !== 'file');
   const candidates = chosen === undefined ? guessData(volumes.filter(isPrivate), service) : [normalFolder(chosen)];
   const dataFolder = candidates.length === 1 ? candidates[0] : undefined;
+  if (dataFolder !== undefined && dataFolder in tmpfsOf(service)) {
+    context.refuse(`the data folder \`${dataFolder}\`, which is a \`tmpfs\``);
+  }
 
   const mounts = volumes.flatMap((use, index): Mount[] => {
     const to = normalFolder(use.target);
@@ -41,16 +69,25 @@ export function storageOf(id: string, service: Service, chosen: string | undefin
       context.refuse(`\`dataFolders\` with \`${to}\`, which is read-only, a file, or shared with another container`);
     }
     if (use.type === 'volume') {
-      return to === dataFolder ? [] : [{ volume: sourceOf(use, context) ?? `${id}.anonymous-${index}`, to, ...access }];
+      const mount = { volume: sourceOf(use, context) ?? `${id}.anonymous-${index}`, to, ...access };
+      if (use.volume?.nocopy === true) return [{ ...mount, noCopy: true }];
+      return to === dataFolder ? [] : [mount];
     }
     const path = use.source as string;
+    // Compose would create the folder on the host. The copy of a missing folder is empty too.
+    const isCreated = use.bind !== undefined && use.bind.create_host_path !== false && kindOf(path) === 'missing';
     // If any container writes to this path, the readers must see its copy too.
-    if (usesOf(use).every((other) => other.read_only === true)) return [{ from: path, to, writable: false }];
+    const isWritten = usesOf(use).some((other) => other.read_only !== true);
+    if (!isWritten && !isCreated) return [{ from: path, to, writable: false }];
     return [{ copy: path, to, ...access, ...defined({ maxBytes: context.maxCopyBytes }) }];
   });
   const files = (['secrets', 'configs'] as const).flatMap((kind) =>
     (service[kind] ?? []).map((use) => fileMount(kind, use, context)),
   );
+  // As in Compose: the engine cannot write a file into a read-only container.
+  for (const { to } of files.filter((file) => 'content' in file && service.read_only === true)) {
+    context.refuse(`\`read_only\` with \`${to}\`, a secret or config that does not come from a \`file\``);
+  }
   return {
     mounts: [...mounts, ...files],
     ...defined({

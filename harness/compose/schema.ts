@@ -3,8 +3,9 @@
  * so that a test never runs on a different system than the file describes.
  */
 import { z } from 'zod';
+import { type RuntimeOptions, refusedValues } from '../core/model/runtime-options.ts';
 
-const isUnset = (value: unknown): boolean =>
+export const isUnset = (value: unknown): boolean =>
   value === false || value == null || (typeof value === 'object' && Object.keys(value).length === 0);
 
 const unsupported = z.unknown().refine(isUnset, { message: '' });
@@ -16,11 +17,16 @@ const oneOf = <const Values extends readonly string[]>(...values: Values) =>
 const noEffect = <const Key extends string>(...keys: Key[]) =>
   Object.fromEntries(keys.map((key) => [key, z.unknown().optional()])) as Record<Key, z.ZodOptional<z.ZodUnknown>>;
 
+/** Keys for which a run has something of its own. `notices.ts` tells the user. */
+const replaced = noEffect;
+
 const text = z.string().optional();
 const flag = z.boolean().optional();
 /** Compose prints sizes as strings, and older versions print CPUs as strings too. */
 const number = z.coerce.number().optional();
 const words = z.array(z.string()).nullish();
+const list = z.array(z.string()).optional();
+const options = z.record(z.string(), z.coerce.string()).optional();
 
 const nanosPer = { ns: 1, us: 1e3, µs: 1e3, ms: 1e6, s: 1e9, m: 60e9, h: 3600e9 };
 /** Go's format, such as `1m30s`. */
@@ -35,13 +41,18 @@ const duration = z
   .optional();
 
 const volumeUse = section({
-  type: oneOf('bind', 'volume'),
+  type: oneOf('bind', 'volume', 'tmpfs'),
   source: text,
   target: z.string(),
   read_only: flag,
   // A copy needs no SELinux label, and a run must not relabel the user's files.
-  bind: section({ create_host_path: flag, ...noEffect('selinux') }).optional(),
-  volume: section(noEffect('labels')).optional(),
+  bind: section({
+    create_host_path: flag,
+    propagation: oneOf('private', 'rprivate').optional(),
+    ...noEffect('selinux'),
+  }).optional(),
+  volume: section({ nocopy: flag, ...noEffect('labels') }).optional(),
+  tmpfs: section({ size: number, mode: number }).optional(),
   ...noEffect('consistency'),
 });
 
@@ -70,7 +81,49 @@ const dependency = section({
   ...noEffect('required', 'restart'),
 });
 
+/** Compose leaves out a limit of 0. One beyond 2^53 stands for no limit. */
+const limit = number.transform((value = 0) => (Number.isSafeInteger(value) ? value : -1));
+const ulimit = z.preprocess(
+  (value) => (typeof value === 'object' ? value : { soft: value, hard: value }),
+  z.object({ soft: limit, hard: limit }),
+);
+
+function withSafeValues<Shape extends Record<keyof RuntimeOptions, z.ZodType>>(shape: Shape): Shape {
+  const checked = Object.entries(shape).map(([key, type]) => [
+    key,
+    type.superRefine((value, context) => {
+      for (const message of refusedValues(key, value ?? [])) context.addIssue({ code: 'custom', message });
+    }),
+  ]);
+  return Object.fromEntries(checked);
+}
+
+const runtimeOptions = withSafeValues({
+  cap_add: list,
+  cap_drop: list,
+  cgroup: text,
+  cpu_shares: number,
+  cpuset: text,
+  dns: list,
+  dns_opt: list,
+  dns_search: list,
+  domainname: text,
+  extra_hosts: list,
+  group_add: list,
+  ipc: text,
+  mac_address: text,
+  oom_score_adj: number,
+  read_only: flag,
+  security_opt: list,
+  shm_size: number,
+  storage_opt: options,
+  sysctls: options,
+  tmpfs: list,
+  ulimits: z.record(z.string(), ulimit).optional(),
+});
+
 const service = section({
+  ...runtimeOptions,
   image: text,
   pull_policy: text,
   platform: text,
@@ -82,7 +135,12 @@ const service = section({
   container_name: text,
   hostname: text,
   links: words,
-  networks: z.record(z.string(), section({ aliases: words, ...noEffect('priority') }).nullable()).optional(),
+  network_mode: oneOf('bridge', 'default').optional(),
+  isolation: oneOf('default').optional(),
+  runtime: oneOf('runc').optional(),
+  networks: z
+    .record(z.string(), section({ aliases: words, ...noEffect('priority', 'gw_priority') }).nullable())
+    .optional(),
   // The host's side of a port does not matter: each run publishes on free ports of its own.
   ports: z.array(z.object({ target: z.number(), protocol: text })).optional(),
   expose: words,
@@ -107,6 +165,9 @@ const service = section({
     .optional(),
   mem_limit: number,
   cpus: number,
+  cpu_quota: number,
+  cpu_period: number,
+  ...replaced('memswap_limit', 'mem_swappiness'),
   pids_limit: number,
   stop_signal: text,
   stop_grace_period: duration,
@@ -119,19 +180,23 @@ const service = section({
       dockerfile: text,
       dockerfile_inline: text,
       target: text,
+      pull: flag,
       args: z.record(z.string(), z.string().nullable()).optional(),
     })
     .nullish(),
   ...noEffect('develop', 'profiles', 'labels', 'label_file', 'annotations', 'logging', 'attach', 'mem_reservation'),
+  // Only Windows containers have these.
+  ...noEffect('cpu_count', 'cpu_percent'),
 });
 
 const network = section({
   driver: oneOf('bridge', 'overlay').optional(),
-  ipam: section({ driver: oneOf('default').optional() }).optional(),
-  ...noEffect('name', 'labels', 'attachable', 'internal'),
+  ipam: section({ driver: oneOf('default').optional(), ...replaced('config') }).optional(),
+  ...replaced('external', 'driver_opts', 'enable_ipv6'),
+  ...noEffect('name', 'labels', 'attachable', 'internal', 'enable_ipv4'),
 });
 
-const volume = section({ driver: oneOf('local').optional(), name: text, ...noEffect('labels') });
+const volume = section({ name: text, driver_opts: options, ...replaced('driver', 'external'), ...noEffect('labels') });
 
 export const projectSchema = section({
   name: z.string(),

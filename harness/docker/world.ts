@@ -109,10 +109,9 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
         agent = link;
       },
     });
-    const { nodes } = started;
+    const { nodes, mainPort } = started;
     const byId = new Map(nodes.map((node) => [node.id, node]));
     containers = [...nodes, ...started.helpers];
-    const mainPort = (id: NodeId): number | undefined => byId.get(id)?.setting.ports[0];
     const proof = await untilAssembled({ ...options, nodes, mainPort });
     await untilLinked({ ...options, nodes }, http);
     const connect = connectionsTo(options, started, clock, http);
@@ -148,7 +147,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     return {
       kind: 'docker',
       runId: run,
-      cluster: { ...cluster, ...defined({ calls: calls?.callsOf(cluster) }) },
+      cluster: started.tasks.exemptIn({ ...cluster, ...defined({ calls: calls?.callsOf(cluster) }) }),
       now: clock.now,
       at: clock.at,
       connection,

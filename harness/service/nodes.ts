@@ -2,6 +2,8 @@
 import type { Target } from '../core/model/target.ts';
 import type { NodeId } from '../core/model/types.ts';
 import { HarnessError } from '../core/util/errors.ts';
+import { preferring } from '../core/util/preferring.ts';
+import { isInfrastructure, maySpeakHttp } from './infrastructure.ts';
 import { mistake } from './mistakes.ts';
 
 /** The fields of a `Service` that name its nodes. */
@@ -13,13 +15,19 @@ export interface ServiceNodes {
   readonly nodes?: number | readonly NodeId[];
   /**
    * The nodes that clients send requests to, such as the API but not its database. Default: all of `nodes`, or the Compose
-   * service that publishes a port, not counting the standard ports of databases and brokers.
+   * service that publishes a port, not counting well-known databases, brokers and tools.
    */
   readonly clientNodes?: readonly NodeId[];
   /** Expands a name in `nodes` and `clientNodes` to its replicas. `composeFile` provides it. */
   replicas?(name: string): readonly NodeId[];
   /** Lists the services, for the defaults of `nodes` and `clientNodes`. `composeFile` provides it. */
-  describe?(): Readonly<Record<string, { readonly isJob: boolean; readonly publishedPorts: readonly number[] }>>;
+  describe?(): Readonly<Record<string, Description>>;
+}
+
+interface Description {
+  readonly isJob: boolean;
+  readonly publishedPorts: readonly number[];
+  readonly image?: string;
 }
 
 type Named = ServiceNodes & { readonly name: string; readonly actions?: object };
@@ -71,9 +79,13 @@ function withDefaults({ name, nodes, clientNodes, describe, actions }: Named): {
   const names = nodes ?? (all.length === 0 || all.includes('n1') ? 1 : all);
   if (clientNodes !== undefined || typeof names === 'number' || names.length === 1)
     return { nodes: names, clientNodes };
-  const candidates = services
-    .filter(([service, { publishedPorts }]) => names.includes(service) && publishedPorts.some(maySpeakHttp))
-    .map(([service]) => service);
+  // Compose names an image that it builds after the project and the service.
+  const isApplication = ([service, { image }]: [string, Description]): boolean =>
+    !isInfrastructure(service, image?.endsWith(`-${service}`) ? undefined : image);
+  const withHttp = services.filter(
+    ([service, { publishedPorts }]) => names.includes(service) && publishedPorts.some(maySpeakHttp),
+  );
+  const candidates = preferring(withHttp, isApplication).map(([service]) => service);
   // Other workloads may speak any protocol, so without actions all listed nodes take requests.
   if (nodes !== undefined) return { nodes, clientNodes: actions && candidates.length > 0 ? candidates : undefined };
   if (candidates.length === 1) return { nodes: names, clientNodes: candidates };
@@ -82,13 +94,6 @@ function withDefaults({ name, nodes, clientNodes, describe, actions }: Named): {
     `Name it, for example \`clientNodes: ['${candidates[0] ?? names[0]}']\`.`,
   );
 }
-
-/** The standard ports of databases, brokers, mail servers and debuggers. */
-const nonHttpPorts = [
-  25, 1025, 1433, 1883, 2181, 3306, 4222, 5005, 5432, 5672, 5678, 6379, 9042, 9092, 9229, 11_211, 26_257, 27_017,
-];
-
-export const maySpeakHttp = (port: number): boolean => !nonHttpPorts.includes(port);
 
 /** An invalid Compose file must not prevent the config file's other targets from running. `roles` reports it for this one. */
 function orElse<T>(attempt: () => T, fallback: T): T {

@@ -1,4 +1,4 @@
-/** Explains why a node that listens on some port is still unreachable. */
+/** Explains why a node that listens on some port is still unreachable, and decides how long a port may stay closed. */
 import type { ErrorCode } from '../core/util/errors.ts';
 
 export interface StartupProblem {
@@ -25,3 +25,13 @@ export function misplaced(open: readonly OpenPort[], mainPort: number | undefine
   const hint = `Put the client port first in the \`ports\` of \`container\`, such as [${others[0]}], or make the node listen on ${mainPort}.`;
   return { code: 'bad-usage', reason, hint };
 }
+
+/** Those of Delve, the JVM, debugpy and Node.js. */
+const debuggerPorts = [2345, 5005, 5678, 9229];
+
+/**
+ * A Compose service may list a port that it never opens. If clients do not use the service, start-up waits only this long for its
+ * first port.
+ */
+export const portPatienceMs = (ports: readonly number[], isAnotherOpen: boolean): number =>
+  isAnotherOpen || ports.every((port) => debuggerPorts.includes(port)) ? 3_000 : 30_000;

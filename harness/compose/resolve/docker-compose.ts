@@ -61,15 +61,16 @@ function lookUp(names: readonly string[], command: Command, request: Request): R
   return Object.fromEntries(Object.entries(values ?? {}).filter(([, value]) => value !== null));
 }
 
+/** The flags that select the project. */
+export const projectFlags = ({ files, envFiles, profiles }: Request): string[] => [
+  ...files.flatMap((file) => ['--file', file]),
+  ...envFiles.flatMap((file) => ['--env-file', file]),
+  ...profiles.flatMap((profile) => ['--profile', profile]),
+];
+
 function config([program, ...prefix]: Command, request: Request, input = ''): Mapping {
-  const { files, folder, profiles, envFiles, environment } = request;
-  const args = [
-    ...prefix,
-    ...files.flatMap((file) => ['--file', file]),
-    ...envFiles.flatMap((file) => ['--env-file', file]),
-    ...profiles.flatMap((profile) => ['--profile', profile]),
-    'config',
-  ];
+  const { files, folder, environment } = request;
+  const args = [...prefix, ...projectFlags(request), 'config'];
   const isOffline = !['', '0', 'false'].includes(environment.PITCHPOLE_OFFLINE ?? '');
   const env = isOffline ? { ...environment, ...NO_REMOTE_FILES } : environment;
   const options = { ...LIMITS, cwd: folder, env, input, encoding: 'utf8' } as const;

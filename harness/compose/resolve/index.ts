@@ -3,7 +3,7 @@ import { statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { HarnessError } from '../../core/util/errors.ts';
 import { resolveBuiltIn } from './built-in/project.ts';
-import { findCompose, resolveWithCompose } from './docker-compose.ts';
+import { findCompose, projectFlags, resolveWithCompose } from './docker-compose.ts';
 import { INSTALL_COMPOSE, type Resolution } from './request.ts';
 
 export interface ResolveOptions {
@@ -21,6 +21,8 @@ export interface ResolvedProject extends Resolution {
   /** The files that were merged, including an override file that was found beside the first. */
   readonly files: readonly string[];
   readonly resolver: 'compose' | 'built-in';
+  /** How to call Docker Compose for this project. The command is empty if it is not installed. */
+  invocation(): { readonly command: readonly string[]; readonly folder: string };
 }
 
 const DEFAULT_NAMES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
@@ -53,15 +55,19 @@ export function resolveProject(files: readonly string[], options: ResolveOptions
     envFiles,
     environment,
   };
+  const invocation = () => {
+    const program = findCompose(environment);
+    return { command: program === undefined ? [] : [...program, ...projectFlags(request)], folder };
+  };
 
   const resolver = options.resolver ?? (environment.PITCHPOLE_COMPOSE === 'built-in' ? 'built-in' : undefined);
   const compose = resolver === 'built-in' ? undefined : findCompose(environment);
   if (compose !== undefined)
-    return { ...resolveWithCompose(compose, request), files: request.files, resolver: 'compose' };
+    return { ...resolveWithCompose(compose, request), files: request.files, resolver: 'compose', invocation };
   if (resolver === 'compose') {
     throw new HarnessError({ code: 'bad-usage', message: 'Docker Compose is not installed.', hint: INSTALL_COMPOSE });
   }
-  return { ...resolveBuiltIn(request), files: request.files, resolver: 'built-in' };
+  return { ...resolveBuiltIn(request), files: request.files, resolver: 'built-in', invocation };
 }
 
 function isFile(path: string): boolean {

@@ -1,4 +1,5 @@
 /** The settings of one container in the `docker` world, written by hand or derived from a Compose file. */
+import type { RuntimeOptions } from './runtime-options.ts';
 import type { Nanos, Provenance } from './types.ts';
 
 /** A node or a helper of a real system. Omitted settings come from the image. */
@@ -59,6 +60,10 @@ export interface SystemContainer {
   readonly tty?: boolean;
   /** Keep standard input open. */
   readonly stdinOpen?: boolean;
+  /** More settings for the engine, by their names in Compose: `{ read_only: true, cap_drop: ['ALL'] }`. */
+  readonly runtimeOptions?: RuntimeOptions;
+  /** How the container differs from its definition. Each sentence is printed once. `composeFile` sets this. */
+  readonly notices?: readonly string[];
   /** The variables of pitchpole's own environment that these settings depend on, for replays. `composeFile` sets this. */
   readonly resolvedWith?: Pick<Provenance, 'variables' | 'secrets'>;
 }
@@ -73,6 +78,23 @@ export interface ImageBuild {
   /** The stage to build. Default: the last. */
   readonly target?: string;
   readonly args?: Readonly<Record<string, string>>;
+  /** Without this, the image is never built. */
+  readonly compose?: ComposeBuild;
+}
+
+/** How Docker Compose builds the image of a service. */
+interface ComposeBuild {
+  readonly service: string;
+  /** The image that results. `--image` may give the container another one. */
+  readonly image: string;
+  /** The program with the flags that select the project. Empty if Compose is not installed. */
+  readonly command: readonly string[];
+  /** The working directory of the command. */
+  readonly folder: string;
+  /** `unavailable`: if the image is missing and cannot be pulled. */
+  readonly when: 'always' | 'missing' | 'unavailable';
+  /** The build pulls its base images even if the engine has them. */
+  readonly pulls: boolean;
 }
 
 export interface RestartPolicy {
@@ -111,6 +133,8 @@ export interface CopyMount extends MountPoint {
 /** A volume that starts empty in each run. Containers that name the same volume share it. */
 export interface VolumeMount extends MountPoint {
   readonly volume: string;
+  /** Do not fill it with the files that the image has at this path. */
+  readonly noCopy?: boolean;
 }
 
 /** A file with the given text. */

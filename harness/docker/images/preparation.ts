@@ -7,6 +7,7 @@ import { type Helpers, helpersOf } from '../../system/helpers.ts';
 import { type EngineResources, resourcesOf } from '../engine/resources.ts';
 import { sweep } from '../engine/sweep.ts';
 import { completeMounts } from '../storage/mounts.ts';
+import { buildImages } from './compose-build.ts';
 import { baseImage } from './images.ts';
 import type { ImageOptions } from './pull.ts';
 import { resolveImage } from './resolve.ts';
@@ -34,7 +35,12 @@ const sweepLimitMs = 3000;
 const maxContainers = 244;
 
 export async function prepare(
-  { target, variant, roles }: Pick<WorldOptions, 'target' | 'variant' | 'roles'>,
+  {
+    target,
+    variant,
+    roles,
+    skipSweep,
+  }: Pick<WorldOptions, 'target' | 'variant' | 'roles'> & { readonly skipSweep?: boolean },
   images: ImageOptions,
 ): Promise<Preparation> {
   const { engine, progress } = images;
@@ -46,18 +52,22 @@ export async function prepare(
     const message = `\`${target.name}\` has ${all.length} containers, but a run can have at most ${maxContainers}.`;
     throw new HarnessError({ code: 'bad-usage', message, hint: 'Use fewer nodes or replicas.' });
   }
+  const given = new Map(
+    system === undefined ? [] : all.map((id) => [id, helpers[id] ?? system.container(id, ids, variant)]),
+  );
+  for (const notice of new Set([...given.values()].flatMap(({ notices = [] }) => notices))) progress?.(notice);
+  await buildImages([...given.values()], images);
   const base = await baseImage(images);
   const references = new Map<string, string>();
   const settings = new Map<NodeId, SystemContainer>();
-  for (const id of system === undefined ? [] : all) {
-    const setting = (helpers[id] ?? system?.container(id, ids, variant)) as SystemContainer;
+  for (const [id, setting] of given) {
     const reference =
       references.get(setting.image) ?? (await resolveImage(system, setting.image, images, setting)).reference;
     references.set(setting.image, reference);
     const { Config } = await engine.getImage(reference).inspect();
     settings.set(id, completeMounts(id, setting, Object.keys(Config.Volumes ?? {})));
   }
-  for (const { run, stuck } of await sweep(engine, sweepLimitMs)) {
+  for (const { run, stuck } of skipSweep ? [] : await sweep(engine, sweepLimitMs)) {
     if (stuck !== undefined)
       progress?.(`could not remove all of the dead run ${run}: see \`pitchpole doctor --clean\``);
   }

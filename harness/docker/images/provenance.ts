@@ -5,6 +5,7 @@ import type { HistoryHeader, NodeId, UsedImage } from '../../core/model/types.ts
 import type { WorldOptions } from '../../core/model/world.ts';
 import { defined } from '../../core/util/defined.ts';
 import { HarnessError } from '../../core/util/errors.ts';
+import { buildImages } from './compose-build.ts';
 import type { ImageOptions } from './pull.ts';
 import { resolveImage } from './resolve.ts';
 
@@ -25,9 +26,10 @@ export function settingsOf({
 /**
  * Builds or pulls every image of the run, including those of upgrades, so that a mistake in one stops the run before it starts.
  *
+ * @param rebuild see `buildImages`
  * @throws HarnessError if an image is missing or an upgrade names an unknown service
  */
-export async function usedImages(run: PlannedRun, options: ImageOptions): Promise<UsedImage[]> {
+export async function usedImages(run: PlannedRun, options: ImageOptions, rebuild = false): Promise<UsedImage[]> {
   const { target, roles, schedule } = run;
   if (target.system === undefined) return [];
   const settings = Object.entries(settingsOf(run));
@@ -35,6 +37,11 @@ export async function usedImages(run: PlannedRun, options: ImageOptions): Promis
   const upgrades = schedule
     .filter(({ nemesis }) => nemesis === 'upgrade')
     .flatMap((fault) => [...(upgradePlan(fault.options, nodes, roles)?.values() ?? [])]);
+  await buildImages(
+    settings.map(([, setting]) => setting),
+    options,
+    rebuild,
+  );
   const images: UsedImage[] = [];
   for (const name of new Set([...settings.map(([, { image }]) => image), ...upgrades])) {
     const users = settings.filter(([, { image }]) => image === name);

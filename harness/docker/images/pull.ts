@@ -17,7 +17,7 @@ export type PullOptions = Pick<SystemContainer, 'pull' | 'platform'>;
 /** `pull: 'always'` pulls once for each connection, so that all runs of a suite use the image whose ID was recorded. */
 const pulled = new WeakMap<Engine, Set<string>>();
 
-const isOffline = ({ offline }: ImageOptions): boolean =>
+export const isOffline = ({ offline }: ImageOptions): boolean =>
   offline ?? /^(1|true|yes|on)$/i.test(process.env.PITCHPOLE_OFFLINE ?? '');
 
 /**

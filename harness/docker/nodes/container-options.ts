@@ -1,10 +1,13 @@
 /** Translates the settings of a container into the engine's options for creating it. */
 import type Docker from 'dockerode';
 import type { SystemContainer } from '../../core/model/container.ts';
+import { type RuntimeOptions, refusedValues } from '../../core/model/runtime-options.ts';
 import type { NodeId } from '../../core/model/types.ts';
 import { defined } from '../../core/util/defined.ts';
+import { HarnessError } from '../../core/util/errors.ts';
 import { partLabel } from '../engine/engine.ts';
 import type { ResourceLimits } from '../engine/resources.ts';
+import { extraHost } from './extra-hosts.ts';
 
 /** What the run decides about a container. */
 export interface Placement {
@@ -24,6 +27,9 @@ export function containerOptions(
   image: string,
   { id, run, labels, network, isolated, address, binds, limits }: Placement,
 ): Docker.ContainerCreateOptions {
+  const { runtimeOptions = {} } = setting;
+  refuseUnsafe(id, runtimeOptions);
+  const { cap_drop: dropped = [], domainname: Domainname, mac_address: MacAddress } = runtimeOptions;
   const byPort = <T>(value: T): Record<string, T> =>
     Object.fromEntries(setting.ports.map((port) => [`${port}/tcp`, value]));
   return {
@@ -40,12 +46,16 @@ export function containerOptions(
       StopTimeout: setting.stopTimeout === undefined ? undefined : Math.ceil(setting.stopTimeout / 1e9),
       Tty: setting.tty,
       OpenStdin: setting.stdinOpen,
+      Domainname,
+      // Before version 25, the engine reads it here instead of in the endpoint.
+      MacAddress,
     }),
     Env: Object.entries(setting.environment ?? {}).map(([name, value]) => `${name}=${value}`),
     Labels: { ...labels, [partLabel]: id },
     ExposedPorts: byPort({}),
     Healthcheck: healthCheckOf(setting),
     HostConfig: {
+      ...hostConfigOf(runtimeOptions, address),
       ...limits,
       ...defined({ Init: setting.init }),
       MemorySwap: limits.Memory,
@@ -54,17 +64,52 @@ export function containerOptions(
       ...(isolated === true && { Dns: ['127.0.0.1'] }),
       // The controller applies `setting.restart` itself, because active faults must be applied to each new process.
       RestartPolicy: { Name: 'no' },
-      CapDrop: ['SYS_TIME', 'SYS_ADMIN', ...(setting.dockerDefaults === true ? [] : ['NET_RAW'])],
+      CapDrop: ['SYS_TIME', 'SYS_ADMIN', ...(setting.dockerDefaults === true ? [] : ['NET_RAW']), ...dropped],
       PortBindings: byPort([{ HostIp: '127.0.0.1', HostPort: '' }]),
       Binds: [...binds],
     },
     NetworkingConfig: {
       EndpointsConfig: {
-        [network]: { IPAMConfig: { IPv4Address: address }, Aliases: [id, ...(setting.aliases ?? [])] },
+        [network]: {
+          IPAMConfig: { IPv4Address: address },
+          Aliases: [id, ...(setting.aliases ?? [])],
+          ...defined({ MacAddress }),
+        },
       },
     },
   };
 }
+
+function refuseUnsafe(id: NodeId, options: RuntimeOptions): void {
+  const refused = Object.entries(defined(options)).flatMap(([key, value]) =>
+    refusedValues(key, value).map((item) => `\`${key}: ${item}\``),
+  );
+  if (refused.length === 0) return;
+  const message = `The \`runtimeOptions\` of \`${id}\` have what is unknown or could reach the host: ${refused.join(', ')}.`;
+  throw new HarnessError({ code: 'bad-usage', message, hint: 'Remove these for the test.' });
+}
+
+const hostConfigOf = ({ ulimits, ...options }: RuntimeOptions, address: string): Docker.HostConfig =>
+  defined({
+    CapAdd: options.cap_add,
+    CgroupnsMode: options.cgroup,
+    CpuShares: options.cpu_shares,
+    CpusetCpus: options.cpuset,
+    Dns: options.dns?.slice(),
+    DnsOptions: options.dns_opt?.slice(),
+    DnsSearch: options.dns_search?.slice(),
+    ExtraHosts: options.extra_hosts?.map((entry) => extraHost(entry, address)),
+    GroupAdd: options.group_add?.slice(),
+    IpcMode: options.ipc,
+    OomScoreAdj: options.oom_score_adj,
+    ReadonlyRootfs: options.read_only,
+    SecurityOpt: options.security_opt,
+    ShmSize: options.shm_size,
+    StorageOpt: options.storage_opt,
+    Sysctls: options.sysctls,
+    Tmpfs: options.tmpfs,
+    Ulimits: ulimits && Object.entries(ulimits).map(([Name, { soft, hard }]) => ({ Name, Soft: soft, Hard: hard })),
+  });
 
 /** The interval defaults to 1 s even for an image's own check: Docker's 30 s would delay every start and every heal. */
 function healthCheckOf({ healthCheck, dockerDefaults }: SystemContainer): Docker.HealthConfig {

@@ -11,9 +11,10 @@ const retryJobForMs = 120_000;
 /** Resolves when the container is ready, or when a job has succeeded. */
 export async function untilHelperReady(node: ContainerNode, options: ReadinessOptions): Promise<void> {
   if (node.setting.once !== true) {
-    return untilReady(node, { ...options, mainPort: node.setting.ports[0] }).catch(async (error: unknown) => {
+    await untilReady(node, { ...options, mainPort: node.setting.ports[0] }).catch(async (error: unknown) => {
       if (!mayFinish(node.setting) || node.alive() || (await node.exitCode()) !== 0) throw error;
     });
+    return;
   }
   let failingSince: number | undefined;
   for (;;) {

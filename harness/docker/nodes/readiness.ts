@@ -9,7 +9,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { System } from '../../core/model/target.ts';
 import { errorMessage, HarnessError } from '../../core/util/errors.ts';
 import { StartUpError } from '../../system/start-up-error.ts';
-import { misplaced, type StartupProblem } from '../../system/wrong-port.ts';
+import { misplaced, portPatienceMs, type StartupProblem } from '../../system/wrong-port.ts';
 import type { Listener } from '../agent/protocol.ts';
 import type { ContainerNode } from './container-node.ts';
 import { requestNode } from './http.ts';
@@ -25,6 +25,7 @@ const progressAfterMs = 3_000;
 const giveUpAfterMs = { silent: 8_000, writing: 25_000 };
 const pollIntervalMs = 500;
 const crashLoop = 'it keeps exiting and being restarted';
+const closedPort = 'nothing is listening on the port';
 
 export interface ReadinessOptions {
   readonly target: { readonly name: string; readonly system?: Pick<System, 'ready'> };
@@ -33,6 +34,8 @@ export interface ReadinessOptions {
   readonly mainPort: number | undefined;
   /** Other ports that the node is expected to open, possibly earlier. */
   readonly otherPorts?: readonly number[];
+  /** Clients do not use the node. */
+  readonly isBehind?: boolean;
   /** The node's listening ports, or undefined if they are unknown, as for helpers. */
   listeners(node: string): Promise<readonly Listener[] | undefined>;
   /** The path of the node's log file. */
@@ -42,23 +45,34 @@ export interface ReadinessOptions {
 }
 
 type Node = Pick<ContainerNode, 'id' | 'setting' | 'alive' | 'running' | 'port' | 'lastOutput' | 'lines' | 'health'> &
-  Partial<Pick<ContainerNode, 'exitCode'>>;
+  Partial<Pick<ContainerNode, 'exitCode' | 'incarnation'>>;
 
-/** @throws HarnessError if the node exits, listens on the wrong port or times out, or if the run is interrupted */
-export async function untilReady(node: Node, options: ReadinessOptions): Promise<void> {
+/**
+ * @returns the port that shows from now on whether the node is up: the main one, unless that is optional and stays closed
+ * @throws HarnessError if the node exits, listens on the wrong port or times out, or if the run is interrupted
+ */
+export async function untilReady(node: Node, options: ReadinessOptions): Promise<number | undefined> {
   const { target, mainPort, signal, progress } = options;
   const began = performance.now();
   const checkPorts = createPortCheck(node, options);
+  const isPortOptional = options.isBehind === true && node.setting.dockerDefaults === true;
+  const findOtherPort = createPortSearch(node, options);
   let hasReported = false;
   let lastReason = '';
-  /** Set once the node has exited and been restarted. */
-  let exitOutput: string | undefined;
   const { every, retries, within = 0, startPeriod = 0 } = node.setting.healthCheck ?? {};
   const limitMs = Math.max(readyTimeoutMs, (startPeriod + (retries ?? 3) * ((every ?? 0) + within)) / 1e6);
   const mayGiveUp = every !== undefined && retries !== undefined;
   while (performance.now() - began < limitMs && node.alive()) {
     const state = node.running() ? await isReady(node, options) : crashLoop;
-    if (state === true) return;
+    if (state === true) return mainPort;
+    const other = isPortOptional && state === closedPort ? await findOtherPort() : undefined;
+    if (other !== undefined) {
+      const problem = (await checkPorts()).wrongPort?.reason ?? `it has not opened port ${mainPort}`;
+      progress?.(
+        `${problem.replace(/^it/, node.id)}; continuing, because clients do not use it. To wait for it, add a health check`,
+      );
+      return other.port;
+    }
     if (mayGiveUp && node.running() && (await node.health()) === 'unhealthy') {
       const hint =
         'Check its log and its health check. If it only needs longer, raise the retries or the start period.';
@@ -69,18 +83,17 @@ export async function untilReady(node: Node, options: ReadinessOptions): Promise
       });
     }
     lastReason = state;
-    if (!node.running()) exitOutput = node.lastOutput();
     if (signal?.aborted === true) {
       const message = `The run was interrupted before ${node.id} was ready.`;
       throw new HarnessError({ code: 'interrupted', message, hint: 'Run it again.' });
     }
     if (target.system !== undefined) {
       const { wrongPort, isStuck } = await checkPorts();
-      if (wrongPort !== undefined && isStuck) throw startupError(node, options, wrongPort);
+      if (wrongPort !== undefined && isStuck && !isPortOptional) throw startupError(node, options, wrongPort);
       if (!hasReported && performance.now() - began > progressAfterMs) {
         hasReported = true;
-        // A failed readiness check is normal during start-up. Only a crash loop or a wrong port is worth a remark.
-        const problem = exitOutput ? `${crashLoop} (${exitOutput})` : wrongPort?.reason;
+        // A failed readiness check is normal during start-up. Only a wrong port is worth a remark.
+        const problem = wrongPort?.reason;
         progress?.(`waiting for ${node.id} of ${target.name} to start${problem === undefined ? '' : `: ${problem}`}`);
       }
     }
@@ -94,10 +107,13 @@ export async function untilReady(node: Node, options: ReadinessOptions): Promise
   }
   const { wrongPort } = await checkPorts();
   const where = mainPort === undefined ? '' : ` on port ${mainPort}`;
-  const reason = `it is not ready${where} after ${Math.round(limitMs / 1000)} s: ${lastReason}`;
+  const exitCode = await node.exitCode?.();
+  const why = exitCode === undefined ? lastReason : `${lastReason}, and it last exited with code ${exitCode}`;
+  const reason = `it is not ready${where} after ${Math.round(limitMs / 1000)} s: ${why}`;
+  const check = target.system?.ready === undefined ? 'its ports and its health check' : 'the `ready` hook';
   const hint =
-    exitOutput === undefined
-      ? 'Check the `ready` hook, and the log to see how far the node got.'
+    exitCode === undefined
+      ? `Check ${check}, and the log to see how far the node got.`
       : 'It exited and was restarted while starting. Check its command and its environment.';
   throw startupError(node, options, wrongPort ?? { code: 'broken', reason, hint });
 }
@@ -116,7 +132,7 @@ async function isReady(node: Node, { target, http, mainPort, listeners }: Readin
     });
     return reply.kind === 'answer' ? true : reply.reason;
   }
-  if (target.system.ready === undefined) return isHealthy(node, port, listeners);
+  if (target.system.ready === undefined) return isHealthy(node, port, only(mainPort, listeners));
   const check = target.system.ready(`127.0.0.1:${port}`).then(
     (ready) => (ready ? (true as const) : '`ready` returned false'),
     (error: unknown) => `\`ready\` failed with “${errorMessage(error)}”`,
@@ -135,7 +151,33 @@ export async function isHealthy(
   if (port === undefined) return true;
   // On a busy host the engine's proxy may be slow to close a connection that nothing is listening for.
   const open = (await isServed(port)) ? await listeners(node.id).catch(() => undefined) : [];
-  return open === undefined || open.length > 0 ? true : 'nothing is listening on the port';
+  return open === undefined || open.length > 0 ? true : closedPort;
+}
+
+const only =
+  (wanted: number | undefined, listeners: ReadinessOptions['listeners']): ReadinessOptions['listeners'] =>
+  async (node) =>
+    (await listeners(node))?.filter(({ port }) => port === wanted);
+
+/** The function returns undefined while the main port may yet open, and then another port that is open, if there is one. */
+function createPortSearch(node: Node, { listeners }: ReadinessOptions) {
+  const { ports } = node.setting;
+  let [incarnation, lines] = [-1, -1];
+  let [startedAt, loggedAt] = [0, 0];
+  return async (): Promise<{ port: number | undefined } | undefined> => {
+    const now = performance.now();
+    const current = node.incarnation?.() ?? 0;
+    if (current !== incarnation) [incarnation, startedAt, loggedAt] = [current, now, now];
+    if (node.lines() !== lines) [lines, loggedAt] = [node.lines(), now];
+    // A node that is logging may still be starting, so it gets three times as long.
+    const waitedMs = Math.max(now - loggedAt, (now - startedAt) / 3);
+    if (waitedMs <= portPatienceMs(ports, true)) return undefined;
+    const states = await Promise.all(
+      ports.slice(1).map((port) => isHealthy(node, node.port(port), only(port, listeners))),
+    );
+    const port = ports.slice(1)[states.indexOf(true)];
+    return node.running() && waitedMs > portPatienceMs(ports, port !== undefined) ? { port } : undefined;
+  };
 }
 
 /** Polls the node's listening ports and tracks how long they and its output have been unchanged. */

@@ -4,6 +4,7 @@ import type { SystemContainer } from '../../core/model/container.ts';
 import type { NodeId } from '../../core/model/types.ts';
 import type { WorldOptions } from '../../core/model/world.ts';
 import { defined } from '../../core/util/defined.ts';
+import { createTasks, type Tasks } from '../../system/tasks.ts';
 import type { Abilities } from '../agent/protocol.ts';
 import { type AgentLink, startAgent } from '../agent-link.ts';
 import { nodeProgram } from '../bundle.ts';
@@ -16,7 +17,8 @@ import { untilHelperReady } from './helpers.ts';
 import { createNetwork } from './network.ts';
 import { type ReadinessOptions, untilReady } from './readiness.ts';
 
-export interface StartUpOptions extends Pick<WorldOptions, 'target' | 'variant' | 'roles' | 'seed' | 'signal'> {
+export interface StartUpOptions
+  extends Pick<WorldOptions, 'target' | 'variant' | 'roles' | 'seed' | 'signal' | 'recorder'> {
   readonly engine: Engine;
   readonly run: string;
   readonly labels: Record<string, string>;
@@ -40,6 +42,9 @@ export interface Started {
   readonly abilities: Abilities;
   readonly nodes: readonly ContainerNode[];
   readonly helpers: readonly ContainerNode[];
+  readonly tasks: Tasks;
+  /** The port in the container that shows whether a node is up. */
+  mainPort(node: NodeId): number | undefined;
 }
 
 type ExaminedAgent = Pick<Started, 'agent' | 'abilities'>;
@@ -53,7 +58,10 @@ export async function startUp(options: StartUpOptions): Promise<Started> {
     if (abilities === undefined) throw new Error('the fault agent did not report its abilities');
     return { agent, abilities };
   });
-  const launching = launch(options, started, examined);
+  const tasks = createTasks(options);
+  let isStarting = true;
+  const listener = watchingExits(options, tasks, () => isStarting);
+  const launching = launch({ ...options, listener }, started, examined);
   // Wait for both even if one fails: nothing may appear after the run has been removed.
   await Promise.allSettled([examined, launching]);
   const [{ agent, abilities }, containers] = [await examined, await launching];
@@ -61,13 +69,42 @@ export async function startUp(options: StartUpOptions): Promise<Started> {
   const places = nodes.map(({ id, container, address }) => [id, { container: container.id, address }] as const);
   await agent.ask({ do: 'adopt', nodes: Object.fromEntries(places) });
   const listeners = async (node: NodeId) => (await agent.ask({ do: 'listeners', node })).listeners ?? [];
-  await Promise.all(
+  const ports = await Promise.all(
     nodes.map((node) => {
       const [mainPort, ...otherPorts] = node.setting.ports;
-      return untilReady(node, { ...waitingFor(options, prepared.isBehind(node.id)), mainPort, otherPorts, listeners });
+      const readiness = { ...waitingFor(options, prepared.isBehind(node.id)), mainPort, otherPorts, listeners };
+      return untilReady(node, readiness).catch((error: unknown) => {
+        if (tasks.hasFinished(node.id)) return undefined;
+        throw error;
+      });
     }),
   );
-  return { agent, abilities, nodes, helpers: containers.filter((node) => !nodes.includes(node)) };
+  isStarting = false;
+  const mainPort = (node: NodeId): number | undefined => ports[nodes.findIndex(({ id }) => id === node)];
+  return { agent, abilities, nodes, helpers: containers.filter((node) => !nodes.includes(node)), tasks, mainPort };
+}
+
+/** Takes the end of a task out of the exits, and reports a crash loop. One restart is normal while a dependency starts. */
+function watchingExits(
+  { listener, progress, isOver }: StartUpOptions,
+  tasks: Tasks,
+  isStarting: () => boolean,
+): NodeListener {
+  const exits = new Map<NodeId, number>();
+  return {
+    ...listener,
+    exited(node, setting, exit) {
+      if (!isOver() && tasks.exited(node, setting, exit)) {
+        progress?.(`${node} exited with code 0, so it counts as a one-off task and gets no faults`);
+        return;
+      }
+      exits.set(node, (exits.get(node) ?? 0) + 1);
+      if (isStarting() && exits.get(node) === 2) {
+        progress?.(`${node} keeps exiting with code ${exit.code}: ${exit.lastOutput || 'no output'}`);
+      }
+      listener.exited(node, setting, exit);
+    },
+  };
 }
 
 /** Resolves when all containers have started and the helpers are ready. */
@@ -122,6 +159,7 @@ function waitingFor({ target, http, progress, signal, logOf }: StartUpOptions, i
   return {
     target: isBehind ? { name: target.name, system: {} } : target,
     http,
+    isBehind,
     mainPort: undefined,
     progress,
     signal,

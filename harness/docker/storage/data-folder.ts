@@ -1,15 +1,16 @@
 /** Guesses from their paths which of a container's folders hold its data. A fault on the wrong folder would test nothing. */
+import { preferring } from '../../core/util/preferring.ts';
 
 const neverData = /^\/(docker-entrypoint[^/]*|var\/log|(var\/)?run|tmp)(\/|$)|\/etc(\/|$)|\/node_modules$/;
 const rarelyData = /\/(conf|config|configdb|conf\.d|certs|logs?)$/;
 
 export const looksLikeData = (folder: string): boolean => /^\/var\/lib\/|data/.test(folder);
 
-/** Narrows the folders step by step. A step that would leave none is skipped. */
 export const likelyData = (folders: readonly string[]): string[] =>
-  [(folder: string) => !rarelyData.test(folder), looksLikeData].reduce(
-    (left, isPreferred) => (left.some(isPreferred) ? left.filter(isPreferred) : left),
+  preferring(
     folders.filter((folder) => !neverData.test(folder)),
+    (folder) => !rarelyData.test(folder),
+    looksLikeData,
   );
 
 /**

@@ -21,7 +21,8 @@ export const hostPath = (path: string | URL): string =>
  */
 export function completeMounts(id: NodeId, setting: SystemContainer, imageVolumes: readonly string[]): SystemContainer {
   const mounts = (setting.mounts ?? []).map(checked);
-  const isFree = (folder: string): boolean => !mounts.some(({ to }) => to === folder);
+  const taken = [...mounts.map(({ to }) => to), ...Object.keys(setting.runtimeOptions?.tmpfs ?? {})];
+  const isFree = (folder: string): boolean => !taken.includes(folder);
   if (setting.dockerDefaults !== true) {
     const dataFolder = setting.dataFolder ?? (isFree(defaultDataFolder) ? defaultDataFolder : undefined);
     return { ...setting, mounts, ...defined({ dataFolder }) };

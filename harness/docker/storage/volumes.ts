@@ -51,7 +51,8 @@ export async function createVolumes(options: VolumeOptions): Promise<Map<NodeId,
   const bindOf = ({ source, mount }: PlannedMount): string => {
     const isReadOnly = 'from' in mount || mount.writable === false;
     // Like the bind mount that it stands for, a copy hides the image's files even if it is empty.
-    const modes = [...(isReadOnly ? ['ro'] : []), ...('copy' in mount && !sources.has(source) ? ['nocopy'] : [])];
+    const hidesImage = 'copy' in mount ? !sources.has(source) : 'volume' in mount && mount.noCopy === true;
+    const modes = [...(isReadOnly ? ['ro'] : []), ...(hidesImage ? ['nocopy'] : [])];
     return [sources.get(source) ?? source, mount.to, ...(modes.length > 0 ? [modes.join(',')] : [])].join(':');
   };
   return new Map([...mounts].map(([id, planned]) => [id, planned.map(bindOf)]));

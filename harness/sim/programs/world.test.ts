@@ -8,7 +8,7 @@ import type { Trace } from '../../core/trace/trace.ts';
 import type { SimEvent } from './journal.ts';
 import type { Machine, Program } from './machine.ts';
 import { scripted } from './testing/bed.ts';
-import { deployed, ms, startToy } from './testing/toy-system.ts';
+import { deployed, ms, startToy, toyRoles } from './testing/toy-system.ts';
 
 const listening = (address: string, port: number) =>
   scripted((machine) => machine.listen({ address, port }, () => ({ data() {}, ended() {}, failed() {} })));
@@ -56,6 +56,34 @@ describe('start-up', () => {
     await expect(startToy({ programs })).rejects.toThrow(message);
     expect(close).toHaveBeenCalledOnce();
   });
+
+  it.each([0, 2000])('takes a Compose service that exits with code 0 after %d ms for a task', async (afterMs) => {
+    const { play, cluster, lifeOf } = await startToy({
+      roles: { ...toyRoles, migrate: 'behind', worker: 'behind' },
+      programs: {
+        migrate: deployed(exiting(0, afterMs), { dockerDefaults: true }),
+        worker: deployed(exiting(0, 5000), { dockerDefaults: true }),
+      },
+    });
+    await play(async () => {
+      await cluster.sleep(3000 * ms);
+      await (await cluster.inject({ kind: 'kill', nodes: ['migrate', 'db'] })).heal();
+      await cluster.sleep(3000 * ms);
+    });
+    expect(lifeOf('migrate').at(-1)).toBe('note');
+    expect(lifeOf('db')).toContain('killed');
+    // It exited after the first fault.
+    expect(lifeOf('worker')).toEqual(['started', 'crashed']);
+  });
+
+  it.each([[[9229, 7000]], [[8000]]])(
+    'does not require the ports %j of a Compose service that clients do not use',
+    async (ports) => {
+      const billing = deployed(listening('0.0.0.0', 7000), { ports, dockerDefaults: true });
+      const { play, cluster } = await startToy({ roles: { ...toyRoles, billing: 'behind' }, programs: { billing } });
+      await play(async () => expect(await cluster.inspect('billing')).toBeDefined());
+    },
+  );
 
   it('ends the run if a helper exits', async () => {
     const { play, cluster } = await startToy({ programs: { mail: deployed(exiting(2, 5000)) } });

@@ -8,6 +8,7 @@ import { assembledNote, type NodeId } from '../../core/model/types.ts';
 import type { World, WorldOptions } from '../../core/model/world.ts';
 import { defined } from '../../core/util/defined.ts';
 import { assert, HarnessError } from '../../core/util/errors.ts';
+import { createTasks } from '../../system/tasks.ts';
 import { recordCalls } from './cluster/calls.ts';
 import { type Clients, createClients } from './cluster/clients.ts';
 import { createCluster } from './cluster/cluster.ts';
@@ -44,7 +45,8 @@ export async function createProgramWorld(
   const { scheduler, loop } = kernel;
   const clients = createClients(kernel, deployment.clients);
   const logs = createLogs(options, deployment, clients);
-  const services = deployed.map(([id, program]) => createService(id, program, { ...options, clients, logs }));
+  const tasks = createTasks(options);
+  const services = deployed.map(([id, program]) => createService(id, program, { ...options, clients, logs, tasks }));
   // Decoding calls is slow and does not change the run, so it is left to the runs that are shown or that trap calls.
   const needsCalls = options.messages && target.system?.recordCalls === true;
   const calls = needsCalls ? recordCalls(clients, recorder, logs.mask) : undefined;
@@ -84,7 +86,7 @@ export async function createProgramWorld(
   }
   return {
     kind: 'sim',
-    cluster: { ...cluster, ...defined({ calls: calls?.callsOf(cluster) }) },
+    cluster: tasks.exemptIn({ ...cluster, ...defined({ calls: calls?.callsOf(cluster) }) }),
     now: clients.now,
     at: (time, action) => clients.after(time - clients.now(), action),
     connection,

@@ -1,7 +1,7 @@
 /** Finds the Node.js program in a container's command, through shells, launchers and the scripts of `package.json`. */
 import { posix } from 'node:path';
 import { splitWords } from '../../core/util/shell.ts';
-import { assignmentOf, expand } from './dockerfile.ts';
+import { assignmentOf, expand } from '../../system/dockerfile.ts';
 
 export interface NodeCommand {
   /** As the command spells it. */

@@ -5,8 +5,8 @@ import { fileURLToPath } from 'node:url';
 import type { Mount, SystemContainer } from '../../core/model/container.ts';
 import type { ServiceProgram } from '../../core/model/service-program.ts';
 import { repositoryOf } from '../../core/util/image-choice.ts';
+import { isFile, readDockerfile, type Stage, sourceOf } from '../../system/dockerfile.ts';
 import type { NodeProgramOptions } from '../node/options.ts';
-import { isFile, readDockerfile, type Stage, sourceOf } from './dockerfile.ts';
 import { nodeCommandOf } from './node-command.ts';
 import { nameTheEntry, refusal } from './refusal.ts';
 

@@ -132,6 +132,7 @@ describe('a refusal', () => {
     ['`build/main.js` was not found', built(simple, { command: ['node', 'build/main.js'] })],
     ['`--cpu-prof` is not supported', built(simple, { command: ['node', '--cpu-prof', 'api.js'] })],
     ["programs: { api: { ignore: ['mem_limit', 'user'] } }", built(simple, { memory: 1e9, user: 'node' })],
+    ["ignore: ['read_only', 'shm_size']", { image: 'postgres', runtimeOptions: { read_only: true, shm_size: 1 } }],
     ['`healthcheck` would have no effect', built(simple, { healthCheck: { command: './check.sh' } })],
     ['`configs` would have no effect', { image: 'redis', mounts: [{ content: 'port 1', to: '/redis.conf' }] }],
   ])('says: %s', (text, container) => {

@@ -5,6 +5,7 @@
 import { existsSync } from 'node:fs';
 import { basename, relative } from 'node:path';
 import type { Mount, SystemContainer } from '../../core/model/container.ts';
+import { runtimeKeys } from '../../core/model/runtime-options.ts';
 import type { ServiceProgram } from '../../core/model/service-program.ts';
 import type { Target } from '../../core/model/target.ts';
 import type { NodeId, VariantSettings } from '../../core/model/types.ts';
@@ -115,7 +116,8 @@ function planOne(service: string, id: NodeId, containers: Containers, program: S
 
 /** Each simulated node has a disk of its own, so what one writes to a shared folder cannot reach another. */
 const isShared = (a: Mount, b: Mount): boolean =>
-  ('volume' in a && 'volume' in b && a.volume === b.volume) || ('copy' in a && 'copy' in b && a.copy === b.copy);
+  ('volume' in a && 'volume' in b && a.volume === b.volume) ||
+  ('copy' in a && 'copy' in b && a.copy === b.copy && (a.writable !== false || b.writable !== false));
 
 /** The files and folders of this machine by their path in the container. As in Docker, a missing one is an empty folder. */
 const sourcesOf = (mounts: readonly Mount[]): Readonly<Record<string, string>> =>
@@ -134,13 +136,21 @@ function holdsProgram(mount: Mount, { root, entry }: NodePlan): boolean {
   return isWithin(source, entry) || (isWithin(root, source) && mount.to.endsWith(`/${relative(root, source)}`));
 }
 
-/** Programs take no time and no memory in the simulator, and all run as the user who started it. */
-const limitsOf = ({ memory, cpus, pids, user, tty }: SystemContainer): Record<string, boolean> => ({
+/** Programs take no time and no memory in the simulator, and all run as the user who started it, without a container. */
+const limitsOf = ({
+  memory,
+  cpus,
+  pids,
+  user,
+  tty,
+  runtimeOptions = {},
+}: SystemContainer): Record<string, boolean> => ({
   mem_limit: memory !== undefined,
   cpus: cpus !== undefined,
   pids_limit: pids !== undefined,
   user: user !== undefined,
   tty: tty === true,
+  ...Object.fromEntries(runtimeKeys.map((key) => [key, runtimeOptions[key] !== undefined])),
 });
 
 function mountKeys(mounts: readonly Mount[]): Record<string, boolean> {

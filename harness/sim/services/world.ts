@@ -1,4 +1,5 @@
 /** Runs a service in the simulator: each container's program on a simulated machine. */
+import { dirname } from 'node:path';
 import type { Connection, Target } from '../../core/model/target.ts';
 import type { NodeId, Provenance, VariantSettings } from '../../core/model/types.ts';
 import type { World, WorldOptions } from '../../core/model/world.ts';
@@ -71,7 +72,7 @@ function plansOf({ target, variant, roles }: Run): Readonly<Record<NodeId, Progr
 }
 
 async function deploy(plan: ProgramPlan): Promise<DeployedProgram> {
-  const settings = { ...plan.container, environment: plan.options.env ?? {} };
+  const settings = { ...plan.container, environment: plan.options.env ?? {}, command: plan.options.args ?? [] };
   if (plan.kind !== 'node') {
     const program = await serverOf(plan);
     // The official image stops PostgreSQL with a fast shutdown.
@@ -81,6 +82,7 @@ async function deploy(plan: ProgramPlan): Promise<DeployedProgram> {
   const { stopSignal, ...options } = plan.options;
   return {
     program: nodeProgram(options),
+    folders: [options.root, dirname(options.entry)],
     settings: { ...settings, ...defined({ stopSignal }) },
     ...defined({ isHealthy: plan.healthCheck && requesting(plan.healthCheck) }),
   };
@@ -116,6 +118,7 @@ export async function prepareService(target: Target, variant: VariantSettings, n
   const versions: Record<NodeId, string> = {};
   const differences: string[] = [];
   for (const [id, plan] of Object.entries(plansOf({ target, variant, roles: target.roles(nodes) }))) {
+    differences.push(...(plan.container.notices ?? []).map((notice) => `${id}: ${notice}`));
     if (plan.kind === 'node') continue;
     const server = await serverOf(plan);
     versions[id] = server.description;

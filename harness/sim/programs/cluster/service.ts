@@ -6,6 +6,8 @@ import { errorMessage } from '../../../core/util/errors.ts';
 import { helperExitError, mayFinish } from '../../../system/helpers.ts';
 import { lastOutputOf, recentLineCount } from '../../../system/last-output.ts';
 import { createRestartPolicy, policyOf } from '../../../system/restart-policy.ts';
+import type { Tasks } from '../../../system/tasks.ts';
+import { portPatienceMs } from '../../../system/wrong-port.ts';
 import type { DeployedProgram, ProgramSettings } from '../deployment.ts';
 import type { ProgramHost } from '../host.ts';
 import type { Clients } from './clients.ts';
@@ -28,16 +30,21 @@ export interface Service {
   lastOutput(): string;
   /** Whether its health check passes, or else whether it listens on its first port. */
   isHealthy(): boolean | Promise<boolean>;
+  /** Whether it is a job or a one-off task that has succeeded. */
+  hasFinished(): boolean;
+  /** For start-up. If its first port is optional and has stayed closed for too long, `isHealthy` stops requiring that one. */
+  dropUnusedPort(): void;
 }
 
 export interface ServiceParts extends Pick<WorldOptions, 'target' | 'roles' | 'recorder'> {
   readonly clients: Clients;
   readonly logs: Logs;
+  readonly tasks: Tasks;
 }
 
 export function createService(id: NodeId, deployed: DeployedProgram, parts: ServiceParts): Service {
   const { program, settings } = deployed;
-  const { target, roles, recorder, clients, logs } = parts;
+  const { target, roles, recorder, clients, logs, tasks } = parts;
   const { kernel } = clients.host;
   const { scheduler } = kernel;
   const isHelper = !Object.hasOwn(roles, id);
@@ -59,6 +66,7 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
       restarting = host.incarnation();
       scheduler.at(scheduler.now + delayMs * 1e6, restart, restarting);
     }
+    if (tasks.exited(id, settings, { code, restarts })) return;
     // Start-up reports its own failures, and restarting until a dependency is up is part of a normal start.
     if (!clients.hasBegun()) return;
     if (!isHelper) {
@@ -97,12 +105,15 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
   });
   const [mainPort] = settings.ports;
   const address = (port = mainPort ?? 0): string => `${host.address}:${port}`;
+  const isBehind = isHelper || (target.clientRole !== undefined && roles[id] !== target.clientRole);
+  const isOpen = (port: number): boolean => host.tcpPorts.find({ address: host.address, port }) !== undefined;
+  let requiredPort = mainPort;
   return {
     id,
     host,
     settings,
     isHelper,
-    isBehind: isHelper || (target.clientRole !== undefined && roles[id] !== target.clientRole),
+    isBehind,
     address,
     isAlive: () => host.up() || restarting === host.incarnation(),
     exitCode: () => exitCode,
@@ -110,7 +121,13 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
     isHealthy() {
       if (!host.up()) return false;
       if (deployed.isHealthy !== undefined) return deployed.isHealthy(address());
-      return mainPort === undefined || host.tcpPorts.find({ address: host.address, port: mainPort }) !== undefined;
+      return requiredPort === undefined || isOpen(requiredPort);
+    },
+    hasFinished: () => (isHelper ? mayFinish(settings) && exitCode === 0 : tasks.hasFinished(id)),
+    dropUnusedPort() {
+      if (!isBehind || settings.dockerDefaults !== true || !host.up()) return;
+      const open = settings.ports.find(isOpen);
+      if ((scheduler.now - startedAt) / 1e6 > portPatienceMs(settings.ports, open !== undefined)) requiredPort = open;
     },
   };
 }

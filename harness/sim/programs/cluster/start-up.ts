@@ -4,7 +4,7 @@ import { milliseconds, seconds } from '../../../core/model/define.ts';
 import type { Nanos, NodeId } from '../../../core/model/types.ts';
 import type { WorldOptions } from '../../../core/model/world.ts';
 import { errorMessage, HarnessError } from '../../../core/util/errors.ts';
-import { checkStartOrder, helperExitError, mayFinish } from '../../../system/helpers.ts';
+import { checkStartOrder, helperExitError } from '../../../system/helpers.ts';
 import { misplaced, type StartupProblem } from '../../../system/wrong-port.ts';
 import { type SimOptions, startJitterDefault } from '../../options.ts';
 import type { Clients } from './clients.ts';
@@ -54,7 +54,7 @@ async function untilReady(service: Service, parts: StartUp, condition?: 'healthy
   let reason = 'it has not finished';
   for (; scheduler.now - began < readyTimeout; await clients.sleep(pollInterval(scheduler.now - began))) {
     if (!service.isAlive()) {
-      if (service.isHelper && mayFinish(settings) && service.exitCode() === 0) return;
+      if (service.hasFinished()) return;
       if (isJob) throw helperExitError(target.name, id, `with code ${service.exitCode()}`, service.lastOutput());
       throw exitedError(service, parts);
     }
@@ -62,8 +62,9 @@ async function untilReady(service: Service, parts: StartUp, condition?: 'healthy
     const state = await readinessOf(service, parts, condition);
     if (state === true) return;
     reason = state;
+    service.dropUnusedPort();
   }
-  if (host.incarnation() > 1) reason = 'it keeps exiting and being restarted';
+  if (host.incarnation() > 1) reason = `it keeps exiting and being restarted, last with code ${service.exitCode()}`;
   const [mainPort, ...otherPorts] = settings.ports;
   const open = host.tcpPorts.list().filter(({ port }) => !otherPorts.includes(port));
   throw startupError(
@@ -117,9 +118,7 @@ export async function untilAssembled(parts: StartUp): Promise<string | undefined
 
 /** @throws HarnessError if a program that must stay up has exited */
 export function checkAlive(parts: StartUp): void {
-  const hasFinished = (service: Service): boolean =>
-    service.isHelper && mayFinish(service.settings) && service.exitCode() === 0;
-  const dead = parts.services.find((service) => !service.isAlive() && !hasFinished(service));
+  const dead = parts.services.find((service) => !service.isAlive() && !service.hasFinished());
   if (dead !== undefined) throw exitedError(dead, parts);
 }
 

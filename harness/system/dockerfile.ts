@@ -1,8 +1,8 @@
 /** Reads from a Dockerfile what an image would run, and where its files come from. Nothing is built. */
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { join, posix, resolve } from 'node:path';
-import type { ImageBuild } from '../../core/model/container.ts';
-import { splitWords } from '../../core/util/shell.ts';
+import type { ImageBuild } from '../core/model/container.ts';
+import { splitWords } from '../core/util/shell.ts';
 
 export interface Stage {
   /** The image that the chain of stages starts from. */
@@ -25,14 +25,12 @@ interface Copy {
 
 /** The stage that `build` asks for, or undefined if there is no such Dockerfile or stage. */
 export function readDockerfile(build: ImageBuild): Stage | undefined {
-  const { context, dockerfile = 'Dockerfile', inline, target, args = {} } = build;
-  const file = resolve(context, dockerfile);
-  if (inline === undefined && !existsSync(file)) return undefined;
+  const { context, target, args = {} } = build;
   const stages = new Map<string, Stage>();
   const declared: Record<string, string> = {};
   let stage: Stage | undefined;
   let count = 0;
-  for (const [keyword, text] of instructionsOf(inline ?? readFileSync(file, 'utf8'))) {
+  for (const [keyword, text] of instructionsOf(textOf(build))) {
     const words = (): string[] => wordsOf(expand(text, { ...declared, ...stage?.environment }));
     if (keyword === 'ARG') {
       for (const [name, value] of words().map(assignmentOf))
@@ -52,6 +50,31 @@ export function readDockerfile(build: ImageBuild): Stage | undefined {
     else if (keyword === 'COPY' || keyword === 'ADD') stage.copies.push(...copiesOf(words(), stage, stages, context));
   }
   return target === undefined ? stage : stages.get(target.toLowerCase());
+}
+
+/** The images that any stage starts from or takes files from, and the one that the `syntax` directive names. */
+export function baseImagesOf(build: ImageBuild): string[] {
+  const dockerfile = textOf(build);
+  const images = /^#\s*syntax\s*=\s*(\S+)/i.exec(dockerfile)?.slice(1) ?? [];
+  const stages = ['scratch'];
+  const declared: Record<string, string> = {};
+  for (const [keyword, text] of instructionsOf(dockerfile)) {
+    const words = expand(text, { ...declared, ...build.args })
+      .replace(/["']/g, '')
+      .split(/\s+/);
+    const operands = words.slice(words.findIndex((word) => !word.startsWith('--')));
+    const origins = words.slice(0, -operands.length).flatMap((flag) => /\bfrom=([^,]+)/.exec(flag)?.[1] ?? []);
+    const used = keyword === 'FROM' ? operands.slice(0, 1) : origins;
+    images.push(...used.filter((name) => !/^\d*$/.test(name) && !stages.includes(name.toLowerCase())));
+    if (keyword === 'FROM') stages.push(operands[2]?.toLowerCase() ?? '');
+    if (keyword === 'ARG') for (const [name, value = ''] of words.map(assignmentOf)) declared[name] ||= value;
+  }
+  return [...new Set(images)];
+}
+
+function textOf({ context, dockerfile = 'Dockerfile', inline }: ImageBuild): string {
+  const file = resolve(context, dockerfile);
+  return inline ?? (isFile(file) ? readFileSync(file, 'utf8') : '');
 }
 
 function instructionsOf(dockerfile: string): (readonly [keyword: string, text: string])[] {
