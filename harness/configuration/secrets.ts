@@ -9,7 +9,7 @@ import type { RoleSources } from './sources.ts';
 const embedded = /\bpassword\s*=\s*(?:"([^"]+)"|'([^']+)'|([^\s"';]+))/gi;
 /** `set-header X-Api-Key "…"`, `hdr Authorization …` and `hdr(X-Api-Key) -m str …`. */
 const headerWithContent =
-  /(?:header|hdr)[ (]["']?([\w-]{1,80})["')]?\s+(?:-i |-m \w+ )*(["']?)((?<=["'])[^"']*|(?:\\ |\S)+)/i;
+  /(?:header|hdr)[ (]["']?([\w-]{1,80})["')]?\s+(?:-i |-m \w+ )*(["']?)((?<=["'])[^"']*|(?:\\ |\S)+)/gi;
 /** A variable or a sample, such as `$http_cookie` or `Bearer %[var(txn.token)]`. */
 const expression = /^(\w+ )?(\$[a-z_]+$|\$[A-Z_]+$|\$[{(]|%[[{])/;
 const pathOrSwitch = /^(\/.*|true|false|yes|no|on|off|\d{1,2})$/i;
@@ -23,18 +23,23 @@ const defaultSecretsOf = ({ name, value }: ParsedSetting): string[] => [
 ];
 
 /** What any system's setting may hold: a variable or a flag in a command, or a header that a proxy sets or compares. */
-function secretsWithin({ name, value }: ParsedSetting): string[] {
-  const [, header = '', , content = ''] = headerWithContent.exec(`${name} ${value}`) ?? [];
-  const found = [...secretsInText(value), ...(isSecretName(header, 'header') ? [content.replaceAll('\\ ', ' ')] : [])];
+function secretsWithin({ name, value }: ParsedSetting, previous: ParsedSetting | undefined): string[] {
+  const headers = [...`${name} ${value}`.matchAll(headerWithContent)].flatMap(([, header = '', , content = '']) =>
+    isSecretName(header, 'header') ? [content.replaceAll('\\ ', ' ')] : [],
+  );
+  // In YAML, the name and the value of a header are two settings.
+  const isHeaderValue = /\b(key|name)$/.test(previous?.name ?? '') && /\b(value|exact)$/.test(name);
+  if (isHeaderValue && isSecretName(previous?.value ?? '', 'header')) headers.push(value);
+  const found = [...secretsInText(value), ...headers];
   return found.filter((secret) => !pathOrSwitch.test(secret) && !expression.test(secret));
 }
 
 /** It includes the passwords that `--set` replaced, because the list of changes shows the old lines. */
 export function secretsIn({ syntax, sources, settings }: RoleSources): string[] {
   const originals = sources.flatMap(({ original, text }) => (original === text ? [] : syntax.parse(original)));
-  return [...settings, ...originals].flatMap((setting) => [
+  return [...settings, ...originals].flatMap((setting, index, all) => [
     ...(syntax.secretsOf ?? defaultSecretsOf)(setting),
-    ...secretsWithin(setting),
+    ...secretsWithin(setting, all[index - 1]),
   ]);
 }
 
