@@ -17,7 +17,10 @@ test.each([
   ['frontend a\n acl known req.hdr(X-Auth) -m str canary', haproxy],
   ['backend a\n http-request set-header X-Token %[var(txn.t)]\n cookie SERVER insert', haproxy],
   ['http { proxy_set_header X-Auth canary; proxy_set_header Cookie $http_cookie; }', nginx],
-  ['request_headers_to_add:\n- header: { key: x-api-key, value: canary }\n- header: { key: x-zone, value: west }', envoy],
+  [
+    'request_headers_to_add:\n- header: { key: x-api-key, value: canary }\n- header: { key: x-zone, value: west }',
+    envoy,
+  ],
 ])('only the secret is masked in %j', (text, syntax) => {
   const secrets = secretsIn({ syntax, sources: [], settings: syntax.parse(text) } as unknown as RoleSources);
   expect(createMask(secrets)(text)).toBe(text.replace('canary', '***'));

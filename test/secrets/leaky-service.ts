@@ -101,9 +101,11 @@ export function leakyService(image: string): (command: string, mode?: 'exit') =>
 /** The outputs of a failed run have the text around the secrets, and its names are intact. */
 export function expectMaskedFailure({ code, out, err, files }: Outputs, endings: readonly string[]): void {
   expect([code, out], err).toEqual([1, expect.stringContaining('found *** ***')]);
-  const textOf = (ending: string): string => [...files].flatMap(([path, text]) => (path.endsWith(ending) ? text : [])).join();
+  const textOf = (ending: string): string =>
+    [...files].flatMap(([path, text]) => (path.endsWith(ending) ? text : [])).join();
   for (const ending of endings) expect(textOf(ending), ending).toContain('postgres://a:');
-  for (const ending of ['.log', '.trace.json.gz', '.html']) expect(textOf(ending), ending).toContain('opening *** for ***');
+  for (const ending of ['.log', '.trace.json.gz', '.html'])
+    expect(textOf(ending), ending).toContain('opening *** for ***');
   expect(textOf('.log')).toContain('x… (1,000,000 characters in all)');
   expect(textOf('.jsonl')).toContain('"action":"order","key":"order-1","input":"***PEPPER***"');
   expect(textOf('.jsonl')).toMatch(/"to":"store".*order-1 \*{3}/);

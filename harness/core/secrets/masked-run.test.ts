@@ -47,12 +47,12 @@ test('a password that is also a name or a word changes no operation', async () =
 });
 
 test('a script from a masked history has the original inputs', async () => {
-  const input = { token: 'from-a-variable', password: 'made-up-by-the-test' };
+  const input = { token: 'from-a-variable', password: 'made-up-by-the-test', apiKey: 'from-a-variable-2' };
   const { operations, secrets, rewritten } = await record((perform, secrets) => {
     secrets.learn(input.token, 'API_TOKEN');
     perform(input, input);
   });
-  expect(rewritten).toEqual([{ ...input, token: '***API_TOKEN***' }]);
+  expect(rewritten).toEqual([{ ...input, token: '***API_TOKEN***', apiKey: '***API_TOKEN***-2' }]);
   expect(operations.map(({ input }) => input)).toEqual(rewritten);
   const scripted = operations.map((operation) => ({ ...operation, at: 0, phase: 'main' as const }));
   expect(unmasked({ duration: 1, operations: scripted }, secrets).operations).toMatchObject([{ input }]);

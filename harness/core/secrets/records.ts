@@ -18,8 +18,10 @@ export interface RecordMask {
   apply<T>(record: T): T;
 }
 
-const textFields = new Set('error request reply how skipped summary because why remark doubts vacuous'.split(' '));
-const dataFields = new Set('input output key keys values state'.split(' '));
+const textFields = new Set(
+  'error request reply how skipped summary because why remark doubts vacuous notFound'.split(' '),
+);
+const dataFields = new Set('input output key keys values state numbers'.split(' '));
 /** Data with fields of text among it. */
 const noteFields = new Set(['data', 'details']);
 /** A replay needs the settings, and messages have no content. */
@@ -34,7 +36,8 @@ export function createRecordMask(secrets: Secrets): RecordMask {
   const placeholderOf: Replacer = (secret) => {
     const name = secrets.names.get(secret);
     if (name !== undefined) return placeholder(name);
-    if (inInputs.has(secret) || secret.includes(masked)) return secret;
+    if (secret.includes(masked)) return secret;
+    if (inInputs.has(secret)) return withoutVariables(secret, secrets);
     if (!numbers.has(secret)) numbers.set(secret, numbers.size + 1);
     return placeholder(String(numbers.get(secret)));
   };
@@ -96,6 +99,13 @@ export function mapStrings<T>(data: T, change: (text: string, field: string) => 
 }
 
 const placeholder = (name: string): string => `${masked}${name}${masked}`;
+
+/** An input may build a secret from that of a variable. */
+const withoutVariables = (secret: string, { names }: Secrets): string =>
+  [...names].reduce(
+    (text, [value, name]) => (isOrdinary(value) ? text : text.replaceAll(value, placeholder(name))),
+    secret,
+  );
 
 /** Returns the same list or object if nothing in it has changed. */
 function mapChildren(
