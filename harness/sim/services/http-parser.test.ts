@@ -1,7 +1,8 @@
+import { brotliCompressSync, deflateRawSync, deflateSync, gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { parseResponse } from './http-parser.ts';
+import { createResponseParser } from './http-parser.ts';
 
-const parse = (text: string, hasEnded = false) => parseResponse(Buffer.from(text), hasEnded);
+const parse = (text: string, hasEnded = false) => createResponseParser()(Buffer.from(text), hasEnded);
 
 test.each([
   ['a length', 'HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\n€ 1', 200, '€ 1'],
@@ -14,8 +15,10 @@ test.each([
   ['no body, after an interim one', 'HTTP/1.1 103 Early\r\n\r\nHTTP/1.1 204 No Content\r\n\r\n', 204, ''],
 ])('a response with %s is complete only with its last byte', (_, text, status, body) => {
   const bytes = Buffer.from(text);
-  for (let end = 0; end < bytes.length; end++) expect(parseResponse(bytes.subarray(0, end), true)).toBeUndefined();
+  for (let end = 0; end < bytes.length; end++) expect(createResponseParser()(bytes.subarray(0, end), true)).toBeUndefined();
   expect(parse(text)).toMatchObject({ status, body, isReusable: true });
+  const feed = createResponseParser();
+  expect([...bytes].map((byte) => feed(Buffer.of(byte), false)).at(-1)).toEqual(parse(text));
 });
 
 test('a body without a length ends with the connection', () => {
@@ -35,4 +38,27 @@ test('the server can forbid reuse', () => {
 
 test.each(['-ERR unknown\r\n\r\n', 'HTTP/1.1 200 OK\r\nContent-Length: x\r\n\r\n'])('%j is refused', (text) => {
   expect(() => parse(text)).toThrow(/^the response/);
+});
+
+test.each([
+  ['gzip', gzipSync('[1]')],
+  ['deflate', deflateSync('[1]')],
+  ['deflate', deflateRawSync('[1]')],
+  ['GZIP, br', brotliCompressSync(gzipSync('[1]'))],
+  ['identity', Buffer.from('[1]')],
+])('a body with the encoding %s is decoded', (coding, body) => {
+  const head = Buffer.from(`HTTP/1.1 200 OK\r\nContent-Encoding: ${coding}\r\n\r\n`);
+  expect(createResponseParser()(Buffer.concat([head, body]), true)?.body).toBe('[1]');
+});
+
+test('100 MB can arrive in 100,000 segments', () => {
+  const feed = createResponseParser();
+  feed(Buffer.from('HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n'), false);
+  const chunk = Buffer.from(`3e8\r\n${'x'.repeat(1000)}\r\n`);
+  for (let count = 0; count < 100_000; count++) feed(chunk, false);
+  expect(feed(Buffer.from('0\r\n\r\n'), false)?.body.length).toBe(100e6);
+});
+
+test('headers that never end are refused', () => {
+  expect(() => parse('x'.repeat(2e6))).toThrow('1 MiB');
 });

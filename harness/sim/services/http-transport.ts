@@ -5,7 +5,7 @@
 import { milliseconds, seconds } from '../../core/model/define.ts';
 import type { PlainRequest, PlainResponse } from '../../core/model/target.ts';
 import type { Cancel, Machine, Stream } from '../programs/machine.ts';
-import { parseResponse } from './http-parser.ts';
+import { createResponseParser, type ParsedResponse, type ResponseParser } from './http-parser.ts';
 
 /** Servers close idle connections, Node.js after 5 s. A request that crosses their FIN would get an unknown outcome. */
 const defaultIdleLimit = seconds(4);
@@ -20,7 +20,7 @@ interface HttpConnection {
 
 interface Exchange {
   readonly request: Uint8Array;
-  received: Buffer;
+  readonly parse: ResponseParser;
   readonly cancelTimeout: Cancel;
   resolve(response: PlainResponse): void;
   reject(error: Error): void;
@@ -35,26 +35,21 @@ export function createHttpTransport(machine: Machine): (request: PlainRequest) =
 
   function open({ hostname, port }: URL, idle: HttpConnection[]): HttpConnection {
     const to = { address: hostname, port: Number(port || 80) };
-    const receive = (bytes: Uint8Array, hasEnded: boolean): void => {
-      const { exchange } = connection;
-      if (exchange !== undefined) exchange.received = Buffer.concat([exchange.received, bytes]);
-      read(connection, idle, hasEnded);
-    };
     const stream = machine.connect(to, {
       connected: () => void (connection.exchange && stream.write(connection.exchange.request)),
-      data: (bytes) => receive(bytes, false),
-      ended: () => receive(new Uint8Array(), true),
+      data: (bytes) => read(connection, idle, bytes, false),
+      ended: () => read(connection, idle, new Uint8Array(), true),
       failed: (code) => drop(connection, idle, networkError(code, `${code} ${to.address}:${to.port}`)),
     });
     const connection: HttpConnection = { stream };
     return connection;
   }
 
-  function read(connection: HttpConnection, idle: HttpConnection[], hasEnded: boolean): void {
+  function read(connection: HttpConnection, idle: HttpConnection[], bytes: Uint8Array, hasEnded: boolean): void {
     const { exchange } = connection;
-    let response: ReturnType<typeof parseResponse>;
+    let response: ParsedResponse | undefined;
     try {
-      response = exchange && parseResponse(exchange.received, hasEnded);
+      response = exchange?.parse(bytes, hasEnded);
     } catch (error) {
       drop(connection, idle, networkError('HPE_INVALID', (error as Error).message));
       return;
@@ -85,7 +80,7 @@ export function createHttpTransport(machine: Machine): (request: PlainRequest) =
       const cancelTimeout = machine.after(milliseconds(timeoutMs), () =>
         drop(connection, idle, new DOMException('The operation was aborted due to timeout', 'TimeoutError')),
       );
-      connection.exchange = { request: bytesOf(request), received: Buffer.alloc(0), cancelTimeout, resolve, reject };
+      connection.exchange = { request: bytesOf(request), parse: createResponseParser(), cancelTimeout, resolve, reject };
       reused?.cancelExpiry?.();
       reused?.stream.write(connection.exchange.request);
     });
