@@ -64,6 +64,14 @@ describe('the report model', () => {
     for (const index of run?.summary?.operations ?? [Number.NaN]) expect(kept).toContain(index);
   });
 
+  it('has only the size of a very large value', () => {
+    const finding = fixtureFinding();
+    const [first = {}] = finding.flaws[0]?.flawed?.history?.operations ?? [];
+    Object.assign(first, { completion: { type: 'ok', output: Array(1e6).fill(1) } });
+    const run = findingPage(finding, fixtureSuite([finding])).flaws[0]?.flawed;
+    expect(run?.history?.operations[0]?.completion.output).toBe('(1,000,000 values: see the history file)');
+  });
+
   it('computes rates from all operations, including omitted ones', () => {
     const finding = fixtureFinding({ operations: historyCap * 2 });
     const run = findingPage(finding, fixtureSuite([finding])).flaws[0]?.fixed;

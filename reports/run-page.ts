@@ -7,17 +7,19 @@
 import type { Outcome } from '../harness/core/measure/series.ts';
 import type { FlawFinding, RunResult } from '../harness/core/model/finding.ts';
 import type { Flaw } from '../harness/core/model/target.ts';
-import type { History, Nanos, NodeId, Observation, Operation, WorldKind } from '../harness/core/model/types.ts';
+import type { History, Json, Nanos, NodeId, Observation, Operation, WorldKind } from '../harness/core/model/types.ts';
 import type { Anomaly, Validity } from '../harness/core/model/verdict.ts';
 import type { Trace } from '../harness/core/trace/trace.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { mainAnomaly, type Summary, summarize } from './summary.ts';
-import { hasVariants, type Shown, sentence, visible } from './text.ts';
+import { hasVariants, plural, type Shown, sentence, visible } from './text.ts';
 import type { Records } from './trace/attribution.ts';
 
 export const historyCap = 10_000;
 const observationCap = 5_000;
+/** Characters of inputs and outputs. Small ones do not count towards the total. */
+const valueCaps = { small: 1_000, one: 200_000, total: 20_000_000 };
 /** The limits for a run on an abridged page. */
 const abridgedCaps = { operations: 300, observations: 200 };
 
@@ -104,7 +106,9 @@ export function runPage(
     replay,
     ...defined({ file: result.file ?? result.compressedFile, logs: result.logs, hash: result.hash }),
     ...(result.omittedFile === undefined ? {} : { omitted: true }),
-    ...(history === undefined || summary === undefined ? {} : { history: capped(history, summary, anomaly), summary }),
+    ...(history === undefined || summary === undefined
+      ? {}
+      : { history: withoutLargeValues(capped(history, summary, anomaly), summary), summary }),
     ...(history === undefined || history.operations.length <= historyCap
       ? {}
       : { outcomes: history.operations.map(outcomeOf) }),
@@ -154,6 +158,27 @@ function capped(
   ]);
   const kept = operations.filter(({ index }) => (index >= first && index < first + cap) || named.has(index));
   return { ...history, operations: kept, observations, messages: [] };
+}
+
+/** Replaces large inputs and outputs by their size. A shortened list would look as if it had lost elements. */
+function withoutLargeValues(history: History, summary: Summary): History {
+  let left = valueCaps.total;
+  const operations = history.operations.map((operation): Operation => {
+    const shown = (value: Json): Json => {
+      const { length } = typeof value === 'string' ? value : (JSON.stringify(value) ?? '');
+      if (length <= valueCaps.small) return value;
+      if (length > valueCaps.one || (length > left && !summary.operations.includes(operation.index))) {
+        const size = Array.isArray(value) ? plural(value.length, 'value') : plural(length, 'character');
+        return `(${size}: see the history file)`;
+      }
+      left -= length;
+      return value;
+    };
+    const { input, completion } = operation;
+    const output = completion.output && shown(completion.output);
+    return { ...operation, input: shown(input), completion: { ...completion, ...defined({ output }) } };
+  });
+  return { ...history, operations };
 }
 
 /** Keeps every Nth observation of each node, so that the samples still cover the whole run, and those around a change of leader. */

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { Operation } from '../../harness/core/model/types.ts';
+import { type Operation, unknownNode } from '../../harness/core/model/types.ts';
 import { type Draft, fail, fault, historyOf, info, names, ok, open } from '../lib/history.fixture.ts';
 import { linearizable } from './linearizable.ts';
 
@@ -237,4 +237,17 @@ test('a wrong read of a large set is described briefly, with an element that it 
   const { summary } = check([...adds, read], 'set');
   expect(summary).toContain('The result lacks 300.');
   expect(summary.length).toBeLessThan(600);
+});
+
+test.each([
+  ['set', 3_000],
+  ['set', 50_000],
+  ['append-list', 50_000],
+])('the verdict on a %s of %i elements is small, and names the missing one', (model, length) => {
+  const elements = Array.from({ length }, (_, index) => index);
+  const writes = elements.map((n) => ok(model === 'set' ? 'add' : 'append', n, null, 2 * n, 2 * n + 1));
+  const read = ok('read', null, elements.toSpliced(700, 1), 2 * length, 2 * length + 1, { node: unknownNode });
+  const verdict = check([...writes, read], model);
+  expect(verdict.summary).toContain('The result lacks 700.');
+  expect(JSON.stringify(verdict).length).toBeLessThan(20_000);
 });

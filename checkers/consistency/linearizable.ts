@@ -148,11 +148,7 @@ const withNode = (message: string, operation: Operation | undefined): string =>
 const maxValueLength = 200;
 
 /** Describes a wrong read in plain terms. Returns undefined for other operations. */
-function wrongRead(
-  { possibleStates, stale }: Refutation,
-  operation: Operation | undefined,
-  missing: readonly Json[] | undefined,
-): string | undefined {
+function wrongRead({ possibleStates, stale }: Refutation, operation: Operation | undefined): string | undefined {
   if (operation?.action !== 'read' || operation.completion.type !== 'ok') return undefined;
   const { key, node, process, completion } = operation;
   const isKnown = node !== unknownNode;
@@ -161,17 +157,20 @@ function wrongRead(
   const value = JSON.stringify(completion.output);
   const read = `${reader} ${key === undefined ? '' : `${key} = `}${truncate(value, maxValueLength)}`;
   const states = possibleStates.map((state) => truncate(state, maxValueLength));
-  // Two truncated values may look the same.
-  const difference =
-    value.length > maxValueLength && missing !== undefined
-      ? ` The result lacks ${truncate(JSON.stringify(missing[0]), maxValueLength)}${missing.length > 1 ? ' and others' : ''}.`
-      : '';
   // With many concurrent writes, the list of possible values is too long to print.
   const current = states.length > 6 ? `${states.slice(0, 4).join(' or ')}, among others` : states.join(' or ');
   if (!stale) {
-    return `Not linearizable: ${read}, though it ${states.length > 1 ? 'could only be' : 'was'} ${current}.${difference}`;
+    return `Not linearizable: ${read}, though it ${states.length > 1 ? 'could only be' : 'was'} ${current}.`;
   }
-  return `Stale read: ${read} after ${states.length > 2 ? 'later values' : current} had replaced it.${difference}`;
+  return `Stale read: ${read} after ${states.length > 2 ? 'later values' : current} had replaced it.`;
+}
+
+/** Two truncated values may look the same, so this says how a long result differs from the state. */
+function differenceText(read: Operation | undefined, missing: readonly Json[] | undefined, state: string): string {
+  if (read?.action !== 'read' || read.completion.type !== 'ok') return '';
+  const value = JSON.stringify(read.completion.output);
+  if (missing === undefined || Math.max(value.length, state.length) <= maxValueLength) return '';
+  return ` The result lacks ${truncate(JSON.stringify(missing[0]), maxValueLength)}${missing.length > 1 ? ' and others' : ''}.`;
 }
 
 /** For a read of a collection, the acknowledged elements that it lacks. Otherwise the default, the inputs, is right. */
@@ -197,9 +196,10 @@ function anomalyOf(history: History, model: string, key: string | undefined, ref
   const lastChange = stations.findLast(({ changed }) => changed);
   const at = operation?.returnedAt;
   const values = staleValues(history, refutation);
+  const finding = wrongRead(refutation, operation) ?? `${keyPrefix(key)}${withNode(message, operation)}.`;
   return {
     name: stale ? 'stale-read' : 'nonlinearizable',
-    because: wrongRead(refutation, operation, values) ?? `${keyPrefix(key)}${withNode(message, operation)}.`,
+    because: `${finding}${differenceText(operation, values, state)}`,
     operations: [stuck, ...(lastChange && lastChange.operation !== stuck ? [lastChange.operation] : [])],
     ...defined({ at, values }),
     counterexample: {

@@ -30,7 +30,7 @@ interface Order {
 export interface Refutation {
   readonly message: string;
   readonly stuck: number;
-  /** The operations that can be ordered before it. Of more than 10,000, only the last ones. */
+  /** The operations that can be ordered before it. If they are many or the state is large, only the last ones. */
   readonly stations: readonly { readonly operation: number; readonly state: string; readonly changed: boolean }[];
   readonly state: string;
   /** The states that the object could be in before the blocked operation returned. */
@@ -194,7 +194,8 @@ function toResult<S, I, O>(
   };
   const stale = readsState === true && wasEarlier(stateOf(stuck.output as O));
   const shown = Math.min(maxStations, Math.ceil(maxStationText / lastKey.length));
-  const first = linearization.length <= maxStations ? 0 : linearization.length - shown;
+  const isShort = linearization.length <= maxStations && linearization.length * lastKey.length <= 10 * maxStationText;
+  const first = isShort ? 0 : linearization.length - shown;
   let before = key(first === 0 ? model.init : (linearization[first - 1] as { readonly state: S }).state);
   const steps = linearization.slice(first).map(({ operation, state }) => {
     const after = key(state);

@@ -67,6 +67,10 @@ export const models: Readonly<Record<string, ModelAdapter>> = {
     actions: ['append', 'read'],
     model: appendList<Json>(),
     stateOf: (output) => (typeof output === 'number' ? [] : output),
+    hadState(inputs, state) {
+      const appended = inputs.flatMap((input) => (input.action === 'append' ? [input.value] : []));
+      return JSON.stringify(appended.slice(0, state.length)) === JSON.stringify(state);
+    },
     translate(operation) {
       if (operation.action === 'append') {
         return failed(operation) ? undefined : { input: { action: 'append', value: operation.input } };

@@ -1,5 +1,6 @@
 /** Checkers and their verdicts. A verdict has three values, as in Jepsen; `unknown` never counts as a pass. */
 import { defined } from '../util/defined.ts';
+import { boundedAnomalies, boundedText } from './bounded.ts';
 import type { History, HistoryHeader, Json, Nanos, Operation } from './types.ts';
 
 export type Validity = 'valid' | 'unknown' | 'invalid';
@@ -170,5 +171,11 @@ function verdict(
   summary: string,
   details: Json | undefined,
 ): Verdict {
-  return { checker, valid: validity, anomalies, summary, ...defined({ details }) };
+  return {
+    checker,
+    valid: validity,
+    anomalies: boundedAnomalies(anomalies),
+    summary: summary && boundedText(summary),
+    ...defined({ details }),
+  };
 }

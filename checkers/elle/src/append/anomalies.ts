@@ -134,10 +134,17 @@ function incompatibleOrders({ reads, keys }: AppendIndex, { incompatible, longes
     found.add('incompatible-order', () => {
       const t = reads.transaction[r]!;
       const other = reads.transaction[longest[k]!]!;
-      const message = `T${t} read ${show(reads.list[r])} from ${show(keys[k])}, T${other} read ${show(reads.list[longest[k]!])}: neither is a prefix of the other.`;
+      const message = `T${t} read ${show(reads.list[r])} from ${show(keys[k])}, T${other} read ${show(reads.list[longest[k]!])}: neither is a prefix of the other.${firstDifference(reads.list[r]!, reads.list[longest[k]!]!)}`;
       return { type: 'incompatible-order', transactions: t === other ? [t] : [t, other], key: keys[k], message };
     });
   }
+}
+
+/** Nobody can compare long lists by eye. */
+function firstDifference(list: readonly Value[], longest: readonly Value[]): string {
+  if (longest.length <= 100) return '';
+  const at = list.findIndex((value, i) => value !== longest[i]);
+  return ` At index ${at}, they have ${show(list[at])} and ${show(longest[at])}.`;
 }
 
 /** Appends of one transaction that appear out of order in the longest read. */

@@ -23,6 +23,7 @@ export function appendList<V>(options: { readonly initial?: readonly V[] | undef
     },
     readOnly: (input) => input.action === 'read',
     decide: (operations) => decideAppendList(initial, operations),
+    replay: (inputs) => [...initial, ...inputs.flatMap((input) => (input.action === 'append' ? [input.value] : []))],
     growth: {
       leadsTo: (state, _, output) => output === undefined || (Array.isArray(output) && isPrefix(state, output)),
       shrinks: () => false,

@@ -27,6 +27,7 @@ export function log<V>(options: { readonly initial?: readonly V[] | undefined } 
     },
     readOnly: (input) => input.action === 'read',
     decide: (operations) => decideLog(initial, operations),
+    replay: (inputs) => [...initial, ...inputs.flatMap((input) => (input.action === 'append' ? [input.value] : []))],
     growth: {
       leadsTo(state, input, output) {
         if (input.action !== 'read' || output === undefined) return true;

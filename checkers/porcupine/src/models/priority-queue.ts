@@ -27,5 +27,21 @@ export function priorityQueue<V extends number | string>() {
     },
     readOnly: (input, output) => input.action === 'extract' && output === null,
     decide: (operations) => decideCollection(operations, smallestFirst(operations)),
+    replay: remainingAfter,
   });
+}
+
+/** From the smallest value up, each is removed by the first extract after its insert that no smaller value has used. */
+function remainingAfter<V extends number | string>(inputs: readonly PriorityQueueInput<V>[]): V[] {
+  // Each position points towards the next unused extract, which points to itself. So does the end.
+  const next = [...inputs.map(({ action }, at) => (action === 'extract' ? at : at + 1)), inputs.length];
+  const inserts = inputs.flatMap((input, at) => (input.action === 'insert' ? [{ value: input.value, at }] : []));
+  inserts.sort((a, b) => Number(isSmaller(b.value, a.value)) - Number(isSmaller(a.value, b.value)));
+  const remaining: V[] = [];
+  for (let { value, at } of inserts) {
+    for (; next[at] !== at; at = next[at] as number) next[at] = next[next[at] as number] as number;
+    if (at === inputs.length) remaining.push(value);
+    else next[at] = at + 1;
+  }
+  return remaining;
 }

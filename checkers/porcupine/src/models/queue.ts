@@ -31,6 +31,15 @@ export function queue<V>() {
     },
     readOnly: (input, output) => input.action === 'dequeue' && output === null,
     decide: (operations) => decideCollection(operations, firstInFirstOut),
+    replay(inputs) {
+      const values: V[] = [];
+      let head = 0;
+      for (const input of inputs) {
+        if (input.action === 'enqueue') values.push(input.value);
+        else if (head < values.length) head++;
+      }
+      return values.slice(head);
+    },
   });
 }
 

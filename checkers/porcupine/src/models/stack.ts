@@ -21,5 +21,13 @@ export function stack<V>() {
     },
     readOnly: (input, output) => input.action === 'pop' && output === null,
     decide: (operations) => decideCollection(operations, lastInFirstOut),
+    replay(inputs) {
+      const values: V[] = [];
+      for (const input of inputs) {
+        if (input.action === 'push') values.push(input.value);
+        else values.pop();
+      }
+      return values;
+    },
   });
 }
