@@ -11,8 +11,7 @@ export type EngineCall = (
 
 interface LabelledContainer {
   readonly Id: string;
-  readonly State: string;
-  readonly Created: number;
+  readonly ImageID: string;
   readonly Labels: Readonly<Record<string, string>>;
 }
 
@@ -35,7 +34,8 @@ export async function removeRun(
   const removed = new Set<string>();
   const deadline = performance.now() + limitMs;
   for (;;) {
-    const containers = (await list<LabelledContainer[]>(call, `/containers/json?all=1&filters=${filter}`))
+    const labelled = await list<LabelledContainer[]>(call, `/containers/json?all=1&filters=${filter}`);
+    const containers = (await withOwnLabel(call, labelled, label))
       .filter(({ Id }) => spare === undefined || !Id.startsWith(spare))
       .map(({ Id }) => `/containers/${Id}?force=1&v=1`);
     const errors = await removeAll(call, containers, removed);
@@ -51,6 +51,24 @@ export async function removeRun(
     if (performance.now() > deadline) throw new Error(errors.join('; '));
     await new Promise((resolve) => setTimeout(resolve, 100));
   }
+}
+
+/**
+ * Leaves out the containers that inherit `label` from their image. They are the user's, who has saved a node with
+ * `docker commit` and started it again.
+ */
+export async function withOwnLabel<T extends LabelledContainer>(
+  call: EngineCall,
+  containers: readonly T[],
+  label: string,
+): Promise<T[]> {
+  const [key = ''] = label.split('=');
+  const inherited = new Map<string, string | undefined>();
+  for (const image of new Set(containers.map(({ ImageID }) => ImageID))) {
+    const { body } = await call('GET', `/images/${image}/json`);
+    inherited.set(image, (body as { Config?: Partial<LabelledContainer> } | undefined)?.Config?.Labels?.[key]);
+  }
+  return containers.filter(({ ImageID, Labels }) => Labels[key] !== inherited.get(ImageID));
 }
 
 /**

@@ -2,7 +2,7 @@
  * Finds and removes the leftovers of dead controllers by label. Skips runs whose controller is alive or whose agent is
  * still cleaning up.
  */
-import { type EngineCall, removeRun } from '../agent/removal.ts';
+import { type EngineCall, removeRun, withOwnLabel } from '../agent/removal.ts';
 import { startReplacement } from '../agent-link.ts';
 import { baseReference } from '../images/images.ts';
 import { type Engine, ownerLabel, partLabel, reasonOf, runLabel, statusOf } from './engine.ts';
@@ -47,7 +47,7 @@ export async function findRunResources(engine: Engine): Promise<RunResources[]> 
     entry.owner ||= labels?.[ownerLabel] ?? '';
     entry.parts.push(part);
   };
-  for (const { Labels, Names, State, Created, Id } of containers) {
+  for (const { Labels, Names, State, Created, Id } of await withOwnLabel(callThrough(engine), containers, runLabel)) {
     const agent = Labels[partLabel] === 'agent';
     add(Labels, {
       kind: 'container',

@@ -1,16 +1,20 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync, rmdirSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { withBuildFolder } from './build-folder.ts';
 
-test('a build removes its own folder and that of a dead process, but not that of a running one', async () => {
+test('a build removes its own folder and that of a dead process, and no other', async () => {
   await withBuildFolder(async (living) => {
     const dead = living.replace(`+${process.pid}+`, `+${spawnSync('true').pid}+`);
-    mkdirSync(dead);
+    const foreign = `${dead}x`;
+    for (const folder of [dead, foreign]) mkdirSync(folder);
+    writeFileSync(join(dead, '.pitchpole-build'), basename(dead));
     let own = living;
     await withBuildFolder(async (folder) => {
       own = folder;
     });
-    expect([living, dead, own].map((folder) => existsSync(folder))).toEqual([true, false, false]);
+    expect([living, foreign, dead, own].map((folder) => existsSync(folder))).toEqual([true, true, false, false]);
+    rmdirSync(foreign);
   });
 });

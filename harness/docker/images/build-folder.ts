@@ -2,16 +2,20 @@
  * A temporary folder for building an image. It holds hundreds of megabytes, so its name identifies the owner, and a
  * later build removes it if that process was killed.
  */
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { owner, ownerStatus } from '../engine/owner.ts';
+
+/** Holds the folder's name, which proves that the folder is a build's and not a copy. */
+const markerName = '.pitchpole-build';
 
 export async function withBuildFolder<T>(work: (folder: string) => Promise<T>): Promise<T> {
   await removeDeadFolders();
   // A colon would split the path in some tools' arguments.
   const folder = await mkdtemp(join(tmpdir(), `pitchpole-image-${owner().replaceAll(':', '+')}-`));
   try {
+    await writeFile(join(folder, markerName), basename(folder));
     return await work(folder);
   } finally {
     await rm(folder, { recursive: true, force: true });
@@ -22,6 +26,7 @@ async function removeDeadFolders(): Promise<void> {
   for (const name of await readdir(tmpdir())) {
     const label = /^pitchpole-image-(.+)-\w+$/.exec(name)?.[1];
     if (label === undefined || ownerStatus(label.replaceAll('+', ':')) !== 'dead') continue;
+    if ((await readFile(join(tmpdir(), name, markerName), 'utf8').catch(() => '')) !== name) continue;
     // Another user's folder cannot be removed.
     await rm(join(tmpdir(), name), { recursive: true, force: true }).catch(() => {});
   }

@@ -12,18 +12,22 @@ test('unused images are identified, and one that a container uses is not removed
     Size: 1,
     Labels: { 'pitchpole.image': 'store' },
   });
+  const label = { CreatedBy: '/bin/sh -c #(nop)  LABEL pitchpole.image=store' };
   const mock = await mockEngine({
     '/images/json': [
       200,
       [
-        image('old', 'pitchpole/store:old'),
+        image('old', 'pitchpole/store:000000000000'),
         image('new', referenceOf(recipe)),
         image('bare', '<none>:<none>'),
         image('user', 'shop:latest'),
+        image('tagged', 'pitchpole/store:mine'),
+        image('derived', '<none>:<none>'),
       ],
     ],
-    '/images/pitchpole/store:old': [409, { message: 'a container uses it' }],
-    '/images/bare': [200, []],
+    '/images/pitchpole/store:000000000000': [409, { message: 'a container uses it' }],
+    '/images/derived/history': [200, [{ CreatedBy: 'COPY . /app' }, label]],
+    '/images/': [200, [label]],
   });
   try {
     const engine = new Docker({ socketPath: mock.socketPath });

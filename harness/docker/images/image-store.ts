@@ -1,4 +1,5 @@
 /** Lists and removes the images that pitchpole has built on an engine. */
+import type { ImageInfo } from 'dockerode';
 import type { ImageRecipe } from '../../core/model/target.ts';
 import { type Engine, imageLabel, reasonOf } from '../engine/engine.ts';
 import { baseReference, referenceOf } from './images.ts';
@@ -23,8 +24,8 @@ const layersOf = (recipe: ImageRecipe): readonly ImageRecipe[] => [
 export async function storedImages(engine: Engine, recipes: readonly ImageRecipe[]): Promise<StoredImage[]> {
   const wanted = new Set([baseReference(), ...recipes.flatMap(layersOf).map(referenceOf)]);
   const all = await engine.listImages({ filters: { label: [imageLabel] } });
-  // A user's image that is built on one of these inherits the label.
-  const own = all.filter(({ RepoTags }) => (RepoTags ?? []).every((tag) => /^(pitchpole\/|<none>)/.test(tag)));
+  const isOwn = await Promise.all(all.map((image) => isBuiltByUs(engine, image)));
+  const own = all.filter((_, index) => isOwn[index]);
   const images = own.map(({ Id, RepoTags, Labels, Size }): StoredImage => {
     const references = (RepoTags ?? []).filter((tag) => tag !== '<none>:<none>');
     const current = references.find((reference) => wanted.has(reference));
@@ -42,4 +43,18 @@ export async function removeImage(engine: Engine, { id, reference = id }: Stored
   } catch (error) {
     return reasonOf(error);
   }
+}
+
+/**
+ * A user's image that is built on one of pitchpole's inherits the label, so the label must come from the image's last step.
+ * An image that the user has tagged is theirs too.
+ */
+async function isBuiltByUs(engine: Engine, { Id, RepoTags, Labels }: ImageInfo): Promise<boolean> {
+  if (
+    !(RepoTags ?? []).every((tag) => /^((localhost\/|docker\.io\/)?pitchpole\/.+:[\da-f]{12}|<none>:<none>)$/.test(tag))
+  )
+    return false;
+  const steps: readonly { readonly CreatedBy: string }[] = await engine.getImage(Id).history();
+  const isImported = steps.length === 1 && Labels[imageLabel] === 'base';
+  return isImported || (steps[0]?.CreatedBy.replaceAll('"', '').includes(`LABEL ${imageLabel}=`) ?? false);
 }

@@ -1,13 +1,15 @@
 /** Folders that take seconds to build, kept in `~/.cache/pitchpole/lockstep` under a hash of their inputs. */
 // biome-ignore-all lint/plugin: The cache ages in real time, and no run can see it.
 import { createHash, randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync, utimesSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { errorMessage, HarnessError } from '../../core/util/errors.ts';
 import { removeAtEnd } from './scratch.ts';
 
 const maxIdleMs = 7 * 24 * 3600 * 1000;
+/** A file beside each folder holds the folder's name. It shows that the folder is the cache's, and when it was last used. */
+const stampSuffix = '.last-used';
 
 const folders = new Map<string, Promise<string>>();
 
@@ -23,10 +25,8 @@ export function cachedFolder(kind: string, inputs: unknown, build: (folder: stri
 async function findOrBuild(name: string, build: (folder: string) => Promise<void>): Promise<string> {
   const cache = openCache();
   const folder = join(cache, name);
-  if (existsSync(folder)) {
-    utimesSync(folder, new Date(), new Date());
-    return folder;
-  }
+  writeFileSync(`${folder}${stampSuffix}`, name);
+  if (existsSync(folder)) return folder;
   removeUnused(cache);
   const draft = join(cache, `draft-${randomUUID()}`);
   removeAtEnd(draft);
@@ -57,8 +57,13 @@ export function openCache(): string {
 }
 
 function removeUnused(cache: string): void {
-  for (const name of readdirSync(cache)) {
-    const lastUsed = statSync(join(cache, name), { throwIfNoEntry: false })?.mtimeMs ?? Date.now();
-    if (Date.now() - lastUsed > maxIdleMs) rmSync(join(cache, name), { recursive: true, force: true });
+  for (const stamp of readdirSync(cache).filter((name) => !name.startsWith('.') && name.endsWith(stampSuffix))) {
+    const [file, name] = [join(cache, stamp), basename(stamp, stampSuffix)];
+    try {
+      if (Date.now() - statSync(file).mtimeMs <= maxIdleMs || readFileSync(file, 'utf8') !== name) continue;
+      for (const path of [join(cache, name), file]) rmSync(path, { recursive: true, force: true });
+    } catch {
+      // Another process is removing it too.
+    }
   }
 }

@@ -1,4 +1,5 @@
 /** Temporary folders that are removed however pitchpole ends, and the user that the servers run as. */
+import assert from 'node:assert';
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { accessSync, chownSync, constants, mkdirSync, statfsSync } from 'node:fs';
@@ -22,6 +23,8 @@ let folderCount = 0;
 
 /** Removes `path` when this thread or process ends. */
 export function removeAtEnd(path: string): void {
+  // The janitor would take each line for a path of its own.
+  assert(!path.includes('\n'), `the temporary folder ${JSON.stringify(path)} has a line break in its path`);
   if (janitor === undefined) {
     const child = spawn('/bin/sh', ['-c', janitorScript], { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
     child.unref();

@@ -15,7 +15,8 @@ test.each([
   ['no body, after an interim one', 'HTTP/1.1 103 Early\r\n\r\nHTTP/1.1 204 No Content\r\n\r\n', 204, ''],
 ])('a response with %s is complete only with its last byte', (_, text, status, body) => {
   const bytes = Buffer.from(text);
-  for (let end = 0; end < bytes.length; end++) expect(createResponseParser()(bytes.subarray(0, end), true)).toBeUndefined();
+  for (let end = 0; end < bytes.length; end++)
+    expect(createResponseParser()(bytes.subarray(0, end), true)).toBeUndefined();
   expect(parse(text)).toMatchObject({ status, body, isReusable: true });
   const feed = createResponseParser();
   expect([...bytes].map((byte) => feed(Buffer.of(byte), false)).at(-1)).toEqual(parse(text));

@@ -80,7 +80,13 @@ export function createHttpTransport(machine: Machine): (request: PlainRequest) =
       const cancelTimeout = machine.after(milliseconds(timeoutMs), () =>
         drop(connection, idle, new DOMException('The operation was aborted due to timeout', 'TimeoutError')),
       );
-      connection.exchange = { request: bytesOf(request), parse: createResponseParser(), cancelTimeout, resolve, reject };
+      connection.exchange = {
+        request: bytesOf(request),
+        parse: createResponseParser(),
+        cancelTimeout,
+        resolve,
+        reject,
+      };
       reused?.cancelExpiry?.();
       reused?.stream.write(connection.exchange.request);
     });

@@ -63,11 +63,14 @@ it.each(['latest', '^1.2.3', '1.2', '../1.2.3', 'github:a/b'])('refuses the vers
   await expect(install({ queue: version }, {})).rejects.toThrow('is not an exact version of queue');
 });
 
-it('removes the folder of a killed installation, but not that of a running one', async () => {
+it('removes the folder of a killed installation, and no other', async () => {
   fakeNpm('');
-  const [old, recent] = ['old', 'recent'].map((name) => join(dirname(folderOf(versions)), `.installing-${name}`));
-  for (const folder of [old, recent]) mkdirSync(String(folder), { recursive: true });
-  utimesSync(String(old), 0, 0);
+  const [old, recent, foreign] = ['old', 'recent', 'foreign'].map((name) =>
+    join(dirname(folderOf(versions)), `.installing-${name}`),
+  );
+  for (const folder of [old, recent, foreign]) mkdirSync(String(folder), { recursive: true });
+  for (const folder of [old, recent]) writeFileSync(`${folder}/.pitchpole-packages`, '');
+  for (const folder of [old, foreign]) utimesSync(String(folder), 0, 0);
   await install(versions, {});
-  expect([old, recent].map((folder) => existsSync(String(folder)))).toEqual([false, true]);
+  expect([old, recent, foreign].map((folder) => existsSync(String(folder)))).toEqual([false, true, true]);
 });

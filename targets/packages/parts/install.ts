@@ -11,6 +11,8 @@ import { HarnessError } from '../../../harness/core/util/errors.ts';
 export type Versions = Readonly<Record<string, string>>;
 
 const unfinishedPrefix = '.installing-';
+/** Shows that pitchpole made the folder. */
+const markerName = '.pitchpole-packages';
 const timeoutMs = 10 * 60_000;
 
 const specsOf = (versions: Versions): string[] => Object.entries(versions).map((entry) => entry.join('@'));
@@ -42,6 +44,7 @@ export async function install(versions: Versions, { progress, signal }: Download
   removeAbandoned(dirname(folder));
   const unfinished = mkdtempSync(join(dirname(folder), unfinishedPrefix));
   try {
+    writeFileSync(join(unfinished, markerName), '');
     writeFileSync(join(unfinished, 'package.json'), JSON.stringify({ private: true, dependencies: versions }));
     // The adapter names the peers, and optional dependencies are usually native addons.
     const flags = ['--ignore-scripts', '--legacy-peer-deps', '--omit=optional', '--no-audit', '--no-fund'];
@@ -70,6 +73,7 @@ function refuseRanges(versions: Versions): void {
 /** Removes what a killed pitchpole has left. */
 function removeAbandoned(cache: string): void {
   for (const name of readdirSync(cache).filter((entry) => entry.startsWith(unfinishedPrefix))) {
+    if (!existsSync(join(cache, name, markerName))) continue;
     const { mtimeMs = 0 } = statSync(join(cache, name), { throwIfNoEntry: false }) ?? {};
     if (Date.now() - mtimeMs > timeoutMs) rmSync(join(cache, name), { recursive: true, force: true });
   }

@@ -26,6 +26,7 @@ test('the data of a node that is down is found in its volume, if the engine repo
     const body = {
       Storage: { RootFS: { Snapshot: { Name: 'overlayfs' } } },
       Mounts: [
+        { Type: 'bind', Source: '/volumes/data', Destination: '/host' },
         { Type: 'volume', Source: '/elsewhere', Destination: '/var' },
         { Type: 'volume', Source: '/volumes/data', Destination: '/var/lib/data' },
       ],
@@ -43,6 +44,7 @@ test('the data of a node that is down is found in its volume, if the engine repo
         () => ['/nowhere', root],
       );
     expect(await place('/var/lib/data/')).toBe(`${root}/volumes/data`);
+    await expect(place('/host')).rejects.toThrow('is a folder of the host');
     await expect(place('/data')).rejects.toThrow('cannot be found while it is down');
   } finally {
     rmSync(root, { recursive: true });

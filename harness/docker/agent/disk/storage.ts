@@ -48,11 +48,13 @@ export async function withData<T>(
   const { body } = await context.call('GET', `/containers/${context.locationOf(node).container}/json`);
   const { GraphDriver, Mounts = [] } = body as {
     GraphDriver?: { Data?: { UpperDir?: string } };
-    Mounts?: { Destination: string; Source: string }[];
+    Mounts?: { Destination: string; Source: string; Type?: string }[];
   };
-  const source = Mounts.find(({ Destination }) => resolve(Destination) === resolve(folder))?.Source;
+  const mount = Mounts.find(({ Destination }) => resolve(Destination) === resolve(folder));
+  // It is read-only in the container, but not for the agent.
+  if (mount?.Type === 'bind') throw new Error(`the data folder of ${node} is a folder of the host`);
   const upper = GraphDriver?.Data?.UpperDir;
-  const dataPath = source ?? (upper === undefined ? undefined : `${upper}${folder}`);
+  const dataPath = mount?.Source ?? (upper === undefined ? undefined : `${upper}${folder}`);
   const visibleRoot = dataPath === undefined ? undefined : roots().find((root) => existsSync(`${root}${dataPath}`));
   if (visibleRoot === undefined) throw new Error(`the data of ${node} cannot be found while it is down`);
   return action(`${visibleRoot}${dataPath}`);
