@@ -1,5 +1,5 @@
 /** Reads and writes files that are named on the command line, with a clear error if that fails. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { HarnessError } from '../harness/core/util/errors.ts';
 import { type Format, formats } from '../harness/histories/formats/detect.ts';
@@ -33,6 +33,13 @@ export function writeText(folder: string, file: string, text: string): void {
     const { message, hint } = fileError(file, 'written', 'Give the path of a file in a folder that exists.', cause);
     throw new HarnessError({ code: 'bad-usage', message, hint, cause });
   }
+}
+
+/** Whether two paths lead to the same file or folder, also through links. */
+export function isSameFile(folder: string, one: string, other: string): boolean {
+  const paths = [resolve(folder, one), resolve(folder, other)].filter((path) => existsSync(path));
+  const [a, b] = paths.map((path) => statSync(path, { bigint: true }));
+  return b !== undefined && a?.dev === b.dev && a.ino === b.ino;
 }
 
 /** Parses `--format`. */

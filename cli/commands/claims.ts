@@ -1,5 +1,5 @@
 /** `pitchpole claims`: tests the claims of the specification. A refuted claim does not fail the command. */
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { lstatSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { evaluate } from '../../claims/evaluate.ts';
@@ -11,6 +11,7 @@ import { readSuite } from '../../harness/histories/store.ts';
 import { claimLines, errorLines, tallyText } from '../../reports/claims.ts';
 import { renderClaims } from '../../reports/html/render.ts';
 import type { Context } from '../context.ts';
+import { refuseForeign } from '../running/own-files.ts';
 
 interface Flags {
   readonly with?: readonly string[];
@@ -29,7 +30,7 @@ export async function claims(context: Context, filters: readonly string[], flags
   const output = flags.output ?? (isFullRun ? '.pitchpole/claims.html' : undefined);
   const page = output === undefined ? undefined : resolve(folder, output);
   // Fail on an unwritable file now, rather than after the experiments.
-  if (page !== undefined) write(page, '', 'a');
+  if (page !== undefined) checkWritable(page, flags.output !== undefined);
 
   const results: EvaluatedClaim[] = [];
   for await (const claim of evaluate(rows, containerRuns, configurations)) {
@@ -69,6 +70,13 @@ function runOnContainers(folder: string): SuiteResult {
     message: `\`${folder}\` contains no runs on containers.`,
     hint: 'Pass --with the results folder of `pitchpole run -w docker`.',
   });
+}
+
+/** @param isNamed the user has named the file, and so allowed it to be replaced */
+function checkWritable(page: string, isNamed: boolean): void {
+  // An interrupted command leaves an empty page.
+  if (!isNamed && lstatSync(page, { throwIfNoEntry: false })?.size !== 0) refuseForeign([page]);
+  write(page, '', 'a');
 }
 
 function write(file: string, text: string, flag: 'a' | 'w'): void {

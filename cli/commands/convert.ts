@@ -1,7 +1,8 @@
 /** `pitchpole convert`: writes a history of any supported format as Jepsen's EDN or as pitchpole's JSON lines. */
 import { defined } from '../../harness/core/util/defined.ts';
+import { HarnessError } from '../../harness/core/util/errors.ts';
 import type { Context } from '../context.ts';
-import { formatNamed, historyAt, writeText } from '../files.ts';
+import { formatNamed, historyAt, isSameFile, writeText } from '../files.ts';
 import { inputAt } from '../history-check/input.ts';
 import { parseActionMap } from '../history-check/map-actions.ts';
 import { runGuarded } from '../history-check/memory-guard.ts';
@@ -31,6 +32,13 @@ export async function convert(context: Context, path: string, flags: Flags): Pro
   };
   const file = historyAt(folder, await storedHistory(context, path, flags.config));
   const input = inputAt(folder, file);
+  if (flags.output !== undefined && isSameFile(folder, file, flags.output)) {
+    throw new HarnessError({
+      code: 'bad-usage',
+      message: `--output would overwrite \`${file}\`, the history to convert.`,
+      hint: 'Choose another file.',
+    });
+  }
   const { text, warnings } = await runGuarded(context, {
     kind: 'convert',
     input,

@@ -2,8 +2,8 @@
  * `pitchpole merge`: combines the shards of a suite into one result and one report. Missing shards are listed, and the exit
  * code is that of the whole suite.
  */
-import { copyFileSync, existsSync, lstatSync, readdirSync, realpathSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { copyFileSync, existsSync, lstatSync, readdirSync } from 'node:fs';
+import { dirname, join, relative, resolve } from 'node:path';
 import { type Finding, type RunResult, type SuiteResult, shardText } from '../../harness/core/model/finding.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { createRunId, mapRuns, readSuite } from '../../harness/histories/store.ts';
@@ -11,6 +11,7 @@ import { mergeShards } from '../../harness/suite/results/merge.ts';
 import { readProgress } from '../../harness/suite/results/progress.ts';
 import { targetsOf } from '../../reports/reporter.ts';
 import type { Context } from '../context.ts';
+import { isSameFile } from '../files.ts';
 import { openProject } from '../lookup.ts';
 import { resolveSettings } from '../options/options.ts';
 import { createReporters, writeReportFiles } from '../output/reporting.ts';
@@ -46,12 +47,20 @@ export async function merge(context: Context, folders: readonly string[], flags:
     [...newest.values()].map(({ folder, suite }) => withFiles(suite, (file) => join(folder, file))),
     { id: createRunId(first.suite.baseSeed, new Date()), unfinished: unfinishedOf(runs) },
   );
-  if (settings.results !== undefined) refuseShardFolder(resolve(context.folder, settings.results), shards);
+  const { results } = settings;
+  if (results !== undefined && shards.some(({ folder }) => isSameFile(context.folder, folder, results))) {
+    throw new HarnessError({
+      code: 'bad-usage',
+      message: `The merged result would replace the shard in \`${results}\`.`,
+      hint: 'Pass another folder to --results.',
+    });
+  }
   const patterns = merged.findings.map(({ pattern }) => pattern.id);
   const store = openStore(context.folder, settings, merged.id, { patterns });
   /** Copies a file next to the report, under the name that it would have in an unsharded run. */
   const copyToStore = (path: string): string => {
-    const name = basename(path);
+    const folder = runs.find((run) => path.startsWith(`${run}/`)) ?? dirname(path);
+    const name = relative(folder, path).replaceAll('/', '-');
     const copy = join(store.folder, name);
     if (existsSync(path) && !lstatSync(copy, { throwIfNoEntry: false })) copyFileSync(path, copy);
     return name;
@@ -69,15 +78,6 @@ export async function merge(context: Context, folders: readonly string[], flags:
     reporter.end(suite, paths);
   }
   return exitCodeOfSuite(suite, settings);
-}
-
-function refuseShardFolder(results: string, shards: readonly { readonly folder: string }[]): void {
-  if (!existsSync(results) || shards.every(({ folder }) => realpathSync(folder) !== realpathSync(results))) return;
-  throw new HarnessError({
-    code: 'bad-usage',
-    message: `The merged result would replace the shard in \`${results}\`.`,
-    hint: 'Pass another folder to --results.',
-  });
 }
 
 /** A failure is a known one if it was in every shard that saw it. */

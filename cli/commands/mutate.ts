@@ -4,11 +4,11 @@
  */
 
 import { existsSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { basename, dirname, relative, resolve, sep, join } from 'node:path';
 import { type MutantResult, type MutationResult, scoreOf } from '../../harness/core/model/mutants.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import { exitCodes, HarnessError, inconclusiveExitCode } from '../../harness/core/util/errors.ts';
-import { mutantsFolder, saveMutation } from '../../harness/histories/mutations.ts';
+import { mutationFile, saveMutation } from '../../harness/histories/mutations.ts';
 import { type Entry, ownFolder } from '../../harness/mutate/build.ts';
 import { type MutateOptions, type MutateProgress, mutate as mutateTarget } from '../../harness/mutate/mutate.ts';
 import { defaultWorkers } from '../../harness/suite/workers/pool.ts';
@@ -24,6 +24,7 @@ import * as read from '../options/values.ts';
 import { overwrite } from '../output/screen.ts';
 import { registryUrl } from '../registry.ts';
 import { type ChangedLines, changedLines } from '../running/changed-lines.ts';
+import { refuseForeign } from '../running/own-files.ts';
 
 interface Flags {
   readonly config?: string;
@@ -51,6 +52,8 @@ export async function mutate(context: Context, name: string, flags: Flags): Prom
     flags.changed === undefined
       ? undefined
       : changedLines(context.folder, flags.changed === true ? undefined : flags.changed);
+  const root = resolve(context.folder, settings.out);
+  refuseForeign([mutationFile(root, target.name), pageOf(root, target.name)]);
   const result = await mutateTarget({
     target,
     version: context.version,
@@ -67,7 +70,7 @@ export async function mutate(context: Context, name: string, flags: Flags): Prom
     progress: progressReporter(context),
   });
   overwrite(context.stderr, '');
-  const page = result.mutants.length === 0 ? undefined : writePage(resolve(context.folder, settings.out), result);
+  const page = result.mutants.length === 0 ? undefined : writePage(root, result);
   const text = settings.json ? `${JSON.stringify(result, null, 2)}\n` : mutantsText(result, context.stdout, page);
   context.stdout.write(text);
   const { percent: score } = scoreOf(result.mutants);
@@ -90,10 +93,12 @@ function untestable(errors: readonly MutantResult[]): HarnessError {
   });
 }
 
+const pageOf = (root: string, target: string): string => mutationFile(root, target).replace(/json$/, 'html');
+
 /** Stores the result next to the runs, so that the next run's report includes it. */
 function writePage(root: string, result: MutationResult): string {
   saveMutation(root, result);
-  const page = join(mutantsFolder(root), `${encodeURIComponent(result.target)}.html`);
+  const page = pageOf(root, result.target);
   writeFileSync(page, renderMutants(result));
   return page;
 }

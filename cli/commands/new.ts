@@ -6,6 +6,7 @@ import { shellWord } from '../../harness/core/util/shell.ts';
 import type { Context } from '../context.ts';
 import { findConfig } from '../options/config.ts';
 import * as read from '../options/values.ts';
+import { refuseForeign } from '../running/own-files.ts';
 import { fromCompose, fromImage } from '../scaffold/containers.ts';
 import { configText, workloadsOfTemplates } from '../scaffold/templates.ts';
 
@@ -49,6 +50,8 @@ export async function create(context: Context, name: string, flags: Flags): Prom
       ? fromImage(image ?? name, read.wholeNumber(1, 99)(nodes ?? '1', '--nodes'), port)
       : fromCompose(context, [compose].flat(), nodes?.split(','), port);
   const file = join(context.folder, 'pitchpole.config.ts');
+  // A link to a missing file does not count as a config file.
+  refuseForeign([file]);
   writeFileSync(file, configText(name, template, containers));
 
   const advice =

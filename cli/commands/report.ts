@@ -10,6 +10,7 @@ import type { Context } from '../context.ts';
 import { openProject } from '../lookup.ts';
 import { resolveSettings } from '../options/options.ts';
 import { writeReportFiles } from '../output/reporting.ts';
+import { refuseForeign, reservedIn } from '../running/own-files.ts';
 import { withOmitted } from '../running/regenerate.ts';
 
 interface Flags {
@@ -23,6 +24,8 @@ export async function report(context: Context, run: string | undefined, { out, c
   const root = resolve(context.folder, settings.out);
   const folder = run === undefined ? newest(root, settings.out) : folderOf(run, root, context.folder);
   const { suite, incomplete } = await withOmitted(context, readSuite(folder), folder, config);
+  const patterns = suite.findings.map(({ pattern }) => pattern.id);
+  refuseForeign(reservedIn(folder, patterns).filter((path) => /\.(html|js|xml)$/.test(path)));
   // The original page shows histories that a new one would lack.
   const keptPages = incomplete.map(pageName).filter((name) => existsSync(join(folder, name)));
   const paths = await writeReportFiles(suite, folder, { reporter: ['junit', 'html'], json: false, keptPages });

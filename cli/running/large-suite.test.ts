@@ -7,38 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readSuite } from '../../harness/histories/store.ts';
 import { lacksChromium, launchChromium } from '../../test/testing/chromium.ts';
 import { runCli } from '../testing/run-cli.ts';
-
-/** Two targets of eleven patterns, and `broken`, whose only pattern fails. The buggy variant forgets every write. */
-const config = `
-const node = (_, { forgets }) => {
-  const values = new Map();
-  return {
-    start() {}, onMessage() {}, inspect: () => ({}),
-    onRequest({ action, key, input }, reply) {
-      if (action === 'write' && !forgets) values.set(key, input);
-      reply(action === 'read' ? (values.get(key) ?? null) : null);
-    },
-  };
-};
-const register = (connection) => ({
-  invoke: ({ action, key, input }, done) =>
-    connection.request(connection.node, { action, key, input }, 3e8, ({ kind, body }) =>
-      done(kind === 'answer' ? { type: 'ok', output: body } : { type: 'info', error: kind })),
-  close() {},
-});
-const scenario = {
-  workload: 'register', workloadOptions: { casShare: 0 }, concurrency: 2, rate: 200, duration: '200ms', settle: 0,
-  observeEvery: 0, faults: [], checkers: [],
-};
-const flaw = { name: 'forgets', about: 'writes are dropped', switches: { forgets: true }, expect: ['stale-read'], scenario };
-const target = (name, count, forgets) => ({
-  name, kind: 'mechanism', worlds: ['sim'], roles: () => ({ n1: 'only' }), defaultNodes: 1, reference: { forgets }, node,
-  clients: { register },
-  patterns: Array.from({ length: count }, (_, i) => ({ id: name + '/p' + i, title: 'P', worlds: ['sim'], flaws: [flaw] })),
-});
-const targets = [target('a', 11, false), target('b', 11, false), target('broken', 1, true)];
-export default { targets, builtIn: false, workers: 0, seeds: 1, seed: 1 };
-`;
+import { forgetfulConfig } from '../testing/tiny-config.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-large-'));
 const cli = (line: string) => runCli(folder, line.split(' '));
@@ -49,7 +18,7 @@ const copy = (name: string): void => cpSync(join(folder, 'large'), join(folder, 
 let output = '';
 
 beforeAll(async () => {
-  writeFileSync(join(folder, 'pitchpole.config.ts'), config);
+  writeFileSync(join(folder, 'pitchpole.config.ts'), forgetfulConfig);
   output = (await cli('run --results large')).out;
   await cli('run a/p0 --results small');
 }, 60_000);
@@ -119,7 +88,10 @@ it.each([
 });
 
 it('does not regenerate a history if only the values of the replies have changed', async () => {
-  writeFileSync(join(folder, 'changed.config.ts'), config.replace('values.set(key, input)', 'values.set(key, 0)'));
+  writeFileSync(
+    join(folder, 'changed.config.ts'),
+    forgetfulConfig.replace('values.set(key, input)', 'values.set(key, 0)'),
+  );
   expect(await cli('replay large/b-p1.forgets.fixed.jsonl --config changed.config.ts')).toMatchObject({
     code: 64,
     err: expect.stringContaining('the code under test has changed'),

@@ -2,10 +2,11 @@
  * Tells pitchpole's files from the user's in a results folder. A name proves nothing: a file is pitchpole's only if a run in
  * the folder accounts for it. Only the folder's own entries are considered, so no listed name can lead out of it.
  */
-import { closeSync, openSync, readdirSync, readFileSync, readSync, writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { closeSync, lstatSync, openSync, readdirSync, readFileSync, readSync, writeFileSync } from 'node:fs';
+import { basename, extname, join } from 'node:path';
 import { z } from 'zod';
 import type { SuiteResult } from '../../harness/core/model/finding.ts';
+import { HarnessError } from '../../harness/core/util/errors.ts';
 import { manifestName, sizesOf } from '../../harness/histories/retention.ts';
 import { logsName, mapRuns, readSuite } from '../../harness/histories/store.ts';
 import { readProgress } from '../../harness/suite/results/progress.ts';
@@ -54,29 +55,46 @@ export function ownFiles(folder: string): string[] {
     ...[live, progress, manifest].flatMap((record) => record?.patterns ?? []),
     ...(suite?.findings.map(({ pattern }) => pattern.id) ?? []),
   ];
-  const names = Object.keys(sizes).filter((name) => !records.includes(name) && isReserved(name, patterns));
+  const candidates = Object.keys(sizes).filter(
+    (name) => !name.endsWith('.json') && isReserved(name, patterns) && hasSignature(join(folder, name)),
+  );
+  if (manifest !== undefined && manifest.files === undefined) return [...candidates, ...records];
+
   const listed = new Set(suite && listedIn(suite));
-  // Earlier releases wrote no manifest, and a result lists only the runs that its report shows.
-  const unlisted = names.filter((name) => historySuffix.test(name) && !listed.has(name) && hasSignature(folder, name));
-  const isOfUnlisted = (name: string): boolean =>
-    unlisted.some(
-      (history) => name === history || (!name.includes('.jsonl') && name.startsWith(`${logsName(history)}.`)),
-    );
-  const isOwn = (name: string): boolean => {
-    if (!runSuffix.test(name)) return hasSignature(folder, name) || (sizes[name] === 0 && name.endsWith('.part'));
-    if (listed.has(name) || manifest?.files?.[name] === sizes[name])
-      return sizes[name] === 0 || hasSignature(folder, name);
-    if (manifest !== undefined && manifest.files === undefined) return sizes[name] === 0 || hasSignature(folder, name);
-    if (manifest !== undefined && progress === undefined) return false;
-    return isOfUnlisted(name) || (suite?.configuration !== undefined && name.startsWith('config-start.'));
-  };
-  return [...names.filter(isOwn), ...records];
+  // Earlier releases and resumed runs write no manifest, and a result lists only the runs that its report shows.
+  const isManifestComplete = manifest !== undefined && progress === undefined;
+  const unlisted = isManifestComplete ? [] : candidates.filter((name) => historySuffix.test(name) && !listed.has(name));
+  const logPrefixes = [...unlisted.map(logsName), ...(suite?.configuration && !manifest ? ['config-start'] : [])];
+  const isAccountedFor = (name: string): boolean =>
+    listed.has(name) ||
+    manifest?.files?.[name] === sizes[name] ||
+    (name.includes('.jsonl') ? unlisted.includes(name) : logPrefixes.some((prefix) => name.startsWith(`${prefix}.`)));
+  // The reports follow from the patterns.
+  return [...candidates.filter((name) => !runSuffix.test(name) || isAccountedFor(name)), ...records];
 }
+
+/** @throws HarnessError (`bad-usage`) if writing to one of the paths would replace the user's file, or follow a link. */
+export function refuseForeign(paths: readonly string[]): void {
+  const foreign = paths.find((path) => lstatSync(path, { throwIfNoEntry: false }) && !hasSignature(path));
+  if (foreign === undefined) return;
+  throw new HarnessError({
+    code: 'bad-usage',
+    message: `\`${foreign}\` would be overwritten, but pitchpole did not write it.`,
+    hint: 'Move it, and run the command again.',
+  });
+}
+
+/** The paths of the existing entries that a run of these patterns may write. */
+export const reservedIn = (folder: string, patterns: readonly string[]): string[] =>
+  readdirSync(folder).flatMap((name) => (isReserved(name, patterns) ? [join(folder, name)] : []));
 
 const commonName =
   /^((result|progress|live|\.manifest)\.json(\.part)?|index\.html|junit\.xml|summary\.md|pitchpole-report\.js|mutants-.+\.html|config-start\..*(log|log\.older|trace\.json\.gz))$/;
 const runSuffix = /\.(jsonl(\.gz|\.omitted)?|log(\.older)?|trace\.json\.gz)$/;
 const historySuffix = /\.(flawed|fixed|shrunk|resolved)(\.0x[\da-f]+(-\d+)?)?\.jsonl(\.gz|\.omitted)?$/;
+
+const recordStart =
+  /^\{\s*"(pitchpole":|process":\d+,"world"|id":[^,]*,\s*"(finishedAt"|version":[^,]*,\s*"world")|version":[^,]*,"baseSeed")/;
 
 /** How each kind of file begins, in every release. A log can begin with anything. */
 const signatures: Readonly<Record<string, RegExp>> = {
@@ -84,7 +102,8 @@ const signatures: Readonly<Record<string, RegExp>> = {
   xml: /^<\?xml .*\n<testsuites (tests="0" failures="0" errors="0" skipped="0"|[^>]*><testsuite name="[^"]* \((sim|docker|process)\)")/,
   md: /^## pitchpole: /,
   js: /^"use strict";\(\(\)=>\{/,
-  part: /^\{\s*"(id|version|process)":/,
+  json: recordStart,
+  part: recordStart,
   jsonl: /^\{"t":"header","pitchpole":/,
   omitted: /^\{"omitted":/,
   gz: /^.\x8b/,
@@ -92,12 +111,15 @@ const signatures: Readonly<Record<string, RegExp>> = {
   older: /^/,
 };
 
-function hasSignature(folder: string, name: string): boolean {
+/** Whether it is a regular file that begins as pitchpole's do. A killed run can leave an empty one. */
+function hasSignature(path: string): boolean {
+  const stats = lstatSync(path);
+  if (!stats.isFile()) return false;
+  if (stats.size === 0) return runSuffix.test(path) || path.endsWith('.part');
   const start = Buffer.alloc(512);
-  const descriptor = openSync(join(folder, name), 'r');
+  const descriptor = openSync(path, 'r');
   try {
-    const text = start.toString('latin1', 0, readSync(descriptor, start));
-    return signatures[name.slice(name.lastIndexOf('.') + 1)]?.test(text) ?? false;
+    return signatures[extname(path).slice(1)]?.test(start.toString('latin1', 0, readSync(descriptor, start))) ?? false;
   } finally {
     closeSync(descriptor);
   }

@@ -1,5 +1,5 @@
 /** Regenerates the histories that a large suite omitted (`harness/histories/compact.ts`). */
-import { existsSync, renameSync, writeFileSync } from 'node:fs';
+import { lstatSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import type { Finding, RunResult, SuiteResult } from '../../harness/core/model/finding.ts';
@@ -90,13 +90,13 @@ export async function withOmitted(
 export async function restore(context: Context, file: string, config: string | undefined): Promise<string> {
   const restored = file.slice(0, -suffixes.omittedFile.length);
   const path = resolve(context.folder, restored);
-  if (existsSync(path)) return restored;
+  if (lstatSync(path, { throwIfNoEntry: false })) return restored;
   const { registry } = await openProject(context.folder, config);
   const lines: string[] = [];
   await regenerate(context, file, registry, { sink: (line) => lines.push(line) });
   try {
     const part = `${path}.${process.pid}.part`;
-    writeFileSync(part, `${lines.join('\n')}\n`);
+    writeFileSync(part, `${lines.join('\n')}\n`, { flag: 'wx' });
     renameSync(part, path);
     addToManifest(dirname(path), [basename(path)]);
   } catch (cause) {

@@ -6,7 +6,7 @@ import { HarnessError } from '../../harness/core/util/errors.ts';
 import { prune, type RunGroup, writeManifest } from '../../harness/histories/retention.ts';
 import { createStore, latestRun, type RunStore, readSuite, type StoreOptions } from '../../harness/histories/store.ts';
 import type { Settings } from '../options/options.ts';
-import { isReserved, ownFiles, recordRun } from './own-files.ts';
+import { isReserved, ownFiles, recordRun, refuseForeign, reservedIn } from './own-files.ts';
 
 type Folders = Pick<Settings, 'out' | 'results'>;
 
@@ -21,6 +21,7 @@ export function openStore(
   id: string,
   { patterns = [], ...options }: OpenOptions = {},
 ): RunStore {
+  if (options.resumes) refuseForeign(reservedIn(resolve(folder, out, id), patterns));
   if (results === undefined) return createStore(resolve(folder, out), id, options);
   const explicit = resolve(folder, results);
   removeEarlierRun(explicit, patterns);

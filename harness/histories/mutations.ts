@@ -5,25 +5,25 @@ import { z } from 'zod';
 import type { MutationResult } from '../core/model/mutants.ts';
 
 /** @param root The folder of all runs. */
-export const mutantsFolder = (root: string): string => join(root, 'mutants');
+const mutantsFolder = (root: string): string => join(root, 'mutants');
 
 export function saveMutation(root: string, result: MutationResult): void {
   mkdirSync(mutantsFolder(root), { recursive: true });
-  writeFileSync(fileOf(root, result.target), `${JSON.stringify(result, null, 1)}\n`);
+  writeFileSync(mutationFile(root, result.target), `${JSON.stringify(result, null, 1)}\n`);
 }
 
 /** Reads the results of the targets that have one. */
 export const readMutations = (root: string, targets: readonly string[]): readonly MutationResult[] =>
   targets.flatMap((target) => {
     try {
-      return [schema.parse(JSON.parse(readFileSync(fileOf(root, target), 'utf8'))) as unknown as MutationResult];
+      return [schema.parse(JSON.parse(readFileSync(mutationFile(root, target), 'utf8'))) as unknown as MutationResult];
     } catch {
       // The file is missing or from another version. It is optional, so it is skipped.
       return [];
     }
   });
 
-const fileOf = (root: string, target: string): string =>
+export const mutationFile = (root: string, target: string): string =>
   join(mutantsFolder(root), `${encodeURIComponent(target)}.json`);
 
 const place = z.looseObject({ line: z.number(), column: z.number() });

@@ -3,6 +3,7 @@
  * holds nothing else. Folders without such a manifest, such as those of earlier releases and those named with `--results`, are
  * never touched.
  */
+import { randomUUID } from 'node:crypto';
 import { lstatSync, readdirSync, readFileSync, renameSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { z } from 'zod';
@@ -90,8 +91,9 @@ export const sizesOf = (folder: string, names: Iterable<string>): Manifest['file
 
 function save(folder: string, manifest: Manifest): void {
   const file = join(folder, manifestName);
-  writeFileSync(`${file}.part`, JSON.stringify(manifest));
-  renameSync(`${file}.part`, file);
+  const part = `${file}.${randomUUID()}.part`;
+  writeFileSync(part, JSON.stringify(manifest));
+  renameSync(part, file);
 }
 
 function readManifest(folder: string): Manifest | undefined {

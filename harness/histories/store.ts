@@ -180,7 +180,7 @@ export function createRunId(baseSeed: number, date: Date): string {
 
 /** Relative to the run's folder: `consensus-split-brain.stale-read.flawed.jsonl`. */
 export const historyName = ({ id }: FailurePattern, { name }: Flaw, what: string): string =>
-  `${id.replaceAll('/', '-')}.${name}.${what}.jsonl`;
+  `${id}.${name}.${what}.jsonl`.replaceAll('/', '-');
 
 /** The common prefix of a history's log files: the output of node `n1` is in `<prefix>.n1.log`. */
 export const logsName = (history: string): string => history.replace(/\.jsonl$/, '');
