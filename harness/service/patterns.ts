@@ -127,7 +127,11 @@ function roundsOf({ leads, scenario }: Suite, nodes: number): Readonly<Record<st
   ];
   // Services and peers can take turns only if faults wait for each other.
   if (scenario?.recoverWithin === 0) return { links };
-  const shapes = ['halves', 'bridge', 'majorities-ring'].slice(0, nodes - 1);
+  const shapes = [
+    step('partition', { shape: 'isolate-random', role: 'peers', node: 'next' }, election),
+    step('partition', { shape: 'bridge', role: 'peers' }, [seconds(2), seconds(3)]),
+    step('partition', { shape: 'majorities-ring', role: 'peers' }, [seconds(2), seconds(3)]),
+  ];
   return {
     kill: onEachService('kill'),
     pause: onEachService('pause'),
@@ -135,7 +139,7 @@ function roundsOf({ leads, scenario }: Suite, nodes: number): Readonly<Record<st
       ...onLeader('partition', { shape: 'isolate-primary' }),
       step('partition', { between: 'next' }),
       step('partition', { between: 'next', direction: 'replies' }),
-      ...shapes.map((shape) => step('partition', { shape, role: 'peers' }, [seconds(2), seconds(3)])),
+      ...shapes.slice(0, nodes - 1),
     ],
     links,
   };

@@ -213,6 +213,14 @@ describe('the default suite of a service', () => {
     expect(valid).toBe('valid');
   });
 
+  test('puts each of five peers in a minority of two, and so the leader too', async () => {
+    const five = defineService({ ...service, nodes: 5 }).patterns;
+    const scenario = five.find(({ id }) => id === 'shop/partition')?.controls?.[0]?.scenario as Scenario;
+    const { history } = await runWith(scenario.faults, { ...scenario, nodes: 5, rate: 30 });
+    const minorities = history.faults.flatMap(({ what }) => /^\{(n\d) (n\d)\} \|/.exec(what)?.slice(1) ?? []);
+    expect(new Set(minorities).size).toBe(5);
+  });
+
   test('splits replicas that talk to each other', async () => {
     expect(await covered('partition', { n1: 'node', n2: 'node', n3: 'node' })).toMatch(/n1, n2, n3 \(partition\)/);
   });
