@@ -105,7 +105,7 @@ describe('a single request', () => {
     });
     expect(await write(({ post }) => post('/status/503?body=busy'))).toEqual({ type: 'info', error: 'HTTP 503 busy' });
     const long = await write(({ post }) => post(`/status/400?body=${'x'.repeat(5000)}`));
-    expect(long).toMatchObject({ error: `HTTP 400 ${'x'.repeat(199)}…`, output: { body: 'x'.repeat(200) } });
+    expect(long).toMatchObject({ error: `HTTP 400 ${'x'.repeat(199)}…`, output: { body: `${'x'.repeat(199)}…` } });
   });
 
   test('headers of the client and of the request are both sent', async () => {

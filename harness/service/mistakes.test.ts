@@ -48,6 +48,9 @@ describe('when the config file is loaded', () => {
     ],
     ['has 30 as `within`', () => eventually('a', { read, check: () => true, within: 30 as never })],
     ['has `every`, but no `read`', () => always('a', { check: () => true, every: '1s' })],
+    ['`accept.statuses` has no option `ordr`', () => define({ accept: { statuses: { ordr: [503] } } })],
+    ['has [500] for `up`', () => define({ accept: { statuses: { up: [500] } } })],
+    ['names `wroker`, which is not a service', () => define({ accept: { crashes: ['wroker'] } })],
     ['has no valid range', () => withinBounds('a', { read })],
     ['`leads` needs the state', () => define({ leads: () => true })],
   ])('%s', (message, attempt) => {
@@ -60,6 +63,12 @@ describe('when the containers are ready', () => {
     ['instead of a number or an object of numbers', { invariants: [conserved('money', { read })] }],
     ['returned a promise', { invariants: [always('a', { read, check: (async () => true) as never })] }],
     ['threw for', { invariants: [always('a', { read, check: ({ a: { b } }) => b })] }],
+    [
+      'names the action `orders`',
+      { invariants: [always('a', { read, check: (_, past) => !past.requests('orders') })] },
+    ],
+    ['returned NaN at `sum`', { invariants: [conserved('a', { read: async () => ({ sum: Number.NaN }) })] }],
+    ['mistakes.test.ts:', { invariants: [conserved('a', { read: async () => JSON.parse('null').sum })] }],
     ['`setup` failed: HTTP 500', { setup: ({ post }: HttpRequests) => post('/500') }],
     ['`input` of the action `order` threw', { actions: { order: { input: () => JSON.parse(''), run() {} } } }],
   ])('%s', async (message, change) => {

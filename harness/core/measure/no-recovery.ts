@@ -11,7 +11,7 @@ import {
 import type { Anomaly } from '../model/verdict.ts';
 import { formatCount, formatDuration } from './format.ts';
 import { succeeded } from './outcomes.ts';
-import { lastHealAt } from './phases.ts';
+import { injectedFaults, lastHealAt } from './phases.ts';
 
 export const recoveryAnomalies = (history: History): Anomaly[] =>
   history.events
@@ -27,13 +27,14 @@ const citedFailures = 5;
 
 function anomalyOf(failure: NoRecovery, history: History): Anomaly {
   const { nodes, waited } = failure;
-  const name = 'no-recovery';
   const at = lastHealAt(history);
+  const hadFault = injectedFaults(history).length > 0;
+  const [name, title] = hadFault ? ['no-recovery', 'No recovery'] : ['unavailable', 'Unavailable'];
   const place = nodes.length === 1 ? `on ${nodes[0]}` : 'on any node';
-  const faults = at === 0 ? 'There was no fault' : `The last fault was healed at ${formatDuration(at)}`;
+  const faults = hadFault ? `The last fault was healed at ${formatDuration(at)}` : 'There was no fault';
   const context = `${faults}, and the load was resumed for ${formatDuration(waited)} after the final reads`;
   if ('work' in failure) {
-    const because = `No recovery: ${failure.work} did not resume ${place}. ${context}.`;
+    const because = `${title}: ${failure.work} did not resume ${place}. ${context}.`;
     return { name, because, operations: [], at };
   }
   const { attempts, error } = failure;
@@ -41,9 +42,9 @@ function anomalyOf(failure: NoRecovery, history: History): Anomaly {
   const lastSuccess = Math.max(0, calls.findLastIndex(succeeded));
   return {
     name,
-    because: `No recovery: ${describe(failure)} no longer succeeds ${place} (${error}). ${context}: all ${formatCount(attempts)} attempts failed.`,
+    because: `${title}: ${describe(failure)} no longer succeeds ${place} (${error}). ${context}: all ${formatCount(attempts)} attempts failed.`,
     operations: calls.slice(lastSuccess, lastSuccess + 1 + citedFailures).map(({ index }) => index),
-    at,
+    at: hadFault ? at : history.endedAt,
   };
 }
 

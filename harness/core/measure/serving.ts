@@ -87,7 +87,7 @@ function check(history: History, { least = 0.05, ownSockets = false }: ServingOp
   if (served < least * load.length) {
     return inconclusive(`only ${counts}, but the scenario's \`leastSuccess\` requires ${percent(least)}`);
   }
-  const failures = least === 0 ? [] : failuresAtEnd(history);
+  const failures = least === 0 || isApplication(history) ? [] : failuresAtEnd(history);
   if (failures.length === 0) return valid(name, counts, details);
   return inconclusive(
     `${counts}, but the last ${formatCount(failures.length)} failed after all faults were healed (${commonestError(failures)}): check that the system is still running`,

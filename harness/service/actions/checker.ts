@@ -195,8 +195,10 @@ const noLongerAccepted: Rule = ({ name, history, attempts }) => {
   if (rest.slice(-4 * minStreak).every(({ answer }) => answer === 'denied')) {
     return `${stopped}: check its session and path. If that is an ordinary refusal, add ${howToAccept(name, last)}`;
   }
+  // If requests compete for a lock, a few are refused just before the fault too.
+  const usualStreak = Math.floor(3 * (1 / chance - 1));
   const fault = injectedFaults(history).find(
-    ({ from }) => from >= startOf(before.slice(-1)) && from <= endOf(rest.slice(0, minStreak)),
+    ({ from }) => from >= startOf(before.slice(-1)) && from <= endOf(rest.slice(0, usualStreak + 1)),
   );
   return (
     fault &&

@@ -65,7 +65,7 @@ export function accountFor(list: EffectList, reads: readonly ReadValue[], histor
   const declined = isExact ? requests.find((request) => isDeclined(request) && isListed(request)) : undefined;
   const doubts = [
     unexplained[0] &&
-      `${formatCount(unexplained.length)} of the entries in \`${name}\` belong to no request, such as ${preview(unexplained[0].entry)}. They may be duplicates, or effects of rejected requests. If something else writes them, leave them out in \`read\``,
+      `\`${name}\` has entries that belong to no request, such as ${preview(unexplained[0].entry)} (${formatCount(unexplained.length)} in all). They may be duplicates, or effects of rejected requests. If something else writes them, leave them out in \`read\``,
     declined &&
       `${declined.key} is in \`${name}\`, although a later step of it was refused. Catch that error in \`run\`: call \`reject\` if the request must then have no effect, or return if it must have one`,
     isExact ? undefined : whyCutOff(name, requests.filter(({ outcome }) => outcome === 'accepted').map(isListed)),
