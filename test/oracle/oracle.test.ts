@@ -1,0 +1,10 @@
+import { expect, test } from 'vitest';
+import { compareAll, explain, inconclusiveLimit, inconclusiveShare, isWrong } from './compare.ts';
+import { seedsPerRound } from './design.ts';
+
+test('a generated service with each defect, and as many without one, get the right verdicts', async () => {
+  const all = await compareAll(seedsPerRound);
+  expect(all.filter(isWrong).map(explain)).toEqual([]);
+  // In so small a sample, two runs are already more than the limit.
+  expect(inconclusiveShare(all)).toBeLessThan(3 * inconclusiveLimit);
+}, 180_000);
