@@ -1,6 +1,6 @@
 /** Derives the right verdicts from the shop's journal and the clients' notes. It sees neither the defect nor the history. */
 import type { Design, InvariantName } from './design.ts';
-import { balanceAt, entriesOf, existingAt, type Journal, never } from './programs/journal.ts';
+import { balanceAt, type Entry, entriesOf, existingAt, type Journal, never } from './programs/journal.ts';
 import type { Notes } from './service.ts';
 
 export const verdicts = ['pass', 'fail', 'inconclusive', 'error'] as const;
@@ -128,21 +128,23 @@ function* declinedCharges(run: Run): Iterable<Truth> {
 
 function* losses(run: Run): Iterable<Truth> {
   const lasting = entriesOf(run.journal, 'charge').filter(({ until }) => until === never);
-  for (const { order } of entriesOf(run.journal, 'order').filter(({ status }) => status < 300)) {
-    const due = lasting.find((charge) => charge.order === order)?.from ?? never;
-    if (outcomeOf(run, order) === 'accepted') yield* lateness(run, due, `the charge of ${order}`);
-    else if (due === never) yield ['violating, hidden', `the charge of ${order} was lost, but so was the response`];
-  }
+  const dueOf = ({ order }: Entry<'order'>): number => lasting.find((charge) => charge.order === order)?.from ?? never;
+  const taken = entriesOf(run.journal, 'order').filter(({ status }) => status < 300);
+  const accepted = taken.filter(({ order }) => outcomeOf(run, order) === 'accepted');
+  yield* lateness(run, accepted.map(dueOf), 'the charge of an accepted order');
+  if (taken.map(dueOf).includes(never)) yield ['violating, hidden', 'a charge was lost'];
 }
 
-function* backlog(run: Run): Iterable<Truth> {
-  for (const { until } of entriesOf(run.journal, 'job')) yield* lateness(run, until, 'the result of a job');
+function backlog(run: Run): Iterable<Truth> {
+  const ends = entriesOf(run.journal, 'job').map(({ until }) => until);
+  return lateness(run, ends, 'the result of a job');
 }
 
-function* lateness(run: Run, due: number, subject: string): Iterable<Truth> {
+function* lateness(run: Run, dueTimes: readonly number[], subject: string): Iterable<Truth> {
+  const due = Math.max(...dueTimes);
+  const wasRead = due <= (run.journal.at(-1)?.at ?? 0);
   if (due === never) yield ['violating', `${subject} is missing for good`];
-  else if (due > Math.max(deadlineOf(run), run.journal.at(-1)?.at ?? 0))
-    yield ['draining', `${subject} was due after the deadline`];
+  else if (due > deadlineOf(run)) yield [wasRead ? 'violating, hidden' : 'draining', `${subject} was late`];
 }
 
 function* unreadable({ journal }: Run): Iterable<Truth> {
