@@ -4,7 +4,7 @@
  */
 
 import { existsSync, writeFileSync } from 'node:fs';
-import { basename, dirname, relative, resolve, sep, join } from 'node:path';
+import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { type MutantResult, type MutationResult, scoreOf } from '../../harness/core/model/mutants.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import { exitCodes, HarnessError, inconclusiveExitCode } from '../../harness/core/util/errors.ts';
