@@ -61,6 +61,13 @@ export function startText({ outcome, message, file, line }: StartResult): string
   return `${answers[outcome]}: ${message}`;
 }
 
+/** A setting that is refused or ignored may be one of another version. */
+export function versionText({ start: { server, otherImage, outcome }, settings }: ConfigurationReport): string {
+  if (server === undefined) return '';
+  const isInDoubt = outcome === 'refused' || settings.some(({ state }) => state === 'ignored');
+  return `Tested on ${server}.${isInDoubt ? ` If you run another version, add --image ${otherImage}.` : ''}`;
+}
+
 export function changeText({ from, to }: Adaptation): string | undefined {
   if (from === undefined) return to === undefined ? undefined : `added ${oneLine(to)}`;
   return to === undefined ? `removed ${oneLine(from)}` : `${oneLine(from)} → ${oneLine(to)}`;
@@ -101,6 +108,7 @@ export function configurationLines(report: ConfigurationReport, verbose: boolean
     ...['', configurationTitle(report)],
     ...(adapted.length === 0 ? [] : ['', 'What was adapted?', ...adapted]),
     ...['', 'Does it start?', `  ${startText(start)}`],
+    ...(start.server === undefined ? [] : [`  ${versionText(report)}`]),
     ...(start.outcome === 'serves' ? answers.flat() : []),
   ].map(visible);
 }

@@ -1,5 +1,8 @@
 /** The copies that the containers get, with Redis and PostgreSQL as the formats. */
 import { expect, it } from 'vitest';
+import { syntax as consul } from '../../targets/systems/consul/configuration/syntax.ts';
+import { syntax as mysql } from '../../targets/systems/mysql/configuration/syntax.ts';
+import { hbaSyntax } from '../../targets/systems/postgres/configuration/syntax.ts';
 import { postgres } from '../../targets/systems/postgres/patterns.ts';
 import { redis } from '../../targets/systems/redis/patterns.ts';
 import { configured } from '../../targets/systems/testing/configured.ts';
@@ -9,12 +12,12 @@ import { settingResults } from './effects.ts';
 import { withConfiguration } from './result.ts';
 
 it('changes only the adapted lines, and keeps the byte order mark, the line endings and the line numbers', () => {
-  const text = '\uFEFFbind 10.0.0.1\r\n# a comment\r\ntls-port 6380\r\n  maxmemory 1gb\r\n';
+  const text = '\uFEFFbind 10.0.0.1\r\n# a comment\r\nunixsocket /a\r\n  maxmemory 1gb\r\n';
   const { textsAt, adaptations } = configured(redis, { 'redis.conf': text });
   expect(textsAt('n1')).toEqual(['\uFEFFbind 0.0.0.0\r\n# a comment\r\n\r\n  maxmemory 1gb\r\n']);
   expect(adaptations).toMatchObject([
     { file: 'redis.conf', line: 1, from: 'bind 10.0.0.1', to: 'bind 0.0.0.0' },
-    { file: 'redis.conf', line: 3, from: 'tls-port 6380' },
+    { file: 'redis.conf', line: 3, from: 'unixsocket /a' },
   ]);
 });
 
@@ -58,4 +61,34 @@ it('gives PostgreSQL a standby for each synchronous name, and no address from th
   expect(textsAt('n3').join()).toContain('host=n1,n2 user=postgres application_name=west');
   expect(textsAt('n3').join()).not.toContain('db.example');
   expect(target.system?.isolated).toBe(true);
+});
+
+it.each([
+  [redis, 'bind 10.0.0.1,10.0.0.2'],
+  [redis, 'tls-port 6380'],
+  [postgres, "listen_addresses = '0.0.0.0/0'"],
+])('leaves a malformed line for the server to refuse (%#)', (target, line) => {
+  expect(configured(target, { file: `${line}\n` }).textsAt('n1')[0]).toContain(line);
+});
+
+it.each([
+  ['requirepass first\nuser app on >second ~* +@all -@dangerous', 'default', false],
+  ['user app on >second ~app:* +@all', undefined, false],
+  ['user default off\nuser app on >first ~* +@read\nuser admin on >second ~* +@all', 'admin', false],
+  ['user default off\nuser app on >first ~* +@all -info', 'app', true],
+])('logs in to Redis as a user that may run every command (%#)', (file, user, isAdapted) => {
+  const { target, adaptations } = configured(redis, { file });
+  expect(target.system?.container('n1', [], {}).environment?.LOGIN).toBe(user);
+  expect(adaptations.some(({ to }) => to?.endsWith('+@all'))).toBe(isAdapted);
+});
+
+// With quadratic time, each of these takes many minutes.
+it.each([
+  [consul, '"'],
+  [consul, '/* '],
+  [consul, '{'],
+  [mysql, ' '],
+  [hbaSyntax, ' '],
+])('parses a malformed file of the largest size (%#)', (syntax, piece) => {
+  expect(syntax.parse(`[${piece.repeat(1e6 / piece.length)}x`).length).toBeLessThan(2);
 });

@@ -4,6 +4,7 @@ import type { Deployment } from '../core/model/configuration.ts';
 import type { Adaptation, ConfigurationReport } from '../core/model/configuration-report.ts';
 import type { System, SystemContainer, Target } from '../core/model/target.ts';
 import type { VariantSettings } from '../core/model/types.ts';
+import { defined } from '../core/util/defined.ts';
 import { createCopy, type NodeCopy } from './copy.ts';
 import { badUsage, type ConfigRequest, loadFiles } from './files.ts';
 import { type PlannedProbe, planProbes } from './probes.ts';
@@ -65,7 +66,8 @@ export function configure(base: Target, request: ConfigRequest): Configured {
     ),
     sha256: sha256(files.map((file) => file.sha256).join()),
   };
-  const { nodes, topology: _, startWithin: __, explain: ___, effects: ____, guarantees, system, ...parts } = deployment;
+  const { nodes, guarantees, system, clients, clientRole, prepare, leads, workloads, nemeses } = deployment;
+  const parts = defined({ clients, clientRole, prepare, leads, workloads, nemeses });
   const probes = planProbes({ ...base, ...parts }, guarantees);
   const target: Target = {
     ...base,
@@ -129,14 +131,16 @@ function isolated(system: System, secrets: Readonly<Record<string, string>>): Sy
 function distinct(byCopy: readonly (readonly Adaptation[])[]): Adaptation[] {
   const byChange = new Map<string, Adaptation>();
   for (const adaptations of byCopy) {
-    // The new text is not in the key, because it may name the node.
-    const keys = adaptations.map(({ file, line, from, because }) => JSON.stringify([file, line, from, because]));
-    for (const [index, adaptation] of adaptations.entries()) {
-      const key = `${keys[index]} ${keys.slice(0, index).filter((earlier) => earlier === keys[index]).length}`;
+    const counts = new Map<string, number>();
+    for (const adaptation of adaptations) {
+      // The new text is not in the key, because it may name the node.
+      const change = JSON.stringify({ ...adaptation, to: undefined });
+      counts.set(change, (counts.get(change) ?? 0) + 1);
+      const key = `${change} ${counts.get(change)}`;
       if (!byChange.has(key)) byChange.set(key, adaptation);
     }
   }
-  const files = byCopy.flat().map(({ file }) => file);
+  const files = [...new Set(byCopy.flat().map(({ file }) => file))];
   const position = ({ line }: Adaptation): number => line ?? Number.MAX_SAFE_INTEGER;
   return [...byChange.values()].sort(
     (a, b) => files.indexOf(a.file) - files.indexOf(b.file) || position(a) - position(b),

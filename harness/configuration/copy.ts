@@ -1,5 +1,5 @@
 /** A node's copy of the user's files. It records every change, so that the report cannot miss one. */
-import type { ConfigCopy, ConfigSetting } from '../core/model/configuration.ts';
+import type { ConfigCopy, ConfigSetting, ServerMessage } from '../core/model/configuration.ts';
 import type { Adaptation } from '../core/model/configuration-report.ts';
 import type { NodeId } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';
@@ -12,11 +12,14 @@ export interface NodeCopy extends ConfigCopy {
   readonly node: NodeId;
   readonly files: RoleSources;
   readonly adaptations: readonly Adaptation[];
+  /** The settings that are never adapted: see `FileRole.isMalformed`. */
+  readonly malformed: readonly ConfigSetting[];
   /** Why the setting does not run as the user wrote it, or undefined if it does. */
   whyAdapted(setting: ConfigSetting): string | undefined;
 }
 
-export function createCopy(role: string, node: NodeId, files: RoleSources): NodeCopy {
+/** @param root a folder to put before the paths in the container */
+export function createCopy(role: string, node: NodeId, files: RoleSources, root = ''): NodeCopy {
   const { syntax, sources, settings } = files;
   const [main] = sources;
   const adaptations: Adaptation[] = [];
@@ -30,12 +33,15 @@ export function createCopy(role: string, node: NodeId, files: RoleSources): Node
   };
   const textOf = (setting: ConfigSetting): string => sourceOf(setting).text.slice(setting.start, setting.end);
   const all = (...names: readonly string[]) => settings.filter(({ name }) => names.includes(name));
+  const last = (...names: readonly string[]) => settings.findLast(({ name }) => names.includes(name));
+  const malformed = settings.filter((setting) => files.isMalformed?.(setting, { settings, last, textOf }));
+  // A setting is replaced once, although a file that is included twice has each of its settings twice.
+  const settled = new Set(malformed.map(idOf));
   const replace = (setting: ConfigSetting, text: string, because: string): void => {
     const { file, line, start, end } = setting;
     const from = textOf(setting);
-    // A file that is included twice has each of its settings twice.
-    const isDone = changes.some((change) => change.setting.file === file && change.edit?.start === start);
-    if (text === from || isDone) return;
+    if (text === from || settled.has(idOf(setting))) return;
+    settled.add(idOf(setting));
     changes.push({ setting, edit: { start, end, text }, because });
     adaptations.push({ file, line, from, ...defined({ to: text || undefined }), because });
   };
@@ -49,7 +55,7 @@ export function createCopy(role: string, node: NodeId, files: RoleSources): Node
     const names = included.map(({ name }) => name).join(', ');
     replace(
       setting,
-      text,
+      text.replace('/config/', `${root}/config/`),
       names === '' ? 'no file on this machine matches it' : `the container has a copy of ${names}`,
     );
   }
@@ -59,10 +65,11 @@ export function createCopy(role: string, node: NodeId, files: RoleSources): Node
     node,
     files,
     adaptations,
-    path: main.containerPath,
+    malformed,
+    path: root + main.containerPath,
     settings,
     all,
-    last: (...names) => all(...names).at(-1),
+    last,
     textOf,
     replace,
     remove: (setting, because) => replace(setting, '', because),
@@ -84,8 +91,22 @@ export function createCopy(role: string, node: NodeId, files: RoleSources): Node
       const place = setting && { file: setting.file, line: setting.line, from: textOf(setting) };
       adaptations.push({ file: main.name, ...place, to: what, because });
     },
-    mounts: () => sources.map((source) => ({ to: source.containerPath, content: textFor(source), mode: 0o644 })),
+    mounts: () => sources.map((source) => ({ to: root + source.containerPath, content: textFor(source), mode: 0o644 })),
     whyAdapted: ({ file, start, end }) =>
-      changes.find(({ setting }) => setting.file === file && setting.start >= start && setting.end <= end)?.because,
+      changes.find(({ setting }) => setting.file === file && setting.start < end && setting.end > start)?.because,
   };
+}
+
+const idOf = ({ file, start }: ConfigSetting): string => `${file}:${start}`;
+
+/** The file that a server's message is about. */
+export const sourceAt = ({ path, file }: ServerMessage, copy: NodeCopy): Source | undefined =>
+  copy.files.sources.find((one) =>
+    file === undefined ? one.containerPath === (path ?? copy.path) : one.name === file,
+  );
+
+/** The settings that start on the line that a server's message names. */
+export function settingsAt(said: ServerMessage, copy: NodeCopy): ConfigSetting[] {
+  const source = sourceAt(said, copy);
+  return copy.settings.filter(({ file, line }) => file === source?.name && line === said.line);
 }

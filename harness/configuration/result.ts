@@ -58,7 +58,7 @@ const noLoad: Scenario = {
 };
 
 /** The result if no probe was run. It is a test, so that the exit code, JUnit and every other reporter treat it as one. */
-function startFinding(target: string, { outcome, message, file, line }: StartResult): Finding {
+function startFinding(target: string, { outcome, message, file, line, server = 'the server' }: StartResult): Finding {
   const control = { name: 'start', about: 'the system is started without load or faults', scenario: noLoad };
   const place = file === undefined ? '' : ` at ${placeText({ file, line })}`;
   const what = { serves: 'serves', refused: 'refuses the configuration', 'never-serves': 'starts but never serves' }[
@@ -66,7 +66,7 @@ function startFinding(target: string, { outcome, message, file, line }: StartRes
   ];
   const status = outcome === 'serves' ? 'reproduced' : 'regressed';
   const counts = { flawedTried: 0, fixedTried: 0, fixedUnknown: 0, fixedConvicted: [], operations: 0, faults: 0 };
-  const because = `the server ${what}${place}: ${message}`;
+  const because = `${server} ${what}${place}: ${message}`;
   return {
     pattern: {
       id: configPatternId(target, 'start'),

@@ -1,5 +1,5 @@
 /** Loads the file of one role with everything that it includes, and applies `--set` to it. */
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readlinkSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, posix, resolve } from 'node:path';
 import type { ConfigSetting, FileRole, Include, Syntax } from '../core/model/configuration.ts';
 import type { Adaptation, Place } from '../core/model/configuration-report.ts';
@@ -26,6 +26,7 @@ export interface Source {
 /** The files of one role. */
 export interface RoleSources {
   readonly syntax: Syntax;
+  readonly isMalformed: FileRole['isMalformed'];
   /** The main file is the first. */
   readonly sources: readonly [Source, ...Source[]];
   /** In the order in which the server reads them. */
@@ -49,7 +50,7 @@ export const setFlag = '--set';
 
 /** @throws HarnessError if a file cannot be read, or if an include is missing or circular */
 export function loadSources(request: SourceRequest): RoleSources {
-  const { syntax } = request.kind;
+  const { syntax, isMalformed } = request.kind;
   const adaptations: Adaptation[] = [];
   const sources = readAll(request, adaptations);
   for (const [name, value] of Object.entries(request.set)) adaptations.push(...assign(sources, syntax, name, value));
@@ -63,6 +64,7 @@ export function loadSources(request: SourceRequest): RoleSources {
   const isAssigned = ({ name }: ConfigSetting): boolean => Object.keys(request.set).some((set) => isSame(set, name));
   return {
     syntax,
+    isMalformed,
     sources,
     settings: inOrder(sources[0]),
     adaptations,
@@ -100,7 +102,7 @@ function readAll({ role, kind, from, folder }: SourceRequest, adaptations: Adapt
     const known = loaded.get(path);
     if (known !== undefined) return known;
     if (loaded.size === maxFiles) throw badFile(`The includes have more than ${maxFiles} files.`, 'Check their paths.');
-    const { text, isUtf8 } = readConfigFile(path, name);
+    const { text, isUtf8 } = readConfigFile(followLink(path, dirname(from.path)), name);
     if (!isUtf8) adaptations.push({ file: name, because: 'bytes that are not valid UTF-8 were replaced' });
     const source = create(name, text, containerPath, path);
     loaded.set(path, source);
@@ -119,11 +121,30 @@ function readAll({ role, kind, from, folder }: SourceRequest, adaptations: Adapt
 }
 
 /** A path that only the production machine has, such as `/etc/app/conf.d/a.conf`, is also looked for beside the including file. */
-function findIncluded({ path, isOptional = path.includes('*') }: Include, { file, line }: ConfigSetting, from: string) {
+function candidatesOf(path: string, from: string): string[] {
   const parts = isAbsolute(path) ? path.split('/').filter(Boolean) : [];
   // The last part alone could be a pattern that matches the including file.
   const tails = parts.map((_, index) => parts.slice(index).join('/')).filter((tail) => !tail.startsWith('*'));
-  for (const pattern of [path, ...tails].map((candidate) => resolve(from, candidate))) {
+  return [path, ...tails].map((candidate) => resolve(from, candidate));
+}
+
+/** Undefined unless the path is a link to an absolute path. */
+function linkTargetOf(path: string): string | undefined {
+  try {
+    return [readlinkSync(path)].find(isAbsolute);
+  } catch {
+    return undefined;
+  }
+}
+
+/** The links in a copy of a tree, such as those of `sites-enabled`, still point to the production machine's paths. */
+function followLink(path: string, from: string): string {
+  const target = linkTargetOf(path);
+  return (target && candidatesOf(target, from).find(existsSync)) ?? path;
+}
+
+function findIncluded({ path, isOptional = path.includes('*') }: Include, { file, line }: ConfigSetting, from: string) {
+  for (const pattern of candidatesOf(path, from)) {
     const paths = matchesOf(pattern);
     if (paths.length > 0) return { pattern, paths };
   }
@@ -136,7 +157,7 @@ function findIncluded({ path, isOptional = path.includes('*') }: Include, { file
 
 function matchesOf(pattern: string): string[] {
   const [folder, name] = [dirname(pattern), basename(pattern)];
-  if (!name.includes('*')) return existsSync(pattern) ? [pattern] : [];
+  if (!name.includes('*')) return existsSync(pattern) || linkTargetOf(pattern) !== undefined ? [pattern] : [];
   const literals = name.split('*').map((literal) => literal.replace(/\W/g, '\\$&'));
   const matcher = new RegExp(`^(?!\\.)${literals.join('.*')}$`);
   const entries = existsSync(`${folder}/`) ? readdirSync(folder, { withFileTypes: true }) : [];

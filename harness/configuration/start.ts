@@ -9,13 +9,16 @@ import type { ConfigurationReport, Place, StartResult } from '../core/model/conf
 import { seconds } from '../core/model/define.ts';
 import type { System, Target } from '../core/model/target.ts';
 import type { HistoryHeader, NodeId } from '../core/model/types.ts';
+import { defined } from '../core/util/defined.ts';
 import { errorMessage, HarnessError } from '../core/util/errors.ts';
 import type { WorldFactory } from '../run/run-config.ts';
 import { lastOutputOf } from '../system/last-output.ts';
 import { StartUpError, wasKilled } from '../system/start-up-error.ts';
 import type { Configured } from './configure.ts';
+import { settingsAt, sourceAt } from './copy.ts';
 import { settingResults } from './effects.ts';
 import { configPatternId } from './probes.ts';
+import { createValidator, withoutValidation } from './validation.ts';
 
 export interface StartOptions {
   readonly createWorld: WorldFactory;
@@ -31,14 +34,35 @@ const logName = (node: NodeId): string => `${logPrefix}.${node}.log`;
 
 /** @throws HarnessError if the failure is not the configuration's, such as a missing image, or if the run is interrupted */
 export async function checkStart(configured: Configured, options: StartOptions): Promise<Started> {
+  const validator = createValidator(configured);
+  const logOf = (node: NodeId): readonly string[] => readLog(options.folder, node);
+  const started = await startOnce(
+    { ...configured, target: { ...configured.target, system: validator.system } },
+    options,
+  );
+  const hidden = started.start.outcome === 'refused' ? undefined : validator.refusal(logOf);
+  const { start, settings } =
+    hidden === undefined ? started : { start: refusalOf(configured, hidden.node, hidden.said), settings: [] };
+  const version = defined({ server: validator.server(logOf), otherImage: otherImageOf(validator.system) });
+  return { start: { ...start, ...version }, settings };
+}
+
+function readLog(folder: string, node: NodeId): readonly string[] {
+  const path = join(folder, logName(node));
+  return existsSync(path) ? readFileSync(path, 'utf8').split('\n') : [];
+}
+
+function otherImageOf({ image }: System): string {
+  if (image?.atVersion ?? image?.conda ?? image?.jars ?? image?.wheels) return `${image.name}@<version>`;
+  return image?.official === undefined ? '<image>' : `${image.official.repositories[0]}:<version>`;
+}
+
+async function startOnce(configured: Configured, options: StartOptions): Promise<Started> {
   const { target: planned, deployment } = configured;
   const { createWorld, folder, signal } = options;
   const { nodes: roles, startWithin = seconds(30) } = deployment;
   const variant = planned.reference;
-  const logOf = (node: NodeId): readonly string[] => {
-    const path = join(folder, logName(node));
-    return existsSync(path) ? readFileSync(path, 'utf8').split('\n') : [];
-  };
+  const logOf = (node: NodeId): readonly string[] => withoutValidation(readLog(folder, node));
   const provenance = await createWorld.provenance?.({ target: planned, variant, roles, schedule: [] });
   const limit = new AbortController();
   const stop = (): void => limit.abort();
@@ -135,18 +159,27 @@ interface Failure {
 }
 
 function failureOf(configured: Configured, { node, hasExited, observed, log }: Failure): StartResult {
-  const said = configured.deployment.explain?.(log);
+  const { explain, cannotServe } = configured.deployment;
+  const said = explain?.(log);
   const where = { node, log: logName(node), ...(said && placeOf(said, node, configured)) };
-  const message = said && withUserNames(said.message, configured);
-  if (hasExited) {
-    // An editor does not show the mark, so the line would look correct.
-    const marked = sourcesOf(configured).find(
-      ({ name, original }) => name === where.file && original.startsWith('\uFEFF'),
-    );
-    const remark = marked !== undefined && where.line === 1 ? ' (the file begins with a byte order mark)' : '';
-    return { outcome: 'refused', message: `${message ?? (lastOutputOf(log) || observed)}${remark}`, ...where };
-  }
-  return { outcome: 'never-serves', message: message ? `${observed}. ${node} logs: ${message}` : observed, ...where };
+  if (said === undefined && cannotServe !== undefined)
+    return { outcome: 'never-serves', message: cannotServe, ...where };
+  if (hasExited) return refusalOf(configured, node, said ?? { message: lastOutputOf(log) || observed });
+  const message = said ? `${observed}. ${node} logs: ${withUserNames(said.message, configured)}` : observed;
+  return { outcome: 'never-serves', message, ...where };
+}
+
+function refusalOf(configured: Configured, node: NodeId, said: ServerMessage): StartResult {
+  const own = configured.copies.filter((copy) => copy.node === node);
+  const [suspect] = own.flatMap(({ malformed, files }) => malformed.map(files.placeOf));
+  const place = placeOf(said, node, configured) ?? suspect;
+  // An editor does not show the mark, so the line would look correct.
+  const isMarked = sourcesOf(configured).some(
+    ({ name, original }) => name === place?.file && original.startsWith('\uFEFF'),
+  );
+  const remark = isMarked && place?.line === 1 ? ' (the file begins with a byte order mark)' : '';
+  const message = withUserNames(said.message, configured) + remark;
+  return { outcome: 'refused', message, node, log: logName(node), ...place };
 }
 
 const sourcesOf = ({ copies }: Configured) => copies.flatMap(({ files }) => files.sources);
@@ -155,19 +188,17 @@ const sourcesOf = ({ copies }: Configured) => copies.flatMap(({ files }) => file
 const withUserNames = (message: string, configured: Configured): string =>
   sourcesOf(configured).reduce((text, { containerPath, name }) => text.replaceAll(containerPath, name), message);
 
-function placeOf(said: ServerMessage, node: NodeId, { copies }: Configured): Partial<Place> {
-  const { path, file, line, setting: name } = said;
+function placeOf(said: ServerMessage, node: NodeId, { copies }: Configured): Place | undefined {
+  const { path, line, setting: name } = said;
   for (const copy of copies.filter((one) => one.node === node)) {
-    const source = copy.files.sources.find((one) =>
-      file === undefined ? one.containerPath === (path ?? copy.path) : one.name === file,
-    );
+    const source = sourceAt(said, copy);
     const named = name === undefined || line !== undefined ? undefined : copy.last(name);
-    const setting = named ?? copy.settings.find((one) => one.file === source?.name && one.line === line);
+    const setting = named ?? settingsAt(said, copy)[0];
     if (setting !== undefined) return copy.files.placeOf(setting);
     if (source === undefined || (line ?? path) === undefined) continue;
     // A later line is one that an adaptation added.
     const isUsers = line !== undefined && line <= source.original.trimEnd().split('\n').length;
     return { file: source.name, ...(isUsers && { line }) };
   }
-  return {};
+  return undefined;
 }

@@ -8,10 +8,11 @@ export interface Edit extends TextSpan {
 
 const breaksIn = (text: string): readonly string[] => text.match(/\r?\n/g) ?? [];
 
-/** Applies edits that do not overlap. A replacement with fewer lines than its span is followed by empty ones. */
+/** An edit inside another is skipped. A replacement with fewer lines than its span is followed by empty ones. */
 export function applyEdits(text: string, edits: Iterable<Edit>): string {
   let [result, copied] = ['', 0];
   for (const edit of [...edits].sort((a, b) => a.start - b.start)) {
+    if (edit.start < copied && edit.end <= copied) continue;
     assert(edit.start >= copied, `two changes overlap at offset ${edit.start}`);
     const [before, after] = [breaksIn(text.slice(edit.start, edit.end)), breaksIn(edit.text)];
     assert(after.length <= before.length, `the change at offset ${edit.start} would move the following lines`);

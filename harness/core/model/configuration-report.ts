@@ -44,6 +44,10 @@ export interface StartResult extends Partial<Place> {
   readonly node?: NodeId;
   /** The node's log file, relative to the run's folder. */
   readonly log?: string;
+  /** The name and version that the server reports, such as `Redis 7.0.15`. */
+  readonly server?: string;
+  /** The form of `--image` that selects another version, such as `redis@<version>`. */
+  readonly otherImage?: string;
 }
 
 /** What a running server says about a setting. */

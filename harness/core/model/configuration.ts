@@ -13,6 +13,8 @@ export interface Configuration {
   readonly signature: RegExp;
   /** The settings of pitchpole's clients that `--set` may change, with their defaults. Clients get them as their variant. */
   readonly clientSettings?: VariantSettings;
+  /** A bash command that prints the server's name and version, such as `redis-server --version`. */
+  readonly versionCommand?: string;
   /** Decides the topology, adapts a copy of the files for each node, and chooses the probes. */
   deploy(files: ConfigFiles): Deployment;
 }
@@ -28,6 +30,21 @@ export interface FileRole {
   readonly builtIn?: string;
   /** The role whose file is used if the user gives none. A `--set` without a role applies to both. */
   readonly like?: string;
+  /** Has the server validate the file without adaptations. Change in `original` only what would end the validation early. */
+  validate?(original: ConfigCopy): Validation;
+  /** Finds the settings whose errors only a real start shows. They are never adapted, so that the server refuses them. */
+  readonly isMalformed?: SettingTest;
+}
+
+/** A question about one setting of a file. */
+export type SettingTest = (setting: ConfigSetting, file: Pick<ConfigCopy, 'settings' | 'last' | 'textOf'>) => boolean;
+
+/** A server's own check of a file, such as `nginx -t`. */
+export interface Validation {
+  /** A bash script that runs in the node's container before the server. It must end by itself. */
+  readonly command: string;
+  /** The errors in its output, except those that are due to the container, such as a missing certificate. */
+  errors(output: readonly string[]): readonly (ServerMessage | undefined)[];
 }
 
 /** A range of a file's text, in UTF-16 code units. `end` is exclusive. */
@@ -131,6 +148,8 @@ export interface Deployment
   readonly system: System;
   /** How long the running containers may take to serve. A busy machine gets up to three times as long. Default: 30 s. */
   readonly startWithin?: Nanos;
+  /** Why the files cannot serve, if that is known in advance. The container then only checks them, and exits. */
+  readonly cannotServe?: string;
   /** Finds in a node's log why it exited or does not serve. Default: the last line that looks like an error. */
   explain?(log: readonly string[]): ServerMessage | undefined;
   /** Asks a running server about its settings. Returns one entry per setting, and undefined where the server cannot say. */

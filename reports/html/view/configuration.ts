@@ -18,6 +18,7 @@ import {
   settingCounts,
   startText,
   stateLabels,
+  versionText,
 } from '../../configuration.ts';
 import { pageName } from '../../model.ts';
 import { outcomeClass } from '../../status.ts';
@@ -42,7 +43,7 @@ export function ConfigurationSections(props: { report: ConfigurationReport; find
         html`<tr>${cells(placeText(one))}<td class="mono">${visible(changeText(one) ?? '')}</td>${cells(one.because)}</tr>`,
     )}<//></section>`;
   return html`<div class="configuration">
-    <section><h2>Does it start?</h2><p>${visible(configurationTitle(report))}.</p><p>${visible(startText(start))}${log}</p></section>
+    <section><h2>Does it start?</h2><p>${visible(configurationTitle(report))}. ${visible(versionText(report))}</p><p>${visible(startText(start))}${log}</p></section>
     ${guarantees.length === 0 ? null : guaranteeTable}
     ${settings.length === 0 ? null : settingTable}
     ${adaptations.length === 0 ? null : adaptationTable}

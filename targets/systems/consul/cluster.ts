@@ -5,7 +5,8 @@ import { script, writeFile } from '../parts/shell.ts';
 import { put } from './client.ts';
 
 export const port = 8500;
-export const startAgent = 'exec /opt/consul/conda/bin/consul agent -bind "$(hostname -i)"';
+export const program = '/opt/consul/conda/bin/consul';
+export const startAgent = `exec ${program} agent -bind "$(hostname -i)"`;
 
 export const system: System = {
   image: {

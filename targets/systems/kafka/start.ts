@@ -41,6 +41,9 @@ wait
 rm -r /tmp/alone /tmp/alone.log /tmp/alone.properties
 `;
 
+/** Runs a class of Kafka with its arguments. */
+export const toolScript = (call: string): string => `${common}java $jvm -XX:SharedArchiveFile=classes.jsa ${call}`;
+
 /** Environment: `ID`, `CONFIG` and `WORKER` (the consumer's arguments, or empty for no consumer). */
 export const startScript = `${common}
 if [ ! -d /data/kafka ]; then

@@ -9,7 +9,8 @@ import { configurationFor } from './configuration/index.ts';
 
 const image = {
   name: 'nginx',
-  packages: ['nginx'],
+  // The modules are for validating a user's `stream` and `mail` blocks.
+  packages: ['nginx', 'libnginx-mod-stream', 'libnginx-mod-mail'],
   atVersion: fromConda('nginx', 'ln -s /opt/nginx/conda/bin/nginx /usr/local/bin'),
   official: { repositories: ['nginx'] },
 };

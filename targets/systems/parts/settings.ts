@@ -61,3 +61,16 @@ export const compareValues = (wanted: string, actual: string, normal: (value: st
   normal(wanted) === normal(actual)
     ? { state: 'in-effect' }
     : { state: 'changed', detail: `it uses ${actual === '' ? '""' : actual}` };
+
+/** Whether no machine can resolve the host, as with `10.0.0.300` or `10.0.0.0/8`. */
+export function isMalformedHost(host: string): boolean {
+  const parts = /^[\d.]+$/.test(host) ? host.split('.').map(Number) : [];
+  return /[\s,;#/]/.test(host) || parts.length > 4 || (parts.length === 4 && parts.some((part) => part > 255));
+}
+
+/** Runs a validation while every word of the texts that could be a host name resolves to a loopback address of its own. */
+export function withHostNames(texts: readonly string[], command: string): string {
+  const names = new Set(texts.flatMap((text) => text.match(/[\w.-]+/g) ?? []).filter((word) => /[a-z]/i.test(word)));
+  const hosts = [...names].map((name, index) => `127.1.${index >> 8}.${index % 256} ${name}`).join('\n');
+  return `hosts=$(cat /etc/hosts)\necho '${hosts}' >> /etc/hosts\n${command}\necho "$hosts" > /etc/hosts`;
+}

@@ -8,10 +8,11 @@ import { allOfRole } from '../../parts/scenarios.ts';
 import { lastValue, withContainers } from '../../parts/settings.ts';
 import { script } from '../../parts/shell.ts';
 import { registerClient, setClient } from '../client.ts';
-import { port, startAgent, system } from '../cluster.ts';
+import { port, program, startAgent, system } from '../cluster.ts';
 import { adaptServer } from './adapt.ts';
 import { effectsOf, explain } from './server-says.ts';
-import { syntax } from './syntax.ts';
+import { formatOf, syntax } from './syntax.ts';
+import { isMalformed, validate } from './validate.ts';
 
 const builtIn = `server = true
 bootstrap_expect = 3
@@ -22,7 +23,8 @@ performance {
 `;
 
 export const configuration: Configuration = {
-  files: { server: { fileName: 'consul.hcl', syntax, builtIn } },
+  files: { server: { fileName: 'consul.hcl', syntax, builtIn, isMalformed, validate } },
+  versionCommand: `${program} version`,
   signature: /(^|[{,])[ \t]*"?(bootstrap_expect|retry_join|data_dir|datacenter|client_addr)"?[ \t]*[=:]/m,
   clientSettings: { reads: 'consistent' },
   deploy,
@@ -54,7 +56,7 @@ function deploy(files: ConfigFiles): Deployment {
       const copy = files.copy('server', node);
       // Additions to a file that does not parse would change the server's message.
       if (first !== undefined) adaptServer(copy, node, ids);
-      const format = first?.file.endsWith('.json') ? 'json' : 'hcl';
+      const format = formatOf(settings);
       const command = script(syncIdentity, `${startAgent} -config-format ${format} -config-file ${copy.path}`);
       return { image: 'consul', command, mounts: copy.mounts(), ports: [port], dataFolder: '/data' };
     }),

@@ -3,14 +3,18 @@
  * named with a dot: `performance.raft_multiplier`. A list is one value.
  */
 import { withLastLine } from '../../../../harness/configuration/text.ts';
-import type { ParsedSetting, Syntax, TextSpan } from '../../../../harness/core/model/configuration.ts';
+import type { ConfigSetting, ParsedSetting, Syntax, TextSpan } from '../../../../harness/core/model/configuration.ts';
 
 interface Token extends TextSpan {
   readonly text: string;
 }
 
-/** Comments, strings, here-documents, punctuation and bare words. */
-const token = /#.*|\/\/.*|\/\*[\s\S]*?\*\/|"(?:[^"\\\n]|\\.)*"|<<-?(\w+)[\s\S]*?\n\s*\1|[{}[\]=:,]|[^\s{}[\]=:,"#]+/g;
+/** No setting has a longer path. The limit keeps the time linear on malformed text. */
+const maxDepth = 32;
+
+/** Comments, strings, here-documents, punctuation and bare words. One that is not closed takes the rest of its line or file. */
+const token =
+  /#.*|\/\/.*|\/\*[\s\S]*?(?:\*\/|$)|"(?:[^"\\\n]|\\.)*"?|<<-?(\w+)[\s\S]*?(?:\n[ \t]*\1|$)|[{}[\]=:,]|[^\s{}[\]=:,"#]+/g;
 
 const tokensOf = (text: string): Token[] =>
   [...text.matchAll(token)]
@@ -30,10 +34,12 @@ function parse(text: string): Parsed | undefined {
   const parsed: Parsed = { settings: [], blocks: new Map() };
   const tokens = tokensOf(text).values();
   const open: string[][] = [];
+  const inJson = isJson(text);
   let keys: Token[] = [];
   let isAssigned = false;
   for (const next of tokens) {
     const path = [...open.flat(), ...keys.map((key) => unquoted(key.text))];
+    if (path.length + open.length > maxDepth) return undefined;
     if (next.text === '=' || next.text === ':') {
       isAssigned = true;
       continue;
@@ -47,7 +53,7 @@ function parse(text: string): Parsed | undefined {
       const [key, end] = [keys[0], next.text === '[' ? endOfList(tokens) : next.end];
       if (key === undefined || keys.length > 1 || end === undefined) return undefined;
       const value = unquoted(text.slice(next.start, end));
-      const section = key.text.startsWith('"') && isJson(text) ? { section: json } : {};
+      const section = key.text.startsWith('"') && inJson ? { section: json } : {};
       parsed.settings.push({ name: path.join('.'), value, start: key.start, end, ...section });
     } else {
       keys.push(next);
@@ -68,6 +74,9 @@ function endOfList(tokens: Iterator<Token, undefined>): number | undefined {
 
 /** The section of every setting in a JSON file. It tells `format` which punctuation to use. */
 const json = 'JSON';
+
+/** Consul chooses the format by the name of the file. */
+export const formatOf = ([first]: readonly ConfigSetting[]): string => (first?.file.endsWith('.json') ? 'json' : 'hcl');
 
 export const isJson = (text: string): boolean => /^\s*\{/.test(text);
 
@@ -97,5 +106,5 @@ export const syntax: Syntax = {
   secretsOf: ({ name, value }) =>
     /^encrypt$|(^|[._])(token|private_key)$|\.tokens\./.test(name)
       ? [value]
-      : [...value.matchAll(/(?:secret|token|key)\w*"?\s*[=:]\s*"?([^\s",]+)/g)].map(([, secret = '']) => secret),
+      : [...value.matchAll(/(?:secret|token|key)\w{0,64}"?\s*[=:]\s*"?([^\s",]+)/g)].map(([, secret = '']) => secret),
 };

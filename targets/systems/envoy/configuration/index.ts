@@ -7,6 +7,7 @@ import { adapt } from './adapt.ts';
 import { candidatesOf, policyOf } from './routing.ts';
 import { adminPort, effects, explain } from './server-says.ts';
 import { type Field, keysOf, syntax } from './syntax.ts';
+import { checkFlags, isMalformed, validate } from './validate.ts';
 
 const builtIn = `static_resources:
   listeners:
@@ -55,7 +56,8 @@ const builtIn = `static_resources:
 const admin = { admin: { address: { socket_address: { address: '0.0.0.0', port_value: adminPort } } } };
 
 export const configurationFor = (image: ImageRecipe): Configuration => ({
-  files: { proxy: { fileName: 'envoy.yaml', syntax, builtIn } },
+  files: { proxy: { fileName: 'envoy.yaml', syntax, builtIn, isMalformed, validate } },
+  versionCommand: 'envoy --version',
   signature: /\b(static|dynamic)(_r|R)esources"?\s*:/,
   deploy(files) {
     const copy = files.copy('proxy', proxyNode);
@@ -80,6 +82,7 @@ export const configurationFor = (image: ImageRecipe): Configuration => ({
         '--config-yaml',
         JSON.stringify(admin),
       ],
+      checkFlags,
       adminPort,
       candidates: candidatesOf(fields, layout),
       backendNames: callsTls ? expectedNames.map(({ value }) => value) : undefined,

@@ -11,7 +11,14 @@ export const adminPort = 19_901;
 export function explain(log: readonly string[], fields: readonly Field[]): ServerMessage | undefined {
   // The same message is in the log, where it follows a dump of the whole configuration.
   const end = log.findLastIndex((entry) => /\[info\].*exiting$/.test(entry));
-  const message = (end < 0 ? '' : log.slice(end + 1).join(' ')).replace(/\s+/g, ' ').trim();
+  const text = log
+    .slice(end + 1)
+    .join(' ')
+    .replace(/\s+/g, ' ')
+    .trim();
+  // A validation has only the log's message.
+  const validated = /error initializing configuration '[^']*': (?:.*: (?=Proto constraint))?(.*)/.exec(text)?.[1] ?? '';
+  const message = end < 0 ? validated : text;
   if (message === '') return undefined;
   const [, line] = /error at line (\d+)/.exec(message) ?? [];
   if (line !== undefined) return { message, line: Number(line) };

@@ -33,7 +33,7 @@ function fieldsIn(node: unknown, above: Located['path'], text: string): (ParsedS
 
 export const syntax: Syntax = {
   parse(text) {
-    const { contents, errors } = parseDocument(text, { uniqueKeys: false });
+    const { contents, errors } = parseDocument(text, { uniqueKeys: false, prettyErrors: false });
     return errors.length > 0 ? [] : fieldsIn(contents, [], text);
   },
   // The quotes keep a comma from ending the value in JSON and in YAML's flow style.

@@ -11,13 +11,15 @@ import { clientPort, peerPort, system, timing } from '../cluster.ts';
 import { adaptMember, memberNames } from './adapt.ts';
 import { effectsOf, explain, keysVariable, logKnownKeys } from './server-says.ts';
 import { syntax } from './syntax.ts';
+import { isMalformed, validate } from './validate.ts';
 
 const builtIn = `name: n1
 initial-cluster: ${['n1', 'n2', 'n3'].map((node) => `${node}=http://${node}:${peerPort}`).join()}
 `;
 
 export const configuration: Configuration = {
-  files: { member: { fileName: 'etcd.conf.yml', syntax, builtIn } },
+  files: { member: { fileName: 'etcd.conf.yml', syntax, builtIn, isMalformed, validate } },
+  versionCommand: 'etcd --version',
   signature: /^[ \t]*"?(data-dir|initial-cluster|listen-(client|peer)-urls|election-timeout|snapshot-count)"?:/m,
   clientSettings: { serializableReads: false },
   deploy,

@@ -4,7 +4,7 @@ import { withLastLine } from '../../../../harness/configuration/text.ts';
 import type { ParsedSetting, Syntax } from '../../../../harness/core/model/configuration.ts';
 
 /** etcd accepts a repeated key, and uses the last. */
-const documentOf = (text: string) => parseDocument(text, { uniqueKeys: false });
+const documentOf = (text: string) => parseDocument(text, { uniqueKeys: false, prettyErrors: false });
 
 function settingsIn(map: unknown, text: string, section?: string): ParsedSetting[] {
   if (!isMap(map)) return [];

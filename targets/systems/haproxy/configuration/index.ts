@@ -7,6 +7,7 @@ import { adapt } from './adapt.ts';
 import { candidatesOf, policyOf } from './routing.ts';
 import { adminPort, effects, explain } from './server-says.ts';
 import { argumentOf, serversIn, syntax, unquoted } from './syntax.ts';
+import { isMalformed, validate } from './validate.ts';
 
 const builtIn = `defaults
     mode http
@@ -30,7 +31,8 @@ listen service
 const adminFile = '/config/admin.cfg';
 
 export const configurationFor = (image: ImageRecipe): Configuration => ({
-  files: { proxy: { fileName: 'haproxy.cfg', syntax, builtIn } },
+  files: { proxy: { fileName: 'haproxy.cfg', syntax, builtIn, isMalformed, validate } },
+  versionCommand: 'haproxy -v',
   signature:
     /^[ \t]*((frontend|backend)[ \t]+[\w.:-]+|defaults|global)[ \t]*\r?$|^[ \t]*timeout[ \t]+(connect|client|server)[ \t]/m,
   deploy(files) {
@@ -53,6 +55,7 @@ export const configurationFor = (image: ImageRecipe): Configuration => ({
       copy,
       layout,
       command: ['haproxy', '-db', '-f', copy.path, '-f', adminFile],
+      checkFlags: ['-c'],
       adminPort,
       candidates,
       backendNames: overTls.length > 0 ? [...new Set(expected)] : undefined,

@@ -8,7 +8,7 @@ import { kindOf, sectionName, wordsOf } from './syntax.ts';
 
 export const adminPort = 19_999;
 
-function messagesIn(log: readonly string[], level: 'ALERT' | 'WARNING'): ServerMessage[] {
+export function messagesIn(log: readonly string[], level: 'ALERT' | 'WARNING'): ServerMessage[] {
   return log.flatMap((entry) => {
     const [, said] = new RegExp(String.raw`\[${level}\].*? : (?:config ?: )?(.*)`).exec(entry) ?? [];
     if (said === undefined) return [];

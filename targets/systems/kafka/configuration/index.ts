@@ -13,6 +13,7 @@ import { adaptBroker } from './adapt.ts';
 import { guaranteesOf } from './guarantees.ts';
 import { effectsOf, explain } from './server-says.ts';
 import { syntax } from './syntax.ts';
+import { validate } from './validate.ts';
 
 const builtIn = `process.roles=broker,controller
 default.replication.factor=3
@@ -21,7 +22,8 @@ log.flush.interval.messages=1
 `;
 
 export const configuration: Configuration = {
-  files: { broker: { fileName: 'server.properties', syntax, builtIn } },
+  files: { broker: { fileName: 'server.properties', syntax, builtIn, validate } },
+  versionCommand: 'basename /opt/kafka/libs/*kafka-clients-*',
   signature: /^[ \t]*(process\.roles|(node|broker)\.id|log\.dirs|min\.insync\.replicas|zookeeper\.connect)[ \t]*=/m,
   clientSettings: { acks: 'all', idempotence: true },
   deploy,

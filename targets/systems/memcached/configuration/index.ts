@@ -9,12 +9,14 @@ import { server, system } from '../cluster.ts';
 import { adaptServer, maxPreallocated } from './adapt.ts';
 import { effectsOf, explain } from './server-says.ts';
 import { syntax } from './syntax.ts';
+import { isMalformed } from './validate.ts';
 
 /** memcached has no configuration file. This script of Debian's package turns one into its command line. */
 const wrapper = '/usr/share/memcached/scripts/systemd-memcached-wrapper';
 
 export const configuration: Configuration = {
-  files: { server: { fileName: 'memcached.conf', syntax, builtIn: '-m 64\n' } },
+  files: { server: { fileName: 'memcached.conf', syntax, builtIn: '-m 64\n', isMalformed } },
+  versionCommand: 'memcached --version',
   signature: /^[ \t]*(-[mcpt] ?\d+|--(memory|conn)-limit\b)/m,
   clientSettings: { leases: true },
   deploy,

@@ -60,7 +60,7 @@ export const syntax: Syntax = {
   // The wrapper script skips a line that does not begin with a dash, such as `logfile`.
   parse: (text) =>
     linesOf(text).flatMap(({ text: line, start }) =>
-      line.startsWith('-') ? settingsIn(line.replace(/\s*#.*/, ''), start) : [],
+      line.startsWith('-') ? settingsIn(line.replace(/#.*/, '').trimEnd(), start) : [],
     ),
   format(name, value, existing) {
     const assignment = value === '' || value === 'true' ? name : `${name}=${value}`;

@@ -27,6 +27,9 @@ const maxSizes: Readonly<Record<string, string>> = {
   key_buffer_size: '64M',
 };
 
+export const mayBeAdapted = (variable: string): boolean =>
+  reasonFor(removals, variable) !== undefined || Object.hasOwn(maxSizes, variable) || variable === 'server_id';
+
 export function adaptServer(copy: ConfigCopy): void {
   for (const setting of copy.settings) {
     const { name, value } = setting;

@@ -16,6 +16,7 @@ import { control, detachReplicas, primaryClient } from './failover.ts';
 import { guaranteesOf } from './guarantees.ts';
 import { effectsOf, explain } from './server-says.ts';
 import { isOn, isSemisynchronous, optionFor, syntax } from './syntax.ts';
+import { isMalformed, validate } from './validate.ts';
 
 const builtIn = `[mysqld]
 innodb_flush_log_at_trx_commit = 1
@@ -24,9 +25,10 @@ sync_binlog = 1
 
 export const configuration: Configuration = {
   files: {
-    primary: { fileName: 'my.cnf', syntax, builtIn },
-    replica: { fileName: 'my.cnf', names: /replica|slave/, syntax, like: 'primary' },
+    primary: { fileName: 'my.cnf', syntax, builtIn, isMalformed, validate },
+    replica: { fileName: 'my.cnf', names: /replica|slave/, syntax, like: 'primary', isMalformed, validate },
   },
+  versionCommand: `${program} --version`,
   signature: /^[ \t]*(\[mysqld\]|(innodb[_-]\w|sync[_-]binlog|server[_-]id|gtid[_-]mode)[\w-]*[ \t]*=)/m,
   deploy,
 };

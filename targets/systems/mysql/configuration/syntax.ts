@@ -22,7 +22,7 @@ export const syntax: Syntax = {
     // The server refuses an option that is in no group, so it needs no special treatment here.
     let section = 'mysqld';
     for (const { text: line, start, end } of linesOf(text)) {
-      const [, group] = /^\[\s*(.*?)\s*\]/.exec(line) ?? [];
+      const group = /^\[(.*?)\]/.exec(line)?.[1]?.trim();
       const [, directive, path = ''] = /^(!include(?:dir)?)\s+(.*)/.exec(line) ?? [];
       const [, name, quoted, bare] = /^([\w.-]+)\s*(?:=\s*(?:(".*?"|'.*?')|([^#]*)))?/.exec(line) ?? [];
       const value = quoted?.slice(1, -1) ?? bare?.trim() ?? '';

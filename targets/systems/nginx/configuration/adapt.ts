@@ -1,5 +1,6 @@
 /** The changes that `nginx.conf` needs to run in a container of the test. */
 import { posix } from 'node:path';
+import { badUsage } from '../../../../harness/configuration/files.ts';
 import type { ConfigCopy } from '../../../../harness/core/model/configuration.ts';
 import {
   type Address,
@@ -10,7 +11,7 @@ import {
   type Layout,
   unsupported,
 } from '../../parts/proxy-configuration/layout.ts';
-import { blockOf, type Directive } from './syntax.ts';
+import { blockOf, type Directive, otherProtocols } from './syntax.ts';
 
 /** The directives that are left out, each group with its reason. */
 const removals: readonly (readonly [names: RegExp, because: string])[] = [
@@ -18,6 +19,7 @@ const removals: readonly (readonly [names: RegExp, because: string])[] = [
   [/^ssl_(stapling_responder|ocsp|ocsp_responder)$/, because.outside],
   [/^(proxy|fastcgi|uwsgi|scgi|grpc|memcached)_bind$/, because.listener],
   [/^worker_cpu_affinity$/, 'the container has its own limits'],
+  [/^load_module$/, 'the test runs without dynamic modules'],
 ];
 
 /** The scheme, the server and the rest in the argument of `proxy_pass` and its relatives. */
@@ -27,6 +29,22 @@ const passParts = /^(\w+:\/\/)?(unix:[^:]+:?|\$\{?\w+\}?(?::[^/]+)?|[^/$]+(?:(?<
 export function listenerOf({ words: [written = ''] }: Directive): Address | undefined {
   if (written.startsWith('unix:')) return undefined;
   return /^\d+$/.test(written) ? { host: '', port: Number(written) } : addressOf(written);
+}
+
+/** Leaves out the `stream` and `mail` blocks, and returns the other directives. */
+export function withoutOtherProtocols(copy: ConfigCopy, directives: readonly Directive[]): Directive[] {
+  const isOther = ({ blocks }: Directive): boolean => otherProtocols.includes(blocks[0]?.name ?? '');
+  const [others, rest] = [directives.filter(isOther), directives.filter((directive) => !isOther(directive))];
+  const wholes = others.filter(({ name }) => otherProtocols.includes(name));
+  if (wholes[0] !== undefined && !rest.some((directive) => blockOf(directive, 'server'))) {
+    throw badUsage(
+      `${wholes[0].file}:${wholes[0].line} uses the ${wholes[0].name} module, but pitchpole tests only HTTP servers.`,
+      'Give a file that has one, or test this nginx as a part of your own service.',
+    );
+  }
+  const included = others.filter(({ file }) => !wholes.some((whole) => whole.file === file));
+  for (const directive of [...wholes, ...included]) copy.remove(directive, "the test's clients speak only HTTP");
+  return rest;
 }
 
 export function adapt(copy: ConfigCopy, directives: readonly Directive[]): Layout {
@@ -39,9 +57,6 @@ export function adapt(copy: ConfigCopy, directives: readonly Directive[]): Layou
   const layout = createLayout(copy, [...listeners, ...(hasDefaultListener ? [{ host: '', port: 80 }] : [])]);
   adaptUpstreams(copy, layout, directives);
   for (const directive of directives) {
-    const [outermost] = directive.blocks;
-    if (directive.name === 'load_module') throw unsupported(directive, 'a dynamic module');
-    if (/^(stream|mail)$/.test(outermost?.name ?? '')) throw unsupported(directive, `the ${outermost?.name} module`);
     provideFiles(layout, directive);
     adaptDirective(copy, layout, directive);
   }

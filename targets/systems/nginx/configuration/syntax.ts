@@ -1,6 +1,7 @@
 /** The format of `nginx.conf`: directives that end with a semicolon, in nested blocks. */
+import { posix } from 'node:path';
 import { withLastLine } from '../../../../harness/configuration/text.ts';
-import type { ConfigSetting, ParsedSetting, Syntax } from '../../../../harness/core/model/configuration.ts';
+import type { ConfigCopy, ConfigSetting, ParsedSetting, Syntax } from '../../../../harness/core/model/configuration.ts';
 
 /** A block such as `location /api/ { … }`. Its directives share this object. */
 export interface Block {
@@ -20,6 +21,10 @@ export type Directive = ConfigSetting & Nested;
 const tokens = /#.*|[;{}]|"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|(?:\\.|\$\{\w+\}|[^\s;{])+/g;
 /** Blocks that hold data instead of directives. */
 const tables = ['types', 'map', 'geo', 'split_clients', 'charset_map'];
+/** Each of these blocks is also a setting of its own, so that it can be left out. */
+export const otherProtocols = ['stream', 'mail'];
+/** No real file is nested deeper. The limit keeps the time linear on malformed text. */
+const maxDepth = 32;
 /** Files that come with nginx. They set only content types and the parameters for backends. */
 const stockFiles = /(^|\/)(mime\.types|(proxy|fastcgi|uwsgi|scgi)_params|fastcgi\.conf|options-ssl-nginx\.conf)$/;
 
@@ -29,6 +34,7 @@ function parse(text: string): (ParsedSetting & Nested)[] {
   const directives: (ParsedSetting & Nested)[] = [];
   let blocks: readonly Block[] = [];
   let pending: RegExpExecArray[] = [];
+  let outermost = { start: 0, position: 0 };
   for (const match of text.matchAll(tokens)) {
     const { 0: token, index } = match;
     if (token.startsWith('#')) continue;
@@ -39,6 +45,13 @@ function parse(text: string): (ParsedSetting & Nested)[] {
     const [name = '', ...written] = pending.map(([word]) => word);
     const [words, start] = [written.map(unquoted), pending[0]?.index];
     pending = [];
+    const top = blocks[0]?.name ?? '';
+    if (blocks.length > maxDepth) break;
+    if (blocks.length === 0) outermost = { start: start ?? index, position: directives.length };
+    if (token === '}' && blocks.length === 1 && otherProtocols.includes(top)) {
+      const whole = { name: top, value: '{ … }', start: outermost.start, end: index + 1, words: [], blocks };
+      directives.splice(outermost.position, 0, whole);
+    }
     if (token === '{') blocks = [...blocks, { name, words }];
     else if (token === '}') blocks = blocks.slice(0, -1);
     else if (start !== undefined && (name === 'include' || !blocks.some((block) => tables.includes(block.name)))) {
@@ -89,6 +102,13 @@ export function directivesOf(settings: readonly ConfigSetting[]): Directive[] {
     directives.push({ ...setting, blocks: [...(include?.blocks ?? []), ...setting.blocks] });
   }
   return directives;
+}
+
+/** The file that nginx starts with. If the user's describes only a site, it is a new one with this `text`. */
+export function mainFileFor({ path, settings }: ConfigCopy): { readonly path: string; readonly text?: string } {
+  const outermost = directivesOf(settings).map(({ blocks }) => blocks[0]?.name);
+  if (!outermost.includes('server') || outermost.includes('http') || outermost.includes('events')) return { path };
+  return { path: posix.join(posix.dirname(path), 'main.conf'), text: `events {}\nhttp { include ${path}; }\n` };
 }
 
 /** The innermost block of a kind around a directive. */

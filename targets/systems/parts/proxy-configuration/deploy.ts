@@ -23,6 +23,8 @@ export interface AdaptedProxy extends Pick<Deployment, 'explain' | 'effects'> {
   readonly layout: Layout;
   /** Runs the proxy in the foreground. */
   readonly command: readonly string[];
+  /** With these flags, the command only checks the files. */
+  readonly checkFlags: readonly string[];
   /** The port at which `effects` asks the proxy. */
   readonly adminPort?: number;
   /** Requests that the files seem to send to a backend. */
@@ -31,6 +33,8 @@ export interface AdaptedProxy extends Pick<Deployment, 'explain' | 'effects'> {
   readonly backendNames: readonly string[] | undefined;
   readonly policy: FailurePolicy;
 }
+
+const noListener = 'the configuration listens on no TCP port';
 
 export function deployProxy(proxy: AdaptedProxy): Deployment {
   const { image, layout, candidates, backendNames, policy, explain, effects } = proxy;
@@ -53,7 +57,7 @@ export function deployProxy(proxy: AdaptedProxy): Deployment {
       control: (address, body) => request(address, '/control', { body, timeoutMs: 10_000 }),
       async assemble(_addresses, _variant, addressOf) {
         assert(addressOf !== undefined, 'a configuration runs only in containers');
-        if (layout.listenPorts.length === 0) throw new Error('the configuration listens on no TCP port');
+        if (layout.listenPorts.length === 0) throw new Error(noListener);
         const found = await findRoutes(candidates, groups, (candidate) => {
           const address = addressOf(proxyNode, candidate.port);
           return send(candidate, { address, method: 'POST', name: 'start', ticket: { id: 0 }, pem });
@@ -62,6 +66,7 @@ export function deployProxy(proxy: AdaptedProxy): Deployment {
         return describeRoutes(found, groups);
       },
     },
+    ...(layout.listenPorts.length === 0 && { cannotServe: noListener }),
     startWithin: seconds(30 + 2 * backends.size),
     clients: { [proxiedRequests.name]: postingClient(traffic), [readAfterWrite.name]: cachingClient(traffic) },
     workloads: [proxiedRequests, readAfterWrite],
@@ -77,7 +82,11 @@ function topologyOf({ groups, backends }: Layout): string {
   return `one proxy and ${backends.size === 1 ? 'one backend' : `${backends.size} backends`} for the servers of ${sizes.join(', ')}`;
 }
 
-function proxyContainer({ image, copy, layout, command, adminPort }: AdaptedProxy, pem: string): SystemContainer {
+function proxyContainer(
+  { image, copy, layout, command, checkFlags, adminPort }: AdaptedProxy,
+  pem: string,
+): SystemContainer {
+  const start = command.map(shellWord).join(' ');
   const own = copy.mounts();
   const paths = own.map(({ to }) => shellWord(to)).join(' ');
   const files = [...layout.files, ...[...layout.certificates].map((path) => [path, pem] as const)];
@@ -92,7 +101,7 @@ function proxyContainer({ image, copy, layout, command, adminPort }: AdaptedProx
       ...[...layout.backends].map(
         (node) => `sed -i "s/<${node}>/$(getent ahostsv4 ${node} | sed 's/ .*//;q')/g" ${paths}`,
       ),
-      `exec ${command.map(shellWord).join(' ')}`,
+      layout.listenPorts.length > 0 ? `exec ${start}` : `${start} ${checkFlags.join(' ')}; exit 1`,
     ),
     mounts: [...own, ...files.map(([to, content]) => ({ to, content }))],
     workingFolder: posix.dirname(copy.path),

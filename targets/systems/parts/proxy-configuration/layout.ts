@@ -112,7 +112,8 @@ function portsOf(listeners: readonly Address[]): ReadonlyMap<string, number> {
   const ports = new Map<string, number>();
   for (const listener of listeners.toSorted((a, b) => Number(isWildcard(b.host)) - Number(isWildcard(a.host)))) {
     if (ports.has(keyOf(listener))) continue;
-    const isFree = listener.port > 0 && ![...ports.values()].includes(listener.port);
+    const isPort = Number.isInteger(listener.port) && listener.port > 0 && listener.port <= 65_535;
+    const isFree = isPort && ![...ports.values()].includes(listener.port);
     ports.set(keyOf(listener), isFree ? listener.port : firstSparePort + ports.size);
   }
   return ports;

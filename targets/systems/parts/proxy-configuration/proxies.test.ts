@@ -1,4 +1,6 @@
 import { X509Certificate } from 'node:crypto';
+import { symlinkSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { fault, historyOf, ok } from '../../../../checkers/lib/history.fixture.ts';
 import { configure } from '../../../../harness/configuration/configure.ts';
@@ -108,6 +110,21 @@ test('nginx finds includes from the main file, and their directives belong to th
     'servers.conf': 'server 10.0.1.1; server 10.0.1.2;',
   });
   expect(deployment.topology).toBe('one proxy and 2 backends for the servers of shop (2)');
+});
+
+test('nginx runs without its dynamic modules and its stream block, with whatever that includes', () => {
+  const main = `load_module a.so;\n${nginxFile}stream {\n include feed.conf;\n}\n`;
+  const { text, deployment } = adapted(nginx, { main, 'feed.conf': 'server { proxy_pass feed.example.com:7000; }' });
+  expect(text).not.toMatch(/load_module|\bstream|feed/);
+  expect(() => deployment.explain?.(['[emerg] unknown directive "geoip_country"'])).toThrow('a dynamic module');
+});
+
+test("a link to the production machine's path leads to the copy beside the main file", () => {
+  const folder = folderWith({ 'nginx.conf': 'events {} http { include shop; }', 'available/a': 'gzip on;' });
+  symlinkSync('/etc/pitchpole-test/available/a', join(folder, 'shop'));
+  const configuration = nginx.configuration as Configuration;
+  const { copies } = configure(nginx, { target: 'nginx', configuration, files: ['nginx.conf'], set: {}, folder });
+  expect(copies[0]?.last('gzip')).toMatchObject({ file: 'shop', line: 1 });
 });
 
 test.each([

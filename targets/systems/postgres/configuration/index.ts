@@ -8,11 +8,12 @@ import { followingPrimary, readAfterWrite } from '../../parts/probes.ts';
 import { allOfRole } from '../../parts/scenarios.ts';
 import { setClient } from '../client.ts';
 import { port, replicated, system } from '../cluster.ts';
-import { dataScript } from '../start.ts';
+import { dataScript, preamble } from '../start.ts';
 import { adaptAccess, adaptServer, removeUnavailable } from './adapt.ts';
 import { guaranteesOf } from './guarantees.ts';
 import { accessEffects, explain, serverEffects } from './server-says.ts';
 import { hbaSyntax, synchronousStandbys, syntax, valueIn } from './syntax.ts';
+import { isMalformed, validateAccess, validateServer } from './validate.ts';
 
 const builtIn = `listen_addresses = '*'
 unix_socket_directories = '/tmp'
@@ -21,13 +22,16 @@ synchronous_commit = on
 shared_buffers = 32MB
 `;
 
+const serverFile = { fileName: 'postgresql.conf', syntax, isMalformed, validate: validateServer };
+
 export const configuration: Configuration = {
   files: {
-    primary: { fileName: 'postgresql.conf', syntax, builtIn },
-    standby: { fileName: 'postgresql.conf', names: /standby|replica/, syntax, like: 'primary' },
-    hba: { fileName: 'pg_hba.conf', names: /hba/, syntax: hbaSyntax },
+    primary: { ...serverFile, builtIn },
+    standby: { ...serverFile, names: /standby|replica/, like: 'primary' },
+    hba: { fileName: 'pg_hba.conf', names: /hba/, syntax: hbaSyntax, validate: validateAccess },
     recovery: { fileName: 'recovery.conf', names: /recovery/, syntax },
   },
+  versionCommand: `${preamble}postgres --version`,
   signature:
     /^[ \t]*((shared_buffers|wal_level|listen_addresses|fsync|synchronous_commit|max_wal_size|primary_conninfo|hot_standby)[ \t]*=|(host|local)[ \t]+(all|replication)[ \t])/m,
   deploy,

@@ -34,7 +34,7 @@ export const syntax: Syntax = {
 export const hbaSyntax: Syntax = {
   parse: (text) =>
     linesOf(text).map(({ text: line, start }) => {
-      const rule = line.replace(/\s*#[^"]*$/, '');
+      const rule = line.slice(0, `${line}#`.indexOf('#', line.lastIndexOf('"'))).trimEnd();
       const [name = '', ...fields] = rule.split(/\s+/);
       return { name, value: fields.join(' '), start, end: start + rule.length };
     }),

@@ -1,7 +1,8 @@
 /** The changes that a file needs to run in a container of the test. */
 import type { ConfigCopy } from '../../../../harness/core/model/configuration.ts';
 import type { NodeId } from '../../../../harness/core/model/types.ts';
-import { isOn, loginOf, modernName, valueIn, wordsOf } from './syntax.ts';
+import { adaptUser, isOpen } from './login.ts';
+import { isOn, modernName, valueIn, wordsOf } from './syntax.ts';
 
 export const ports = { server: 6379, sentinel: 26379 } as const;
 
@@ -30,9 +31,10 @@ export function adaptProcess(copy: ConfigCopy, port: number): void {
   const isLocal = wordsOf(copy.last('bind')?.value ?? '').every((address) =>
     /^-?(127\.|::1$|localhost$)/.test(address),
   );
-  if (isLocal && loginOf(copy.settings) === undefined) {
+  if (isLocal && isOpen(copy.settings)) {
     copy.set('protected-mode', 'no', "the test's clients are not on the server's machine");
   }
+  adaptUser(copy);
   change('bind', '0.0.0.0', addresses);
   change('port', String(port), 'the test connects to the default port');
   change('daemonize', 'no', 'the container ends with its foreground process');

@@ -10,9 +10,11 @@ import { setClient } from '../client.ts';
 import { type Kind, kindOf, system } from '../server.ts';
 import { adaptSentinel, adaptServer, ports } from './adapt.ts';
 import { guaranteesOf } from './guarantees.ts';
+import { type Login, loginOf } from './login.ts';
 import { explain, sentinelEffects, serverEffects } from './server-says.ts';
 import { startScripts } from './start.ts';
-import { isOn, type Login, loginOf, syntax, valueIn } from './syntax.ts';
+import { isOn, syntax, valueIn } from './syntax.ts';
+import { isMalformed, validateSentinel, validateServer } from './validate.ts';
 
 const builtInServer = `protected-mode no
 appendonly yes
@@ -27,12 +29,22 @@ sentinel down-after-milliseconds main 2000
 sentinel failover-timeout main 6000
 `;
 
+const serverFile = { fileName: 'redis.conf', syntax, isMalformed, validate: validateServer };
+
 export const configuration: Configuration = {
   files: {
-    primary: { fileName: 'redis.conf', syntax, builtIn: builtInServer },
-    replica: { fileName: 'redis.conf', names: /replica|slave/, syntax, like: 'primary' },
-    sentinel: { fileName: 'sentinel.conf', names: /sentinel/, syntax, builtIn: builtInSentinel },
+    primary: { ...serverFile, builtIn: builtInServer },
+    replica: { ...serverFile, names: /replica|slave/, like: 'primary' },
+    sentinel: {
+      fileName: 'sentinel.conf',
+      names: /sentinel/,
+      syntax,
+      builtIn: builtInSentinel,
+      isMalformed,
+      validate: validateSentinel,
+    },
   },
+  versionCommand: 'redis-server --version',
   signature:
     /^[ \t]*(appendonly|appendfsync|maxmemory|requirepass|dbfilename|replicaof|cluster-enabled|protected-mode|sentinel)[ \t]+[^=\s]/im,
   clientSettings: { waitsForReplicas: false },

@@ -44,20 +44,3 @@ export function valueIn(settings: readonly ParsedSetting[], name: string): strin
 
 export const isOn = (settings: readonly ParsedSetting[], name: string): boolean =>
   valueIn(settings, name)?.toLowerCase() === 'yes';
-
-export interface Login {
-  readonly user: string;
-  readonly password: string;
-}
-
-/** The first user that may run every command and whose password is in the file, or else `requirepass`. */
-export function loginOf(settings: readonly ParsedSetting[]): Login | undefined {
-  for (const { value } of settings.filter(({ name }) => name === 'user')) {
-    const [user = '', ...rules] = wordsOf(value);
-    const password = rules.find((rule) => rule.startsWith('>'))?.slice(1);
-    const isAdmin = rules.includes('on') && rules.some((rule) => rule === '+@all' || rule === 'allcommands');
-    if (password !== undefined && isAdmin) return { user, password };
-  }
-  const password = valueIn(settings, 'requirepass');
-  return password ? { user: 'default', password } : undefined;
-}
