@@ -8,12 +8,11 @@ import { defined } from '../../harness/core/util/defined.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
 import type { Context } from '../context.ts';
 import { formatNamed, historyAt } from '../files.ts';
-import type { CheckOptions, CheckResult } from '../history-check/check-history.ts';
+import type { CheckOptions, CheckResult, RegistryOf } from '../history-check/check-history.ts';
 import { inputAt } from '../history-check/input.ts';
 import { knownLevel, knownModel } from '../history-check/levels.ts';
 import { parseActionMap } from '../history-check/map-actions.ts';
 import { OutOfMemoryError, runGuarded } from '../history-check/memory-guard.ts';
-import type { Registry } from '../registry.ts';
 import { storedHistory } from '../stored-history.ts';
 
 interface Flags {
@@ -35,10 +34,10 @@ type FileResult =
 export async function check(context: Context, paths: readonly string[], flags: Flags): Promise<number> {
   const { folder } = context;
   const options = optionsOf(flags);
-  let opened: Promise<Registry> | undefined;
-  const registry = (): Promise<Registry> => {
-    opened ??= import('../history-check/jobs.ts').then(({ openRegistry }) => openRegistry(folder, flags.config));
-    return opened;
+  let opened: RegistryOf | undefined;
+  const registry: RegistryOf = async (header) => {
+    opened ??= (await import('../history-check/jobs.ts')).registriesIn(folder, flags.config);
+    return opened(header);
   };
   const { colors: level } = context.stdout;
   const chalk = level === 0 ? undefined : new (await import('chalk')).Chalk({ level });

@@ -6,16 +6,12 @@
  * nil has an unknown value. The format sets the default, and `--model` overrides it.
  */
 
-import { linearizable } from '../../checkers/consistency/linearizable.ts';
-import { patternsOf } from '../../harness/core/matrix/fault-matrix.ts';
-import type { History, Json, Operation } from '../../harness/core/model/types.ts';
-import { abstentionsOf, type Checker, together, type Verdict } from '../../harness/core/model/verdict.ts';
+import type { History, HistoryHeader, Json, Operation } from '../../harness/core/model/types.ts';
+import { abstentionsOf, together } from '../../harness/core/model/verdict.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import type { Format } from '../../harness/histories/formats/detect.ts';
 import type { Bytes } from '../../harness/histories/formats/large-file.ts';
-import { flawsOf, scenarioOf } from '../../harness/run/run-config.ts';
-import { servingVerdicts } from '../../harness/run/vacuity/vacuity.ts';
 import type { Registry } from '../registry.ts';
 import { modelsOf } from './guess-model.ts';
 import { checkModel, type ModelResult, modelNames } from './levels.ts';
@@ -30,6 +26,9 @@ export interface CheckOptions extends ReadOptions {
   readonly initial?: Json;
   readonly certificate?: boolean;
 }
+
+/** Finds the definitions that a stored run needs. */
+export type RegistryOf = (header: HistoryHeader) => Promise<Registry>;
 
 export interface CheckResult extends ModelResult {
   readonly file: string;
@@ -48,7 +47,7 @@ export async function checkHistory(
   bytes: Bytes,
   file: string,
   given: CheckOptions,
-  registry: () => Promise<Registry>,
+  registry: RegistryOf,
 ): Promise<CheckResult> {
   const { history, format, note, torn } = readAnyFormat(bytes, file, given);
   const about = { file, format, ...defined({ torn }) };
@@ -58,7 +57,7 @@ export async function checkHistory(
   const hasSessions = origin === 'plume' || origin.startsWith('dbcop');
   const options = hasSessions && given.consistency === 'causal-cerone' ? { ...given, consistency: 'causal' } : given;
   if (origin === 'pitchpole' && options.model === undefined && options.consistency === undefined) {
-    const verdicts = checkStoredRun(history, await registry());
+    const verdicts = (await import('./stored-run.ts')).checkStoredRun(history, await registry(history.header));
     const verdict = together(verdicts);
     const decisive = verdicts.find(({ valid, abstained }) => valid === verdict && !abstained);
     const because = [...(decisive === undefined ? [] : [decisive.summary]), ...abstentionsOf(verdicts)];
@@ -132,22 +131,4 @@ function compareModels(
 function areAllConcurrent({ operations }: History): boolean {
   const lastCall = operations.reduce((last, { calledAt }) => Math.max(last, calledAt), -Infinity);
   return operations.every(({ returnedAt = Infinity }) => returnedAt >= lastCall);
-}
-
-/**
- * Runs the checkers of the history's workload and pattern, or checks its model if the workload is not registered. As in a run,
- * the verdict is unknown if almost no operation succeeded.
- */
-function checkStoredRun(history: History, registry: Registry): readonly Verdict[] {
-  const { header } = history;
-  const target = registry.targets[header.target];
-  const pattern = target && patternsOf(target).find(({ id }) => id === header.pattern);
-  const flaws = pattern === undefined ? [] : flawsOf(pattern);
-  const flaw = flaws.find(({ name }) => name === header.flaw) ?? flaws[0];
-  const scenario = flaw === undefined ? undefined : scenarioOf(flaw, header.world);
-  const { workloadOptions = scenario?.workloadOptions ?? {} } = header;
-  const own = registry.workloads[header.workload]?.checkers(workloadOptions);
-  const checkers: readonly Checker[] = own === undefined ? [linearizable()] : [...own, ...(scenario?.checkers ?? [])];
-  const ownSockets = header.world !== 'process' && (target === undefined || target.system !== undefined);
-  return [...servingVerdicts(history, ownSockets, scenario), ...checkers.map((checker) => checker.check(history))];
 }

@@ -7,8 +7,7 @@ import type { Format } from '../../harness/histories/formats/detect.ts';
 import type { Bytes } from '../../harness/histories/formats/large-file.ts';
 import { ednLinesOf } from '../../harness/histories/formats/write-edn.ts';
 import { noSuch } from '../options/values.ts';
-import type { Registry } from '../registry.ts';
-import { checkHistory } from './check-history.ts';
+import { checkHistory, type RegistryOf } from './check-history.ts';
 import { modelsOf } from './guess-model.ts';
 import { isJepsenFormat, originOf, type ReadOptions, readAnyFormat } from './read-history.ts';
 
@@ -27,7 +26,7 @@ export async function convertHistory(
   bytes: Bytes,
   file: string,
   options: ConvertOptions,
-  registry: () => Promise<Registry>,
+  registry: RegistryOf,
 ): Promise<Converted> {
   const { history: whole, format, torn } = readAnyFormat(bytes, file, options);
   // `check` reports a truncated last line, but the converted file would hide it.

@@ -1,6 +1,6 @@
 /** The memory-intensive part of `check` and `convert`. Inputs and results are plain data, so a job can run in a child process. */
-import type { Registry } from '../registry.ts';
-import { type CheckOptions, checkHistory } from './check-history.ts';
+import type { Project } from '../lookup.ts';
+import { type CheckOptions, checkHistory, type RegistryOf } from './check-history.ts';
 import { type ConvertOptions, convertHistory } from './convert-history.ts';
 import { type Input, withBytes } from './input.ts';
 
@@ -27,12 +27,18 @@ export type ResultOf<J extends Job> = Awaited<
   ReturnType<J extends CheckJob ? typeof checkHistory : typeof convertHistory>
 >;
 
-export const openRegistry = async (folder: string, config?: string): Promise<Registry> =>
-  (await (await import('../lookup.ts')).openProject(folder, config)).registry;
+/** Opens the project once, when the first history needs it. */
+export function registriesIn(folder: string, config?: string): RegistryOf {
+  let project: Project | undefined;
+  return async (header) => {
+    project ??= await (await import('../lookup.ts')).openProject(folder, config);
+    return (await import('./stored-test.ts')).registryWithTest(project, header, folder);
+  };
+}
 
 export function runJob<J extends Job>(
   given: J,
-  registry = () => openRegistry(given.folder, given.config),
+  registry = registriesIn(given.folder, given.config),
   onProgress?: (share: number) => void,
 ) {
   const job: Job = given;

@@ -9,7 +9,7 @@ import { getHeapStatistics } from 'node:v8';
 import { type ErrorCode, HarnessError } from '../../harness/core/util/errors.ts';
 import type { Context } from '../context.ts';
 import { overwrite } from '../output/screen.ts';
-import type { Registry } from '../registry.ts';
+import type { RegistryOf } from './check-history.ts';
 import type { Job, ResultOf } from './jobs.ts';
 import { showProgress } from './progress.ts';
 
@@ -34,11 +34,7 @@ const worstExpansion = 500;
 const worstCompression = 1032;
 
 /** @throws OutOfMemoryError */
-export async function runGuarded<J extends Job>(
-  context: Context,
-  job: J,
-  registry?: () => Promise<Registry>,
-): Promise<ResultOf<J>> {
+export async function runGuarded<J extends Job>(context: Context, job: J, registry?: RegistryOf): Promise<ResultOf<J>> {
   const { input } = job;
   const heap = getHeapStatistics().heap_size_limit;
   const size = typeof input === 'string' ? Infinity : input.length * (input[0] === 0x1f ? worstCompression : 1);

@@ -128,6 +128,7 @@ const schemas: Readonly<Record<HistoryLine['t'], LineSchema>> = {
     concurrency: count,
     workload: string,
     workloadOptions: optional(record),
+    checkers: optional(listOf(string)),
     model: optional(string),
     changed: optional(
       object({

@@ -34,6 +34,7 @@ function headerOf(config: RunConfig, workload: Workload, plan: WorkloadPlan): Hi
   // A script fixes the time and the node of each operation.
   const { recoverWithin = 0, failover = false } = script === undefined ? scenario : {};
   const changed = pattern?.isGenerated === true ? { ...config.changed, otherFaults: true } : config.changed;
+  const checkers = target.system && [...workload.checkers(plan.options), ...scenario.checkers];
   const draws = createRandom(seed).split('schedule');
   return {
     pitchpole: 1,
@@ -46,7 +47,7 @@ function headerOf(config: RunConfig, workload: Workload, plan: WorkloadPlan): Hi
     concurrency: script === undefined ? scenario.concurrency : threadsOf(script),
     workload: workload.name,
     ...(Object.keys(plan.options).length === 0 ? {} : { workloadOptions: plan.options }),
-    ...defined({ model: workload.model }),
+    ...defined({ model: workload.model, checkers: checkers?.map(({ name }) => name) }),
     schedule:
       config.schedule ?? drawSchedule(scenario.faults, scenario.duration, draws, recoverWithin > 0 ? overtime : 0),
     load: {

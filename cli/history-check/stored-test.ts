@@ -1,0 +1,46 @@
+/** Finds the definition of the test that produced a stored history, also if `pitchpole list` does not have it. */
+import type { RecordedConfig } from '../../harness/configuration/configure.ts';
+import type { Target } from '../../harness/core/model/target.ts';
+import type { HistoryHeader } from '../../harness/core/model/types.ts';
+import { HarnessError } from '../../harness/core/util/errors.ts';
+import { findFlaw } from '../../harness/run/registry.ts';
+import { applicationIn } from '../../harness/service/actions/workload.ts';
+import { crashPatternId } from '../../harness/service/crash/blame.ts';
+import { ownProgram } from '../../targets/programs/program.ts';
+import { buildRegistry, loadBuiltInTargets, type Registry } from '../build-registry.ts';
+import type { Project } from '../lookup.ts';
+
+/**
+ * Returns a registry that has the test, or else the project's.
+ *
+ * @throws HarnessError for the test of a configuration whose files are missing or have changed
+ */
+export async function registryWithTest(project: Project, header: HistoryHeader, folder: string): Promise<Registry> {
+  const { registry } = project;
+  if (header.pattern === undefined || findFlaw(registry, header) !== undefined) return registry;
+  const withTarget = (target: Target): Registry => ({ ...registry, targets: { [target.name]: target } });
+  if (header.world === 'process') return withTarget(ownProgram('', header.workload).target);
+  const service = registry.targets[header.target];
+  if (header.pattern === crashPatternId(header.target) && service?.workloads?.some(applicationIn)) {
+    const { pattern, workload } = (await import('../crash/service.ts')).subjectOf(service);
+    return { ...withTarget({ ...service, patterns: [pattern] }), workloads: { [workload.name]: workload } };
+  }
+  // The config file may leave out or replace the built-in targets.
+  const builtIn = buildRegistry({}, await loadBuiltInTargets(true));
+  const base = builtIn.targets[header.target] ?? service;
+  const recorded = header.variant.systemConfig as RecordedConfig | undefined;
+  if (base === undefined || recorded === undefined) return findFlaw(builtIn, header) === undefined ? registry : builtIn;
+
+  const { configureProject } = await import('../configuration/choose.ts');
+  // No checker depends on a password, so any text can stand for a masked one.
+  const set: RecordedConfig['set'] = JSON.parse(JSON.stringify(recorded.set).replaceAll('***', 'masked'));
+  const settings = { systemConfig: recorded.files, set, nodes: header.nodes.length };
+  const all = { ...project, registry: { ...builtIn, targets: { [base.name]: base } } };
+  const { project: extended, configured } = configureProject(all, base, settings, folder);
+  if (configured.recorded.sha256 === recorded.sha256) return extended.registry;
+  throw new HarnessError({
+    code: 'bad-input',
+    message: `The checkers of ${header.pattern} depend on ${recorded.files.join(', ')}, which changed after the run.`,
+    hint: 'Restore the files, or check only a model with --model.',
+  });
+}
