@@ -134,6 +134,7 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
         breakpoint?.onLine(line);
         history.sink(line);
       },
+      rewrite: (lines) => store.saveHistory(file, lines),
       ...(world === 'docker' || simulation !== undefined ? { logs: resolve(store.folder, logsName(file)) } : {}),
       signal: context.signal,
     });
