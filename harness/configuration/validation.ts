@@ -29,19 +29,20 @@ export const withoutValidation = (log: readonly string[]): string[] => log.filte
 export function createValidator({ target, copies }: Configured): Validator {
   const system = target.system as System;
   const { files, versionCommand } = target.configuration ?? {};
-  const checks = copies.flatMap((copy) => {
+  const checks = copies.flatMap((copy, index) => {
     const { role, node, adaptations } = copy;
     const isFirst = copy === copies.find((other) => other.role === role);
     if (!isFirst || adaptations.length === 0 || copy.files.sources[0].hostPath === undefined) return [];
     const original = createCopy(role, node, copy.files, root);
     const validation = files?.[role]?.validate?.(original);
-    return validation === undefined ? [] : [{ ...validation, role, node, copy, original }];
+    // The label is not the role, which the log would mask if it is also a password.
+    return validation === undefined ? [] : [{ ...validation, step: String(index + 1), node, copy, original }];
   });
   const container: System['container'] = (node, ...rest) => {
     const planned = system.container(node, ...rest);
     const { command, mounts = [] } = planned;
     const own = checks.filter((check) => check.node === node);
-    const steps = own.map((check) => logged(check.role, check.command));
+    const steps = own.map((check) => logged(check.step, check.command));
     if (versionCommand && copies.some((copy) => copy.node === node)) steps.unshift(logged('version', versionCommand));
     if (command === undefined || steps.length === 0) return planned;
     return {
@@ -54,11 +55,11 @@ export function createValidator({ target, copies }: Configured): Validator {
     system: { ...system, container },
     server(logOf) {
       const text = copies.flatMap(({ node }) => outputOf('version', logOf(node))).join('\n');
-      return /([a-z]+)[ -].*?(\d+(?:\.\d+)+)/i.exec(text)?.slice(1).join(' ');
+      return /([a-z]+)[ )-].*?(\d+(?:\.\d+)+)/i.exec(text)?.slice(1).join(' ');
     },
     refusal: (logOf) =>
-      checks.flatMap(({ role, node, copy, errors }) =>
-        errors(outputOf(role, logOf(node))).flatMap((said) => (said && isHidden(said, copy) ? [{ node, said }] : [])),
+      checks.flatMap(({ step, node, copy, errors }) =>
+        errors(outputOf(step, logOf(node))).flatMap((said) => (said && isHidden(said, copy) ? [{ node, said }] : [])),
       )[0],
   };
 }

@@ -41,7 +41,7 @@ function settingIn(message: string): string | undefined {
   if (/listen on TLS|for binding|TLS key\/cert/.test(message)) {
     return message.includes(`:${peerPort}`) ? 'listen-peer-urls' : 'listen-client-urls';
   }
-  return message.includes('local name') ? 'name' : /(?:struct field \w*\.|--)([\w-]+)/.exec(message)?.[1];
+  return message.includes('local name') ? 'name' : /(?:struct field \w*\.|--)([\w-]+(\.[\w-]+)?)/.exec(message)?.[1];
 }
 
 /** These are command-line flags. A file has them only inside the two sections. */
