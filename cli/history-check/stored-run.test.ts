@@ -11,6 +11,9 @@ import '../../targets/catalogue.ts';
 import { redis } from '../../targets/systems/redis/patterns.ts';
 import { folderWith } from '../../targets/systems/testing/run-configuration.ts';
 import { buildRegistry } from '../build-registry.ts';
+// The commands are loaded here, so that no test spends its time limit on that.
+import '../commands/check.ts';
+import '../commands/run.ts';
 import { configureProject } from '../configuration/choose.ts';
 import '../crash/service.ts';
 import { runCli } from '../testing/run-cli.ts';

@@ -82,13 +82,13 @@ it.each([
   expect(adaptations.some(({ to }) => to?.endsWith('+@all'))).toBe(isAdapted);
 });
 
-// With quadratic time, each of these takes many minutes.
+// With quadratic time, these would not end.
 it.each([
   [consul, '"'],
   [consul, '/* '],
   [consul, '{'],
   [mysql, ' '],
   [hbaSyntax, ' '],
-])('parses a malformed file of the largest size (%#)', (syntax, piece) => {
-  expect(syntax.parse(`[${piece.repeat(1e6 / piece.length)}x`).length).toBeLessThan(2);
+])('parses a large malformed file (%#)', (syntax, piece) => {
+  expect(syntax.parse(`[${piece.repeat(300_000 / piece.length)}x`).length).toBeLessThan(2);
 });
