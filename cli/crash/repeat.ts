@@ -29,6 +29,7 @@ export function repeatable(options: CrashTestOptions): Repeatable {
     choose: (points) => chosen.flatMap((id) => points.find((point) => point.id === id) ?? []),
     status() {},
     tried() {},
+    counted() {},
   });
   return {
     options: { ...options, choose },

@@ -1,13 +1,14 @@
 /** Keeps track of which points are tried and how they end, over all runs of a crash test, and shows the progress. */
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import type { Application } from '../../harness/service/actions/workload.ts';
+import { type Coverage, describeOmissions, effectOf } from '../../harness/service/crash/coverage.ts';
 import { byLikelihood, type CrashTestOptions } from '../../harness/service/crash/explore.ts';
 import type { Point } from '../../harness/service/crash/points.ts';
 import { plural, visible } from '../../reports/text.ts';
 import type { Context } from '../context.ts';
 import { suggestion } from '../options/values.ts';
 import { overwrite } from '../output/screen.ts';
-import type { PointOutcome, Violation } from './text.ts';
+import type { PointOutcome, Sweep, Violation } from './text.ts';
 
 export interface Selection {
   /** `--points` */
@@ -19,12 +20,17 @@ export interface Selection {
 export interface Search {
   /** The options of the next run, which skips the points that have been tried. */
   begin(): CrashTestOptions;
-  /** Takes the violations that the checkers found in that run. */
-  end(violations: readonly Violation[]): void;
+  /**
+   * Takes what the checkers found in that run.
+   *
+   * @param undecided why an invariant says nothing about the points that seemed to pass
+   */
+  end(violations: readonly Violation[], undecided: string | undefined): void;
+  /** The point after which the invariants did not hold in that run. */
+  stoppedAt(): string | undefined;
   /** Whether the last run ended at a point, and others are left. */
   canContinue(): boolean;
-  outcomes(): readonly PointOutcome[];
-  notes(): readonly string[];
+  sweep(): Sweep;
   log(text: string): void;
   clear(): void;
 }
@@ -37,6 +43,10 @@ export function createSearch({ stderr }: Context, application: Application, { mo
   const notes = new Set<string>();
   let chosen: readonly string[] = [];
   let stoppedAt: string | undefined;
+  let passed: string[] = [];
+  let calls: Coverage | null = null;
+  let watchedMilliseconds = 0;
+  let isShortened = named.length > 0;
   let printedAt = 0;
   const actions = named.length === 0 ? [...application.actions.keys()] : actionsOf(named, application);
   const isOpen = (id: string): boolean => outcomes.get(id)?.outcome === 'SKIPPED';
@@ -58,6 +68,7 @@ export function createSearch({ stderr }: Context, application: Application, { mo
     const tried = [...outcomes.keys()].filter((id) => !isOpen(id));
     const left = wanted.filter(({ id }) => isOpen(id)).slice(0, most === undefined ? most : most - tried.length);
     chosen = [...tried, ...left.map(({ id }) => id)];
+    isShortened ||= wanted.some(({ id }) => !chosen.includes(id));
     log(`Trying ${plural(left.length, 'point')}`);
     return left;
   };
@@ -69,21 +80,27 @@ export function createSearch({ stderr }: Context, application: Application, { mo
   };
   return {
     begin() {
-      stoppedAt = undefined;
+      [stoppedAt, passed] = [undefined, []];
       return {
         application,
         actions,
         choose,
         status,
+        isShortened: () => isShortened,
+        counted(coverage, watched) {
+          [calls, watchedMilliseconds] = [coverage, Math.round(watched / 1e6)];
+        },
         tried({ id }, { holds, doubt, evidence }, duration) {
           if (!holds) stoppedAt = id;
           const because = holds ? doubt : 'an invariant did not hold, but the fault is not known to be the cause';
           const outcome = because === undefined ? 'PASS' : 'INCONCLUSIVE';
+          if (outcome === 'PASS') passed.push(id);
           update(id, { outcome, ...(because && { because }), evidence, milliseconds: Math.round(duration / 1e6) });
         },
       };
     },
-    end(violations) {
+    end(violations, undecided) {
+      if (undecided !== undefined) for (const id of passed) update(id, { outcome: 'INCONCLUSIVE', because: undecided });
       for (const { point, because } of violations.toReversed()) {
         if (point !== null) update(point, { outcome: 'FAIL', because });
       }
@@ -92,8 +109,18 @@ export function createSearch({ stderr }: Context, application: Application, { mo
         update(stoppedAt, { outcome: 'SKIPPED', because: 'an earlier point failed late' });
     },
     canContinue: () => stoppedAt !== undefined && chosen.some(isOpen),
-    outcomes: () => [...outcomes.values()],
-    notes: () => [...notes],
+    stoppedAt: () => stoppedAt,
+    sweep() {
+      const omissions = calls?.omissions ?? [];
+      const isSkipping = isShortened || [...outcomes.keys()].some(isOpen);
+      return {
+        partial: isSkipping || omissions.some((omission) => effectOf(omission) !== 'none'),
+        points: [...outcomes.values()],
+        calls,
+        watchedMilliseconds,
+        notes: [...describeOmissions(omissions), ...notes],
+      };
+    },
     log,
     clear,
   };

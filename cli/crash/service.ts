@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import type { FailurePattern, Target, Workload } from '../../harness/core/model/target.ts';
 import { flawOf } from '../../harness/core/model/target.ts';
 import type { Fault, History, WorldKind } from '../../harness/core/model/types.ts';
-import type { Verdict } from '../../harness/core/model/verdict.ts';
+import { measured, unknown, type Verdict, valid } from '../../harness/core/model/verdict.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { exitCodes, HarnessError, inconclusiveExitCode } from '../../harness/core/util/errors.ts';
 import { seedText } from '../../harness/core/util/random.ts';
@@ -12,7 +12,7 @@ import { createRunId, historyName, listLogs, logsName } from '../../harness/hist
 import { type RunConfig, runOnce } from '../../harness/run/run.ts';
 import { runConfigOf } from '../../harness/run/run-config.ts';
 import { type Application, applicationIn } from '../../harness/service/actions/workload.ts';
-import { crashPatternId } from '../../harness/service/crash/blame.ts';
+import { crashPatternId, whyUndecided } from '../../harness/service/crash/blame.ts';
 import { crashCheckers, crashTest } from '../../harness/service/crash/explore.ts';
 import type { Context } from '../context.ts';
 import type { Project, SelectedPattern } from '../lookup.ts';
@@ -26,7 +26,7 @@ import { prepareServices, refuseForSimulatedServices } from '../running/simulate
 import { suiteOfOne } from '../running/suite-of-one.ts';
 import { repeatable } from './repeat.ts';
 import { createSearch, type Search } from './search.ts';
-import { type CrashResult, crashText, type RunSummary } from './text.ts';
+import { type CrashResult, crashText, type RunSummary, sweepText } from './text.ts';
 
 export interface ServiceFlags {
   readonly seed?: string;
@@ -111,7 +111,6 @@ export async function crashService(
     search.clear();
     await clusters?.close();
   }
-  const points = search.outcomes();
   const isFailed = runs.some(({ valid }) => valid === 'invalid');
   const isOpen = runs.some(({ valid }) => valid === 'unknown');
   const result: CrashResult = {
@@ -119,8 +118,7 @@ export async function crashService(
     seed,
     outcome: isFailed ? 'FAIL' : isOpen ? 'INCONCLUSIVE' : 'PASS',
     milliseconds: Math.round(performance.now() - startedAt),
-    points,
-    notes: search.notes(),
+    ...search.sweep(),
     runs,
   };
   context.stdout.write(settings.json ? `${JSON.stringify(result, null, 2)}\n` : crashText(context, result));
@@ -175,6 +173,7 @@ async function runStack(options: StackRun): Promise<RunSummary> {
       driver: crashTest(test.options),
       ...defined({ createWorld: clusters?.createWorld }),
       sink: stored.sink,
+      rewrite: (lines) => store.saveHistory(file, lines),
       logs: resolve(store.folder, logsName(file)),
     }).finally(stored.close);
     if (settings.world === 'sim' && run.valid === 'invalid' && !interrupted) {
@@ -190,14 +189,29 @@ async function runStack(options: StackRun): Promise<RunSummary> {
       ...(seed === 1 ? [] : ['--seed', seedText(seed)]),
       ...imageFlags(settings.image),
     ];
+    const violations = violationsOf(run.verdicts, history).map(({ anomaly, fault }) => {
+      const point = pointOf(fault);
+      const command = [
+        ...commandFor(point === undefined ? [] : [point]),
+        ...configFlags(project.configFile, context.folder),
+      ];
+      const replay = [...assignments(history.header, context.folder), 'npx pitchpole', ...command].join(' ');
+      return { anomaly: anomaly.name, because: anomaly.because, point: point ?? null, replay };
+    });
+    search.end(violations, whyUndecided(flaw.scenario.checkers, run, search.stoppedAt()));
+    const sweep = search.sweep();
+    const verdicts = [
+      ...run.verdicts,
+      measured((run.valid === 'unknown' ? unknown : valid)('coverage', sweepText(sweep))),
+    ];
     const path = resolve(store.folder, file);
     const suite = suiteOfOne({
       id: store.id,
       version: context.version,
       target,
-      pattern,
+      pattern: sweep.partial ? { ...pattern, title: `${target.name} with a fault at some calls (partial)` } : pattern,
       flaw,
-      runs: { fixed: { ...run, ...listLogs(store.folder, file, history.header.nodes), file, toldBy: path } },
+      runs: { fixed: { ...run, verdicts, ...listLogs(store.folder, file, history.header.nodes), file, toldBy: path } },
       interrupted,
       flags: imageFlags(settings.image),
       config: project.configFile,
@@ -208,16 +222,6 @@ async function runStack(options: StackRun): Promise<RunSummary> {
     store.saveResult(suite);
     const reports = await writeReportFiles(suite, store.folder, { reporter: ['html'], json: false });
     applyRetention(store, { ...settings, results: undefined }, { passed: run.valid === 'valid', reports });
-    const violations = violationsOf(run.verdicts, history).map(({ anomaly, fault }) => {
-      const point = pointOf(fault);
-      const command = [
-        ...commandFor(point === undefined ? [] : [point]),
-        ...configFlags(project.configFile, context.folder),
-      ];
-      const replay = [...assignments(history.header, context.folder), 'npx pitchpole', ...command].join(' ');
-      return { anomaly: anomaly.name, because: anomaly.because, point: point ?? null, replay };
-    });
-    search.end(violations);
     const undecided = run.verdicts.filter(({ valid }) => valid === 'unknown').map(({ summary }) => summary);
     return {
       valid: run.valid,

@@ -1,8 +1,10 @@
 /** The result of `pitchpole crash <service>`, which is also the format of `--json`, and its text for the terminal. */
 import { Chalk } from 'chalk';
 import { type CallFault, callFaults } from '../../harness/core/faults/cluster.ts';
+import { formatCount } from '../../harness/core/measure/format.ts';
 import type { Validity } from '../../harness/core/model/verdict.ts';
 import { relativePath } from '../../harness/core/util/shell.ts';
+import type { Coverage } from '../../harness/service/crash/coverage.ts';
 import { durationText, plural, visible } from '../../reports/text.ts';
 import type { Context } from '../context.ts';
 
@@ -37,14 +39,24 @@ export interface RunSummary {
   readonly report: string;
 }
 
-export interface CrashResult {
+/** What was tried, and what was left out. */
+export interface Sweep {
+  /** Some points were not tried, or calls that may matter have none. */
+  readonly partial: boolean;
+  readonly points: readonly PointOutcome[];
+  /** Of the last start of the service. Null if the test ended during discovery. */
+  readonly calls: Coverage | null;
+  /** How long late effects were watched for after the last point. */
+  readonly watchedMilliseconds: number;
+  /** What was seen but has no points. */
+  readonly notes: readonly string[];
+}
+
+export interface CrashResult extends Sweep {
   readonly service: string;
   readonly seed: number;
   readonly outcome: 'PASS' | 'FAIL' | 'INCONCLUSIVE';
   readonly milliseconds: number;
-  readonly points: readonly PointOutcome[];
-  /** What was seen but has no points. */
-  readonly notes: readonly string[];
   readonly runs: readonly RunSummary[];
 }
 
@@ -71,16 +83,6 @@ export function crashText({ stdout, folder }: Context, result: CrashResult): str
     const heading = ` ${action.padEnd(width)}  ${callFaults.map((fault) => fault.padEnd(columnWidth)).join('')}`;
     return ['', chalk.bold(heading.trimEnd()), ...rows];
   });
-  const count = (kind: PointOutcome['outcome'], text: string): string[] => {
-    const found = points.filter((point) => point.outcome === kind).length;
-    return found === 0 ? [] : [`${found} ${text}`];
-  };
-  const counts = [
-    ...count('FAIL', 'failed'),
-    ...count('INCONCLUSIVE', 'inconclusive'),
-    ...count('PASS', 'passed'),
-    ...count('SKIPPED', 'not tried'),
-  ];
   const details = runs.flatMap(({ violations, doubts, faults, report }) => [
     ...violations
       .filter(({ point }, index) => violations.findIndex((other) => other.point === point) === index)
@@ -92,15 +94,45 @@ export function crashText({ stdout, folder }: Context, result: CrashResult): str
     ...doubts.map((doubt) => `     ${visible(doubt)}`),
     `     ${chalk.dim('report')}  ${relativePath(report, folder)}`,
   ]);
-  const totals = points.length === 0 ? 'no point was tried' : `${plural(points.length, 'point')}: ${counts.join(', ')}`;
+  const label = outcome === 'PASS' && result.partial ? 'PASS (partial)' : outcome;
   const hasMore = outcome === 'FAIL' && runs.length === 1 && points.some((point) => point.outcome === 'SKIPPED');
   return [
     ...table,
-    ...notes.map((note) => chalk.dim(`   ${visible(note)}`)),
+    ...notes
+      .filter((note) => !runs.some(({ doubts }) => doubts.includes(note)))
+      .map((note) => chalk.dim(`   ${visible(note)}`)),
     '',
-    ` ${paint(outcome, glyphs[outcome])} ${service}  ${paint(outcome, outcome)}  ${totals} (${durationText(milliseconds * 1e6)})`,
+    ` ${paint(outcome, glyphs[outcome])} ${service}  ${paint(outcome, label)}  ${totalsOf(result)} (${durationText(milliseconds * 1e6)})`,
+    ...accountOf(result).map((line) => chalk.dim(`     ${line}`)),
     ...details,
     ...(hasMore ? ['', chalk.dim(' Add --keep-going to try the remaining points after a failure.')] : []),
     '',
   ].join('\n');
+}
+
+/** For the report. */
+export const sweepText = (sweep: Sweep): string =>
+  [`${totalsOf(sweep)}.`, ...accountOf(sweep), ...sweep.notes.map((note) => `${note}.`)].join(' ');
+
+function totalsOf({ points }: Sweep): string {
+  const words = { FAIL: 'failed', INCONCLUSIVE: 'inconclusive', PASS: 'passed', SKIPPED: 'not tried' };
+  const counts = Object.entries(words).flatMap(([kind, text]) => {
+    const found = points.filter(({ outcome }) => outcome === kind).length;
+    return found === 0 ? [] : [`${found} ${text}`];
+  });
+  return points.length === 0 ? 'no point was tried' : `${plural(points.length, 'point')}: ${counts.join(', ')}`;
+}
+
+function accountOf({ calls, watchedMilliseconds: watched }: Sweep): readonly string[] {
+  if (calls === null) return [];
+  const counts = [
+    `${formatCount(calls.withPoints)} with points`,
+    `${formatCount(calls.background)} in the background`,
+    `${formatCount(calls.reads)} for the invariants`,
+    `${formatCount(calls.leftOut)} left out`,
+  ];
+  return [
+    `Recorded ${plural(calls.recorded, 'call')}: ${counts.join(', ')}.`,
+    ...(watched === 0 ? [] : [`Watched ${durationText(watched * 1e6)} for late effects.`]),
+  ];
 }

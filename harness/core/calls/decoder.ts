@@ -4,9 +4,9 @@
  */
 import { truncate } from '../measure/format.ts';
 import type { CallProtocol, Nanos } from '../model/types.ts';
+import { maskSecrets } from '../secrets/classify.ts';
 import { type Bytes, bigEndian, createReader, littleEndian } from './bytes.ts';
 import { http } from './http.ts';
-import { maskSecrets } from './mask.ts';
 import { isMysqlGreeting, mysql } from './mysql.ts';
 import { createTurns, tls } from './opaque.ts';
 import { postgres } from './postgres.ts';

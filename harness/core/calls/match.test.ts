@@ -33,3 +33,9 @@ test('with `after`, only later calls on the same connection count', () => {
   counter.see('reply', poll('o1'), connection);
   expect([commit({}), commit(connection)]).toEqual([false, true]);
 });
+
+test('with `except`, a call is skipped if it differs only in its numbers', () => {
+  const counter = createCallCounter({ label: 'INCRBY', occurrence: 1, except: ['INCRBY uptime'], fault: 'hold' });
+  const see = (request: string) => counter.see('request', { label: 'INCRBY', request }, connection);
+  expect([see('INCRBY uptime 7'), see('INCRBY stock -1')]).toEqual([false, true]);
+});

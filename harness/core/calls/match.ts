@@ -7,6 +7,13 @@ export type Side = 'request' | 'reply';
 /** Whether the fault acts on a call's request or on its reply. */
 export const sideOf = (fault: CallFault): Side => (fault === 'kill-before' || fault === 'hold' ? 'request' : 'reply');
 
+/** A request without its numbers, times and IDs: `INCRBY uptime 1` becomes `INCRBY uptime`. */
+export const shapeOf = (request: string): string =>
+  request
+    .split(/[^\w-]+/)
+    .filter((word) => /^\D+$/.test(word))
+    .join(' ');
+
 type Content = Pick<Call, 'label' | 'request' | 'reply' | 'isEmpty'>;
 
 export interface CallCounter {
@@ -33,6 +40,7 @@ export function createCallCounter(point: Omit<CallPoint, 'from' | 'to'>): CallCo
         return false;
       }
       if (side !== sideOf(point.fault) || counted.has(call) || !isMatch(point, side, call)) return false;
+      if (point.except?.includes(shapeOf(call.request)) === true) return false;
       counted.add(call);
       return ++matches === point.occurrence;
     },

@@ -1,6 +1,7 @@
 /** The protocol of Redis and Valkey, RESP2 and RESP3. A call is a command, also within a pipeline or a transaction. */
+
+import { masked, mentionsSecret } from '../secrets/classify.ts';
 import { type Bytes, type Parser, showBytes, textOf } from './bytes.ts';
-import { masked, mentionsSecret } from './mask.ts';
 import { type Exchange, type Exchanges, maxExcerpt, maxPending, type Parsers } from './protocol.ts';
 
 /** Logins, health checks, and what clients send when they connect. */

@@ -1,5 +1,5 @@
 /** Labels and excerpts of SQL statements and their results. */
-import { masked, maskSecrets, mentionsSecret } from './mask.ts';
+import { masked, maskSecrets, mentionsSecret } from '../secrets/classify.ts';
 import { type DecodedReply, type Exchange, type Exchanges, maxExcerpt } from './protocol.ts';
 
 export interface Statement {

@@ -1,6 +1,6 @@
 /** Checks the history of a crash test, and names the point that each violation belongs to. */
 import type { Fault, History, Operation } from '../../core/model/types.ts';
-import type { Anomaly, Checker } from '../../core/model/verdict.ts';
+import type { Anomaly, Checker, Verdict } from '../../core/model/verdict.ts';
 import type { Application } from '../actions/workload.ts';
 
 /** The nemesis of a point's fault in the history. Its options are `point`, `fault`, `keys` and `call`. */
@@ -26,7 +26,9 @@ export const blaming = (checker: Checker, { invariants }: Application): Checker 
   check(history) {
     const verdict = checker.check(withFinalReads(history));
     const [first] = verdict.anomalies;
-    if (first === undefined) return verdict;
+    // A crash test has no load, and reports by itself how long it watched.
+    if (first === undefined)
+      return { ...verdict, summary: verdict.summary.replace(/, watched for .*? after the load/, '') };
     const invariant = invariants.find(({ name }) => name === checker.name);
     const anomalies = verdict.anomalies.map((anomaly) => {
       const isDeadline = anomaly.name === 'lost-effect' || (invariant !== undefined && invariant.always === undefined);
@@ -39,6 +41,28 @@ export const blaming = (checker: Checker, { invariants }: Application): Checker 
     };
   },
 });
+
+/** Why a checker says nothing about the points before the one that ended the run, which may have left it unreadable. */
+export function whyUndecided(
+  checkers: readonly Checker[],
+  { verdicts, history }: { readonly verdicts: readonly Verdict[]; readonly history: History },
+  stoppedAt: string | undefined,
+): string | undefined {
+  const open = verdicts.filter(({ valid }) => valid === 'unknown');
+  const end = history.operations.findIndex(
+    ({ key }) => stoppedAt && faultOf(history, key)?.options.point === stoppedAt,
+  );
+  const before = { ...history, operations: history.operations.slice(0, end) };
+  const wasValid = ({ checker }: Verdict): boolean => {
+    try {
+      return end >= 0 && checkers.find(({ name }) => name === checker)?.check(before).valid === 'valid';
+    } catch {
+      // Its verdict already reports the error.
+      return false;
+    }
+  };
+  return open.find((verdict) => !wasValid(verdict))?.summary;
+}
 
 /** @param isDeadline it violates an `eventually`, which held before the last request, whichever key it concerns */
 function blamed(anomaly: Anomaly, isDeadline: boolean, all: readonly Anomaly[], history: History): Anomaly {

@@ -1,18 +1,19 @@
-/** Runs an action alone and without faults, to learn which calls it causes and how long they take. */
+/** Runs each action alone and without faults, to learn which calls it causes and how long they take. */
 import { milliseconds, seconds } from '../../core/model/define.ts';
-import type { Nanos, Operation } from '../../core/model/types.ts';
+import type { Call, Nanos, Operation } from '../../core/model/types.ts';
 import { preview } from '../mistakes.ts';
-import { type Point, pointsOf, regularCalls, type Sample } from './points.ts';
+import { branchesOf, rareCallsOf } from './branches.ts';
+import { hasCall, type Point, pointsOf, regularCalls, type Sample } from './points.ts';
+import { type Recording, record, sampleOf, sampleQuiet } from './sample.ts';
 import type { Session } from './session.ts';
-import { linkOf, numbered, startOf } from './traffic.ts';
+import { kindOf, signatureOf, startOf } from './traffic.ts';
+import { isWrite } from './writes.ts';
 
 /** What an action does when nothing goes wrong. */
 export interface Profile {
   readonly points: readonly Point[];
   /** The names of the calls that every request makes. */
   readonly expected: readonly string[];
-  /** Calls that were seen too rarely to be the action's own. */
-  readonly ignored: readonly string[];
   /** From the request to its last call. */
   readonly duration: Nanos;
   /** A request that causes no call for this long has finished, or is waiting for a timeout. */
@@ -25,8 +26,11 @@ const sampleCount = 3;
 const warmUpCount = 10;
 /** How many rejected requests in a row are tolerated. */
 export const maxRejections = 20;
-/** Work that no invariant waits for is seen if it starts within this time. */
-const sampleQuiet = milliseconds(1200);
+/** How long to wait for an action's delayed work, and then for slow periodic jobs. */
+const waits = {
+  simulated: { delayed: seconds(65), periodic: seconds(65) },
+  real: { delayed: seconds(10), periodic: seconds(20) },
+};
 
 export function refusalOf({ completion }: Operation): string {
   if (completion.type === 'ok') return 'accepted';
@@ -45,31 +49,95 @@ export async function warmUp(session: Session, action: string): Promise<boolean>
   return session.settle();
 }
 
-/** Resolves to the reason if the action was never accepted, and to undefined if an invariant did not hold. */
-export async function discover(session: Session, action: string): Promise<Profile | string | undefined> {
-  const samples: Sample[] = [];
-  await session.untilQuiet(session.now(), `${action}-`, sampleQuiet);
-  for (let rejections = 0; samples.length < sampleCount; ) {
-    const request = session.fresh(action);
-    const since = session.now();
-    const operation = await session.ended(session.send(request));
-    const isAccepted = operation.completion.type === 'ok';
-    await session.untilQuiet(since, request.key, milliseconds(200));
-    if (!(await session.settle())) return undefined;
-    if (operation.completion.type !== 'fail') await session.untilQuiet(since, request.key, sampleQuiet);
-    if (!isAccepted && ++rejections >= maxRejections) {
-      if (samples.length > 0) break;
-      return `none of ${rejections} \`${action}\` requests was accepted (${refusalOf(operation)})`;
-    }
-    if (!isAccepted) continue;
-    await session.calls.flush();
-    const calls = numbered(session.ownSince(since, request.key));
-    samples.push({ sentAt: since, answeredAt: operation.returnedAt ?? since, calls });
+/** Resolves to each action's profile, or to the reason why it has none. Resolves to undefined if an invariant did not hold. */
+export async function discover(
+  session: Session,
+  actions: readonly string[],
+): Promise<ReadonlyMap<string, Profile | string> | undefined> {
+  const isSimulated = session.controls.recorder.soFar().header.world === 'sim';
+  const { delayed, periodic } = isSimulated ? waits.simulated : waits.real;
+  const profiles = new Map<string, Profile | string>();
+  const recordings = new Map<string, readonly Recording[]>();
+  const samplesOf = (action: string) => (recordings.get(action) ?? []).map((one) => sampleOf(session, one));
+  let needsWatching = false;
+  for (const action of actions) {
+    session.status(`recording the calls of \`${action}\``);
+    const found = await recordAccepted(session, action, sampleCount);
+    if (found === undefined) return undefined;
+    if (typeof found === 'string') profiles.set(action, found);
+    else recordings.set(action, found);
+    if (!isSimulated && (await isClear(session, action, samplesOf(action)))) continue;
+    needsWatching = true;
+    await session.wait(delayed, 'delayed work');
   }
-  return profileOf(action, samples);
+  if (needsWatching) {
+    removeSlowJobs(session, await session.observeIdleAgain(periodic), recordings);
+    if (!(await session.settle())) return undefined;
+  }
+  for (const action of recordings.keys()) {
+    const branches = await branchesOf(session, action, samplesOf(action));
+    if (branches === undefined) return undefined;
+    profiles.set(action, profileOf(action, samplesOf(action), branches));
+  }
+  return profiles;
 }
 
-function profileOf(action: string, samples: readonly Sample[]): Profile {
+/** Resolves to the reason if the action was never accepted, and to undefined if an invariant did not hold. */
+export async function recordAccepted(
+  session: Session,
+  action: string,
+  count: number,
+): Promise<readonly Recording[] | string | undefined> {
+  const accepted: Recording[] = [];
+  await session.untilQuiet(session.now(), `${action}-`, sampleQuiet);
+  for (let rejections = 0; accepted.length < count; ) {
+    const recording = await record(session, session.fresh(action));
+    if (recording === undefined) return undefined;
+    if (recording.operation.completion.type === 'ok') accepted.push(recording);
+    else if (++rejections >= maxRejections) {
+      if (accepted.length > 0) break;
+      return `none of ${rejections} \`${action}\` requests was accepted (${refusalOf(recording.operation)})`;
+    }
+  }
+  return accepted;
+}
+
+/** Whether every write so far is certainly the action's, so that no real time need be spent on watching the idle system. */
+async function isClear(session: Session, action: string, samples: readonly Sample[]): Promise<boolean> {
+  const writes = samples.flatMap(({ calls }) => calls).filter((call) => isWrite(call) && !call.hasKey);
+  if (writes.some(({ name, isLookalike }) => isLookalike || !samples.every((one) => hasCall(one, name)))) return false;
+  return (await rareCallsOf(session, action, samples)).every(({ hasKey }) => hasKey);
+}
+
+/** Moves the calls of slow jobs from the recordings to the background, except those that an action makes too. */
+function removeSlowJobs(session: Session, idle: readonly Call[], recordings: Map<string, readonly Recording[]>): void {
+  const slow = idle.filter((call) => !session.background.has(signatureOf(call)));
+  const outcomeOf = (call: Call): string => `${kindOf(call)} ${call.isEmpty}`;
+  const outcomes = new Set(slow.map(outcomeOf));
+  const isLikeJob = (call: Call, { request }: Recording): boolean =>
+    outcomes.has(outcomeOf(call)) && !`${call.request} ${call.reply}`.includes(request.key);
+  const kindsWhileBusy = (recording: Recording): readonly string[] => {
+    const { calls } = sampleOf(session, recording);
+    const ends = calls.filter((call) => !isLikeJob(call, recording)).map(({ answeredAt = 0 }) => answeredAt);
+    const end = Math.max(recording.settledAt, Math.max(...ends) + milliseconds(100));
+    return calls.filter(({ sentAt }) => sentAt <= end).map(kindOf);
+  };
+  const shared: string[] = [];
+  for (const [action, all] of recordings) {
+    const own = all.map(kindsWhileBusy).reduce((a, b) => a.filter((kind) => b.includes(kind)));
+    const withoutJobs = (one: Recording): Recording => ({
+      ...one,
+      calls: one.calls.filter((call) => !isLikeJob(call, one) || own.includes(kindOf(call))),
+    });
+    recordings.set(action, all.map(withoutJobs));
+    shared.push(...own);
+  }
+  session.addBackground(
+    idle.filter((call) => session.background.has(signatureOf(call)) || !shared.includes(kindOf(call))),
+  );
+}
+
+function profileOf(action: string, samples: readonly Sample[], branches: readonly Sample[]): Profile {
   const regular = regularCalls(samples);
   const all = samples.flatMap(({ calls }) => calls);
   const timelines = samples.map(({ sentAt, calls }) => [
@@ -78,11 +146,9 @@ function profileOf(action: string, samples: readonly Sample[]): Profile {
   ]);
   const gaps = timelines.flatMap((times) => times.slice(1).map((time, index) => time - (times[index] as Nanos)));
   const latencies = all.filter(({ name }) => regular.has(name)).map((call) => (call.answeredAt ?? 0) - startOf(call));
-  const rare = all.filter(({ name }) => !regular.has(name));
   return {
-    points: pointsOf(action, samples),
+    points: pointsOf(action, samples, branches),
     expected: [...regular].filter((name) => all.filter((call) => call.name === name).length === samples.length),
-    ignored: [...new Set(rare.map((call) => `${linkOf(call)}: ${call.label}`))],
     duration: Math.max(...timelines.map((times) => Math.max(...times) - Math.min(...times))),
     quiet: Math.min(seconds(3), Math.max(milliseconds(200), ...gaps.map((gap) => 2 * gap))),
     slowestCall: Math.max(0, ...latencies),

@@ -37,7 +37,14 @@ async function explore(bug?: Bug, choose: CrashTestOptions['choose'] = byLikelih
       shop = createShop(world.cluster, bug);
       return { ...world, cluster: { ...world.cluster, calls: shop.calls } };
     },
-    driver: crashTest({ application, choose, status() {}, tried: ({ id }, outcome) => tried.set(id, outcome) }),
+    driver: crashTest({
+      application,
+      choose,
+      status() {},
+      counted() {},
+      isShortened: () => false,
+      tried: ({ id }, outcome) => tried.set(id, outcome),
+    }),
     ...(signal && { signal }),
   });
   const anomalies = result.verdicts.flatMap((verdict) => verdict.anomalies);

@@ -6,10 +6,14 @@ import type { Controls, Driver } from '../../core/model/driver.ts';
 import { missingCallsNote, type Nanos } from '../../core/model/types.ts';
 import type { Checker } from '../../core/model/verdict.ts';
 import { HarnessError } from '../../core/util/errors.ts';
+import { assertionsChecker } from '../actions/checker.ts';
+import { watchTimeOf } from '../actions/final-phase.ts';
 import type { Application } from '../actions/workload.ts';
 import { checkerOf } from '../invariants/checker.ts';
 import { blaming } from './blame.ts';
-import { discover, type Profile, warmUp } from './discover.ts';
+import { retryWithoutFaults } from './branches.ts';
+import { type Coverage, coverageOf, describeOmissions, effectOf } from './coverage.ts';
+import { discover, type Profile, recordAccepted, warmUp } from './discover.ts';
 import type { Point } from './points.ts';
 import { Session } from './session.ts';
 import { type TrialResult, tryPoint } from './trial.ts';
@@ -18,12 +22,16 @@ export interface CrashTestOptions {
   readonly application: Application;
   /** Only these actions are explored. Default: all. */
   readonly actions?: readonly string[];
-  /** Chooses the points to try, in order. `notes` say what was seen but has no points. */
+  /** Chooses the points to try, in order. `notes` say which callers are not killed. */
   choose(points: readonly Point[], notes: readonly string[]): readonly Point[];
   /** Called when a point begins, or with what the run is waiting for. */
   status(text: string, point?: Point): void;
   /** @param result `evidence` says what each injection was seen to hit */
   tried(point: Point, result: TrialResult & { readonly evidence: readonly string[] }, duration: Nanos): void;
+  /** Called before the first point, and again at the end. `watched` is the time spent on late effects. */
+  counted(coverage: Coverage, watched: Nanos): void;
+  /** Whether the user has left out points. Calls without points then do not make the run inconclusive. */
+  isShortened(): boolean;
 }
 
 /** The likeliest windows first. */
@@ -32,9 +40,11 @@ export const byLikelihood = (points: readonly Point[]): readonly Point[] =>
 
 /** `sometimes` describes what a load must reach, and a crash test has no load. */
 export const crashCheckers = (application: Application, others: readonly Checker[]): readonly Checker[] =>
-  [...application.invariants.filter(({ sometimes }) => sometimes === undefined).map(checkerOf), ...others].map(
-    (checker) => blaming(checker, application),
-  );
+  [
+    ...application.invariants.filter(({ sometimes }) => sometimes === undefined).map(checkerOf),
+    assertionsChecker(application),
+    ...others,
+  ].map((checker) => blaming(checker, application));
 
 export const crashTest =
   (options: CrashTestOptions): Driver =>
@@ -52,53 +62,77 @@ export const crashTest =
       status(`running \`${action}\` without faults`);
       if (!(await warmUp(session, action))) return stopped('without faults');
     }
+    const discovered = await discover(session, actions);
+    if (discovered === undefined) return stopped('without faults');
     const profiles = new Map<string, Profile>();
-    for (const action of actions) {
-      status(`recording the calls of \`${action}\``);
-      const found = await discover(session, action);
-      if (found === undefined) return stopped('without faults');
+    for (const [action, found] of discovered) {
       if (typeof found === 'string') doubts.push(found);
       else profiles.set(action, found);
     }
     const all = [...profiles.values()].flatMap(({ points }) => points);
-    if (all.length === 0 && doubts.length === 0) return ['no action caused a call from one container to another'];
-    const ignored = [...new Set([...profiles.values()].flatMap((profile) => profile.ignored))];
+    /** Resolves to the omissions that make the run inconclusive. */
+    const count = async (watched = 0): Promise<readonly string[]> => {
+      const { leftovers: _, ...coverage } = await coverageOf(session, all, [...profiles.keys()]);
+      options.counted(coverage, watched);
+      return describeOmissions(coverage.omissions.filter((omission) => effectOf(omission) === 'inconclusive'));
+    };
+    const gaps = await count();
+    if (all.length === 0 && doubts.length === 0)
+      return gaps.length > 0 ? gaps : ['no action caused a call from one container to another'];
     const nodes = controls.cluster.nodes.map(serviceOf);
     const spared = all.filter(({ fault, caller }) => fault.startsWith('kill') && !nodes.includes(caller));
-    const notes = [
-      ...session.opaqueLinks.map((link) => `Not tried, because its calls look like its background traffic: ${link}`),
-      ...ignored.map((call) => `Not tried, because most requests did not cause it: ${call}`),
-      ...new Set(spared.map(({ caller }) => `Not killed, because it is not in \`nodes\`: ${caller}`)),
-    ];
+    const notes = [...new Set(spared.map(({ caller }) => `Not killed, because it is not in \`nodes\`: ${caller}`))];
     const points = all.filter((point) => !spared.includes(point));
 
-    let unfinishedAt: Nanos | undefined;
+    const from = session.now();
+    session.faultPeriod = { from, to: Number.POSITIVE_INFINITY };
     for (const point of options.choose(points, notes)) {
       current = point;
       status('', point);
       const start = session.now();
       const result = await tryPoint(session, point, profiles.get(point.action) as Profile);
       const faults = controls.recorder.soFar().faults.filter((fault) => fault.options.point === point.id);
-      const evidence = faults.flatMap(({ struck }) => struck.map(({ how }) => how));
-      options.tried(point, { ...result, evidence }, session.now() - start);
-      if (!result.holds) return stopped(`at the point ${point.id}`);
+      const evidence = faults.flatMap(({ struck }) => struck.map(({ how }) => controls.mask(how)));
+      options.tried(
+        point,
+        { ...result, ...(result.doubt && { doubt: controls.mask(result.doubt) }), evidence },
+        session.now() - start,
+      );
+      if (!result.holds) {
+        await count();
+        return stopped(`at the point ${point.id}`);
+      }
       if (result.doubt !== undefined) doubts.push(`${point.id}: ${result.doubt}`);
-      if (result.isUnfinished === true) unfinishedAt = start;
     }
     current = undefined;
-    return (await awaitLateEffects(session, unfinishedAt)) ? doubts : stopped('after the last point');
+    const lastPointAt = session.now();
+    let holds = await awaitLateEffects(session);
+    const watched = session.now() - lastPointAt;
+    for (const action of profiles.keys()) {
+      const last = session.requests().findLast((request) => request.action === action);
+      if (!holds || last?.completion.type === 'ok') continue;
+      // The invariants hold trivially if every request is refused.
+      const found = await recordAccepted(session, action, 1);
+      if (typeof found === 'string')
+        doubts.push(
+          `after the faults, ${found}: look for a lock that was left behind, or use inputs that do not run out`,
+        );
+      holds = found !== undefined;
+    }
+    session.faultPeriod = { from, to: session.now() };
+    holds &&= options.isShortened() || (await retryWithoutFaults(session, all));
+    const remaining = await count(watched);
+    if (!holds) return stopped('after the last point');
+    return options.isShortened() ? doubts : [...doubts, ...remaining];
   };
 
-/** Work that a fault left unfinished may be repeated after a long timeout. Resolves to whether the invariants still hold. */
-async function awaitLateEffects(session: Session, unfinishedAt: Nanos | undefined): Promise<boolean> {
-  const { invariants } = session.application;
-  const awaited = invariants.filter(({ eventually }) => eventually !== undefined);
-  const longest = Math.max(0, ...(awaited.length > 0 ? awaited : invariants).map(({ within }) => within));
-  const end = Math.max(session.now() + seconds(2), unfinishedAt === undefined ? 0 : unfinishedAt + longest);
+/** Any fault may leave work that is repeated after a long timeout. Resolves to whether the invariants still hold. */
+async function awaitLateEffects(session: Session): Promise<boolean> {
+  const end = session.now() + Math.max(seconds(2), watchTimeOf(session.application.invariants));
   while (session.now() < end) {
     const left = seconds(Math.ceil((end - session.now()) / seconds(1)));
     session.status(`watching for late effects (${formatDuration(left)} left)`);
-    await session.controls.sleep(seconds(1));
+    await session.controls.sleep(seconds(2));
     if (!(await session.settle())) return false;
   }
   return true;

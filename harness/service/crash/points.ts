@@ -1,11 +1,14 @@
 /** Turns the calls of an action into crash points: a fault at a call, and the window that it opens. */
 import type { CallFault, CallPoint } from '../../core/faults/cluster.ts';
 import { serviceOf } from '../../core/faults/topology.ts';
-import type { Nanos } from '../../core/model/types.ts';
+import type { Call, Json, Nanos } from '../../core/model/types.ts';
 import { isCommit, type NumberedCall, startOf } from './traffic.ts';
 
-/** One accepted request without faults. */
+/** One request without faults. */
 export interface Sample {
+  readonly input: Json;
+  /** When the recording of its calls ended. */
+  readonly endedAt: Nanos;
   readonly sentAt: Nanos;
   readonly answeredAt: Nanos;
   readonly calls: readonly NumberedCall[];
@@ -26,6 +29,11 @@ export interface Point {
   readonly isRedundant: boolean;
   /** Lower ranks are tried first: a hold between a check and its write, a kill between two effects, a lost reply to an effect. */
   readonly rank: number;
+  /** The calls as they were recorded, and the request that caused them. */
+  readonly examples: readonly Call[];
+  readonly sample: Sample;
+  /** Only some requests cause the call. */
+  readonly isRare: boolean;
   trap(key: string): CallPoint;
 }
 
@@ -50,9 +58,12 @@ function stepsOf(calls: readonly NumberedCall[]): readonly Step[] {
 function nameOf(step: Step): string {
   const commands = step.filter(({ label }) => label !== 'MULTI' && label !== 'EXEC');
   const labels = (commands.length > 0 ? commands : step).map(({ label }) => label);
-  const number = step.length === 1 && step[0].number > 1 ? ` #${step[0].number}` : '';
-  return `${serviceOf(step[0].to)}: ${[...new Set(labels)].join(', ')}${number}`;
+  const suffix = step.length === 1 ? suffixOf(step[0]) : '';
+  return `${serviceOf(step[0].to)}: ${[...new Set(labels)].join(', ')}${suffix && ` ${suffix}`}`;
 }
+
+const suffixOf = ({ number, branch }: NumberedCall): string =>
+  branch ? `(${branch})` : number > 1 ? `#${number}` : '';
 
 /**
  * The names of the calls that belong to the action. A call that most samples lack and that does not mention the key is a
@@ -65,38 +76,70 @@ export function regularCalls(samples: readonly Sample[]): ReadonlySet<string> {
   return new Set(all.filter(isRegular).map(({ name }) => name));
 }
 
-/** The points of an action, in the order of its calls. */
-export function pointsOf(action: string, samples: readonly Sample[]): readonly Point[] {
+export const hasCall = ({ calls }: Sample, name: string): boolean => calls.some((call) => call.name === name);
+
+/**
+ * The points of an action, in the order of its calls.
+ *
+ * @param branches further requests, each with its regular calls and with rare ones that get points too
+ */
+export function pointsOf(
+  action: string,
+  samples: readonly Sample[],
+  branches: readonly Sample[] = [],
+): readonly Point[] {
   const regular = regularCalls(samples);
+  const isRare = ({ name }: NumberedCall): boolean => !samples.every((sample) => hasCall(sample, name));
+  const pointsAt = (isKept: (call: NumberedCall) => boolean): readonly Point[] =>
+    samples.flatMap((sample) => pointsOfSample(action, { ...sample, calls: sample.calls.filter(isKept) }, isRare));
   const points = new Map<string, Point>();
-  for (const sample of samples) {
-    const calls = sample.calls.filter(({ name }) => regular.has(name));
-    for (const point of pointsOfSample(action, { ...sample, calls })) {
-      if (points.get(point.id)?.isRedundant !== false) points.set(point.id, point);
-    }
+  for (const point of [
+    ...pointsAt(({ name }) => regular.has(name)),
+    ...branches.flatMap((sample) => pointsOfSample(action, sample, isRare)).filter((point) => point.isRare),
+  ]) {
+    if (points.get(point.id)?.isRedundant !== false) points.set(point.id, point);
+  }
+  // A pipeline that begins or ends with a lookalike can also be named by its other calls.
+  for (const point of pointsAt(({ name, isLookalike }) => regular.has(name) && !isLookalike)) {
+    if (!points.has(point.id)) points.set(point.id, { ...point, isRedundant: true });
   }
   return [...points.values()];
 }
 
-function pointsOfSample(action: string, sample: Sample): readonly Point[] {
+function pointsOfSample(action: string, sample: Sample, isRareCall: (call: NumberedCall) => boolean): readonly Point[] {
   const steps = stepsOf(sample.calls);
   const precedes = (a: Step, b: Step): boolean => a !== b && a[0].from === b[0].from && endOf(a) <= startOf(b[0]);
   return steps.flatMap((step) => {
     const [first] = step;
     const [previous, next] = [steps.findLast((a) => precedes(a, step)), steps.find((b) => precedes(step, b))];
     const caller = serviceOf(first.from);
+    const isRare = step.some(isRareCall);
     const between = (after: Step | undefined, before: Step | undefined): string =>
       [after && `after \`${nameOf(after)}\``, before && `before \`${nameOf(before)}\``].filter(Boolean).join(', ');
     const point = (fault: CallFault, window: string, rank: number, isRedundant = false): Point => {
       const call = fault === 'kill-before' || fault === 'hold' ? first : lastOf(step);
-      const id = `${action}/${caller}/${fault}/${serviceOf(call.to)}:${call.label}${call.number > 1 ? `#${call.number}` : ''}`;
+      const id = `${action}/${caller}/${fault}/${serviceOf(call.to)}:${call.label}${suffixOf(call)}`;
       const trap = (key: string): CallPoint => trapOf(call, fault, key);
-      return { id, action, caller, fault, call: `${caller} → ${nameOf(step)}`, window, isRedundant, rank, trap };
+      const origin = { examples: step, sample, isRare };
+      return {
+        id,
+        action,
+        caller,
+        fault,
+        call: `${caller} → ${nameOf(step)}`,
+        window,
+        isRedundant,
+        rank,
+        trap,
+        ...origin,
+      };
     };
     // A statement before its commit has no lasting effect.
     const isLasting = isCommit(lastOf(step)) || !['postgres', 'mysql'].includes(first.protocol);
     const followsRead = previous !== undefined && /^(SELECT|H?GET|EXISTS)\b/.test(lastOf(previous).label);
-    const isSameWindow = next !== undefined && !next[0].isPoll && !answersBetween(step, next, sample);
+    // A rare call and its neighbor are tried with different inputs.
+    const isSameWindow =
+      next !== undefined && !isRare && !next.some(isRareCall) && !next[0].isPoll && !answersBetween(step, next, sample);
     const onRequest = [
       point('kill-before', `${caller} killed ${between(previous, step)}`, isHandover(previous, step) ? 1 : 7),
       point('hold', `${caller} held ${between(previous, step)}`, followsRead ? 0 : isLasting ? 3 : 6),
@@ -122,12 +165,19 @@ function answersBetween(a: Step, b: Step, { answeredAt, calls }: Sample): boolea
 }
 
 function trapOf(call: NumberedCall, fault: CallFault, key: string): CallPoint {
-  const { from, to, occurrence, follows } = call;
+  const { from, to, occurrence, follows, except } = call;
   const matching = ({ label, hasKey, isPoll }: Pick<NumberedCall, 'label' | 'hasKey' | 'isPoll'>) => ({
     label,
     ...(hasKey && { contains: key }),
     ...(isPoll && { skipEmpty: true }),
   });
   const link = { from: serviceOf(from), to: serviceOf(to) };
-  return { ...link, ...matching(call), occurrence, fault, ...(follows && { after: matching(follows) }) };
+  return {
+    ...link,
+    ...matching(call),
+    occurrence,
+    fault,
+    ...(except && { except }),
+    ...(follows && { after: matching(follows) }),
+  };
 }

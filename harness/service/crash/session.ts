@@ -11,9 +11,16 @@ import type { Application } from '../actions/workload.ts';
 import type { Invariant } from '../invariants/invariant.ts';
 import { isSettled, isViolated, readOf } from '../invariants/readings.ts';
 import { competingInput } from './competing-input.ts';
-import { type Background, backgroundOf, linkOf, type OwnCall, ownCalls, signatureOf, startOf } from './traffic.ts';
+import { type Background, backgroundOf, kindOf, type OwnCall, ownCalls, signatureOf, startOf } from './traffic.ts';
 
 export type Request = Invocation & { readonly key: string };
+
+interface Period {
+  readonly from: Nanos;
+  readonly to: Nanos;
+}
+
+const isWithin = (at: Nanos, { from, to }: Period): boolean => at >= from && at <= to;
 
 const tick = milliseconds(20);
 /** Long enough to see a poll twice that runs every second. */
@@ -28,12 +35,18 @@ export class Session {
   /** Receives what the run is waiting for. */
   readonly status: (text: string) => void;
   background: Background = new Map();
-  /** The links on which an action's calls look the same as the background traffic, such as `api → broker`. */
-  opaqueLinks: readonly string[] = [];
+  /** From the first point until the late effects have been awaited. */
+  faultPeriod: Period | undefined;
+  /** The kinds of the calls in the second idle time, with those that an action makes too. */
+  periodic: ReadonlySet<string> = new Set();
+  /** The IDs of writes that have no point, although others with their signature have one. */
+  readonly unconfirmed = new Set<number>();
+  #firstIdle: Record<'ended' | 'waiting', readonly Call[]> = { ended: [], waiting: [] };
+  readonly #idleTimes: Period[] = [];
   readonly #ended: { readonly call: Call; readonly seenAt: Nanos }[] = [];
   readonly #counts = new Map<string, number>();
   /** When invariants were read, and which calls that takes. */
-  readonly #reads: { readonly from: Nanos; readonly to: Nanos }[] = [];
+  readonly #reads: Period[] = [];
   #readSignatures = new Set<string>();
   #turn = 0;
 
@@ -55,16 +68,20 @@ export class Session {
     return true;
   }
 
+  /** Sends nothing for this long. */
+  async wait(duration: Nanos, awaited: string): Promise<void> {
+    this.status(`watching ${formatDuration(duration)} for ${awaited}`);
+    await this.until(() => false, duration, milliseconds(250));
+  }
+
   /** Learns the calls that are not caused by requests. Resolves to whether the invariants hold at the start. */
   async observeIdle(): Promise<boolean> {
     const start = this.now();
     await this.controls.sleep(idleTime);
     const waiting = await this.calls.flush();
-    const idle = this.answeredSince(start);
-    this.background = backgroundOf(idle, waiting);
-    const isOpaque = (call: Call): boolean =>
-      (call.protocol === 'tls' || call.protocol === 'tcp') && this.background.has(signatureOf(call));
-    this.opaqueLinks = [...new Set(idle.filter(isOpaque).map(linkOf))];
+    this.#idleTimes.push({ from: start, to: this.now() });
+    this.#firstIdle = { ended: this.answeredSince(start), waiting };
+    this.addBackground([]);
     const readFrom = this.now();
     const holds = await this.settle();
     await this.calls.flush();
@@ -73,19 +90,67 @@ export class Session {
     return holds;
   }
 
+  /** Resolves to the calls of a second idle time. */
+  async observeIdleAgain(duration: Nanos): Promise<readonly Call[]> {
+    const from = this.now();
+    await this.wait(duration, 'periodic jobs');
+    this.#idleTimes.push({ from, to: this.now() });
+    const calls = (await this.recorded()).filter(({ sentAt }) => sentAt >= from);
+    this.periodic = new Set(calls.map(kindOf));
+    return calls;
+  }
+
+  /** @param later calls of the second idle time */
+  addBackground(later: readonly Call[]): void {
+    this.background = backgroundOf(this.#firstIdle.ended, this.#firstIdle.waiting, later);
+  }
+
+  /** How many of these calls the idle system made per nanosecond. */
+  idleRateOf = (calls: readonly Call[]): number =>
+    Math.max(
+      ...this.#idleTimes.map(
+        (idle) => calls.filter(({ sentAt }) => isWithin(sentAt, idle)).length / (idle.to - idle.from),
+      ),
+    );
+
+  isAmongFaults = (at: Nanos): boolean => this.faultPeriod !== undefined && isWithin(at, this.faultPeriod);
+
+  /** The operations of the actions so far. */
+  requests = (): readonly Operation[] =>
+    this.controls.recorder.soFar().operations.filter(({ key }) => key !== undefined);
+
+  /** All calls since the session began, answered or not. */
+  async recorded(): Promise<readonly Call[]> {
+    const open = await this.calls.flush();
+    return [...new Map([...open, ...this.#ended.map(({ call }) => call)].map((call) => [call.id, call])).values()];
+  }
+
   answeredSince(since: Nanos): readonly Call[] {
     const recent = this.#ended.slice(this.#ended.findLastIndex(({ seenAt }) => seenAt < since) + 1);
     return recent.map(({ call }) => call).filter(({ answeredAt = -1 }) => answeredAt >= since);
   }
 
+  withoutReads(calls: readonly Call[]): readonly Call[] {
+    const isOfRead = (call: Call): boolean =>
+      this.#readSignatures.has(signatureOf(call)) && this.#reads.some((read) => isWithin(call.sentAt, read));
+    return calls.filter((call) => !isOfRead(call));
+  }
+
   /** The calls that requests have caused since then. */
   ownSince(since: Nanos, key: string): readonly OwnCall[] {
-    const reads = this.#reads.filter(({ to }) => to >= since);
-    const isOfRead = (call: Call): boolean =>
-      reads.some(({ from, to }) => call.sentAt >= from && call.sentAt <= to) &&
-      this.#readSignatures.has(signatureOf(call));
-    const calls = this.answeredSince(since).filter((call) => !isOfRead(call));
-    return ownCalls(calls, key, this.background);
+    return ownCalls(this.withoutReads(this.answeredSince(since)), key, this.background);
+  }
+
+  /** The calls that any request has caused, in order. */
+  ownAmong(calls: readonly Call[]): readonly OwnCall[] {
+    const start = this.requests()[0]?.calledAt ?? Number.POSITIVE_INFINITY;
+    const own = new Map<number, OwnCall>();
+    for (const action of this.application.actions.keys()) {
+      for (const call of ownCalls(calls, `${action}-`, this.background)) {
+        if (startOf(call) >= start && (call.hasKey || !own.has(call.id))) own.set(call.id, call);
+      }
+    }
+    return [...own.values()].sort((a, b) => startOf(a) - startOf(b));
   }
 
   /** Whether the request has caused no call for this long. */
@@ -107,7 +172,7 @@ export class Session {
   }
 
   /** A request with a new key that competes with this one. */
-  competitorOf({ action: name, input }: Request): Request {
+  competitorOf({ action: name, input }: Pick<Invocation, 'action' | 'input'>): Request {
     const action = this.application.actions.get(name) as Action;
     const random = this.controls.random.split('examples');
     const examples = Array.from({ length: 200 }, (_, index) => requestOf(name, action, index, random).input);

@@ -155,7 +155,7 @@ export function createShop(cluster: Cluster, bug?: Bug) {
     await call('db', 'COMMIT', '', () => (jobs.delete(key) ? 'job done' : 'nothing done'));
   }
   void (async () => {
-    for (;;) await Promise.all([work().catch(() => {}), sleep(milliseconds(100))]);
+    for (;;) await Promise.all([work().catch(() => {}), sleep(milliseconds(500))]);
   })();
 
   async function perform({ action, key = '' }: Invocation): Promise<Completion> {

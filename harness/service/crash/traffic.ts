@@ -1,29 +1,47 @@
 /** Tells the calls that a request causes from those that the services make anyway. */
+import { shapeOf } from '../../core/calls/match.ts';
 import { serviceOf } from '../../core/faults/topology.ts';
 import type { Call } from '../../core/model/types.ts';
+import { isWrite } from './writes.ts';
 
 /** Calls with the same signature are the same kind of call on the same link, whichever replicas they connect. */
 export const signatureOf = ({ from, to, label }: Pick<Call, 'from' | 'to' | 'label'>): string =>
   JSON.stringify([serviceOf(from), serviceOf(to), label]);
 
+/** Calls of the same kind have the same signature, and differ only in numbers and IDs. */
+export const kindOf = (call: Call): string => signatureOf(call) + shapeOf(call.request);
+
 export const linkOf = ({ from, to }: Call): string => `${serviceOf(from)} → ${serviceOf(to)}`;
 
-/** The periodic calls by signature. A `poll` found nothing while the system was idle, and a `heartbeat` got a result. */
-export type Background = ReadonlyMap<string, 'poll' | 'heartbeat'>;
+interface Routine {
+  /** A `poll` found nothing while the system was idle, and a `heartbeat` got a result. A `slow` call showed only later. */
+  readonly kind: 'poll' | 'heartbeat' | 'slow';
+  /** The shapes of its requests. Absent if they vary too much to tell another call from them. */
+  readonly shapes?: readonly string[];
+}
+
+/** The periodic calls by signature. */
+export type Background = ReadonlyMap<string, Routine>;
 
 /**
  * @param ended the calls that ended while no request was sent. One that occurred only once may be part of the startup.
  * @param waiting the calls that were still open, such as blocking reads
+ * @param later the calls of a longer idle time, well after the startup
  */
-export function backgroundOf(ended: readonly Call[], waiting: readonly Call[]): Background {
-  const seen = new Set<string>();
-  const background = new Map(waiting.map((call) => [signatureOf(call), 'poll' as 'poll' | 'heartbeat']));
-  for (const signature of ended.map(signatureOf)) {
-    if (seen.has(signature)) background.set(signature, 'poll');
-    seen.add(signature);
-  }
-  for (const call of ended) {
-    if (hasResult(call) && background.has(signatureOf(call))) background.set(signatureOf(call), 'heartbeat');
+export function backgroundOf(
+  ended: readonly Call[],
+  waiting: readonly Call[],
+  later: readonly Call[] = [],
+): Background {
+  const background = new Map<string, Routine>();
+  const all = [...ended, ...waiting, ...later];
+  for (const signature of new Set(all.map(signatureOf))) {
+    const among = (calls: readonly Call[]): Call[] => calls.filter((call) => signatureOf(call) === signature);
+    const shapes = [...new Set(among(all).map(({ request }) => shapeOf(request)))];
+    if (among(ended).length > 1 || among(waiting).length > 0) {
+      const kind = among(ended).some(hasResult) ? 'heartbeat' : 'poll';
+      background.set(signature, { kind, ...(2 * shapes.length <= among(all).length && { shapes }) });
+    } else if (among(later).length > 0) background.set(signature, { kind: 'slow', shapes });
   }
   return background;
 }
@@ -41,6 +59,10 @@ export interface OwnCall extends Call {
   readonly isPoll: boolean;
   /** For the commit of a transaction that also runs when there is no work: the call before it. */
   readonly follows?: OwnCall;
+  /** The shapes of the background traffic with the same signature. */
+  readonly except?: readonly string[];
+  /** Only its shape tells it from a poll or a heartbeat. For a commit, that is true of its whole transaction. */
+  readonly isLookalike?: boolean;
 }
 
 /** A poll takes part in a request from when it is answered. */
@@ -52,13 +74,21 @@ export function ownCalls(calls: readonly Call[], key: string, background: Backgr
   const seen = new Set<string>();
   const uncommitted = new Map<number, OwnCall>();
   const classify = (call: Call): OwnCall | undefined => {
-    const kind = background.get(signatureOf(call));
+    const { kind, shapes } = background.get(signatureOf(call)) ?? {};
     const hasKey = call.request.includes(key);
-    if (kind === undefined) return { ...call, hasKey, isPoll: false };
-    const follows = uncommitted.get(call.connection);
-    if (isCommit(call)) return follows && { ...call, hasKey: false, isPoll: false, follows };
     const returnsKey = call.reply?.includes(key) === true;
-    if (!hasKey && !returnsKey && !(kind === 'poll' && hasResult(call))) return undefined;
+    const plain = { ...call, hasKey, isPoll: false };
+    if (kind === undefined || (kind === 'slow' && (hasKey || returnsKey))) return plain;
+    const follows = uncommitted.get(call.connection);
+    if (isCommit(call))
+      return follows && { ...plain, hasKey: false, follows, isLookalike: follows.isLookalike === true };
+    if (!hasKey && !returnsKey && !(kind === 'poll' && hasResult(call))) {
+      if (shapes === undefined || shapes.includes(shapeOf(call.request))) return undefined;
+      if (kind === 'slow') return { ...plain, except: shapes };
+      return isWrite(call) && call.answeredAt !== undefined
+        ? { ...plain, except: shapes, isLookalike: true }
+        : undefined;
+    }
     // A poll may go on returning the same row.
     const text = JSON.stringify([signatureOf(call), call.request, call.reply]);
     if (seen.has(text)) return undefined;
@@ -68,27 +98,35 @@ export function ownCalls(calls: readonly Call[], key: string, background: Backgr
   for (const call of calls.toSorted((a, b) => a.sentAt - b.sentAt)) {
     const found = classify(call);
     if (isCommit(call)) uncommitted.delete(call.connection);
-    else if (found !== undefined) uncommitted.set(call.connection, found);
+    else if (found !== undefined && !(found.isLookalike && uncommitted.has(call.connection)))
+      uncommitted.set(call.connection, found);
     if (found !== undefined) own.push(found);
   }
   return own.sort((a, b) => startOf(a) - startOf(b));
 }
 
-/** Gives each call a name that is the same in every request: its signature, and its number among the calls with that signature. */
+/**
+ * Gives each call a name that is the same in every request: its signature, and its number among the calls with that signature.
+ * Lookalikes are numbered last, so that the IDs of other points do not depend on whether they are recognized.
+ */
 export function numbered(calls: readonly OwnCall[]): readonly NumberedCall[] {
-  const counts = new Map<string, number>();
-  const next = (group: string): number => counts.set(group, (counts.get(group) ?? 0) + 1).get(group) as number;
   return calls.map((call) => {
     const signature = signatureOf(call);
-    const number = next(signature);
-    const occurrence = call.hasKey ? next(`${signature} with the key`) : number;
-    return { ...call, name: `${signature} ${number}`, number, occurrence: call.follows === undefined ? occurrence : 1 };
+    const same = calls.filter((other) => other.label === call.label && signatureOf(other) === signature);
+    const number = same.toSorted((a, b) => Number(a.isLookalike ?? 0) - Number(b.isLookalike ?? 0)).indexOf(call) + 1;
+    const counted = same.filter(({ hasKey, request }) =>
+      call.hasKey ? hasKey : !call.except?.includes(shapeOf(request)),
+    );
+    const occurrence = call.follows === undefined ? counted.indexOf(call) + 1 : 1;
+    return { ...call, name: `${signature} ${number}`, number, occurrence };
   });
 }
 
 export interface NumberedCall extends OwnCall {
   readonly name: string;
   readonly number: number;
+  /** For the commit of a rare write: that write's label, which replaces the number. */
+  readonly branch?: string;
   /** Its number among the calls that its trap counts. */
   readonly occurrence: number;
 }

@@ -21,12 +21,10 @@ export interface TrialResult {
   readonly holds: boolean;
   /** Why the trial proves nothing. */
   readonly doubt?: string;
-  /** Some of the action's usual calls never came. A timeout may still bring them. */
-  readonly isUnfinished?: boolean;
 }
 
 /** How many accepted requests may pass a trap before its point is given up. */
-const maxMisses = 3;
+const maxMisses = { regular: 3, rare: 30 };
 /** A request that is rejected anyway, as for a sold-out article, cannot have a second effect. Such a trial is repeated. */
 const maxRepeats = 3;
 /** How long to wait for the rest of a request's calls when the invariants already hold, as for a redelivery. */
@@ -41,14 +39,17 @@ export async function tryPoint(session: Session, point: Point, profile: Profile)
   if (!session.isIdempotent(point.action)) return untilHit(session, point, profile, 'competitor');
   const repeated = await untilHit(session, point, profile, 'repeat');
   if (!repeated.holds || repeated.doubt !== undefined) return repeated;
-  const result = await untilHit(session, point, profile, 'competitor');
-  return { ...result, isUnfinished: repeated.isUnfinished === true || result.isUnfinished === true };
+  return untilHit(session, point, profile, 'competitor');
 }
 
 async function untilHit(session: Session, point: Point, profile: Profile, rival?: Rival): Promise<TrialResult> {
-  let isUnfinished = false;
+  const { action, sample, isRare } = point;
+  const delay = isRare ? sample.endedAt - sample.sentAt : 0;
   for (let [misses, rejections, repeats] = [0, 0, 0]; ; ) {
-    const request = session.fresh(point.action);
+    // The recorded input is the likeliest to cause the call, but it may be used up, so it alternates with new ones.
+    const isRecorded =
+      (misses + rejections + repeats) % 2 === (isRare ? 0 : 1) && (isRare || rejections + repeats === 0);
+    const request = isRecorded ? session.competitorOf({ action, input: sample.input }) : session.fresh(action);
     const since = session.now();
     const isComplete = (): boolean => {
       const seen = new Set(numbered(session.ownSince(since, request.key)).map(({ name }) => name));
@@ -63,8 +64,9 @@ async function untilHit(session: Session, point: Point, profile: Profile, rival?
     const first = session.send(request);
     const hasPassed = (): boolean =>
       first().returnedAt !== undefined &&
-      (first().completion.type !== 'ok' || (isComplete() && session.isQuiet(since, request.key, profile.quiet)));
-    await session.until(() => hasSprung || hasPassed(), seconds(5) + 3 * profile.duration);
+      (first().completion.type !== 'ok' ||
+        (isRare ? session.now() >= since + delay : isComplete() && session.isQuiet(since, request.key, profile.quiet)));
+    await session.until(() => hasSprung || hasPassed(), seconds(5) + 3 * profile.duration + delay);
     const hit = (await trap.disarm()).isSprung ? await trap.sprung : undefined;
 
     const { last, doubt } =
@@ -75,21 +77,21 @@ async function untilHit(session: Session, point: Point, profile: Profile, rival?
     if (!(await session.settle())) return { holds: false };
     if (hit === undefined) {
       const isRejected = last.completion.type !== 'ok';
-      if (isRejected ? ++rejections < maxRejections : ++misses < maxMisses) continue;
+      if (isRejected ? ++rejections < maxRejections : ++misses < maxMisses[isRare ? 'rare' : 'regular']) continue;
       const why = isRejected
         ? `${rejections} requests were not accepted (${refusalOf(last)})`
         : `${misses} accepted requests did not make this call`;
-      return { holds: true, isUnfinished, ...(repeats === 0 && { doubt: `the fault was not injected: ${why}` }) };
+      return { holds: true, ...(repeats === 0 && { doubt: `the fault was not injected: ${why}` }) };
     }
     if (last.completion.type === 'ok' && !isComplete()) {
       session.status('waiting for the rest of its calls');
-      if (!(await session.until(isComplete, redeliveryTime, milliseconds(50)))) isUnfinished = true;
+      await session.until(isComplete, redeliveryTime, milliseconds(50));
       await session.untilQuiet(since, request.key, profile.quiet);
       if (!(await session.settle())) return { holds: false };
     }
-    if (doubt !== undefined) return { holds: true, isUnfinished, doubt };
+    if (doubt !== undefined) return { holds: true, doubt };
     // Rejecting a competitor may be the right answer, so only the trapped request counts.
-    if (last.completion.type !== 'fail' || ++repeats > maxRepeats) return { holds: true, isUnfinished };
+    if (last.completion.type !== 'fail' || ++repeats > maxRepeats) return { holds: true };
   }
 }
 
@@ -164,7 +166,8 @@ async function untilEndedOrBlocked(
 /** A worker has no port that shows that it is ready, but it resumes its polls. Its startup must not spring the next trap. */
 async function untilWorking(session: Session, node: NodeId): Promise<void> {
   const since = session.now();
-  if (![...session.background.keys()].some((signature) => JSON.parse(signature)[0] === serviceOf(node))) return;
+  const frequent = [...session.background].filter(([, { kind }]) => kind !== 'slow');
+  if (!frequent.some(([signature]) => JSON.parse(signature)[0] === serviceOf(node))) return;
   const isPoll = (call: Call): boolean =>
     call.from === node && call.sentAt >= since && session.background.has(signatureOf(call));
   const hasPolled = async (): Promise<boolean> =>
