@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import { syntax as envoy } from '../../targets/systems/envoy/configuration/syntax.ts';
 import { syntax as haproxy } from '../../targets/systems/haproxy/configuration/syntax.ts';
 import { syntax as nginx } from '../../targets/systems/nginx/configuration/syntax.ts';
 import { syntax as postgres } from '../../targets/systems/postgres/configuration/syntax.ts';
-import { syntax as envoy } from '../../targets/systems/envoy/configuration/syntax.ts';
 import { createMask, secretsIn } from './secrets.ts';
 import type { RoleSources } from './sources.ts';
 
