@@ -194,6 +194,8 @@ function openSession(
       hasWritten ||= isWrite;
       return response;
     } catch (error) {
+      // The action did not await this request, so nothing would handle its error.
+      if (isClosed) return new Promise<never>(() => {});
       const failure = classify(error, timeoutMs);
       // With `redirect: 'follow'`, a refused connection may be the second one.
       const rejected = failure?.rejected === true && (request.redirect !== 'follow' || error instanceof StatusError);

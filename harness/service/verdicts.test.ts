@@ -28,7 +28,7 @@ function historyOf(steps: readonly Step[], faults: readonly object[] = []): Hist
   let orders = 0;
   const operations = steps.map((step, index) => ({
     ...step,
-    ...(step.action === 'order' && { key: `order-${orders++}` }),
+    ...(step.action !== 'it' && { key: `${step.action}-${orders++}` }),
     index,
     input: null,
     calledAt: index * 250e6,
@@ -47,6 +47,25 @@ describe('the entries of a list', () => {
 
   test.each<[string, string, Invariant, Step[]]>([
     ['an ID for each unanswered request', 'valid', byId, [first, order(http(502)), after([1, 2])]],
+    [
+      'a retry loop under random keys',
+      'unknown',
+      byKey,
+      [first, ...times(9, (n) => after(['order-0', ...times(n, (m) => `a${m}-b7`)]))],
+    ],
+    [
+      'a retry loop under other IDs',
+      'unknown',
+      byId,
+      [first, ...times(9, (n) => after([1, ...times(n, (m) => `retry_${m}`)]))],
+    ],
+    [
+      'extra IDs among steady errors',
+      'unknown',
+      byId,
+      [first, ...times(9, () => order(http(503))), after([1, 2, 3, 4])],
+    ],
+    ['the ID of another action', 'valid', byId, [first, { ...order(ok({ id: 2 })), action: 'top-up' }, after([1, 2])]],
     ['one ID too many', 'unknown', byId, [first, order(http(502)), after([1, 2, 3])]],
     ['an ID before the unanswered request', 'unknown', byId, [first, during([1, 2]), order(http(502)), after([1, 2])]],
     ['the ID of an unanswered request twice', 'invalid', byId, [first, order(http(502)), after([1, 2, 2])]],
@@ -113,6 +132,11 @@ describe('at a missed deadline', () => {
       const steps = times(41, (step) => after(of(sizeAt(step), step)));
       expect(verdictOf(eventually('it', { read, check, within: '10s' }), steps).valid).toBe(validity);
     });
+  shape(
+    'states',
+    (size) => times(200, (row) => (row < size ? 'queued' : `done at ${row}`)),
+    (rows) => !rows.includes('queued'),
+  );
   shape('a number', Number, (size) => size === 0);
   shape('a BigInt', BigInt, (size) => size === 0n);
   shape(

@@ -78,12 +78,13 @@ export async function watchRecovery(options: RecoveryOptions): Promise<Recovery>
     // If only some nodes serve, as with a standby, a failover changes which ones do.
     const groups = serving.length === clientNodes.length ? serving.map((node) => [node]) : [clientNodes];
     const required = groups.filter((nodes) => serving.length > 0 && !nodes.every((node) => expected.includes(node)));
+    const isServed = isApplication(soFar()) ? isAnswered : succeeded;
     const problem = await poll(recoverWithin, () => {
       const operations = [...hanging.filter(({ returnedAt }) => returnedAt === undefined), ...recent()];
       for (const nodes of required) {
         const attempts = operations.filter(({ node }) => nodes.includes(node));
         // A workload may have stopped sending.
-        if (attempts.some(succeeded) || (attempts.length === 0 && cluster.now() - since > patience)) continue;
+        if (attempts.some(isServed) || (attempts.length === 0 && cluster.now() - since > patience)) continue;
         return `no request to ${nodes.join(', ')} succeeded (${commonestError(attempts)})`;
       }
       return undefined;

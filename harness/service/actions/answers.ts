@@ -11,7 +11,7 @@ import type { Completion } from '../../core/model/types.ts';
  */
 export type Answer = 'accepted' | 'refused' | 'denied' | 'error' | 'exception' | 'unknown';
 
-const denials = [401, 403, 404, 405, 407, 429];
+const denials = [401, 403, 404, 405, 407, 423, 429];
 
 /** The HTTP status that ended the attempt, or 0. */
 export function statusOf(completion: Completion): number {

@@ -82,6 +82,12 @@ function perform(
 export function read(connection: Connection, invariant: Invariant, settings: Settings): Promise<Completion> {
   return overHttp(connection, connection.node, { ...patient(settings), isRead: true }, async (requests, session) => {
     const result = await invariant.read?.(requests);
+    if (result instanceof Set && invariant.account !== undefined) {
+      throw mistake(
+        `The \`read\` of the invariant \`${invariant.name}\` returned a Set, which cannot show a duplicate.`,
+        'Return an array.',
+      );
+    }
     const stored = bounded(invariant.name, result);
     const { json, nan } = stored;
     if (result !== undefined && nan === undefined && invariant.accepts(json)) return success(stored, session.notes());

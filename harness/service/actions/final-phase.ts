@@ -97,7 +97,7 @@ function mayHaveLateEffects(invariants: readonly Invariant[], history: History):
     const readings = readingsOf(invariant, operations);
     return (
       readings.some((reading) => reading.breaches('eventually').length > 0) ||
-      invariant.account?.(readings, pastOf(operations)).doubt !== undefined
+      invariant.account?.(readings, pastOf(operations), false).doubt !== undefined
     );
   };
   return (

@@ -63,7 +63,7 @@ export async function tryOut(
         `The \`read\` of the invariant \`${invariant.name}\` failed before the load: ${completion.error}.`,
         /127\.0\.0\.1:2\b/.test(completion.error)
           ? '`at` and `address` need the name of a running service and a published port. With Compose, publish one like this: `composeFile(file, { ports: { db: [5432] } })`.'
-          : 'Fix the function. Note that `get` returns null for a 404.',
+          : 'Fix the function. Note that `get` returns null for a 404, and so does SQL for the sum of no rows.',
       );
     }
     for (const check of [invariant.always, invariant.eventually, invariant.sometimes]) {

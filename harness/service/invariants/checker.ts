@@ -1,5 +1,6 @@
 /** Checks an invariant against its reads in the history. A pass needs reads that could have shown a violation. */
 import { formatCount, formatDuration } from '../../core/measure/format.ts';
+import { injectedFaults } from '../../core/measure/phases.ts';
 import type { History, Nanos, Operation } from '../../core/model/types.ts';
 import {
   type Anomaly,
@@ -33,7 +34,7 @@ function check(invariant: Invariant, history: History): Verdict {
   const attempts = operations.filter(({ action }) => action === name);
   const finalAttempts = attempts.filter(({ phase }) => phase === 'final');
   const readings = readingsOf(invariant, operations);
-  const account = invariant.account?.(readings, pastOf(operations));
+  const account = invariant.account?.(readings, pastOf(operations), injectedFaults(history).length > 0);
   const unusedReads = attempts.filter(({ completion }) => completion.type !== 'ok').length;
   const watched = sinceFirst(finalAttempts, readings.at(-1));
   const details = {

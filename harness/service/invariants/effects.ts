@@ -98,7 +98,10 @@ function counting<Input, Output>(name: string, options: AtMostOnceOptions<Input,
       }
       if (outcome !== 'accepted') return [];
       const message = `The \`id\` of the invariant \`${name}\` ${problem} for the response ${preview(output)}.`;
-      throw mistake(message, 'Return a string, a BigInt, or a number that is small enough to be exact.');
+      throw mistake(
+        message,
+        'Return a string, a BigInt or a number below 2^53. If that response is a refusal, call `reject` in the action.',
+      );
     });
     return [...new Set(entries)];
   };
@@ -118,7 +121,7 @@ function counting<Input, Output>(name: string, options: AtMostOnceOptions<Input,
     ...(every === undefined && { every: seconds(1) }),
     expects: 'a list of strings, BigInts or numbers below 2^53',
     accepts: (value) => Array.isArray(value) && value.every(isEntry),
-    account: (reads, history) => accountFor({ name, action, isExact, entriesOf }, reads, history),
+    account: (...run) => accountFor({ name, action, isExact, hasOwnIds: id !== undefined, entriesOf }, ...run),
     untested(values, history) {
       if (isLatestPage(values)) return '`read` returns only the latest entries: read all pages of the list';
       const all = values.flatMap((value) =>
@@ -185,7 +188,8 @@ const missing = (name: string, counts: readonly Count[]): readonly Breach[] =>
     const accepted = count.requests.filter(isAccepted);
     if (count.effects >= accepted.length) return [];
     const at = accepted.at(-1)?.operations.find(({ completion }) => completion.type === 'ok')?.returnedAt ?? 0;
-    const found = count.effects === 0 ? `not in \`${name}\`` : `in \`${name}\` only ${times(count.effects)}`;
+    const shared = `in \`${name}\` only ${times(count.effects)} for ${formatCount(accepted.length)} requests with the same ID`;
+    const found = count.effects === 0 ? `not in \`${name}\`` : shared;
     return breach(
       'lost-effect',
       count,

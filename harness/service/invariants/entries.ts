@@ -11,6 +11,8 @@ export interface EffectList {
   readonly action: string;
   /** A rejected request must have no effect, and an accepted one must have one. */
   readonly isExact: boolean;
+  /** The entries are the application's IDs, not the requests' keys. */
+  readonly hasOwnIds: boolean;
   /** Empty if the request's ID is in a response that never came. */
   entriesOf(request: ActionRequest): readonly string[];
 }
@@ -22,6 +24,8 @@ interface Sighting {
   count: number;
 }
 
+type Owner = ActionRequest & { readonly entries: readonly string[] };
+
 const listOf = (value: Json | undefined): readonly string[] => ((value ?? []) as readonly Json[]).map(String);
 
 /** How often each entry is listed, beyond what was there before the load. */
@@ -32,24 +36,33 @@ export function newEntries(value: Json, initial: Json): ReadonlyMap<string, numb
   return counts;
 }
 
-export function accountFor(list: EffectList, reads: readonly ReadValue[], history: HistorySoFar): Account {
+export function accountFor(
+  list: EffectList,
+  reads: readonly ReadValue[],
+  history: HistorySoFar,
+  hadFault: boolean,
+): Account {
   const { name, action, isExact } = list;
-  const requests = history.requests(action).map((request) => ({ ...request, entries: list.entriesOf(request) }));
-  const owned = requests.flatMap(({ entries }) => entries);
+  const requests = ownersOf(list, action, history);
   const sightings = sightingsOf(reads);
+  const isListed = ({ entries }: Owner): boolean => entries.some((entry) => sightings.has(entry));
+  const owners = [...requests, ...sharersOf(list, history, isListed)];
+  const owned = owners.flatMap(({ entries }) => entries);
   const known = new Set([...owned, ...history.operations.map(({ key }) => key)]);
   const unowned = [...sightings.values()].filter(({ entry }) => !known.has(entry));
   const shapes = new Set(owned.map(shapeOf));
-  const periodic = periodicShapes(
-    unowned.filter(({ entry }) => !shapes.has(shapeOf(entry)) && !entry.includes(`${action}-`)),
-    reads,
-  );
+  const oldShapes = new Set(listOf(reads[0]?.value).map(shapeOf));
+  // A retry loop is periodic too. Its entries have fresh IDs, or keys that are random or made from a request's.
+  const isForeign = ({ entry }: Sighting): boolean =>
+    !shapes.has(shapeOf(entry)) &&
+    (oldShapes.has(shapeOf(entry)) ||
+      (!list.hasOwnIds && /[a-z]/i.test(shapeOf(entry)) && !entry.includes(`${action}-`)));
+  const periodic = periodicShapes(unowned.filter(isForeign), reads);
   const suspects = unowned.filter(({ entry }) => !periodic.has(shapeOf(entry)));
-  const unanswered = requests.filter(
-    (request) => request.entries.length === 0 && request.outcome === 'unknown' && !(isExact && isDeclined(request)),
-  );
+  const unanswered = owners
+    .filter((owner) => owner.entries.length === 0 && owner.outcome === 'unknown' && !(isExact && isDeclined(owner)))
+    .sort((a, b) => sentAt(a) - sentAt(b));
   const { matched, unexplained } = match(suspects, unanswered);
-  const isListed = ({ entries }: (typeof requests)[number]): boolean => entries.some((entry) => sightings.has(entry));
 
   const counts = {
     ofRequests: sightings.size - unowned.length,
@@ -66,13 +79,19 @@ export function accountFor(list: EffectList, reads: readonly ReadValue[], histor
   const doubts = [
     unexplained[0] &&
       `\`${name}\` has entries that belong to no request, such as ${preview(unexplained[0].entry)} (${formatCount(unexplained.length)} in all). They may be duplicates, or effects of rejected requests. If something else writes them, leave them out in \`read\``,
+    hadFault || matched.length < 3 || matched.length === unanswered.length
+      ? undefined
+      : `${formatCount(matched.length)} entries of \`${name}\` may be duplicates, or belong to the ${formatCount(unanswered.length)} requests that failed without any fault: list the effects by key, or call \`reject\` for a status that rules out an effect`,
     declined &&
       `${declined.key} is in \`${name}\`, although a later step of it was refused. Catch that error in \`run\`: call \`reject\` if the request must then have no effect, or return if it must have one`,
     isExact ? undefined : whyCutOff(name, requests.filter(({ outcome }) => outcome === 'accepted').map(isListed)),
   ];
   return {
     counts,
-    summary: summaryOf(counts),
+    summary: `${summaryOf(counts)}${[...periodic]
+      .map((shape) => ` Background work: \`${shape}\`.`)
+      .slice(0, 3)
+      .join('')}`,
     breaches: repeated.map((sighting) => duplicateOf(name, sighting, unanswered)),
     doubt: doubts.find((doubt) => doubt !== undefined),
   };
@@ -84,6 +103,31 @@ export function isLatestPage(values: readonly Json[]): boolean {
   const length = lists.reduce((longest, list) => Math.max(longest, list.length), 0);
   const full = lists.slice(lists.findIndex((list) => list.length === length));
   return full.every((list) => list.length === length) && new Set(full.map((list) => list.toSorted().join())).size > 2;
+}
+
+const ownersOf = ({ entriesOf }: EffectList, action: string, history: HistorySoFar): readonly Owner[] =>
+  history.requests(action).map((request) => ({ ...request, entries: entriesOf(request) }));
+
+const sentAt = (request: ActionRequest | undefined): number =>
+  request?.operations[0]?.calledAt ?? Number.POSITIVE_INFINITY;
+
+/** The requests of other actions that write to the same list: it has all of their IDs, and none of those is this action's. */
+function sharersOf(list: EffectList, history: HistorySoFar, isListed: (owner: Owner) => boolean): readonly Owner[] {
+  const taken = new Set(ownersOf(list, list.action, history).flatMap(({ entries }) => entries));
+  const others = new Set(
+    history.operations.flatMap(({ action, key }) => (key && action !== list.action ? action : [])),
+  );
+  return [...others].flatMap((action) => {
+    try {
+      const owners = ownersOf(list, action, history);
+      const accepted = owners.filter(({ outcome }) => outcome === 'accepted');
+      const isShared = accepted.every((owner) => isListed(owner) && !owner.entries.some((entry) => taken.has(entry)));
+      return accepted.length > 0 && isShared ? owners : [];
+    } catch {
+      // `id` does not apply to this action's responses.
+      return [];
+    }
+  });
 }
 
 function sightingsOf(reads: readonly ReadValue[]): ReadonlyMap<string, Sighting> {
@@ -130,8 +174,9 @@ function periodicShapes(sightings: readonly Sighting[], reads: readonly ReadValu
 function match(sightings: readonly Sighting[], unanswered: readonly ActionRequest[]) {
   const [matched, unexplained]: [Sighting[], Sighting[]] = [[], []];
   for (const sighting of sightings) {
-    const sentAt = unanswered[matched.length]?.operations[0]?.calledAt ?? Number.POSITIVE_INFINITY;
-    (sentAt <= (sighting.read.operation?.returnedAt ?? 0) ? matched : unexplained).push(sighting);
+    (sentAt(unanswered[matched.length]) <= (sighting.read.operation?.returnedAt ?? 0) ? matched : unexplained).push(
+      sighting,
+    );
   }
   return { matched, unexplained };
 }
@@ -154,7 +199,7 @@ function whyCutOff(name: string, listed: readonly boolean[]): string | undefined
   const chance = listed.filter(Boolean).length / (seen + 1);
   const unseen = listed.length - seen;
   if (unseen < Math.max(10, listed.length / 10) || (1 - chance) ** unseen > 1e-6) return undefined;
-  return `\`${name}\` lists none of the last ${formatCount(unseen)} accepted requests: if the list has pages, read all of them`;
+  return `\`${name}\` lists none of the last ${formatCount(unseen)} accepted requests: if the list has pages, read all of them. If the work is slow, increase \`within\``;
 }
 
 function summaryOf(counts: Readonly<Record<string, number>>): string {

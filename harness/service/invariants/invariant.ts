@@ -83,7 +83,7 @@ export interface Invariant {
   /** Why these values prove nothing, if they do not. */
   untested?(values: readonly Json[], history: HistorySoFar): string | undefined;
   /** Accounts for the entries of all reads. */
-  account?(reads: readonly ReadValue[], history: HistorySoFar): Account;
+  account?(reads: readonly ReadValue[], history: HistorySoFar, hadFault: boolean): Account;
 }
 
 /** Options of `always` and `sometimes`. */

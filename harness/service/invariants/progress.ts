@@ -23,6 +23,8 @@ export function isCatchingUp(readings: readonly Reading[], operations: readonly 
   // The violations name what is missing, so nothing else in the value matters.
   if (last.breaches('eventually').every(({ subject }) => subject !== undefined)) return false;
 
+  if (hasDwindlingState(readings)) return true;
+
   const all = seriesOf(
     readings.map(({ value }) => value),
     [],
@@ -70,6 +72,19 @@ function isFalling(sizes: readonly number[]): boolean {
   if (lows.length < 2 || peak > 0.75 * sizes.length) return false;
   const interval = lows.slice(1).reduce((longest, low, index) => Math.max(longest, low - (lows[index] as number)), 0);
   return sizes.length - 1 - (lows.at(-1) as number) <= Math.max(sizes.length / 4, 1.2 * interval);
+}
+
+/** Whether ever fewer rows have some state, such as `queued` or null. */
+function hasDwindlingState(readings: readonly Reading[]): boolean {
+  const tallies = readings.map(({ value }) => {
+    const counts = new Map<unknown, number>();
+    for (const [, leaf] of leavesOf(value))
+      if (Number.isNaN(sizeOf(leaf))) counts.set(leaf, (counts.get(leaf) ?? 0) + 1);
+    return counts;
+  });
+  return [...(tallies.at(-1)?.keys() ?? [])].some((state) =>
+    isFalling(tallies.map((counts) => counts.get(state) ?? 0)),
+  );
 }
 
 function seriesOf(values: readonly unknown[], path: JsonPath): readonly Series[] {

@@ -86,15 +86,18 @@ export function conserved<Input = JsonObject>(name: string, options: ConservedOp
   const amountOf = ({ action, key, input }: ActionRequest): unknown => {
     let amount: unknown;
     try {
-      amount = change[action]?.({ key, input: input as Input }) ?? null;
+      amount = change[action]?.({ key, input: input as Input });
     } catch (error) {
       throw mistake(
         `\`change.${action}\` of the invariant \`${name}\` threw ${describeThrown(error)}.`,
         'Fix the function.',
       );
     }
-    requireNumber(name, `the result of change.${action}`, amount);
-    return amount;
+    if (isAmount(amount)) return amount;
+    throw mistake(
+      `\`change.${action}\` of the invariant \`${name}\` returned ${preview(amount)} for ${preview(input)}.`,
+      'Return a number.',
+    );
   };
   const rule =
     (isAtEnd: boolean): NonNullable<Invariant['always']> =>
