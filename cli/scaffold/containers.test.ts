@@ -66,6 +66,7 @@ test.each([
   ['a: { image: a, ports: [81] }', 'b: { image: b, ports: [82], depends_on: [a] }', 'b: [82]'],
   ['etcd: { image: etcd, ports: [2379] }', 'edge: { image: e, ports: [9443, 9180, 9080] }', 'edge: [9080]'],
   ['s3: { image: minio/minio, ports: [9000] }', 'wiki: { image: w, environment: [PORT=81] }', 'wiki: [81]'],
+  ['nginx: { image: nginx, ports: [443] }', 'site: { image: s, expose: [5000] }', 'site: [5000]'],
 ])('beside %s, requests go to %s in either order', (other, application, ports) => {
   expect(sectionOf(`${other}, ${application}`).ports).toBe(ports);
   expect(sectionOf(`${application}, ${other}`).ports).toBe(ports);
@@ -77,4 +78,8 @@ test('a service that is named like a task is no node, unless it always restarts'
     nodes: expect.stringContaining("['api', 'setup-queue']"),
     remarks: expect.stringContaining('db-init looks like a one-off task'),
   });
+});
+
+test('a mount that a run would refuse is reported', () => {
+  expect(sectionOf('api: { image: a, ports: [80], volumes: ["/dev/zero:/zero"] }').remarks).toContain('a device');
 });

@@ -1,6 +1,8 @@
 /** The part of a new config file that describes the containers. */
 import { relative, resolve } from 'node:path';
 import { composeFile } from '../../harness/compose/compose-file.ts';
+import { HarnessError, messageWithHint } from '../../harness/core/util/errors.ts';
+import { completeMounts } from '../../harness/docker/storage/mounts.ts';
 import type { Context } from '../context.ts';
 import { noSuch } from '../options/values.ts';
 import { type Candidate, defaultPort, entryPointOn, guessEntryPoint, healthUrlOf } from './entry-point.ts';
@@ -47,6 +49,7 @@ export function fromCompose(
     chosenPort === undefined ? guessEntryPoint(candidates) : entryPointOn(chosenPort, candidates);
   const remarks = [
     ...new Set(all.flatMap(({ notices = [] }) => notices)),
+    ...all.flatMap(mountWarnings),
     ...tasks.map(
       (name) => `${name} looks like a one-off task, so it gets no faults. If it keeps running, add it to \`nodes\`.`,
     ),
@@ -67,6 +70,16 @@ export function fromCompose(
       `clientNodes: [${clients.map(({ name }) => quoted(name)).join(', ')}], // the services that clients send requests to`,
     ],
   };
+}
+
+function mountWarnings(service: Candidate): string[] {
+  try {
+    completeMounts(service.name, service, []);
+    return [];
+  } catch (error) {
+    if (error instanceof HarnessError) return [`A run will refuse ${service.name}. ${messageWithHint(error)}`];
+    throw error;
+  }
 }
 
 const taskNames =

@@ -17,7 +17,6 @@ export interface EntryPoint {
 
 export const defaultPort = 8080;
 const usualPorts = [80, 3000, 4000, 5000, 8000, 8080, 9000, 9080];
-const tlsPorts = [443, 8443, 9443];
 /** Names that suggest an application's entry point, the likeliest first. */
 const entryNames = [/(^|[-_])api|gateway/i, /app|backend|server|service/i, /web|front|proxy|nginx/i];
 const sideNames =
@@ -70,20 +69,21 @@ const namesOf = (candidates: readonly Candidate[]): string => candidates.map(({ 
 const isApplication = ({ name, image, build }: Candidate): boolean =>
   !isInfrastructure(name, build === undefined ? image : undefined);
 const isMain = ({ name }: Candidate): boolean => !sideNames.test(name);
-const publishesHttp = ({ publishedPorts }: Candidate): boolean => publishedPorts.some(maySpeakHttp);
-const hasHttp = (candidate: Candidate): boolean => portsOf(candidate).some(maySpeakHttp);
+const isPlainHttp = (port: number): boolean => maySpeakHttp(port) && ![443, 8443, 9443].includes(port);
+const publishesHttp = ({ publishedPorts }: Candidate): boolean => publishedPorts.some(isPlainHttp);
+const hasHttp = (candidate: Candidate): boolean => portsOf(candidate).some(isPlainHttp);
 
 /** A service that lists no port may show one in its health check or in `PORT`. */
 function portsOf(candidate: Candidate): readonly number[] {
   const implied = healthUrlOf(candidate)?.port ?? Number(candidate.environment?.PORT);
-  return implied > 0 && !candidate.ports.some(maySpeakHttp) ? [implied] : candidate.ports;
+  return implied > 0 && !candidate.ports.some(isPlainHttp) ? [implied] : candidate.ports;
 }
 
 const portOf = (candidate: Candidate): number | undefined =>
   preferring(
     portsOf(candidate),
     maySpeakHttp,
-    (port) => !tlsPorts.includes(port),
+    isPlainHttp,
     (port) => candidate.publishedPorts.includes(port),
     (port) => usualPorts.includes(port),
   )[0];

@@ -210,9 +210,9 @@ test('one message names every unsupported key', () => {
     containers(`
 services:
   a: { image: a, privileged: true, read_only: false, cap_add: [NET_ADMIN], x-note: ignored }
-  b: { image: b, volumes: [{ type: npipe, target: /tmp }], networks: { default: { ipv4_address: 10.0.0.2 } } }
+  b: { image: b, volumes: [{ type: npipe, target: /tmp }], networks: { default: { link_local_ips: [10.0.0.2] } } }
 `);
-  const keys = ['a.privileged', 'a.cap_add', 'type: npipe', 'default.ipv4_address'];
+  const keys = ['a.privileged', 'a.cap_add', 'type: npipe', 'default.link_local_ips'];
   for (const key of keys) expect(attempt).toThrow(key);
   expect(attempt).not.toThrow(/read_only|x-note/);
 });
@@ -230,6 +230,13 @@ test.each([
   ['pid: host', 'pid'],
 ])('of `%s`, only what could reach the host is refused', (keys, refused) => {
   expect(() => containers(`services: { a: { image: a, ${keys} } }`)).toThrow(`honour: \`services.a.${refused}\`.`);
+});
+
+test('a fixed address is replaced with a notice, unless the file refers to it', () => {
+  const withPeer = (peer: string) =>
+    containers(`services: { a: { image: a, command: "${peer}", networks: { default: { ipv4_address: 10.0.0.2 } } } }`);
+  expect(withPeer('10.0.0.20').a?.notices).toEqual([expect.stringContaining('ipv4_address')]);
+  expect(() => withPeer('10.0.0.2:80')).toThrow('the `ipv4_address` of `a`');
 });
 
 test('a container that is defined by hand cannot get such a value either', () => {

@@ -7,6 +7,7 @@ import { recordVariables } from '../core/util/secrets.ts';
 import { hostPath } from '../docker/storage/mounts.ts';
 import { type ComposeService, type Deployment, deploymentOf } from './containers.ts';
 import { withPlainBinds } from './mounts.ts';
+import { findCompose } from './resolve/docker-compose.ts';
 import { resolveProject } from './resolve/index.ts';
 import { type Project, projectSchema, unsupportedKeys } from './schema.ts';
 import { variableUses } from './variable-uses.ts';
@@ -92,7 +93,7 @@ export function composeFile(files: Path | readonly Path[], options: ComposeOptio
 
 function readDeployment(paths: readonly string[], options: ComposeOptions): Deployment {
   const { profiles = [], envFiles = [], ports = {}, dataFolders = {}, maxCopyBytes } = options;
-  const { project, variables, files, invocation } = resolveProject(paths, {
+  const { project, variables, files, flags } = resolveProject(paths, {
     profiles,
     envFiles: envFiles.map(hostPath),
   });
@@ -113,6 +114,10 @@ function readDeployment(paths: readonly string[], options: ComposeOptions): Depl
   const reasons: string[] = [];
   const refuse = (reason: string): void => void reasons.push(reason);
   const resolvedWith = processVariables(parsed.data, files, envFiles.map(hostPath));
+  const invocation = () => ({
+    command: findCompose(process.env)?.concat(flags) ?? [],
+    folder: dirname(files[0] ?? ''),
+  });
   const context = { variables, ports, dataFolders, maxCopyBytes, resolvedWith, invocation, refuse };
   const deployment = deploymentOf(withPlainBinds(parsed.data), context);
   if (reasons.length > 0) throw unsupported(reasons);

@@ -284,6 +284,11 @@ volumes: { rows: { external: true } }
   expect(await sh('db', 'ls /var/lib/db')).toBe('');
 });
 
+test('a limit that the engine cannot grant is refused by name', async () => {
+  const folder = project('services: { db: { <<: *app, ulimits: { nofile: 4000000000 } } }');
+  await expect(start(folder, ['db'])).rejects.toThrow('cannot apply the `ulimits`');
+});
+
 test('start-up accepts a one-off task and an unused port, and reports a crash loop', async () => {
   const folder = project(`
 services:

@@ -4,8 +4,7 @@ import { type RuntimeOptions, runtimeKeys } from '../core/model/runtime-options.
 import type { NodeId } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';
 import { type MountContext, storageOf, tmpfsOf } from './mounts.ts';
-import { noticesOf } from './notices.ts';
-import type { ResolvedProject } from './resolve/index.ts';
+import { fixedAddressesOf, noticesOf } from './notices.ts';
 import { isUnset, type Project, type Service } from './schema.ts';
 
 /** A service of a Compose project. */
@@ -30,7 +29,8 @@ export interface DeploymentOptions extends Pick<MountContext, 'variables' | 'max
   readonly ports: Readonly<Record<string, readonly number[]>>;
   readonly dataFolders: Readonly<Record<string, string>>;
   readonly resolvedWith: SystemContainer['resolvedWith'];
-  readonly invocation: ResolvedProject['invocation'];
+  /** How to call Docker Compose for this project. */
+  invocation(): { readonly command: readonly string[]; readonly folder: string };
 }
 
 /** Each published port costs the engine a proxy process. */
@@ -43,6 +43,7 @@ export function deploymentOf(project: Project, options: DeploymentOptions): Depl
   const serviceOf = new Map(entries.flatMap(([name, service]) => nodeNames(name, service).map((id) => [id, service])));
   const context = { ...options, project, containers: serviceOf };
   refuseAmbiguousNames(project, refuse);
+  refuseUsedAddresses(project, refuse);
 
   const containers = entries.flatMap(([name, service]) =>
     nodeNames(name, service).map((id, index) => {
@@ -227,6 +228,20 @@ function refuseAmbiguousNames({ services }: Project, refuse: (reason: string) =>
       refuse(
         `the name \`${alias}\` in \`links\` or \`aliases\`, which stands for ${[...holders].join(' or ')} in different places`,
       );
+    }
+  }
+}
+
+/** Each run has its own subnet, so a fixed address is replaced. That works only if nothing refers to it. */
+function refuseUsedAddresses({ services, configs }: Project, refuse: (reason: string) => void): void {
+  const settings = JSON.stringify([configs, Object.values(services).map(({ networks: _, ...rest }) => rest)]);
+  for (const [name, service] of Object.entries(services)) {
+    for (const { key, address } of fixedAddressesOf(service)) {
+      const isUsed = settings
+        .split(address)
+        .slice(1)
+        .some((rest) => !/^\d/.test(rest));
+      if (isUsed) refuse(`the \`${key}\` of \`${name}\` (the file refers to ${address} instead of the name)`);
     }
   }
 }

@@ -13,12 +13,28 @@ export function noticesOf(name: string, service: Service, project: Project): str
     const keys = keysSetIn({ external, driver_opts, enable_ipv6, 'ipam.config': ipam?.config });
     return keys === '' ? [] : [`The network \`${network}\` (${keys}) is replaced by the run's own IPv4 network.`];
   });
+  const addresses = fixedAddressesOf(service).map(
+    ({ key, address }) => `\`${name}\` does not get ${address} (\`${key}\`), so other services must use its name.`,
+  );
   const hosts = (service.extra_hosts ?? [])
     .filter(namesTheHost)
     .map((entry) => `\`${entry}\` (\`extra_hosts\`) gets an unused address, so that no load reaches this machine.`);
   const swap = keysSetIn({ memswap_limit: service.memswap_limit, mem_swappiness: service.mem_swappiness });
-  return [...volumes, ...networks, ...hosts, ...(swap === '' ? [] : [`\`${name}\` (${swap}) runs without swap.`])];
+  return [
+    ...volumes,
+    ...networks,
+    ...addresses,
+    ...hosts,
+    ...(swap === '' ? [] : [`\`${name}\` (${swap}) runs without swap.`]),
+  ];
 }
+
+export const fixedAddressesOf = ({ networks = {} }: Service): { key: string; address: string }[] =>
+  Object.values(networks).flatMap((network) =>
+    (['ipv4_address', 'ipv6_address'] as const).flatMap((key) =>
+      network?.[key] ? [{ key, address: network[key] }] : [],
+    ),
+  );
 
 const keysSetIn = (values: Readonly<Record<string, unknown>>): string =>
   Object.entries(values)

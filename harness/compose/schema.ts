@@ -139,7 +139,15 @@ const service = section({
   isolation: oneOf('default').optional(),
   runtime: oneOf('runc').optional(),
   networks: z
-    .record(z.string(), section({ aliases: words, ...noEffect('priority', 'gw_priority') }).nullable())
+    .record(
+      z.string(),
+      section({
+        aliases: words,
+        ipv4_address: text,
+        ipv6_address: text,
+        ...noEffect('priority', 'gw_priority'),
+      }).nullable(),
+    )
     .optional(),
   // The host's side of a port does not matter: each run publishes on free ports of its own.
   ports: z.array(z.object({ target: z.number(), protocol: text })).optional(),

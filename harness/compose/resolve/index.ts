@@ -21,8 +21,8 @@ export interface ResolvedProject extends Resolution {
   /** The files that were merged, including an override file that was found beside the first. */
   readonly files: readonly string[];
   readonly resolver: 'compose' | 'built-in';
-  /** How to call Docker Compose for this project. The command is empty if it is not installed. */
-  invocation(): { readonly command: readonly string[]; readonly folder: string };
+  /** The flags that select this project in Docker Compose. */
+  readonly flags: readonly string[];
 }
 
 const DEFAULT_NAMES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
@@ -55,19 +55,16 @@ export function resolveProject(files: readonly string[], options: ResolveOptions
     envFiles,
     environment,
   };
-  const invocation = () => {
-    const program = findCompose(environment);
-    return { command: program === undefined ? [] : [...program, ...projectFlags(request)], folder };
-  };
+  const flags = projectFlags(request);
 
   const resolver = options.resolver ?? (environment.PITCHPOLE_COMPOSE === 'built-in' ? 'built-in' : undefined);
   const compose = resolver === 'built-in' ? undefined : findCompose(environment);
   if (compose !== undefined)
-    return { ...resolveWithCompose(compose, request), files: request.files, resolver: 'compose', invocation };
+    return { ...resolveWithCompose(compose, request), files: request.files, resolver: 'compose', flags };
   if (resolver === 'compose') {
     throw new HarnessError({ code: 'bad-usage', message: 'Docker Compose is not installed.', hint: INSTALL_COMPOSE });
   }
-  return { ...resolveBuiltIn(request), files: request.files, resolver: 'built-in', invocation };
+  return { ...resolveBuiltIn(request), files: request.files, resolver: 'built-in', flags };
 }
 
 function isFile(path: string): boolean {

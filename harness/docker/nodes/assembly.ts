@@ -5,6 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { NodeId } from '../../core/model/types.ts';
 import type { WorldOptions } from '../../core/model/world.ts';
 import { errorMessage, HarnessError } from '../../core/util/errors.ts';
+import { mayFinish } from '../../system/helpers.ts';
 import { StartUpError } from '../../system/start-up-error.ts';
 import { ports } from '../entry/settings.ts';
 import type { ContainerNode } from './container-node.ts';
@@ -51,9 +52,9 @@ export async function untilAssembled(assembly: Assembly): Promise<string | undef
     const { proof, reason } = await Promise.race([attempt, timeout]);
     if (proof !== undefined) return proof;
     lastReason = reason;
-    const dead = nodes.find((node) => !node.alive());
-    if (dead !== undefined) {
+    for (const dead of nodes.filter((node) => !node.alive())) {
       const exitCode = (await dead.exitCode()) ?? -1;
+      if (exitCode === 0 && mayFinish(dead.setting)) continue;
       throw assemblyError(name, `${dead.id} exited: ${dead.lastOutput()}`, dead.id, exitCode);
     }
     if (signal?.aborted === true) {

@@ -5,7 +5,7 @@ import { type RuntimeOptions, refusedValues } from '../../core/model/runtime-opt
 import type { NodeId } from '../../core/model/types.ts';
 import { defined } from '../../core/util/defined.ts';
 import { HarnessError } from '../../core/util/errors.ts';
-import { partLabel } from '../engine/engine.ts';
+import { partLabel, reasonOf } from '../engine/engine.ts';
 import type { ResourceLimits } from '../engine/resources.ts';
 import { extraHost } from './extra-hosts.ts';
 
@@ -78,6 +78,19 @@ export function containerOptions(
       },
     },
   };
+}
+
+/** A rootless or nested engine cannot grant more than it has itself, and its error does not name the option. */
+export function explainRefusal(cause: unknown): never {
+  if (cause instanceof HarnessError) throw cause;
+  const signs = { ulimits: /\b(set)?rlimit\b.*/i, sysctls: /(\/proc\/sys\/|sysctl).*/, storage_opt: /--storage-opt.*/ };
+  for (const [key, sign] of Object.entries(signs)) {
+    const [reason] = sign.exec(reasonOf(cause)) ?? [];
+    if (reason === undefined) continue;
+    const message = `This engine cannot apply the \`${key}\` of a container (${reason}).`;
+    throw new HarnessError({ code: 'bad-usage', message, hint: 'Change or remove that key for the test.', cause });
+  }
+  throw cause;
 }
 
 function refuseUnsafe(id: NodeId, options: RuntimeOptions): void {

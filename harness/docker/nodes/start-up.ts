@@ -4,6 +4,7 @@ import type { SystemContainer } from '../../core/model/container.ts';
 import type { NodeId } from '../../core/model/types.ts';
 import type { WorldOptions } from '../../core/model/world.ts';
 import { defined } from '../../core/util/defined.ts';
+import { mayFinish } from '../../system/helpers.ts';
 import { createTasks, type Tasks } from '../../system/tasks.ts';
 import type { Abilities } from '../agent/protocol.ts';
 import { type AgentLink, startAgent } from '../agent-link.ts';
@@ -12,6 +13,7 @@ import type { Engine } from '../engine/engine.ts';
 import type { Preparation } from '../images/preparation.ts';
 import { createVolumes } from '../storage/volumes.ts';
 import type { ContainerNode, NodeListener } from './container-node.ts';
+import { explainRefusal } from './container-options.ts';
 import { launchFleet, mechanismContainer, nodeFolder } from './fleet.ts';
 import { untilHelperReady } from './helpers.ts';
 import { createNetwork } from './network.ts';
@@ -64,7 +66,7 @@ export async function startUp(options: StartUpOptions): Promise<Started> {
   const launching = launch({ ...options, listener }, started, examined);
   // Wait for both even if one fails: nothing may appear after the run has been removed.
   await Promise.allSettled([examined, launching]);
-  const [{ agent, abilities }, containers] = [await examined, await launching];
+  const [{ agent, abilities }, containers] = [await examined, await launching.catch(explainRefusal)];
   const nodes = containers.filter(({ id }) => !(id in prepared.helpers));
   const places = nodes.map(({ id, container, address }) => [id, { container: container.id, address }] as const);
   await agent.ask({ do: 'adopt', nodes: Object.fromEntries(places) });
@@ -86,7 +88,7 @@ export async function startUp(options: StartUpOptions): Promise<Started> {
 
 /** Takes the end of a task out of the exits, and reports a crash loop. One restart is normal while a dependency starts. */
 function watchingExits(
-  { listener, progress, isOver }: StartUpOptions,
+  { listener, progress, roles, isOver }: StartUpOptions,
   tasks: Tasks,
   isStarting: () => boolean,
 ): NodeListener {
@@ -97,6 +99,9 @@ function watchingExits(
       if (!isOver() && tasks.exited(node, setting, exit)) {
         progress?.(`${node} exited with code 0, so it counts as a one-off task and gets no faults`);
         return;
+      }
+      if (!isOver() && node in roles && exit.code === 0 && !exit.restarts && mayFinish(setting)) {
+        progress?.(`${node} exited with code 0. If it is a one-off task, leave it out of \`nodes\``);
       }
       exits.set(node, (exits.get(node) ?? 0) + 1);
       if (isStarting() && exits.get(node) === 2) {

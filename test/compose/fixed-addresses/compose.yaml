@@ -1,6 +1,7 @@
 services:
   node:
     image: example/node
+    command: --advertise 172.28.0.10:7000
     networks:
       cluster: { ipv4_address: 172.28.0.10, priority: 5 }
       outside: {}

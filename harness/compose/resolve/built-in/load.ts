@@ -42,7 +42,8 @@ function loadFile(file: string, fileAt: Context, parents: readonly string[]): Ma
   const own = within(at, 'services', (inner) =>
     mapValues(asMapping(services), (_, name) => within(inner, name, (it) => loadService(name, services, it, [])) ?? {}),
   );
-  let model = project.read({ ...rest, services: own }, at) as Mapping;
+  const overrides = project.read({ ...rest, services: own }, at);
+  let model: Mapping = {};
   for (const [index, entry] of (Array.isArray(include)
     ? include
     : expected('a list in `include`', include)
@@ -56,7 +57,7 @@ function loadFile(file: string, fileAt: Context, parents: readonly string[]): Ma
       model = merge(project, model, included) as Mapping;
     });
   }
-  return model;
+  return merge(project, model, overrides) as Mapping;
 }
 
 function loadService(name: string, services: unknown, at: Context, chain: readonly string[]): unknown {

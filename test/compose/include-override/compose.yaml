@@ -1,0 +1,6 @@
+include: [store.yaml]
+services:
+  db:
+    shm_size: 256mb
+    environment: [ZONE=north]
+    ports: [81]

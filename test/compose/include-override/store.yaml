@@ -1,0 +1,5 @@
+services:
+  db:
+    image: example/db
+    environment: { ZONE: south, SIZE: small }
+    ports: [80]
