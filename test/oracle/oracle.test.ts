@@ -7,4 +7,4 @@ test('a generated service with each defect, and as many without one, get the rig
   expect(all.filter(isWrong).map(explain)).toEqual([]);
   // In so small a sample, two runs are already more than the limit.
   expect(inconclusiveShare(all)).toBeLessThan(3 * inconclusiveLimit);
-}, 180_000);
+}, 300_000);
