@@ -30,6 +30,8 @@ type Rule = (subject: Subject) => Anomaly | string | undefined;
 const minStreak = 5;
 /** A shorter outage may be a stall of the host. If it lasts to the end of the load, the recovery check decides. */
 const minOutage = seconds(5);
+/** Refusals in a row count only if the earlier answers make them less likely than this. */
+const significance = 1e-4;
 
 const labels: Readonly<Record<Answer, string>> = {
   accepted: 'accepted',
@@ -188,13 +190,17 @@ const noLongerAccepted: Rule = ({ name, history, attempts }) => {
   const answered = attempts.filter((attempt) => !seen.has(attempt.key) && seen.add(attempt.key) && !isFailure(attempt));
   const before = answered.slice(0, answered.findLastIndex(isAccepted) + 1);
   const rest = answered.slice(before.length);
+  const last = rest.at(-1);
+  if (last === undefined || before.length === 0 || endOf(rest) - startOf(rest) < seconds(1)) return undefined;
+  const isLikeLast = ({ completion }: Attempt): boolean => statusOf(completion) === statusOf(last.completion);
+  const streak = rest.length - 1 - rest.findLastIndex((attempt) => !isLikeLast(attempt));
+  const earlierShare = (before.filter(isLikeLast).length + 1) / (before.length + 2);
   const chance = before.filter(isAccepted).length / (before.length + 1);
-  if ((1 - chance) ** rest.length > 1e-6 || endOf(rest) - startOf(rest) < seconds(1)) return undefined;
-  const last = rest.at(-1) as Attempt;
   const stopped = `\`${name}\` was not accepted after ${formatDuration(endOf(before))} (${reasonOf(last)})`;
-  if (rest.slice(-4 * minStreak).every(({ answer }) => answer === 'denied')) {
+  if (last.answer === 'denied' && earlierShare ** streak < significance) {
     return `${stopped}: check its session and path. If that is an ordinary refusal, add ${howToAccept(name, last)}`;
   }
+  if ((1 - chance) ** rest.length > significance) return undefined;
   // If requests compete for a lock, a few are refused just before the fault too.
   const usualStreak = Math.floor(3 * (1 / chance - 1));
   const fault = injectedFaults(history).find(

@@ -60,7 +60,7 @@ export function accountFor(
   const periodic = periodicShapes(unowned.filter(isForeign), reads);
   const suspects = unowned.filter(({ entry }) => !periodic.has(shapeOf(entry)));
   const unanswered = owners
-    .filter((owner) => owner.entries.length === 0 && owner.outcome === 'unknown' && !(isExact && isDeclined(owner)))
+    .filter((owner) => owner.entries.length === 0 && owner.outcome === 'unknown' && !isDeclined(owner))
     .sort((a, b) => sentAt(a) - sentAt(b));
   const { matched, unexplained } = match(suspects, unanswered);
 

@@ -31,8 +31,9 @@ export function whyUnusable({ name }: Invariant, attempts: readonly Operation[],
   if (broken !== undefined && broken.completion.type !== 'ok') {
     return `the \`read\` of \`${name}\` at ${formatDuration(broken.calledAt)} could not be used: ${broken.completion.error}`;
   }
-  // The first successful read comes before the load.
-  const underLoad = attempts.slice(attempts.findIndex(isOk) + 1).filter(({ phase }) => phase !== 'final');
+  const loadedAt =
+    history.operations.find((operation) => operation.key !== undefined && isOk(operation))?.returnedAt ?? 0;
+  const underLoad = attempts.filter(({ phase, calledAt }) => phase !== 'final' && calledAt > loadedAt);
   const baseline = underLoad.filter(isBaseline);
   const failed = (underLoad.some(isOk) ? baseline : underLoad).filter((attempt) => !isOk(attempt));
   if (2 * failed.length > baseline.length && (failed.length > 1 || !underLoad.some(isOk))) {
