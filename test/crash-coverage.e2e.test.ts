@@ -88,7 +88,9 @@ it('passes a sound service with periodic jobs and a login, and counts their call
     every(1000, () => call('/audit?at=' + Date.now()));
     every(2000, () => call('/lease'));
     every(60000, () => call('/cleanup'))`;
-  const { code, partial, points, calls } = await crash(create({ start, order: "token ??= await call('/login')" }));
+  const folder = create({ start, order: "token ??= await call('/login')" });
+  expect((await crash(folder, '--point', 'order/api/lose-reply/bank:POST /lease')).code).toBe(0);
+  const { code, partial, points, calls } = await crash(folder);
   expect([code, partial, points.length]).toEqual([0, false, 4]);
   expect(calls?.background).toBeGreaterThan(200);
   expect(calls?.omissions).toContainEqual(

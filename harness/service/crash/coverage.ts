@@ -103,8 +103,8 @@ function leftoversOf(
   const requestOf = (call: OwnCall) => requests.findLast(({ calledAt }) => calledAt <= startOf(call)) as Operation;
   // A Redis client sends a script's text once, and its hash from then on.
   const commandOf = (call: Call): string => signatureOf({ ...call, label: call.label.replace(/^EVAL$/, 'EVALSHA') });
-  const commands = new Set(points.flatMap(({ examples }) => examples.map(commandOf)));
-  const links = new Set(points.flatMap(({ examples }) => examples.map(linkOf)));
+  const covered = points.flatMap(({ examples, isRedundant }) => (isRedundant ? [] : examples));
+  const [commands, links] = [new Set(covered.map(commandOf)), new Set(covered.map(linkOf))];
   const isFirst = (call: OwnCall, { calledAt, action }: Operation): boolean =>
     !own.some((other) => {
       const age = calledAt - startOf(other);
@@ -143,7 +143,11 @@ const isServing = ({ from }: Call, { controls }: Session, own: readonly OwnCall[
 function hiddenIn(background: readonly Call[], session: Session, own: readonly OwnCall[]) {
   const faultFree = session.requests().filter(({ calledAt }) => !session.isAmongFaults(calledAt));
   const byAction = groupsOf(faultFree, ({ action }) => action);
-  const writes = background.filter((call) => session.background.has(signatureOf(call)) && isWrite(call));
+  const writes = background.filter((call) => {
+    const kind = session.background.get(signatureOf(call))?.kind;
+    // A poll that finds work has points, and is here only if its reply was the same as an earlier one.
+    return kind !== undefined && isWrite(call) && (kind !== 'poll' || call.isEmpty === true || isOpaque(call));
+  });
   return groupsOf(writes, signatureOf).flatMap((calls): { call: Call; reason: Reason }[] => {
     const [first] = calls;
     const isWorker = !isServing(first, session, own);

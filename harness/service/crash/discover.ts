@@ -70,6 +70,8 @@ export async function discover(
     needsWatching = true;
     await session.wait(delayed, 'delayed work');
   }
+  // The calls of a slow job that fell into the samples are not the action's, but `--point` may name them.
+  const withJobs = actions.flatMap((action) => pointsOf(action, samplesOf(action)));
   if (needsWatching) {
     removeSlowJobs(session, await session.observeIdleAgain(periodic), recordings);
     if (!(await session.settle())) return undefined;
@@ -77,7 +79,11 @@ export async function discover(
   for (const action of recordings.keys()) {
     const branches = await branchesOf(session, action, samplesOf(action));
     if (branches === undefined) return undefined;
-    profiles.set(action, profileOf(action, samplesOf(action), branches));
+    const profile = profileOf(action, samplesOf(action), branches);
+    const ofJobs = withJobs
+      .filter((point) => point.action === action && !profile.points.some(({ id }) => id === point.id))
+      .map((point) => ({ ...point, isRedundant: true, isRare: true }));
+    profiles.set(action, { ...profile, points: [...profile.points, ...ofJobs] });
   }
   return profiles;
 }

@@ -77,7 +77,7 @@ export const crashTest =
       return describeOmissions(coverage.omissions.filter((omission) => effectOf(omission) === 'inconclusive'));
     };
     const gaps = await count();
-    if (all.length === 0 && doubts.length === 0)
+    if (all.every(({ isRedundant }) => isRedundant) && doubts.length === 0)
       return gaps.length > 0 ? gaps : ['no action caused a call from one container to another'];
     const nodes = controls.cluster.nodes.map(serviceOf);
     const spared = all.filter(({ fault, caller }) => fault.startsWith('kill') && !nodes.includes(caller));

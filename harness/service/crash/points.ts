@@ -25,7 +25,7 @@ export interface Point {
   readonly call: string;
   /** Such as "api killed after `db: COMMIT`, before `redis: LPUSH`". */
   readonly window: string;
-  /** A `kill-after` that opens the same window as the `kill-before` of the next call. It is tried only if it is named. */
+  /** It is tried only if it is named, like a `kill-after` that opens the same window as the next call's `kill-before`. */
   readonly isRedundant: boolean;
   /** Lower ranks are tried first: a hold between a check and its write, a kill between two effects, a lost reply to an effect. */
   readonly rank: number;
