@@ -12,6 +12,7 @@ import {
   unsupported,
 } from '../../parts/proxy-configuration/layout.ts';
 import type { Entrance } from '../../parts/proxy-configuration/routes.ts';
+import { isMalformedHost } from '../../parts/settings.ts';
 import { argumentOf, isProxy, kindOf, sectionName, serversIn, unquoted, wordsOf } from './syntax.ts';
 
 /** Each connection needs two of the container's 16,384 file descriptors. */
@@ -79,10 +80,13 @@ function adaptServer(copy: ConfigCopy, layout: Layout, setting: ConfigSetting): 
   const isOwnSocket = copy.all('bind').some(({ value }) => written.includes('/') && wordsOf(value)[0] === written);
   if (isOwnSocket) return;
   const { host, port } = layout.backendFor(sectionName(setting), addressOf(written));
+  // HAProxy takes a malformed address for a name, which it looks up only in the real start.
+  const isMalformed = /^(\d|https?:\/\/)/.test(written) && isMalformedHost(addressOf(written).host);
+  const address = isMalformed ? written : `${host}:${port}`;
   const options = portable(words.slice(position + 1));
   copy.replace(
     setting,
-    [setting.name, ...words.slice(0, position), `${host}:${port}`, ...options].join(' '),
+    [setting.name, ...words.slice(0, position), address, ...options].join(' '),
     because.backend,
   );
 }

@@ -7,7 +7,7 @@ import { adapt } from './adapt.ts';
 import { candidatesOf, policyOf } from './routing.ts';
 import { adminPort, effects, explain } from './server-says.ts';
 import { argumentOf, serversIn, syntax, unquoted } from './syntax.ts';
-import { isMalformed, validate } from './validate.ts';
+import { validate } from './validate.ts';
 
 const builtIn = `defaults
     mode http
@@ -31,7 +31,7 @@ listen service
 const adminFile = '/config/admin.cfg';
 
 export const configurationFor = (image: ImageRecipe): Configuration => ({
-  files: { proxy: { fileName: 'haproxy.cfg', syntax, builtIn, isMalformed, validate } },
+  files: { proxy: { fileName: 'haproxy.cfg', syntax, builtIn, validate } },
   versionCommand: 'haproxy -v',
   signature:
     /^[ \t]*((frontend|backend)[ \t]+[\w.:-]+|defaults|global)[ \t]*\r?$|^[ \t]*timeout[ \t]+(connect|client|server)[ \t]/m,

@@ -1,7 +1,6 @@
 /** Validates the original file with `haproxy -c`. */
-import type { ConfigCopy, SettingTest, Validation } from '../../../../harness/core/model/configuration.ts';
-import { addressOf } from '../../parts/proxy-configuration/layout.ts';
-import { isMalformedHost, reasons, withHostNames } from '../../parts/settings.ts';
+import type { ConfigCopy, Validation } from '../../../../harness/core/model/configuration.ts';
+import { reasons, withHostNames } from '../../parts/settings.ts';
 import { messagesIn } from './server-says.ts';
 import { kindOf, wordsOf } from './syntax.ts';
 
@@ -32,9 +31,3 @@ export function validate(original: ConfigCopy): Validation {
       ),
   };
 }
-
-/** HAProxy takes such an address for a name, and looks it up only when it starts. */
-export const isMalformed: SettingTest = ({ name, value }) => {
-  const { host } = addressOf(wordsOf(value)[1] ?? '');
-  return name === 'server' && /^(\d|https?:\/\/)/.test(host) && isMalformedHost(host);
-};

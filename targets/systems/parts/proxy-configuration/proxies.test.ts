@@ -112,6 +112,11 @@ test('nginx finds includes from the main file, and their directives belong to th
   expect(deployment.topology).toBe('one proxy and 2 backends for the servers of shop (2)');
 });
 
+test('HAProxy gets a malformed address unchanged, so that it refuses it', () => {
+  const file = haproxyFile.replace('a.example.com', '10.0.1.300');
+  expect(adapted(haproxy, { file }).text).toContain('server a 10.0.1.300:80 check\n');
+});
+
 test('nginx runs without its dynamic modules and its stream block, with whatever that includes', () => {
   const main = `load_module a.so;\n${nginxFile}stream {\n include feed.conf;\n}\n`;
   const { text, deployment } = adapted(nginx, { main, 'feed.conf': 'server { proxy_pass feed.example.com:7000; }' });
