@@ -84,11 +84,7 @@ function adaptServer(copy: ConfigCopy, layout: Layout, setting: ConfigSetting): 
   const isMalformed = /^(\d|https?:\/\/)/.test(written) && isMalformedHost(addressOf(written).host);
   const address = isMalformed ? written : `${host}:${port}`;
   const options = portable(words.slice(position + 1));
-  copy.replace(
-    setting,
-    [setting.name, ...words.slice(0, position), address, ...options].join(' '),
-    because.backend,
-  );
+  copy.replace(setting, [setting.name, ...words.slice(0, position), address, ...options].join(' '), because.backend);
 }
 
 function adaptLine(copy: ConfigCopy, layout: Layout, setting: ConfigSetting): void {

@@ -4,9 +4,11 @@ import { seconds } from '../../../../harness/core/model/define.ts';
 import type { ClientFactory, SystemContainer } from '../../../../harness/core/model/target.ts';
 import type { NodeId } from '../../../../harness/core/model/types.ts';
 import { HarnessError } from '../../../../harness/core/util/errors.ts';
+import { load } from '../../parts/library.ts';
 import { followingPrimary, readAfterWrite } from '../../parts/probes.ts';
 import { allOfRole } from '../../parts/scenarios.ts';
 import { setClient } from '../client.ts';
+import { library } from '../connection.ts';
 import { type Kind, kindOf, system } from '../server.ts';
 import { adaptSentinel, adaptServer, ports } from './adapt.ts';
 import { guaranteesOf } from './guarantees.ts';
@@ -53,6 +55,8 @@ export const configuration: Configuration = {
 
 function deploy(files: ConfigFiles): Deployment {
   const count = nodeCountOf(files);
+  // Loading blocks the thread. On a busy machine, the agent would miss its heartbeats and remove the containers.
+  load(library);
   const kind = kindOf(count);
   const nodes = allOfRole('server')(count);
   const ids = Object.keys(nodes);
