@@ -45,6 +45,8 @@ export function createValidator({ target, copies }: Configured): Validator {
     const steps = own.map((check) => logged(check.step, check.command));
     if (versionCommand && copies.some((copy) => copy.node === node)) steps.unshift(logged('version', versionCommand));
     if (command === undefined || steps.length === 0) return planned;
+    // The lookup of a malformed address gets no answer, and the server refuses it only after that.
+    if (own.some(({ copy }) => copy.malformed.length > 0)) steps.push("export RES_OPTIONS='timeout:1 attempts:1'");
     return {
       ...planned,
       command: ['bash', '-c', `${steps.join('\n')}\nexec "$@"`, 'bash', ...command],

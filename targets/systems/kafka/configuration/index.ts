@@ -8,6 +8,7 @@ import { allOfRole } from '../../parts/scenarios.ts';
 import { lastValue, withContainers } from '../../parts/settings.ts';
 import { appendClient } from '../client.ts';
 import { assembleTopic, system } from '../cluster.ts';
+import { protocol } from '../connection.ts';
 import { startScript } from '../start.ts';
 import { adaptBroker } from './adapt.ts';
 import { guaranteesOf } from './guarantees.ts';
@@ -38,6 +39,8 @@ function deploy(files: ConfigFiles): Deployment {
       "Give a broker's file.",
     );
   }
+  // Loading the client blocks the thread, so it must not happen while the agent expects heartbeats.
+  protocol();
   const numberOf = (name: string): number | undefined => Number(lastValue(settings, name)) || undefined;
   const factor = numberOf('default.replication.factor');
   const brokers = files.nodes ?? Math.max(factor ?? 1, numberOf('offsets.topic.replication.factor') ?? 3);

@@ -10,7 +10,8 @@ export function explain(log: readonly string[], settings: readonly ConfigSetting
   const messages = log.flatMap((line) => /^(?:Caused by: )?[\w.]+(?:Exception|Error): (.*)/.exec(line)?.[1] ?? []);
   const message = messages.at(-1);
   if (message === undefined) return undefined;
-  const names = message.match(/\w+(\.\w+)+/g) ?? [];
+  // Kafka copies `node.id` to `broker.id`, and reports an error under that name.
+  const names = message.replace('broker.id', '$& node.id').match(/\w+(\.\w+)+/g) ?? [];
   return { message, setting: names.find((name) => settings.some((setting) => setting.name === name)) };
 }
 
