@@ -1,9 +1,9 @@
 /** `pitchpole doctor`: checks what this machine supports by trying it, and lists the leftovers of dead runs. */
 import { Chalk } from 'chalk';
-import type { ImageRecipe, Target } from '../../harness/core/model/target.ts';
+import type { Target } from '../../harness/core/model/target.ts';
 import type { WorldKind } from '../../harness/core/model/types.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
-import { type Diagnosis, examineEngine } from '../../harness/docker/doctor.ts';
+import { type Diagnosis, type ExamineOptions, examineEngine } from '../../harness/docker/doctor.ts';
 import { recipesOf } from '../../harness/docker/images/images.ts';
 import { loadNative } from '../../harness/sim/lockstep/native.ts';
 import { findPostgres, findRedis, type ServerBinary } from '../../harness/sim/lockstep/requirements.ts';
@@ -22,7 +22,7 @@ interface Flags {
 export async function doctor(context: Context, name: string | undefined, flags: Flags): Promise<number> {
   const { registry } = await openProject(context.folder, flags.config);
   const engine = await examineEngine({
-    images: name === undefined ? [] : imagesOf(targetNamed(name, registry)),
+    ...(name === undefined ? {} : imagesOf(targetNamed(name, registry))),
     clean: flags.clean ?? false,
     progress: (text) => context.stderr.write(`${text}\n`),
   });
@@ -74,15 +74,16 @@ export const untestedAmong = ({ targets }: Pick<Registry, 'targets'>, only: stri
   );
 
 /** The images that the target's reference variant needs. */
-function imagesOf({ system, roles, defaultNodes, reference }: Target): (ImageRecipe | string)[] {
-  if (system === undefined) return [];
+function imagesOf({ system, roles, defaultNodes, reference }: Target): Pick<ExamineOptions, 'images' | 'containers'> {
+  if (system === undefined) return {};
   const nodes = Object.keys(roles(defaultNodes));
   const containers = [
     ...nodes.map((node) => system.container(node, nodes, reference)),
     ...Object.values(system.helpers?.(nodes, reference) ?? {}),
   ];
   const names = new Set(containers.map(({ image }) => image));
-  return [...names].map((name) => recipesOf(system).find((recipe) => recipe.name === name) ?? name);
+  const images = [...names].map((name) => recipesOf(system).find((recipe) => recipe.name === name) ?? name);
+  return { images, containers };
 }
 
 /** The requirements first, then the faults of each world. */

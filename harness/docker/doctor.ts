@@ -6,7 +6,7 @@
 import { randomBytes } from 'node:crypto';
 import type { Capability } from '../core/faults/faults.ts';
 import { membershipMethod } from '../core/faults/membership.ts';
-import type { ImageRecipe } from '../core/model/target.ts';
+import type { ImageRecipe, SystemContainer } from '../core/model/target.ts';
 import type { WorldKind } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';
 import { diskFaultKinds, diskFaults } from './agent/disk/disk-faults.ts';
@@ -17,6 +17,7 @@ import { resourcesOf } from './engine/resources.ts';
 import { findRunResources, type RunResources, removeAll, sweep } from './engine/sweep.ts';
 import { tryFaults } from './fault-trials.ts';
 import { engineAbilities } from './faults/capabilities.ts';
+import { buildImages } from './images/compose-build.ts';
 import { baseImage, targetImage } from './images/images.ts';
 import { requireExternalImage } from './images/pull.ts';
 
@@ -39,6 +40,8 @@ export interface ExamineOptions {
   readonly engine?: Engine;
   /** Additional images to check: recipes to build, or references to find or pull. */
   readonly images?: readonly (ImageRecipe | string)[];
+  /** The containers that use these images. As in a run, Compose builds those that are missing. */
+  readonly containers?: readonly SystemContainer[];
   /** Remove the leftovers of dead runs. */
   readonly clean?: boolean;
   /** Never contact an image registry. Default: the value of `PITCHPOLE_OFFLINE`. */
@@ -48,7 +51,7 @@ export interface ExamineOptions {
 
 /** @returns one finding per requirement of a container run, in the order in which a run needs them */
 export async function examineEngine(options: ExamineOptions = {}): Promise<Diagnosis[]> {
-  const { images = [], clean = false, progress, offline } = options;
+  const { images = [], containers = [], clean = false, progress, offline } = options;
   const findings: Diagnosis[] = [];
   const attempt = async <T>(
     name: string,
@@ -82,11 +85,15 @@ export async function examineEngine(options: ExamineOptions = {}): Promise<Diagn
     () => baseImage(imageOptions),
     (reference) => reference,
   );
+  const provide = async (image: string): Promise<string> => {
+    if (containers.some(({ build }) => build?.compose?.image === image)) await buildImages(containers, imageOptions);
+    return requireExternalImage(image, imageOptions);
+  };
   for (const image of images) {
     const isReference = typeof image === 'string';
     await attempt(
       isReference ? 'image' : `image of ${image.name}`,
-      () => (isReference ? requireExternalImage(image, imageOptions) : targetImage(image, imageOptions)),
+      () => (isReference ? provide(image) : targetImage(image, imageOptions)),
       (reference) => reference,
     );
   }
