@@ -1,6 +1,7 @@
 /** The copies that the containers get, with Redis and PostgreSQL as the formats. */
 import { expect, it } from 'vitest';
 import { syntax as consul } from '../../targets/systems/consul/configuration/syntax.ts';
+import { syntax as etcd } from '../../targets/systems/etcd/configuration/syntax.ts';
 import { syntax as mysql } from '../../targets/systems/mysql/configuration/syntax.ts';
 import { hbaSyntax } from '../../targets/systems/postgres/configuration/syntax.ts';
 import { postgres } from '../../targets/systems/postgres/patterns.ts';
@@ -87,6 +88,7 @@ it.each([
   [consul, '"'],
   [consul, '/* '],
   [consul, '{'],
+  [etcd, '['],
   [mysql, ' '],
   [hbaSyntax, ' '],
 ])('parses a large malformed file (%#)', (syntax, piece) => {

@@ -1,6 +1,7 @@
 /** The format of Envoy's bootstrap file: YAML or JSON. A setting is a key with a scalar, or with a list of scalars. */
-import { isMap, isScalar, isSeq, type Node, parseDocument } from 'yaml';
+import { isMap, isScalar, isSeq, type Node } from 'yaml';
 import type { ConfigSetting, ParsedSetting, Syntax } from '../../../../harness/core/model/configuration.ts';
+import { documentOf } from '../../parts/yaml.ts';
 
 interface Located {
   /** The keys and list positions from the root. Keys are in snake case, although Envoy also takes camel case. */
@@ -33,7 +34,7 @@ function fieldsIn(node: unknown, above: Located['path'], text: string): (ParsedS
 
 export const syntax: Syntax = {
   parse(text) {
-    const { contents, errors } = parseDocument(text, { uniqueKeys: false, prettyErrors: false });
+    const { contents, errors } = documentOf(text);
     return errors.length > 0 ? [] : fieldsIn(contents, [], text);
   },
   // The quotes keep a comma from ending the value in JSON and in YAML's flow style.

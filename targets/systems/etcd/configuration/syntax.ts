@@ -1,10 +1,8 @@
 /** The format of `etcd.conf.yml`. A key inside a section is named with a dot: `peer-transport-security.cert-file`. */
-import { isMap, isNode, isScalar, parseDocument } from 'yaml';
+import { isMap, isNode, isScalar } from 'yaml';
 import { withLastLine } from '../../../../harness/configuration/text.ts';
 import type { ParsedSetting, Syntax } from '../../../../harness/core/model/configuration.ts';
-
-/** etcd accepts a repeated key, and uses the last. */
-const documentOf = (text: string) => parseDocument(text, { uniqueKeys: false, prettyErrors: false });
+import { documentOf } from '../../parts/yaml.ts';
 
 function settingsIn(map: unknown, text: string, section?: string): ParsedSetting[] {
   if (!isMap(map)) return [];
