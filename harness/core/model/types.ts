@@ -333,7 +333,7 @@ export interface HistoryHeader extends Provenance {
   readonly workload: string;
   /** The workload's options, such as the consistency level to check. Absent in older histories. */
   readonly workloadOptions?: JsonObject;
-  /** For a real system or a program: the names of the run's checkers, so that `check` notices a missing one. Absent in older histories. */
+  /** For a real system: the names of the run's checkers, so that `check` notices a missing one. Absent in older histories. */
   readonly checkers?: readonly string[];
   /** The model for the linearizability checker, such as `cas-register`, if the workload has one. */
   readonly model?: string;

@@ -185,9 +185,13 @@ const threwWithoutFault: Rule = ({ baseline }) => {
 
 /** An item may sell out at any time. But a lost session is no refusal, and refusals that begin with a fault suggest a leaked lock. */
 const noLongerAccepted: Rule = ({ name, history, attempts }) => {
-  // A repeat may be answered from a record of its first attempt.
+  // A repeat may be answered from the record of an attempt that took effect.
   const seen = new Set<string | undefined>();
-  const answered = attempts.filter((attempt) => !seen.has(attempt.key) && seen.add(attempt.key) && !isFailure(attempt));
+  const answered = attempts.filter((attempt) => {
+    const isRepeat = seen.has(attempt.key);
+    if (attempt.completion.type !== 'fail') seen.add(attempt.key);
+    return !isRepeat && !isFailure(attempt);
+  });
   const before = answered.slice(0, answered.findLastIndex(isAccepted) + 1);
   const rest = answered.slice(before.length);
   const last = rest.at(-1);
