@@ -31,10 +31,6 @@ const mergeCommand = /`(npx pitchpole merge \/results [^`]+)`/.exec(page)?.[1] ?
 /** The pitchpole commands of an example: the one for each shard, then the one for the report. */
 const commandsOf = (text = ''): string[] => text.match(/npx pitchpole [^\n|]+/g) ?? [];
 
-it('the GitHub example builds the images before it tests them', () => {
-  expect(github?.text).toMatch(/- run: docker compose build\n +- run: npx pitchpole run /);
-});
-
 it('the GitLab example uses an image that has npm', () => {
   expect(gitlab?.parsed).toMatchObject({ default: { image: expect.stringMatching(/^node:2\d$/) } });
 });

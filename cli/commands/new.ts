@@ -58,21 +58,11 @@ export async function create(context: Context, name: string, flags: Flags): Prom
     template === 'actions'
       ? `So far it only checks that ${containers.clientNode} recovers. Add your own actions and invariants, then run:`
       : `Adapt its requests to ${name}, then run:`;
-  const next = [
-    ...(compose === undefined ? [] : [`docker compose ${composeFlags([compose].flat())}build`]),
-    `npx pitchpole doctor ${shellWord(name)}`,
-    'npx pitchpole run',
-  ];
+  const next = [`npx pitchpole doctor ${shellWord(name)}`, 'npx pitchpole run'];
   context.stdout.write(`Created ${relative(context.folder, file)}. ${advice}\n`);
   context.stdout.write(next.map((line) => `  ${line}\n`).join(''));
   return 0;
 }
-
-/** `-f` would keep Compose from reading the override file beside a default one. */
-const composeFlags = (files: readonly string[]): string =>
-  files.length === 1 && /^(\.\/)?(docker-)?compose\.ya?ml$/.test(files[0] ?? '')
-    ? ''
-    : files.map((file) => `-f ${shellWord(file)} `).join('');
 
 const usageError = (message: string, hint: string): HarnessError =>
   new HarnessError({ code: 'bad-usage', message, hint });

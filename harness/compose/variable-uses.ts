@@ -49,7 +49,7 @@ export function variableUses(
   };
   const scan = (value: unknown, path: readonly string[], folder: string, before = ''): void => {
     const [key = '', parent] = path.toReversed();
-    // A run does not build images. What an extension holds is found where it is used.
+    // A replay uses the image that exists. What an extension holds is found where it is used.
     if ((key === 'build' && path.length === 3) || (path.length === 1 && key.startsWith('x-'))) return;
     if (Array.isArray(value)) {
       for (const [index, item] of value.entries()) scan(item, path, folder, `${String(value[index - 1] ?? '')} `);
