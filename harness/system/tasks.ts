@@ -4,6 +4,7 @@
  */
 import type { ActiveFault, Cluster } from '../core/faults/cluster.ts';
 import { methodsOf } from '../core/faults/cluster-methods.ts';
+import { finishedNote } from '../core/measure/coverage.ts';
 import type { NodeId } from '../core/model/types.ts';
 import type { WorldOptions } from '../core/model/world.ts';
 import { defined } from '../core/util/defined.ts';
@@ -27,7 +28,7 @@ export function createTasks({ target, roles, recorder }: Pick<WorldOptions, 'tar
       const isBehind = Object.hasOwn(roles, node) && roles[node] !== (target.clientRole ?? roles[node]);
       if (code !== 0 || restarts || haveFaultsBegun || !isBehind || !mayFinish(setting)) return false;
       finished.add(node);
-      recorder.event({ at: now(), node, kind: 'note', name: 'finished', data: 'exited with code 0' });
+      recorder.event({ at: now(), node, kind: 'note', name: finishedNote, data: 'exited with code 0' });
       return true;
     },
     hasFinished: (node) => finished.has(node),

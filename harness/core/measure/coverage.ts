@@ -75,8 +75,19 @@ function missedLeader({ header, faults }: History): string[] {
   return [`no fault reached the leader: ${first.nemesis} was skipped (${first.skipped}); check \`leads\``];
 }
 
-/** What the faults reached, such as `Covered api-1, db (kill); api ↔ db (partition, reset).` Undefined if nothing. */
+/** The note that records the end of a one-off task. */
+export const finishedNote = 'finished';
+
+/** What the faults reached, and which nodes were exempt from them. Undefined if there is nothing to say. */
 export function coverageOf(history: History): string | undefined {
+  const tasks = history.events
+    .filter(({ kind, name }) => kind === 'note' && name === finishedNote)
+    .map(({ node }) => `${node} exited with code 0 and counted as a one-off task.`);
+  return [reachOf(history) ?? [], tasks.sort()].flat().join(' ') || undefined;
+}
+
+/** Such as `Covered api-1, db (kill); api ↔ db (partition, reset).` */
+function reachOf(history: History): string | undefined {
   const kindsByVictim = new Map<string, Set<string>>();
   for (const fault of injectedFaults(history).filter((fault) => !isMiss(history, fault) && !isIdle(fault))) {
     const kind =
