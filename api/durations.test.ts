@@ -114,3 +114,8 @@ describe('durations as text', () => {
 it('a target without text is returned as it is', () => {
   expect(defineTarget(notebook)).toBe(notebook);
 });
+
+it.each(['container', 'helpers'])('`%s` as an object is refused', (key) => {
+  const service = { name: 'store', clients: {}, container: () => ({ image: 'store', ports: [80] }), [key]: {} };
+  expect(() => defineService(service)).toThrow(`\`${key}\` must be a function.`);
+});

@@ -5,6 +5,7 @@
  * Scenarios and fault plans that contain no text keep their identity.
  */
 import { type Duration, parseDuration, toNanos } from '../util/duration.ts';
+import { HarnessError } from '../util/errors.ts';
 import type {
   Control,
   FailurePattern,
@@ -159,6 +160,11 @@ export const resolveTarget = (target: TargetInput): Target =>
 
 /** Wraps `container` and `helpers`, so that the containers that they return have numeric durations. */
 export function resolveContainers(system: Pick<Containers, 'container'> & Partial<Containers>): System {
+  for (const key of ['container', 'helpers'] as const) {
+    if (system[key] === undefined || typeof system[key] === 'function') continue;
+    const hint = `Write \`${key}: () => ({ … })\`.`;
+    throw new HarnessError({ code: 'bad-usage', message: `\`${key}\` must be a function.`, hint });
+  }
   const resolve = (container: ContainerInput): SystemContainer =>
     update(container, { healthCheck: resolveHealthCheck, stopTimeout: toNanos });
   const wrappers: Partial<System> = { container: (...args) => resolve(system.container(...args)) };
