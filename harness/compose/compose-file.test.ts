@@ -135,6 +135,12 @@ volumes:
     expect(a?.notices).toEqual([expect.stringContaining('`old` (`external`)'), expect.stringContaining('`nfs`')]);
   });
 
+  test('a `subpath` is no data folder', () => {
+    const use = '{ type: volume, source: v, target: /data, volume: { subpath: a } }';
+    const { a } = containers(`services: { a: { image: a, volumes: [${use}] } }\nvolumes: { v: {} }`);
+    expect([a?.mounts, a?.dataFolder]).toEqual([[{ volume: 'v', to: '/data', subpath: 'a' }], undefined]);
+  });
+
   test('an anonymous volume belongs to one container', () => {
     const all = containers('services: { a: { image: a, scale: 2, volumes: [/app/node_modules] } }');
     expect(all['a-1']?.mounts).toHaveLength(1);
@@ -228,6 +234,9 @@ test.each([
   ['cgroup: host', 'cgroup: host'],
   ['network_mode: host', 'network_mode: host'],
   ['pid: host', 'pid'],
+  ['volumes_from: ["container:mine"]', 'volumes_from.0: container:mine'],
+  ['post_start: [{ command: id, privileged: true }]', 'post_start.0.privileged'],
+  ['volumes: [{ type: volume, target: /v, volume: { subpath: ../x } }]', 'volumes.0.volume.subpath: ../x'],
 ])('of `%s`, only what could reach the host is refused', (keys, refused) => {
   expect(() => containers(`services: { a: { image: a, ${keys} } }`)).toThrow(`honour: \`services.a.${refused}\`.`);
 });

@@ -289,6 +289,23 @@ test('a limit that the engine cannot grant is refused by name', async () => {
   await expect(start(folder, ['db'])).rejects.toThrow('cannot apply the `ulimits`');
 });
 
+test('hooks run around starts and stops, and `volumes_from` shows what they wrote', async () => {
+  const folder = project(`
+services:
+  api:
+    <<: *app
+    stop_signal: SIGUSR2
+    volumes: [/state]
+    post_start: [{ command: sh -c "echo $$WORD >> log", working_dir: /state, environment: [WORD=up] }]
+    pre_stop: [{ command: sh -c "echo down >> /state/log; echo busy; exit 3" }]
+  reader: { <<: *app, volumes_from: ["api:ro"] }
+`);
+  const { world, sh, injectAndHeal } = await start(folder, ['api', 'reader']);
+  onTestFinished(world.close);
+  expect(await injectAndHeal('stop', 'api')).toContain('`pre_stop` of api failed (exit code 3: busy)');
+  expect(await sh('reader', 'cat /state/log; echo > /state/log')).toMatch(/^up\ndown\nup\n.*Read-only/);
+});
+
 test('start-up accepts a one-off task and an unused port, and reports a crash loop', async () => {
   const folder = project(`
 services:

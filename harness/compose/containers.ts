@@ -1,5 +1,5 @@
 /** Turns the services of a Compose project into containers, one for each replica. */
-import type { HealthCheck, ImageBuild, RestartPolicy, SystemContainer } from '../core/model/container.ts';
+import type { HealthCheck, Hook, ImageBuild, RestartPolicy, SystemContainer } from '../core/model/container.ts';
 import { type RuntimeOptions, runtimeKeys } from '../core/model/runtime-options.ts';
 import type { NodeId } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';
@@ -63,6 +63,7 @@ export function deploymentOf(project: Project, options: DeploymentOptions): Depl
           resolvedWith: options.resolvedWith,
           build: buildOf(name, service, project, options),
           runtimeOptions: runtimeOptionsOf(service),
+          volumesFrom: volumesFromOf(service, services, options),
           notices: notices.length === 0 ? undefined : notices,
         }),
         ...processOf(service),
@@ -107,6 +108,8 @@ function processOf(service: Service): Partial<SystemContainer> {
       pids: limitOf(limits?.pids ?? service.pids_limit),
       healthCheck: service.healthcheck && healthCheckOf(service.healthcheck),
       restart: restartPolicyOf(service),
+      postStart: hooksOf(service.post_start),
+      preStop: hooksOf(service.pre_stop),
       stopSignal: service.stop_signal,
       stopTimeout: service.stop_grace_period,
       init: service.init,
@@ -118,6 +121,29 @@ function processOf(service: Service): Partial<SystemContainer> {
 
 const withValues = (variables: Service['environment'] = {}): Record<string, string> =>
   Object.fromEntries(Object.entries(variables).flatMap(([name, value]) => (value === null ? [] : [[name, value]])));
+
+const hooksOf = (hooks: Service['post_start']): Hook[] | undefined =>
+  hooks?.map(({ command, environment, user, working_dir: workingFolder }) => ({
+    command,
+    environment: withValues(environment),
+    ...defined({ user, workingFolder }),
+  }));
+
+/** As in Compose, the volumes are those of the service's first container. */
+function volumesFromOf(
+  { volumes_from }: Service,
+  services: Deployment['services'],
+  { dataFolders, refuse }: DeploymentOptions,
+): SystemContainer['volumesFrom'] {
+  return volumes_from?.map((entry) => {
+    const [name = '', mode] = entry.split(':');
+    const [node = ''] = services[name]?.nodes ?? [];
+    if (node === '') refuse(`\`volumes_from: ${name}\`, which has no container`);
+    if (Object.hasOwn(dataFolders, name))
+      refuse(`\`dataFolders\` for \`${name}\`, whose volumes \`volumes_from\` shares`);
+    return { node, writable: mode !== 'ro' };
+  });
+}
 
 function runtimeOptionsOf(service: Service): RuntimeOptions | undefined {
   const values = { ...service, tmpfs: tmpfsOf(service) };

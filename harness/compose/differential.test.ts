@@ -18,7 +18,6 @@ const refused: Record<string, readonly string[]> = {
   privileges: ['cap_add: NET_ADMIN', 'privileged'],
   'shared-namespaces': ['network_mode'],
   'swarm-settings': ['devices'],
-  'volume-options': ['subpath'],
 };
 
 /** The keys whose values the engine takes as they are. */
@@ -149,6 +148,10 @@ function expected(name: string, project: Json) {
   const inMemory = (service.volumes ?? []).filter(({ type }: Json) => type === 'tmpfs');
   const volumes = (service.volumes ?? [])
     .filter(({ type }: Json) => type !== 'tmpfs')
+    .map((use: Json) => {
+      const { device } = project.volumes?.[use.source]?.driver_opts ?? {};
+      return device ? { ...use, type: 'bind', source: `${device}/${use.volume.subpath}` } : use;
+    })
     .map(({ type, source, target, read_only: isReadOnly }: Json) => [
       target.replace(/(.)\/$/, '$1'),
       type === 'volume' ? `volume ${isReadOnly ? 'ro' : 'rw'}` : isReadOnly ? `${source} ro` : `copy of ${source} rw`,

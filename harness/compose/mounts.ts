@@ -1,5 +1,5 @@
 /** Turns the volumes, secrets and configs of a Compose service into mounts, and finds the folder that holds its data. */
-import { isAbsolute, posix } from 'node:path';
+import { isAbsolute, join, posix } from 'node:path';
 import type { Mount, SystemContainer } from '../core/model/container.ts';
 import { defined } from '../core/util/defined.ts';
 import { likelyData, looksLikeData } from '../docker/storage/data-folder.ts';
@@ -24,7 +24,9 @@ type Storage = Pick<SystemContainer, 'mounts' | 'dataFolder' | 'dataFolderCandid
 export function withPlainBinds(project: Project): Project {
   const plain = (use: VolumeUse): VolumeUse => {
     const { o = '', device = '' } = project.volumes?.[use.source ?? '']?.driver_opts ?? {};
-    return /(^|,)r?bind(,|$)/.test(o) && isAbsolute(device) ? { ...use, type: 'bind', source: device } : use;
+    return /(^|,)r?bind(,|$)/.test(o) && isAbsolute(device)
+      ? { ...use, type: 'bind', source: join(device, use.volume?.subpath ?? '') }
+      : use;
   };
   const services = Object.entries(project.services).map(([name, service]) => [
     name,
@@ -54,6 +56,7 @@ export function storageOf(id: string, service: Service, chosen: string | undefin
       .filter((other) => other.type === use.type && sourceOf(other, context) === sourceOf(use, context));
   const isPrivate = (use: VolumeUse): boolean =>
     use.read_only !== true &&
+    (use.type === 'bind' || use.volume?.subpath === undefined) &&
     (use.source === undefined || usesOf(use).length === 1) &&
     (use.type === 'volume' || kindOf(use.source ?? '') !== 'file');
   const candidates = chosen === undefined ? guessData(volumes.filter(isPrivate), service) : [normalFolder(chosen)];
@@ -66,10 +69,17 @@ export function storageOf(id: string, service: Service, chosen: string | undefin
     const to = normalFolder(use.target);
     const access = use.read_only === true ? { writable: false } : {};
     if (to === dataFolder && !isPrivate(use)) {
-      context.refuse(`\`dataFolders\` with \`${to}\`, which is read-only, a file, or shared with another container`);
+      context.refuse(
+        `\`dataFolders\` with \`${to}\`, which is read-only, a file, a \`subpath\`, or shared with another container`,
+      );
     }
     if (use.type === 'volume') {
-      const mount = { volume: sourceOf(use, context) ?? `${id}.anonymous-${index}`, to, ...access };
+      const mount = {
+        volume: sourceOf(use, context) ?? `${id}.anonymous-${index}`,
+        to,
+        ...access,
+        ...defined({ subpath: use.volume?.subpath }),
+      };
       if (use.volume?.nocopy === true) return [{ ...mount, noCopy: true }];
       return to === dataFolder ? [] : [mount];
     }

@@ -40,6 +40,13 @@ const duration = z
   )
   .optional();
 
+const textWithout = (pattern: RegExp) =>
+  z.string().refine((value) => !pattern.test(value), { error: ({ input }) => String(input) });
+const variables = z.record(z.string(), z.string().nullable()).optional();
+const hooks = z
+  .array(section({ command: z.array(z.string()), user: text, working_dir: text, environment: variables }))
+  .optional();
+
 const volumeUse = section({
   type: oneOf('bind', 'volume', 'tmpfs'),
   source: text,
@@ -51,7 +58,11 @@ const volumeUse = section({
     propagation: oneOf('private', 'rprivate').optional(),
     ...noEffect('selinux'),
   }).optional(),
-  volume: section({ nocopy: flag, ...noEffect('labels') }).optional(),
+  volume: section({
+    nocopy: flag,
+    subpath: textWithout(/^\/|(^|\/)\.\.(\/|$)/).optional(),
+    ...noEffect('labels'),
+  }).optional(),
   tmpfs: section({ size: number, mode: number }).optional(),
   ...noEffect('consistency'),
 });
@@ -129,7 +140,7 @@ const service = section({
   platform: text,
   command: words,
   entrypoint: words,
-  environment: z.record(z.string(), z.string().nullable()).optional(),
+  environment: variables,
   user: text,
   working_dir: text,
   container_name: text,
@@ -153,6 +164,7 @@ const service = section({
   ports: z.array(z.object({ target: z.number(), protocol: text })).optional(),
   expose: words,
   volumes: z.array(volumeUse).optional(),
+  volumes_from: z.array(textWithout(/^container:/)).optional(),
   secrets: z.array(fileUse).optional(),
   configs: z.array(fileUse).optional(),
   depends_on: z.record(z.string(), dependency).optional(),
@@ -177,6 +189,8 @@ const service = section({
   cpu_period: number,
   ...replaced('memswap_limit', 'mem_swappiness'),
   pids_limit: number,
+  post_start: hooks,
+  pre_stop: hooks,
   stop_signal: text,
   stop_grace_period: duration,
   init: flag,
@@ -189,7 +203,7 @@ const service = section({
       dockerfile_inline: text,
       target: text,
       pull: flag,
-      args: z.record(z.string(), z.string().nullable()).optional(),
+      args: variables,
     })
     .nullish(),
   ...noEffect('develop', 'profiles', 'labels', 'label_file', 'annotations', 'logging', 'attach', 'mem_reservation'),

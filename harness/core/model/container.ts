@@ -26,6 +26,8 @@ export interface SystemContainer {
   /** The folders that may hold the data. With several, a fault on the data is refused. One overrides the image's volumes. */
   readonly dataFolderCandidates?: readonly string[];
   readonly mounts?: readonly Mount[];
+  /** Containers in `after` whose mounts and image volumes this one gets too. They then have no data folder. */
+  readonly volumesFrom?: readonly { readonly node: string; readonly writable?: boolean }[];
   /** A user name or id, optionally with a group: `1000:1000`. */
   readonly user?: string;
   readonly workingFolder?: string;
@@ -54,6 +56,10 @@ export interface SystemContainer {
   readonly stopSignal?: string;
   /** How long the container may take to stop before it is killed. Default: 10 s. */
   readonly stopTimeout?: Nanos;
+  /** Commands to run after each start, except one by the restart policy. */
+  readonly postStart?: readonly Hook[];
+  /** Commands to run before a fault sends the stop signal. */
+  readonly preStop?: readonly Hook[];
   /** Run an init process that forwards signals and reaps children. */
   readonly init?: boolean;
   /** Allocate a pseudo-terminal. */
@@ -66,6 +72,11 @@ export interface SystemContainer {
   readonly notices?: readonly string[];
   /** The variables of pitchpole's own environment that these settings depend on, for replays. `composeFile` sets this. */
   readonly resolvedWith?: Pick<Provenance, 'variables' | 'secrets'>;
+}
+
+/** A command that runs inside a container, for at most 60 s. Omitted settings come from the container. */
+export interface Hook extends Pick<SystemContainer, 'environment' | 'user' | 'workingFolder'> {
+  readonly command: readonly string[];
 }
 
 export interface ImageBuild {
@@ -135,6 +146,8 @@ export interface VolumeMount extends MountPoint {
   readonly volume: string;
   /** Do not fill it with the files that the image has at this path. */
   readonly noCopy?: boolean;
+  /** Mount only this path of the volume, which an earlier container must create. Needs Docker Engine 26. */
+  readonly subpath?: string;
 }
 
 /** A file with the given text. */

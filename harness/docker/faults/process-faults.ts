@@ -5,6 +5,7 @@ import type { Evidence, NodeEvent, NodeId } from '../../core/model/types.ts';
 import { errorMessage } from '../../core/util/errors.ts';
 import { reasonOf } from '../engine/engine.ts';
 import type { ContainerNode } from '../nodes/container-node.ts';
+import { runHooks } from '../nodes/hooks.ts';
 import { createLifecycle } from '../nodes/lifecycle.ts';
 import { hasData } from './data-faults.ts';
 import { type ClusterParts, type Injector, join } from './injector.ts';
@@ -147,14 +148,22 @@ async function pauseNodes(
   });
 }
 
-async function stopGracefully({ id, container }: ContainerNode): Promise<Evidence> {
+async function stopGracefully(node: ContainerNode): Promise<Evidence> {
+  const { id, container } = node;
   const before = await container.inspect();
   if (!before.State.Running) return { took: true, how: `${id} was not running` };
+  const failure = await runHooks(node, 'pre_stop');
   const began = performance.now();
-  await container.stop();
+  await container.stop().catch(async (error: unknown) => {
+    // A hook may have ended the process.
+    if ((await container.inspect()).State.Running) throw error;
+  });
   const { Running, ExitCode } = (await container.inspect()).State;
   const outcome = Running
     ? 'is still running'
     : `exited after ${Math.round(performance.now() - began)} ms with code ${ExitCode}`;
-  return { took: !Running, how: `${id}: received the stop signal and ${outcome}` };
+  return {
+    took: !Running,
+    how: `${id}: received the stop signal and ${outcome}${failure === undefined ? '' : `; ${failure}`}`,
+  };
 }

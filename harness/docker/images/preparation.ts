@@ -6,7 +6,7 @@ import { HarnessError } from '../../core/util/errors.ts';
 import { type Helpers, helpersOf } from '../../system/helpers.ts';
 import { type EngineResources, resourcesOf } from '../engine/resources.ts';
 import { sweep } from '../engine/sweep.ts';
-import { completeMounts } from '../storage/mounts.ts';
+import { completeAllMounts } from '../storage/volumes-from.ts';
 import { buildImages } from './compose-build.ts';
 import { baseImage } from './images.ts';
 import type { ImageOptions } from './pull.ts';
@@ -59,14 +59,15 @@ export async function prepare(
   await buildImages([...given.values()], images);
   const base = await baseImage(images);
   const references = new Map<string, string>();
-  const settings = new Map<NodeId, SystemContainer>();
+  const imageVolumes = new Map<NodeId, readonly string[]>();
   for (const [id, setting] of given) {
     const reference =
       references.get(setting.image) ?? (await resolveImage(system, setting.image, images, setting)).reference;
     references.set(setting.image, reference);
     const { Config } = await engine.getImage(reference).inspect();
-    settings.set(id, completeMounts(id, setting, Object.keys(Config.Volumes ?? {})));
+    imageVolumes.set(id, Object.keys(Config.Volumes ?? {}));
   }
+  const settings = completeAllMounts(given, imageVolumes);
   for (const { run, stuck } of skipSweep ? [] : await sweep(engine, sweepLimitMs)) {
     if (stuck !== undefined)
       progress?.(`could not remove all of the dead run ${run}: see \`pitchpole doctor --clean\``);

@@ -7,6 +7,7 @@ import { defined } from '../../core/util/defined.ts';
 import { HarnessError } from '../../core/util/errors.ts';
 import { partLabel, reasonOf } from '../engine/engine.ts';
 import type { ResourceLimits } from '../engine/resources.ts';
+import type { Bind } from '../storage/volumes.ts';
 import { extraHost } from './extra-hosts.ts';
 
 /** What the run decides about a container. */
@@ -18,7 +19,7 @@ export interface Placement {
   /** See `System.isolated`. */
   readonly isolated?: boolean;
   readonly address: string;
-  readonly binds: readonly string[];
+  readonly binds: readonly Bind[];
   readonly limits: ResourceLimits;
 }
 
@@ -66,7 +67,8 @@ export function containerOptions(
       RestartPolicy: { Name: 'no' },
       CapDrop: ['SYS_TIME', 'SYS_ADMIN', ...(setting.dockerDefaults === true ? [] : ['NET_RAW']), ...dropped],
       PortBindings: byPort([{ HostIp: '127.0.0.1', HostPort: '' }]),
-      Binds: [...binds],
+      Binds: binds.filter((bind) => typeof bind === 'string'),
+      Mounts: binds.filter((bind) => typeof bind !== 'string'),
     },
     NetworkingConfig: {
       EndpointsConfig: {
@@ -83,7 +85,12 @@ export function containerOptions(
 /** A rootless or nested engine cannot grant more than it has itself, and its error does not name the option. */
 export function explainRefusal(cause: unknown): never {
   if (cause instanceof HarnessError) throw cause;
-  const signs = { ulimits: /\b(set)?rlimit\b.*/i, sysctls: /(\/proc\/sys\/|sysctl).*/, storage_opt: /--storage-opt.*/ };
+  const signs = {
+    ulimits: /\b(set)?rlimit\b.*/i,
+    sysctls: /(\/proc\/sys\/|sysctl).*/,
+    storage_opt: /--storage-opt.*/,
+    subpath: /cannot access path.*/,
+  };
   for (const [key, sign] of Object.entries(signs)) {
     const [reason] = sign.exec(reasonOf(cause)) ?? [];
     if (reason === undefined) continue;

@@ -7,13 +7,16 @@
 import type Docker from 'dockerode';
 import type { SystemContainer } from '../../core/model/container.ts';
 import type { NodeId } from '../../core/model/types.ts';
+import { HarnessError } from '../../core/util/errors.ts';
 import { learnContainer } from '../../system/container-secrets.ts';
 import { type EngineResources, limitsOf } from '../engine/resources.ts';
 import { type NodeSettings, ports, settingsVariable } from '../entry/settings.ts';
 import { type PackedFile, tarball } from '../images/tarball.ts';
 import { defaultDataFolder } from '../storage/mounts.ts';
+import type { Bind } from '../storage/volumes.ts';
 import { type ContainerNode, type ContainerNodeParts, createContainerNode } from './container-node.ts';
 import { containerOptions } from './container-options.ts';
+import { runHooks } from './hooks.ts';
 
 /** The files of a mechanism's node, inside its data folder. */
 export const nodeFolder = `${defaultDataFolder}/node`;
@@ -35,7 +38,7 @@ export interface FleetOptions extends Pick<ContainerNodeParts, 'engine' | 'liste
   readonly resources: EngineResources;
   readonly settings: ReadonlyMap<NodeId, SystemContainer>;
   readonly addresses: Readonly<Record<NodeId, string>>;
-  readonly binds: ReadonlyMap<NodeId, readonly string[]>;
+  readonly binds: ReadonlyMap<NodeId, readonly Bind[]>;
   /** Resolves the `image` of a setting to a reference. */
   imageOf(name: string): string;
   /** The program that the nodes of a mechanism run. */
@@ -55,7 +58,13 @@ export async function launchFleet(options: FleetOptions): Promise<ContainerNode[
     });
     await Promise.all(dependencies);
     await node.start();
-    return node;
+    const failure = await runHooks(node, 'post_start');
+    if (failure === undefined) return node;
+    throw new HarnessError({
+      code: 'broken',
+      message: `${failure}.`,
+      hint: 'Fix that command, or remove it for the test.',
+    });
   };
   for (const [id, setting] of options.settings) launches.set(id, launch(id, setting));
   await Promise.allSettled(launches.values());
@@ -81,6 +90,7 @@ async function createNode(id: NodeId, setting: SystemContainer, options: FleetOp
   const container = await create(options.imageOf(setting.image));
   const { secrets } = options.listener;
   if (program === undefined) learnContainer(secrets, { ...setting, environment: await environmentOf(container) });
+  for (const hook of [...(setting.postStart ?? []), ...(setting.preStop ?? [])]) learnContainer(secrets, hook);
   // The nodes of a mechanism have no secrets, and their output must reach the history unchanged.
   const redact = program === undefined ? secrets.mask : (text: string) => text;
   return createContainerNode({ ...options, id, setting, address, limits, create, redact }, container);

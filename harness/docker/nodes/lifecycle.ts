@@ -9,6 +9,7 @@ import type { Inspection } from '../../core/faults/cluster.ts';
 import type { Evidence, NodeEvent, NodeId } from '../../core/model/types.ts';
 import { type ClusterParts, type Injector, join } from '../faults/injector.ts';
 import type { ContainerNode } from './container-node.ts';
+import { runHooks } from './hooks.ts';
 import { isRefused } from './ports.ts';
 
 /** How long a restarted node may take to respond. A real system may have a lot to recover. */
@@ -82,9 +83,15 @@ export function createLifecycle(
     const killedAgain = (): boolean => (downCounts.get(id) ?? 0) > 0;
     const downAgain: Evidence = { took: true, how: `${id}: another fault has taken it down again` };
     if (!(await startUnlessDown(node))) return downAgain;
-    if ((pauseCounts.get(id) ?? 0) > 0)
-      return { took: true, how: `${id}: started, then immediately paused by another fault` };
+    if ((pauseCounts.get(id) ?? 0) > 0) {
+      const how = `${id}: started, then immediately paused by another fault`;
+      return node.setting.postStart?.length
+        ? { took: false, how: `${how}, so \`post_start\` did not run` }
+        : { took: true, how };
+    }
     const extraEvidence = killedAgain() ? [] : await proof();
+    const failure = await runHooks(node, 'post_start');
+    if (failure !== undefined) return killedAgain() ? downAgain : { took: false, how: failure };
     const runsSince = performance.now();
     while (performance.now() - runsSince < responseTimeoutMs && node.alive()) {
       if (killedAgain()) return downAgain;

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,6 +7,7 @@ import { afterAll, expect, test } from 'vitest';
 import type { SystemContainer } from '../../core/model/container.ts';
 import { defined } from '../../core/util/defined.ts';
 import { completeMounts } from './mounts.ts';
+import { completeAllMounts } from './volumes-from.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-mounts-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -62,15 +63,31 @@ test('a path with a colon, or one that cannot be resolved, is refused', () => {
   expect(() => complete({ mounts: [{ copy: join(folder, 'loop'), to: '/x' }] })).toThrow('cannot be mounted');
 });
 
-test('a missing path and a socket are refused', async () => {
+test('a missing path, a socket and a folder that holds one are refused', async () => {
   expect(() => complete({ mounts: [{ from: join(folder, 'nothing'), to: '/x' }] })).toThrow('does not exist');
-  const socket = join(folder, 'engine.sock');
+  mkdirSync(join(folder, 'run'));
+  const holder = { mounts: [{ from: folder, to: '/x' }] };
+  expect(complete(holder)).toMatchObject(holder);
+  const socket = join(folder, 'run/engine');
   const server = createServer().listen(socket);
   await once(server, 'listening');
   try {
     expect(() => complete({ mounts: [{ from: socket, to: '/x' }] })).toThrow('a socket or a device');
     expect(() => complete({ mounts: [{ copy: socket, to: '/x' }] })).toThrow('a socket or a device');
+    expect(() => complete(holder)).toThrow(`holds the socket \`${socket}\``);
   } finally {
     server.close();
   }
+});
+
+test("`volumesFrom` shares an image's volumes too, except where the container has its own", () => {
+  const db = { image: 'a', ports: [], dockerDefaults: true };
+  const backup = { ...db, after: ['db'], volumesFrom: [{ node: 'db', writable: false }], dataFolder: '/var/log' };
+  const all = completeAllMounts(
+    new Map(Object.entries({ backup, db })),
+    new Map([['db', ['/var/lib/db', '/var/log']]]),
+  );
+  expect(all.get('backup')?.mounts).toEqual([{ volume: 'db.data', to: '/var/lib/db', writable: false }]);
+  expect(all.get('db')?.mounts).toContainEqual({ volume: 'db.data', to: '/var/lib/db' });
+  expect(all.get('db')?.dataFolder).toBeUndefined();
 });

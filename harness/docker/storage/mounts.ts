@@ -1,6 +1,6 @@
 /** Completes and validates the mounts of a container before anything is created. */
-import { type Stats, statSync } from 'node:fs';
-import { posix, resolve } from 'node:path';
+import { readdirSync, type Stats, statSync } from 'node:fs';
+import { join, posix, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Mount, SystemContainer } from '../../core/model/container.ts';
 import type { NodeId } from '../../core/model/types.ts';
@@ -17,7 +17,7 @@ export const hostPath = (path: string | URL): string =>
  * Decides the data folder, and replaces each writable mount of the host with a copy.
  *
  * @param imageVolumes the folders that the image declares with `VOLUME`
- * @throws HarnessError if a host path is missing, or is neither a file nor a folder
+ * @throws HarnessError if a host path is missing, holds a socket, or is neither a file nor a folder
  */
 export function completeMounts(id: NodeId, setting: SystemContainer, imageVolumes: readonly string[]): SystemContainer {
   const mounts = (setting.mounts ?? []).map(checked);
@@ -67,7 +67,34 @@ function checked(mount: Mount): Mount {
       hint: 'Create it. A relative path starts in the working directory; `new URL("./file", import.meta.url)` starts beside the config file.',
     });
   }
-  return mount.writable === true ? { copy: path, to } : { from: path, to };
+  if (mount.writable === true) return { copy: path, to };
+  const socket = kind === 'folder' ? socketIn(path) : undefined;
+  if (socket === undefined) return { from: path, to };
+  throw new HarnessError({
+    code: 'bad-usage',
+    message: `\`${path}\` cannot be mounted at \`${to}\`: it holds the socket \`${socket}\`, through which the container could change the host.`,
+    hint: 'Mount only the files that the service needs, or leave the service out.',
+  });
+}
+
+const maxSearchedFolders = 1000;
+
+/** Searches the nearest folders first. It skips links, which cannot lead out of a mount. */
+function socketIn(root: string): string | undefined {
+  const folders = [root];
+  for (const folder of folders) {
+    try {
+      for (const entry of readdirSync(folder, { withFileTypes: true })) {
+        const path = join(folder, entry.name);
+        // A socket that is itself mounted, as in a CI container, is listed as a file.
+        if ((entry.isFile() && path.endsWith('.sock') ? statSync(path) : entry).isSocket()) return path;
+        if (entry.isDirectory() && folders.length < maxSearchedFolders) folders.push(path);
+      }
+    } catch {
+      // A folder that only the container may read.
+    }
+  }
+  return undefined;
 }
 
 export function kindOf(path: string): 'file' | 'folder' | 'special' | 'missing' {

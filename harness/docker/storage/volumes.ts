@@ -2,8 +2,10 @@
  * Creates the volumes of a run: one for each data folder, the named ones, and the copies of the host's files. The host's own
  * paths are only ever mounted read-only.
  */
+import type Docker from 'dockerode';
 import type { Mount, SystemContainer } from '../../core/model/container.ts';
 import type { NodeId } from '../../core/model/types.ts';
+import { HarnessError } from '../../core/util/errors.ts';
 import type { AgentLink } from '../agent-link.ts';
 import { type Copier, copiedFile, copyInto, measure, type Size, type Source } from './copies.ts';
 import { hostPath, kindOf } from './mounts.ts';
@@ -17,6 +19,9 @@ export interface VolumeOptions extends Copier {
   readonly progress: ((text: string) => void) | undefined;
 }
 
+/** An entry of the engine's `Binds`, or of its `Mounts` for what the short form cannot express. */
+export type Bind = string | Docker.MountSettings;
+
 interface Volume {
   /** The container whose data folder this is. */
   readonly owner?: NodeId;
@@ -26,8 +31,8 @@ interface Volume {
 /** Free space on a node's own disk. The image is sparse, and etcd alone allocates 128 MiB before it is ready. */
 const freeMegabytes = 512;
 
-/** @returns the engine's `Binds` for each container */
-export async function createVolumes(options: VolumeOptions): Promise<Map<NodeId, readonly string[]>> {
+export async function createVolumes(options: VolumeOptions): Promise<Map<NodeId, readonly Bind[]>> {
+  await requireSubpaths(options);
   const { engine, labels, disks, progress } = options;
   const { volumes, mounts } = planVolumes(options);
   const copies = [...volumes].flatMap(([volume, { source }]) =>
@@ -48,14 +53,37 @@ export async function createVolumes(options: VolumeOptions): Promise<Map<NodeId,
   if (megabytes >= 100) progress?.(`copying ${megabytes} MiB of writable mounts for this run`);
   await copyInto(options, copies);
 
-  const bindOf = ({ source, mount }: PlannedMount): string => {
+  const bindOf = ({ source, mount }: PlannedMount): Bind => {
     const isReadOnly = 'from' in mount || mount.writable === false;
     // Like the bind mount that it stands for, a copy hides the image's files even if it is empty.
     const hidesImage = 'copy' in mount ? !sources.has(source) : 'volume' in mount && mount.noCopy === true;
+    if ('subpath' in mount) {
+      const VolumeOptions = {
+        Subpath: mount.subpath,
+        NoCopy: hidesImage,
+        Labels: labels,
+        DriverConfig: { Name: 'local', Options: {} },
+      };
+      return { Type: 'volume', Source: source, Target: mount.to, ReadOnly: isReadOnly, VolumeOptions };
+    }
     const modes = [...(isReadOnly ? ['ro'] : []), ...(hidesImage ? ['nocopy'] : [])];
     return [sources.get(source) ?? source, mount.to, ...(modes.length > 0 ? [modes.join(',')] : [])].join(':');
   };
   return new Map([...mounts].map(([id, planned]) => [id, planned.map(bindOf)]));
+}
+
+/** An older engine would silently mount the whole volume. */
+async function requireSubpaths({ engine, settings }: VolumeOptions): Promise<void> {
+  const [id] = [...settings].find(([, { mounts }]) => mounts?.some((mount) => 'subpath' in mount)) ?? [];
+  if (id === undefined) return;
+  const { ApiVersion } = await engine.version();
+  if (ApiVersion.localeCompare('1.45', 'en', { numeric: true }) >= 0) return;
+  const message = `\`${id}\` mounts a \`subpath\` of a volume, which this engine (API ${ApiVersion}) does not support.`;
+  throw new HarnessError({
+    code: 'bad-usage',
+    message,
+    hint: 'Use Docker Engine 26 or later, or mount a whole volume.',
+  });
 }
 
 interface PlannedMount {

@@ -133,6 +133,9 @@ describe('a refusal', () => {
     ['`--cpu-prof` is not supported', built(simple, { command: ['node', '--cpu-prof', 'api.js'] })],
     ["programs: { api: { ignore: ['mem_limit', 'user'] } }", built(simple, { memory: 1e9, user: 'node' })],
     ["ignore: ['read_only', 'shm_size']", { image: 'postgres', runtimeOptions: { read_only: true, shm_size: 1 } }],
+    ["['post_start', 'pre_stop']", { image: 'redis', postStart: [{ command: ['a'] }], preStop: [{ command: ['b'] }] }],
+    ["['volumes_from']", { image: 'redis', volumesFrom: [{ node: 'db' }] }],
+    ["['subpath']", { image: 'redis', mounts: [{ volume: 'v', to: '/v', subpath: 'a' }] }],
     ['`healthcheck` would have no effect', built(simple, { healthCheck: { command: './check.sh' } })],
     ['`configs` would have no effect', { image: 'redis', mounts: [{ content: 'port 1', to: '/redis.conf' }] }],
   ])('says: %s', (text, container) => {

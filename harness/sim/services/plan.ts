@@ -143,6 +143,10 @@ const limitsOf = ({
   pids,
   user,
   tty,
+  postStart = [],
+  preStop = [],
+  volumesFrom = [],
+  mounts = [],
   runtimeOptions = {},
 }: SystemContainer): Record<string, boolean> => ({
   mem_limit: memory !== undefined,
@@ -150,6 +154,10 @@ const limitsOf = ({
   pids_limit: pids !== undefined,
   user: user !== undefined,
   tty: tty === true,
+  post_start: postStart.length > 0,
+  pre_stop: preStop.length > 0,
+  volumes_from: volumesFrom.length > 0,
+  subpath: mounts.some((mount) => 'subpath' in mount),
   ...Object.fromEntries(runtimeKeys.map((key) => [key, runtimeOptions[key] !== undefined])),
 });
 

@@ -211,6 +211,10 @@ const attachment = struct({
   driver_opts: mapOf(scalar),
 });
 const envFile = struct({ path, required: boolean, format: oneOf('raw') }, { required: ['path'] });
+const hook = struct(
+  { command, ...all('user working_dir', text), privileged: flag, environment },
+  { required: ['command'] },
+);
 const logging = struct({ driver: text, options });
 
 export const service = struct(
@@ -226,6 +230,7 @@ export const service = struct(
     ...all('dns_search tmpfs', oneOrMore(listOf(string, (line) => assignment(String(line))[0]))),
     ...all('labels annotations sysctls', labels),
     ...all('command entrypoint', command),
+    ...all('post_start pre_stop', listOf(hook)),
     build: ifString((context) => ({ context }), build),
     configs: fileMounts('', fileMount),
     container_name: matching(/[a-z\d][\w.-]/i, 'a name of at least two characters'),
