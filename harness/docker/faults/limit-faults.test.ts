@@ -61,6 +61,13 @@ test.each([
   expect([evidence.took, (await node.container.inspect()).HostConfig.Memory]).toEqual([true, limit]);
 });
 
+test('an engine that reports a CPU period, as Podman does, is given a quota', async () => {
+  const { node, faults } = setUp();
+  Object.assign((await node.container.inspect()).HostConfig, { CpuPeriod: 100_000 });
+  await faults.cpu({ kind: 'cpu', nodes: ['n1'], share: 0.25 });
+  expect((await node.container.inspect()).HostConfig).toMatchObject({ CpuPeriod: 100_000, CpuQuota: 25_000 });
+});
+
 test('a container that an upgrade recreates keeps the active limits', async () => {
   const { node, faults, reapply } = setUp();
   const old = node.container;

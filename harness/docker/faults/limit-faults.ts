@@ -95,13 +95,16 @@ async function updateLimits(
   used: number,
   maxMemory: number,
 ): Promise<number> {
+  // Podman turns `NanoCpus` into a period and a quota, and updates only those. Docker refuses to mix the two forms.
+  const { CpuPeriod } = (await container.inspect()).HostConfig;
+  const cpu = CpuPeriod ? { CpuPeriod, CpuQuota: Math.round((NanoCpus * CpuPeriod) / 1e9) } : { NanoCpus };
   const deadline = performance.now() + exitLimitMs;
   const raise = (bytes: number): number => Math.min(maxMemory, Math.ceil(bytes * 1.2));
   let bytes = Memory;
   while (bytes < Math.min(used, maxMemory)) bytes = raise(bytes);
   for (;;) {
     try {
-      await container.update({ NanoCpus, Memory: bytes, MemorySwap: bytes });
+      await container.update({ ...cpu, Memory: bytes, MemorySwap: bytes });
       return bytes;
     } catch (error) {
       const reason = reasonOf(error);
@@ -127,4 +130,6 @@ const isReplaced = (message: string): boolean => /no such container|marked for r
 
 const mib = (bytes: number): string => `${Math.round(bytes / 2 ** 20)} MiB`;
 
-const amountOf = (limit: EngineLimit): number => (limit.kind === 'cpu' ? Math.round(limit.share * 1e9) : limit.bytes);
+/** A CPU quota is in whole microseconds per 100 ms. */
+const amountOf = (limit: EngineLimit): number =>
+  limit.kind === 'cpu' ? Math.round(limit.share * 1e5) * 1e4 : limit.bytes;
