@@ -45,7 +45,7 @@ async function record(captureError?: string) {
   const clock = { now: () => 0, fromEngine: Number, act() {} };
   const recording = createCallRecording({ run: 'r', recorder, clock, mask: (text) => text });
   await recording.start(agent, {});
-  await recording.begin([]);
+  await recording.begin();
   const notes = () => recorder.soFar().events.flatMap(({ name, data }) => (name === missingCallsNote ? [data] : []));
   return { recording, recorder, lines, notes, emit: (event: AgentEvent) => emit(event) };
 }

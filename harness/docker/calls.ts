@@ -7,14 +7,13 @@ import { errorMessage } from '../core/util/errors.ts';
 import { type ClusterParts, endsOf, injectAt } from '../system/call-faults.ts';
 import { createCallLog } from '../system/call-log.ts';
 import type { AgentLink } from './agent-link.ts';
-import type { ContainerNode } from './nodes/container-node.ts';
 import type { RunClock } from './run-clock.ts';
 
 export interface CallRecording {
   /** Starts the capture. Call it before any container starts, so that every connection is seen from its beginning. */
   start(agent: AgentLink, addresses: Readonly<Record<NodeId, string>>): Promise<void>;
   /** Call it just before the run's clock begins. */
-  begin(containers: readonly ContainerNode[]): Promise<void>;
+  begin(): Promise<void>;
   /** Undefined if this host cannot capture packets. */
   callsOf(cluster: ClusterParts): Calls | undefined;
   /** Records the unanswered calls. Nothing is recorded afterwards. */
@@ -25,7 +24,7 @@ export interface RecordingOptions {
   readonly run: string;
   readonly recorder: Pick<Recorder, 'call' | 'event' | 'header'>;
   readonly clock: Pick<RunClock, 'now' | 'fromEngine' | 'act'>;
-  /** Hides the credentials that clients have sent, which a service may pass on. */
+  /** Masks the run's secrets. */
   mask(text: string): string;
   readonly progress?: ((text: string) => void) | undefined;
 }
@@ -33,16 +32,15 @@ export interface RecordingOptions {
 export function createCallRecording({ run, recorder, clock, mask, progress }: RecordingOptions): CallRecording {
   let agent: AgentLink | undefined;
   const log = createCallLog(recorder, clock.now, progress);
-  let redact = mask;
   let missedAtBegin = 0;
   const springs = new Map<number, (call: Call) => void>();
 
   const timeOf = (at: number) => clock.fromEngine(BigInt(Math.round(at)));
   const adopt = (call: Call): Call => ({
     ...call,
-    request: redact(call.request),
+    request: mask(call.request),
     sentAt: timeOf(call.sentAt),
-    ...(call.reply === undefined ? {} : { reply: redact(call.reply) }),
+    ...(call.reply === undefined ? {} : { reply: mask(call.reply) }),
     ...(call.answeredAt === undefined ? {} : { answeredAt: timeOf(call.answeredAt) }),
   });
   const flush = async () => {
@@ -67,9 +65,8 @@ export function createCallRecording({ run, recorder, clock, mask, progress }: Re
         if (captureEnded !== undefined) log.stop(`Later calls were not recorded: ${captureEnded}.`);
       });
     },
-    async begin(containers) {
+    async begin() {
       if (agent === undefined) return;
-      redact = (text) => mask(containers.reduce((result, node) => node.redact(result), text));
       await flush().then(({ missedPackets }) => {
         missedAtBegin = missedPackets;
       }, giveUp);

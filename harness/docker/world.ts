@@ -119,7 +119,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     const clientNode = Object.keys(roles).find((id) => roles[id] === (target.clientRole ?? roles[id]));
     if (clientNode !== undefined) await target.prepare?.(connection(0, clientNode), recorder.header.workload);
     await watchLinks(started);
-    await calls?.begin(containers);
+    await calls?.begin();
     clock.begin(await measureEngineOffset(started.agent));
     for (const { id: node } of nodes) recorder.event({ at: 0, node, kind: 'started' });
     if (proof !== undefined && nodes[0] !== undefined) {
