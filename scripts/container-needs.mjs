@@ -8,6 +8,7 @@ import { conclude, hasCommand, install, lastLine, whyNotInstall } from './debian
 
 const socket = '/var/run/docker.sock';
 const log = '/var/log/pitchpole-dockerd.log';
+const host = process.env.DOCKER_HOST || contextHost();
 
 const problem = await ensureEngine();
 conclude('the container suites', problem, process.env.PITCHPOLE_REQUIRE_CONTAINERS === '1');
@@ -17,7 +18,7 @@ async function ensureEngine() {
   const first = await ping();
   if (first === undefined) return undefined;
   // Never start an engine if the user has chosen a host.
-  if (process.env.DOCKER_HOST) return `DOCKER_HOST=${process.env.DOCKER_HOST} does not respond (${first})`;
+  if (host) return `the engine at ${host} does not respond (${first})`;
   const forbidden = whyNotInstall();
   if (forbidden !== undefined) return `Docker does not respond (${first}) and cannot be installed: ${forbidden}`;
   // A `docker` client may exist without the daemon, so check for the daemon and iptables.
@@ -44,6 +45,13 @@ async function ensureEngine() {
   return `dockerd ${ended ? 'exited' : 'does not respond'}: ${lastLogLine}`;
 }
 
+/** The endpoint of the current Docker context, as Docker Desktop and Colima set it. Undefined for the default context. */
+function contextHost() {
+  const format = '{{if ne .Name "default"}}{{.Endpoints.docker.Host}}{{end}}';
+  const { stdout } = spawnSync('docker', ['context', 'inspect', '--format', format], { encoding: 'utf8' });
+  return stdout?.trim() || undefined;
+}
+
 async function respondsWithin(limitMs, hasExited) {
   for (const end = Date.now() + limitMs; Date.now() < end && !hasExited(); await sleep(100)) {
     if ((await ping()) === undefined) return true;
@@ -53,7 +61,6 @@ async function respondsWithin(limitMs, hasExited) {
 
 /** Returns undefined if the engine responds, or else the error. */
 function ping() {
-  const host = process.env.DOCKER_HOST;
   const { protocol, hostname, port } = host?.startsWith('tcp://') ? new URL(host) : {};
   const where = protocol ? { hostname, port } : { socketPath: host?.replace(/^unix:\/\//, '') || socket };
   return new Promise((resolve) => {

@@ -25,7 +25,12 @@ export default class SkippedTests implements Reporter {
     const tolerated = skipped.length - unexpected.length;
     if (tolerated > 0) console.log(`Skipped the tests that need ../shared, which does not exist (${tolerated}).`);
 
-    if (process.env.PITCHPOLE_FORBID_SKIPS !== '1') return;
+    if (process.env.PITCHPOLE_FORBID_SKIPS !== '1') {
+      const files = [...new Set(unexpected.map(({ module }) => module.relativeModuleId))].join(', ');
+      if (files !== '')
+        console.log(`Skipped the tests that need root, Linux or a missing tool (${unexpected.length}): ${files}.`);
+      return;
+    }
     for (const test of unexpected) console.error(`✕ Skipped, although skipping is forbidden: ${describe(test)}`);
     if (tests.length === 0) console.error('✕ No test ran. Check the file names and the `-t` pattern.');
     if (unexpected.length > 0 || tests.length === 0) process.exitCode = 1;

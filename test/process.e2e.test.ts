@@ -148,7 +148,7 @@ describe('a program that violates the protocol', () => {
   });
 });
 
-describe('killing pitchpole with SIGKILL', () => {
+describe.skipIf(process.platform !== 'linux')('killing pitchpole with SIGKILL', () => {
   it('leaves no process and no folder behind', async () => {
     const mark = `left-${process.pid}`;
     // The node starts a child in another session, which a signal to its process group would miss.

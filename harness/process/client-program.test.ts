@@ -140,15 +140,18 @@ test('a missing program is reported', async () => {
   client.close();
 });
 
-test('the process and its descendants are gone after the last client closes', async () => {
-  const start = "require('node:child_process').spawn('sleep', ['1000'], { detached: true, stdio: 'ignore' }).pid";
-  const log = join(folder, 'log');
-  const on = `({ id }) => { if (!id) return; console.error('said'); say({ id, type: 'ok', output: [process.pid, ${start}] }); }`;
-  const client = opened(on, { log });
-  const { output } = (await ask(client)) as { output: readonly number[] };
-  expect(output.every((id) => existsSync(`/proc/${id}`))).toBe(true);
-  client.close();
-  const left = (): string[] => readdirSync('/proc').filter((name) => output.includes(Number(name)));
-  await expect.poll(left).toEqual([]);
-  expect(readFileSync(log, 'utf8')).toBe('said\n');
-});
+test.skipIf(process.platform !== 'linux')(
+  'the process and its descendants are gone after the last client closes',
+  async () => {
+    const start = "require('node:child_process').spawn('sleep', ['1000'], { detached: true, stdio: 'ignore' }).pid";
+    const log = join(folder, 'log');
+    const on = `({ id }) => { if (!id) return; console.error('said'); say({ id, type: 'ok', output: [process.pid, ${start}] }); }`;
+    const client = opened(on, { log });
+    const { output } = (await ask(client)) as { output: readonly number[] };
+    expect(output.every((id) => existsSync(`/proc/${id}`))).toBe(true);
+    client.close();
+    const left = (): string[] => readdirSync('/proc').filter((name) => output.includes(Number(name)));
+    await expect.poll(left).toEqual([]);
+    expect(readFileSync(log, 'utf8')).toBe('said\n');
+  },
+);

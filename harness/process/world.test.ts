@@ -226,7 +226,7 @@ describe('a fault', () => {
   });
 });
 
-it('closing the world leaves no process and no folder', async () => {
+it.skipIf(process.platform !== 'linux')('closing the world leaves no process and no folder', async () => {
   const world = await open();
   const state = (await world.cluster.inspect('n1'))?.state as { process: number };
   const home = readlinkSync(`/proc/${state.process}/cwd`);
