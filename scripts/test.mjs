@@ -23,11 +23,13 @@ await runStages([
     },
   ],
   [
+    { unit: (node) => vitest(node) },
     {
-      unit: (node) => vitest(node),
-      chromium: (node) => vitest(node, '--config', 'vitest.e2e.config.ts', inChromium),
+      platform: async (node) =>
+        (await node('scripts/platform-needs.mjs')) || vitest(node, '--config', 'vitest.platform.config.ts'),
     },
   ],
+  [{ chromium: (node) => vitest(node, '--config', 'vitest.e2e.config.ts', inChromium) }],
   // The container tests run one at a time, and mostly wait for faults to pass in real time.
   [
     { e2e: (node) => vitest(node, '--config', 'vitest.e2e.config.ts', '--exclude', inChromium) },

@@ -44,8 +44,7 @@ export async function tryFaults(engine: Engine, image: string, names: readonly s
 async function failureOf(fault: ActiveFault | undefined): Promise<string | undefined> {
   if (fault === undefined) return 'could not be injected';
   const healed = await fault.heal();
-  const { took, nothingToDo, how } = fault.evidence;
-  if (!took && !nothingToDo) return `did not take effect: ${how}`;
+  if (!fault.evidence.took) return `did not take effect: ${fault.evidence.how}`;
   return healed.took ? undefined : `was not healed: ${healed.how}`;
 }
 

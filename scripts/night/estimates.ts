@@ -105,6 +105,7 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/targets/systems/redis/redis': 40,
   'containers/test/client-go': 40,
   'containers/test/configuration-claims': 240,
+  'containers/test/configuration-errors': 480,
   'containers/test/configuration-guide': 120,
   'containers/test/examples/crash': 1200,
   'containers/test/examples/guide': 900,
@@ -114,12 +115,17 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/test/git-install': 90,
   'containers/test/load': 60,
   'containers/test/mutate': 120,
+  'containers/test/oracle/oracle': 800,
   'containers/test/packages': 270,
   'containers/test/program-bugs': 360,
   'containers/test/release': 120,
   'containers/test/replay': 90,
   'containers/test/track-record': 1500,
   'containers/test/tutorial': 240,
+
+  'platforms/desktop': 200,
+  'platforms/guide': 700,
+  'platforms/podman': 200,
 };
 
 /** For a new mechanism or test file, until it is added above. */

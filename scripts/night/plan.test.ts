@@ -58,7 +58,8 @@ it('each date has its own seeds', () => {
 });
 
 it('every estimate belongs to a piece, and no two pieces share a name', () => {
-  expect(estimatedPieces.filter((name) => !namesOf(pieces).includes(name))).toEqual([]);
+  const onEveryHost = estimatedPieces.filter((name) => !name.startsWith('platforms/'));
+  expect(onEveryHost.filter((name) => !namesOf(pieces).includes(name))).toEqual([]);
   expect(new Set(namesOf(pieces)).size).toBe(pieces.length);
 });
 

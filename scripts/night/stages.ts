@@ -1,6 +1,6 @@
 /** What the nightly suite runs: its stages, each split into pieces that fit into a night. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { estimateOf } from './estimates.ts';
 
@@ -35,6 +35,7 @@ export function allPieces(firstSeed: number): Piece[] {
     ...mutationPieces(),
     ...systemPieces(firstSeed),
     ...testPieces(),
+    ...platformPieces(),
   ];
 }
 
@@ -46,6 +47,13 @@ const pitchpole = (...words: Command): Command => ['dist/cli/main.js', ...words]
 const bench = (name: string, ...words: Command): Command => [
   'node_modules/tsx/dist/cli.mjs',
   `bench/${name}.ts`,
+  ...words,
+];
+const vitest = (...words: Command): Command => [
+  'node_modules/vitest/vitest.mjs',
+  'run',
+  '--config',
+  'vitest.night.config.ts',
   ...words,
 ];
 const needsEngine = { needs: ['build', 'engine'] };
@@ -150,13 +158,9 @@ function testPieces(): Piece[] {
   const listing = ['ls-files', '-z', '--cached', '--others', '--exclude-standard', `*${suffix}`];
   const files = execFileSync('git', listing, { encoding: 'utf8' })
     .split('\0')
-    .filter((file) => existsSync(file) && file !== split);
+    .filter((file) => existsSync(file) && file !== split && !file.startsWith('test/platforms/'));
   const test = (part: string, ...words: Command): Piece =>
-    piece(
-      `containers/${part}`,
-      [['node_modules/vitest/vitest.mjs', 'run', '--config', 'vitest.night.config.ts', ...words]],
-      { needs: setup.map(({ name }) => name) },
-    );
+    piece(`containers/${part}`, [vitest(...words)], { needs: setup.map(({ name }) => name) });
   // Vitest quotes the pattern's name in the title of its suite.
   const titles = (names: readonly string[]): string => `'(${names.join('|')})/`;
   const names = mechanisms();
@@ -165,4 +169,15 @@ function testPieces(): Piece[] {
     ...names.map((name) => test(`mechanisms/${name}`, split, '-t', `^${titles([name])}`)),
     test('compositions', split, '-t', `^(?!${titles(names)})`),
   ];
+}
+
+/** These tests fetch their engines from the host's Debian mirror, so other hosts leave them out. */
+function platformPieces(): Piece[] {
+  if (!existsSync('/etc/os-release') || !/^ID=debian$/m.test(readFileSync('/etc/os-release', 'utf8'))) return [];
+  return readdirSync('test/platforms').flatMap((file) => {
+    const [, name] = /^(.*)\.night\.test\.ts$/.exec(file) ?? [];
+    if (name === undefined) return [];
+    const commands = [['scripts/platform-needs.mjs'], vitest(`test/platforms/${file}`)];
+    return [piece(`platforms/${name}`, commands, { needs: ['build', 'engine', 'compose'] })];
+  });
 }

@@ -23,7 +23,7 @@ import { tarball } from './tarball.ts';
 const generation = 1;
 
 /** The fault agent's tools: namespaces, loop devices, packet filters, file systems, and Perl with `Time::HiRes`. */
-const basePackages = [
+export const basePackages = [
   ...['bash', 'dash', 'coreutils', 'libc-bin', 'grep', 'sed', 'findutils', 'hostname', 'procps', 'tar', 'perl'],
   ...['util-linux', 'mount', 'iptables', 'iproute2', 'e2fsprogs'],
 ];

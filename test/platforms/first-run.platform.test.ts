@@ -1,0 +1,20 @@
+/** What a new user does first, on today's Docker Engine with a registry. */
+import Docker from 'dockerode';
+import { expect, test } from 'vitest';
+import { useMachine } from './machine.ts';
+
+const { doctor, expectSplitBrain, shell, socket } = useMachine();
+
+test('the user is not root, and has Node.js 24', async () => {
+  expect((await shell('id -un; node --version')).stdout).toMatch(/^nobody\nv24\./);
+});
+
+test('doctor builds the base image from the registry, and passes', async () => {
+  const findings = await doctor();
+  console.log(findings.engine?.means);
+  expect(findings).toMatchObject({ cut: { ok: true }, power: { ok: true } });
+  const image = new Docker({ socketPath: socket() }).getImage(findings['base image']?.means ?? '');
+  expect(JSON.stringify(await image.history())).toContain('apt-get install');
+});
+
+test('a split brain is reproduced, and the fixed variant passes', () => expectSplitBrain());
