@@ -123,9 +123,9 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/test/track-record': 1500,
   'containers/test/tutorial': 240,
 
-  'platforms/desktop': 200,
+  'platforms/desktop': 480,
   'platforms/guide': 700,
-  'platforms/podman': 200,
+  'platforms/podman': 480,
 };
 
 /** For a new mechanism or test file, until it is added above. */

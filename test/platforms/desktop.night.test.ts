@@ -6,7 +6,7 @@ import { startDesktopProxy } from './desktop-proxy.ts';
 import { startDocker } from './engines.ts';
 import { type ShellOptions, useMachine, userId } from './machine.ts';
 
-const { doctor, expectSplitBrain, home, socket } = useMachine(startDocker);
+const { doctor, shell, home, socket } = useMachine(startDocker);
 let desktop: ShellOptions;
 
 beforeAll(async () => {
@@ -21,4 +21,7 @@ test('doctor passes', async () => {
   expect(await doctor(desktop)).toMatchObject({ cut: { ok: true }, kill: { ok: true } });
 });
 
-test('a split brain is reproduced, and the fixed variant passes', () => expectSplitBrain(desktop));
+test('every flaw of a split brain is reproduced', { timeout: 1_500_000 }, async () => {
+  const { stdout } = await shell('npx pitchpole run consensus/split-brain -w docker', desktop);
+  expect(stdout).toMatch(/consensus\/split-brain +PASS \(reproduced\)/);
+});

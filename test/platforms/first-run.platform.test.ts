@@ -3,7 +3,7 @@ import Docker from 'dockerode';
 import { expect, test } from 'vitest';
 import { useMachine } from './machine.ts';
 
-const { doctor, expectSplitBrain, shell, socket } = useMachine();
+const { doctor, shell, socket } = useMachine();
 
 test('the user is not root, and has Node.js 24', async () => {
   expect((await shell('id -un; node --version')).stdout).toMatch(/^nobody\nv24\./);
@@ -17,4 +17,10 @@ test('doctor builds the base image from the registry, and passes', async () => {
   expect(JSON.stringify(await image.history())).toContain('apt-get install');
 });
 
-test('a split brain is reproduced, and the fixed variant passes', () => expectSplitBrain());
+test.each([
+  ['flawed', 'PASS (reproduced)'],
+  ['fixed', 'PASS (no violation)'],
+])('the %s variant of a split brain gives %s', async (variant, outcome) => {
+  const { stdout } = await shell(`npx pitchpole replay consensus/split-brain -w docker --seed 1 --variant ${variant}`);
+  expect(stdout).toContain(outcome);
+});

@@ -20,8 +20,6 @@ export interface Machine {
   shell(line: string, options?: ShellOptions): Promise<{ stdout: string; stderr: string }>;
   /** Runs `pitchpole doctor`, which must pass, and returns its findings about the engine by name. */
   doctor(options?: ShellOptions): Promise<Record<string, Diagnosis>>;
-  /** Checks that a partition makes a buggy Raft fail, and that the fixed one passes. */
-  expectSplitBrain(options?: ShellOptions): Promise<void>;
 }
 
 export interface ShellOptions {
@@ -101,11 +99,6 @@ export function useMachine(
     home,
     socket,
     shell,
-    async expectSplitBrain(options) {
-      const replay = 'npx pitchpole replay consensus/split-brain -w docker --seed 1 --variant';
-      expect((await shell(`${replay} flawed`, options)).stdout).toContain('PASS (reproduced)');
-      expect((await shell(`${replay} fixed`, options)).stdout).toContain('PASS (no violation)');
-    },
     async doctor(options) {
       const { findings } = JSON.parse((await shell('npx pitchpole doctor --json', options)).stdout) as {
         findings: Diagnosis[];
