@@ -94,7 +94,7 @@ esac
 
 describe('a missing image', () => {
   const find = (image: string): Promise<string> =>
-    requireExternalImage(image, { engine: new Docker({ socketPath: mock.socketPath }) });
+    requireExternalImage(image, { engine: new Docker({ socketPath: mock.socketPath }), offline: false });
 
   test('is pulled with the credentials of its registry', async () => {
     writeConfig({ auths: { 'ghcr.io': { auth: base64('me:secret') } } });
