@@ -10,7 +10,7 @@ const bank = `
 let total = 1000;
 require('node:net').createServer((socket) => socket.on('error', () => {}).pipe(socket)).listen(81);
 require('node:http').createServer(({ url }, response) => {
-  total += url.includes('credit') - url.includes('debit');
+  if (!url.endsWith('n=0')) total += url.includes('credit') - url.includes('debit');
   response.end(String(total));
 }).listen(80);`;
 
@@ -58,6 +58,13 @@ it.each([
   [
     'has the label of a heartbeat',
     { start: "every(1000, () => call('/add?uptime'))", order: "await transfer('/add?')" },
+  ],
+  [
+    'a periodic job makes with another number',
+    {
+      start: "let due = 0; every(500, () => { const n = due; due = 0; return transfer('/', '?n=' + n); })",
+      order: 'due++',
+    },
   ],
   ['has a name in its path', { order: "await transfer('/', '/' + 'abcd'[n % 4])" }],
   ['only one input causes', { order: 'if (n === 5) await transfer()' }],

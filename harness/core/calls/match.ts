@@ -14,6 +14,10 @@ export const shapeOf = (request: string): string =>
     .filter((word) => /^\D+$/.test(word))
     .join(' ');
 
+/** @param known requests, or their shapes */
+export const isAmong = (request: string, known: readonly string[] = []): boolean =>
+  known.length > 0 && (known.includes(request) || known.includes(shapeOf(request)));
+
 type Content = Pick<Call, 'label' | 'request' | 'reply' | 'isEmpty'>;
 
 export interface CallCounter {
@@ -40,7 +44,7 @@ export function createCallCounter(point: Omit<CallPoint, 'from' | 'to'>): CallCo
         return false;
       }
       if (side !== sideOf(point.fault) || counted.has(call) || !isMatch(point, side, call)) return false;
-      if (point.except?.includes(shapeOf(call.request)) === true) return false;
+      if (isAmong(call.request, point.except)) return false;
       counted.add(call);
       return ++matches === point.occurrence;
     },

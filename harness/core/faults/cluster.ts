@@ -77,7 +77,7 @@ export interface CallPoint {
   readonly contains?: string;
   /** Do not count empty replies, such as those of a poll that found no work. Ignored if requests are counted. */
   readonly skipEmpty?: boolean;
-  /** Do not count calls whose request, without the words that have digits, is one of these, such as `INCRBY uptime`. */
+  /** Do not count calls whose request, with or without the words that have digits, is one of these, such as `INCRBY uptime`. */
   readonly except?: readonly string[];
   /** Only count calls on a connection on which such a call has been answered since the trap was set. */
   readonly after?: Pick<CallPoint, 'label' | 'contains' | 'skipEmpty'>;

@@ -1,5 +1,5 @@
 /** Tells the calls that a request causes from those that the services make anyway. */
-import { shapeOf } from '../../core/calls/match.ts';
+import { isAmong, shapeOf } from '../../core/calls/match.ts';
 import { serviceOf } from '../../core/faults/topology.ts';
 import type { Call } from '../../core/model/types.ts';
 import { isWrite } from './writes.ts';
@@ -16,7 +16,7 @@ export const linkOf = ({ from, to }: Call): string => `${serviceOf(from)} → ${
 interface Routine {
   /** A `poll` found nothing while the system was idle, and a `heartbeat` got a result. A `slow` call showed only later. */
   readonly kind: 'poll' | 'heartbeat' | 'slow';
-  /** The shapes of its requests. Absent if they vary too much to tell another call from them. */
+  /** The shapes of its requests, or its only request. Absent if they vary too much to tell another call from them. */
   readonly shapes?: readonly string[];
 }
 
@@ -37,7 +37,10 @@ export function backgroundOf(
   const all = [...ended, ...waiting, ...later];
   for (const signature of new Set(all.map(signatureOf))) {
     const among = (calls: readonly Call[]): Call[] => calls.filter((call) => signatureOf(call) === signature);
-    const shapes = [...new Set(among(all).map(({ request }) => shapeOf(request)))];
+    const requests = among(all).map(({ request }) => request);
+    // A job that always sends `INCRBY total 0` when it is idle does a request's work when it sends another number.
+    const isConstant = requests.length > 1 && new Set(requests).size === 1;
+    const shapes = [...new Set(isConstant ? requests : requests.map(shapeOf))];
     if (among(ended).length > 1 || among(waiting).length > 0) {
       const kind = among(ended).some(hasResult) ? 'heartbeat' : 'poll';
       background.set(signature, { kind, ...(2 * shapes.length <= among(all).length && { shapes }) });
@@ -83,7 +86,7 @@ export function ownCalls(calls: readonly Call[], key: string, background: Backgr
     if (isCommit(call))
       return follows && { ...plain, hasKey: false, follows, isLookalike: follows.isLookalike === true };
     if (!hasKey && !returnsKey && !(kind === 'poll' && hasResult(call))) {
-      if (shapes === undefined || shapes.includes(shapeOf(call.request))) return undefined;
+      if (shapes === undefined || isAmong(call.request, shapes)) return undefined;
       if (kind === 'slow') return { ...plain, except: shapes };
       return isWrite(call) && call.answeredAt !== undefined
         ? { ...plain, except: shapes, isLookalike: true }
@@ -114,9 +117,7 @@ export function numbered(calls: readonly OwnCall[]): readonly NumberedCall[] {
     const signature = signatureOf(call);
     const same = calls.filter((other) => other.label === call.label && signatureOf(other) === signature);
     const number = same.toSorted((a, b) => Number(a.isLookalike ?? 0) - Number(b.isLookalike ?? 0)).indexOf(call) + 1;
-    const counted = same.filter(({ hasKey, request }) =>
-      call.hasKey ? hasKey : !call.except?.includes(shapeOf(request)),
-    );
+    const counted = same.filter(({ hasKey, request }) => (call.hasKey ? hasKey : !isAmong(request, call.except)));
     const occurrence = call.follows === undefined ? counted.indexOf(call) + 1 : 1;
     return { ...call, name: `${signature} ${number}`, number, occurrence };
   });
