@@ -47,3 +47,15 @@ it('leaves other text unchanged', () => {
   expect(redact(line)).toBe(line);
   expect(createSecrets().mask(line)).toBe(line);
 });
+
+it.each([
+  ["Go's JSON", String.raw`ü7\"a/b\u0026c\u003c9`],
+  ["Python's JSON", String.raw`\u00fc7\"a/b&c<9`],
+  ["PHP's JSON", String.raw`\u00fc7\"a\/b&c<9`],
+  ['JSON inside JSON', String.raw`ü7\\\"a/b&c<9`],
+  ['HTML', 'ü7&quot;a/b&amp;c&lt;9'],
+])('masks a secret in %s', (_, escaped) => {
+  const { learn, mask } = createSecrets();
+  learn('ü7"a/b&c<9');
+  expect(mask(`saw ${escaped} here`)).toBe('saw *** here');
+});

@@ -4,6 +4,7 @@
  */
 import type { HeaderList } from '../trace/trace.ts';
 import { isOrdinary, isSecretName, isSwitch, masked, maskSecrets, type Replacer, secretsInText } from './classify.ts';
+import { converted, escapesOf } from './escapes.ts';
 import { createValueSet } from './value-set.ts';
 
 export interface Secrets {
@@ -72,7 +73,7 @@ export function createSecrets(): Secrets {
   };
 }
 
-/** The ways in which a program may print a secret: line by line, without `Bearer`, in JSON, or in a URL. */
+/** The ways in which a program may print a secret: line by line, without `Bearer`, or escaped. */
 export function formsOf(secret: string): string[] {
   const [, scheme = '', credentials] = /^(basic|bearer|token|apikey) +(\S+)$/i.exec(secret) ?? [];
   const password = /basic/i.test(scheme) ? converted(atob, credentials ?? '').replace(/^[^:]*:/, '') : '';
@@ -81,12 +82,7 @@ export function formsOf(secret: string): string[] {
   return [...(credentials ?? secret).split('\n'), password, isOrdinary(lastSegment) ? '' : lastSegment]
     .map((part) => part.trim())
     .filter((part) => !isSwitch(part) && !part.startsWith(masked))
-    .flatMap((part) => [
-      part,
-      JSON.stringify(part).slice(1, -1),
-      converted(encodeURIComponent, part),
-      converted(decodeURIComponent, part),
-    ]);
+    .flatMap(escapesOf);
 }
 
 /** A server may repeat only a part of a header: one cookie's value, or the credentials without their scheme. */
@@ -95,13 +91,4 @@ function partsOf(name: string, value: string): string[] {
   if (!name.endsWith('cookie')) return [value];
   const pairs = value.split(';').slice(0, name === 'cookie' ? undefined : 1);
   return pairs.map((pair) => pair.slice(pair.indexOf('=') + 1));
-}
-
-/** Returns the text unchanged if it is malformed. */
-function converted(convert: (text: string) => string, text: string): string {
-  try {
-    return convert(text);
-  } catch {
-    return text;
-  }
 }

@@ -1,4 +1,5 @@
 /** The format of `redis.conf` and `sentinel.conf`: one directive per line, followed by its arguments. */
+import { distance } from 'fastest-levenshtein';
 import { linesOf } from '../../../../harness/configuration/text.ts';
 import type { ParsedSetting, Syntax } from '../../../../harness/core/model/configuration.ts';
 
@@ -29,8 +30,11 @@ export const syntax: Syntax = {
   secretsOf({ name, value }) {
     const words = wordsOf(value);
     if (name === 'user') return words.filter((word) => /^[>#]/.test(word)).map((word) => word.slice(1));
-    // The new name of a command serves as its password.
-    return /^(requirepass|masterauth|primaryauth|rename-command)$|-pass$/.test(name)
+    // The new name of a command serves as its password. A misspelt directive is quoted in the server's error.
+    const isSecret = ['requirepass', 'masterauth', 'primaryauth', 'rename-command'].some(
+      (known) => distance(known, name) <= 2,
+    );
+    return isSecret || name.endsWith('-pass')
       ? words.slice(name.startsWith('sentinel') || name === 'rename-command' ? 1 : 0)
       : [];
   },

@@ -1,0 +1,41 @@
+/** The ways in which common languages escape a text in JSON, HTML and URLs. */
+
+const inJson = (text: string): string => JSON.stringify(text).slice(1, -1);
+const hex = (character: string): string => character.charCodeAt(0).toString(16);
+const unicode = (character: string): string => `\\u${hex(character).padStart(4, '0')}`;
+
+/** As written by JavaScript, Go, Python and PHP. */
+function jsonForms(text: string): readonly string[] {
+  const json = inJson(text);
+  const ascii = json.replace(/[^ -~]/g, unicode);
+  return [json, json.replace(/[<>&]/g, unicode), ascii, ascii.replaceAll('/', '\\/')];
+}
+
+function htmlForms(text: string): readonly string[] {
+  const html = text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+  return ['"', '&quot;', '&#34;'].flatMap((double) =>
+    ["'", '&#39;', '&#039;', '&#x27;'].map((single) => html.replaceAll('"', double).replaceAll("'", single)),
+  );
+}
+
+function urlForms(text: string): readonly string[] {
+  const encoded = converted(encodeURIComponent, text);
+  const strict = encoded.replace(/[!'()*]/g, (character) => `%${hex(character).toUpperCase()}`);
+  return [encoded, converted(decodeURIComponent, text), strict, strict.replaceAll('%20', '+')];
+}
+
+/** The text itself comes first. JSON may be quoted inside other JSON, as in an error that is passed on. */
+export function escapesOf(text: string): readonly string[] {
+  if (/^[\w.-]*$/.test(text)) return [text];
+  const json = jsonForms(text);
+  return [...new Set([text, ...json, ...json.map(inJson), ...urlForms(text), ...htmlForms(text)])];
+}
+
+/** Returns the text unchanged if it is malformed. */
+export function converted(convert: (text: string) => string, text: string): string {
+  try {
+    return convert(text);
+  } catch {
+    return text;
+  }
+}
