@@ -162,6 +162,7 @@ const schemas: Readonly<Record<HistoryLine['t'], LineSchema>> = {
           }),
         ),
         finalReads: optional(oneOf(true)),
+        watch: optional(time),
       }),
     ),
     facts: optional(record),

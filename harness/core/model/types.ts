@@ -272,6 +272,8 @@ export interface Script {
   readonly operations: readonly ScriptOperation[];
   /** The workload's own final reads follow, instead of scripted ones. */
   readonly finalReads?: true;
+  /** Limits how long those watch for late effects. */
+  readonly watch?: Nanos;
 }
 
 /** The settings of a run that differ from its scenario. */

@@ -57,7 +57,8 @@ export function finalPhase({ actions, invariants: all }: Application, soFar: () 
     // One that held and no longer does gets its time again, because a background job may be in progress.
     const overdue = invariants.filter((invariant) => !holds(invariant));
     const isDecided = (invariant: Invariant): boolean => overdue.includes(invariant) || holds(invariant);
-    return phases(watch(start + watchTimeOf(all) - now), readEach(isDecided));
+    const watchTime = Math.min(watchTimeOf(all), soFar().header.story?.watch ?? Number.POSITIVE_INFINITY);
+    return phases(watch(start + watchTime - now), readEach(isDecided));
   };
   return phases(
     timeLimit(

@@ -1,4 +1,5 @@
 /** Where the shrinking of a service starts. Its runs are slow, so short scripts are tried before the whole run. */
+import { isApplication } from '../../core/measure/application.ts';
 import { linkOf } from '../../core/measure/coverage.ts';
 import { injectedFaults } from '../../core/measure/phases.ts';
 import { milliseconds } from '../../core/model/define.ts';
@@ -60,10 +61,9 @@ interface Occurrence {
 /** The scripts to try, shortest first: excerpts around the anomaly, everything up to its first occurrence, and the whole run. */
 export function serviceOpenings(failure: Failure): readonly Opening[] {
   const { history, verdicts = [], anomaly } = failure;
-  const whole = serviceScriptOf(history);
-  const occurrences = verdicts
-    .flatMap(({ anomalies }) => anomalies)
-    .filter(({ name }) => name === anomaly)
+  const anomalies = verdicts.flatMap((verdict) => verdict.anomalies).filter(({ name }) => name === anomaly);
+  const whole = withWatchLimit(serviceScriptOf(history), anomalies[0], history);
+  const occurrences = anomalies
     .map((found) => occurrenceOf(found, history))
     .filter(({ proof, related }) => proof.length + related.length > 0);
   const [first] = occurrences;
@@ -79,6 +79,12 @@ export function serviceOpenings(failure: Failure): readonly Opening[] {
     return [{ ...excerptOf(whole, kept, openingOf(failure)), seed: (whole.seed + tried) >>> 0 }, 0];
   });
   return [...excerpts, [endedAt(whole, endOfAll(whole, withContext(first, 0))), 1], [whole, 1]];
+}
+
+/** Watching for late effects takes most of a short run. No effect can have been later than the anomaly that it caused. */
+function withWatchLimit(whole: SeededScript, anomaly: Anomaly | undefined, history: History): SeededScript {
+  if (anomaly?.at === undefined || !isApplication(history)) return whole;
+  return { ...whole, script: { ...whole.script, watch: anomaly.at } };
 }
 
 /** An operation is on the same entity if it has a key of the proof, or if its input has a value that the anomaly names. */
