@@ -64,10 +64,13 @@ export function shrinkText(
 function withoutPolling(operations: readonly Operation[]): readonly Operation[] {
   const textOf = (operation: Operation | undefined): string =>
     JSON.stringify(operation?.phase === 'final' && [operation.action, operation.key, operation.completion]);
-  const isRepeat = (index: number): boolean =>
-    operations[index]?.phase === 'final' &&
-    [index - 1, index + 1].every((other) => textOf(operations[other]) === textOf(operations[index]));
-  return operations.filter((_, index) => !isRepeat(index));
+  return operations.filter((operation) => {
+    if (operation.phase !== 'final') return true;
+    // The reads of several invariants alternate.
+    const series = operations.filter(({ action }) => action === operation.action);
+    const index = series.indexOf(operation);
+    return [index - 1, index + 1].some((other) => textOf(series[other]) !== textOf(operation));
+  });
 }
 
 function inevitabilityText(futures: readonly FutureMoment[]): string {

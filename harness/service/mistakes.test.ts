@@ -105,6 +105,12 @@ describe('the outcome of an action', () => {
     expect(await invoke(order)).toMatchObject({ type });
   });
 
+  test("a driver's timeout is a missing answer, and any other error is noted", async () => {
+    const throwing = (code?: string) => invoke(() => Promise.reject(Object.assign(new Error('timeout'), { code })));
+    expect(await throwing('ETIMEDOUT')).toEqual({ type: 'info', kind: 'timeout', error: expect.any(String) });
+    expect(await throwing()).toMatchObject({ kind: 'other', notes: { thrown: 'error' } });
+  });
+
   test('the key can be sent as a header', async () => {
     const completion = await invoke(({ key, post }) => post('/', {}, { 'idempotency-key': key }));
     expect(completion).toMatchObject({ output: { key: 'order-1' } });

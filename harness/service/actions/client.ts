@@ -118,7 +118,9 @@ function thrown(error: unknown, type: 'fail' | 'info', owner: string): Completio
     const hint = `Fix the function.${/\bnull\b/.test(text) ? ' Note that `get` returns null for a 404.' : ''}`;
     throw new HarnessError({ code: 'broken', message: `${owner} threw ${text}.`, hint, cause: error });
   }
-  // Its words may quote a response, so only its code can say that the service was not reached.
-  const kind = /^E(CONN|HOST|NET|PIPE)/.test(Object(error).code) ? 'unreachable' : 'other';
-  return { type, error: text, kind, notes: { thrown: isAssertion(error) ? 'assertion' : 'error' } };
+  // Its words may quote a response, so only its code can say that a driver got no answer.
+  const code = String(Object(error).code);
+  if (/^E(CONN|HOST|NET|PIPE)/.test(code)) return { type, error: text, kind: 'unreachable' };
+  if (/TIMED?OUT/.test(code)) return { type, error: text, kind: 'timeout' };
+  return { type, error: text, kind: 'other', notes: { thrown: isAssertion(error) ? 'assertion' : 'error' } };
 }
