@@ -1,8 +1,8 @@
 /** What the crashes of nodes mean for a run, whatever its checkers say. */
 import { serviceOf } from '../core/faults/topology.ts';
-import { type Death, deathsOf } from '../core/measure/deaths.ts';
+import { type Death, deathsOf, programmingError } from '../core/measure/deaths.ts';
 import { truncate } from '../core/measure/format.ts';
-import { firstFaultAt } from '../core/measure/phases.ts';
+import { firstFaultAt, isDisturbed } from '../core/measure/phases.ts';
 import type { Scenario } from '../core/model/target.ts';
 import type { History } from '../core/model/types.ts';
 import { invalid, type Verdict } from '../core/model/verdict.ts';
@@ -25,13 +25,15 @@ export function crashVerdicts(history: History, policy: Policy): readonly Verdic
   return anomalies.slice(0, 1).map(({ because }) => invalid('crashes', anomalies, because));
 }
 
-const unexpected = (history: History, { acceptedCrashes = [] }: Policy): readonly Death[] =>
-  deathsOf(history)
-    .filter(
-      ({ of, event: { node } }) =>
-        of !== 'fault' && ![node, serviceOf(node)].some((name) => acceptedCrashes.includes(name)),
-    )
+function unexpected(history: History, { acceptedCrashes }: Policy): readonly Death[] {
+  // A restart policy allows exits after a fault, but a programming error between two faults may have nothing to do with them.
+  const isSuspect = ({ event: { at, name = '' } }: Death): boolean =>
+    programmingError.test(name) && !/fetch failed|terminated/.test(name) && !isDisturbed(history, { from: at, to: at });
+  return deathsOf(history)
+    .filter((death) => death.of !== 'fault' || (acceptedCrashes !== undefined && isSuspect(death)))
+    .filter(({ event: { node } }) => ![node, serviceOf(node)].some((name) => acceptedCrashes?.includes(name)))
     .slice(0, 3);
+}
 
 /** Some systems log a whole stack trace in one line. The history keeps the full text. */
 const describe = ({ event: { node, at, name }, fault }: Death): string =>

@@ -58,7 +58,7 @@ const causeOf = (need: string): Cause | undefined =>
   Object.hasOwn(causes, need) ? causes[need as Capability] : undefined;
 
 /** Programming errors, which no missing resource explains. */
-const programmingError = /^(Type|Reference|Range)Error\b|^panic: runtime error\b|segmentation fault/i;
+export const programmingError = /^(Type|Reference|Range)Error\b|^panic: runtime error\b|segmentation fault/i;
 
 /** How long after a heal a process may still exit because of an earlier error, including the time to notice the exit. */
 export const exitGracePeriod: Nanos = 1_000_000_000;

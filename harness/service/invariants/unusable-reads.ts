@@ -1,6 +1,6 @@
 /** Finds reads that say too little for a pass. A read may fail during a fault, but not for reasons of its own. */
 import { formatCount, formatDuration } from '../../core/measure/format.ts';
-import { firstFaultAt } from '../../core/measure/phases.ts';
+import { firstFaultAt, isDisturbed } from '../../core/measure/phases.ts';
 import { commonestError } from '../../core/measure/serving.ts';
 import type { History, Operation } from '../../core/model/types.ts';
 import { leavesOf, placeOf, valueAt } from '../json.ts';
@@ -34,9 +34,14 @@ export function whyUnusable({ name }: Invariant, attempts: readonly Operation[],
   const loadedAt =
     history.operations.find((operation) => operation.key !== undefined && isOk(operation))?.returnedAt ?? 0;
   const underLoad = attempts.filter(({ phase, calledAt }) => phase !== 'final' && calledAt > loadedAt);
-  const baseline = underLoad.filter(isBaseline);
-  const failed = (underLoad.some(isOk) ? baseline : underLoad).filter((attempt) => !isOk(attempt));
-  if (2 * failed.length > baseline.length && (failed.length > 1 || !underLoad.some(isOk))) {
+  // After a fault, a read should work again once the actions do.
+  const isRecovered = ({ calledAt: from, returnedAt: to = from }: Operation): boolean => {
+    const previous = history.operations.findLast(({ key, returnedAt = to }) => key !== undefined && returnedAt < from);
+    return previous !== undefined && isOk(previous) && !isDisturbed(history, { from: previous.calledAt, to });
+  };
+  const due = underLoad.filter((attempt) => isBaseline(attempt) || isRecovered(attempt));
+  const failed = (underLoad.some(isOk) ? due : underLoad).filter((attempt) => !isOk(attempt));
+  if (2 * failed.length > due.length && (failed.length > 1 || !underLoad.some(isOk))) {
     return `\`${name}\` could not be read under load: ${formatCount(failed.length)} reads failed (${commonestError(failed)})`;
   }
   return whyNull(name, attempts.filter(isOk));
