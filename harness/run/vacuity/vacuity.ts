@@ -38,7 +38,7 @@ export function withCoverage(verdicts: readonly Verdict[], history: History): re
  * The reason why the run is vacuous, unless a checker found a violation.
  *
  * @param idle the result of `whyNoFault` or `whyTooLittle`
- * @param isApplication what its checkers could not decide may be a rare bug, which other seeds must not outvote
+ * @param isApplication what its actions and invariants leave open may be a rare bug, which other seeds must not outvote
  */
 export function vacuityOf(
   verdicts: readonly Verdict[],
@@ -46,7 +46,8 @@ export function vacuityOf(
   isApplication = false,
 ): string | undefined {
   if (together(verdicts) === 'invalid') return undefined;
-  if (isApplication && together(verdicts) === 'unknown') return undefined;
+  if (isApplication && verdicts.some(({ checker, valid }) => checker !== 'serving' && valid === 'unknown'))
+    return undefined;
   return idle ?? verdicts.find(({ checker, valid }) => checker === 'serving' && valid === 'unknown')?.summary;
 }
 
