@@ -29,7 +29,8 @@ it.each([
   ['shop', 'idempotency', 'actions-none', /Duplicate effect: order-\d+/],
   ['shop', 'local-lock', 'actions-none', /Duplicate effect: order-\d+/],
   ['shop', 'oversell', 'actions-none', /Out of bounds: `stock`/],
-  ['shop', 'cache', 'register-none', /Stale read/],
+  // Without jitter, this race happens in only some runs.
+  ['shop', 'cache', 'register-links', /Stale read/],
   ['shop', 'outbox', 'actions-kill', /Lost effect: order-\d+/],
 ] as const)('%s with BUG=%s fails %s', async (example, bug, test, anomaly) => {
   const { code, out, err } = await runWith(example, bug, `${example}/${test}`);
