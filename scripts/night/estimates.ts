@@ -124,6 +124,7 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/test/tutorial': 240,
 
   'platforms/desktop': 480,
+  'platforms/guests': 900,
   'platforms/guide': 700,
   'platforms/podman': 480,
 };

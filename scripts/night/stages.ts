@@ -177,7 +177,7 @@ function platformPieces(): Piece[] {
   return readdirSync('test/platforms').flatMap((file) => {
     const [, name] = /^(.*)\.night\.test\.ts$/.exec(file) ?? [];
     if (name === undefined) return [];
-    const commands = [['scripts/platform-needs.mjs'], vitest(`test/platforms/${file}`)];
+    const commands = [['scripts/platform-needs.mjs', name], vitest(`test/platforms/${file}`)];
     return [piece(`platforms/${name}`, commands, { needs: ['build', 'engine', 'compose'] })];
   });
 }

@@ -1,4 +1,4 @@
-/** Programs from other Debian releases, fetched from this host's mirror and unpacked without installing them. */
+/** Programs from other Debian releases and architectures, fetched from this host's mirror and unpacked without installing them. */
 import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -6,6 +6,8 @@ import { addSystemFiles, unpack } from '../../harness/docker/images/debian-root.
 
 export interface Selection {
   readonly suite: string;
+  /** Default: the host's. */
+  readonly architecture?: string;
   readonly packages: readonly string[];
 }
 
@@ -17,7 +19,7 @@ export async function sourceOf(suite: string): Promise<string> {
 }
 
 /** Makes `root` a file system with a shell, the packages and their dependencies. */
-export async function unpackDebian(root: string, { suite, packages }: Selection): Promise<void> {
+export async function unpackDebian(root: string, { suite, architecture, packages }: Selection): Promise<void> {
   const state = `${root}.apt`;
   for (const name of ['lists', 'archives']) mkdirSync(join(state, name, 'partial'), { recursive: true });
   writeFileSync(join(state, 'sources.list'), await sourceOf(suite));
@@ -32,7 +34,10 @@ Acquire::Languages "none";
 Debug::NoLocking "true";
 `;
   writeFileSync(join(state, 'apt.conf'), settings);
-  const apt = ['-qq', '-c', join(state, 'apt.conf')];
+  const foreign = architecture
+    ? ['-o', `APT::Architecture=${architecture}`, '-o', `APT::Architectures=${architecture}`]
+    : [];
+  const apt = ['-qq', '-c', join(state, 'apt.conf'), ...foreign];
   await execa('apt-get', [...apt, 'update', '--error-on=any']);
   await execa('apt-get', [...apt, 'install', '--download-only', 'dash', 'coreutils', ...packages]);
   const files = readdirSync(join(state, 'archives')).filter((name) => name.endsWith('.deb'));

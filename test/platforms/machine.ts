@@ -110,15 +110,24 @@ export function useMachine(
 }
 
 /** Returns the path of the binary. */
-async function installNode(folder: string): Promise<string> {
-  const name = `node-linux-${process.arch}`;
+export async function installNode(folder: string, arch: string = process.arch): Promise<string> {
+  const name = `node-linux-${arch}`;
   const prefix = join(folder, name);
-  await execa('npm', ['install', '--prefix', prefix, '--ignore-scripts', '--no-audit', `${name}@${nodeVersion}`]);
+  // Without --force, npm refuses a package for another architecture.
+  await execa('npm', [
+    'install',
+    '--force',
+    '--prefix',
+    prefix,
+    '--ignore-scripts',
+    '--no-audit',
+    `${name}@${nodeVersion}`,
+  ]);
   return join(prefix, 'node_modules', name, 'bin/node');
 }
 
 /** Also fills the user's npm cache, so that the user can install the tarball again without a network. */
-async function installPackage(home: string): Promise<void> {
+export async function installPackage(home: string): Promise<void> {
   mkdirSync(home, { recursive: true });
   const { stdout: tarball } = await execa('npm', ['pack', '--ignore-scripts', '--pack-destination', home], {
     cwd: root,
