@@ -31,6 +31,8 @@ await build({
   banner: { js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);" },
 });
 
+cpSync('harness/docker/agent/perl', 'dist/container/perl', { recursive: true });
+
 // Every worker thread of a suite loads the real systems, and one file loads much faster than their many modules.
 const systems = resolve('dist/targets/systems');
 const externalizeOthers = ({ path, resolveDir }) => {

@@ -17,7 +17,7 @@ import {
   agentSocket,
   heartbeatTimeoutMs,
 } from './agent/protocol.ts';
-import { agentProgram } from './bundle.ts';
+import { agentFiles } from './bundle.ts';
 import {
   type Engine,
   engineSocket,
@@ -66,7 +66,7 @@ export async function startAgent({ engine, run, image, disks }: AgentOptions): P
   );
   let stream: Duplex | undefined;
   try {
-    await container.putArchive(tarball([{ name: 'agent.mjs', bytes: await agentProgram() }]), { path: '/' });
+    await container.putArchive(tarball(await agentFiles()), { path: '/' });
     stream = await attach(container);
     const link = linkTo(container, stream);
     await container.start();
@@ -223,7 +223,7 @@ export async function startReplacement(
       else container = other;
     }
   }
-  await container.putArchive(tarball([{ name: 'agent.mjs', bytes: await agentProgram() }]), { path: '/' });
+  await container.putArchive(tarball(await agentFiles()), { path: '/' });
   await container.start();
   // The replacement removes itself, so it may already be gone.
   await ignoreIfGone(container.wait());

@@ -2,19 +2,26 @@
  * Bundles the two programs that run inside containers. A container has only Node.js, so each program is a single file.
  * An installed package has them prebuilt in `dist/container`. From source, they are bundled on first use.
  */
-import { readFile } from 'node:fs/promises';
+import { readdir, readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import type { BuildFailure, Plugin } from 'esbuild';
 import { entryPoints } from '../core/util/entry-points.ts';
 import { HarnessError } from '../core/util/errors.ts';
+import type { PackedFile } from './images/tarball.ts';
 
 const isBuilt = import.meta.url.endsWith('.js');
 const cache = new Map<string, Promise<string>>();
 
-/** The program of the fault agent. */
-export const agentProgram = (): Promise<string> =>
-  isBuilt ? readPrebuilt('agent') : bundleOnce(fileURLToPath(new URL('./agent.ts', import.meta.url)));
+/** The fault agent's bundle, `agent.mjs`, and its Perl programs. */
+export async function agentFiles(): Promise<PackedFile[]> {
+  const perl = new URL(isBuilt ? '../../container/perl/' : './agent/perl/', import.meta.url);
+  const pack = async (name: string) => ({ name: `perl/${name}`, bytes: await readFile(new URL(name, perl)) });
+  const bytes = await (isBuilt
+    ? readPrebuilt('agent')
+    : bundleOnce(fileURLToPath(new URL('./agent.ts', import.meta.url))));
+  return [{ name: 'agent.mjs', bytes }, ...(await Promise.all((await readdir(perl)).map(pack)))];
+}
 
 /**
  * The program that runs a mechanism's node.

@@ -8,6 +8,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, wri
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
+import { perlProgram } from '../perl.ts';
 
 const imageFolder = '/journal/disks';
 /** The canary's file name in the data folder. */
@@ -65,10 +66,7 @@ export async function cutPower(folder: string): Promise<void> {
   } catch (error) {
     if (!['ENOSPC', 'EROFS'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
   }
-  // EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH. Debian's only tool for this depends on Python, so use Perl.
-  const script =
-    'open(my $f, "<", $ARGV[0]) or die $!; my $flag = pack("I", 2); ioctl($f, 0x8004587d, $flag) or die $!';
-  await execa('perl', ['-e', script, folder]);
+  await execa('perl', [...perlProgram('shut-down'), folder]);
 }
 
 /** Whether the file system rejects writes, as it does after a shutdown. */

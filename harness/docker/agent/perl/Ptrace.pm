@@ -1,16 +1,15 @@
-/**
- * Perl helpers around ptrace(2) for the agent's tracers, with x86-64 system call numbers. Threads are seized instead of
- * attached, so that a process that a nemesis pauses stays paused (PTRACE_LISTEN). When a tracer exits, the kernel
- * detaches its threads.
- *
- * `seize` traces a thread. `go` continues it to the next system call. `next_stop` returns thread, signal and event, or
- * nothing if no thread has stopped. `passed` handles stops that are not system calls. `call_of` returns the phase (1
- * entry, 2 exit), the caller's address, the call number and the arguments.
- */
-export const tracing = String.raw`
-use strict; use Errno qw(ESRCH ECHILD); use Time::HiRes qw(clock_gettime CLOCK_MONOTONIC);
-my ($SYSCALL, $SEIZE, $INTERRUPT, $LISTEN, $INFO, $POKE) = (24, 0x4206, 0x4207, 0x4208, 0x420e, 6);
-my %traced; $| = 1; $SIG{CHLD} = sub {};
+# Helpers around ptrace(2), which Node.js cannot call, with x86-64 system call numbers. Threads are seized instead of
+# attached, so that a process that a nemesis pauses stays paused (PTRACE_LISTEN). When a tracer exits, the kernel
+# detaches its threads.
+#
+# `seize` traces a thread. `go` continues it to the next system call. `next_stop` returns thread, signal and event, or
+# nothing if no thread has stopped. `passed` handles stops that are not system calls. `call_of` returns the phase (1
+# entry, 2 exit), the caller's address, the call number and the arguments.
+package Ptrace;
+use strict; use Errno qw(ESRCH); use Exporter qw(import);
+our @EXPORT = qw($POKE %traced ptrace go seize_all next_stop passed call_of);
+our ($SYSCALL, $SEIZE, $INTERRUPT, $LISTEN, $INFO, $POKE) = (24, 0x4206, 0x4207, 0x4208, 0x420e, 6);
+our %traced; $| = 1; $SIG{CHLD} = sub {};
 sub ptrace { syscall(101, $_[0] + 0, $_[1] + 0, $_[2] + 0, $_[3]) }    # the last argument may be an output
 sub go { ptrace($SYSCALL, $_[0], 0, ($_[1] // 0) + 0) }
 sub seize { my ($tid) = @_; return if $traced{$tid};
@@ -29,4 +28,4 @@ sub passed { my ($tid, $signal, $event) = @_;
   else { return 0 }
   1 }
 sub call_of { my $info = "\0" x 88; ptrace($INFO, $_[0], 88, $info); unpack('C x7 Q x8 Q7', $info) }
-`;
+1;
