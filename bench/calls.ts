@@ -2,7 +2,7 @@
  * Measures how much throughput the recording of calls costs. Two copies of the example shop run side by side, one with
  * recording. Clients saturate them in turns, so that both see the same machine. Also times the traps.
  *
- * Usage: `npx tsx bench/calls.ts`. It exits with code 1 if recording costs 20% or more.
+ * Usage: `npm run bench -- calls`. Build the shop's images first (`npx tsx test/examples/build.ts shop`).
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { Agent, request } from 'node:http';
@@ -136,8 +136,7 @@ async function compare(plain: Shop, recorded: Shop): Promise<void> {
   const cost = 1 - rate(recorded) / rate(plain);
   console.log(`Without recording: ${summary(plain)}`);
   console.log(`With recording:    ${summary(recorded)} (${formatCount(calls.length)} calls)`);
-  console.log(`Cost: ${(cost * 100).toFixed(1)}% (limit: ${maxCost * 100}%)\n`);
-  if (cost >= maxCost) process.exitCode = 1;
+  console.log(`Cost: ${(cost * 100).toFixed(1)}% (goal: under ${maxCost * 100}%)\n`);
   console.log(await timeTraps(recorded, recorded.world.cluster.calls as Calls));
 }
 

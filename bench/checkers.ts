@@ -1,7 +1,7 @@
 /**
  * Benchmarks porcupine-ts, and compares it with Porcupine if Go is installed.
  *
- * Usage: `npm run bench:checkers [-- porcupine] [phases] [groups] [generated]`
+ * Usage: `npm run bench -- checkers [porcupine] [phases] [groups] [generated]`
  *
  * Timings are noisy. Compare ratios within one run, or the configuration counts, which are exact.
  */

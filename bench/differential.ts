@@ -5,7 +5,7 @@
  * - 20,000 larger ones: each model's fast path against the search.
  * - 200,000 register histories with many lost operations: brute force against each shortcut of the search.
  *
- * Usage: `npm run bench:differential`, or `npx tsx bench/differential.ts [small] [large] [first seed] [lost]`
+ * Usage: `npm run bench -- differential [small] [large] [first seed] [lost]`
  *
  * To reproduce a failure, pass `1 0 <seed> 0`, or `0 0 <seed> 1` for the last kind. A seed gives the same history for any
  * number of processes.

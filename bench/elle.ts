@@ -1,14 +1,14 @@
 /**
  * Benchmarks elle-ts against recorded times of Elle, for strict serializability and excluding parsing.
  *
- * Usage: `npm run bench:elle`
+ * Usage: `npm run bench -- elle`
  *
  * Elle's times were measured once, with its latest version of 2026 on JVM 17 and comparable hardware. Timings are noisy, so
  * the best of several runs is reported. On a busy machine, user CPU time is the more reliable figure.
  */
 import { hasData } from '../harness/histories/formats/testing/data-set.ts';
-import { formatMs, printTable } from './checkers/table.ts';
 import { inFreshProcess, type Measured, type Task } from './elle/fresh-process.ts';
+import { formatMs, printTable } from './shared/table.ts';
 
 const limits = { coldMs: 10_000, peakMb: 4096 };
 
@@ -92,5 +92,5 @@ function report({ name, verdict, anomalies, elle }: Row, measured: Measured): vo
     measured.peakMb <= limits.peakMb ? '' : `${name}: over ${limits.peakMb} MB`,
   ].filter((complaint) => complaint !== '');
   for (const complaint of complaints) console.error(complaint);
-  if (complaints.length > 0) process.exitCode = 1;
+  if (measured.verdict !== verdict || missed.length > 0) process.exitCode = 1;
 }

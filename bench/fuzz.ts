@@ -2,7 +2,7 @@
  * Fuzzes `pitchpole check` with 100,000 corrupted histories. Each must be rejected with an error message or get a verdict
  * after being read to the end, and none may hang.
  *
- * Usage: `npm run bench:fuzz`, or `npx tsx bench/fuzz.ts [files] [seed]`
+ * Usage: `npm run bench -- fuzz [files] [seed]`
  *
  * A hang blocks the main thread, so a watchdog thread monitors progress and prints the seed.
  */

@@ -2,7 +2,7 @@
  * Compares random and guided search (`--guided`) on consensus, with the same seeds. It searches for each flaw under a
  * generic fault preset, which triggers some flaws only rarely, and then counts the paths between marks that the reference covers.
  *
- * Usage: `npm run bench:guided -- [--fault-plan moderate] [--searches 5] [--tries 500] [--flaw name] [--workers 2]`
+ * Usage: `npm run bench -- guided [--fault-plan moderate] [--searches 5] [--tries 500] [--flaw name] [--workers 2]`
  *
  * Runs per detection include all runs of the searches that found nothing.
  */
@@ -13,13 +13,11 @@ import { createMutator } from '../harness/suite/search/corpus.ts';
 import { createPool, defaultWorkers } from '../harness/suite/workers/pool.ts';
 import type { Task, TaskResult } from '../harness/suite/workers/task.ts';
 import { presets } from '../nemeses/presets.ts';
-import * as registry from './consensus-registry.ts';
+import * as registry from './shared/consensus-registry.ts';
 
 const { values } = parseArgs({
   options: {
     'fault-plan': { type: 'string', default: 'moderate' },
-    /** The former name of `--fault-plan`. */
-    weather: { type: 'string' },
     searches: { type: 'string', default: '5' },
     tries: { type: 'string', default: '500' },
     flaw: { type: 'string' },
@@ -31,11 +29,15 @@ const [searches, tries, workers] = [values.searches, values.tries, values.worker
   number,
   number,
 ];
-const preset = values.weather ?? values['fault-plan'];
+const preset = values['fault-plan'];
 if (!Object.hasOwn(presets, preset)) throw new Error(`Unknown fault preset: ${preset}`);
 const overrides: Overrides = { faultPlan: presets[preset as keyof typeof presets] };
 const target = registry.targets.consensus;
-const pool = createPool({ workers, registryUrl: new URL('./consensus-registry.ts', import.meta.url).href, registry });
+const pool = createPool({
+  workers,
+  registryUrl: new URL('./shared/consensus-registry.ts', import.meta.url).href,
+  registry,
+});
 
 /** The distance between the base seeds of two searches. */
 const seedStride = 1_000_000;

@@ -1,7 +1,7 @@
 /**
  * Measures the share of seeds that find each published bug of `targets/packages`, and runs the fixed versions on the same seeds.
  *
- * Usage: `npx tsx bench/packages.ts [seeds] [package or pattern ...]`
+ * Usage: `npm run bench -- packages [seeds] [package or pattern ...]`
  */
 import { selectPatterns } from '../cli/lookup.ts';
 import { registryOf } from '../cli/registry.ts';

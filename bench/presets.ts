@@ -2,7 +2,7 @@
  * Runs the reference mechanisms under the `moderate` and `severe` presets and prints their lowest success rate. Exits with
  * code 1 if a run fails.
  *
- * Usage: `npm run bench:storms -- [mechanism …] [--seeds 500] [--from 1]`
+ * Usage: `npm run bench -- presets [mechanism …] [--seeds 500] [--from 1]`
  *
  * `pitchpole run --fault-plan` gives all scenarios of a mechanism the same seeds, and so the same faults. Here each seed goes
  * to one scenario, so every run has different faults.

@@ -2,7 +2,7 @@
  * Measures the time from opening a report until it paints its response to a key press. Also prints the CPU time of the page's
  * main thread, which depends little on machine load.
  *
- * Usage: `npx tsx bench/report.ts <page.html>`
+ * Usage: `npm run bench -- report <page.html>`
  */
 import { loadavg } from 'node:os';
 import { pathToFileURL } from 'node:url';
@@ -11,7 +11,7 @@ import { launchChromium } from '../test/testing/chromium.ts';
 const OPENINGS = 5;
 
 const file = process.argv[2];
-if (file === undefined) throw new Error('Usage: npx tsx bench/report.ts <page.html>');
+if (file === undefined) throw new Error('Usage: npm run bench -- report <page.html>');
 
 const browser = await launchChromium();
 for (let opening = 0; opening < OPENINGS; opening++) {

@@ -1,7 +1,7 @@
 /**
  * Shrinks the first failing seeds of each flaw of a target and prints the size of the resulting scripts.
  *
- * Usage: `npm run bench:shrink -- [--target consensus] [--scripts 3] [--limit 10] [--flaw name] [--operations 9]`
+ * Usage: `npm run bench -- shrink [--target consensus] [--scripts 3] [--limit 10] [--flaw name] [--operations 9]`
  *
  * It uses one thread, to measure how long a user waits for one script. Exits with code 1 if a script has more than
  * `--operations` operations or more than two faults, or takes longer than `--limit` seconds to shrink.

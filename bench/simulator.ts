@@ -2,10 +2,9 @@
  * Measures the simulator's speed: the bare event loop, messages only, five-node consensus under load, and full runs with
  * faults and checkers.
  *
- * Usage: `npm run bench:simulator`
+ * Usage: `npm run bench -- simulator`
  *
- * The script is bundled first, because `tsx` sets the name of every closure it creates, which slows the simulator by a
- * third. Figures are per CPU second, to reduce the effect of machine load. They are not comparable across machines or days.
+ * Figures are per CPU second, to reduce the effect of machine load. They are not comparable across machines or days.
  */
 import Table from 'cli-table3';
 import { linearizable } from '../checkers/consistency/linearizable.ts';

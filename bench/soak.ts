@@ -3,7 +3,7 @@
  * sends SIGKILL to one in ten at a random time. If a run ends before it is killed, the next one is killed instead. Leftovers
  * are checked after each run, and again for all runs at the end.
  *
- * Usage: `npm run bench:soak -- [--runs 500] [--seed 1] [--jobs 2] [--results soak.jsonl]`
+ * Usage: `npm run bench -- soak [--runs 500] [--seed 1] [--jobs 2] [--results soak.jsonl]`
  *
  * Ctrl-C waits for the current runs, and the same command resumes from the results file. Verdicts are printed but do not
  * affect the exit code, because wiped and corrupted disks can destroy the data of a majority.

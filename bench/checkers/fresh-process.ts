@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { checkOperations } from 'pitchpole/porcupine-ts';
 import { type Sample, samples } from '../../harness/histories/formats/testing/data-set.ts';
-import { timed } from '../timed.ts';
+import { timed } from '../shared/timed.ts';
 import { generate, type Plan } from './generate.ts';
 
 export type Task =

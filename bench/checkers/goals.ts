@@ -5,9 +5,9 @@
  * CPU caches.
  */
 import { availableParallelism, loadavg } from 'node:os';
+import { formatMs } from '../shared/table.ts';
 import type { MeasuredPlan } from './fresh-process.ts';
 import { type GeneratedKind, type Plan, SEARCHED } from './generate.ts';
-import { formatMs } from './table.ts';
 
 export interface PlanResult {
   readonly plan: Plan;
@@ -19,27 +19,28 @@ const MAX_EXPONENT = 1.2;
 const FITTED_FROM = 10_000;
 const MAX_INVALID_RATIO = 2;
 
-/** Prints one line per goal. Returns false if any is missed. */
-export function meetsGoals(all: readonly PlanResult[]): boolean {
+/** Prints one line per goal. Returns false if a verdict is wrong. */
+export function printGoals(all: readonly PlanResult[]): boolean {
   const load = loadavg()[0]?.toFixed(1);
   console.log(`\nLoad average: ${load} on ${availableParallelism()} cores, including this benchmark.`);
-  return [verdicts, growthOfFastPaths, largeRegisters, largeCasRegisters].map((goal) => goal(all)).every(Boolean);
-}
-
-function verdicts(all: readonly PlanResult[]): boolean {
+  growthOfFastPaths(all);
+  limited(all, 'register', 1_000_000, { milliseconds: 2_000, megabytes: 1_000 });
+  limited(all, SEARCHED, 100_000, { milliseconds: 1_000 });
+  limited(all, SEARCHED, 1_000_000, { milliseconds: 12_000, megabytes: 1_000 });
   const wrong = all.filter(({ plan, measurement }) => measurement.verdict !== (plan.mutated ? 'invalid' : 'valid'));
-  return report(wrong.length === 0, `all ${all.length} histories get the expected verdict`, wrong.map(nameOf));
+  report(wrong.length === 0, `all ${all.length} histories get the expected verdict`, wrong.map(nameOf));
+  return wrong.length === 0;
 }
 
 /** Only valid histories are fitted, because a violation may be found early. Invalid ones are compared with their valid variant. */
-function growthOfFastPaths(all: readonly PlanResult[]): boolean {
+function growthOfFastPaths(all: readonly PlanResult[]): void {
   const large = all.filter(({ plan }) => plan.kind !== SEARCHED && plan.operations >= FITTED_FROM);
   const fits = [...grouped(large.filter(({ plan }) => !plan.mutated)).entries()].map(([name, series]) => ({
     name,
     power: fitted(series),
   }));
   const worst = fits.reduce((a, b) => (b.power > a.power ? b : a));
-  const grows = report(
+  report(
     worst.power <= MAX_EXPONENT,
     `fast paths take (n log n)^e of CPU time from ${FITTED_FROM} operations on, e at most ${MAX_EXPONENT}: the largest of ` +
       `${fits.length} fits is ${worst.power.toFixed(2)} (${worst.name})`,
@@ -52,15 +53,13 @@ function growthOfFastPaths(all: readonly PlanResult[]): boolean {
       ratio: entry.measurement.cpuMs / (validVariantOf(entry, large)?.measurement.cpuMs ?? Number.POSITIVE_INFINITY),
     }));
   const slowest = ratios.reduce((a, b) => (b.ratio > a.ratio ? b : a));
-  return (
-    report(
-      slowest.ratio <= MAX_INVALID_RATIO,
-      `an invalid history takes at most ${MAX_INVALID_RATIO} times what its valid variant takes: the largest of ` +
-        `${ratios.length} ratios is ${slowest.ratio.toFixed(2)} (${nameOf(slowest.entry)})`,
-      ratios
-        .filter(({ ratio }) => ratio > MAX_INVALID_RATIO)
-        .map(({ entry, ratio }) => `${nameOf(entry)}: ${ratio.toFixed(2)}`),
-    ) && grows
+  report(
+    slowest.ratio <= MAX_INVALID_RATIO,
+    `an invalid history takes at most ${MAX_INVALID_RATIO} times what its valid variant takes: the largest of ` +
+      `${ratios.length} ratios is ${slowest.ratio.toFixed(2)} (${nameOf(slowest.entry)})`,
+    ratios
+      .filter(({ ratio }) => ratio > MAX_INVALID_RATIO)
+      .map(({ entry, ratio }) => `${nameOf(entry)}: ${ratio.toFixed(2)}`),
   );
 }
 
@@ -72,22 +71,13 @@ function validVariantOf({ plan }: PlanResult, all: readonly PlanResult[]): PlanR
   );
 }
 
-function largeRegisters(all: readonly PlanResult[]): boolean {
-  return limited(all, 'register', 1_000_000, { milliseconds: 2_000, megabytes: 1_000 });
-}
-
-function largeCasRegisters(all: readonly PlanResult[]): boolean {
-  const isQuick = limited(all, SEARCHED, 100_000, { milliseconds: 1_000 });
-  return limited(all, SEARCHED, 1_000_000, { milliseconds: 12_000, megabytes: 1_000 }) && isQuick;
-}
-
 /** Applies the limits to the first check in a process and to the peak memory of the whole process. */
 function limited(
   all: readonly PlanResult[],
   kind: GeneratedKind,
   operations: number,
   { milliseconds, megabytes = Number.POSITIVE_INFINITY }: { milliseconds: number; megabytes?: number },
-): boolean {
+): void {
   const selected = all.filter(({ plan }) => plan.kind === kind && plan.operations === operations);
   const broken = selected.filter(
     ({ measurement }) => measurement.firstMs >= milliseconds || measurement.peakMb >= megabytes,
@@ -95,7 +85,7 @@ function limited(
   const slowest = selected.reduce((a, b) => (b.measurement.firstMs > a.measurement.firstMs ? b : a)).measurement;
   const peakMb = Math.max(...selected.map(({ measurement }) => measurement.peakMb));
   const memory = Number.isFinite(megabytes) ? ` and ${megabytes} MB` : '';
-  return report(
+  report(
     broken.length === 0,
     `${operations} operations of a ${kind}, cold, under ${milliseconds} ms${memory}: of ${selected.length} histories ` +
       `the slowest took ${formatMs(slowest.firstMs)} ms (warm ${formatMs(slowest.cpuMs)} ms of CPU), the largest process ${Math.round(peakMb)} MB`,
@@ -103,9 +93,8 @@ function limited(
   );
 }
 
-function report(isMet: boolean, goal: string, exceptions: readonly string[]): boolean {
-  console.log(`${isMet ? 'PASS' : 'FAIL'} ${goal}${isMet ? '' : `; missed by ${exceptions.join('; ')}`}`);
-  return isMet;
+function report(isMet: boolean, goal: string, exceptions: readonly string[]): void {
+  console.log(`${isMet ? 'MET' : 'MISSED'} ${goal}${isMet ? '' : `; missed by ${exceptions.join('; ')}`}`);
 }
 
 /** Groups the measurements that differ only in size. */

@@ -5,7 +5,7 @@
  */
 import { checkOperations } from 'pitchpole/porcupine-ts';
 import { samples } from '../../harness/histories/formats/testing/data-set.ts';
-import { timed } from '../timed.ts';
+import { timed } from '../shared/timed.ts';
 
 const WARM_RUNS = 15;
 /** Stop repeating a file after this much time. */

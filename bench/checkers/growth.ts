@@ -2,11 +2,12 @@
  * Measures how time and peak memory grow on generated histories of 1,000 to 1,000,000 operations, each in a fresh process.
  * Porcupine gets a few seconds per history, and skips the larger sizes after its first timeout.
  */
+
+import { formatMs, openTable } from '../shared/table.ts';
 import { inFreshProcess, type MeasuredPlan } from './fresh-process.ts';
 import { generate, kindNames, type Plan, SEARCHED } from './generate.ts';
-import { meetsGoals, type PlanResult } from './goals.ts';
+import { type PlanResult, printGoals } from './goals.ts';
 import { startPorcupineGo, writeForPorcupine } from './porcupine-go.ts';
-import { formatMs, openTable } from './table.ts';
 
 const SIZES = [1_000, 10_000, 100_000, 1_000_000];
 const CLIENTS = [4, 50];
@@ -29,7 +30,7 @@ const HEAD = [
 ];
 const WIDTHS = [21, 7, 10, 4, 7, 8, 8, 8, 12, 16];
 
-/** Prints each row as it is measured, then the performance goals. Returns false if a goal is missed. */
+/** Prints each row as it is measured, then the performance goals. Returns false if a verdict is wrong. */
 export async function growth(program: string | undefined): Promise<boolean> {
   const goColumn = program === undefined ? [] : ['Go ms'];
   console.log(
@@ -54,7 +55,7 @@ export async function growth(program: string | undefined): Promise<boolean> {
       print([...rowOf(plan, measurement), go]);
     }
   }
-  return meetsGoals(all);
+  return printGoals(all);
 }
 
 interface Series {

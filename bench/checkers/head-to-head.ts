@@ -5,9 +5,9 @@
  */
 import { checkOperations } from 'pitchpole/porcupine-ts';
 import { dataFolder, type Sample } from '../../harness/histories/formats/testing/data-set.ts';
+import { formatMs, geometricMean, printTable, sum } from '../shared/table.ts';
 import { inFreshProcess, porcupineSamples } from './fresh-process.ts';
 import { startPorcupineGo } from './porcupine-go.ts';
-import { formatMs, geometricMean, printTable, sum } from './table.ts';
 
 const RUNS = 15;
 const COLD_RUNS = 3;

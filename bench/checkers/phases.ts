@@ -4,9 +4,9 @@ import { checkOperations } from 'pitchpole/porcupine-ts';
 import { partitioned } from '../../checkers/porcupine/src/partition.ts';
 import { detectFormat, readers } from '../../harness/histories/formats/detect.ts';
 import { dataFolder } from '../../harness/histories/formats/testing/data-set.ts';
-import { timed } from '../timed.ts';
+import { formatMs, printTable } from '../shared/table.ts';
+import { timed } from '../shared/timed.ts';
 import { porcupineSamples } from './fresh-process.ts';
-import { formatMs, printTable } from './table.ts';
 
 const PASSES = 8;
 

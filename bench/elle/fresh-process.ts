@@ -19,7 +19,7 @@ import { appendsOf } from '../../checkers/transactions/transactions.ts';
 import { readEdn } from '../../harness/histories/formats/edn.ts';
 import { sourceOf } from '../../harness/histories/formats/source.ts';
 import { dataFolder } from '../../harness/histories/formats/testing/data-set.ts';
-import { timed } from '../timed.ts';
+import { timed } from '../shared/timed.ts';
 
 export type Task =
   | { readonly file: string; readonly runs: number }

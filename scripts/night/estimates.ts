@@ -35,9 +35,14 @@ const seconds: Readonly<Record<string, number>> = {
   'crash/stream': 250,
 
   'bugs/closed-gaps': 600,
-  'bugs/practice': 300,
+  'bugs/held-out': 300,
+  'bugs/practice': 700,
   'bugs/published': 450,
   'bugs/subtle': 450,
+
+  'bench/checkers': 400,
+  'bench/containers': 400,
+  'bench/simulator': 120,
 
   'mutants/batch': 60,
   'mutants/bulkhead': 90,
@@ -85,7 +90,7 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/mechanisms/snapshot': 250,
   'containers/mechanisms/stream': 310,
 
-  'containers/bench/soak': 120,
+  'containers/bench/soak/soak': 120,
   'containers/harness/docker/busy-controller': 30,
   'containers/harness/docker/controller-death': 90,
   'containers/harness/docker/nodes/network': 30,

@@ -1,3 +1,4 @@
+import { readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { estimatedPieces } from './estimates.ts';
 import { readOptions } from './options.ts';
@@ -61,6 +62,12 @@ it('every estimate belongs to a piece, and no two pieces share a name', () => {
   const onEveryHost = estimatedPieces.filter((name) => !name.startsWith('platforms/'));
   expect(onEveryHost.filter((name) => !namesOf(pieces).includes(name))).toEqual([]);
   expect(new Set(namesOf(pieces)).size).toBe(pieces.length);
+});
+
+it('every benchmark runs in some piece', () => {
+  const commands = pieces.flatMap((piece) => piece.commands).filter((words) => words[1] === 'bench/main.ts');
+  const files = new Set(['main.ts', ...commands.map((words) => `${words[2]}.ts`)]);
+  expect([...files].sort()).toEqual(readdirSync('bench').filter((file) => file.endsWith('.ts')));
 });
 
 const planOf = (...args: string[]): string[] => {

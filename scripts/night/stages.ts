@@ -34,6 +34,7 @@ export function allPieces(firstSeed: number): Piece[] {
     ...crashPieces(firstSeed),
     ...mutationPieces(),
     ...systemPieces(firstSeed),
+    ...benchmarkPieces(firstSeed),
     ...testPieces(),
     ...platformPieces(),
   ];
@@ -46,7 +47,8 @@ function piece(name: string, commands: readonly Command[], options: Partial<Piec
 const pitchpole = (...words: Command): Command => ['dist/cli/main.js', ...words];
 const bench = (name: string, ...words: Command): Command => [
   'node_modules/tsx/dist/cli.mjs',
-  `bench/${name}.ts`,
+  'bench/main.ts',
+  name,
   ...words,
 ];
 const vitest = (...words: Command): Command => [
@@ -84,15 +86,15 @@ function simulatorPieces(firstSeed: number): Piece[] {
     piece('storms', [bench('presets', '--from', seed, '--seeds', '50')]),
     // Consensus under the `severe` preset, with a liveness check at the end. Here `--seeds` is the end of the range.
     piece('hurricane/reference', [
-      bench('consensus-stress', '--only', 'reference', '--from', seed, '--seeds', String(firstSeed + 1000)),
+      bench('consensus', '--only', 'reference', '--from', seed, '--seeds', String(firstSeed + 1000)),
     ]),
-    piece('hurricane/flaws', [bench('consensus-stress', '--only', 'flaws')]),
+    piece('hurricane/flaws', [bench('consensus', '--only', 'flaws')]),
     // Bugs that are injected into the references. Each set has a goal for how many are found, which holds for these base seeds.
-    piece('bugs/weak-spots', [bench('published-bugs', '--set', 'weak-spots', '--seed', '1,101,201')], {
+    piece('bugs/weak-spots', [bench('bugs', '--set', 'weak-spots', '--seed', '1,101,201')], {
       schedule: 'always',
     }),
-    ...['closed-gaps', 'practice', 'published', 'subtle'].map((set) =>
-      piece(`bugs/${set}`, [bench('published-bugs', '--set', set)]),
+    ...['closed-gaps', 'held-out', 'practice', 'published', 'subtle'].map((set) =>
+      piece(`bugs/${set}`, [bench('bugs', '--set', set)]),
     ),
     // Each library finding, without pitchpole and with real timers. A script fails if the behaviour is gone.
     piece(
@@ -147,6 +149,38 @@ function systemPieces(firstSeed: number): Piece[] {
       'claims',
       [run(...timed, '-j', '1', '--results', results), pitchpole('claims', '--with', results)],
       needsEngine,
+    ),
+  ];
+}
+
+/** A short run of each benchmark that no other piece uses. */
+function benchmarkPieces(firstSeed: number): Piece[] {
+  const results = '.pitchpole/bench/report';
+  const smoke = (part: string, ...commands: Command[]): Piece =>
+    piece(`bench/${part}`, commands, { needs: setup.map(({ name }) => name) });
+  return [
+    smoke(
+      'checkers',
+      bench('checkers', 'generated'),
+      bench('elle'),
+      bench('check', '--operations', '10000'),
+      bench('fuzz', '2000', String(firstSeed)),
+    ),
+    smoke(
+      'simulator',
+      bench('simulator'),
+      bench('guided', '--searches', '1', '--tries', '10'),
+      bench('shrink', '--scripts', '1', '--limit', '60'),
+      bench('packages', '1', 'bullmq'),
+      pitchpole('run', 'lock/double-grant', '--seed', '1', '--results', results),
+      bench('report', `${results}/lock-double-grant.html`),
+    ),
+    smoke(
+      'containers',
+      ['--import', 'tsx', 'test/examples/build.ts', 'shop'],
+      bench('calls'),
+      bench('services', '--duration', '5s', '--runs', '10'),
+      bench('soak', '--runs', '2', '--seed', String(firstSeed), '--results', `.pitchpole/soak-${firstSeed}.jsonl`),
     ),
   ];
 }

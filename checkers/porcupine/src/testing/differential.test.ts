@@ -1,4 +1,4 @@
-// A sample of the million histories that `npm run bench:differential` checks.
+// A sample of the million histories that `npm run bench -- differential` checks.
 import { describe, expect, it } from 'vitest';
 import { compareLarge, compareSmall, largeSubjects, smallSubjects } from './differential.ts';
 import { compareShortcuts, lostHeavy } from './lost-heavy.ts';

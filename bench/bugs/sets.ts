@@ -1,0 +1,32 @@
+/** The sets of bugs, and how much of each the suite must find. */
+import { readdirSync } from 'node:fs';
+import type { Bug, SetName } from './bug.ts';
+
+export interface Goal {
+  /** The minimum share of bugs that is found, and that is found without white-box rules. */
+  readonly found: number;
+  readonly visible?: number;
+  /** The shares apply to each mechanism instead of the whole set. */
+  readonly perMechanism?: boolean;
+  /** A bug that the default run misses is tried again on more seeds and under the fault presets. */
+  readonly searchesLonger?: boolean;
+}
+
+/** `docs/guides/mutants.md` describes each set. */
+export const goals: Readonly<Record<SetName, Goal>> = {
+  published: { found: 0.9, perMechanism: true, searchesLonger: true },
+  subtle: { found: 1, searchesLonger: true },
+  'weak-spots': { found: 1 },
+  'closed-gaps': { found: 1, visible: 1 },
+  practice: { found: 0.95, visible: 0.8 },
+  'held-out': { found: 0.95, visible: 0.8 },
+};
+
+export async function loadBugs(): Promise<{ mechanism: string; bug: Bug }[]> {
+  const folder = new URL('mechanisms/', import.meta.url);
+  const lists = readdirSync(folder).map(async (file) => {
+    const { bugs } = (await import(new URL(file, folder).href)) as { bugs: readonly Bug[] };
+    return bugs.map((bug) => ({ mechanism: file.slice(0, -'.ts'.length), bug }));
+  });
+  return (await Promise.all(lists)).flat();
+}

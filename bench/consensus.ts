@@ -1,0 +1,153 @@
+/**
+ * Stress-tests consensus in the simulator. The reference must pass thousands of seeds under the `severe` preset, and each
+ * flaw must be detected within 1,000 seeds of its own scenario. Exits with code 1 otherwise.
+ *
+ * Usage: `npm run bench -- consensus [--seeds 10000] [--from 0] [--tries 1000] [--workers 2] [--only reference|flaws]`
+ *
+ * Seeds are consecutive, so results are reproducible. After Ctrl-C, it prints the `--from` value with which to resume.
+ */
+import { parseArgs } from 'node:util';
+import Table from 'cli-table3';
+import { formatCount } from '../harness/core/measure/format.ts';
+import type { RunResult } from '../harness/core/model/finding.ts';
+import { seedText } from '../harness/core/util/random.ts';
+import { addMarks } from '../harness/suite/search/coverage.ts';
+import { createPool, defaultWorkers, type Pool } from '../harness/suite/workers/pool.ts';
+import type { SearchResult, VerifyResult } from '../harness/suite/workers/task.ts';
+import * as registry from './shared/consensus-registry.ts';
+
+const { values } = parseArgs({
+  options: {
+    seeds: { type: 'string', default: '10000' },
+    from: { type: 'string', default: '0' },
+    tries: { type: 'string', default: '1000' },
+    workers: { type: 'string', default: String(defaultWorkers()) },
+    only: { type: 'string', default: 'both' },
+  },
+});
+const [seeds, from, tries, workers] = [values.seeds, values.from, values.tries, values.workers].map(Number) as [
+  number,
+  number,
+  number,
+  number,
+];
+
+const { stressPattern, targets } = registry;
+const pool = createPool({
+  workers,
+  registryUrl: new URL('./shared/consensus-registry.ts', import.meta.url).href,
+  registry,
+});
+const stop = new AbortController();
+process.once('SIGINT', () => stop.abort());
+
+let failed = false;
+try {
+  if (values.only !== 'flaws') failed = !(await driveReference(pool)) || failed;
+  if (values.only !== 'reference') failed = !(await findFlaws(pool)) || failed;
+} finally {
+  await pool.close();
+}
+process.exitCode = stop.signal.aborted ? 130 : failed ? 1 : 0;
+
+/** Runs the seeds from `from` to `seeds`, rotating through the controls. */
+async function driveReference(pool: Pool): Promise<boolean> {
+  const began = performance.now();
+  const size = 20;
+  const failures: string[] = [];
+  const inconclusive = new Set<string>();
+  const batches = new Set<number>();
+  let marks: Readonly<Record<string, number>> = {};
+  let [next, done, operations, faults, shown] = [from, 0, 0, 0, began];
+
+  const take = (workload: string, result: VerifyResult): void => {
+    done += result.tried;
+    operations += result.operations;
+    faults += result.faults;
+    marks = addMarks(marks, result.marks);
+    for (const run of result.convicted)
+      failures.push(`FAIL          ${workload} ${seedText(run.seed)}: ${because(run)}`);
+    for (const run of result.unknown) {
+      inconclusive.add(`${workload} ${seedText(run.seed)}: ${run.doubts[0] ?? because(run)}`);
+    }
+  };
+  const pull = async (): Promise<void> => {
+    while (next < seeds && !stop.signal.aborted) {
+      const first = next;
+      next = Math.min(seeds, first + size);
+      batches.add(first);
+      const batch = Array.from({ length: next - first }, (_, index) => first + index);
+      for (const [turn, { name }] of stressPattern.controls.entries()) {
+        const own = batch.filter((seed) => seed % stressPattern.controls.length === turn);
+        if (own.length > 0) take(name, await verify(pool, name, own));
+      }
+      batches.delete(first);
+      if (performance.now() - shown < 10_000) continue;
+      shown = performance.now();
+      console.error(` … ${progress(done, seeds - from, shown - began)}; ${failures.length} failed`);
+    }
+  };
+  await Promise.all(Array.from({ length: pool.width }, pull));
+
+  const time = performance.now() - began;
+  console.log(
+    `reference under severe faults: ${progress(done, done, time)}, ${formatCount(operations)} operations, ${formatCount(faults)} faults`,
+  );
+  for (const line of failures) console.log(line);
+  for (const line of inconclusive) console.log(`INCONCLUSIVE  ${line}`);
+  const wanted = Object.keys(targets.consensus.marks ?? {});
+  for (const name of wanted) console.log(`${String(marks[name] ?? 0).padStart(8)} runs: ${name}`);
+  console.log(`${failures.length} failed, ${inconclusive.size} inconclusive`);
+  if (stop.signal.aborted) console.log(`Interrupted. Resume with --from ${Math.min(next, ...batches)}`);
+  return failures.length === 0;
+}
+
+async function verify(pool: Pool, flaw: string, own: readonly number[]): Promise<VerifyResult> {
+  const base = { target: targets.consensus.name, pattern: stressPattern.id, flaw, overrides: {} };
+  const result = await pool.run({ kind: 'verify', ...base, seeds: own });
+  if (result.kind !== 'verify') throw new Error(`seeds ${own[0]}…: ${JSON.stringify(result)}`);
+  return result;
+}
+
+async function findFlaws(pool: Pool): Promise<boolean> {
+  const table = new Table({
+    head: ['flaw', 'seeds needed', 'seconds', 'anomalies'],
+    colAligns: ['left', 'right', 'right', 'left'],
+    style: { head: [], border: [] },
+  });
+  let all = true;
+  for (const pattern of targets.consensus.patterns) {
+    for (const { name } of pattern.flaws) {
+      if (stop.signal.aborted) return false;
+      const began = performance.now();
+      const { tried, found } = await search(pool, pattern.id, name);
+      all &&= found !== undefined;
+      const needed = found === undefined ? `not in ${tried}` : String(tried);
+      table.push([name, needed, ((performance.now() - began) / 1000).toFixed(2), found?.anomalies.join(', ') ?? '']);
+    }
+  }
+  console.log(table.toString());
+  return all;
+}
+
+async function search(pool: Pool, pattern: string, flaw: string): Promise<Pick<SearchResult, 'tried' | 'found'>> {
+  const base = { target: targets.consensus.name, pattern, flaw, overrides: {} };
+  const size = 20;
+  for (let first = 0; first < tries && !stop.signal.aborted; first += size) {
+    const own = Array.from({ length: Math.min(size, tries - first) }, (_, index) => first + index);
+    const result = await pool.run({ kind: 'search', ...base, seeds: own });
+    if (result.kind !== 'search') throw new Error(`${flaw}, seeds ${first}…: ${JSON.stringify(result)}`);
+    if (result.found !== undefined) return { tried: first + result.tried, found: result.found };
+  }
+  return { tried: tries };
+}
+
+function because({ anomalies, verdicts }: RunResult): string {
+  return `${anomalies.join(', ')} (${verdicts.find(({ valid }) => valid !== 'valid')?.summary ?? 'details omitted'})`;
+}
+
+function progress(done: number, of: number, milliseconds: number): string {
+  const rate = (1000 * done) / milliseconds;
+  const left = done < of ? `, ${Math.round((of - done) / rate)} s left` : '';
+  return `${formatCount(done)} of ${formatCount(of)} seeds in ${Math.round(milliseconds / 1000)} s, ${rate.toFixed(1)} per second${left}`;
+}
