@@ -135,6 +135,13 @@ export type {
 export type { Accepted } from '../harness/service/accept.ts';
 export { type Action, type ActionContext, type Actions, action } from '../harness/service/actions/action.ts';
 export {
+  type Flow,
+  type FlowOptions,
+  flow,
+  type StepContext,
+  type StepOptions,
+} from '../harness/service/actions/flow.ts';
+export {
   type HttpActions,
   type HttpClient,
   type HttpOperation,

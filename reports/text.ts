@@ -5,6 +5,7 @@
  */
 
 import { formatCount, formatDuration, truncate } from '../harness/core/measure/format.ts';
+import { drawnInputOf } from '../harness/core/model/flow-step.ts';
 import type { Documentation, FailurePattern, Flaw } from '../harness/core/model/target.ts';
 import type { Json, JsonObject, Nanos, Operation, WorldKind } from '../harness/core/model/types.ts';
 import type { CycleStep, Validity } from '../harness/core/model/verdict.ts';
@@ -75,7 +76,8 @@ function plainText(value: Json): string {
 export function requestText(operation: Pick<Operation, 'action' | 'key' | 'input'>, limit = 40): string {
   const parts = [operation.action];
   if (operation.key !== undefined) parts.push(operation.key);
-  if (operation.input !== null) parts.push(jsonText(operation.input, limit));
+  const input = drawnInputOf(operation);
+  if (input !== null) parts.push(jsonText(input, limit));
   return visible(parts.join(' '));
 }
 

@@ -6,7 +6,9 @@
  * different node and change the rest of the script.
  */
 
+import { withCurrentOutputs } from '../core/generators/current-outputs.ts';
 import type { Generator, Step } from '../core/generators/generator.ts';
+import { stepInputOf } from '../core/model/flow-step.ts';
 import type { History, Invocation, Nanos, Script, ScriptOperation } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';
 
@@ -35,7 +37,8 @@ export function playScript({ operations }: Script, phase: 'main' | 'final'): Gen
   const pending = operations.filter((operation) => operation.phase === phase);
   // A handwritten script may be out of order, and `play` stops at the first operation that is not due yet.
   pending.sort((a, b) => a.at - b.at);
-  return play(pending, 0, []);
+  const script = play(pending, 0, []);
+  return phase === 'main' && pending.some(stepInputOf) ? withCurrentOutputs(script) : script;
 }
 
 /** @param late operations before `from` that are still waiting for their process. Tracking them avoids copying the whole list. */

@@ -214,6 +214,7 @@ function openSession(
     notes: () => notesOf(exchanges),
     /** Whether anything that the operation did got another answer than 404. */
     hasReached: () => hasWritten || exchanges.some(({ status }) => status !== 404),
+    hasRequested: (path: RegExp) => exchanges.some(({ url }) => path.test(url.pathname + url.search)),
     mayHaveWritten: () => hasWritten || pendingWrites > 0 || uncertainty !== undefined,
     /** The operation talks to a service by other means, so a later rejection no longer proves that it had no effect. */
     bypass() {

@@ -2,7 +2,9 @@
  * Finds the calls and log lines that belong to an operation. Services are not instrumented, so the only evidence is their text:
  * the operation's key, an ID from its response, or a transaction with such a call. Being concurrent is not evidence.
  */
+
 import type { Interval } from '../../harness/core/measure/phases.ts';
+import { drawnInputOf, stepInputOf } from '../../harness/core/model/flow-step.ts';
 import type { Call, History, Json, Operation } from '../../harness/core/model/types.ts';
 import type { LogLine, TracedRequest } from '../../harness/core/trace/trace.ts';
 
@@ -67,7 +69,7 @@ export function groupTransactions(calls: readonly Call[]): GroupedCall[] {
 export function createAttribution(history: History, records: Records): (operation: Operation) => Attribution {
   const byKey = groupBy(history.operations, ({ key }) => key);
   const transactions = groupBy(records.calls, ({ transaction }) => transaction);
-  const requestOf = ({ action, input }: Operation): string => JSON.stringify([action, input]);
+  const requestOf = (one: Operation): string => (stepInputOf(one) ? 'flow' : JSON.stringify([one.action, one.input]));
   // In other workloads, a key names an object that many unrelated operations read and write.
   const keysNameRequests = [...byKey.values()].every((same) => new Set(same.map(requestOf)).size === 1);
   const intervalOf = ({ calledAt, returnedAt = history.endedAt }: Operation): Interval => ({
@@ -79,7 +81,7 @@ export function createAttribution(history: History, records: Records): (operatio
     const { key } = operation;
     const sameKey = byKey.get(key) ?? [operation];
     const isOwnKey = keysNameRequests && key !== undefined;
-    const attempts = isOwnKey ? sameKey : [operation];
+    const attempts = isOwnKey ? sameKey.filter(({ action }) => action === operation.action) : [operation];
     const own = intervalOf(operation);
     const { from, to } = isOwnKey ? { from: (attempts[0] as Operation).calledAt, to: Number.POSITIVE_INFINITY } : own;
     const isContested = sameKey.some(
@@ -153,14 +155,16 @@ const maxIds = 8;
 /** The fields such as `id` and `orderId` in the responses, unless the client sent their values itself. */
 function idsOf(attempts: readonly Operation[], requests: readonly TracedRequest[]): (readonly [string, string])[] {
   const indices = new Set(attempts.map(({ index }) => index));
+  const first = attempts[0] as Operation;
   const responses = [
     ...attempts.map(({ completion }) => (completion.type === 'ok' ? completion.output : null)),
     ...requests
       .filter(({ operation, method, status = 500 }) => indices.has(operation) && method !== 'GET' && status < 300)
       .map(({ responseBody }) => parsed(responseBody?.text ?? '')),
+    ...Object.values(stepInputOf(first)?.outputs ?? {}),
   ];
-  const { key, input } = attempts[0] as Operation;
-  const sent = new Set([key, '***', ...idFields(input).map(([, id]) => id)]);
+  const input = drawnInputOf(first);
+  const sent = new Set([first.key, '***', ...idFields(input).map(([, id]) => id)]);
   const isSent = (id: string): boolean => sent.has(id) || JSON.stringify(input).includes(JSON.stringify(id));
   const ids = responses.flatMap((response) => idFields(response)).filter(([, id]) => id !== '' && !isSent(id));
   return [...new Map(ids.map((field) => [field[1], field])).values()].slice(0, maxIds);

@@ -70,6 +70,8 @@ export type CompletionNotes = {
   readonly thrown?: 'assertion' | 'error';
   /** The read returned NaN, or a value of the wrong type. */
   readonly unusable?: true;
+  /** The step read a field that the output of an earlier step lacks, as the rest of a sentence. */
+  readonly missing?: string;
 };
 
 /** A request that a generator produces and a client performs. */

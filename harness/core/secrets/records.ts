@@ -4,6 +4,7 @@
  * Checkers compare data, so each secret in it gets a placeholder of its own: `***API_TOKEN***` for that of a variable, which a
  * replay restores, and `***1***` for any other.
  */
+import { drawnInputOf } from '../model/flow-step.ts';
 import type { Completion, Invocation, Script } from '../model/types.ts';
 import { isOrdinary, isSecretName, masked, type Replacer, replaceUrlPasswords } from './classify.ts';
 import type { Secrets } from './secrets.ts';
@@ -76,7 +77,7 @@ export function createRecordMask(secrets: Secrets): RecordMask {
         if (action !== undefined) secrets.exempt(action);
         mapStrings(completion?.output, learnOutput);
       }
-      for (const { key, input } of operations) mapStrings([key, input], (text) => replace(text, noteInput));
+      for (const one of operations) mapStrings([one.key, drawnInputOf(one)], (text) => replace(text, noteInput));
     },
     apply: <T>(record: T) => apply(record) as T,
   };

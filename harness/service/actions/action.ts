@@ -2,10 +2,11 @@
 import type { Random } from '../../core/util/random.ts';
 import type { HttpRequests } from '../http-session.ts';
 import { mistake, preview, refuseUnknownKeys, requireFunction } from '../mistakes.ts';
+import { type Flow, isFlow, type StepPlace, stepsOf } from './flow.ts';
 
 /** The argument of an action's `run`. */
 export interface ActionContext<Input = null> extends HttpRequests {
-  /** Identifies the request, such as `order-18`. Only repeats of an `idempotent` action share a key. */
+  /** Identifies the request, such as `order-18`. Only its repeats and the steps of one flow share a key. */
   readonly key: string;
   /** The value that the action's `input` returned. */
   readonly input: Input;
@@ -28,8 +29,13 @@ export interface Action<Input = unknown> {
   run(context: ActionContext<Input>): Promise<unknown>;
 }
 
-/** Actions by name. A function is short for `action({ run })`. */
-export type Actions = Readonly<Record<string, Action | ((context: ActionContext) => Promise<unknown>)>>;
+/** An action, or one step of a flow. */
+export interface ResolvedAction extends Action {
+  readonly step?: StepPlace;
+}
+
+/** Actions and flows by name. A function is short for `action({ run })`. */
+export type Actions = Readonly<Record<string, Action | Flow | ((context: ActionContext) => Promise<unknown>)>>;
 
 /**
  * Defines an action for `defineService`, and gives `run` the type of its input.
@@ -47,21 +53,28 @@ export type Actions = Readonly<Record<string, Action | ((context: ActionContext)
  */
 export const action = <Input = null>(definition: Action<Input>): Action<Input> => definition;
 
-/** Expands the short form. @throws HarnessError for an invalid action */
-export function resolveActions(actions: Actions): ReadonlyMap<string, Action> {
-  const entries = Object.entries(actions).map(([name, given]) => {
-    const owner = `The action \`${name}\``;
-    const resolved = (typeof given === 'function' ? { run: given } : given) as Action;
-    refuseUnknownKeys(owner, resolved, ['weight', 'idempotent', 'input', 'run']);
-    requireFunction(owner, 'run', resolved.run, "({ input, post }) => post('/orders', input)");
-    if (resolved.input !== undefined)
-      requireFunction(owner, 'input', resolved.input, '({ random }) => random.int(1, 9)');
-    const { weight = 1 } = resolved;
-    if (!Number.isFinite(weight) || weight <= 0) {
-      throw mistake(`${owner} has the weight ${preview(weight)}.`, 'Give a number above 0, or remove the action.');
+/** Expands the short form and the flows. @throws HarnessError for an invalid action */
+export function resolveActions(actions: Actions): ReadonlyMap<string, ResolvedAction> {
+  const resolved = new Map<string, ResolvedAction>();
+  for (const [name, given] of Object.entries(actions)) {
+    const owner = `The ${isFlow(given) ? 'flow' : 'action'} \`${name}\``;
+    for (const [full, one] of isFlow(given) ? stepsOf(name, given) : [[name, plain(owner, given)] as const]) {
+      if (resolved.has(full)) throw mistake(`The name \`${full}\` is used twice.`, 'Give one step another name.');
+      if (one.input !== undefined) requireFunction(owner, 'input', one.input, '({ random }) => random.int(1, 9)');
+      const { weight = 1 } = one;
+      if (!Number.isFinite(weight) || weight <= 0) {
+        throw mistake(`${owner} has the weight ${preview(weight)}.`, 'Give a number above 0, or remove the action.');
+      }
+      resolved.set(full, one);
     }
-    return [name, resolved] as const;
-  });
-  if (entries.length === 0) throw mistake('`actions` is empty.', "Add one, such as `browse: ({ get }) => get('/')`.");
-  return new Map(entries);
+  }
+  if (resolved.size === 0) throw mistake('`actions` is empty.', "Add one, such as `browse: ({ get }) => get('/')`.");
+  return resolved;
+}
+
+function plain(owner: string, given: Actions[string]): ResolvedAction {
+  const expanded = (typeof given === 'function' ? { run: given } : given) as Action;
+  refuseUnknownKeys(owner, expanded, ['weight', 'idempotent', 'input', 'run']);
+  requireFunction(owner, 'run', expanded.run, "({ input, post }) => post('/orders', input)");
+  return expanded;
 }

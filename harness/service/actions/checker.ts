@@ -6,6 +6,7 @@ import { isOverload } from '../../core/measure/outages.ts';
 import { firstFaultAt, injectedFaults, lastHealAt } from '../../core/measure/phases.ts';
 import { commonestError } from '../../core/measure/serving.ts';
 import { seconds } from '../../core/model/define.ts';
+import { stepInputOf } from '../../core/model/flow-step.ts';
 import type { History, Nanos, Operation } from '../../core/model/types.ts';
 import { type Anomaly, type Checker, invalid, measured, unknown, valid } from '../../core/model/verdict.ts';
 import { preview } from '../mistakes.ts';
@@ -96,6 +97,9 @@ function reasonOf({ completion }: Attempt): string {
   return completion.output === undefined ? completion.error : preview(completion.output);
 }
 
+const requestName = (attempt: Attempt): string =>
+  `${attempt.key}${stepInputOf(attempt) ? ` in \`${attempt.action}\`` : ''}`;
+
 const howToAccept = (name: string, { completion }: Attempt): string =>
   `\`accept: { statuses: { ${/^\w+$/.test(name) ? name : `'${name}'`}: [${statusOf(completion)}] } }\``;
 
@@ -108,7 +112,11 @@ const failedAssertion: Rule = ({ attempts }) => {
   const [first] = failed;
   if (first === undefined) return undefined;
   const count = `${formatCount(failed.length)} of ${formatCount(attempts.length)} attempts failed an assertion`;
-  return anomalyOf('assertion-failed', [first], `Assertion failed for ${first.key}: ${reasonOf(first)}. ${count}.`);
+  return anomalyOf(
+    'assertion-failed',
+    [first],
+    `Assertion failed for ${requestName(first)}: ${reasonOf(first)}. ${count}.`,
+  );
 };
 
 const stoppedWithoutFault: Rule = ({ name, baseline }) => {
@@ -171,6 +179,8 @@ const neverAccepted: Rule = ({ name, attempts }) => {
   const last = attempts.at(-1);
   if (last === undefined) return `\`${name}\` never ran: increase its weight or the duration`;
   if (attempts.some(isAccepted)) return undefined;
+  const missing = last.completion.notes?.missing;
+  if (missing !== undefined) return `\`${name}\` was never accepted (${reasonOf(last)}): it ${missing}`;
   const hint = last.completion.type === 'ok' ? `: check the path, or add ${howToAccept(name, last)}` : '';
   return `none of ${formatCount(attempts.length)} \`${name}\` requests was accepted (${reasonOf(last)})${hint}`;
 };
@@ -179,7 +189,7 @@ const threwWithoutFault: Rule = ({ baseline }) => {
   const first = baseline.find(({ answer }) => answer === 'exception');
   return (
     first &&
-    `${first.key} threw without any fault: ${reasonOf(first)}. Use \`assert\` to report a violation, or \`reject\` to report a refusal`
+    `${requestName(first)} threw without any fault: ${reasonOf(first)}. Use \`assert\` to report a violation, or \`reject\` to report a refusal`
   );
 };
 

@@ -1,4 +1,5 @@
 /** The client that performs actions and the reads of invariants. */
+import { drawnInputOf, stepInputOf } from '../../core/model/flow-step.ts';
 import type { ClientFactory, Connection } from '../../core/model/target.ts';
 import type { Completion, CompletionNotes, Invocation } from '../../core/model/types.ts';
 import { HarnessError } from '../../core/util/errors.ts';
@@ -7,7 +8,8 @@ import type { Invariant } from '../invariants/invariant.ts';
 import { placeOf, type Stored, store } from '../json.ts';
 import { mistake, preview } from '../mistakes.ts';
 import { describeThrown, isAssertion, isProgrammingError } from '../thrown.ts';
-import type { Action } from './action.ts';
+import type { ResolvedAction } from './action.ts';
+import { watchOutputs } from './steps.ts';
 import type { Application } from './workload.ts';
 
 export type Settings = Omit<SessionOptions, 'isRead'>;
@@ -44,7 +46,8 @@ export const clientOf =
         else return resolve({ type: 'fail', error: `the client has no \`${invocation.action}\``, kind: 'unsupported' });
         pending.then(resolve, reject);
         const error = `no answer within ${limitMs} ms`;
-        connection.after(limitMs * 1e6, () => resolve({ type: action ? 'info' : 'fail', error, kind: 'timeout' }));
+        const type = action === undefined || action.step?.isRead ? 'fail' : 'info';
+        connection.after(limitMs * 1e6, () => resolve({ type, error, kind: 'timeout' }));
       }).then(done);
     },
   });
@@ -55,27 +58,40 @@ const reject = (reason: string): never => {
   throw new Rejection(reason);
 };
 
-function perform(
+async function perform(
   connection: Connection,
-  action: Action,
+  action: ResolvedAction,
   invocation: Invocation,
   settings: Settings,
 ): Promise<Completion> {
-  const { key = '', input, node = connection.node } = invocation;
-  return overHttp(connection, node, { ...settings, isRead: false }, async (requests, session) => {
+  const { action: name, key = '', node = connection.node } = invocation;
+  const { step } = action;
+  const isRead = step?.isRead === true;
+  const owner = `The ${step ? 'step' : 'action'} \`${name}\``;
+  const { outputs, missing } = watchOutputs(name, stepInputOf(invocation)?.outputs ?? {});
+  const input = structuredClone(step ? drawnInputOf(invocation) : invocation.input);
+  const completion = await overHttp(connection, node, { ...settings, isRead }, async (requests, session) => {
+    const refuseMissing = (error?: unknown): void => {
+      if (missing() === undefined || !(isProgrammingError(error) || session.hasRequested(/\bundefined\b/))) return;
+      throw mistake(`${owner} ${missing()}.`, 'Return that value from the earlier step, or use another.');
+    };
     try {
-      const result = await action.run({ ...requests, key, input: structuredClone(input), reject });
+      const result = await action.run({ ...requests, key, input, reject, ...(step && { outputs }) });
+      refuseMissing();
       // A lookup that finds nothing may be one step of an action, but not all of it.
       const { notFound, ...others } = session.notes();
-      return success(bounded(invocation.action, result), {
+      return success(bounded(name, result), {
         ...others,
         ...(notFound && !session.hasReached() && { notFound }),
       });
     } catch (error) {
       if (error instanceof Rejection) return { type: 'fail', error: error.message, kind: 'precondition' };
+      refuseMissing(error);
       throw error;
     }
-  }).catch((error: unknown) => thrown(error, 'info', `The action \`${invocation.action}\``));
+  }).catch((error: unknown) => thrown(error, isRead ? 'fail' : 'info', owner));
+  const lack = completion.type === 'ok' && completion.notes?.notFound === undefined ? undefined : missing();
+  return lack === undefined ? completion : { ...completion, notes: { ...completion.notes, missing: lack } };
 }
 
 /** During a fault, a read can go wrong in many ways. The checker decides whether that matters. */

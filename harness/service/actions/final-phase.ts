@@ -82,7 +82,9 @@ function retryUnknown(actions: Application['actions'], { operations }: History):
     .filter(({ outcome }) => outcome === 'unknown');
   const isDone = (completion: Completion): boolean => !isWorthRetrying(completion);
   return any(
-    ...open.map(({ action, key, input }) => poll({ action, key, input }, { pause, within: seconds(5), isDone })),
+    ...open.map(({ action, key, operations: [first] }) =>
+      poll({ action, key, input: first?.input ?? null }, { pause, within: seconds(5), isDone }),
+    ),
   );
 }
 

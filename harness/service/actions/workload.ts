@@ -10,14 +10,14 @@ import { checkerOf } from '../invariants/checker.ts';
 import { type Invariant, knowingActions, unknownAction } from '../invariants/invariant.ts';
 import { readOf } from '../invariants/readings.ts';
 import { mistake, preview } from '../mistakes.ts';
-import type { Action } from './action.ts';
+import type { ResolvedAction } from './action.ts';
 import { actionsChecker } from './checker.ts';
 import { finalPhase, finalTimeoutOf, isOk, pause } from './final-phase.ts';
 import { poll } from './poll.ts';
 import { requests } from './requests.ts';
 
 export interface Application {
-  readonly actions: ReadonlyMap<string, Action>;
+  readonly actions: ReadonlyMap<string, ResolvedAction>;
   readonly invariants: readonly Invariant[];
   readonly acceptedStatuses?: Accepted['statuses'];
 }
@@ -68,6 +68,7 @@ export function workloadOf(name: string, application: Application): Workload & {
 /** For `--sabotage`. Only actions that an invariant names are known to write. */
 function effectsOf({ actions, invariants }: Application): Readonly<Record<string, Effect>> {
   const effectOf = (name: string): Effect => {
+    if (actions.get(name)?.step?.isRead) return 'none';
     if (!invariants.some((invariant) => invariant.actions.includes(name))) return 'none';
     return actions.get(name)?.idempotent === true ? 'repeatable-write' : 'write';
   };

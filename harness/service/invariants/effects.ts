@@ -10,14 +10,24 @@ import { accountFor, isLatestPage, newEntries } from './entries.ts';
 import { type Breach, common, type Invariant, ownerOf } from './invariant.ts';
 import type { ActionRequest, HistorySoFar } from './past.ts';
 
+type StepOutputs = Readonly<Record<string, JsonObject>>;
+
 /** Options of `atMostOnce`. */
-export interface AtMostOnceOptions<Input = JsonObject, Output = JsonObject> {
-  /** The action that causes the effect. */
+export interface AtMostOnceOptions<Input = JsonObject, Output = JsonObject, Outputs = StepOutputs> {
+  /** The action that causes the effect, or a step of a flow, such as `buy.pay`. */
   readonly action: string;
   /** Lists all effects so far: one entry for each, with the key of its request. An entry that nothing explains prevents a pass. */
   read(requests: HttpRequests): Promise<readonly (string | number | bigint)[]>;
-  /** The entry of a request in that list, if it is not its key: `({ output }) => output.id`. */
-  id?(request: { readonly key: string; readonly input: Input; readonly output: Output }): unknown;
+  /**
+   * The entry of a request in that list, if it is not its key: `({ output }) => output.id`. For a step, prefer the output of an
+   * earlier step, which is also known if this one was refused or got no answer: `({ outputs }) => outputs.cart.id`.
+   */
+  id?(request: {
+    readonly key: string;
+    readonly input: Input;
+    readonly output: Output;
+    readonly outputs: Outputs;
+  }): unknown;
   /** The pause between reads during the load. Default: 1 s. */
   readonly every?: DurationText;
   /** How long to watch for a duplicate after the faults. Allow for your longest retry or redelivery delay. Default: 60 s. */
@@ -25,7 +35,8 @@ export interface AtMostOnceOptions<Input = JsonObject, Output = JsonObject> {
 }
 
 /** Options of `exactlyOnce`. */
-export interface ExactlyOnceOptions<Input = JsonObject, Output = JsonObject> extends AtMostOnceOptions<Input, Output> {
+export interface ExactlyOnceOptions<Input = JsonObject, Output = JsonObject, Outputs = StepOutputs>
+  extends AtMostOnceOptions<Input, Output, Outputs> {
   /** The deadline, from the first read after the faults. Allow for your longest retry or redelivery delay. Default: 60 s. */
   readonly within?: DurationText;
 }
@@ -36,9 +47,9 @@ export interface ExactlyOnceOptions<Input = JsonObject, Output = JsonObject> ext
  * @example
  * atMostOnce('charged', { action: 'order', read: ({ get }) => get<string[]>('/charges') });
  */
-export function atMostOnce<Input = JsonObject, Output = JsonObject>(
+export function atMostOnce<Input = JsonObject, Output = JsonObject, Outputs = StepOutputs>(
   name: string,
-  options: AtMostOnceOptions<Input, Output>,
+  options: AtMostOnceOptions<Input, Output, Outputs>,
 ): Invariant {
   const { invariant, tally } = counting(name, options, false);
   return { ...invariant, always: (...read) => duplicates(name, tally(...read)) };
@@ -51,9 +62,9 @@ export function atMostOnce<Input = JsonObject, Output = JsonObject>(
  * @example
  * exactlyOnce('shipped', { action: 'order', read: ({ get }) => get<string[]>('/shipments'), within: '30s' });
  */
-export function exactlyOnce<Input = JsonObject, Output = JsonObject>(
+export function exactlyOnce<Input = JsonObject, Output = JsonObject, Outputs = StepOutputs>(
   name: string,
-  options: ExactlyOnceOptions<Input, Output>,
+  options: ExactlyOnceOptions<Input, Output, Outputs>,
 ): Invariant {
   const { invariant, tally } = counting(name, options, true);
   return {
@@ -73,7 +84,11 @@ interface Count {
   readonly effects: number;
 }
 
-function counting<Input, Output>(name: string, options: AtMostOnceOptions<Input, Output>, isExact: boolean) {
+function counting<Input, Output, Outputs>(
+  name: string,
+  options: AtMostOnceOptions<Input, Output, Outputs>,
+  isExact: boolean,
+) {
   const base = common(name, options, ['action', 'id', 'every', 'within'], true);
   const { action, id, every } = options;
   if (typeof action !== 'string') {
@@ -82,13 +97,13 @@ function counting<Input, Output>(name: string, options: AtMostOnceOptions<Input,
   if (id !== undefined) requireFunction(ownerOf(name), 'id', id, '({ output }) => output.id');
 
   /** A request has several entries if its repeats got different IDs, and none if its ID is in a response that never came. */
-  const entriesOf = ({ key, input, outcome, operations }: ActionRequest): readonly string[] => {
+  const entriesOf = ({ key, input, outputs, outcome, operations }: ActionRequest): readonly string[] => {
     if (id === undefined) return [key];
-    const outputs = operations.flatMap(({ completion }) => (completion.type === 'ok' ? [completion.output] : []));
-    const entries = (outcome === 'accepted' ? outputs : [null]).flatMap((output) => {
+    const responses = operations.flatMap(({ completion }) => (completion.type === 'ok' ? [completion.output] : []));
+    const entries = (outcome === 'accepted' ? responses : [null]).flatMap((output) => {
       let problem: string;
       try {
-        const entry = id({ key, input: input as Input, output: output as Output });
+        const entry = id({ key, input: input as Input, output: output as Output, outputs: outputs as Outputs });
         // A template makes text even of a missing ID.
         if (outcome !== 'accepted' && /\b(undefined|null)\b/.test(String(entry))) return [];
         if (isEntry(entry)) return [String(entry)];
@@ -97,7 +112,8 @@ function counting<Input, Output>(name: string, options: AtMostOnceOptions<Input,
         problem = `threw ${describeThrown(error)}`;
       }
       if (outcome !== 'accepted') return [];
-      const message = `The \`id\` of the invariant \`${name}\` ${problem} for the response ${preview(output)}.`;
+      const earlier = Object.keys(outputs).length > 0 ? ` and the earlier outputs ${preview(outputs)}` : '';
+      const message = `The \`id\` of the invariant \`${name}\` ${problem} for the response ${preview(output)}${earlier}.`;
       throw mistake(
         message,
         'Return a string, a BigInt or a number below 2^53. If that response is a refusal, call `reject` in the action.',

@@ -1,7 +1,8 @@
 /** Accounts for every entry in a list of effects: it was there before the load, belongs to a request, or is unexplained. */
 import { formatCount } from '../../core/measure/format.ts';
 import { hasErrorKind } from '../../core/measure/outcomes.ts';
-import type { Json } from '../../core/model/types.ts';
+import { stepInputOf } from '../../core/model/flow-step.ts';
+import type { Json, Operation } from '../../core/model/types.ts';
 import { preview } from '../mistakes.ts';
 import type { Account, Breach, ReadValue } from './invariant.ts';
 import type { ActionRequest, HistorySoFar } from './past.ts';
@@ -48,15 +49,20 @@ export function accountFor(
   const isListed = ({ entries }: Owner): boolean => entries.some((entry) => sightings.has(entry));
   const owners = [...requests, ...sharersOf(list, history, isListed)];
   const owned = owners.flatMap(({ entries }) => entries);
-  const known = new Set([...owned, ...history.operations.map(({ key }) => key)]);
+  const keyPrefix = requests[0]?.key.replace(/\d+$/, '') ?? `${action}-`;
+  // A flow that never got as far as this step does not explain an entry.
+  const isOfEarlierStep = (operation: Operation): boolean =>
+    operation.action !== action &&
+    stepInputOf(operation) !== undefined &&
+    operation.key?.startsWith(keyPrefix) === true;
+  const known = new Set([...owned, ...history.operations.filter((one) => !isOfEarlierStep(one)).map(({ key }) => key)]);
   const unowned = [...sightings.values()].filter(({ entry }) => !known.has(entry));
   const shapes = new Set(owned.map(shapeOf));
   const oldShapes = new Set(listOf(reads[0]?.value).map(shapeOf));
   // A retry loop is periodic too. Its entries have fresh IDs, or keys that are random or made from a request's.
   const isForeign = ({ entry }: Sighting): boolean =>
     !shapes.has(shapeOf(entry)) &&
-    (oldShapes.has(shapeOf(entry)) ||
-      (!list.hasOwnIds && /[a-z]/i.test(shapeOf(entry)) && !entry.includes(`${action}-`)));
+    (oldShapes.has(shapeOf(entry)) || (!list.hasOwnIds && /[a-z]/i.test(shapeOf(entry)) && !entry.includes(keyPrefix)));
   const periodic = periodicShapes(unowned.filter(isForeign), reads);
   const suspects = unowned.filter(({ entry }) => !periodic.has(shapeOf(entry)));
   const unanswered = owners
@@ -83,7 +89,7 @@ export function accountFor(
       ? undefined
       : `${formatCount(matched.length)} entries of \`${name}\` may be duplicates, or belong to the ${formatCount(unanswered.length)} requests that failed without any fault: list the effects by key, or call \`reject\` for a status that rules out an effect`,
     declined &&
-      `${declined.key} is in \`${name}\`, although a later step of it was refused. Catch that error in \`run\`: call \`reject\` if the request must then have no effect, or return if it must have one`,
+      `${declined.key} is in \`${name}\`, although a later request of it was refused. Write the action as a \`flow\`, so that each step has its own outcome`,
     isExact ? undefined : whyCutOff(name, requests.filter(({ outcome }) => outcome === 'accepted').map(isListed)),
   ];
   return {

@@ -1,5 +1,6 @@
 /** The history as an invariant sees it at the moment of a read. */
-import type { Json, Operation } from '../../core/model/types.ts';
+import { drawnInputOf, stepInputOf } from '../../core/model/flow-step.ts';
+import type { Json, JsonObject, Operation } from '../../core/model/types.ts';
 import { restore } from '../json.ts';
 
 /** One request of an action, with all its repeats. */
@@ -7,6 +8,8 @@ export interface ActionRequest {
   readonly action: string;
   readonly key: string;
   readonly input: Json;
+  /** For a step of a flow: the outputs of the earlier steps, which are known whatever its own outcome is. */
+  readonly outputs: JsonObject;
   /**
    * `accepted`: an attempt succeeded. `rejected`: every attempt certainly had no effect. `unknown`: it may or may not have taken
    * effect, and may still do so.
@@ -65,10 +68,12 @@ function requestOf(action: string, key: string, operations: readonly Operation[]
   const success = operations.find(({ completion }) => completion.type === 'ok');
   const isUnknown = operations.some(({ completion }) => completion.type === 'info');
   const outcome = success !== undefined ? 'accepted' : isUnknown ? 'unknown' : 'rejected';
+  const [first = {}] = operations;
   return {
     action,
     key,
-    input: operations[0]?.input ?? null,
+    input: drawnInputOf(first),
+    outputs: stepInputOf(first)?.outputs ?? {},
     outcome,
     output: success === undefined ? null : restore(success.completion),
     operations,

@@ -26,7 +26,16 @@ export interface ConservedOptions<Input = JsonObject> {
    * The actions that change the total, each with its amount: `{ deposit: ({ input }) => input.amount }`. The change must be visible
    * when the action returns or, after HTTP 202, by the deadline.
    */
-  readonly change?: Readonly<Record<string, (request: { readonly key: string; readonly input: Input }) => unknown>>;
+  readonly change?: Readonly<
+    Record<
+      string,
+      (request: {
+        readonly key: string;
+        readonly input: Input;
+        readonly outputs: Readonly<Record<string, JsonObject>>;
+      }) => unknown
+    >
+  >;
   /** The pause between reads during the load. Default: 250 ms. */
   readonly every?: DurationText;
   /** The deadline for late changes, and how long to watch for them after the faults. Default: 60 s. */
@@ -83,10 +92,10 @@ export function conserved<Input = JsonObject>(name: string, options: ConservedOp
   for (const [action, amountOf] of Object.entries(change)) {
     requireFunction(ownerOf(name), `change.${action}`, amountOf, '({ input }) => input.amount');
   }
-  const amountOf = ({ action, key, input }: ActionRequest): unknown => {
+  const amountOf = ({ action, key, input, outputs }: ActionRequest): unknown => {
     let amount: unknown;
     try {
-      amount = change[action]?.({ key, input: input as Input });
+      amount = change[action]?.({ key, input: input as Input, outputs: outputs as Record<string, JsonObject> });
     } catch (error) {
       throw mistake(
         `\`change.${action}\` of the invariant \`${name}\` threw ${describeThrown(error)}.`,

@@ -3,6 +3,7 @@ import { isApplication } from '../../core/measure/application.ts';
 import { linkOf } from '../../core/measure/coverage.ts';
 import { injectedFaults } from '../../core/measure/phases.ts';
 import { milliseconds } from '../../core/model/define.ts';
+import { stepInputOf } from '../../core/model/flow-step.ts';
 import type { Fault, History, Nanos, Operation, ScheduledFault } from '../../core/model/types.ts';
 import type { Anomaly, Verdict } from '../../core/model/verdict.ts';
 import { scriptOf } from '../../run/script.ts';
@@ -96,9 +97,12 @@ function occurrenceOf({ operations: indices, values = [] }: Anomaly, { operation
   const isRelated = ({ key, input }: Operation): boolean =>
     (key !== undefined && keys.has(key)) || names.some((name) => JSON.stringify(input).includes(name));
   const load = operations.filter(({ phase, calledAt }) => phase !== 'final' && calledAt <= end);
+  // A step of a flow cannot run without those before it.
+  const isProof = (operation: Operation): boolean =>
+    evidence.includes(operation) || (stepInputOf(operation) !== undefined && keys.has(operation.key ?? ''));
   return {
-    proof: load.filter((operation) => evidence.includes(operation)),
-    related: load.filter((operation) => !evidence.includes(operation) && isRelated(operation)),
+    proof: load.filter(isProof),
+    related: load.filter((operation) => !isProof(operation) && isRelated(operation)),
   };
 }
 

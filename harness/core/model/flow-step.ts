@@ -1,0 +1,22 @@
+/** How a history stores a step of a flow: as an operation of the action `<flow>.<step>`, whose input carries all that it needs. */
+import type { Invocation, Json, JsonObject } from './types.ts';
+
+export type StepInput = {
+  /** What the flow's `input` returned. */
+  readonly input: Json;
+  /** The outputs of the earlier steps, by name. */
+  readonly outputs: JsonObject;
+};
+
+/** Undefined for any other operation. */
+export function stepInputOf({ action = '', input }: Partial<Invocation>): StepInput | undefined {
+  const isStep = action.includes('.') && typeof input === 'object' && input && 'input' in input && 'outputs' in input;
+  return isStep ? (input as StepInput) : undefined;
+}
+
+/** The input that the test drew, without the outputs that a step carries. */
+export const drawnInputOf = (invocation: Partial<Invocation>): Json =>
+  (stepInputOf(invocation) ?? invocation).input ?? null;
+
+/** `pay` for `buy.pay`. */
+export const stepNameOf = (action: string): string => action.slice(action.lastIndexOf('.') + 1);
