@@ -54,6 +54,12 @@ export async function injectAt(
     const evidence = join([reply, await release(true)]);
     return { call, evidence, heal: async () => ({ took: true, how: 'nothing to undo' }) };
   }
+  if (fault === 'kill-after' && call.isOneWay) {
+    const released = await release(false);
+    const killed = await inject({ kind: 'kill', nodes: [call.from] });
+    const sent = { ...released, ...(released.took && { how: `\`${name}\` was let through` }) };
+    return { ...killed, call, evidence: join([sent, killed.evidence]) };
+  }
   const killed = await inject({ kind: 'kill', nodes: [call.from] });
   // The dead caller's kernel would still deliver the request. A reply can no longer do anything.
   const isBefore = fault === 'kill-before';

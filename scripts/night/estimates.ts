@@ -123,6 +123,7 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/test/oracle/oracle': 800,
   'containers/test/packages': 270,
   'containers/test/program-bugs': 360,
+  'containers/test/protocols/decoders': 300,
   'containers/test/release': 120,
   'containers/test/replay': 90,
   'containers/test/track-record': 1500,

@@ -48,6 +48,26 @@ export function littleEndian(bytes: Bytes, at: number, size: number): number {
   return value;
 }
 
+/** Reads the big-endian fields of a message in order. Beyond its end, numbers are 0 and strings are empty. */
+export interface Cursor {
+  number(size: number): number;
+  bytes(size: number): Bytes;
+  /** Bytes after their length, which takes `size` bytes. */
+  sized(size: number): Bytes;
+  isAtEnd(): boolean;
+}
+
+export function cursorOf(message: Bytes): Cursor {
+  let at = 0;
+  const bytes = (size: number): Bytes => {
+    const start = at;
+    at += Math.max(0, size);
+    return message.slice(start, at);
+  };
+  const number = (size: number): number => bigEndian(bytes(size), 0, size);
+  return { number, bytes, sized: (size) => bytes(number(size)), isAtEnd: () => at >= message.length };
+}
+
 export const arrayOf = (bytes: Bytes): Uint8Array => Uint8Array.from(bytes, (byte) => byte.charCodeAt(0));
 
 const utf8 = new TextDecoder();

@@ -3,37 +3,54 @@ import { createRandom, type Random } from '../util/random.ts';
 import { createReader, maxRead, type Parser } from './bytes.ts';
 import { createDecoder } from './decoder.ts';
 import { type Exchange, maxExcerpt, maxPending } from './protocol.ts';
-import { ask, command, decodeAll, my, pg, summaryOf, type Turn, tell, transcripts } from './testing/transcripts.ts';
+import { readRecording, recordingNames } from './testing/recordings.ts';
+import {
+  ask,
+  command,
+  decodeAll,
+  feed,
+  my,
+  pg,
+  summaryOf,
+  type Turn,
+  tell,
+  transcripts,
+} from './testing/transcripts.ts';
 
 function* resegmented(turns: readonly Turn[], random: Random): Generator<Turn> {
   const longest = random.pick([1, 3, 20, 200]);
-  for (const [side, bytes] of turns) {
+  for (const [side, bytes, connection] of turns) {
     for (let at = 0, size = 0; at < bytes.length; at += size) {
       size = random.int(1, longest);
-      yield [side, bytes.slice(at, at + size)];
+      yield [side, bytes.slice(at, at + size), connection];
     }
   }
 }
 
-function damaged([side, bytes]: Turn, random: Random): Turn {
+function damaged([side, bytes, connection]: Turn, random: Random): Turn {
   const at = random.int(0, bytes.length);
   const noise = String.fromCharCode(...Array.from({ length: random.int(0, 4) }, () => random.int(0, 255)));
-  return [side, bytes.slice(0, at) + noise + bytes.slice(at + random.int(0, 4))];
+  return [side, bytes.slice(0, at) + noise + bytes.slice(at + random.int(0, 4)), connection];
 }
 
-describe.each(Object.entries(transcripts))('%s', (_, { turns, calls }) => {
+const recordings = recordingNames().map((name) => [name, readRecording(name)] as const);
+
+describe.each([...Object.entries(transcripts), ...recordings])('%s', (_, { turns, calls }) => {
+  // A longer transcript gets fewer seeds, so that each takes about the same time.
+  const seeds = Math.min(50, 80_000 / turns.reduce((sum, [, bytes]) => sum + bytes.length, 0));
+
   test('is decoded into its calls, without logins, pings or secrets', () => {
     expect(decodeAll(turns).map(summaryOf)).toEqual(calls);
   });
 
   test('gives the same calls however it is split into packets', () => {
-    for (let seed = 0; seed < 50; seed++) {
+    for (let seed = 0; seed < seeds; seed++) {
       expect(decodeAll(resegmented(turns, createRandom(seed))).map(summaryOf), `seed ${seed}`).toEqual(calls);
     }
   });
 
   test('ends each call exactly once, even if it is damaged or joined midway', () => {
-    for (let seed = 0; seed < 300; seed++) {
+    for (let seed = 0; seed < 6 * seeds; seed++) {
       const random = createRandom(seed);
       const [opened, ended]: [Exchange[], Exchange[]] = [[], []];
       const skipped = random.chance(0.5) ? 0 : random.int(1, turns.length);
@@ -42,10 +59,8 @@ describe.each(Object.entries(transcripts))('%s', (_, { turns, calls }) => {
         onReply() {},
         onEnd: (call: Exchange) => ended.push(call),
       };
-      const decoder = createDecoder(listener, skipped > 0);
       const changed = turns.slice(skipped).map((turn) => (random.chance(0.3) ? damaged(turn, random) : turn));
-      for (const [side, bytes] of resegmented(changed, random)) decoder[side](bytes, 0);
-      decoder.interrupt();
+      feed(resegmented(changed, random), listener, skipped > 0);
       expect([ended.length, opened.every((call) => ended.includes(call))], `seed ${seed}`).toEqual([
         opened.length,
         true,
@@ -78,13 +93,13 @@ test('the reply to an HTTP write is reported with its status, before its body ar
 describe('memory', () => {
   test('a parser gets only the start of a long read', () => {
     const reads: number[] = [];
-    const feed = createReader(
+    const read = createReader(
       (function* (): Parser {
         reads.push((yield 1_000_000).length, (yield 'line').length);
       })(),
     );
-    for (let count = 0; count < 200; count++) feed('x'.repeat(10_000));
-    expect([feed('\r\nrest'), ...reads]).toEqual(['rest', maxRead, maxRead - 1]);
+    for (let count = 0; count < 200; count++) read('x'.repeat(10_000));
+    expect([read('\r\nrest'), ...reads]).toEqual(['rest', maxRead, maxRead - 1]);
   });
 
   test('a large request and its reply are cut, and the next call is still decoded', () => {

@@ -5,16 +5,17 @@
 import { truncate } from '../measure/format.ts';
 import type { CallProtocol, Nanos } from '../model/types.ts';
 import { maskSecrets } from '../secrets/classify.ts';
+import { amqp, amqpGreeting, isAmqpFrame } from './amqp.ts';
 import { type Bytes, bigEndian, createReader, littleEndian } from './bytes.ts';
 import { http } from './http.ts';
 import { isMysqlGreeting, mysql } from './mysql.ts';
 import { createTurns, tls } from './opaque.ts';
 import { postgres } from './postgres.ts';
-import { type Exchange, type Exchanges, maxExcerpt, type Parsers } from './protocol.ts';
+import { type Exchange, type Exchanges, maxExcerpt, maxPending, type Parsers } from './protocol.ts';
 import { redis } from './redis.ts';
 
 export interface ExchangeListener {
-  /** The request is complete. */
+  /** The request is complete. For a push, this comes just before `onReply`, and the caller has sent nothing. */
   onRequest(exchange: Exchange): void;
   /** The caller has enough of the reply to act on it. Called again when more of it is known. */
   onReply(exchange: Exchange): void;
@@ -41,13 +42,17 @@ export function createDecoder(listener: ExchangeListener, isJoinedMidway = false
   /** What each side has sent while the protocol is unknown. */
   let [start, greeting] = ['', ''];
 
+  const begin = (label: string, request: string, more?: Partial<Exchange>): Exchange => {
+    const exchange = { protocol: protocol ?? 'tcp', label, request: excerptOf(request), sentAt: now, ...more };
+    open.add(exchange);
+    listener.onRequest(exchange);
+    return exchange;
+  };
   const exchanges: Exchanges = {
-    open(label, request) {
-      const exchange = { protocol: protocol ?? 'tcp', label, request: excerptOf(request), sentAt: now };
-      open.add(exchange);
-      listener.onRequest(exchange);
-      return exchange;
-    },
+    open: (label, request) => begin(label, request),
+    send: (label, request) => exchanges.end(begin(label, request, { isOneWay: true, answeredAt: now })),
+    push: (label, text) => exchanges.end(begin(label, label, { isPush: true }), { text }),
+    isFull: () => open.size >= maxPending,
     preview(exchange, { text, isEmpty, isError }) {
       if (exchange === undefined || !open.has(exchange)) return;
       exchange.reply = excerptOf(text);
@@ -128,6 +133,7 @@ const postgresVersions = [3, 1234];
 /** Returns undefined if more bytes are needed. */
 function detect(bytes: Bytes, greeting: Bytes, isMidway: boolean): CallProtocol | undefined {
   if (isMysqlGreeting(greeting)) return 'mysql';
+  if (bytes.startsWith(amqpGreeting) || (isMidway && isAmqpFrame(bytes))) return 'amqp';
   if (httpStart.test(bytes)) return 'http';
   if (/^\*\d{1,7}\r\n\$/.test(bytes)) return 'redis';
   if (bytes.startsWith('\x16\x03')) return 'tls';
@@ -135,7 +141,7 @@ function detect(bytes: Bytes, greeting: Bytes, isMidway: boolean): CallProtocol 
     return 'postgres';
   if (isMidway && isPostgresQuery(bytes)) return 'postgres';
   if (isMidway && isMysqlQuery(bytes)) return 'mysql';
-  if (bytes === '\x16' || incompleteStart.test(bytes)) return undefined;
+  if (bytes === '\x16' || amqpGreeting.startsWith(bytes) || incompleteStart.test(bytes)) return undefined;
   return !isMidway && greeting === '' && inlineRedisStart.test(bytes) ? 'redis' : 'tcp';
 }
 
@@ -157,5 +163,6 @@ function parsersOf(
 ): Parsers {
   if (protocol === 'postgres') return postgres(exchanges, first[0] !== '\0');
   if (protocol === 'mysql') return mysql(exchanges, isMysqlGreeting(greeting) ? greeting : '');
+  if (protocol === 'amqp') return amqp(exchanges, !first.startsWith(amqpGreeting));
   return { http, redis, tls }[protocol](exchanges);
 }

@@ -3,7 +3,7 @@ import { type Bytes, isBinary, type Parser, textOf } from './bytes.ts';
 import { type Exchange, type Exchanges, maxExcerpt, maxPending, type Parsers } from './protocol.ts';
 
 /** The only headers that are recorded. They identify a request, and none is a credential. */
-const shownHeaders = /^((x-)?(idempotency-key|request-id|correlation-id)|if-match|retry-after)$/;
+export const shownHeaders = /^((x-)?(idempotency-key|request-id|correlation-id)|if-match|retry-after)$/;
 /** Only at the root or below a customary prefix, because `/jobs/ready` is a call. */
 const healthCheck =
   /^(GET|HEAD) (\/(api|v\d+|actuator|_?internal|[_q-]))*\/_?(health(z|check|-check|y)?|ready|readyz|readiness|livez|liveness|ping|metrics)(\/(live|ready)\w*)?\/?$/;

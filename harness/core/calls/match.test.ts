@@ -39,3 +39,17 @@ test('with `except`, a call is skipped if it differs only in its numbers', () =>
   const see = (request: string) => counter.see('request', { label: 'INCRBY', request }, connection);
   expect([see('INCRBY uptime 7'), see('INCRBY stock -1')]).toEqual([false, true]);
 });
+
+test.each([
+  ['kill-before', 'request', undefined],
+  ['hold', 'request', undefined],
+  ['kill-after', 'request', 'reply'],
+  ['lose-reply', undefined, 'reply'],
+] as const)('%s hits the %s of a one-way call, and the %s of a push', (fault, ofOneWay, ofPush) => {
+  const hitOf = (kind: { isOneWay: true } | { isPush: true }) => {
+    const counter = createCallCounter({ label: 'RPOP', occurrence: 1, fault });
+    const call = { ...poll('o1'), ...kind };
+    return (['request', 'reply'] as const).find((side) => counter.see(side, call, connection));
+  };
+  expect([hitOf({ isOneWay: true }), hitOf({ isPush: true })]).toEqual([ofOneWay, ofPush]);
+});

@@ -4,8 +4,12 @@ import type { Call } from '../model/types.ts';
 
 export type Side = 'request' | 'reply';
 
-/** Whether the fault acts on a call's request or on its reply. */
-export const sideOf = (fault: CallFault): Side => (fault === 'kill-before' || fault === 'hold' ? 'request' : 'reply');
+/** Whether the fault acts on the call's request or on its reply. Undefined if the call has no such part. */
+export function sideOf(fault: CallFault, { isOneWay, isPush }: Pick<Call, 'isOneWay' | 'isPush'>): Side | undefined {
+  if (fault === 'kill-before' || fault === 'hold') return isPush ? undefined : 'request';
+  if (!isOneWay) return 'reply';
+  return fault === 'kill-after' ? 'request' : undefined;
+}
 
 /** A request without its numbers, times and IDs: `INCRBY uptime 1` becomes `INCRBY uptime`. */
 export const shapeOf = (request: string): string =>
@@ -18,7 +22,7 @@ export const shapeOf = (request: string): string =>
 export const isAmong = (request: string, known: readonly string[] = []): boolean =>
   known.length > 0 && (known.includes(request) || known.includes(shapeOf(request)));
 
-type Content = Pick<Call, 'label' | 'request' | 'reply' | 'isEmpty'>;
+type Content = Pick<Call, 'label' | 'request' | 'reply' | 'isEmpty' | 'isOneWay' | 'isPush'>;
 
 export interface CallCounter {
   /**
@@ -40,10 +44,10 @@ export function createCallCounter(point: Omit<CallPoint, 'from' | 'to'>): CallCo
     see(side, call, connection) {
       const { after } = point;
       if (after !== undefined && (predecessors.get(connection) ?? call) === call) {
-        if (side === 'reply' && isMatch(after, side, call)) predecessors.set(connection, call);
+        if (side === sideOf('kill-after', call) && isMatch(after, side, call)) predecessors.set(connection, call);
         return false;
       }
-      if (side !== sideOf(point.fault) || counted.has(call) || !isMatch(point, side, call)) return false;
+      if (side !== sideOf(point.fault, call) || counted.has(call) || !isMatch(point, side, call)) return false;
       if (isAmong(call.request, point.except)) return false;
       counted.add(call);
       return ++matches === point.occurrence;

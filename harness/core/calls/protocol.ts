@@ -20,10 +20,16 @@ export interface DecodedReply {
 export interface Exchanges {
   /** Reports a complete request. */
   open(label: string, request: string): Exchange;
+  /** Reports a complete request to which the protocol has no reply. */
+  send(label: string, request: string): void;
+  /** Reports a complete message that the callee sent unasked. */
+  push(label: string, message: string): void;
   /** Reports the part of a reply on which the caller may already act. */
   preview(exchange: Exchange | undefined, reply: DecodedReply): void;
   /** Reports the complete reply, or that there will be none. */
   end(exchange: Exchange | undefined, reply?: DecodedReply): void;
+  /** Whether `maxPending` requests await their reply. */
+  isFull(): boolean;
 }
 
 /** A parser returns when the bytes are no longer in its protocol. */
@@ -34,6 +40,15 @@ export interface Parsers {
 
 /** A parser gives up on a connection with more unanswered requests than this. */
 export const maxPending = 10_000;
+
+const idInName = /(?<=\.gen-|\.anonymous\.|\.reply-to\.).+|[\da-f]{8}(-?[\da-f]{4,})+|(?<![a-z\d])\d+(?![a-z\d])/gi;
+
+/** A label with the name of a queue, topic or collection, without what differs between runs: `basic.publish replies.:id`. */
+export const labelWith = (verb: string, name = ''): string =>
+  `${verb} ${name
+    .slice(0, 100)
+    .replace(idInName, ':id')
+    .replace(/[^!-~]/g, '_')}`.trim();
 
 const maxRemembered = 2000;
 

@@ -63,11 +63,10 @@ function* requests(session: Session): Parser {
       session.mode = 'streaming';
       yield Number.POSITIVE_INFINITY;
     } else if (/^[PS]?(UN)?SUBSCRIBE$/.test(label)) session.mode = 'subscribed';
-    else {
+    else if (isAnswered) {
       const exchange = notCalls.test(label) ? undefined : session.exchanges.open(label, label + text);
-      if (isAnswered) session.pending.push({ exchange, hasSecret });
-      else session.exchanges.end(exchange);
-    }
+      session.pending.push({ exchange, hasSecret });
+    } else if (!notCalls.test(label)) session.exchanges.send(label, label + text);
   }
 }
 

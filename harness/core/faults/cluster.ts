@@ -62,7 +62,8 @@ export type CallFault = (typeof callFaults)[number];
 
 /**
  * The call at which `Calls.trap` injects a fault. `kill-before` and `hold` count requests. `kill-after` and `lose-reply`
- * count replies, including the reply to a blocking request that was sent before the trap was set.
+ * count replies, including the reply to a blocking request that was sent before the trap was set. A one-way call counts
+ * as its own reply for `kill-after`, and never for `lose-reply`. A push has only a reply.
  */
 export interface CallPoint {
   /** The caller: a node, a helper, or a service with replicas. */

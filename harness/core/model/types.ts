@@ -158,7 +158,7 @@ export interface Message {
 }
 
 /** The protocol of a call. With `tls` and `tcp` the content is unknown, and calls are numbered. */
-export type CallProtocol = 'postgres' | 'mysql' | 'redis' | 'http' | 'tls' | 'tcp';
+export type CallProtocol = 'postgres' | 'mysql' | 'redis' | 'amqp' | 'http' | 'tls' | 'tcp';
 
 /** A request from one node or helper to another, with its reply. Logins and authorization headers are never recorded. */
 export interface Call {
@@ -179,8 +179,12 @@ export interface Call {
   readonly reply?: string;
   /** The reply found nothing or changed nothing: no rows, or nil. */
   readonly isEmpty?: true;
-  /** The reply was an error: an SQL or Redis error, or an HTTP status of 400 or more. */
+  /** The reply was an error of the server, or had an HTTP status of 400 or more. */
   readonly isError?: true;
+  /** The protocol has no reply to this request, as for an acknowledgement to a broker. `answeredAt` equals `sentAt`. */
+  readonly isOneWay?: true;
+  /** The callee sent the reply unasked, as a broker delivers a message. `sentAt` equals `answeredAt`. */
+  readonly isPush?: true;
   /** When the caller sent the request. */
   readonly sentAt: Nanos;
   /** When the callee sent the reply. A fault may have kept it from the caller. */

@@ -1,11 +1,12 @@
 /** Finds the writes that only some requests cause, or that come late, by sending the inputs of earlier requests again. */
+
+import { isCacheFill, isCommit, isWrite } from '../../core/calls/effects.ts';
 import type { Nanos, Operation } from '../../core/model/types.ts';
 import { coverageOf } from './coverage.ts';
 import { hasCall, type Point, pointsOf, regularCalls, type Sample } from './points.ts';
 import { record, sampleOf } from './sample.ts';
 import type { Session } from './session.ts';
-import { isCommit, kindOf, type NumberedCall, numbered, type OwnCall, signatureOf, startOf } from './traffic.ts';
-import { isCacheFill, isWrite } from './writes.ts';
+import { kindOf, type NumberedCall, numbered, type OwnCall, signatureOf, startOf } from './traffic.ts';
 
 /** The calls so far that need a point, and that the action's samples give none. */
 export async function rareCallsOf(

@@ -1,11 +1,12 @@
 /** Accounts for every recorded call: it has points, or there is a reason why it has none. */
+
+import { isCacheFill, isOpaque, isWrite } from '../../core/calls/effects.ts';
 import { formatCount } from '../../core/measure/format.ts';
 import { milliseconds, seconds } from '../../core/model/define.ts';
 import type { Call, Nanos, Operation } from '../../core/model/types.ts';
 import type { Point } from './points.ts';
 import type { Session } from './session.ts';
 import { linkOf, type OwnCall, signatureOf, startOf } from './traffic.ts';
-import { isCacheFill, isOpaque, isWrite } from './writes.ts';
 
 /** Why a call has no point, and what that does to a pass. */
 const reasons = {

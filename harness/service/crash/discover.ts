@@ -1,4 +1,6 @@
 /** Runs each action alone and without faults, to learn which calls it causes and how long they take. */
+
+import { isWrite } from '../../core/calls/effects.ts';
 import { milliseconds, seconds } from '../../core/model/define.ts';
 import type { Call, Nanos, Operation } from '../../core/model/types.ts';
 import { preview } from '../mistakes.ts';
@@ -7,7 +9,6 @@ import { hasCall, type Point, pointsOf, regularCalls, type Sample } from './poin
 import { type Recording, record, sampleOf, sampleQuiet } from './sample.ts';
 import type { Session } from './session.ts';
 import { kindOf, signatureOf, startOf } from './traffic.ts';
-import { isWrite } from './writes.ts';
 
 /** What an action does when nothing goes wrong. */
 export interface Profile {

@@ -1,8 +1,10 @@
 /** Turns the calls of an action into crash points: a fault at a call, and the window that it opens. */
+
+import { isCommit } from '../../core/calls/effects.ts';
 import type { CallFault, CallPoint } from '../../core/faults/cluster.ts';
 import { serviceOf } from '../../core/faults/topology.ts';
 import type { Call, Json, Nanos } from '../../core/model/types.ts';
-import { isCommit, type NumberedCall, startOf } from './traffic.ts';
+import { type NumberedCall, startOf } from './traffic.ts';
 
 /** One request without faults. */
 export interface Sample {
@@ -113,11 +115,14 @@ function pointsOfSample(action: string, sample: Sample, isRareCall: (call: Numbe
     const [first] = step;
     const [previous, next] = [steps.findLast((a) => precedes(a, step)), steps.find((b) => precedes(step, b))];
     const caller = serviceOf(first.from);
+    const answered = step.findLast(({ isOneWay }) => !isOneWay);
     const isRare = step.some(isRareCall);
     const between = (after: Step | undefined, before: Step | undefined): string =>
       [after && `after \`${nameOf(after)}\``, before && `before \`${nameOf(before)}\``].filter(Boolean).join(', ');
     const point = (fault: CallFault, window: string, rank: number, isRedundant = false): Point => {
-      const call = fault === 'kill-before' || fault === 'hold' ? first : lastOf(step);
+      const call = { 'kill-before': first, hold: first, 'kill-after': lastOf(step), 'lose-reply': answered ?? first }[
+        fault
+      ];
       const id = `${action}/${caller}/${fault}/${serviceOf(call.to)}:${call.label}${suffixOf(call)}`;
       const trap = (key: string): CallPoint => trapOf(call, fault, key);
       const origin = { examples: step, sample, isRare };
@@ -144,10 +149,11 @@ function pointsOfSample(action: string, sample: Sample, isRareCall: (call: Numbe
       point('kill-before', `${caller} killed ${between(previous, step)}`, isHandover(previous, step) ? 1 : 7),
       point('hold', `${caller} held ${between(previous, step)}`, followsRead ? 0 : isLasting ? 3 : 6),
     ];
+    const lost = `${first.isPush ? '' : 'the reply to '}\`${nameOf(step)}\``;
     const afterRank = isHandover(step, next) ? 1 : isLasting ? 4 : 7;
     return [
       ...(first.isPoll ? [] : onRequest),
-      point('lose-reply', `${caller} lost the reply to \`${nameOf(step)}\``, isLasting ? 2 : 5),
+      ...(answered ? [point('lose-reply', `${caller} lost ${lost}`, isLasting ? 2 : 5)] : []),
       point('kill-after', `${caller} killed ${between(step, next)}`, afterRank, isSameWindow),
     ];
   });

@@ -1,8 +1,9 @@
 /** Tells the calls that a request causes from those that the services make anyway. */
+
+import { isCommit, isWrite } from '../../core/calls/effects.ts';
 import { isAmong, shapeOf } from '../../core/calls/match.ts';
 import { serviceOf } from '../../core/faults/topology.ts';
 import type { Call } from '../../core/model/types.ts';
-import { isWrite } from './writes.ts';
 
 /** Calls with the same signature are the same kind of call on the same link, whichever replicas they connect. */
 export const signatureOf = ({ from, to, label }: Pick<Call, 'from' | 'to' | 'label'>): string =>
@@ -52,8 +53,6 @@ export function backgroundOf(
 const hasResult = ({ answeredAt, isEmpty, isError }: Call): boolean =>
   answeredAt !== undefined && isEmpty !== true && isError !== true;
 
-export const isCommit = ({ label }: Pick<Call, 'label'>): boolean => /^(COMMIT|EXEC)\b/.test(label);
-
 /** A call that a request caused, with what a trap can recognize it by. */
 export interface OwnCall extends Call {
   /** The request contains the key. For a poll, the reply does. */
@@ -80,7 +79,7 @@ export function ownCalls(calls: readonly Call[], key: string, background: Backgr
     const { kind, shapes } = background.get(signatureOf(call)) ?? {};
     const hasKey = call.request.includes(key);
     const returnsKey = call.reply?.includes(key) === true;
-    const plain = { ...call, hasKey, isPoll: false };
+    const plain = { ...call, hasKey: call.isPush ? returnsKey : hasKey, isPoll: call.isPush === true };
     if (kind === undefined || (kind === 'slow' && (hasKey || returnsKey))) return plain;
     const follows = uncommitted.get(call.connection);
     if (isCommit(call))

@@ -1,10 +1,10 @@
 /** Connections in each protocol, written from its specification, with the calls that they hold. */
 import type { Bytes } from '../bytes.ts';
-import { createDecoder } from '../decoder.ts';
+import { createDecoder, type Decoder, type ExchangeListener } from '../decoder.ts';
 import type { Side } from '../match.ts';
 import type { Exchange } from '../protocol.ts';
 
-export type Turn = readonly [Side, Bytes];
+export type Turn = readonly [side: Side, bytes: Bytes, connection?: number | undefined];
 
 export interface Transcript {
   readonly turns: readonly Turn[];
@@ -12,18 +12,24 @@ export interface Transcript {
   readonly calls: readonly string[];
 }
 
-export const summaryOf = ({ label, request, reply = 'no reply', isEmpty, isError }: Exchange): string =>
-  `${label} | ${request} | ${reply}${isEmpty ? ' (empty)' : ''}${isError ? ' (error)' : ''}`;
+export const summaryOf = ({ label, request, reply, isEmpty, isError, isOneWay, isPush }: Exchange): string =>
+  `${label} | ${isPush ? 'push' : request} | ${reply ?? (isOneWay ? 'one-way' : 'no reply')}${isEmpty ? ' (empty)' : ''}${isError ? ' (error)' : ''}`;
 
 export function decodeAll(turns: Iterable<Turn>, isMidway = false): Exchange[] {
   const exchanges: Exchange[] = [];
-  const decoder = createDecoder(
-    { onRequest: (exchange) => exchanges.push(exchange), onReply() {}, onEnd() {} },
-    isMidway,
-  );
-  for (const [side, bytes] of turns) decoder[side](bytes, 0);
-  decoder.interrupt();
+  feed(turns, { onRequest: (exchange) => exchanges.push(exchange), onReply() {}, onEnd() {} }, isMidway);
   return exchanges;
+}
+
+/** Decodes each connection, and then closes it. */
+export function feed(turns: Iterable<Turn>, listener: ExchangeListener, isMidway: boolean): void {
+  const decoders = new Map<number, Decoder>();
+  for (const [side, bytes, connection = 0] of turns) {
+    const decoder = decoders.get(connection) ?? createDecoder(listener, isMidway);
+    decoders.set(connection, decoder);
+    decoder[side](bytes, 0);
+  }
+  for (const decoder of decoders.values()) decoder.interrupt();
 }
 
 export const ask = (...parts: Bytes[]): Turn => ['request', parts.join('')];
@@ -203,10 +209,10 @@ export const transcripts: Readonly<Record<string, Transcript>> = {
       tell('+PONG\r\n:1\r\n+RESET\r\n$1\r\n1\r\n'),
     ],
     calls: [
-      'SET | SET a "b c" | no reply',
+      'SET | SET a "b c" | one-way',
       'INCR | INCR n | 1',
-      'DEL | DEL a | no reply',
-      'DEL | DEL b | no reply',
+      'DEL | DEL a | one-way',
+      'DEL | DEL b | one-way',
       'GET | GET n | 1',
     ],
   },

@@ -92,7 +92,7 @@ export function createFlows(names: ReadonlyMap<number, NodeId>, listener: FlowLi
         onRequest(exchange) {
           ids.set(exchange, calls++);
           open.set(exchange, flow);
-          listener.onMessage(flow, 'request', exchange, position);
+          if (!exchange.isPush) listener.onMessage(flow, 'request', exchange, position);
         },
         onReply: (exchange) => listener.onMessage(flow, 'reply', exchange, position),
         onEnd(exchange) {

@@ -139,15 +139,16 @@ function RecordRow(props: { row: Row; words: readonly string[]; isHit: boolean; 
     <td class="number">${(at / 1e9).toFixed(4)}</td>
     <td class="source">${visible(source)}</td>
     <td class="text">${isMark(row) && html`<span aria-hidden="true">${kind === 'fault' ? '▨ ' : '◆ '}</span>`}${highlighted(row.text, patterns)}
-      ${call && replyOf(call, patterns)}${isHit && html`${' '}<strong class="hit">(hit by the fault)</strong>`}</td>
+      ${call && !call.isOneWay && replyOf(call, patterns)}${isHit && html`${' '}<strong class="hit">(hit by the fault)</strong>`}</td>
     ${unlinked !== undefined && html`<td class="link">${link === undefined ? isDimmed && unlinked : linkText(link)}</td>`}
   </tr>` as VNode;
 }
 
-function replyOf({ reply, sentAt, answeredAt, isError }: Call, patterns: readonly string[]): VNode {
+function replyOf({ reply, sentAt, answeredAt, isError, isPush }: Call, patterns: readonly string[]): VNode {
   if (answeredAt === undefined) return html`<strong class="reply bad"> → no reply</strong>` as VNode;
   const text = highlighted(reply ?? '', patterns);
-  return html`<span class=${isError ? 'reply bad' : 'reply'}> → ${text} (${durationText(answeredAt - sentAt)})</span>` as VNode;
+  const duration = isPush ? '' : ` (${durationText(answeredAt - sentAt)})`;
+  return html`<span class=${isError ? 'reply bad' : 'reply'}> → ${text}${duration}</span>` as VNode;
 }
 
 function linkText({ by, term, isCertain }: Link): string {

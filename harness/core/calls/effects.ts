@@ -1,11 +1,12 @@
 /** Which calls may have a lasting effect. A call that is not known to be harmless counts as a write. */
-import type { Call, CallProtocol } from '../../core/model/types.ts';
+import type { Call, CallProtocol } from '../model/types.ts';
 
 const sql =
   /^(SELECT|SHOW|EXPLAIN|BEGIN|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|(RE)?SET|USE|DISCARD|DEALLOCATE|(UN)?LISTEN)\b/;
 const harmless: Partial<Record<CallProtocol, RegExp>> = {
   postgres: sql,
   mysql: sql,
+  amqp: /^(basic\.deliver|tx\.)/,
   http: /^(GET|HEAD|OPTIONS) /,
   redis:
     /^(H?M?GET|HGETALL|H?EXISTS|H?KEYS|HVALS|\w?SCAN|\w+LEN|\wCARD|\w(REV)?RANGE(BY\w+)?|LINDEX|SMEMBERS|SISMEMBER|ZSCORE|ZCOUNT|P?TTL|TYPE|TIME|XREAD|XPENDING|XINFO|SCRIPT|(UN)?WATCH|MULTI|EXEC|DISCARD)\b/,
@@ -15,6 +16,9 @@ const routine =
   /^select\s+(?:\*\s+from\s+)?(?!pg_|current_|set_config|version|database|now)[\w.]+\s*\((?!.*\bfrom\b)/is;
 
 export const isOpaque = ({ protocol }: Call): boolean => protocol === 'tls' || protocol === 'tcp';
+
+/** Whether the call makes the earlier writes of its transaction take effect. */
+export const isCommit = ({ label }: Pick<Call, 'label'>): boolean => /^(COMMIT|EXEC|tx\.commit)\b/.test(label);
 
 export function isWrite({ protocol, label, request, isEmpty, isError }: Call): boolean {
   // A script may write and return nothing.
