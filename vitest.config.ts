@@ -32,7 +32,7 @@ const pure = [
   'targets/{mechanisms,compositions}/**/*.test.ts',
 ];
 
-const all = ['{harness,cli,api,targets,reports,claims,scripts,test}/**/*.test.ts'];
+const all = ['{harness,controller,cli,api,targets,reports,claims,scripts,test}/**/*.test.ts'];
 
 export default defineConfig({
   resolve,

@@ -88,7 +88,7 @@ it('no entry point imports the catalogue of targets', async () => {
   const { metafile } = await build({
     entryPoints: Object.values(entryPoints).map((file) => fileURLToPath(file)),
     absWorkingDir: fileURLToPath(new URL('..', import.meta.url)),
-    external: ['../cli/in-test.ts'],
+    external: ['../controller/in-test.ts'],
     packages: 'external',
     platform: 'node',
     format: 'esm',

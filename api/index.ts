@@ -5,6 +5,7 @@
  * and the helper for test runners is in `pitchpole/test`.
  */
 
+export { type Config, type ConfigInput, defineConfig } from '../controller/options/define-config.ts';
 export { composeFile } from '../harness/compose/compose-file.ts';
 export type { KnownFailure } from '../harness/config.ts';
 export type {
@@ -176,7 +177,6 @@ export type {
   Service,
 } from '../harness/service/service.ts';
 export { nemeses, workloads } from '../targets/built-ins.ts';
-export { type Config, type ConfigInput, defineConfig } from './config.ts';
 // Deprecated names.
 export {
   type Acquitted,

@@ -1,14 +1,8 @@
 /** `pitchpole/test`: run patterns from Vitest, Jest, `node:test` or any other test runner. */
 
-/** Options of `holds`. */
-export interface HoldsOptions {
-  /** The path of the config file. Default: `pitchpole.config.ts` in the working directory. */
-  readonly config?: string;
-  /** Flags of `pitchpole run`, in camel case: `{ world: 'docker', seeds: 5, nemesis: 'kill' }`. */
-  readonly settings?: Readonly<Record<string, string | number | boolean>>;
-  /** Stops the run, for example when the test times out. */
-  readonly signal?: AbortSignal;
-}
+import type { HoldsOptions } from '../controller/in-test.ts';
+
+export type { HoldsOptions } from '../controller/in-test.ts';
 
 /**
  * Runs the named targets or patterns, and resolves if all of them pass.
@@ -18,7 +12,7 @@ export interface HoldsOptions {
  * test('the store survives kills', () => holds('store/kill'), 120_000);
  */
 export async function holds(names: string | readonly string[], options: HoldsOptions = {}): Promise<void> {
-  // Loaded on first use, so that a config file can import this module without loading the CLI.
-  const { runInTest } = await import('../cli/in-test.ts');
+  // Loaded on first use, so that a config file can import this module without loading the controller.
+  const { runInTest } = await import('../controller/in-test.ts');
   await runInTest([names].flat(), options);
 }

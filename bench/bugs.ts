@@ -10,7 +10,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { quickSeeds } from '../cli/running/run-suite.ts';
+import { quickSeeds } from '../controller/running/run-suite.ts';
 import { errorMessage } from '../harness/core/util/errors.ts';
 import { presets } from '../nemeses/presets.ts';
 import type { Bug } from './bugs/bug.ts';

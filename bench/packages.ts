@@ -3,8 +3,8 @@
  *
  * Usage: `npm run bench -- packages [seeds] [package or pattern ...]`
  */
-import { selectPatterns } from '../cli/lookup.ts';
-import { registryOf } from '../cli/registry.ts';
+import { selectPatterns } from '../controller/lookup.ts';
+import { registryOf } from '../controller/registry.ts';
 import { runOnce } from '../harness/run/run.ts';
 import { flawsOf, runConfigOf, variantsOf } from '../harness/run/run-config.ts';
 

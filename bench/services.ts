@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import Table from 'cli-table3';
-import { flawNamed, openProject, selectPatterns } from '../cli/lookup.ts';
+import { flawNamed, openProject, selectPatterns } from '../controller/lookup.ts';
 import { percentile } from '../harness/core/measure/latency.ts';
 import type { SuiteResult } from '../harness/core/model/finding.ts';
 import { runOnce } from '../harness/run/run.ts';

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseEDNString } from 'edn-data';
 import { afterAll, describe, expect, it } from 'vitest';
+import { type Registry, registryOf } from '../controller/registry.ts';
 import { specimens } from '../harness/histories/formats/testing/specimens.ts';
 import { convert } from './commands/convert.ts';
 import { type CheckResult, checkHistory } from './history-check/check-history.ts';
-import { type Registry, registryOf } from './registry.ts';
 
 const shipped = registryOf({});
 

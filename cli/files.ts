@@ -1,10 +1,10 @@
 /** Reads and writes files that are named on the command line, with a clear error if that fails. */
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
+import { noSuch } from '../controller/options/values.ts';
 import { HarnessError } from '../harness/core/util/errors.ts';
 import { type Format, formats } from '../harness/histories/formats/detect.ts';
 import { historyFileOf } from '../harness/histories/formats/jepsen-store.ts';
-import { noSuch } from './options/values.ts';
 
 /**
  * Resolves a path, which may be a Jepsen store folder, to its history file. A relative path stays relative.

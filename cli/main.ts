@@ -10,8 +10,8 @@ import { getEventListeners } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
+import { createScreen } from '../controller/screen.ts';
 import { errorMessage, exitCodes } from '../harness/core/util/errors.ts';
-import { createScreen } from './output/screen.ts';
 import { runProgram } from './program.ts';
 
 // Each thread compiles the simulator and the targets again, which takes a third of the CPU time of a short suite.
@@ -71,7 +71,7 @@ function onSignal(signal: 'SIGINT' | 'SIGTERM' | 'SIGHUP'): void {
     interruption.abort();
     return;
   }
-  import('./running/force-cleanup.ts')
+  import('./force-cleanup.ts')
     .then(({ forceCleanup }) => forceCleanup())
     .catch((error: unknown) => process.stderr.write(`${errorMessage(error)}\n`))
     .finally(() => process.exit(signalExitCode));

@@ -3,8 +3,8 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { pipelineOf, shardOf } from '../controller/options/ci-options.ts';
 import { readSuite } from '../harness/histories/store.ts';
-import { pipelineOf, shardOf } from './options/ci-options.ts';
 import { runCli } from './testing/run-cli.ts';
 import { tinyConfig } from './testing/tiny-config.ts';
 

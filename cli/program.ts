@@ -1,8 +1,8 @@
 /** Builds the command line from the table of commands, runs it, and turns errors into exit codes. */
 import { Command } from 'commander';
-import type { Context, Work } from './context.ts';
+import type { Context, Work } from '../controller/context.ts';
+import { withOffline } from '../controller/options/offline.ts';
 import { commandGroups } from './help/commands.ts';
-import { withOffline } from './options/offline.ts';
 import { reportError } from './output/errors.ts';
 
 /** Runs one command line and returns the exit code. It never throws. */

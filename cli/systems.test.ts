@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
+import { selectPatterns } from '../controller/lookup.ts';
+import { registryOf } from '../controller/registry.ts';
+import { onImage } from '../controller/running/against.ts';
 import { referenceOf } from '../harness/docker/images/images.ts';
 import { hasImageTools } from '../harness/run/uninstalled.ts';
 import { targets } from '../targets/catalogue.ts';
 import { untestedAmong } from './commands/doctor.ts';
-import { selectPatterns } from './lookup.ts';
-import { registryOf } from './registry.ts';
-import { onImage } from './running/against.ts';
 
 const registry = registryOf({});
 const chosen = (...filters: string[]) => [

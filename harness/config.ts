@@ -1,4 +1,4 @@
-/** The part of `pitchpole.config.ts` that is not a command-line setting. `api/config.ts` adds the settings. */
+/** The part of `pitchpole.config.ts` that is not a command-line setting. `controller/options/define-config.ts` adds the settings. */
 import type { Nemesis } from './core/faults/cluster.ts';
 import type { TargetInput } from './core/model/inputs.ts';
 import type { Workload } from './core/model/target.ts';

@@ -7,7 +7,7 @@ const parts = ['checkers', 'workloads', 'nemeses'];
 const patternFiles = ['targets/mechanisms/*/patterns.ts', 'targets/mechanisms/*/{patterns,nemeses,workloads,checkers}'];
 
 /**
- * `folders` are the other folders that a layer may import, and `packages` the modules (any module if omitted).
+ * `folders` are the other folders that a layer may import, or `except` those that it may not. `packages` are the modules (any if omitted).
  * `seeded` code may not use real clocks, timers or randomness. If two rows match a file, the later one applies.
  */
 const layers = [
@@ -45,6 +45,8 @@ const layers = [
   { files: ['targets/packages'], folders: ['core', 'service', 'checkers', 'workloads'], packages: ['node:*'] },
   { files: ['targets/programs'], folders: ['core', 'checkers'], packages: [] },
   { files: ['targets/systems'], folders: ['core', 'configuration', ...parts, 'mechanisms'] },
+  { files: ['controller'], except: ['cli', 'api'] },
+  { files: ['api'], except: ['cli'] },
 ];
 
 const harnessFolders = [
@@ -71,7 +73,7 @@ const catalogueFolders = [
   'systems',
   'claims',
 ];
-const allFolders = [...harnessFolders, ...parts, 'reports', ...catalogueFolders, 'cli', 'api'];
+const allFolders = [...harnessFolders, ...parts, 'reports', ...catalogueFolders, 'controller', 'cli', 'api'];
 
 const realTime = 'Use the simulated clock and timers (Environment, World): real time makes a run unrepeatable.';
 const deniedGlobals = {
@@ -96,8 +98,13 @@ export function biomeOverrides() {
 /** The same rules as a Markdown table. */
 export function markdownTable() {
   const code = (names) => names.map((name) => `\`${name}\``).join(', ') || 'none';
-  const rows = layers.map(({ files, folders, packages, seeded }) =>
-    [code(files), code(folders), packages ? code(packages) : 'any', seeded ? 'yes' : 'no'].join(' | '),
+  const rows = layers.map(({ files, folders, except, packages, seeded }) =>
+    [
+      code(files),
+      except ? `all but ${code(except)}` : code(folders),
+      packages ? code(packages) : 'any',
+      seeded ? 'yes' : 'no',
+    ].join(' | '),
   );
   const lines = ['Code in | Folders it may import | Modules it may import | Deterministic', '--- | --- | --- | ---'];
   return [...lines, ...rows].map((line) => `| ${line} |\n`).join('');
@@ -107,11 +114,11 @@ function globOf(path) {
   return path.endsWith('.ts') ? path : `${path}/**/*.ts`;
 }
 
-function rulesOf({ files, folders, packages, seeded }) {
+function rulesOf({ files, folders, except, packages, seeded }) {
   const modules = packages
     ? ['**', '!./**', '!../**', ...packages.flatMap((name) => [`!${name}`, `!${name}/*`])]
     : ['dockerode', 'execa'];
-  const forbidden = allFolders.filter((name) => !folders.includes(name)).map((name) => `../**/${name}/**`);
+  const forbidden = (except ?? allFolders.filter((name) => !folders.includes(name))).map((name) => `../**/${name}/**`);
   const message = `${files[0]} may not import this. See the table in lint/layers.mjs.`;
   return {
     noRestrictedImports: { level: 'error', options: { patterns: [{ group: [...modules, ...forbidden], message }] } },

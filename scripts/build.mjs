@@ -20,7 +20,7 @@ run('node_modules/typescript/bin/tsc', '-b', 'tsconfig.build.json');
 
 // A container has only Node.js, so these programs are bundled with all of their imports.
 await build({
-  entryPoints: { entry: 'cli/container-entry.ts', agent: 'harness/docker/agent.ts' },
+  entryPoints: { entry: 'controller/container-entry.ts', agent: 'harness/docker/agent.ts' },
   outdir: 'dist/container',
   bundle: true,
   platform: 'node',

@@ -57,5 +57,5 @@ async function bundle(entries) {
 }
 
 await bundle(['cli/main.js']);
-await bundle(['cli/options/offline.js']);
+await bundle(['controller/options/offline.js']);
 await bundle(['cli/history-check/jobs.js', 'cli/commands/check.js', 'cli/commands/convert.js']);

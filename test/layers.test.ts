@@ -73,7 +73,7 @@ const forbidden: readonly (readonly [file: string, line: string, rule: string])[
   ['workloads/c.ts', 'export const x = Math.random();', 'plugin'],
   ['nemeses/c.ts', 'setInterval(() => {}, 1);', globals],
   ['checkers/c.ts', 'export const x = new Date();', 'plugin'],
-  ['harness/a.ts', "import '../cli/registry.ts';", imports],
+  ['harness/a.ts', "import '../controller/registry.ts';", imports],
   ['harness/b.ts', "import '../api/index.ts';", imports],
   ['harness/c.ts', "import '../targets/catalogue.ts';", imports],
   ['harness/compose/a.ts', "import '../../claims/index.ts';", imports],

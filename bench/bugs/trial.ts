@@ -1,6 +1,6 @@
 /** Runs a mechanism that has a bug like `pitchpole run <mechanism> --variant fixed`, and finds out what detects the bug. */
-import { buildRegistry, type Registry } from '../../cli/build-registry.ts';
-import { selectPatterns } from '../../cli/lookup.ts';
+import { buildRegistry, type Registry } from '../../controller/build-registry.ts';
+import { selectPatterns } from '../../controller/lookup.ts';
 import type { Finding, FlawFinding, RunResult } from '../../harness/core/model/finding.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { assert } from '../../harness/core/util/errors.ts';

@@ -45,7 +45,7 @@ export async function compileController(): Promise<Compiled> {
     }),
     build({
       ...common,
-      entryPoints: { entry: source('cli/container-entry.ts'), agent: source('harness/docker/agent.ts') },
+      entryPoints: { entry: source('controller/container-entry.ts'), agent: source('harness/docker/agent.ts') },
       outdir: join(folder, 'container'),
     }),
   ]);

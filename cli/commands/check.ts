@@ -3,10 +3,10 @@
  * still hold. A file that cannot be read to its end gets no verdict.
  */
 import type { ChalkInstance } from 'chalk';
+import type { Context } from '../../controller/context.ts';
 import type { Json } from '../../harness/core/model/types.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
-import type { Context } from '../context.ts';
 import { formatNamed, historyAt } from '../files.ts';
 import type { CheckOptions, CheckResult, RegistryOf } from '../history-check/check-history.ts';
 import { inputAt } from '../history-check/input.ts';

@@ -4,14 +4,14 @@ import { dirname, resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { evaluate } from '../../claims/evaluate.ts';
 import { type Row, readRows } from '../../claims/rows.ts';
+import type { Context } from '../../controller/context.ts';
+import { refuseForeign } from '../../controller/results/own-files.ts';
 import type { EvaluatedClaim } from '../../harness/core/model/claims.ts';
 import type { SuiteResult } from '../../harness/core/model/finding.ts';
 import { errorMessage, exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
 import { readSuite } from '../../harness/histories/store.ts';
 import { claimLines, errorLines, tallyText } from '../../reports/claims.ts';
 import { renderClaims } from '../../reports/html/render.ts';
-import type { Context } from '../context.ts';
-import { refuseForeign } from '../running/own-files.ts';
 
 interface Flags {
   readonly with?: readonly string[];

@@ -1,12 +1,13 @@
 /** `pitchpole convert`: writes a history of any supported format as Jepsen's EDN or as pitchpole's JSON lines. */
+
+import type { Context } from '../../controller/context.ts';
+import { choice } from '../../controller/options/values.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
-import type { Context } from '../context.ts';
 import { formatNamed, historyAt, isSameFile, writeText } from '../files.ts';
 import { inputAt } from '../history-check/input.ts';
 import { parseActionMap } from '../history-check/map-actions.ts';
 import { runGuarded } from '../history-check/memory-guard.ts';
-import { choice } from '../options/values.ts';
 import { storedHistory } from '../stored-history.ts';
 
 interface Flags {

@@ -8,6 +8,12 @@
  */
 
 import { Chalk, type ChalkInstance } from 'chalk';
+import type { Context } from '../../controller/context.ts';
+import { findPattern, flawNamed, openProject, type Project, type SelectedPattern } from '../../controller/lookup.ts';
+import { flagsOf, overridesOf, resolveSettings } from '../../controller/options/options.ts';
+import { refuseNemeses, refuseWorkload } from '../../controller/options/validate-options.ts';
+import * as read from '../../controller/options/values.ts';
+import { overwrite } from '../../controller/screen.ts';
 import { formatCount } from '../../harness/core/measure/format.ts';
 import type { Flaw } from '../../harness/core/model/target.ts';
 import { defined } from '../../harness/core/util/defined.ts';
@@ -38,12 +44,6 @@ import { flipMoments, flipPointsOf } from '../../harness/suite/crash/flip-points
 import { createPool, defaultWorkers, type Pool } from '../../harness/suite/workers/pool.ts';
 import { paceText } from '../../reports/terminal.ts';
 import { plural, replayCommand, selectionOf } from '../../reports/text.ts';
-import type { Context } from '../context.ts';
-import { findPattern, flawNamed, openProject, type Project, type SelectedPattern } from '../lookup.ts';
-import { flagsOf, overridesOf, resolveSettings } from '../options/options.ts';
-import { refuseNemeses, refuseWorkload } from '../options/validate-options.ts';
-import * as read from '../options/values.ts';
-import { overwrite } from '../output/screen.ts';
 
 interface Flags {
   readonly flaw?: string;

@@ -1,5 +1,9 @@
 /** `pitchpole doctor`: checks what this machine supports by trying it, and lists the leftovers of dead runs. */
 import { Chalk } from 'chalk';
+import type { Context } from '../../controller/context.ts';
+import { openProject } from '../../controller/lookup.ts';
+import { noSuch } from '../../controller/options/values.ts';
+import type { Registry } from '../../controller/registry.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import type { WorldKind } from '../../harness/core/model/types.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
@@ -7,11 +11,7 @@ import { type Diagnosis, type ExamineOptions, examineEngine } from '../../harnes
 import { recipesOf } from '../../harness/docker/images/images.ts';
 import { loadNative } from '../../harness/sim/lockstep/native.ts';
 import { findPostgres, findRedis, type ServerBinary } from '../../harness/sim/lockstep/requirements.ts';
-import type { Context } from '../context.ts';
 import { loadFaultFindings, staticFaultFindings } from '../faults.ts';
-import { openProject } from '../lookup.ts';
-import { noSuch } from '../options/values.ts';
-import type { Registry } from '../registry.ts';
 
 interface Flags {
   readonly clean?: boolean;

@@ -1,17 +1,17 @@
 /** `pitchpole explain`: describes every pattern, nemesis, workload and checker that has the given name. */
 
 import { Chalk, type ChalkInstance } from 'chalk';
+import type { Registry } from '../../controller/build-registry.ts';
+import type { Context } from '../../controller/context.ts';
+import { allPatterns, openProject, type SelectedPattern } from '../../controller/lookup.ts';
+import { suggestion } from '../../controller/options/values.ts';
 import { nemesesOf } from '../../harness/core/faults/fault-plan.ts';
 import type { Flaw } from '../../harness/core/model/target.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { configFlags, shellWord } from '../../harness/core/util/shell.ts';
 import { flawsOf, isControl } from '../../harness/run/run-config.ts';
 import { documentationText } from '../../reports/text.ts';
-import type { Registry } from '../build-registry.ts';
-import type { Context } from '../context.ts';
 import { fullCheckerName, isBuiltIn, type Kind, ownCheckerText, readReference } from '../help/reference.ts';
-import { allPatterns, openProject, type SelectedPattern } from '../lookup.ts';
-import { suggestion } from '../options/values.ts';
 
 interface Style {
   readonly chalk: ChalkInstance;

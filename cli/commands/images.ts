@@ -1,14 +1,14 @@
 /** `pitchpole images`: builds images in advance, lists them and prunes them. A run builds missing images itself. */
 import { Chalk } from 'chalk';
+import type { Context } from '../../controller/context.ts';
+import { openProject } from '../../controller/lookup.ts';
+import { noSuch } from '../../controller/options/values.ts';
 import { formatDuration } from '../../harness/core/measure/format.ts';
 import type { ImageRecipe, Target } from '../../harness/core/model/target.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
 import { connectEngine, type Engine, requireEngine } from '../../harness/docker/engine/engine.ts';
 import { removeImage, type StoredImage, storedImages } from '../../harness/docker/images/image-store.ts';
 import { recipesOf, targetImage } from '../../harness/docker/images/images.ts';
-import type { Context } from '../context.ts';
-import { openProject } from '../lookup.ts';
-import { noSuch } from '../options/values.ts';
 
 interface Flags {
   readonly json?: boolean;

@@ -1,16 +1,16 @@
 /** `pitchpole list`: prints everything that can be named on the command line or in a scenario, or one kind of it. */
 
 import { Chalk, type ChalkInstance } from 'chalk';
+import type { Registry } from '../../controller/build-registry.ts';
+import type { Context } from '../../controller/context.ts';
+import { openProject } from '../../controller/lookup.ts';
+import { choice } from '../../controller/options/values.ts';
 import { patternsOf } from '../../harness/core/matrix/fault-matrix.ts';
 import type { FailurePattern, Target } from '../../harness/core/model/target.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { flawsOf } from '../../harness/run/run-config.ts';
 import type { presetNames } from '../../nemeses/presets.ts';
-import type { Registry } from '../build-registry.ts';
-import type { Context } from '../context.ts';
 import { firstSentence, fullCheckerName, isBuiltIn, ownCheckerText, readReference } from '../help/reference.ts';
-import { openProject } from '../lookup.ts';
-import { choice } from '../options/values.ts';
 
 interface Flags {
   readonly json?: boolean;

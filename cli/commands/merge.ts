@@ -4,20 +4,20 @@
  */
 import { copyFileSync, existsSync, lstatSync, readdirSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
+import type { Context } from '../../controller/context.ts';
+import { openProject } from '../../controller/lookup.ts';
+import { resolveSettings } from '../../controller/options/options.ts';
+import { openStore } from '../../controller/results/folder.ts';
+import { exitCodeOfSuite, isAcceptable } from '../../controller/results/outcome.ts';
+import { createReporters, writeReportFiles } from '../../controller/results/reporting.ts';
 import { type Finding, type RunResult, type SuiteResult, shardText } from '../../harness/core/model/finding.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { createRunId, mapRuns, readSuite } from '../../harness/histories/store.ts';
 import { mergeShards } from '../../harness/suite/results/merge.ts';
 import { readProgress } from '../../harness/suite/results/progress.ts';
 import { targetsOf } from '../../reports/reporter.ts';
-import type { Context } from '../context.ts';
 import { isSameFile } from '../files.ts';
-import { openProject } from '../lookup.ts';
-import { resolveSettings } from '../options/options.ts';
-import { createReporters, writeReportFiles } from '../output/reporting.ts';
-import { exitCodeOfSuite, isAcceptable } from '../running/outcome.ts';
-import { withOmitted } from '../running/regenerate.ts';
-import { openStore } from '../running/results.ts';
+import { withOmitted } from '../regenerate.ts';
 
 interface Flags {
   readonly config?: string;

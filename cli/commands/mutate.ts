@@ -5,6 +5,13 @@
 
 import { existsSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import type { Context } from '../../controller/context.ts';
+import { openProject, type Project } from '../../controller/lookup.ts';
+import { resolveSettings } from '../../controller/options/options.ts';
+import * as read from '../../controller/options/values.ts';
+import { registryUrl } from '../../controller/registry.ts';
+import { refuseForeign } from '../../controller/results/own-files.ts';
+import { overwrite } from '../../controller/screen.ts';
 import { type MutantResult, type MutationResult, scoreOf } from '../../harness/core/model/mutants.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import { exitCodes, HarnessError, inconclusiveExitCode } from '../../harness/core/util/errors.ts';
@@ -17,14 +24,7 @@ import { mutantsText } from '../../reports/mutants.ts';
 import { paceText } from '../../reports/terminal.ts';
 import { plural } from '../../reports/text.ts';
 import { compositions } from '../../targets/compositions/index.ts';
-import type { Context } from '../context.ts';
-import { openProject, type Project } from '../lookup.ts';
-import { resolveSettings } from '../options/options.ts';
-import * as read from '../options/values.ts';
-import { overwrite } from '../output/screen.ts';
-import { registryUrl } from '../registry.ts';
-import { type ChangedLines, changedLines } from '../running/changed-lines.ts';
-import { refuseForeign } from '../running/own-files.ts';
+import { type ChangedLines, changedLines } from '../changed-lines.ts';
 
 interface Flags {
   readonly config?: string;

@@ -1,12 +1,12 @@
 /** `pitchpole new`: writes a short config file for the user's own service, which runs as it is and shows which lines to change. */
 import { writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import type { Context } from '../../controller/context.ts';
+import { findConfig } from '../../controller/options/config.ts';
+import * as read from '../../controller/options/values.ts';
+import { refuseForeign } from '../../controller/results/own-files.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { shellWord } from '../../harness/core/util/shell.ts';
-import type { Context } from '../context.ts';
-import { findConfig } from '../options/config.ts';
-import * as read from '../options/values.ts';
-import { refuseForeign } from '../running/own-files.ts';
 import { fromCompose, fromImage } from '../scaffold/containers.ts';
 import { configText, workloadsOfTemplates } from '../scaffold/templates.ts';
 

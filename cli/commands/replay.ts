@@ -8,6 +8,25 @@
 
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { withRecordedConfig } from '../../controller/configuration/replay.ts';
+import type { Context } from '../../controller/context.ts';
+import { findPattern, flawNamed, openProject, type Project, type SelectedPattern } from '../../controller/lookup.ts';
+import { flagsOf, overridesOf, resolveSettings } from '../../controller/options/options.ts';
+import { refuseUnknownSettings } from '../../controller/options/set.ts';
+import { refuseNemeses, refuseWorkload } from '../../controller/options/validate-options.ts';
+import * as read from '../../controller/options/values.ts';
+import type { Registry } from '../../controller/registry.ts';
+import { describeProvenance } from '../../controller/results/provenance.ts';
+import { writeReportFiles } from '../../controller/results/reporting.ts';
+import { exitCodeOfRun, suiteOfOne } from '../../controller/results/suite-of-one.ts';
+import { imageFlags, onImage } from '../../controller/running/against.ts';
+import {
+  inChosenWorld,
+  isSimulatedService,
+  prepareServices,
+  refuseForSimulatedServices,
+  worldFlags,
+} from '../../controller/running/simulated-services.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import type { History, WorldKind } from '../../harness/core/model/types.ts';
 import { defined } from '../../harness/core/util/defined.ts';
@@ -35,28 +54,9 @@ import { crashPatternId } from '../../harness/service/crash/blame.ts';
 import { displayStatus } from '../../reports/model.ts';
 import { statusLabel } from '../../reports/status.ts';
 import { selectionFlags, selectionOf } from '../../reports/text.ts';
-import { withRecordedConfig } from '../configuration/replay.ts';
-import type { Context } from '../context.ts';
-import { findPattern, flawNamed, openProject, type Project, type SelectedPattern } from '../lookup.ts';
-import { flagsOf, overridesOf, resolveSettings } from '../options/options.ts';
-import { refuseUnknownSettings } from '../options/set.ts';
-import { refuseNemeses, refuseWorkload } from '../options/validate-options.ts';
-import * as read from '../options/values.ts';
-import { writeReportFiles } from '../output/reporting.ts';
-import type { Registry } from '../registry.ts';
-import { imageFlags, onImage } from '../running/against.ts';
-import type { BreakFlags } from '../running/breakpoint.ts';
-import { describeProvenance } from '../running/provenance.ts';
-import { createReplayCheck } from '../running/replay-check.ts';
-import { replayText } from '../running/replay-text.ts';
-import {
-  inChosenWorld,
-  isSimulatedService,
-  prepareServices,
-  refuseForSimulatedServices,
-  worldFlags,
-} from '../running/simulated-services.ts';
-import { exitCodeOfRun, suiteOfOne } from '../running/suite-of-one.ts';
+import type { BreakFlags } from '../replay/breakpoint.ts';
+import { createReplayCheck } from '../replay/replay-check.ts';
+import { replayText } from '../replay/replay-text.ts';
 import { storedHistory } from '../stored-history.ts';
 
 interface Flags extends BreakFlags {
@@ -100,7 +100,9 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
     : undefined;
   const breakpoint = await breakpointOf(context, flags, chosen.target, world);
   const clusters =
-    world === 'docker' ? await (await import('../running/clusters.ts')).openClusters(project, false, log) : undefined;
+    world === 'docker'
+      ? await (await import('../../controller/running/clusters.ts')).openClusters(project, false, log)
+      : undefined;
   const store = createStore(resolve(context.folder, settings.out), createRunId(seed, new Date()));
   const file = historyName(pattern, flaw, variant);
   const history = store.openHistory(file);
@@ -233,7 +235,7 @@ async function replayCrashTest(context: Context, project: Project, service: Targ
 /** The inspector is loaded only if it is asked for. */
 async function breakpointOf({ stderr }: Context, flags: BreakFlags, target: Target, world: WorldKind) {
   if ((flags.breakAt ?? flags.inspectPort) === undefined) return undefined;
-  return (await import('../running/breakpoint.ts')).openBreakpoint(flags, target, world, stderr);
+  return (await import('../replay/breakpoint.ts')).openBreakpoint(flags, target, world, stderr);
 }
 
 function namedRun(

@@ -1,17 +1,17 @@
 /** `pitchpole report`: regenerates the reports of a stored run and prints the path. */
 import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
+import type { Context } from '../../controller/context.ts';
+import { openProject } from '../../controller/lookup.ts';
+import { resolveSettings } from '../../controller/options/options.ts';
+import { refuseForeign, reservedIn } from '../../controller/results/own-files.ts';
+import { writeReportFiles } from '../../controller/results/reporting.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { addToManifest } from '../../harness/histories/retention.ts';
 import { latestRun, readSuite } from '../../harness/histories/store.ts';
 import { appName } from '../../reports/html/assets.ts';
 import { pageName } from '../../reports/model.ts';
-import type { Context } from '../context.ts';
-import { openProject } from '../lookup.ts';
-import { resolveSettings } from '../options/options.ts';
-import { writeReportFiles } from '../output/reporting.ts';
-import { refuseForeign, reservedIn } from '../running/own-files.ts';
-import { withOmitted } from '../running/regenerate.ts';
+import { withOmitted } from '../regenerate.ts';
 
 interface Flags {
   readonly out?: string;

@@ -2,15 +2,15 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { relative, resolve } from 'node:path';
+import type { Context } from '../../controller/context.ts';
+import { openProject } from '../../controller/lookup.ts';
+import { resolveSettings } from '../../controller/options/options.ts';
+import * as read from '../../controller/options/values.ts';
+import { withoutOtherShards } from '../../controller/results/reporting.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { readSuite } from '../../harness/histories/store.ts';
 import { findResultsFolders } from '../../reports/server/folders.ts';
 import { createRunServer } from '../../reports/server/server.ts';
-import type { Context } from '../context.ts';
-import { openProject } from '../lookup.ts';
-import { resolveSettings } from '../options/options.ts';
-import * as read from '../options/values.ts';
-import { withoutOtherShards } from '../output/reporting.ts';
 
 interface Flags {
   readonly out?: string;

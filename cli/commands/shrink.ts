@@ -6,6 +6,15 @@
 
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import type { Context } from '../../controller/context.ts';
+import { findPattern, flawNamed, openProject, type Project } from '../../controller/lookup.ts';
+import { resolveSettings } from '../../controller/options/options.ts';
+import * as read from '../../controller/options/values.ts';
+import { differences } from '../../controller/results/provenance.ts';
+import { writeReportFiles } from '../../controller/results/reporting.ts';
+import { suiteOfOne } from '../../controller/results/suite-of-one.ts';
+import { worldFlags } from '../../controller/running/simulated-services.ts';
+import { overwrite } from '../../controller/screen.ts';
 import { seconds } from '../../harness/core/model/define.ts';
 import { pointOfNoReturn, type ShrunkRun } from '../../harness/core/model/finding.ts';
 import { type Flaw, isExpected } from '../../harness/core/model/target.ts';
@@ -30,16 +39,7 @@ import { futuresOf } from '../../harness/suite/shrink/futures.ts';
 import { drawnSettings, runScript } from '../../harness/suite/shrink/seeded-script.ts';
 import { shrink as shrinkRun } from '../../harness/suite/shrink/shrink.ts';
 import { storedReplay } from '../../reports/replay-command.ts';
-import type { Context } from '../context.ts';
-import { findPattern, flawNamed, openProject, type Project } from '../lookup.ts';
-import { resolveSettings } from '../options/options.ts';
-import * as read from '../options/values.ts';
-import { writeReportFiles } from '../output/reporting.ts';
-import { overwrite } from '../output/screen.ts';
-import { differences } from '../running/provenance.ts';
-import { type ShrinkSummary, shrinkText } from '../running/shrink-text.ts';
-import { worldFlags } from '../running/simulated-services.ts';
-import { suiteOfOne } from '../running/suite-of-one.ts';
+import { type ShrinkSummary, shrinkText } from '../output/shrink-text.ts';
 import { storedHistory } from '../stored-history.ts';
 
 interface Flags {

@@ -5,6 +5,14 @@
 
 import { resolve } from 'node:path';
 import { Chalk, type ChalkInstance } from 'chalk';
+import type { Context } from '../../controller/context.ts';
+import { findPattern, flawNamed, openProject, type Project, type SelectedPattern } from '../../controller/lookup.ts';
+import { flagsOf, overridesOf, resolveSettings } from '../../controller/options/options.ts';
+import { refuseNemeses } from '../../controller/options/validate-options.ts';
+import * as read from '../../controller/options/values.ts';
+import { writeReportFiles } from '../../controller/results/reporting.ts';
+import { suiteOfOne } from '../../controller/results/suite-of-one.ts';
+import { overwrite } from '../../controller/screen.ts';
 import { formatCount } from '../../harness/core/measure/format.ts';
 import type { RunResult } from '../../harness/core/model/finding.ts';
 import type { StabilityField, StabilityMap } from '../../harness/core/model/stability.ts';
@@ -25,14 +33,6 @@ import {
 import { mapStability, triggerFor, triggerOf, warmUp } from '../../harness/suite/stability.ts';
 import { createPool, defaultWorkers } from '../../harness/suite/workers/pool.ts';
 import { durationText } from '../../reports/text.ts';
-import type { Context } from '../context.ts';
-import { findPattern, flawNamed, openProject, type Project, type SelectedPattern } from '../lookup.ts';
-import { flagsOf, overridesOf, resolveSettings } from '../options/options.ts';
-import { refuseNemeses } from '../options/validate-options.ts';
-import * as read from '../options/values.ts';
-import { writeReportFiles } from '../output/reporting.ts';
-import { overwrite } from '../output/screen.ts';
-import { suiteOfOne } from '../running/suite-of-one.ts';
 
 interface Flags {
   readonly flaw?: string;

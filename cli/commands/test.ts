@@ -1,8 +1,9 @@
 /** `pitchpole test`: the command line of `maelstrom test`. It is `run -w process` with Maelstrom's default workload and node count. */
+
+import type { Context } from '../../controller/context.ts';
+import { run } from '../../controller/running/run.ts';
 import { shellWord } from '../../harness/core/util/shell.ts';
-import type { Context } from '../context.ts';
-import { refuseMaelstromOnly } from '../maelstrom/unsupported-flags.ts';
-import { run } from './run.ts';
+import { refuseMaelstromOnly } from '../help/unsupported-flags.ts';
 
 interface Flags {
   readonly bin?: string;

@@ -1,13 +1,14 @@
 /** Keeps track of which points are tried and how they end, over all runs of a crash test, and shows the progress. */
+
+import type { Context } from '../../controller/context.ts';
+import { suggestion } from '../../controller/options/values.ts';
+import { overwrite } from '../../controller/screen.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import type { Application } from '../../harness/service/actions/workload.ts';
 import { type Coverage, describeOmissions, effectOf } from '../../harness/service/crash/coverage.ts';
 import { byLikelihood, type CrashTestOptions } from '../../harness/service/crash/explore.ts';
 import type { Point } from '../../harness/service/crash/points.ts';
 import { plural, visible } from '../../reports/text.ts';
-import type { Context } from '../context.ts';
-import { suggestion } from '../options/values.ts';
-import { overwrite } from '../output/screen.ts';
 import type { PointOutcome, Sweep, Violation } from './text.ts';
 
 export interface Selection {

@@ -1,5 +1,15 @@
 /** `pitchpole crash <service>`: tries a fault at every call between the service's containers or simulated programs. */
 import { resolve } from 'node:path';
+import type { Context } from '../../controller/context.ts';
+import type { Project, SelectedPattern } from '../../controller/lookup.ts';
+import { type ResolvedSettings, resolveSettings, type Settings } from '../../controller/options/options.ts';
+import * as read from '../../controller/options/values.ts';
+import { applyRetention, openStore } from '../../controller/results/folder.ts';
+import { writeReportFiles } from '../../controller/results/reporting.ts';
+import { suiteOfOne } from '../../controller/results/suite-of-one.ts';
+import { imageFlags, onImage } from '../../controller/running/against.ts';
+import type { Clusters } from '../../controller/running/clusters.ts';
+import { prepareServices, refuseForSimulatedServices } from '../../controller/running/simulated-services.ts';
 import type { FailurePattern, Target, Workload } from '../../harness/core/model/target.ts';
 import { flawOf } from '../../harness/core/model/target.ts';
 import type { Fault, History, WorldKind } from '../../harness/core/model/types.ts';
@@ -14,16 +24,6 @@ import { runConfigOf } from '../../harness/run/run-config.ts';
 import { type Application, applicationIn } from '../../harness/service/actions/workload.ts';
 import { crashPatternId, whyUndecided } from '../../harness/service/crash/blame.ts';
 import { crashCheckers, crashTest } from '../../harness/service/crash/explore.ts';
-import type { Context } from '../context.ts';
-import type { Project, SelectedPattern } from '../lookup.ts';
-import { type ResolvedSettings, resolveSettings, type Settings } from '../options/options.ts';
-import * as read from '../options/values.ts';
-import { writeReportFiles } from '../output/reporting.ts';
-import { imageFlags, onImage } from '../running/against.ts';
-import type { Clusters } from '../running/clusters.ts';
-import { applyRetention, openStore } from '../running/results.ts';
-import { prepareServices, refuseForSimulatedServices } from '../running/simulated-services.ts';
-import { suiteOfOne } from '../running/suite-of-one.ts';
 import { repeatable } from './repeat.ts';
 import { createSearch, type Search } from './search.ts';
 import { type CrashResult, crashText, type RunSummary, sweepText } from './text.ts';
@@ -99,7 +99,7 @@ export async function crashService(
   const isSimulated = settings.world === 'sim';
   const clusters = isSimulated
     ? undefined
-    : await (await import('../running/clusters.ts')).openClusters(project, false, search.log);
+    : await (await import('../../controller/running/clusters.ts')).openClusters(project, false, search.log);
   const environment = clusters?.environment ?? (await prepareServices(context, { project, chosen: [subject] })).servers;
   const runs: RunSummary[] = [];
   const startedAt = performance.now();

@@ -1,12 +1,12 @@
 /** The result of `pitchpole crash <service>`, which is also the format of `--json`, and its text for the terminal. */
 import { Chalk } from 'chalk';
+import type { Context } from '../../controller/context.ts';
 import { type CallFault, callFaults } from '../../harness/core/faults/cluster.ts';
 import { formatCount } from '../../harness/core/measure/format.ts';
 import type { Validity } from '../../harness/core/model/verdict.ts';
 import { relativePath } from '../../harness/core/util/shell.ts';
 import type { Coverage } from '../../harness/service/crash/coverage.ts';
 import { durationText, plural, visible } from '../../reports/text.ts';
-import type { Context } from '../context.ts';
 
 export interface PointOutcome {
   readonly id: string;

@@ -1,7 +1,7 @@
 /** The description of a command, from which `--help` and the CLI reference are generated, and the options that commands share. */
 import { Option } from 'commander';
-import type { Work } from '../context.ts';
-import { type Help, optionsOf, type SettingName } from '../options/options.ts';
+import type { Work } from '../../controller/context.ts';
+import { type Help, optionsOf, type SettingName } from '../../controller/options/options.ts';
 
 export interface CommandSpec {
   /** One line for the list of commands, without a period. */

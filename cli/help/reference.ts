@@ -4,8 +4,8 @@
  */
 import { readFileSync } from 'node:fs';
 import { checkers as generalCheckers } from '../../checkers/index.ts';
+import type { Registry } from '../../controller/build-registry.ts';
 import { checkers, nemeses, workloads } from '../../targets/built-ins.ts';
-import type { Registry } from '../build-registry.ts';
 
 const builtIns = { nemeses, workloads, checkers };
 

@@ -1,8 +1,8 @@
 /** The commands that run tests, and those that show and prepare what can be run. */
 import type { Option } from 'commander';
-import { unsupportedOptions } from '../maelstrom/unsupported-flags.ts';
-import { type Help, optionsOf, type SettingName, table } from '../options/options.ts';
+import { type Help, optionsOf, type SettingName, table } from '../../controller/options/options.ts';
 import { type Commands, config, json, option, repeatable, settings } from './command.ts';
+import { unsupportedOptions } from './unsupported-flags.ts';
 
 const allSettings = Object.keys(table) as SettingName[];
 
@@ -71,7 +71,7 @@ export const testCommands: Commands = {
       'pitchpole run --seed 0x5eed1a7e --reporter line --reporter junit',
       'pitchpole run --last-failed',
     ],
-    load: async () => (await import('../commands/run.ts')).run,
+    load: async () => (await import('../../controller/running/run.ts')).run,
   },
   test: {
     summary: 'Test a program that speaks the Maelstrom protocol',

@@ -1,7 +1,7 @@
 /** Tests the verdicts of `check` for each format and model, and for corrupted files. */
 import { describe, expect, it } from 'vitest';
+import { type Registry, registryOf } from '../../controller/registry.ts';
 import { specimens } from '../../harness/histories/formats/testing/specimens.ts';
-import { type Registry, registryOf } from '../registry.ts';
 import { checkMutant, mutantOf } from '../testing/fuzz.ts';
 import { type CheckOptions, checkHistory } from './check-history.ts';
 import { checkModel, levelNames, modelNames } from './levels.ts';

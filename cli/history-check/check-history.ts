@@ -6,13 +6,13 @@
  * nil has an unknown value. The format sets the default, and `--model` overrides it.
  */
 
+import type { Registry } from '../../controller/registry.ts';
 import type { History, HistoryHeader, Json, Operation } from '../../harness/core/model/types.ts';
 import { abstentionsOf, together } from '../../harness/core/model/verdict.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import type { Format } from '../../harness/histories/formats/detect.ts';
 import type { Bytes } from '../../harness/histories/formats/large-file.ts';
-import type { Registry } from '../registry.ts';
 import { modelsOf } from './guess-model.ts';
 import { checkModel, type ModelResult, modelNames } from './levels.ts';
 import { isJepsenFormat, originOf, type ReadOptions, readAnyFormat } from './read-history.ts';

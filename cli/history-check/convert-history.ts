@@ -1,12 +1,12 @@
 /** Converts a history of any supported format to Jepsen's EDN or to pitchpole's JSON lines. */
 import { jepsenWorkloads } from '../../checkers/models/jepsen-workloads.ts';
+import { noSuch } from '../../controller/options/values.ts';
 import { linesOf } from '../../harness/core/history/history.ts';
 import type { History } from '../../harness/core/model/types.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import type { Format } from '../../harness/histories/formats/detect.ts';
 import type { Bytes } from '../../harness/histories/formats/large-file.ts';
 import { ednLinesOf } from '../../harness/histories/formats/write-edn.ts';
-import { noSuch } from '../options/values.ts';
 import { checkHistory, type RegistryOf } from './check-history.ts';
 import { modelsOf } from './guess-model.ts';
 import { isJepsenFormat, originOf, type ReadOptions, readAnyFormat } from './read-history.ts';

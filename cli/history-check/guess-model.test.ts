@@ -1,6 +1,6 @@
 /** Tests model inference for imported histories, and that an ambiguous history is not reported as invalid. */
 import { describe, expect, it } from 'vitest';
-import type { Registry } from '../registry.ts';
+import type { Registry } from '../../controller/registry.ts';
 import { type CheckOptions, checkHistory } from './check-history.ts';
 
 const registry = () => Promise.reject<Registry>(new Error('no pattern is named'));

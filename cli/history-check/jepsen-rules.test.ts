@@ -1,7 +1,7 @@
 /** Imported Kafka, counter and set histories get the verdicts that Jepsen's checkers give them. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Registry } from '../registry.ts';
+import type { Registry } from '../../controller/registry.ts';
 import { type CheckOptions, checkHistory } from './check-history.ts';
 import { convertHistory } from './convert-history.ts';
 import { parseActionMap } from './map-actions.ts';

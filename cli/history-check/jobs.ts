@@ -1,5 +1,5 @@
 /** The memory-intensive part of `check` and `convert`. Inputs and results are plain data, so a job can run in a child process. */
-import type { Project } from '../lookup.ts';
+import type { Project } from '../../controller/lookup.ts';
 import { type CheckOptions, checkHistory, type RegistryOf } from './check-history.ts';
 import { type ConvertOptions, convertHistory } from './convert-history.ts';
 import { type Input, withBytes } from './input.ts';
@@ -31,7 +31,7 @@ export type ResultOf<J extends Job> = Awaited<
 export function registriesIn(folder: string, config?: string): RegistryOf {
   let project: Project | undefined;
   return async (header) => {
-    project ??= await (await import('../lookup.ts')).openProject(folder, config);
+    project ??= await (await import('../../controller/lookup.ts')).openProject(folder, config);
     return (await import('./stored-test.ts')).registryWithTest(project, header, folder);
   };
 }

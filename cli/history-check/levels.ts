@@ -13,11 +13,11 @@ import { jepsenWorkloads, type WorkloadCheck } from '../../checkers/models/jepse
 import { models } from '../../checkers/models/models.ts';
 import { transactional } from '../../checkers/transactions/transactional.ts';
 import type { TransactionWorkload } from '../../checkers/transactions/transactions.ts';
+import { noSuch } from '../../controller/options/values.ts';
 import type { History, Json } from '../../harness/core/model/types.ts';
 import { type Checker, unknown, type Validity, type Verdict } from '../../harness/core/model/verdict.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
-import { noSuch } from '../options/values.ts';
 import { failedWriteHint, initialValueHint } from './hints.ts';
 
 export interface ModelResult {

@@ -6,9 +6,9 @@
  */
 import { fileURLToPath } from 'node:url';
 import { getHeapStatistics } from 'node:v8';
+import type { Context } from '../../controller/context.ts';
+import { overwrite } from '../../controller/screen.ts';
 import { type ErrorCode, HarnessError } from '../../harness/core/util/errors.ts';
-import type { Context } from '../context.ts';
-import { overwrite } from '../output/screen.ts';
 import type { RegistryOf } from './check-history.ts';
 import type { Job, ResultOf } from './jobs.ts';
 import { showProgress } from './progress.ts';

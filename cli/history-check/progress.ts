@@ -1,6 +1,7 @@
 /** The progress bar of `check` and `convert`. It appears only on a terminal. */
+
+import { overwrite } from '../../controller/screen.ts';
 import type { Screen } from '../../reports/reporter.ts';
-import { overwrite } from '../output/screen.ts';
 
 const width = 20;
 

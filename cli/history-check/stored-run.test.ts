@@ -8,13 +8,13 @@ import type { HistoryHeader } from '../../harness/core/model/types.ts';
 import { always } from '../../harness/service/invariants/invariant.ts';
 import { defineService } from '../../harness/service/service.ts';
 import '../../targets/catalogue.ts';
+import { buildRegistry } from '../../controller/build-registry.ts';
 import { redis } from '../../targets/systems/redis/patterns.ts';
 import { folderWith } from '../../targets/systems/testing/run-configuration.ts';
-import { buildRegistry } from '../build-registry.ts';
 // The commands are loaded here, so that no test spends its time limit on that.
 import '../commands/check.ts';
-import '../commands/run.ts';
-import { configureProject } from '../configuration/choose.ts';
+import '../../controller/running/run.ts';
+import { configureProject } from '../../controller/configuration/choose.ts';
 import '../crash/service.ts';
 import { runCli } from '../testing/run-cli.ts';
 import { checkStoredRun } from './stored-run.ts';

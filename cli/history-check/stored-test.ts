@@ -1,4 +1,7 @@
 /** Finds the definition of the test that produced a stored history, also if `pitchpole list` does not have it. */
+
+import { buildRegistry, loadBuiltInTargets, type Registry } from '../../controller/build-registry.ts';
+import type { Project } from '../../controller/lookup.ts';
 import type { RecordedConfig } from '../../harness/configuration/configure.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import type { HistoryHeader } from '../../harness/core/model/types.ts';
@@ -7,8 +10,6 @@ import { findFlaw } from '../../harness/run/registry.ts';
 import { applicationIn } from '../../harness/service/actions/workload.ts';
 import { crashPatternId } from '../../harness/service/crash/blame.ts';
 import { ownProgram } from '../../targets/programs/program.ts';
-import { buildRegistry, loadBuiltInTargets, type Registry } from '../build-registry.ts';
-import type { Project } from '../lookup.ts';
 
 /**
  * Returns a registry that has the test, or else the project's.
@@ -31,7 +32,7 @@ export async function registryWithTest(project: Project, header: HistoryHeader, 
   const recorded = header.variant.systemConfig as RecordedConfig | undefined;
   if (base === undefined || recorded === undefined) return findFlaw(builtIn, header) === undefined ? registry : builtIn;
 
-  const { configureProject } = await import('../configuration/choose.ts');
+  const { configureProject } = await import('../../controller/configuration/choose.ts');
   // No checker depends on a password, so any text can stand for a masked one.
   const set: RecordedConfig['set'] = JSON.parse(JSON.stringify(recorded.set).replaceAll('***', 'masked'));
   const settings = { systemConfig: recorded.files, set, nodes: header.nodes.length };

@@ -1,7 +1,7 @@
 /** Prints an error as one line: what is wrong, then what to do. PITCHPOLE_DEBUG adds the stack trace. */
 import { CommanderError } from 'commander';
+import type { Context } from '../../controller/context.ts';
 import { errorMessage, exitCodes, HarnessError, isDiskFull } from '../../harness/core/util/errors.ts';
-import type { Context } from '../context.ts';
 
 /** Prints the error and returns the exit code. */
 export function reportError(error: unknown, { stderr, variables }: Pick<Context, 'stderr' | 'variables'>): number {

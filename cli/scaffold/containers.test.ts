@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import type { Context } from '../context.ts';
+import type { Context } from '../../controller/context.ts';
 import { fromCompose } from './containers.ts';
 
 function sectionOf(services: string, port?: number) {

@@ -1,10 +1,10 @@
 /** The part of a new config file that describes the containers. */
 import { relative, resolve } from 'node:path';
+import type { Context } from '../../controller/context.ts';
+import { noSuch } from '../../controller/options/values.ts';
 import { composeFile } from '../../harness/compose/compose-file.ts';
 import { HarnessError, messageWithHint } from '../../harness/core/util/errors.ts';
 import { completeMounts } from '../../harness/docker/storage/mounts.ts';
-import type { Context } from '../context.ts';
-import { noSuch } from '../options/values.ts';
 import { type Candidate, defaultPort, entryPointOn, guessEntryPoint, healthUrlOf } from './entry-point.ts';
 import { type ContainerSection, quoted } from './templates.ts';
 

@@ -4,12 +4,13 @@
  * A history that gets a verdict is checked again with an invalid last line. A reader that stops early would repeat its
  * verdict instead of rejecting the file.
  */
+
+import type { Registry } from '../../controller/registry.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
 import { mutate } from '../../harness/histories/formats/testing/mutations.ts';
 import type { Specimen } from '../../harness/histories/formats/testing/specimens.ts';
 import { checkHistory } from '../history-check/check-history.ts';
-import type { Registry } from '../registry.ts';
 
 export interface Outcome {
   /** A verdict, or `refused`. */

@@ -31,7 +31,7 @@ export async function agentFiles(): Promise<PackedFile[]> {
 export const nodeProgram = (file?: string): Promise<string> =>
   file === undefined && isBuilt
     ? readPrebuilt('entry')
-    : bundleOnce(file ?? fileURLToPath(new URL('../../cli/container-entry.ts', import.meta.url)));
+    : bundleOnce(file ?? fileURLToPath(new URL('../../controller/container-entry.ts', import.meta.url)));
 
 const readPrebuilt = (name: string): Promise<string> =>
   readFile(new URL(`../../container/${name}.js`, import.meta.url), 'utf8');

@@ -69,7 +69,7 @@ const folders = (...names: readonly string[]): string[] =>
 
 /** Built-in targets are bundled, because they are mutated or import code that is. */
 const targetFolders = folders('targets');
-const harnessFolders = folders('harness', 'cli', 'api', 'checkers', 'workloads', 'nemeses', 'reports');
+const harnessFolders = folders('harness', 'controller', 'cli', 'api', 'checkers', 'workloads', 'nemeses', 'reports');
 const catalogueFiles = folders(
   ...['catalogue', 'built-ins'].flatMap((name) => [join('targets', `${name}.ts`), join('targets', `${name}.js`)]),
 );

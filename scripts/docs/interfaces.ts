@@ -2,8 +2,8 @@
 
 import type { CommandSpec } from '../../cli/help/command.ts';
 import { commandGroups } from '../../cli/help/commands.ts';
-import { longFlagOf, type SettingName, table as settings, variableOf } from '../../cli/options/options.ts';
-import type { Row } from '../../cli/options/row.ts';
+import { longFlagOf, type SettingName, table as settings, variableOf } from '../../controller/options/options.ts';
+import type { Row } from '../../controller/options/row.ts';
 import { entryPoints } from '../../harness/core/util/entry-points.ts';
 import { codeBlock, link, page, paragraphs, table } from './markdown.ts';
 import {
@@ -87,7 +87,7 @@ export function configPage(): string {
     ),
     '## Definitions',
     'Create them with [`defineService`](api.md#defineservice) and the other `define` functions of the [API](api.md).',
-    fields({ file: fromRoot('api/config.ts'), name: 'Definitions' }, 'Key'),
+    fields({ file: fromRoot('controller/options/define-config.ts'), name: 'Definitions' }, 'Key'),
     fields({ file: api, name: 'KnownFailure' }, 'Field of `KnownFailure`'),
     '## Settings',
     "A flag overrides the environment variable, which overrides the config key. `pitchpole run --show-config` prints the value and origin of each setting. Write durations as text, such as `'30s'`, and switches as `true` or `false`.",

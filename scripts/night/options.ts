@@ -1,6 +1,6 @@
 /** The command line of `npm run test:night`. */
 import { parseArgs } from 'node:util';
-import { badValue, duration } from '../../cli/options/values.ts';
+import { badValue, duration } from '../../controller/options/values.ts';
 import { errorMessage, HarnessError } from '../../harness/core/util/errors.ts';
 import type { PlanOptions } from './plan.ts';
 import { dateOf, millisecondsPerDay } from './report.ts';

@@ -2,7 +2,7 @@
  * Decides which pieces run on which night and machine. The rotating pieces are spread over the fewest nights that hold them, and
  * the date selects one night of that cycle. The plan depends on nothing else, so shards agree on it without communicating.
  */
-import { suggestion } from '../../cli/options/values.ts';
+import { suggestion } from '../../controller/options/values.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import type { Piece } from './stages.ts';
 

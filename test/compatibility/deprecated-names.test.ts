@@ -20,8 +20,8 @@ import {
   type Weather,
   weather,
 } from '../../api/index.ts';
-import { resolveSettings } from '../../cli/options/options.ts';
 import { runCli } from '../../cli/testing/run-cli.ts';
+import { resolveSettings } from '../../controller/options/options.ts';
 import { notebook, workloads } from '../../harness/run/notebook.fixture.ts';
 import { quiet, run } from '../../harness/run/run.fixture.ts';
 import { presets } from '../../nemeses/presets.ts';

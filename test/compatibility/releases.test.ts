@@ -13,9 +13,9 @@ import * as workers from 'pitchpole/porcupine-ts/workers';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import * as root from '../../api/index.ts';
 import * as inTest from '../../api/test.ts';
-import { loadConfig } from '../../cli/options/config.ts';
-import { resolveSettings, variableOf } from '../../cli/options/options.ts';
 import { runCli } from '../../cli/testing/run-cli.ts';
+import { loadConfig } from '../../controller/options/config.ts';
+import { resolveSettings, variableOf } from '../../controller/options/options.ts';
 import { targets } from '../../targets/catalogue.ts';
 
 vi.setConfig({ testTimeout: 120_000 });

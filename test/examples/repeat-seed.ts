@@ -3,7 +3,7 @@
  *
  * Usage: `npx tsx test/examples/repeat-seed.ts <repeats>`
  */
-import { findPattern, flawNamed, openProject } from '../../cli/lookup.ts';
+import { findPattern, flawNamed, openProject } from '../../controller/lookup.ts';
 import { milliseconds, seconds } from '../../harness/core/model/define.ts';
 import { replay } from '../../harness/run/replay.ts';
 import { installShop } from './installed.ts';

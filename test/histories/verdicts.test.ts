@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 // `check` loads the registry on demand. Loading it here keeps that time out of one test's timeout.
-import '../../cli/registry.ts';
+import '../../controller/registry.ts';
 import { runCli } from '../../cli/testing/run-cli.ts';
 import { formats } from '../../harness/histories/formats/detect.ts';
 

@@ -1,5 +1,5 @@
 /** Runs one variant of a pattern on containers. */
-import { onImage } from '../../cli/running/against.ts';
+import { onImage } from '../../controller/running/against.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import { type FullRunResult, runOnce } from '../../harness/run/run.ts';
 import { flawsOf, runConfigOf, type VariantName } from '../../harness/run/run-config.ts';

@@ -1,0 +1,88 @@
+/** `pitchpole run` with a user's configuration: starts the system once, and then runs its probes as a suite. */
+import { badUsage } from '../../harness/configuration/files.ts';
+import { refuseIgnored, withConfiguration } from '../../harness/configuration/result.ts';
+import { checkStart } from '../../harness/configuration/start.ts';
+import type { Target } from '../../harness/core/model/target.ts';
+import type { Context } from '../context.ts';
+import type { Project, SelectedPattern } from '../lookup.ts';
+import { longFlagOf, type ResolvedSettings, type Settings, table } from '../options/options.ts';
+import { refuseProgram } from '../options/validate-options.ts';
+import { exitCodeOfSuite } from '../results/outcome.ts';
+import { onImage } from '../running/against.ts';
+import { openClusters } from '../running/clusters.ts';
+import { type ConfigurationTest, runChosen } from '../running/run-suite.ts';
+import { configureProject } from './choose.ts';
+
+/** The probes choose their own load and faults, and their figures would mean something else under others. */
+const withoutEffect = [
+  ...['variant', 'lastFailed', 'shard', 'duration', 'rate', 'concurrency', 'workload', 'nemesis', 'faultPlan'],
+  ...['guided', 'sabotage', 'stopEarly', 'against', 'keepCluster', 'build', 'grep'],
+] as const;
+
+export async function runConfiguration(
+  context: Context,
+  opened: Project,
+  base: Target,
+  filters: readonly string[],
+  resolved: ResolvedSettings,
+): Promise<number> {
+  const settings = settingsFor(resolved);
+  const { project, configured: plain, flags } = configureProject(opened, base, resolved.settings, context.folder);
+  const all = onImage(
+    plain.target.patterns.map((pattern) => ({ target: plain.target, pattern })),
+    settings.image,
+  );
+  const configured = { ...plain, target: all[0]?.target ?? plain.target };
+  const log = (text: string): void => context.stderr.write(`${text}\n`);
+  const chosen = named(all, filters, base.name);
+  const clusters = await openClusters(project, false, log);
+  const configuration: ConfigurationTest = {
+    flags,
+    async start(folder, signal) {
+      log(`Starting ${base.name} as ${configured.deployment.topology}`);
+      const began = performance.now();
+      const started = await checkStart(configured, { createWorld: clusters.createWorld, folder, signal });
+      const startMs = performance.now() - began;
+      refuseIgnored(started, configured);
+      return {
+        serves: started.start.outcome === 'serves',
+        complete: (suite) =>
+          withConfiguration({ ...suite, milliseconds: suite.milliseconds + startMs }, configured, started),
+      };
+    },
+  };
+  try {
+    const { result } = await runChosen(context, { settings, chosen, project, clusters, filters, configuration });
+    return exitCodeOfSuite(result, settings);
+  } finally {
+    await clusters.close();
+  }
+}
+
+/** A config file may set these for all runs, so only a flag is refused. */
+function settingsFor({ settings, origins }: ResolvedSettings): Settings {
+  const refused = withoutEffect.find((name) => origins[name] === 'flag');
+  if (refused !== undefined) {
+    throw badUsage(`${longFlagOf(refused)} does not apply to the test of a configuration.`, 'Remove it.');
+  }
+  if (origins.world === 'flag' && settings.world !== 'docker') {
+    throw badUsage(`A configuration is tested in containers, not in \`${settings.world}\`.`, 'Remove -w.');
+  }
+  const defaults = Object.fromEntries(withoutEffect.map((name) => [name, table[name].fallback]));
+  // The configured target has `set` and `nodes` built in.
+  const result: Settings = { ...settings, ...defaults, world: 'docker', set: undefined, nodes: undefined };
+  refuseProgram(result);
+  return result;
+}
+
+function named(
+  all: readonly SelectedPattern[],
+  filters: readonly string[],
+  target: string,
+): readonly SelectedPattern[] {
+  const ids = [`${target}/config-start`, ...all.map(({ pattern }) => pattern.id)];
+  const missing = filters.find((filter) => filter !== target && !ids.includes(filter));
+  if (missing !== undefined)
+    throw badUsage(`This configuration has no test \`${missing}\`.`, `It has ${ids.join(', ')}.`);
+  return all.filter(({ pattern }) => filters.includes(target) || filters.includes(pattern.id));
+}

@@ -1,0 +1,131 @@
+/** Loads the project (the config file and the registry), and finds targets, patterns and flaws in it by name. */
+
+import { patternsOf } from '../harness/core/matrix/fault-matrix.ts';
+import type { FailurePattern, Flaw, Target } from '../harness/core/model/target.ts';
+import { HarnessError } from '../harness/core/util/errors.ts';
+import { flawsOf } from '../harness/run/run-config.ts';
+import { sabotagesOf } from '../harness/run/sabotage.ts';
+import { buildRegistry, loadBuiltInTargets, type Registry, registryUrl } from './build-registry.ts';
+import { findConfig, loadConfig } from './options/config.ts';
+import type { ConfigInput } from './options/define-config.ts';
+import { suggestion } from './options/values.ts';
+
+export interface Project {
+  readonly registry: Registry;
+  /** The URL from which worker threads import the registry. */
+  readonly url: string;
+  readonly config: ConfigInput;
+  readonly configFile?: string;
+}
+
+/**
+ * @param names the targets and patterns that the command will look up, if they are known. If the config file defines all
+ *   of them, or if the list is empty, the built-in targets are not loaded.
+ */
+export async function openProject(
+  folder: string,
+  configOption: string | undefined,
+  names?: readonly string[],
+): Promise<Project> {
+  const file = findConfig(folder, configOption);
+  const config = file === undefined ? {} : await loadConfig(file);
+  const ownNames = (config.targets ?? []).flatMap(({ name, patterns }) => [
+    name,
+    `${name}/fault-matrix`,
+    ...patterns.map(({ id }) => id),
+  ]);
+  const knownFailures = (config.knownFailures ?? []).map(({ pattern }) => pattern);
+  const isSelfContained = names !== undefined && [...names, ...knownFailures].every((name) => ownNames.includes(name));
+  const needsBuiltIns = config.builtIn !== false && !isSelfContained;
+  const registry = buildRegistry(config, await loadBuiltInTargets(needsBuiltIns));
+  const project = { registry, url: registryUrl(file, needsBuiltIns), config };
+  return file === undefined ? project : { ...project, configFile: file };
+}
+
+export interface SelectedPattern {
+  readonly target: Target;
+  readonly pattern: FailurePattern;
+}
+
+export const allPatterns = ({ targets }: Registry): SelectedPattern[] =>
+  Object.values(targets).flatMap((target) => patternsOf(target).map((pattern) => ({ target, pattern })));
+
+/** @throws HarnessError that suggests a similar id. */
+export function findPattern(registry: Registry, id: string): SelectedPattern {
+  const all = allPatterns(registry);
+  const exact = all.find(({ pattern }) => pattern.id === id);
+  if (exact) return exact;
+  const ids = all.map(({ pattern }) => pattern.id);
+  // Pattern ids have no dots, so this is the mistyped path of a history.
+  if (id.includes('.')) {
+    throw new HarnessError({
+      code: 'bad-input',
+      message: `There is no file \`${id}\`.`,
+      hint: 'Give the path of a stored history, or the name of a pattern.',
+    });
+  }
+  throw new HarnessError({
+    code: 'no-match',
+    message: `There is no pattern \`${id}\`.`,
+    hint: suggestion(id, ids, 'See `pitchpole list`.'),
+  });
+}
+
+/** The filters that select all targets of a kind, unless a target has that name. */
+const groups: Readonly<Record<string, (target: Target) => boolean>> = {
+  systems: ({ kind, download }) => kind === 'system' && download === undefined,
+  libraries: ({ kind }) => kind === 'library',
+  packages: ({ download }) => download !== undefined,
+};
+
+/**
+ * Each filter is a target or a pattern. Without filters, all patterns are selected except those of targets that are untested
+ * or need a download.
+ */
+export function selectPatterns(
+  registry: Registry,
+  filters: readonly string[],
+  grep: string | undefined,
+): SelectedPattern[] {
+  const all = allPatterns(registry);
+  const names = [...Object.keys(groups), ...Object.keys(registry.targets), ...all.map(({ pattern }) => pattern.id)];
+  for (const filter of filters) {
+    if (names.includes(filter)) continue;
+    throw new HarnessError({
+      code: 'no-match',
+      message: `No target and no pattern is called \`${filter}\`.`,
+      hint: suggestion(filter, names, 'See `pitchpole list`.'),
+    });
+  }
+  const expression = grep === undefined ? undefined : new RegExp(grep, 'i');
+  const named = filters.filter((filter) => !Object.hasOwn(registry.targets, filter));
+  const isImplied = (target: Target): boolean =>
+    target.untested === undefined &&
+    (filters.length === 0 ? target.download === undefined : named.some((filter) => groups[filter]?.(target)));
+  const chosen = all.filter(
+    ({ target, pattern }) =>
+      (isImplied(target) || filters.includes(target.name) || filters.includes(pattern.id)) &&
+      (expression === undefined || expression.test(pattern.id) || expression.test(pattern.title)),
+  );
+  if (chosen.length === 0 && expression !== undefined) {
+    throw new HarnessError({
+      code: 'no-match',
+      message: `No pattern matches \`${grep}\`.`,
+      hint: 'See `pitchpole list`.',
+    });
+  }
+  return chosen;
+}
+
+/** Finds a flaw or control of a pattern by name. Default: the first one. */
+export function flawNamed({ pattern }: SelectedPattern, name: string | undefined): Flaw {
+  const flaws = flawsOf(pattern);
+  const found = name === undefined ? flaws[0] : [...flaws, ...sabotagesOf(pattern)].find((flaw) => flaw.name === name);
+  if (found !== undefined) return found;
+  const names = flaws.map((flaw) => flaw.name);
+  throw new HarnessError({
+    code: 'bad-usage',
+    message: `\`${pattern.id}\` has no flaw \`${name}\`.`,
+    hint: suggestion(name ?? '', names, `It has ${names.join(', ')}.`),
+  });
+}

@@ -1,0 +1,94 @@
+/**
+ * Finds, loads and validates `pitchpole.config.ts`. It is loaded with jiti, so TypeScript needs no build step.
+ */
+import { existsSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { entryPoints } from '../../harness/core/util/entry-points.ts';
+import { errorMessage, HarnessError } from '../../harness/core/util/errors.ts';
+import type { ConfigInput } from './define-config.ts';
+import { applyOfflineKey } from './offline.ts';
+import type { Row } from './row.ts';
+import { table } from './table.ts';
+import { suggestion } from './values.ts';
+
+const fileNames = ['pitchpole.config.ts', 'pitchpole.config.mts', 'pitchpole.config.js', 'pitchpole.config.mjs'];
+const definitionKeys = ['targets', 'workloads', 'nemeses'] as const;
+const requiredTargetKeys = ['worlds', 'roles', 'defaultNodes', 'reference', 'clients', 'patterns'] as const;
+
+/** Returns the path given with `--config`, or else that of the config file in `folder`, if there is one. */
+export function findConfig(folder: string, configOption?: string): string | undefined {
+  const inFolder = fileNames.map((name) => resolve(folder, name)).find((file) => existsSync(file));
+  if (configOption === undefined) return inFolder;
+  const file = resolve(folder, configOption);
+  if (existsSync(file)) return file;
+  throw new HarnessError({
+    code: 'bad-usage',
+    message: `There is no config file \`${configOption}\`.`,
+    hint: `Correct the path, or remove --config${inFolder === undefined ? '' : ` to use \`${inFolder}\``}.`,
+  });
+}
+
+export async function loadConfig(file: string): Promise<ConfigInput> {
+  const { createJiti } = await import('jiti');
+  const jiti = createJiti(import.meta.url, { alias: packageAliases(), moduleCache: true });
+  let config: unknown;
+  try {
+    config = await jiti.import(file, { default: true });
+  } catch (cause) {
+    throw new HarnessError({
+      code: 'bad-usage',
+      message: `The config file \`${file}\` cannot be loaded (${errorMessage(cause).split('\n')[0]}).`,
+      hint: cause instanceof HarnessError ? cause.hint : 'Correct the file, or choose another one with --config.',
+      cause,
+    });
+  }
+  validate(config, file);
+  applyOfflineKey(config.offline);
+  return config;
+}
+
+/** Maps every subpath of this package to its file. */
+function packageAliases(): Record<string, string> {
+  const { resolve } = createRequire(import.meta.url);
+  const checkers = ['pitchpole/porcupine-ts', 'pitchpole/porcupine-ts/workers', 'pitchpole/elle-ts'];
+  return Object.fromEntries([
+    ...Object.entries(entryPoints).map(([name, url]) => [name, fileURLToPath(url)]),
+    ...checkers.map((name) => [name, resolve(name)]),
+  ]);
+}
+
+function validate(config: unknown, file: string): asserts config is ConfigInput {
+  const invalid = (problem: string, hint: string): HarnessError =>
+    new HarnessError({ code: 'bad-usage', message: `The config file \`${file}\` ${problem}.`, hint });
+  if (typeof config !== 'object' || config === null || Array.isArray(config)) {
+    throw invalid('does not export a config as its default', 'Write `export default defineConfig({ … })`.');
+  }
+  const keys = [...definitionKeys, 'builtIn', 'knownFailures', ...Object.keys(table)];
+  const deprecatedKeys = Object.values<Row<unknown>>(table).map(({ former }) => former);
+  const unknown = Object.keys(config).find((key) => !keys.includes(key) && !deprecatedKeys.includes(key));
+  if (unknown !== undefined) {
+    throw invalid(`has an unknown key \`${unknown}\``, suggestion(unknown, keys, `Valid keys: ${keys.join(', ')}.`));
+  }
+  const fields = config as ConfigInput;
+  if (!['boolean', 'undefined'].includes(typeof fields.builtIn)) {
+    throw invalid('has a `builtIn` that is not a boolean', 'Write `builtIn: false`, or remove the key.');
+  }
+  for (const key of definitionKeys) {
+    const list: unknown = fields[key];
+    if (list === undefined || (Array.isArray(list) && list.every(hasName))) continue;
+    throw invalid(
+      `has \`${key}\` that are not a list of named objects`,
+      'List the results of the `define…` functions.',
+    );
+  }
+  for (const target of fields.targets ?? []) {
+    const missing = requiredTargetKeys.find((key) => !(key in target));
+    if (missing === undefined) continue;
+    throw invalid(`has a target \`${target.name}\` without \`${missing}\``, 'Add the field. See the type `Target`.');
+  }
+}
+
+const hasName = (item: unknown): boolean =>
+  typeof item === 'object' && item !== null && 'name' in item && typeof item.name === 'string';

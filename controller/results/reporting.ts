@@ -1,0 +1,144 @@
+/** Chooses the reporters of a run and writes the report files. The JUnit and HTML reporters are imported on demand. */
+import { appendFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { FindingStatus, SuiteResult } from '../../harness/core/model/finding.ts';
+import { readMutations } from '../../harness/histories/mutations.ts';
+import { latestRun, readSuite } from '../../harness/histories/store.ts';
+import { doneByOthers } from '../../harness/suite/shard.ts';
+import { annotations, markdownSummary } from '../../reports/github.ts';
+import { findingBlame, findingReplay, findingSentence, pageName, resultKey, statusOf } from '../../reports/model.ts';
+import type { Reporter } from '../../reports/reporter.ts';
+import { createTerminalReporter } from '../../reports/terminal.ts';
+import type { Context, Variables } from '../context.ts';
+import type { ReporterName, Settings } from '../options/options.ts';
+
+interface Choice extends Pick<Settings, 'reporter' | 'json'> {
+  readonly verbose?: boolean;
+  /** The names of existing pages that must not be replaced. */
+  readonly keptPages?: readonly string[];
+}
+
+/** A shard's result lists every pattern, because `merge` needs them. Its reports show only the patterns that it had a part in. */
+export const withoutOtherShards = (suite: SuiteResult): SuiteResult =>
+  suite.shard === undefined
+    ? suite
+    : { ...suite, findings: suite.findings.filter(({ skipped }) => skipped !== doneByOthers) };
+
+const forShard = (reporter: Reporter): Reporter => ({
+  ...reporter,
+  end: (suite, paths) => reporter.end(withoutOtherShards(suite), paths),
+});
+
+/** The terminal reporter is the default. With `--json`, stdout contains only JSON. */
+export function createReporters(choice: Choice, { stdout, stderr, variables, reporter }: Context): Reporter[] {
+  const names = namesOf(choice);
+  const json = names.has('json');
+  const wantsText = names.has('line') || names.has('list');
+  // With both, the text goes to stderr so that the JSON can be piped.
+  const screen = json ? stderr : stdout;
+  const terminal = { screen, progressScreen: stderr, brief: names.has('line'), verbose: choice.verbose ?? false };
+  return [
+    ...(reporter === undefined ? [] : [reporter]),
+    ...(json ? [createJsonReporter(stdout.write)] : []),
+    ...(names.has('github') || isOnGithub(choice, variables)
+      ? [createGithubReporter(stderr.write, variables.GITHUB_WORKSPACE)]
+      : []),
+    ...(wantsText || !json ? [forShard(createTerminalReporter(terminal))] : []),
+  ];
+}
+
+/** @returns the paths of the written files, with the HTML index last */
+export async function writeReportFiles(
+  result: SuiteResult,
+  folder: string,
+  choice: Choice,
+  variables: Variables = {},
+): Promise<string[]> {
+  const names = namesOf(choice);
+  const suite = withoutOtherShards(result);
+  const paths: string[] = [];
+  if (names.has('github') || isOnGithub(choice, variables)) {
+    paths.push(join(folder, 'summary.md'));
+    const summary = markdownSummary(suite, variables.GITHUB_WORKSPACE);
+    writeFileSync(join(folder, 'summary.md'), summary);
+    // GitHub shows this file on the job's page.
+    if (variables.GITHUB_STEP_SUMMARY) appendFileSync(variables.GITHUB_STEP_SUMMARY, summary);
+  }
+  if (names.has('junit')) {
+    const { junitText } = await import('../../reports/junit.ts');
+    paths.push(join(folder, 'junit.xml'));
+    writeFileSync(join(folder, 'junit.xml'), junitText(suite));
+  }
+  if (names.has('html')) {
+    const { writePages } = await import('../../reports/html/write.ts');
+    const root = dirname(folder);
+    const targets = [...new Set(suite.findings.map(({ target }) => target))];
+    paths.push(...writePages(suite, folder, previousTo(suite, root), readMutations(root, targets), choice.keptPages));
+  }
+  return paths;
+}
+
+/** GitHub Actions is detected only if no reporter was chosen. */
+const isOnGithub = ({ reporter, json }: Choice, { GITHUB_ACTIONS }: Variables): boolean =>
+  GITHUB_ACTIONS === 'true' && reporter.length === 0 && !json;
+
+/** The Actions runner reads annotations from stderr as well as stdout. */
+const createGithubReporter = (write: (text: string) => void, workspace: string | undefined): Reporter => ({
+  start() {},
+  progress() {},
+  finding() {},
+  end: (suite) => write(annotations(suite, workspace)),
+});
+
+/** HTML is written by default, but with JUnit only if it was requested too. */
+function namesOf({ reporter, json }: Choice): ReadonlySet<ReporterName> {
+  const names = new Set<ReporterName>(reporter);
+  if (json) names.add('json');
+  if (!reporter.includes('junit')) names.add('html');
+  return names;
+}
+
+/** Prints a single JSON object. Histories stay in their files. */
+const createJsonReporter = (write: (text: string) => void): Reporter => ({
+  start() {},
+  progress() {},
+  finding() {},
+  end(suite, paths) {
+    const findings = suite.findings.map((finding) => ({
+      ...finding,
+      sentence: findingSentence(finding),
+      blame: findingBlame(finding, suite),
+      replay: findingReplay(finding),
+      report: paths.find((path) => path.endsWith(`/${pageName(finding)}`)),
+    }));
+    const json = { ...suite, findings, reports: paths };
+    write(`${JSON.stringify(json, (key, value) => (key === 'history' ? undefined : value), 2)}\n`);
+  },
+});
+
+/** How many earlier runs to search. The latest ones may have run only a single pattern. */
+const maxEarlierRuns = 20;
+
+/** The previous status of each pattern, so that the index can show what is new, still failing or resolved. */
+function previousTo(suite: SuiteResult, root: string): ReadonlyMap<string, FindingStatus | 'skipped'> | undefined {
+  const found = new Map<string, FindingStatus | 'skipped'>();
+  let before = latestRun(root, suite.id);
+  for (let searched = 0; before !== undefined && searched < maxEarlierRuns; searched++) {
+    for (const finding of findingsOf(join(root, before))) {
+      const key = resultKey(finding);
+      if (finding.skipped === undefined && !found.has(key)) found.set(key, statusOf(finding));
+    }
+    if (suite.findings.every((finding) => found.has(resultKey(finding)))) break;
+    before = latestRun(root, before);
+  }
+  return found.size === 0 ? undefined : found;
+}
+
+function findingsOf(folder: string): SuiteResult['findings'] {
+  try {
+    return readSuite(folder, 'findings').findings;
+  } catch {
+    // A result of an incompatible version cannot be compared.
+    return [];
+  }
+}

@@ -1,0 +1,133 @@
+/**
+ * Creates Docker worlds for the command line: bundles the config file's mechanisms, adds dedicated disks if the fault
+ * schedule needs them, and keeps the containers on request.
+ */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { Provenance } from '../../harness/core/model/types.ts';
+import type { WorldOptions } from '../../harness/core/model/world.ts';
+import { defined } from '../../harness/core/util/defined.ts';
+import { HarnessError } from '../../harness/core/util/errors.ts';
+import { mergeVariables } from '../../harness/core/util/secrets.ts';
+import { connectEngine, requireEngine } from '../../harness/docker/engine/engine.ts';
+import { removeAll } from '../../harness/docker/engine/sweep.ts';
+import { dedicatedDiskFaults } from '../../harness/docker/faults/capabilities.ts';
+import { type PlannedRun, settingsOf, usedImages } from '../../harness/docker/images/provenance.ts';
+import { createDockerWorld } from '../../harness/docker/world.ts';
+import type { WorldFactory } from '../../harness/run/run.ts';
+import type { Project } from '../lookup.ts';
+import { configVariables } from '../results/provenance.ts';
+
+export interface Clusters {
+  readonly createWorld: WorldFactory;
+  /** For the report. */
+  readonly environment: Readonly<Record<string, string>>;
+  /** The images and variables of the last run of a pattern. */
+  provenanceOf(pattern: string): Provenance | undefined;
+  /** The id of the run whose containers were kept. Set only with `keep`. */
+  kept(): string | undefined;
+  /** Leaves the kept containers running after this process exits. */
+  leave(): void;
+  close(): Promise<void>;
+}
+
+/** @throws HarnessError `missing` if the engine is unreachable, before any other work starts */
+export async function openClusters(
+  project: Project,
+  keep: boolean,
+  progress: (text: string) => void,
+  { build = project.config.build === true }: { readonly build?: boolean | undefined } = {},
+): Promise<Clusters> {
+  const engine = connectEngine();
+  const { version, apiVersion } = await requireEngine(engine);
+  const { nemeses } = project.registry;
+  const userTargets = project.config.targets ?? [];
+  const entry =
+    project.configFile === undefined || userTargets.length === 0 ? undefined : writeEntry(project.configFile);
+  let keptRun: string | undefined;
+  /** A misconfigured container fails the same way every time, so the error is cached. */
+  const configErrors = new Map<string, HarnessError>();
+  const removeKept = async (): Promise<void> => {
+    const run = keptRun;
+    keptRun = undefined;
+    if (run !== undefined) await removeAll(engine, run);
+  };
+  const provenances = new Map<string | undefined, Provenance>();
+  /** A target starts a cluster for every run, and each would say the same. */
+  const said = new Set<string>();
+  const sayOnce = (text: string): void => {
+    if (!said.has(text)) progress(text);
+    said.add(text);
+  };
+  const provenance = async (run: PlannedRun): Promise<Provenance> => {
+    if (run.target.system === undefined) return {};
+    const fromFiles = Object.values(settingsOf(run)).map(({ resolvedWith = {} }) => resolvedWith);
+    const isOwn = userTargets.some(({ name }) => name === run.target.name);
+    const variables = mergeVariables([...fromFiles, configVariables(isOwn ? project.configFile : undefined)]);
+    return { images: await usedImages(run, { engine, progress }, build), ...variables };
+  };
+  const createWorld: WorldFactory = async (options) => {
+    const { pattern, images, variables, secrets } = options.recorder.header;
+    if (images !== undefined) provenances.set(pattern, { images, ...defined({ variables, secrets }) });
+    await removeKept();
+    const { schedule } = options.recorder.header;
+    const key = portKeyOf(options);
+    const cached = configErrors.get(key);
+    if (cached !== undefined) throw cached;
+    const world = await createDockerWorld({
+      ...options,
+      engine,
+      progress: sayOnce,
+      keep,
+      powerCuttable: schedule.some(({ nemesis }) =>
+        dedicatedDiskFaults.some((need) => nemeses[nemesis]?.needs.includes(need)),
+      ),
+      ...(entry !== undefined && userTargets.some(({ name }) => name === options.target.name)
+        ? { entry: entry.file }
+        : {}),
+    }).catch((error: unknown) => {
+      if (error instanceof HarnessError && error.code === 'bad-usage') configErrors.set(key, error);
+      throw error;
+    });
+    if (keep) keptRun = world.runId;
+    return world;
+  };
+  return {
+    environment: { docker: `${version} (API ${apiVersion})` },
+    createWorld: Object.assign(createWorld, { provenance }),
+    provenanceOf: (pattern) => provenances.get(pattern),
+    kept: () => keptRun,
+    leave() {
+      keptRun = undefined;
+    },
+    async close() {
+      await removeKept();
+      entry?.remove();
+    },
+  };
+}
+
+/** Runs with the same key fail with the same port error. */
+const portKeyOf = ({ target, roles, variant }: WorldOptions): string => {
+  const ids = Object.keys(roles);
+  return JSON.stringify([target.name, ids.map((id) => target.system?.container(id, ids, variant).ports)]);
+};
+
+/** Writes the bundler's entry point for a node program that includes the config file's targets. */
+function writeEntry(configFile: string): { file: string; remove(): void } {
+  const folder = mkdtempSync(join(tmpdir(), 'pitchpole-entry-'));
+  const file = join(folder, 'entry.mjs');
+  const start = fileURLToPath(
+    new URL(import.meta.url.endsWith('.ts') ? '../start-node.ts' : '../start-node.js', import.meta.url),
+  );
+  writeFileSync(
+    file,
+    `import config from ${JSON.stringify(configFile)};
+import { startNode } from ${JSON.stringify(start)};
+startNode(Object.fromEntries((config.targets ?? []).map((target) => [target.name, target])));
+`,
+  );
+  return { file, remove: () => rmSync(folder, { recursive: true, force: true }) };
+}

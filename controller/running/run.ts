@@ -1,0 +1,271 @@
+/** `pitchpole run`: runs failure patterns on many seeds. The findings decide the exit code. */
+
+import type { DownloadOptions } from '../../harness/core/model/target.ts';
+import { HarnessError } from '../../harness/core/util/errors.ts';
+import { flawsOf, isPlanned, runConfigOf, variantsOf } from '../../harness/run/run-config.ts';
+import { hasImageTools, refuseUninstalled } from '../../harness/run/uninstalled.ts';
+import { configurableTarget } from '../configuration/choose.ts';
+import type { Context } from '../context.ts';
+import { openProject, type Project, type SelectedPattern, selectPatterns } from '../lookup.ts';
+import { settleWithNames } from '../maelstrom/node-names.ts';
+import { asProgram } from '../maelstrom/options.ts';
+import { overridesOf, type ResolvedSettings, type Settings } from '../options/options.ts';
+import { underSet } from '../options/set.ts';
+import {
+  refuseForPrograms,
+  refuseGuided,
+  refuseNemeses,
+  refuseProgram,
+  refuseRepeat,
+  refuseScenarios,
+  refuseWithSabotage,
+  refuseWorkload,
+} from '../options/validate-options.ts';
+import { lastResult } from '../results/folder.ts';
+import { exitCodeOfSuite } from '../results/outcome.ts';
+import { baselineImages, comparison, onImage } from './against.ts';
+import { defaultRun, type Selection } from './default-run.ts';
+import { findStopped } from './resume.ts';
+import { runChosen } from './run-suite.ts';
+import { howToSimulate, inChosenWorld, prepareServices, refuseForSimulatedServices } from './simulated-services.ts';
+
+interface Flags {
+  readonly config?: string;
+  readonly showConfig?: boolean;
+  readonly resume?: string | true;
+  readonly [name: string]: unknown;
+}
+
+export async function run(context: Context, filters: readonly string[], flags: Flags): Promise<number> {
+  const project = await openProject(context.folder, flags.config, neededTargets(filters, flags));
+  const given = asProgram(flags, project.registry.workloads);
+  const settled = settleWithNames(given, context.variables, { ...project.config });
+  if (flags.showConfig) return showConfig(settled, project, context);
+  const system = configurableTarget(project, filters, settled.settings);
+  if (system !== undefined && flags.resume === undefined) {
+    return (await import('../configuration/run.ts')).runConfiguration(context, project, system, filters, settled);
+  }
+  if (flags.resume !== undefined) return resumeRun(context, settled, filters, flags.resume, project);
+  if (settled.settings.world === 'process') refuseForPrograms(settled.settings);
+  const failed = settled.settings.lastFailed ? lastFailed(context, settled) : undefined;
+  if (failed?.patterns.length === 0) {
+    context.stdout.write('Nothing to re-run: the last run had no failures.\n');
+    return 0;
+  }
+  const asked = { ...settled.settings, ...failed?.seeds };
+  // A config file may set `guided` for all runs, so only the flag is refused where it does not apply.
+  if (settled.origins.guided === 'flag') refuseGuided(asked);
+  if (asked.world === 'process') refuseBuild(settled);
+  refuseWithSabotage(asked);
+  refuseNemeses(asked, project);
+  if (asked.world === 'process') {
+    return (await import('../maelstrom/run-program.ts')).runProgram(
+      context,
+      asked,
+      project,
+      filters,
+      settled.nodeNames,
+    );
+  }
+  refuseProgram(asked);
+  refuseRepeat(asked);
+  const { chosen, settings } = select(project, filters, { ...settled, settings: asked }, failed?.patterns);
+  const { image, against, nodes } = settings;
+  refuseForSimulatedServices(chosen, { ...settled, settings });
+  const wanted = onImage(chosen, image, { nodes });
+  const baseline = against === undefined ? undefined : baselineImages(image, against);
+  const others = onImage(chosen, baseline, { nodes, flag: '--against' });
+  refuseWorkload(settings, wanted, project);
+  refuseScenarios(wanted, project, settings);
+  const docker = settings.world === 'docker';
+  if (!docker) refuseBuild(settled);
+  const log = (text: string): void => context.stderr.write(`${text}\n`);
+  for (const { name, untested } of new Set(wanted.map(({ target }) => target))) {
+    if (untested !== undefined)
+      log(`Warning: \`${name}\` is untested: ${untested}. If it fails, suspect its definition first.`);
+  }
+  await download(wanted, settings, { progress: log, signal: context.signal });
+  const { chosen: runnable, ...simulation } = docker
+    ? { chosen: wanted }
+    : await prepareServices(context, { project, chosen: wanted, nodes, mayOmit: filters.length === 0 });
+  const clusters = docker
+    ? await (await import('./clusters.ts')).openClusters(project, settings.keepCluster, log, settings)
+    : undefined;
+  try {
+    const { result } = await runChosen(context, {
+      settings,
+      chosen: runnable,
+      project,
+      clusters,
+      filters,
+      ...simulation,
+    });
+    if (against !== undefined && !context.signal.aborted) {
+      context.stderr.write(`\nRunning the same tests with ${against}:\n`);
+      const { baseSeed: seed, seeds } = result;
+      // The comparison run gets its own results folder and prints only to stderr.
+      const comparisonSettings = {
+        ...settings,
+        image: baseline,
+        seed,
+        seeds,
+        results: undefined,
+        json: false,
+        reporter: ['line', 'html'] as const,
+      };
+      const compared = await runChosen(
+        { ...context, stdout: context.stderr },
+        { settings: comparisonSettings, chosen: others, project, clusters, filters },
+      );
+      (settings.json ? context.stderr : context.stdout).write(comparison(result, compared.result, against));
+    }
+    const kept = clusters?.kept();
+    if (kept !== undefined && !context.signal.aborted) await holdCluster(context, kept, () => clusters?.leave());
+    return exitCodeOfSuite(result, settings);
+  } finally {
+    await clusters?.close();
+  }
+}
+
+/** @param only the IDs of the patterns that failed in the last run */
+function select(
+  project: Project,
+  filters: readonly string[],
+  resolved: ResolvedSettings,
+  only?: readonly string[],
+): Selection {
+  const { settings } = resolved;
+  const matching = selectPatterns(project.registry, filters, settings.grep)
+    .filter(({ pattern }) => only?.includes(pattern.id) !== false)
+    .filter(({ pattern }) => pattern.isGenerated !== true || filters.includes(pattern.id) || wantsFaultMatrix(settings))
+    .map((selected) => inChosenWorld(selected, resolved));
+  const chosen = underSet(installed(inWorld(matching, settings.world, filters), filters, settings), settings.set);
+  const isSelected = filters.length > 0 || settings.grep !== undefined || only !== undefined;
+  return isSelected ? { chosen, settings } : defaultRun(chosen, settings, project.config);
+}
+
+/** The fault matrix only adds faults to the fixed variant's own load in the simulator. Otherwise it runs only if it is named. */
+const wantsFaultMatrix = (settings: Settings): boolean =>
+  settings.world === 'sim' && settings.variant !== 'flawed' && !settings.sabotage && isPlanned(overridesOf(settings));
+
+/** The targets and patterns that the command will look up, or undefined if it may need any. */
+function neededTargets(filters: readonly string[], { bin, world, resume }: Flags): readonly string[] | undefined {
+  if (bin !== undefined || world === 'process') return [];
+  return filters.length > 0 && resume === undefined ? filters : undefined;
+}
+
+async function resumeRun(
+  context: Context,
+  settled: ResolvedSettings,
+  filters: readonly string[],
+  run: string | true,
+  project: Project,
+): Promise<number> {
+  const stopped = findStopped(context, settled, filters, run);
+  const { settings } = stopped;
+  const chosen = selectPatterns(project.registry, stopped.progress.patterns, undefined);
+  const prepared = await prepareServices(context, { project, chosen, nodes: settings.nodes });
+  const { result } = await runChosen(context, { ...prepared, settings, project, filters: [], stopped });
+  return exitCodeOfSuite(result, settings);
+}
+
+/** The patterns that did not pass in the last run, and the seeds that it used. */
+function lastFailed({ folder }: Context, { settings, origins }: ResolvedSettings) {
+  const { findings, baseSeed, seeds } = lastResult(folder, settings);
+  const patterns = findings
+    .filter(({ skipped, status }) => skipped === undefined && status !== 'reproduced')
+    .map(({ pattern }) => pattern.id);
+  const own = {
+    ...(origins.seed === 'default' ? { seed: baseSeed } : {}),
+    ...(origins.seeds === 'default' ? { seeds } : {}),
+  };
+  return { patterns, seeds: own };
+}
+
+/**
+ * Patterns that were named stay in the list and are reported as skipped. Without names, only those that run in this world are
+ * chosen.
+ */
+function inWorld(
+  chosen: readonly SelectedPattern[],
+  world: Settings['world'],
+  filters: readonly string[],
+): readonly SelectedPattern[] {
+  const runnable = chosen.filter(
+    ({ target, pattern }) => target.worlds.includes(world) && pattern.worlds.includes(world),
+  );
+  if (runnable.length > 0) return filters.length === 0 ? runnable : chosen;
+  const other = world === 'sim' ? 'docker' : 'sim';
+  throw new HarnessError({
+    code: 'no-match',
+    message: `No pattern of ${filters.length === 0 ? 'the selection' : filters.map((name) => `\`${name}\``).join(', ')} runs in the world \`${world}\`.`,
+    hint: `Run \`pitchpole run ${[...filters, '-w', other].join(' ')}\`.${world === 'sim' ? howToSimulate(chosen) : ''}`,
+  });
+}
+
+/**
+ * A missing dependency is an error for a target that was named, and otherwise leaves the target out. Under custom faults,
+ * libraries run only if named, because they make no promises about clock skew or crashes.
+ */
+function installed(
+  chosen: readonly SelectedPattern[],
+  filters: readonly string[],
+  settings: Settings,
+): readonly SelectedPattern[] {
+  if (filters.length === 0) {
+    const asPlanned = isPlanned(overridesOf(settings));
+    return chosen.filter(
+      ({ target }) =>
+        target.install?.() === undefined && hasImageTools(target) && (asPlanned || target.kind !== 'library'),
+    );
+  }
+  for (const { target } of chosen) refuseUninstalled(target);
+  return chosen;
+}
+
+/** A run would do this itself, but without progress, and each worker thread on its own. */
+async function download(chosen: readonly SelectedPattern[], settings: Settings, how: DownloadOptions): Promise<void> {
+  for (const { target, pattern } of chosen.filter(({ target }) => target.download !== undefined)) {
+    for (const flaw of flawsOf(pattern)) {
+      for (const variant of variantsOf(flaw, settings.variant)) {
+        const config = runConfigOf({ target, pattern, flaw }, variant, settings.world, overridesOf(settings));
+        await target.download?.(config.settings, how);
+      }
+    }
+  }
+}
+
+/** In a terminal, keeps the containers until Ctrl-C. Otherwise exits and leaves them running. */
+async function holdCluster({ stderr, signal }: Context, id: string, leave: () => void): Promise<void> {
+  stderr.write(`The containers of the last run are still up: docker ps --filter label=pitchpole.run=${id}\n`);
+  if (!stderr.live) {
+    leave();
+    stderr.write('`npx pitchpole doctor --clean` removes them, and so does the next Docker run.\n');
+    return;
+  }
+  stderr.write('Press Ctrl-C to remove them.\n');
+  await new Promise<void>((resolve) => {
+    const keepAlive = setInterval(() => {}, 1000);
+    const end = (): void => {
+      clearInterval(keepAlive);
+      resolve();
+    };
+    signal.addEventListener('abort', end, { once: true });
+    if (signal.aborted) end();
+  });
+}
+
+function showConfig({ settings, origins }: ResolvedSettings, { configFile }: Project, { stdout }: Context): number {
+  if (configFile !== undefined) stdout.write(`# ${configFile}\n`);
+  for (const [name, value] of Object.entries(settings)) {
+    const shown = value === undefined || (Array.isArray(value) && value.length === 0) ? '-' : String(value);
+    stdout.write(`${name.padEnd(12)} ${shown.padEnd(20)} ${origins[name as keyof typeof origins]}\n`);
+  }
+  return 0;
+}
+
+function refuseBuild({ settings, origins }: ResolvedSettings): void {
+  if (!settings.build || origins.build !== 'flag') return;
+  const message = '--build is for containers only: this run uses no images.';
+  throw new HarnessError({ code: 'bad-usage', message, hint: 'Remove it, or add `-w docker`.' });
+}

@@ -1,0 +1,108 @@
+/** Decides which services run in the simulator, and prepares them. */
+import type { Target } from '../../harness/core/model/target.ts';
+import type { Provenance, WorldKind } from '../../harness/core/model/types.ts';
+import { HarnessError, messageWithHint } from '../../harness/core/util/errors.ts';
+import { mergeVariables } from '../../harness/core/util/secrets.ts';
+import type { Context } from '../context.ts';
+import type { Project, SelectedPattern } from '../lookup.ts';
+import type { ResolvedSettings } from '../options/options.ts';
+import { configVariables } from '../results/provenance.ts';
+import { overwrite } from '../screen.ts';
+
+/** What the report says about the simulated services. */
+export interface Simulation {
+  /** The versions of the servers, for the last section. */
+  readonly servers: Readonly<Record<string, string>>;
+  /** The variables that a replay must set, by target. */
+  readonly provenances: Readonly<Record<string, Provenance>>;
+}
+
+export const isSimulatedService = ({ target, pattern }: SelectedPattern, world: WorldKind): boolean =>
+  world === 'sim' && target.system !== undefined && pattern.worlds.includes('sim');
+
+/** `sim` is the default world, but a service with containers runs there only if the user has chosen it or has named programs. */
+export function inChosenWorld(selected: SelectedPattern, { origins }: ResolvedSettings): SelectedPattern {
+  const { target, pattern } = selected;
+  const isOptedIn = target.system === undefined || target.system.programs !== undefined || origins.world !== 'default';
+  return isOptedIn || !pattern.worlds.includes('sim')
+    ? selected
+    : { target, pattern: { ...pattern, worlds: ['docker'] } };
+}
+
+/** Continues the hint of a selection that does not run in the simulator. */
+export function howToSimulate(chosen: readonly SelectedPattern[]): string {
+  if (chosen.some(({ target }) => target.worlds.includes('sim') && target.system !== undefined)) {
+    return ' To simulate a Node.js service instead, add `-w sim`.';
+  }
+  // Only the user's own services record calls.
+  const isOwn = chosen.some(({ target }) => target.system?.recordCalls !== undefined);
+  return isOwn ? ' To simulate a Node.js service instead, add `programs` to `defineService`.' : '';
+}
+
+/** @throws HarnessError for a flag that a simulated service would ignore */
+export function refuseForSimulatedServices(
+  chosen: readonly SelectedPattern[],
+  { settings, origins }: ResolvedSettings,
+): void {
+  const service = chosen.find((selected) => isSimulatedService(selected, settings.world));
+  const name = (['image', 'against', 'guided'] as const).find((flag) => origins[flag] === 'flag' && settings[flag]);
+  if (service === undefined || name === undefined) return;
+  const reason =
+    name === 'guided' ? 'measures no coverage in the programs' : 'runs the files on this machine instead of the images';
+  throw new HarnessError({
+    code: 'bad-usage',
+    message: `--${name} does not apply: the simulator ${reason} of \`${service.target.name}\`.`,
+    hint: name === 'guided' ? 'Remove it.' : 'Remove it, or add `-w docker`.',
+  });
+}
+
+/** Replay commands leave out the default world, but such a service runs there only if it is named. */
+export const worldFlags = ({ system, worlds }: Target, world: WorldKind, { config }: Project): readonly string[] =>
+  world === 'sim' && system !== undefined && (worlds.includes('docker') || config.world !== undefined)
+    ? ['-w', 'sim']
+    : [];
+
+interface Request {
+  readonly project: Project;
+  readonly chosen: readonly SelectedPattern[];
+  /** The value of `--nodes`. */
+  readonly nodes?: number | undefined;
+  /** Leave out a service that cannot be simulated, if anything else remains. Default: false. */
+  readonly mayOmit?: boolean;
+}
+
+/** @throws HarnessError if a service cannot be simulated */
+export async function prepareServices(
+  { stderr }: Context,
+  { project, chosen, nodes, mayOmit = false }: Request,
+): Promise<Simulation & Pick<Request, 'chosen'>> {
+  const servers: Record<string, string> = {};
+  const provenances: Record<string, Provenance> = {};
+  let remaining = chosen;
+  const services = chosen.filter((selected) => isSimulatedService(selected, 'sim'));
+  for (const target of new Set(services.map((selected) => selected.target))) {
+    const { name, reference: variant, defaultNodes } = target;
+    const { prepareService, provenanceOf } = await import('../../harness/sim/services/world.ts');
+    overwrite(stderr, `Preparing the servers of ${name}`);
+    try {
+      const count = nodes ?? defaultNodes;
+      const { versions, differences } = await prepareService(target, variant, count).finally(() =>
+        overwrite(stderr, ''),
+      );
+      for (const [id, version] of Object.entries(versions)) servers[`${name}: ${id}`] = version;
+      for (const difference of differences) stderr.write(`${name}, ${difference}\n`);
+      const own = provenanceOf({ target, variant, roles: target.roles(count) });
+      provenances[name] = withConfigVariables(own, target, project);
+    } catch (error) {
+      remaining = remaining.filter((selected) => selected.target !== target);
+      if (!(error instanceof HarnessError) || !mayOmit || remaining.length === 0) throw error;
+      stderr.write(`Skipping ${name}. ${messageWithHint(error)}\n`);
+    }
+  }
+  return { chosen: remaining, servers, provenances };
+}
+
+function withConfigVariables(provenance: Provenance, { name }: Target, { config, configFile }: Project): Provenance {
+  const isOwn = config.targets?.some((target) => target.name === name) === true;
+  return { ...provenance, ...mergeVariables([provenance, configVariables(isOwn ? configFile : undefined)]) };
+}
