@@ -63,6 +63,7 @@ export type {
   TargetInput,
 } from '../harness/core/model/inputs.ts';
 export type { ServiceProgram } from '../harness/core/model/service-program.ts';
+export type { AnsweredRequest, StubLog, StubRequest } from '../harness/core/model/stub.ts';
 export type {
   BackgroundWork,
   Client,
@@ -176,6 +177,7 @@ export type {
   /** The description of a service for `defineService`. */
   Service,
 } from '../harness/service/service.ts';
+export type { Stub, StubRoute } from '../harness/service/stubs.ts';
 export { nemeses, workloads } from '../targets/built-ins.ts';
 // Deprecated names.
 export {

@@ -20,7 +20,11 @@ const layers = [
     packages: ['node:*', 'acorn', 'esbuild', 'get-tsconfig', 'resolve-pkg-maps', 'undici'],
   },
   { files: ['harness/system'], folders: ['core'], packages: ['node:*'] },
-  { files: ['harness/docker'], folders: ['core', 'system'], packages: ['node:*', 'dockerode', 'execa', 'esbuild'] },
+  {
+    files: ['harness/docker'],
+    folders: ['core', 'system'],
+    packages: ['node:*', 'dockerode', 'execa', 'esbuild', 'node-forge'],
+  },
   { files: ['harness/process'], folders: ['core', 'sim'], packages: ['node:*'] },
   { files: ['harness/histories'], folders: ['core'], packages: ['node:*', 'zod'] },
   { files: ['harness/compose'], folders: ['core', 'docker'] },

@@ -35,7 +35,9 @@ export interface AgentLink {
   ask(request: AgentRequest): Promise<AgentReply>;
   /** Sends a request that returns evidence. An error becomes evidence that the request had no effect. */
   prove(request: AgentRequest): Promise<Evidence>;
-  /** Sets the function that receives the agent's events. */
+  /** Sends a request that gets no reply. */
+  tell(request: AgentRequest): void;
+  /** Adds a function that receives the agent's events. */
   onEvent(listener: (event: AgentEvent) => void): void;
   /** An error if the controller missed so much heartbeat time that the agent has torn down the run. */
   failure(): HarnessError | undefined;
@@ -102,7 +104,7 @@ function linkTo(container: Docker.Container, stream: Duplex): AgentLink {
   let errors: string[] = [];
   let dead = false;
   let silentBeats = 0;
-  let onEvent = (_: AgentEvent): void => {};
+  const listeners: ((event: AgentEvent) => void)[] = [];
   const exitError = (): Error => new Error(`the fault agent exited: ${lastOutputOf(errors) || 'no output'}`);
   const onExit = (): void => {
     dead = true;
@@ -115,7 +117,10 @@ function linkTo(container: Docker.Container, stream: Duplex): AgentLink {
   });
   createInterface({ input: out }).on('line', (line) => {
     const reply = JSON.parse(line) as AgentReply | AgentEvent;
-    if (!('id' in reply)) return onEvent(reply);
+    if (!('id' in reply)) {
+      for (const listener of listeners) listener(reply);
+      return;
+    }
     const caller = pending.get(reply.id);
     pending.delete(reply.id);
     silentBeats = 0;
@@ -154,9 +159,8 @@ function linkTo(container: Docker.Container, stream: Duplex): AgentLink {
   let finished: Promise<void> | undefined;
   return {
     ask,
-    onEvent(listener) {
-      onEvent = listener;
-    },
+    tell: (request) => void (dead || write(request)),
+    onEvent: (listener) => void listeners.push(listener),
     failure: () => failure,
     prove: (request) =>
       ask(request).then(

@@ -13,6 +13,7 @@ import { socketCaller } from './agent/engine-call.ts';
 import { createFaults } from './agent/faults.ts';
 import { openJournal } from './agent/journal.ts';
 import { createLane } from './agent/lane.ts';
+import { type Relay, startOutside } from './agent/outside.ts';
 import {
   type AgentEvent,
   type AgentReply,
@@ -42,6 +43,7 @@ let lastMessageAt = performance.now();
 let lastCheckAt = performance.now();
 let shuttingDown = false;
 let capture: Capture | undefined;
+let relay: Relay | undefined;
 
 if (process.env.PITCHPOLE_ORPHANED === '1') void abandon('the controller of this run is gone');
 else {
@@ -50,6 +52,7 @@ else {
       lastMessageAt = performance.now();
       const { id, ...request } = JSON.parse(line) as AgentRequest & { id: number };
       if (request.do === 'beat') return;
+      if (request.do === 'relay') return relay?.(request);
       const work = (): Promise<void> => handle(id, request);
       const urgent = request.do !== 'inject';
       const lane = faults.laneOf(request);
@@ -82,6 +85,10 @@ async function handle(id: number, request: AgentRequest): Promise<void> {
 async function perform(request: AgentRequest): Promise<Omit<AgentReply, 'id'>> {
   switch (request.do) {
     case 'beat':
+    case 'relay':
+      return {};
+    case 'outside':
+      relay = await startOutside(request, reply);
       return {};
     case 'time':
       return { now: Number(process.hrtime.bigint()) };

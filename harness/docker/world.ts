@@ -34,6 +34,7 @@ import { ask } from './nodes/http.ts';
 import { createLogCollector } from './nodes/log-collector.ts';
 import { type Started, startUp } from './nodes/start-up.ts';
 import { createRunClock, measureEngineOffset, type RunClock } from './run-clock.ts';
+import { createOutside } from './stubs/outside.ts';
 
 export interface DockerOptions {
   readonly engine?: Engine;
@@ -71,6 +72,14 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     target.system?.recordCalls === true
       ? createCallRecording({ run, recorder, clock, progress, mask: logs.mask })
       : undefined;
+  const parts = {
+    run,
+    now: clock.now,
+    mask: logs.mask,
+    containers: prepared.settings,
+    recordsCalls: calls !== undefined,
+  };
+  const outside = target.system?.stubs && createOutside({ ...options, ...parts });
 
   let agent: AgentLink | undefined;
   let containers: readonly ContainerNode[] = [];
@@ -105,6 +114,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
       listener: logs.listener,
       isOver: clock.isOver,
       onNetwork: calls?.start,
+      outside,
       onAgent(link) {
         agent = link;
       },
@@ -115,7 +125,8 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     const proof = await untilAssembled({ ...options, nodes, mainPort });
     await untilLinked({ ...options, nodes }, http);
     const connect = connectionsTo(options, started, clock, http);
-    const connection: World['connection'] = (process, node) => logs.traced(connect(process, node));
+    const connection: World['connection'] = (process, node) =>
+      logs.traced({ ...connect(process, node), ...defined({ stubs: outside?.stubs }) });
     const clientNode = Object.keys(roles).find((id) => roles[id] === (target.clientRole ?? roles[id]));
     if (clientNode !== undefined) await target.prepare?.(connection(0, clientNode), recorder.header.workload);
     await watchLinks(started);
@@ -144,25 +155,28 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
       portOf: mainPort,
       folderOf: (id) => byId.get(id)?.setting.dataFolder ?? '',
     });
+    const withCalls = { ...cluster, ...defined({ calls: calls?.callsOf(cluster) }) };
     return {
       kind: 'docker',
       runId: run,
-      cluster: started.tasks.exemptIn({ ...cluster, ...defined({ calls: calls?.callsOf(cluster) }) }),
+      cluster: started.tasks.exemptIn(outside?.stubs.addTo(withCalls) ?? withCalls),
       now: clock.now,
       at: clock.at,
       connection,
       async run(finished) {
-        const failure = (): HarnessError | undefined => started.agent.failure() ?? logs.failure();
+        const failure = (): HarnessError | undefined => started.agent.failure() ?? outside?.failure() ?? logs.failure();
         await clock.until(() => finished() || failure() !== undefined);
         const error = failure();
         if (error !== undefined) throw error;
-        if (!clock.isOver()) await Promise.all([logs.flushNotes(nodes, http), calls?.finish()]);
+        if (clock.isOver()) return;
+        outside?.stubs.finish();
+        await Promise.all([logs.flushNotes(nodes, http), calls?.finish()]);
       },
       close,
     };
   } catch (error) {
     await close().catch(() => {});
-    throw error instanceof HarnessError ? error : startupError(target.name, error);
+    throw outside?.failure() ?? (error instanceof HarnessError ? error : startupError(target.name, error));
   }
 }
 

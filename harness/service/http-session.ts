@@ -7,6 +7,7 @@
 import { parseExactly, withPlainDigits, writeBigInts } from '../core/history/exact-json.ts';
 import { truncate } from '../core/measure/format.ts';
 import { errorKinds, hasErrorKind } from '../core/measure/outcomes.ts';
+import type { StubLog } from '../core/model/stub.ts';
 import type { Connection } from '../core/model/target.ts';
 import type { Completion, Json, NodeId } from '../core/model/types.ts';
 import type { RequestRecorder } from '../core/trace/trace.ts';
@@ -17,6 +18,7 @@ import { type Exchange, notesOf } from './http-notes.ts';
 import { type HttpHeaders, type HttpRequest, mergeHeaders, type Reply, sendPlain, viaFetch } from './http-request.ts';
 import { bodyText, observeResponse } from './http-trace.ts';
 import { refuseUnknownKeys } from './mistakes.ts';
+import { stubLogOf } from './stubs.ts';
 
 /** Requests to the client's node. Each one throws unless the status is 2xx. A type argument describes the response body. */
 export interface HttpRequests {
@@ -39,6 +41,8 @@ export interface HttpRequests {
    * connection each time. Default for `port`: the service's first.
    */
   address(service: string, port?: number): string;
+  /** The requests that a stub has received: `stub('pay.example').effects('POST /v1/charges')`. */
+  stub(host: string): StubLog;
 }
 
 /** Options of `httpClient`, and of the requests of actions. */
@@ -102,6 +106,7 @@ export async function overHttp(
     ),
     send: (path, request) => session.send(service, urlOf(service, port, path), request, viaFetch),
     at,
+    stub: (host) => stubLogOf(connection, host),
     address(other, otherPort) {
       session.bypass();
       return connection.address(other, otherPort);
@@ -231,7 +236,7 @@ const resourceOf = (url: string | URL): string => new URL(url).pathname.replace(
 function requestsOver(
   send: (path: string, request: RequestInit) => Promise<Reply>,
   parse: (text: string) => Json,
-): Omit<HttpRequests, 'address' | 'at' | 'send'> {
+): Omit<HttpRequests, 'address' | 'at' | 'send' | 'stub'> {
   const parseBody = async (response: Reply): Promise<Json> => {
     const text = await response.text();
     try {

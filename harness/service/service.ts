@@ -22,6 +22,7 @@ import { patternsOf } from './patterns.ts';
 import { layoutOfPrograms, type Programs, resolvePrograms, type ServicePrograms } from './programs.ts';
 import { tryRead, withShapeCheck } from './read-shapes.ts';
 import { type ServiceStatus, statusHooks } from './status.ts';
+import { resolveStubs, type Stub } from './stubs.ts';
 
 export interface Service extends Partial<Pick<System, 'container' | 'helpers' | 'image'>>, ServiceNodes, ServiceStatus {
   readonly name: string;
@@ -35,6 +36,8 @@ export interface Service extends Partial<Pick<System, 'container' | 'helpers' | 
   readonly actions?: Actions;
   /** What must be true whatever the actions and faults were. */
   readonly invariants?: readonly Invariant[];
+  /** Answer in place of outside providers, by host name. An invariant reads their requests with `stub(host)`. */
+  readonly stubs?: Readonly<Record<string, Stub>>;
   /** Errors and crashes that are normal for this service: `{ statuses: { order: [503] }, crashes: ['worker'] }`. */
   readonly accept?: Accepted;
   /** Runs once before the load, for example to create accounts. */
@@ -81,6 +84,7 @@ const serviceKeys: Readonly<Record<keyof Service | 'services', 0>> = {
   assemble: 0,
   actions: 0,
   invariants: 0,
+  stubs: 0,
   accept: 0,
   setup: 0,
   http: 0,
@@ -130,6 +134,7 @@ export function defineService(definition: Service): Target {
   const { services, isClientNode, ...nodes } = layoutOf(service);
   const { leads, ...status } = statusHooks(service, isClientNode);
   const http = settingsOf(service.http);
+  const stubs = resolveStubs(service.stubs ?? {});
   const application = applicationOf(service);
   const workload = application && workloadOf(actionsWorkload(name), application);
   if (service.accept !== undefined) {
@@ -157,7 +162,7 @@ export function defineService(definition: Service): Target {
     ...defined({ leads, workloads: workload && [workload] }),
     reference,
     clients,
-    system: { container, recordCalls, ...defined({ helpers, image, programs }), ...status },
+    system: { container, recordCalls, stubs, ...defined({ helpers, image, programs }), ...status },
     async prepare(connection: Connection, running: string) {
       if (setup !== undefined) await setUp(connection, setup, http);
       if (application !== undefined && running === workload?.name) await tryOut(connection, application, http);

@@ -5,7 +5,7 @@ import { membersNamed } from '../core/faults/topology.ts';
 import type { Call, Evidence, NodeId } from '../core/model/types.ts';
 import { HarnessError } from '../core/util/errors.ts';
 
-export type ClusterParts = Pick<Cluster, 'roles' | 'helpers' | 'inject'>;
+export type ClusterParts = Pick<Cluster, 'roles' | 'helpers' | 'inject' | 'stubs'>;
 
 const join = (parts: readonly Evidence[]): Evidence => allOf(parts, ', ');
 
@@ -26,6 +26,8 @@ export function endsOf({ from, to, fault, occurrence }: CallPoint, cluster: Clus
   if (!Number.isInteger(occurrence) || occurrence < 1) {
     refuse(`The occurrence of a call must be a whole number from 1, not ${occurrence}.`, 'Use 1 for the first call.');
   }
+  if (cluster.stubs?.hosts.includes(to)) return { callers, callees: [to] };
+  if (fault.startsWith('answer')) refuse(`\`${fault}\` needs a stub, and \`${to}\` is none.`, 'Use `lose-reply`.');
   return { callers, callees: membersOf(to) };
 }
 
@@ -50,9 +52,11 @@ export async function injectAt(
     };
     return { call, evidence: request, heal };
   }
-  if (fault === 'lose-reply') {
-    const evidence = join([reply, await release(true)]);
-    return { call, evidence, heal: async () => ({ took: true, how: 'nothing to undo' }) };
+  const heal = async (): Promise<Evidence> => ({ took: true, how: 'nothing to undo' });
+  if (fault === 'lose-reply') return { call, evidence: join([reply, await release(true)]), heal };
+  if (fault.startsWith('answer')) {
+    await release(false);
+    return { call, evidence: { took: true, how: `\`${name}\` was answered with ${fault.slice(-3)}` }, heal };
   }
   if (fault === 'kill-after' && call.isOneWay) {
     const released = await release(false);

@@ -6,7 +6,7 @@ export type Side = 'request' | 'reply';
 
 /** Whether the fault acts on the call's request or on its reply. Undefined if the call has no such part. */
 export function sideOf(fault: CallFault, { isOneWay, isPush }: Pick<Call, 'isOneWay' | 'isPush'>): Side | undefined {
-  if (fault === 'kill-before' || fault === 'hold') return isPush ? undefined : 'request';
+  if (fault !== 'kill-after' && fault !== 'lose-reply') return isPush ? undefined : 'request';
   if (!isOneWay) return 'reply';
   return fault === 'kill-after' ? 'request' : undefined;
 }

@@ -5,6 +5,7 @@
  * The methods are asynchronous in every world. In the simulator, only `sleep` advances virtual time.
  */
 
+import type { Stubs } from '../model/stub.ts';
 import type { Call, Evidence, Json, JsonObject, Nanos, NodeId, WorldKind } from '../model/types.ts';
 import type { Random } from '../util/random.ts';
 import type { ClusterMethods } from './cluster-methods.ts';
@@ -58,17 +59,19 @@ export interface Trap {
  * - `hold`: The request is delayed until the fault is healed. Other connections are not affected.
  */
 export const callFaults = ['kill-before', 'kill-after', 'lose-reply', 'hold'] as const;
-export type CallFault = (typeof callFaults)[number];
+/** What else can happen to a call to a stub: it answers with that status, and the request takes no effect. */
+export const stubFaults = ['answer-503', 'answer-429'] as const;
+export type CallFault = (typeof callFaults)[number] | (typeof stubFaults)[number];
 
 /**
- * The call at which `Calls.trap` injects a fault. `kill-before` and `hold` count requests. `kill-after` and `lose-reply`
+ * The call at which `Calls.trap` injects a fault. `kill-before`, `hold` and `answer-*` count requests. `kill-after` and `lose-reply`
  * count replies, including the reply to a blocking request that was sent before the trap was set. A one-way call counts
  * as its own reply for `kill-after`, and never for `lose-reply`. A push has only a reply.
  */
 export interface CallPoint {
   /** The caller: a node, a helper, or a service with replicas. */
   readonly from: string;
-  /** The callee: a node, a helper, or a service with replicas. */
+  /** The callee: a node, a helper, a service with replicas, or the host of a stub. */
   readonly to: string;
   /** The `label` of the call. */
   readonly label: string;
@@ -215,6 +218,8 @@ export interface Cluster extends ClusterMethods {
   tearWrite(node: NodeId): Promise<ActiveFault | undefined>;
   /** Watches and intercepts the calls between nodes and helpers. Only present if this run records calls. */
   readonly calls?: Calls;
+  /** The stubs of outside providers, with the requests that they have received. Only present if the service has any. */
+  readonly stubs?: Stubs;
   /** Membership changes. Only present if `can` has `membership`. */
   readonly administration?: Administration;
   /** The services that nodes call, and the network in between. Only present in the `process` world. */

@@ -10,6 +10,7 @@ import type { SystemContainer } from './container.ts';
 import type { NodeFactory } from './node.ts';
 import type { FailurePattern, Sabotage } from './pattern.ts';
 import type { ServiceProgram } from './service-program.ts';
+import type { ResolvedStub, Stubs } from './stub.ts';
 import type {
   Completion,
   History,
@@ -88,6 +89,8 @@ export interface Connection {
   address(node: NodeId, port?: number): string;
   /** Lets `httpClient` and actions add the requests of the current operation to the trace. Services only. */
   traceRequests?(): RequestRecorder | undefined;
+  /** The stubs of outside providers. Services only. */
+  readonly stubs?: Stubs;
   /** Sends a request of `httpClient` or an action faster than `fetch` does, and rejects like it. Simulated services only. */
   readonly http?: (request: PlainRequest) => Promise<PlainResponse>;
 }
@@ -160,6 +163,8 @@ export interface System {
   readonly recordCalls?: boolean;
   /** Give the network no route and no name server for anything outside it. Default: false. */
   readonly isolated?: boolean;
+  /** Answer in place of outside providers. If this is set, even to an empty list, the run notes the hosts that have none. */
+  readonly stubs?: readonly ResolvedStub[];
   /** Describes a node's container. Node IDs are also the host names on the private network. */
   container(node: NodeId, nodes: readonly NodeId[], variant: VariantSettings): SystemContainer;
   /** Supporting containers by host name, such as a database. They receive no faults and must stay up. */

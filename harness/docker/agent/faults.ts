@@ -173,6 +173,7 @@ function laneOf(request: AgentRequest, journal: Journal): LaneName {
       return 'both';
     case 'links':
     case 'capture':
+    case 'outside':
     case 'flush-calls':
     case 'trap-call':
     case 'disarm-call':

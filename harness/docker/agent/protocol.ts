@@ -1,6 +1,6 @@
 /**
  * The protocol between the controller and the fault agent: one JSON object per line over the agent's stdin and stdout.
- * Every request except the heartbeat gets a reply with the same id. Lines without an id are events.
+ * Every request except `beat` and `relay` gets a reply with the same id. Lines without an id are events.
  */
 import type {
   CallPoint,
@@ -78,8 +78,31 @@ export type CallRequest =
   /** Delivers what the trap holds, or discards it and resets the connection. Returns evidence. */
   | { readonly do: 'release-call'; readonly trap: number; readonly isReset: boolean };
 
+export interface OutsideRequest {
+  readonly bridge: string;
+  /** The agent's address on the run's network. */
+  readonly address: string;
+  /** The names that resolve to it. */
+  readonly hosts: readonly string[];
+  /** The TCP ports whose connections are relayed. */
+  readonly ports: readonly number[];
+}
+
+/** The next bytes of a connection to a stub, or its end, in either direction. */
+export interface Relayed {
+  readonly connection: number;
+  /** The caller's address. */
+  readonly from?: string;
+  /** In Base64. */
+  readonly data?: string;
+  readonly end?: 'close' | 'reset';
+}
+
 export type AgentRequest =
   | CallRequest
+  /** Starts answering name lookups and relaying the connections to stubs. */
+  | ({ readonly do: 'outside' } & OutsideRequest)
+  | ({ readonly do: 'relay' } & Relayed)
   /** Fails if this host cannot capture and trap calls. */
   | { readonly do: 'examine-calls' }
   /** The heartbeat, which keeps the agent from cleaning up. It gets no reply. */
@@ -159,6 +182,9 @@ export interface AgentEvent {
   readonly sprung?: { readonly trap: number; readonly call: Call };
   /** Why no more calls will be reported. */
   readonly captureEnded?: string;
+  readonly relayed?: Relayed;
+  /** A container, by its address, has looked up a name that does not exist. */
+  readonly lookedUp?: { readonly name: string; readonly from: string };
 }
 
 export interface AgentReply {

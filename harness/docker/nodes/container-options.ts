@@ -8,6 +8,7 @@ import { HarnessError } from '../../core/util/errors.ts';
 import { partLabel, reasonOf } from '../engine/engine.ts';
 import type { ResourceLimits } from '../engine/resources.ts';
 import type { Bind } from '../storage/volumes.ts';
+import type { OutsideAccess } from '../stubs/outside.ts';
 import { extraHost } from './extra-hosts.ts';
 
 /** What the run decides about a container. */
@@ -18,6 +19,7 @@ export interface Placement {
   readonly network: string;
   /** See `System.isolated`. */
   readonly isolated?: boolean;
+  readonly outside?: OutsideAccess | undefined;
   readonly address: string;
   readonly binds: readonly Bind[];
   readonly limits: ResourceLimits;
@@ -26,7 +28,7 @@ export interface Placement {
 export function containerOptions(
   setting: SystemContainer,
   image: string,
-  { id, run, labels, network, isolated, address, binds, limits }: Placement,
+  { id, run, labels, network, isolated, outside, address, binds, limits }: Placement,
 ): Docker.ContainerCreateOptions {
   const { runtimeOptions = {} } = setting;
   refuseUnsafe(id, runtimeOptions);
@@ -63,6 +65,12 @@ export function containerOptions(
       NetworkMode: network,
       // The engine passes the names that it does not know to this server: the container itself, where none listens.
       ...(isolated === true && { Dns: ['127.0.0.1'] }),
+      // The search domains of the host would turn each unknown name into several.
+      ...(outside !== undefined &&
+        (isolated === true || !runtimeOptions.dns?.length) && {
+          Dns: [outside.nameServer],
+          DnsSearch: [...(runtimeOptions.dns_search ?? ['.'])],
+        }),
       // The controller applies `setting.restart` itself, because active faults must be applied to each new process.
       RestartPolicy: { Name: 'no' },
       CapDrop: ['SYS_TIME', 'SYS_ADMIN', ...(setting.dockerDefaults === true ? [] : ['NET_RAW']), ...dropped],

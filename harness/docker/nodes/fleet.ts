@@ -14,6 +14,8 @@ import { type NodeSettings, ports, settingsVariable } from '../entry/settings.ts
 import { type PackedFile, tarball } from '../images/tarball.ts';
 import { defaultDataFolder } from '../storage/mounts.ts';
 import type { Bind } from '../storage/volumes.ts';
+import type { OutsideAccess } from '../stubs/outside.ts';
+import { createTrusting } from '../stubs/trust.ts';
 import { type ContainerNode, type ContainerNodeParts, createContainerNode } from './container-node.ts';
 import { containerOptions } from './container-options.ts';
 import { runHooks } from './hooks.ts';
@@ -35,6 +37,8 @@ export interface FleetOptions extends Pick<ContainerNodeParts, 'engine' | 'liste
   readonly labels: Record<string, string>;
   readonly network: string;
   readonly isolated: boolean;
+  readonly outside: OutsideAccess | undefined;
+  readonly progress: ((text: string) => void) | undefined;
   readonly resources: EngineResources;
   readonly settings: ReadonlyMap<NodeId, SystemContainer>;
   readonly addresses: Readonly<Record<NodeId, string>>;
@@ -50,13 +54,14 @@ export interface FleetOptions extends Pick<ContainerNodeParts, 'engine' | 'liste
 export async function launchFleet(options: FleetOptions): Promise<ContainerNode[]> {
   const launches = new Map<NodeId, Promise<ContainerNode>>();
   const launch = async (id: NodeId, setting: SystemContainer): Promise<ContainerNode> => {
-    const node = await createNode(id, setting, options);
+    const { node, installTrust } = await createNode(id, setting, options);
     const dependencies = (setting.after ?? []).map(async (name) => {
       const dependency = (await launches.get(name)) as ContainerNode;
       const condition = setting.conditions?.[name];
       if (condition !== 'started') await options.untilReady(dependency, condition);
     });
     await Promise.all(dependencies);
+    await installTrust();
     await node.start();
     const failure = await runHooks(node, 'post_start');
     if (failure === undefined) return node;
@@ -71,8 +76,8 @@ export async function launchFleet(options: FleetOptions): Promise<ContainerNode[
   return Promise.all(launches.values());
 }
 
-async function createNode(id: NodeId, setting: SystemContainer, options: FleetOptions): Promise<ContainerNode> {
-  const { engine, program } = options;
+async function createNode(id: NodeId, setting: SystemContainer, options: FleetOptions) {
+  const { engine, program, progress } = options;
   const address = options.addresses[id] as string;
   const limits = limitsOf(setting, options.resources);
   const placement = { ...options, id, address, limits, binds: options.binds.get(id) ?? [] };
@@ -82,18 +87,30 @@ async function createNode(id: NodeId, setting: SystemContainer, options: FleetOp
       'content' in mount ? [{ mode: 0o444, ...mount, name: mount.to.slice(1), bytes: mount.content }] : [],
     ),
   ];
-  const create = async (image: string): Promise<Docker.Container> => {
-    const container = await engine.createContainer(containerOptions(setting, image, placement));
-    if (files.length > 0) await container.putArchive(tarball(files), { path: '/' });
-    return container;
+  const createFrom = async (image: string) => {
+    const warn = (text: string) => progress?.(`${id}: ${text}`);
+    const made = await createTrusting(
+      engine,
+      containerOptions(setting, image, placement),
+      options.outside?.authority,
+      warn,
+    );
+    if (files.length > 0) await made.container.putArchive(tarball(files), { path: '/' });
+    return made;
   };
-  const container = await create(options.imageOf(setting.image));
+  const create = async (image: string): Promise<Docker.Container> => {
+    const made = await createFrom(image);
+    await made.installTrust();
+    return made.container;
+  };
+  const { container, installTrust } = await createFrom(options.imageOf(setting.image));
   const { secrets } = options.listener;
   if (program === undefined) learnContainer(secrets, { ...setting, environment: await environmentOf(container) });
   for (const hook of [...(setting.postStart ?? []), ...(setting.preStop ?? [])]) learnContainer(secrets, hook);
   // The nodes of a mechanism have no secrets, and their output must reach the history unchanged.
   const redact = program === undefined ? secrets.mask : (text: string) => text;
-  return createContainerNode({ ...options, id, setting, address, limits, create, redact }, container);
+  const node = createContainerNode({ ...options, id, setting, address, limits, create, redact }, container);
+  return { node, installTrust };
 }
 
 /** It includes the variables of the image. */

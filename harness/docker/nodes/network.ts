@@ -52,9 +52,8 @@ function refuseGateway({ IPAM }: Docker.NetworkInspectInfo): void {
   if (JSON.stringify(IPAM?.Config ?? []).includes('DefaultGatewayIPv4')) return;
   throw new HarnessError({
     code: 'missing',
-    message:
-      'This engine cannot create a network without a way out, so the addresses in a configuration might be contacted.',
-    hint: 'Use Docker Engine to test a configuration.',
+    message: 'This engine cannot create a network without a way out, so real addresses might be contacted.',
+    hint: 'Use Docker Engine for stubs, or to test a configuration.',
   });
 }
 

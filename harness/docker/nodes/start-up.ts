@@ -12,6 +12,7 @@ import { nodeProgram } from '../bundle.ts';
 import type { Engine } from '../engine/engine.ts';
 import type { Preparation } from '../images/preparation.ts';
 import { createVolumes } from '../storage/volumes.ts';
+import type { Outside } from '../stubs/outside.ts';
 import type { ContainerNode, NodeListener } from './container-node.ts';
 import { explainRefusal } from './container-options.ts';
 import { launchFleet, mechanismContainer, nodeFolder } from './fleet.ts';
@@ -32,6 +33,7 @@ export interface StartUpOptions
   readonly entry: string | undefined;
   readonly progress: ((text: string) => void) | undefined;
   readonly logOf: ((node: NodeId) => string) | undefined;
+  readonly outside: Outside | undefined;
   isOver(): boolean;
   /** Called as soon as the agent runs, so that the caller can stop it even if start-up fails. */
   onAgent(agent: AgentLink): void;
@@ -119,7 +121,7 @@ async function launch(
   examined: Promise<ExaminedAgent>,
 ): Promise<ContainerNode[]> {
   const { engine, run, labels, target, variant, roles, seed, prepared } = options;
-  const isolated = target.system?.isolated === true;
+  const isolated = target.system?.isolated === true || (target.system?.stubs ?? []).length > 0;
   const { name: network, prefix } = await createNetwork(engine, `pitchpole-${run}`, labels, isolated);
   const addresses = Object.fromEntries(prepared.all.map((id, index) => [id, `${prefix}.${index + 11}`]));
   const wallEpoch = Date.now();
@@ -130,7 +132,8 @@ async function launch(
   const program = target.node === undefined ? undefined : await nodeProgram(options.entry);
   const disks = options.disks ? disksOf(await examined, Object.keys(roles)) : undefined;
   const binds = await createVolumes({ ...options, image: prepared.base, settings, disks });
-  await options.onNetwork?.(await agent, addresses);
+  const link = await agent;
+  const [outside] = await Promise.all([options.outside?.start(link, addresses), options.onNetwork?.(link, addresses)]);
 
   const waits = new Map<string, Promise<void>>();
   const untilDependencyReady = (node: ContainerNode, condition?: 'healthy'): Promise<void> => {
@@ -145,6 +148,7 @@ async function launch(
     ...prepared,
     network,
     isolated,
+    outside,
     addresses,
     settings,
     binds,

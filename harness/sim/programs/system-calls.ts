@@ -18,7 +18,11 @@ export function createMachine(process: ProgramProcess): Machine {
     after: (delay, action) => process.after(delay, action),
     event: (action) => (value) => process.post(() => action(value)),
     waitFor: (work, delay, done) => process.waitFor(work, delay, done),
-    resolve: (name) => kernel.internet.resolve(name),
+    resolve(name) {
+      const addresses = kernel.internet.resolve(name);
+      if (addresses.length === 0) kernel.internet.onUnknownName?.(host, name);
+      return addresses;
+    },
     listen: (at, accept) => listen(process, at, accept),
     connect: (to, events) => connect(process, to, events),
     bind: (at, receive) => bind(process, at, receive),

@@ -8,6 +8,7 @@ import { assembledNote, type NodeId } from '../../core/model/types.ts';
 import type { World, WorldOptions } from '../../core/model/world.ts';
 import { defined } from '../../core/util/defined.ts';
 import { assert, HarnessError } from '../../core/util/errors.ts';
+import type { StubServer } from '../../system/stubs/server.ts';
 import { createTasks } from '../../system/tasks.ts';
 import { recordCalls } from './cluster/calls.ts';
 import { type Clients, createClients } from './cluster/clients.ts';
@@ -15,6 +16,7 @@ import { createCluster } from './cluster/cluster.ts';
 import { createLogs, type Logs } from './cluster/logs.ts';
 import { createService, type Service } from './cluster/service.ts';
 import { checkAlive, type StartUp, startAll, untilAssembled } from './cluster/start-up.ts';
+import { serveStubs } from './cluster/stubs.ts';
 import type { Deployment } from './deployment.ts';
 import { createKernel, type KernelOptions } from './kernel.ts';
 import { drawStalls } from './stalls.ts';
@@ -50,7 +52,9 @@ export async function createProgramWorld(
   // Decoding calls is slow and does not change the run, so it is left to the runs that are shown or that trap calls.
   const needsCalls = options.messages && target.system?.recordCalls === true;
   const calls = needsCalls ? recordCalls(clients, recorder, logs.mask) : undefined;
-  const connection = connectionsTo(options, deployment, { services, clients, logs });
+  const connect = connectionsTo(options, deployment, { services, clients, logs });
+  let stubs: StubServer | undefined;
+  const connection: World['connection'] = (process, node) => ({ ...connect(process, node), ...defined({ stubs }) });
 
   let closed: Promise<void> | undefined;
   const close = (): Promise<void> => {
@@ -65,6 +69,8 @@ export async function createProgramWorld(
   let proof: string | undefined;
   try {
     options.signal?.addEventListener('abort', interrupt);
+    stubs =
+      target.system?.stubs && serveStubs({ ...options, recordsCalls: needsCalls, mask: logs.mask }, services, clients);
     proof = await clients.complete(() => boot({ ...options, services, clients, logs }, connection));
   } catch (error) {
     await close().catch(() => {});
@@ -84,15 +90,17 @@ export async function createProgramWorld(
   if (proof !== undefined) {
     recorder.event({ at: 0, node: cluster.nodes[0] ?? '', kind: 'note', name: assembledNote, data: proof });
   }
+  const withCalls = { ...cluster, ...defined({ calls: calls?.callsOf(cluster) }) };
   return {
     kind: 'sim',
-    cluster: tasks.exemptIn({ ...cluster, ...defined({ calls: calls?.callsOf(cluster) }) }),
+    cluster: tasks.exemptIn(stubs?.addTo(withCalls) ?? withCalls),
     now: clients.now,
     at: (time, action) => clients.after(time - clients.now(), action),
     connection,
     async run(finished) {
       await loop.run(finished);
       calls?.finish();
+      stubs?.finish();
     },
     hash: kernel.fingerprint.hex,
     events: () => loop.events,

@@ -30,7 +30,7 @@ export interface Capture {
 }
 
 /** The agent's parent is the engine's shim, which is in the namespace of the bridges even if the engine is rootless. */
-const enginePid = (): number => process.ppid;
+export const enginePid = (): number => process.ppid;
 
 export async function startCapture(
   { pidOf }: Pick<AgentContext, 'pidOf'>,

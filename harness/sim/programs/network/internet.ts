@@ -39,6 +39,8 @@ export class Internet {
   readonly random: Random;
   /** Is told of each new connection, before its handshake. */
   onConnection: ((caller: Socket, callee: Socket) => void) | undefined;
+  /** Is told of each name that a machine looks up in vain. */
+  onUnknownName: ((host: ProgramHost, name: string) => void) | undefined;
   /** Each is asked about every data segment that arrives. If one returns true, the connection is reset. */
   readonly resetters = new Set<(from: ProgramHost, to: ProgramHost) => boolean>();
   private readonly maxHosts: number;
@@ -63,7 +65,11 @@ export class Internet {
     assert(this.hosts.length < this.maxHosts, `this simulation has room for ${this.maxHosts} machines`);
     this.hosts.push(host);
     this.byAddress.set(host.address, host);
-    for (const name of new Set([host.id, ...aliases].map((each) => each.toLowerCase()))) {
+    this.name(host, [host.id, ...aliases]);
+  }
+
+  name(host: ProgramHost, names: readonly string[]): void {
+    for (const name of new Set(names.map((each) => each.toLowerCase()))) {
       this.names.set(name, [...this.resolve(name), host.address]);
     }
   }

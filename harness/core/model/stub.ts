@@ -1,0 +1,69 @@
+/** Stubs, which answer in place of outside providers, and the requests that they have received. */
+import type { JsonObject, Nanos, NodeId } from './types.ts';
+
+/** A request of the application to a stub. A type argument describes the body. */
+export interface StubRequest<Body = JsonObject> {
+  /** Unique in the run, such as `req_7`. Use it as the ID of what the request creates. */
+  readonly id: string;
+  /** The container that sent it. */
+  readonly from: NodeId;
+  /** The key of the route that matched, such as `GET /v1/charges/:id`. */
+  readonly route: string;
+  readonly method: string;
+  /** Without the query. */
+  readonly path: string;
+  /** The values of the route's `:name` segments. */
+  readonly params: Readonly<Record<string, string>>;
+  readonly query: Readonly<Record<string, string>>;
+  /** The names are in lower case. */
+  readonly headers: Readonly<Record<string, string>>;
+  /** Parsed from JSON or a URL-encoded form. Empty for any other body. */
+  readonly body: Body;
+  /** The body as it was sent. */
+  readonly text: string;
+}
+
+/** A request that a stub has answered. The answer may have been lost on its way. */
+export interface AnsweredRequest<Body = JsonObject> extends StubRequest<Body> {
+  /** When it arrived, in nanoseconds since the run started. 0 during start-up. */
+  readonly at: Nanos;
+  readonly status: number;
+  /** Its route ran and answered with a status below 400. False for the repeat of an idempotency key, and for a fault. */
+  readonly tookEffect: boolean;
+}
+
+/** What a stub has answered in this run, oldest first. `route` is a key of the stub. Default: all routes. */
+export interface StubLog {
+  /** All requests, including repeats and those that were answered with an error. */
+  requests<Body = JsonObject>(route?: string): AnsweredRequest<Body>[];
+  /** The requests that took effect. */
+  effects<Body = JsonObject>(route?: string): AnsweredRequest<Body>[];
+}
+
+/** The stubs of a run. */
+export interface Stubs {
+  readonly hosts: readonly string[];
+  /** Throws a `HarnessError` if the host has no stub. */
+  logOf(host: string): StubLog;
+}
+
+export interface StubResponse {
+  readonly status: number;
+  readonly headers: readonly (readonly [name: string, value: string])[];
+  readonly body: Uint8Array;
+}
+
+/** A stub as a world serves it. It has no state. */
+export interface ResolvedStub {
+  readonly host: string;
+  readonly ports: readonly number[];
+  readonly routes: readonly string[];
+  match(method: string, path: string): Pick<StubRequest, 'route' | 'params'> | undefined;
+  /** The request's idempotency key, if it has one and the stub honors it. */
+  keyOf(request: StubRequest): string | undefined;
+  /** Runs the request's route. Rejects with a `HarnessError` if that throws. */
+  answer(request: StubRequest, log: StubLog): Promise<StubResponse>;
+}
+
+/** The note that a container looked up a host that neither a container nor a stub answers for. Data: the host. */
+export const unknownHostNote = 'unknown-host';

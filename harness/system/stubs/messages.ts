@@ -1,0 +1,58 @@
+/** Converts between Node's HTTP messages, what a route sees, and the bytes that the decoder of calls reads. */
+import { type IncomingMessage, STATUS_CODES } from 'node:http';
+import { parseExactly, withPlainDigits } from '../../core/history/exact-json.ts';
+import type { StubRequest, StubResponse } from '../../core/model/stub.ts';
+import type { Json, JsonObject } from '../../core/model/types.ts';
+
+export function contentOf(
+  { method = '', url = '', headers }: IncomingMessage,
+  bytes: Buffer,
+): Omit<StubRequest, 'id' | 'from' | 'route' | 'params'> {
+  const [path = '', query = ''] = url.split(/\?(.*)/);
+  const text = bytes.toString();
+  return {
+    method,
+    path,
+    query: fieldsOf(query),
+    headers: Object.fromEntries(Object.entries(headers).map(([name, value]) => [name, String(value)])),
+    body: jsonOf(text) ?? (/x-www-form-urlencoded/i.test(headers['content-type'] ?? '') ? fieldsOf(text) : {}),
+    text,
+  };
+}
+
+const fieldsOf = (text: string): Record<string, string> => Object.fromEntries(new URLSearchParams(text));
+
+/** As in the responses to actions, an integer that a number would round becomes a string of digits. */
+function jsonOf(text: string): JsonObject | undefined {
+  try {
+    return /^\s*[{[]/.test(text) ? (withPlainDigits(parseExactly(text) as Json) as JsonObject) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+export const errorResponse = (status: number, message: string): StubResponse => ({
+  status,
+  headers: [['content-type', 'application/json'], ...(status === 429 ? [['retry-after', '1'] as const] : [])],
+  body: Buffer.from(JSON.stringify({ error: { message } })),
+});
+
+/** The headers, with the length of the whole body in place of any other framing. */
+export const framed = ({ headers, body }: Omit<StubResponse, 'status'>): StubResponse['headers'] => [
+  ...headers.filter(([name]) => name !== 'content-length' && name !== 'transfer-encoding'),
+  ['content-length', String(body.length)],
+];
+
+export const requestBytes = ({ method, url, headers }: IncomingMessage, body: Buffer): string =>
+  bytesOf(`${method} ${url} HTTP/1.1`, {
+    headers: Object.entries(headers).map(([name, value]) => [name, String(value)]),
+    body,
+  });
+
+export const responseBytes = (response: StubResponse): string =>
+  bytesOf(`HTTP/1.1 ${response.status} ${STATUS_CODES[response.status] ?? ''}`, response);
+
+function bytesOf(firstLine: string, message: Omit<StubResponse, 'status'>): string {
+  const lines = framed(message).map(([name, value]) => `${name}: ${value}`);
+  return [firstLine, ...lines, '', Buffer.from(message.body).toString('latin1')].join('\r\n');
+}
