@@ -42,6 +42,7 @@ import {
   vacuityOf,
   whyNoFault,
   withCoverage,
+  withUnknownHosts,
 } from './vacuity/vacuity.ts';
 import { drawVaried } from './varied.ts';
 
@@ -262,7 +263,7 @@ function checkHistory(
   if (mistake !== undefined && names.size === 0) throw mistake;
   const signal = flaw?.signal?.fires(history);
   const all = scenario.checkCoverage === true ? withCoverage(verdicts, history) : verdicts;
-  return { verdicts: all, anomalies: [...names].sort(), ...defined({ signal }) };
+  return { verdicts: withUnknownHosts(all, history), anomalies: [...names].sort(), ...defined({ signal }) };
 }
 
 const notAFunction = (target: string, workload: string, client: unknown): HarnessError =>

@@ -1,13 +1,12 @@
-/** Connects a service's containers to its stubs. The fault agent relays the bytes, and TLS ends here. */
+/** Connects a service's containers to its stubs. The fault agent relays the bytes. */
 import { Duplex } from 'node:stream';
-import { createSecureContext, type SecureContext, TLSSocket } from 'node:tls';
 import type { SystemContainer } from '../../core/model/container.ts';
 import type { NodeId } from '../../core/model/types.ts';
 import { errorMessage, HarnessError } from '../../core/util/errors.ts';
 import { createStubServer, type StubServer, type StubServerOptions } from '../../system/stubs/server.ts';
 import type { Relayed } from '../agent/protocol.ts';
 import type { AgentLink } from '../agent-link.ts';
-import { authorityFile } from './trust.ts';
+import { createTls } from './tls.ts';
 
 /** What the containers need in order to reach the stubs. */
 export interface OutsideAccess {
@@ -42,19 +41,12 @@ export function createOutside(options: OutsideOptions): Outside {
   const { hosts, ports } = stubs;
   checkNameSettings(options, hosts);
 
-  const secure = (stream: Duplex, from: NodeId, secureContext: SecureContext): TLSSocket => {
-    const socket = new TLSSocket(stream, { isServer: true, secureContext, ALPNProtocols: ['http/1.1'] });
-    return socket.on('error', (error: NodeJS.ErrnoException) => {
-      if (/ALERT_(UNKNOWN_CA|BAD_CERTIFICATE|CERTIFICATE_UNKNOWN)/.test(error.code ?? '')) fail(distrustError(from));
-    });
-  };
-
   const start: Outside['start'] = async (agent, addresses) => {
     const names = new Map(Object.entries(addresses).map(([id, address]) => [address, id]));
     const address = (Object.values(addresses)[0] ?? '').replace(/\d+$/, '3');
     const certificates =
       hosts.length === 0 ? undefined : await (await import('./certificates.ts')).createCertificates(run, hosts);
-    const secureContext = certificates && createSecureContext(certificates);
+    const secure = certificates && createTls(certificates, fail);
     const streams = new Map<number, Duplex>();
     const receive = ({ connection, from = '', data }: Relayed): void => {
       const known = streams.get(connection);
@@ -69,7 +61,7 @@ export function createOutside(options: OutsideOptions): Outside {
       if (known === undefined) {
         streams.set(connection, stream);
         const caller = names.get(from) ?? from;
-        const plain = bytes[0] === tlsHandshake && secureContext ? secure(stream, caller, secureContext) : stream;
+        const plain = bytes[0] === tlsHandshake && secure ? secure(stream, caller) : stream;
         stubs.accept(plain, caller, () => send({ end: 'reset' }));
       }
       stream.push(bytes);
@@ -121,10 +113,3 @@ function checkNameSettings({ containers, progress }: OutsideOptions, hosts: read
     throw new HarnessError({ code: 'bad-usage', message, hint: 'Remove that entry for the test.' });
   }
 }
-
-const distrustError = (from: NodeId): HarnessError =>
-  new HarnessError({
-    code: 'bad-usage',
-    message: `${from} rejected the certificate of a stub.`,
-    hint: `Its client has its own list of authorities, as the JVM and some SDKs do. Add ${authorityFile} to that list.`,
-  });

@@ -3,12 +3,14 @@
  * operations succeeded, or no client reached the target.
  */
 
+import { serviceOf } from '../../core/faults/topology.ts';
 import { coverageOf } from '../../core/measure/coverage.ts';
 import { formatCount, formatDuration } from '../../core/measure/format.ts';
 import { routeOf } from '../../core/measure/no-recovery.ts';
 import { hasErrorKind } from '../../core/measure/outcomes.ts';
 import { firstFaultAt } from '../../core/measure/phases.ts';
 import { serving } from '../../core/measure/serving.ts';
+import { unknownHostNote } from '../../core/model/stub.ts';
 import type { Scenario, Workload } from '../../core/model/target.ts';
 import { coreFault, type History } from '../../core/model/types.ts';
 import { measured, valid as passed, together, type Verdict } from '../../core/model/verdict.ts';
@@ -32,6 +34,16 @@ export function servingVerdicts(
 export function withCoverage(verdicts: readonly Verdict[], history: History): readonly Verdict[] {
   const summary = verdicts.every(({ abstained }) => abstained) ? undefined : coverageOf(history);
   return summary === undefined ? verdicts : [...verdicts, measured(passed('coverage', summary))];
+}
+
+/** Adds the hosts that the application asked for in vain. They may explain a failure, or be harmless, like telemetry. */
+export function withUnknownHosts(verdicts: readonly Verdict[], { events }: History): readonly Verdict[] {
+  const hosts = events
+    .filter(({ kind, name }) => kind === 'note' && name === unknownHostNote)
+    .map(({ node, data }) => `${data} (asked for by ${serviceOf(node)})`);
+  if (hosts.length === 0 || verdicts.every(({ abstained }) => abstained)) return verdicts;
+  const summary = `No stub answers for ${hosts.sort().join(', ')}. Nothing leaves the run: add to \`stubs\` what the application needs.`;
+  return [...verdicts, measured(passed('unknown-hosts', summary))];
 }
 
 /**

@@ -54,7 +54,7 @@ export const realNetworkGuard: Patch = () => {
 
 /** OpenSSL draws real random numbers and reads the real clock, and nghttp2 writes from the real event loop. */
 export const encryptionGuard: Patch = () => {
-  const withoutTls = 'Turn TLS off between the services, for example with an http:// URL or `ssl: false`.';
+  const withoutTls = 'Turn TLS off, also for calls to stubs, for example with an http:// URL or `ssl: false`.';
   return undoAll([
     replaceMethod(
       tls.TLSSocket.prototype as TlsSocket,

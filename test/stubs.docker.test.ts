@@ -1,0 +1,80 @@
+/** What stubs need on containers: names, TLS and the relay. `stubs.test.ts` covers the rest. */
+import { readFileSync } from 'node:fs';
+import { rootCertificates } from 'node:tls';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { Calls } from '../harness/core/faults/cluster.ts';
+import { unknownHostNote } from '../harness/core/model/stub.ts';
+import type { WorldOptions } from '../harness/core/model/world.ts';
+import { connectEngine } from '../harness/docker/engine/engine.ts';
+import { baseImage } from '../harness/docker/images/images.ts';
+import { createDockerWorld, type DockerWorld } from '../harness/docker/world.ts';
+import { defineService } from '../harness/service/service.ts';
+import { callerFile, callFrom, worldOptionsOf } from '../harness/system/stubs/testing/stubbed.ts';
+
+const [ownAuthority = ''] = rootCertificates;
+let options: WorldOptions;
+let world: DockerWorld;
+
+beforeAll(async () => {
+  const image = await baseImage({ engine: connectEngine() });
+  const target = defineService({
+    name: 'shop',
+    nodes: ['api'],
+    container: () => ({
+      image,
+      command: ['node', '-e', readFileSync(callerFile, 'utf8')],
+      ports: [80],
+      user: '1000',
+      environment: { NODE_EXTRA_CA_CERTS: '/own.pem' },
+      mounts: [{ to: '/own.pem', content: ownAuthority }],
+    }),
+    clients: {},
+    faults: ['none'],
+    stubs: {
+      'pay.example': { port: 8443, 'POST /echo': ({ text }) => text },
+      'other.example': { '* /*': () => undefined },
+    },
+  });
+  options = worldOptionsOf(target);
+  world = await createDockerWorld(options);
+});
+afterAll(() => world?.close());
+
+test.each(['http://pay.example', 'https://pay.example', 'https://pay.example:8443'])(
+  'a stub answers at %s, and the call is decoded',
+  async (origin) => {
+    const body = `${origin} ${'é'.repeat(200_000)}`;
+    expect(await callFrom(world, `${origin}/echo`, { body })).toBe(`200 ${body}`);
+    const call = options.recorder.soFar().calls?.at(-1);
+    expect(call).toMatchObject({ from: 'api', to: 'pay.example', protocol: 'http', label: 'POST /echo' });
+    expect(call?.request).toContain(origin);
+  },
+);
+
+test('a lost reply resets the TLS connection after the request has taken effect', async () => {
+  const point = { from: 'api', to: 'pay.example', label: 'POST /echo', occurrence: 1, fault: 'lose-reply' } as const;
+  await (world.cluster.calls as Calls).trap(point);
+  expect(await callFrom(world, 'https://pay.example/echo', { body: 'lost' })).toBe('ECONNRESET');
+  expect(world.cluster.stubs?.logOf('pay.example').effects().at(-1)?.text).toBe('lost');
+});
+
+test("the container's own authorities stay trusted", async () => {
+  const container = connectEngine().getContainer(`pitchpole-${world.runId}-api`);
+  const path = (await container.inspect()).Config.Env.join('\n').match(/NODE_EXTRA_CA_CERTS=(.*)/)?.[1];
+  const archive = await container.getArchive({ path });
+  let text = '';
+  for await (const chunk of archive) text += chunk;
+  expect(text).toContain(ownAuthority);
+});
+
+test('a host without a stub does not exist, and is noted', async () => {
+  expect(await callFrom(world, 'https://mail.example/')).toBe('ENOTFOUND');
+  const notes = () => options.recorder.soFar().events.filter(({ name }) => name === unknownHostNote);
+  await expect.poll(notes).toMatchObject([{ node: 'api', data: 'mail.example' }]);
+});
+
+test('a client with its own list of authorities ends the run as a mistake in the test', async () => {
+  const call = () => callFrom(world, 'https://other.example/', { ca: ownAuthority });
+  expect(await Promise.all([call(), call(), call()])).toEqual(Array(3).fill('UNABLE_TO_VERIFY_LEAF_SIGNATURE'));
+  await expect(world.run(() => false)).rejects.toThrow('api closed 3 TLS connections to the stub for `other.example`');
+});
