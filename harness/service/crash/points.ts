@@ -120,9 +120,7 @@ function pointsOfSample(action: string, sample: Sample, isRareCall: (call: Numbe
     const between = (after: Step | undefined, before: Step | undefined): string =>
       [after && `after \`${nameOf(after)}\``, before && `before \`${nameOf(before)}\``].filter(Boolean).join(', ');
     const point = (fault: CallFault, window: string, rank: number, isRedundant = false): Point => {
-      const call = { 'kill-before': first, hold: first, 'kill-after': lastOf(step), 'lose-reply': answered ?? first }[
-        fault
-      ];
+      const call = fault === 'kill-after' ? lastOf(step) : fault === 'lose-reply' ? (answered ?? first) : first;
       const id = `${action}/${caller}/${fault}/${serviceOf(call.to)}:${call.label}${suffixOf(call)}`;
       const trap = (key: string): CallPoint => trapOf(call, fault, key);
       const origin = { examples: step, sample, isRare };
