@@ -51,6 +51,12 @@ test.each(['http://pay.example', 'https://pay.example', 'https://pay.example:844
   },
 );
 
+test('a client that opens a connection for each request is not taken for one that distrusts the stub', async () => {
+  const call = () => callFrom(world, 'https://pay.example/echo', { body: 'a', headers: { connection: 'close' } });
+  for (let count = 0; count < 5; count++) expect(await call()).toBe('200 a');
+  await world.run(() => true);
+});
+
 test('a lost reply resets the TLS connection after the request has taken effect', async () => {
   const point = { from: 'api', to: 'pay.example', label: 'POST /echo', occurrence: 1, fault: 'lose-reply' } as const;
   await (world.cluster.calls as Calls).trap(point);

@@ -61,8 +61,9 @@ export function createOutside(options: OutsideOptions): Outside {
       if (known === undefined) {
         streams.set(connection, stream);
         const caller = names.get(from) ?? from;
-        const plain = bytes[0] === tlsHandshake && secure ? secure(stream, caller) : stream;
-        stubs.accept(plain, caller, () => send({ end: 'reset' }));
+        const serve = (plain: Duplex): void => stubs.accept(plain, caller, () => send({ end: 'reset' }));
+        if (bytes[0] === tlsHandshake && secure) secure(stream, caller, serve);
+        else serve(stream);
       }
       stream.push(bytes);
     };

@@ -9,13 +9,13 @@ import { authorityFile } from './trust.ts';
 /** Node.js sends no alert, but only closes the connection. So does a client that is killed, though not this often in a row. */
 const maxUnusedConnections = 3;
 
-/** Returns a function that decrypts a connection. */
+/** Returns a function that decrypts a connection and passes it to `serve`. */
 export function createTls({ cert, key }: Certificates, fail: (error: HarnessError) => void) {
   const secureContext = createSecureContext({ cert, key });
   /** By caller and host. */
   const links = new Map<string, { unused: number; isUsed: boolean }>();
-  return (stream: Duplex, from: NodeId): Duplex => {
-    let host = 'a stub';
+  return (stream: Duplex, from: NodeId, serve: (plain: Duplex) => void): void => {
+    let [host, isNewSession] = ['a stub', false];
     const linkOf = () => {
       const link = links.get(`${from} ${host}`) ?? { unused: 0, isUsed: false };
       links.set(`${from} ${host}`, link);
@@ -27,6 +27,7 @@ export function createTls({ cert, key }: Certificates, fail: (error: HarnessErro
       ALPNProtocols: ['http/1.1'],
       SNICallback(name, done) {
         host = `the stub for \`${name}\``;
+        isNewSession = true;
         done(null, secureContext);
       },
     });
@@ -34,6 +35,8 @@ export function createTls({ cert, key }: Certificates, fail: (error: HarnessErro
       const hint = `If its client has its own list of authorities, as the JVM and some SDKs do, add ${authorityFile} to that list.`;
       fail(new HarnessError({ code: 'bad-usage', message: `${from} ${what}.`, hint }));
     };
+    serve(socket);
+    // Only after `serve`: the HTTP parser reads past the listeners that it finds.
     socket.once('data', () => {
       linkOf().isUsed = true;
     });
@@ -43,9 +46,9 @@ export function createTls({ cert, key }: Certificates, fail: (error: HarnessErro
     });
     socket.once('close', () => {
       const link = linkOf();
-      if (link.isUsed || ++link.unused < maxUnusedConnections) return;
+      // A client resumes a session only if it has accepted the certificate.
+      if (link.isUsed || !isNewSession || ++link.unused < maxUnusedConnections) return;
       reject(`closed ${link.unused} TLS connections to ${host} without sending a request`);
     });
-    return socket;
   };
 }
