@@ -43,7 +43,12 @@ test('a route gets the parsed request, and its result becomes the response', asy
   expect(log?.requests('POST /charges').map(({ status }) => status)).toEqual([200, 402]);
   expect(log?.effects('POST /charges')).toMatchObject([{ from: 'api', body: { cart: '12345678901234567890' } }]);
   expect(() => log?.effects('POST /charge')).toThrow('has no route `POST /charge`');
-  expect(history().calls?.[1]).toMatchObject({ from: 'api', to: 'pay.example', label: 'POST /charges', isError: true });
+  expect(history().calls?.[1]).toMatchObject({
+    from: 'api',
+    to: 'pay.example',
+    label: 'POST /charges',
+    isToStub: true,
+  });
 });
 
 test('an idempotency key takes effect once, also for concurrent repeats, but a server error is not replayed', async () => {

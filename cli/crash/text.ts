@@ -1,7 +1,7 @@
 /** The result of `pitchpole crash <service>`, which is also the format of `--json`, and its text for the terminal. */
 import { Chalk } from 'chalk';
 import type { Context } from '../../controller/context.ts';
-import { type CallFault, callFaults } from '../../harness/core/faults/cluster.ts';
+import { type CallFault, callFaults, stubFaults } from '../../harness/core/faults/cluster.ts';
 import { formatCount } from '../../harness/core/measure/format.ts';
 import type { Validity } from '../../harness/core/model/verdict.ts';
 import { relativePath } from '../../harness/core/util/shell.ts';
@@ -71,8 +71,9 @@ export function crashText({ stdout, folder }: Context, result: CrashResult): str
   const width = Math.max(0, ...points.flatMap(({ action, call }) => [action.length, visible(call).length + 2]));
   const table = [...new Set(points.map(({ action }) => action))].flatMap((action) => {
     const own = points.filter((point) => point.action === action);
+    const faults = [...callFaults, ...stubFaults.filter((fault) => own.some((point) => point.fault === fault))];
     const rows = [...new Set(own.map(({ call }) => call))].map((call) => {
-      const cells = callFaults.map((fault) => {
+      const cells = faults.map((fault) => {
         const kinds = own.filter((point) => point.call === call && point.fault === fault).map((point) => point.outcome);
         return (
           kinds.map((kind) => paint(kind, glyphs[kind])).join('') + ' '.repeat(Math.max(1, columnWidth - kinds.length))
@@ -80,7 +81,7 @@ export function crashText({ stdout, folder }: Context, result: CrashResult): str
       });
       return ` ${`  ${visible(call)}`.padEnd(width)}  ${cells.join('')}`.trimEnd();
     });
-    const heading = ` ${action.padEnd(width)}  ${callFaults.map((fault) => fault.padEnd(columnWidth)).join('')}`;
+    const heading = ` ${action.padEnd(width)}  ${faults.map((fault) => fault.padEnd(columnWidth)).join('')}`;
     return ['', chalk.bold(heading.trimEnd()), ...rows];
   });
   const details = runs.flatMap(({ violations, doubts, faults, report }) => [

@@ -216,6 +216,7 @@ const schemas: Readonly<Record<HistoryLine['t'], LineSchema>> = {
     reply: optional(string),
     isEmpty: optional(oneOf(true)),
     isError: optional(oneOf(true)),
+    isToStub: optional(oneOf(true)),
     isOneWay: optional(oneOf(true)),
     isPush: optional(oneOf(true)),
     sentAt: time,

@@ -185,6 +185,8 @@ export interface Call {
   readonly isOneWay?: true;
   /** The callee sent the reply unasked, as a broker delivers a message. `sentAt` equals `answeredAt`. */
   readonly isPush?: true;
+  /** The callee is a stub, and `to` is its host. */
+  readonly isToStub?: true;
   /** When the caller sent the request. */
   readonly sentAt: Nanos;
   /** When the callee sent the reply. A fault may have kept it from the caller. */

@@ -1,7 +1,7 @@
 /** Turns the calls of an action into crash points: a fault at a call, and the window that it opens. */
 
 import { isCommit } from '../../core/calls/effects.ts';
-import type { CallFault, CallPoint } from '../../core/faults/cluster.ts';
+import { type CallFault, type CallPoint, stubFaults } from '../../core/faults/cluster.ts';
 import { serviceOf } from '../../core/faults/topology.ts';
 import type { Call, Json, Nanos } from '../../core/model/types.ts';
 import { type NumberedCall, startOf } from './traffic.ts';
@@ -147,6 +147,9 @@ function pointsOfSample(action: string, sample: Sample, isRareCall: (call: Numbe
       point('kill-before', `${caller} killed ${between(previous, step)}`, isHandover(previous, step) ? 1 : 7),
       point('hold', `${caller} held ${between(previous, step)}`, followsRead ? 0 : isLasting ? 3 : 6),
     ];
+    for (const fault of first.isToStub ? stubFaults : []) {
+      onRequest.push(point(fault, `${caller} got a ${fault.slice(-3)} for \`${nameOf(step)}\``, 2));
+    }
     const lost = `${first.isPush ? '' : 'the reply to '}\`${nameOf(step)}\``;
     const afterRank = isHandover(step, next) ? 1 : isLasting ? 4 : 7;
     return [

@@ -48,7 +48,7 @@ export function createStubCalls(log: CallLog, now: () => Nanos, mask: (text: str
     let exchange: Exchange | undefined;
     const callOf = (known: Exchange): Call => {
       const reply = known.reply === undefined ? {} : { reply: mask(known.reply) };
-      return { id, from, to, connection, ...known, request: mask(known.request), ...reply };
+      return { id, from, to, connection, isToStub: true, ...known, request: mask(known.request), ...reply };
     };
     const decoder = createDecoder({
       onRequest(opened) {
