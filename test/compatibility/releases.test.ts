@@ -1,22 +1,25 @@
 /**
  * Everything that earlier releases offered must keep working. Each `<commit>.json` was recorded from a build of that commit,
- * and each `<commit>-run.json.gz` holds the files of a run that it stored. Never edit them. `types-*.ts` cover the types.
+ * and each `<commit>-run.json.gz` holds the files of a run that it stored. Never edit them. `1f1cbc9.json` has only what that
+ * commit added. `types-*.ts` cover the types, and `output.e2e.test.ts` the JSON and the config of a service.
  */
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
 import { Command, Option } from 'commander';
 import * as elle from 'pitchpole/elle-ts';
 import * as porcupine from 'pitchpole/porcupine-ts';
 import * as workers from 'pitchpole/porcupine-ts/workers';
 import { afterAll, describe, expect, it, vi } from 'vitest';
+import * as generators from '../../api/generators.ts';
 import * as root from '../../api/index.ts';
+import * as sim from '../../api/sim.ts';
 import * as inTest from '../../api/test.ts';
 import { runCli } from '../../cli/testing/run-cli.ts';
 import { loadConfig } from '../../controller/options/config.ts';
 import { resolveSettings, variableOf } from '../../controller/options/options.ts';
 import { targets } from '../../targets/catalogue.ts';
+import { readRecord, restoreRun } from './records.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 
@@ -36,6 +39,8 @@ interface Release {
 
 const modules: Readonly<Record<string, object>> = {
   pitchpole: root,
+  'pitchpole/generators': generators,
+  'pitchpole/sim': sim,
   'pitchpole/test': inTest,
   'pitchpole/porcupine-ts': porcupine,
   'pitchpole/porcupine-ts/workers': workers,
@@ -86,12 +91,17 @@ const samples: Readonly<Record<string, unknown>> = {
   json: true,
   failOn: 'unknown',
   keepCluster: true,
+  set: 'version=6.2.0',
+  systemConfig: 'redis.conf',
+  offline: true,
+  keep: 3,
+  histories: 'all',
+  verbose: true,
+  lowerCommits: 'rewind',
 } satisfies root.Config;
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-releases-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
-
-const readFixture = (name: string): Buffer => readFileSync(new URL(name, import.meta.url));
 
 /** Returns the entries of `expected` that `actual` lacks, as `group: name`. */
 const missing = (expected: Lists, actual: (group: string) => readonly string[] | undefined): string[] =>
@@ -101,8 +111,8 @@ const missing = (expected: Lists, actual: (group: string) => readonly string[] |
     return names.filter((name) => !present.includes(name)).map((name) => `${group}: ${name}`);
   });
 
-describe.each(['34a9c90', 'e7ee2eb'])('release %s', (commit) => {
-  const release = JSON.parse(readFixture(`${commit}.json`).toString()) as Release;
+describe.each(['34a9c90', 'e7ee2eb', '1f1cbc9'])('release %s', (commit) => {
+  const release = readRecord<Release>(`${commit}.json`);
 
   it('every value is still exported', () => {
     expect(missing(release.values, (name) => Object.keys(modules[name] ?? {}))).toEqual([]);
@@ -149,10 +159,7 @@ describe.each(['34a9c90', 'e7ee2eb'])('release %s', (commit) => {
   });
 
   describe('a stored run', () => {
-    const run = join(folder, 'runs', commit);
-    mkdirSync(run, { recursive: true });
-    const files = JSON.parse(gunzipSync(readFixture(`${commit}-run.json.gz`)).toString()) as Record<string, string>;
-    for (const [name, text] of Object.entries(files)) writeFileSync(join(run, name), text);
+    const run = restoreRun(commit, folder);
     const history = (variant: string): string => join(run, `lock-double-grant.no-fencing.${variant}.jsonl`);
 
     it('can be reported', async () => {

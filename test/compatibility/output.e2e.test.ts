@@ -1,0 +1,68 @@
+/**
+ * The JSON that commands print and store keeps its fields and values. `1f1cbc9-output.json.gz` holds the arguments, exit code and
+ * JSON of each command, recorded from a build of that commit in `project/`. Never edit either.
+ */
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { run } from '../testing/program.ts';
+import { readRecord, restoreRun } from './records.ts';
+
+interface Output {
+  readonly code: number | null;
+  readonly printed: unknown;
+  /** The `result.json` of each run that the command stored. */
+  readonly stored: readonly unknown[];
+}
+
+const recorded = readRecord<Record<string, Output & { words: string[] }>>('1f1cbc9-output.json.gz');
+
+const folder = mkdtempSync(join(tmpdir(), 'pitchpole-output-'));
+cpSync(new URL('project', import.meta.url), folder, { recursive: true });
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+it.each(Object.entries(recorded))('%s', async (_, { words, ...before }) => {
+  const out = mkdtempSync(join(folder, 'runs-'));
+  const { code, out: printed, err } = await run([...words, '--json'], folder, { PITCHPOLE_OUT: out });
+  expect(code, err).toBe(before.code);
+  const results = readdirSync(out).map((name) => join(out, name, 'result.json'));
+  const stored = results
+    .filter((file) => existsSync(file))
+    .map((file): unknown => JSON.parse(readFileSync(file, 'utf8')));
+  const now = new Set(factsOf({ code, printed: JSON.parse(printed), stored } satisfies Output));
+  expect([...new Set(factsOf(before))].filter((fact) => !now.has(fact))).toEqual([]);
+});
+
+it('the stored failure of a service is still a failure when it is checked or replayed', async () => {
+  const history = join(restoreRun('1f1cbc9', folder), 'twice-none.none.shrunk.jsonl');
+  for (const command of ['check', 'replay']) {
+    const { code, out, err } = await run([command, history, '--json'], folder);
+    expect(code, err).toBe(1);
+    expect(out).toContain('"duplicate-effect"');
+  }
+});
+
+/** Their text depends on the machine, the time or the course of a run. */
+const varying = ['hash', 'version', 'pitchpole', 'node', 'values', 'config', 'folder', 'log of n0'];
+
+/**
+ * One line for each field, such as `.findings[lock/double-grant].status = reproduced`. Names and booleans keep their value.
+ * Sentences, paths and numbers may change, so they keep only their type.
+ */
+function factsOf(value: unknown, path = '', key = ''): string[] {
+  if (Array.isArray(value))
+    return [`${path}: array`, ...value.flatMap((item) => factsOf(item, `${path}[${nameOf(item)}]`, key))];
+  if (typeof value === 'object' && value !== null)
+    return Object.entries(value).flatMap(([name, item]) => factsOf(item, `${path}.${name}`, name));
+  const isName =
+    typeof value === 'string' && (key === 'point' || /^[a-z][\w./-]*$/i.test(value)) && !varying.includes(key);
+  return [`${path}: ${typeof value}`, ...(isName || typeof value === 'boolean' ? [`${path} = ${value}`] : [])];
+}
+
+/** Identifies an element of a list, so that the order may change. */
+function nameOf(item: unknown): string {
+  const { pattern, flaw, name, checker, id, point, findings } = Object(item);
+  // The ID of a stored run is its time.
+  return findings === undefined ? String(pattern?.id ?? flaw?.name ?? name ?? checker ?? id ?? point ?? '') : '';
+}

@@ -1,0 +1,21 @@
+/** Every type that earlier releases exported from `pitchpole/sim`. The type check fails if one is missing. */
+export type {
+  Calls,
+  Cause,
+  Clock,
+  Disk,
+  DiskCall,
+  Environment,
+  Invariants,
+  Journal,
+  Membership,
+  Metrics,
+  Network,
+  Node,
+  NodeFactory,
+  NodeStep,
+  Reply,
+  Rules,
+  Timers,
+  Violation,
+} from '../../api/sim.ts';
