@@ -143,6 +143,7 @@ export {
   type StepContext,
   type StepOptions,
 } from '../harness/service/actions/flow.ts';
+export type { BrowserRequests, ServiceContext, SetupData } from '../harness/service/context.ts';
 export {
   type HttpActions,
   type HttpClient,
@@ -177,7 +178,13 @@ export type {
   /** The description of a service for `defineService`. */
   Service,
 } from '../harness/service/service.ts';
+export type { StoreLogin } from '../harness/service/stores/find.ts';
+export type { Queries, Sql, SqlQuery } from '../harness/service/stores/queries.ts';
 export type { Stub, StubRoute } from '../harness/service/stubs.ts';
+export type { CsrfOptions } from '../harness/service/users/cookies.ts';
+export type { FormFields, Page } from '../harness/service/users/form.ts';
+export type { LoginContext, Users } from '../harness/service/users/login.ts';
+export type { User, UserContext } from '../harness/service/users/visitors.ts';
 export { nemeses, workloads } from '../targets/built-ins.ts';
 // Deprecated names.
 export {

@@ -1,30 +1,8 @@
-import { createConnection, type RowDataPacket } from 'mysql2/promise';
-import {
-  action,
-  composeFile,
-  conserved,
-  defineConfig,
-  defineService,
-  eventually,
-  exactlyOnce,
-  type HttpRequests,
-} from 'pitchpole';
-
-/** The sellers' balances plus their payouts. A single statement reads a consistent snapshot. */
-async function money({ address }: HttpRequests): Promise<number> {
-  const db = await createConnection(`mysql://root:example-password@${address('db')}/payouts?connectTimeout=2000`);
-  try {
-    const sql = 'SELECT (SELECT sum(balance) FROM sellers) + (SELECT coalesce(sum(amount), 0) FROM payouts) AS total';
-    const [[row]] = await db.query<RowDataPacket[]>({ sql, timeout: 2000 });
-    return Number(row?.total);
-  } finally {
-    db.destroy();
-  }
-}
+import { action, composeFile, conserved, defineConfig, defineService, eventually, exactlyOnce } from 'pitchpole';
 
 const payouts = defineService({
   name: 'payouts',
-  ...composeFile(new URL('./compose.yaml', import.meta.url), { ports: { bank: [8000], db: [3306] } }),
+  ...composeFile(new URL('./compose.yaml', import.meta.url), { ports: { bank: [8000] } }),
   clientNodes: ['api'],
   scenario: { rate: 15 },
 
@@ -41,7 +19,11 @@ const payouts = defineService({
 
   invariants: [
     exactlyOnce('paid', { action: 'payout', read: ({ at }) => at('bank').get('/transfers') }),
-    conserved('money', { read: money }),
+    conserved('money', {
+      // A single statement reads a consistent snapshot.
+      read: ({ sql }) =>
+        sql.value`SELECT sum(balance) + (SELECT coalesce(sum(amount), 0) FROM payouts.payouts) FROM payouts.sellers`,
+    }),
     eventually('queue drains', { read: ({ get }) => get<number>('/backlog'), check: (backlog) => backlog === 0 }),
   ],
 });

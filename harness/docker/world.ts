@@ -182,7 +182,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
 
 /** How clients reach nodes and helpers: through their published ports on loopback. */
 function connectionsTo(
-  { seed, roles }: WorldOptions,
+  { seed, roles, secrets }: WorldOptions,
   { nodes, helpers }: Started,
   { now, at, act, isOver }: RunClock,
   http: Agent,
@@ -190,6 +190,10 @@ function connectionsTo(
   const random = createRandom(seed);
   const ids = Object.keys(roles);
   const reachable = new Map([...nodes, ...helpers].map((node) => [node.id, node]));
+  const stack = {
+    containers: new Map([...reachable].map(([id, { setting }]) => [id, setting])),
+    learnSecret: (value: string) => secrets?.learn(value),
+  };
   /** A container by its name, or all that have the name as an alias, such as the replicas of a service. */
   const containersNamed = (name: string): readonly ContainerNode[] => {
     const exact = reachable.get(name);
@@ -201,6 +205,7 @@ function connectionsTo(
     process,
     node,
     nodes: ids,
+    stack,
     now,
     random: random.split(`client:${process}`),
     after: (delay, action) => at(now() + delay, action),

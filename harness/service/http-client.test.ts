@@ -46,7 +46,7 @@ afterAll(() => {
 type Action = HttpActions[string];
 
 function invoke(action: string, actions: HttpActions, options: HttpOptions = {}, at = port): Promise<Completion> {
-  const connection = { node: 'n1', address: () => `127.0.0.1:${at}` } as unknown as Connection;
+  const connection = { node: 'n1', nodes: ['n1'], address: () => `127.0.0.1:${at}` } as unknown as Connection;
   const client = httpClient(actions, { timeoutMs: '1m', ...options })(connection, {});
   return new Promise((resolve) => client.invoke({ action, input: null }, resolve));
 }

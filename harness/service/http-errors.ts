@@ -14,26 +14,36 @@ const abandonedStatuses = [408, 460, 499, 504];
 
 export class StatusError extends Error implements Failure {
   readonly status: number;
+  readonly headers: Reply['headers'];
   readonly body: string;
   readonly rejected: boolean;
   readonly kind: ErrorKind;
 
-  constructor({ status, redirected }: Reply, body: string) {
+  constructor({ status, headers }: Reply, body: string) {
     super(`HTTP ${status} ${body}`.trim());
     this.status = status;
+    this.headers = headers;
     this.body = body;
-    this.rejected = status >= 400 && status < 500 && !abandonedStatuses.includes(status) && !redirected;
+    this.rejected = status >= 400 && status < 500 && !abandonedStatuses.includes(status);
     this.kind = this.rejected ? 'bad-request' : abandonedStatuses.includes(status) ? 'timeout' : 'other';
   }
 }
 
-export class RedirectError extends Error {}
+/** The request that needed the login was not sent, or was refused. */
+export class LoginError extends Error implements Failure {
+  readonly rejected = true;
+  readonly kind: ErrorKind;
+
+  constructor(user: number, reason: string, isUnreachable: boolean) {
+    super(`the login of user ${user} failed: ${reason}`);
+    this.kind = isUnreachable ? 'unreachable' : 'other';
+  }
+}
 
 /** Describes an HTTP or network error. Returns undefined for any other error, which comes from the action's own code. */
 export function classify(error: unknown, timeoutMs: number): Failure | undefined {
-  if (error instanceof StatusError) return error;
+  if (error instanceof StatusError || error instanceof LoginError) return error;
   if (!(error instanceof Error)) return undefined;
-  if (error instanceof RedirectError) return { message: error.message, rejected: false, kind: 'other' };
   if (error.name === 'TimeoutError') return { message: `no answer within ${timeoutMs} ms`, rejected: false };
   // `fetch` puts the network error in `cause`.
   const { code, message } = (error.cause ?? {}) as { readonly code?: string; readonly message?: string };

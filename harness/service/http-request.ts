@@ -1,5 +1,5 @@
-/** Sends one HTTP request: with `fetch`, or with the simulator's faster transport if that does the same. */
-import type { Connection, PlainRequest } from '../core/model/target.ts';
+/** Sends one HTTP request: with `fetch`, or with the simulator's faster transport if that does the same. Neither follows redirects. */
+import type { Connection } from '../core/model/target.ts';
 
 export type HttpHeaders = Readonly<Record<string, string>>;
 
@@ -17,13 +17,16 @@ export function mergeHeaders(...all: readonly RequestInit['headers'][]): HttpHea
   return Object.fromEntries(entries.map(([name, value]) => [name.toLowerCase(), String(value)]));
 }
 
-export interface HttpRequest extends Omit<RequestInit, 'headers' | 'signal'> {
+export const hasSafeMethod = ({ method = 'GET' }: RequestInit): boolean =>
+  ['GET', 'HEAD', 'OPTIONS'].includes(method.toUpperCase());
+
+export interface HttpRequest extends Omit<RequestInit, 'headers' | 'redirect' | 'signal'> {
   readonly headers: HttpHeaders;
   readonly timeoutMs: number;
 }
 
 export const viaFetch = (url: URL, { timeoutMs, ...request }: HttpRequest): Promise<Response> =>
-  fetch(url, { ...request, signal: AbortSignal.timeout(timeoutMs) });
+  fetch(url, { ...request, redirect: 'manual', signal: AbortSignal.timeout(timeoutMs) });
 
 /** `fetch` acts on these headers, and validates unusual names and values. */
 const isPlainHeader = ([name, value]: readonly [string, string]): boolean =>
@@ -31,15 +34,13 @@ const isPlainHeader = ([name, value]: readonly [string, string]): boolean =>
   /^[ -~]*$/.test(value) &&
   !/^(host|connection|keep-alive|upgrade|expect|content-length|(accept|transfer)-encoding|if-.*|range)$/.test(name);
 
-/** For a request whose body is text and whose response is read as text. */
+/** For a request whose response is read as text. */
 export async function sendPlain({ http }: Connection, url: URL, request: HttpRequest): Promise<Reply> {
-  const { method = 'GET', headers, body, redirect, timeoutMs } = request;
-  if (http === undefined || !Object.entries(headers).every(isPlainHeader)) return viaFetch(url, request);
-  const response = await http({ url, method, headers, body: body as PlainRequest['body'], timeoutMs });
+  const { method = 'GET', headers, body, timeoutMs } = request;
+  const isText = body === undefined || typeof body === 'string';
+  if (http === undefined || !isText || !Object.entries(headers).every(isPlainHeader)) return viaFetch(url, request);
+  const response = await http({ url, method, headers, body, timeoutMs });
   const { status } = response;
-  // Only a read follows redirects, so it can be sent again.
-  if (redirect === 'follow' && response.headers.has('location') && status >= 300 && status < 400)
-    return viaFetch(url, request);
   const text = async (): Promise<string> => response.body;
   return {
     status,

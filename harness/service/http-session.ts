@@ -4,7 +4,6 @@
  * A wrong `ok` or `fail` leads to a wrong verdict, so the outcome depends on every request that the operation sent, not only
  * on the last response. Anything uncertain is `info`.
  */
-import { parseExactly, withPlainDigits, writeBigInts } from '../core/history/exact-json.ts';
 import { truncate } from '../core/measure/format.ts';
 import { errorKinds, hasErrorKind } from '../core/measure/outcomes.ts';
 import type { StubLog } from '../core/model/stub.ts';
@@ -13,9 +12,19 @@ import type { Completion, Json, NodeId } from '../core/model/types.ts';
 import type { RequestRecorder } from '../core/trace/trace.ts';
 import { defined } from '../core/util/defined.ts';
 import { type DurationText, toMillis } from '../core/util/duration.ts';
-import { classify, type Failure, RedirectError, StatusError } from './http-errors.ts';
+import { classify, type Failure, StatusError } from './http-errors.ts';
+import { requestsOver } from './http-methods.ts';
 import { type Exchange, notesOf } from './http-notes.ts';
-import { type HttpHeaders, type HttpRequest, mergeHeaders, type Reply, sendPlain, viaFetch } from './http-request.ts';
+import { type Credentials, type Hop, type Navigation, navigate, type Visitor } from './http-redirects.ts';
+import {
+  type HttpHeaders,
+  type HttpRequest,
+  hasSafeMethod,
+  mergeHeaders,
+  type Reply,
+  sendPlain,
+  viaFetch,
+} from './http-request.ts';
 import { bodyText, observeResponse } from './http-trace.ts';
 import { refuseUnknownKeys } from './mistakes.ts';
 import { stubLogOf } from './stubs.ts';
@@ -24,11 +33,11 @@ import { stubLogOf } from './stubs.ts';
 export interface HttpRequests {
   /** Returns the body, parsed if it is JSON. Returns null for a 404 or an empty body. */
   get<Body = Json>(path: string, headers?: HttpHeaders): Promise<Body>;
-  /** Sends `body` as JSON and returns the response body, parsed if it is JSON. */
+  /** Sends `body` as JSON, or as a form if it is `FormData` or `URLSearchParams`. Returns the response body, parsed if it is JSON. */
   put<Body = Json>(path: string, body?: unknown, headers?: HttpHeaders): Promise<Body>;
-  /** Sends `body` as JSON and returns the response body, parsed if it is JSON. */
+  /** Sends `body` as JSON, or as a form if it is `FormData` or `URLSearchParams`. Returns the response body, parsed if it is JSON. */
   post<Body = Json>(path: string, body?: unknown, headers?: HttpHeaders): Promise<Body>;
-  /** Sends `body` as JSON and returns the response body, parsed if it is JSON. */
+  /** Sends `body` as JSON, or as a form if it is `FormData` or `URLSearchParams`. Returns the response body, parsed if it is JSON. */
   patch<Body = Json>(path: string, body?: unknown, headers?: HttpHeaders): Promise<Body>;
   /** Returns the response body, parsed if it is JSON. */
   delete<Body = Json>(path: string, headers?: HttpHeaders): Promise<Body>;
@@ -58,8 +67,6 @@ export interface HttpOptions {
   readonly trustAccepted?: boolean;
 }
 
-const hasSafeMethod = ({ method = 'GET' }: RequestInit): boolean =>
-  ['GET', 'HEAD', 'OPTIONS'].includes(method.toUpperCase());
 /** The number of characters of a response body to keep in the history. */
 const maxBodyLength = 200;
 
@@ -69,6 +76,9 @@ export interface SessionOptions extends Required<HttpOptions> {
   readonly isRead: boolean;
   /** Parse a JSON integer that a number would round, such as a 64-bit ID, as a string of digits. */
   readonly hasExactIntegers?: boolean;
+  /** Default: `same-path` for a read, and otherwise `none`. */
+  readonly follows?: Navigation<Reply>['follows'];
+  readonly visitor?: Visitor;
 }
 
 type Problem = Pick<Failure, 'message' | 'kind'>;
@@ -92,28 +102,36 @@ export async function overHttp(
   connection: Connection,
   node: NodeId,
   options: SessionOptions,
-  perform: (requests: HttpRequests, session: Session) => Promise<Completion>,
+  perform: (
+    requests: HttpRequests,
+    session: Session,
+    requestsAs: (visitor: Visitor) => HttpRequests,
+  ) => Promise<Completion>,
 ): Promise<Completion> {
-  const { isRead, timeoutMs } = options;
+  const { isRead, timeoutMs, follows = isRead ? 'same-path' : 'none' } = options;
   const session = openSession(options, connection.traceRequests?.());
   const plain: Transport<Reply> = (url, request) => sendPlain(connection, url, request);
-  const urlOf = (service: string, port: number | undefined, path: string): string =>
-    `http://${connection.address(service, port)}${path}`;
-  const at: HttpRequests['at'] = (service, port) => ({
-    ...requestsOver(
-      (path, request) => session.send(service, urlOf(service, port, path), request, plain),
-      options.hasExactIntegers ? parseWithDigits : JSON.parse,
-    ),
-    send: (path, request) => session.send(service, urlOf(service, port, path), request, viaFetch),
-    at,
-    stub: (host) => stubLogOf(connection, host),
-    address(other, otherPort) {
-      session.bypass();
-      return connection.address(other, otherPort);
-    },
-  });
+  function requestsAs(visitor: Visitor | undefined, to: string = node, port?: number): HttpRequests {
+    const over =
+      <Result extends Reply>(transport: Transport<Result>) =>
+      async (path: string, request: RequestInit): Promise<Result> => {
+        const first = { to, url: new URL(`http://${connection.address(to, port)}${path}`), request };
+        const send: Navigation<Result>['send'] = (...hop) => session.send(...hop, transport);
+        return session.track(hasSafeMethod(request), navigate(first, { connection, visitor, follows, send }));
+      };
+    return {
+      ...requestsOver(over(plain), options.hasExactIntegers === true),
+      send: over(viaFetch),
+      at: (other, otherPort) => requestsAs(visitor, other, otherPort),
+      stub: (host) => stubLogOf(connection, host),
+      address(other, otherPort) {
+        session.bypass();
+        return connection.address(other, otherPort);
+      },
+    };
+  }
   try {
-    const completion = await perform(at(node), session);
+    const completion = await perform(requestsAs(options.visitor), session, requestsAs);
     const uncertainty = session.uncertainty();
     return uncertainty === undefined ? completion : completionOf(isRead ? 'fail' : 'info', uncertainty);
   } catch (error) {
@@ -143,55 +161,44 @@ function openSession(
   const explain = (error: unknown): string => classify(error, timeoutMs)?.message ?? String(error);
 
   async function exchange<Result extends Reply>(
-    to: string,
-    url: URL,
-    request: RequestInit,
+    { to, url, request }: Hop,
+    credentials: Credentials | undefined,
+    isExpected: (response: Reply) => boolean,
     transport: Transport<Result>,
   ): Promise<Result> {
     const isSafe = hasSafeMethod(request);
-    const allHeaders = mergeHeaders(headers, request.headers);
-    // `fetch` turns a redirected POST into a GET, and a server may apply a write before it redirects.
-    const redirect = request.redirect ?? (isRead && isSafe ? 'follow' : 'manual');
+    const configured = { ...headers, ...credentials?.headers };
+    const allHeaders = mergeHeaders(configured, credentials?.cookies.headersFor(url, isSafe), request.headers);
     const observer = record?.({
       to,
       method: (request.method ?? 'GET').toUpperCase(),
       path: url.pathname + url.search,
       headers: Object.entries(allHeaders).sort(([a], [b]) => (a < b ? -1 : 1)),
       body: bodyText(request.body),
-      configured: headers,
+      configured,
     });
-    const response = await transport(url, { ...request, headers: allHeaders, redirect, timeoutMs }).catch(
-      (error: unknown) => {
-        observer?.failed(explain(error));
-        throw error;
-      },
-    );
+    const response = await transport(url, { ...request, headers: allHeaders, timeoutMs }).catch((error: unknown) => {
+      observer?.failed(explain(error));
+      throw error;
+    });
     if (observer !== undefined) observeResponse(response, observer, explain);
-    exchanges.push({ url, status: response.status });
+    credentials?.cookies.keep(url, response);
+    // A redirect and a new login are only on the way to the answer.
+    if (!response.ok && isExpected(response)) return response;
+    if (response.status !== 401) exchanges.push({ url, status: response.status });
     endedNotFound = isSafe && response.status === 404;
-    // A follower may redirect a read to the leader. Another path, such as a login page, does not hold the value.
-    if (response.redirected && request.redirect === undefined && resourceOf(response.url) !== resourceOf(url)) {
-      await response.body?.cancel();
-      throw new RedirectError(`redirected to ${truncate(response.url, maxBodyLength)}`);
-    }
     if (response.ok) return response;
     const body = await response.text().catch(() => '');
     const location = response.headers.get('location') ?? null;
     throw new StatusError(response, truncate(location === null ? body : `to ${location}`, maxBodyLength));
   }
 
-  const send = async <Result extends Reply>(
-    to: string,
-    url: string,
-    request: RequestInit,
-    transport: Transport<Result>,
-  ): Promise<Result> => {
+  const send: typeof exchange = async (hop, ...rest) => {
     // A concurrent branch of the action must not change anything after the outcome has been recorded.
     if (isClosed) return new Promise<never>(() => {});
-    const isWrite = !hasSafeMethod(request) && !isRead;
-    if (isWrite) pendingWrites++;
+    const isWrite = !hasSafeMethod(hop.request) && !isRead;
     try {
-      const response = await exchange(to, new URL(url), request, transport);
+      const response = await exchange(hop, ...rest);
       if (response.status === 202 && !trustAccepted)
         uncertainty ??= { message: 'HTTP 202: accepted, but not confirmed' };
       if (response.status === 207 && isWrite)
@@ -199,20 +206,31 @@ function openSession(
       hasWritten ||= isWrite;
       return response;
     } catch (error) {
+      const failure = classify(error, timeoutMs);
+      if (isWrite && failure?.rejected !== true) uncertainty ??= failure ?? { message: String(error) };
+      throw error;
+    }
+  };
+
+  /** A write counts as in flight from the start, while it still waits for a login. */
+  async function track<Result>(isSafe: boolean, sending: Promise<Result>): Promise<Result> {
+    const isWrite = !isSafe && !isRead;
+    if (isWrite) pendingWrites++;
+    try {
+      return await sending;
+    } catch (error) {
       // The action did not await this request, so nothing would handle its error.
       if (isClosed) return new Promise<never>(() => {});
-      const failure = classify(error, timeoutMs);
-      // With `redirect: 'follow'`, a refused connection may be the second one.
-      const rejected = failure?.rejected === true && (request.redirect !== 'follow' || error instanceof StatusError);
-      if (isWrite && !rejected) uncertainty ??= failure ?? { message: String(error) };
       throw error;
     } finally {
       if (isWrite) pendingWrites--;
     }
-  };
+  }
 
   return {
+    timeoutMs,
     send,
+    track,
     /** The reason why the outcome is unknown even if the action returned normally, such as a timeout that it caught. */
     uncertainty: () => uncertainty ?? (pendingWrites > 0 ? { message: 'a request was still in flight' } : undefined),
     endedNotFound: () => endedNotFound,
@@ -230,46 +248,6 @@ function openSession(
     },
   };
 }
-
-const resourceOf = (url: string | URL): string => new URL(url).pathname.replace(/\/$/, '');
-
-function requestsOver(
-  send: (path: string, request: RequestInit) => Promise<Reply>,
-  parse: (text: string) => Json,
-): Omit<HttpRequests, 'address' | 'at' | 'send' | 'stub'> {
-  const parseBody = async (response: Reply): Promise<Json> => {
-    const text = await response.text();
-    try {
-      return text === '' ? null : parse(text);
-    } catch {
-      return text;
-    }
-  };
-  const withBody =
-    (method: string) =>
-    async <Body>(path: string, body?: unknown, headers: HttpHeaders = {}): Promise<Body> => {
-      if (body === undefined) return (await parseBody(await send(path, { method, headers }))) as Body;
-      const withType = mergeHeaders({ 'content-type': 'application/json' }, headers);
-      return (await parseBody(await send(path, { method, headers: withType, body: writeBigInts(body) }))) as Body;
-    };
-  return {
-    async get<Body>(path: string, headers: HttpHeaders = {}) {
-      try {
-        return (await parseBody(await send(path, { headers }))) as Body;
-      } catch (error) {
-        if (error instanceof StatusError && error.status === 404) return null as Body;
-        throw error;
-      }
-    },
-    put: withBody('PUT'),
-    post: withBody('POST'),
-    patch: withBody('PATCH'),
-    delete: (path, headers) => withBody('DELETE')(path, undefined, headers),
-  };
-}
-
-const parseWithDigits = (text: string): Json =>
-  /\d{16}/.test(text) ? withPlainDigits(parseExactly(text) as Json) : (JSON.parse(text) as Json);
 
 /** Without a `kind`, checkers classify an error by its words. So it is set if those of the body would mislead them. */
 function completionOf(type: 'fail' | 'info', { message: error, kind }: Problem): Completion {

@@ -11,10 +11,10 @@ import { defined } from '../core/util/defined.ts';
 import { type Accepted, validateAccepted } from './accept.ts';
 import { type Actions, resolveActions } from './actions/action.ts';
 import { clientOf, settingsOf } from './actions/client.ts';
-import { setUp, tryOut } from './actions/trial.ts';
+import { logInAll, setUp, tryOut } from './actions/trial.ts';
 import { type Application, assembled, workloadOf } from './actions/workload.ts';
 import type { HttpClient } from './http-client.ts';
-import type { HttpOptions, HttpRequests } from './http-session.ts';
+import type { HttpOptions } from './http-session.ts';
 import type { Invariant } from './invariants/invariant.ts';
 import { mistake, preview, refuseUnknownKeys } from './mistakes.ts';
 import { layoutOf, type ServiceNodes } from './nodes.ts';
@@ -22,7 +22,10 @@ import { patternsOf } from './patterns.ts';
 import { layoutOfPrograms, type Programs, resolvePrograms, type ServicePrograms } from './programs.ts';
 import { tryRead, withShapeCheck } from './read-shapes.ts';
 import { type ServiceStatus, statusHooks } from './status.ts';
+import { withStorePort } from './stores/find.ts';
 import { resolveStubs, type Stub } from './stubs.ts';
+import { type Users, validateUsers } from './users/login.ts';
+import type { UserContext } from './users/visitors.ts';
 
 export interface Service extends Partial<Pick<System, 'container' | 'helpers' | 'image'>>, ServiceNodes, ServiceStatus {
   readonly name: string;
@@ -40,8 +43,10 @@ export interface Service extends Partial<Pick<System, 'container' | 'helpers' | 
   readonly stubs?: Readonly<Record<string, Stub>>;
   /** Errors and crashes that are normal for this service: `{ statuses: { order: [503] }, crashes: ['worker'] }`. */
   readonly accept?: Accepted;
-  /** Runs once before the load, for example to create accounts. */
-  setup?(requests: HttpRequests): Promise<unknown>;
+  /** Runs once before the load, for example to create accounts. Actions, reads and logins get its result as `data`. */
+  setup?(context: UserContext): Promise<unknown>;
+  /** The users who send the requests of actions, each with a login and cookies. Default: each request or flow is a new guest. */
+  readonly users?: Users;
   /** Options for the requests of actions, invariants and `setup`. Default: a timeout of 2 s, and 202 counts as accepted. */
   readonly http?: HttpOptions;
   /** A client for each built-in or custom workload to run, such as `register`, `append` or `set`. */
@@ -87,6 +92,7 @@ const serviceKeys: Readonly<Record<keyof Service | 'services', 0>> = {
   stubs: 0,
   accept: 0,
   setup: 0,
+  users: 0,
   http: 0,
   clients: 0,
   faults: 0,
@@ -122,7 +128,7 @@ export function defineService(definition: Service): Target {
   refuseUnknownKeys('`defineService`', definition, Object.keys(serviceKeys));
   const programs = programsOf(definition);
   const service = withContainers(definition, programs?.(definition.reference ?? {}));
-  const { name, container, helpers, image, setup, recordCalls = true, reference = {} } = service;
+  const { name, container, helpers, image, setup, users, recordCalls = true, reference = {} } = service;
   const worlds = worldsOf(definition);
   refuseUnknownKeys('`scenario`', service.scenario ?? {}, Object.keys(scenarioKeys));
   if (typeof recordCalls !== 'boolean') {
@@ -133,8 +139,9 @@ export function defineService(definition: Service): Target {
   }
   const { services, isClientNode, ...nodes } = layoutOf(service);
   const { leads, ...status } = statusHooks(service, isClientNode);
-  const http = settingsOf(service.http);
   const stubs = resolveStubs(service.stubs ?? {});
+  if (users !== undefined) validateUsers(users);
+  const http = settingsOf(service.http, users);
   const application = applicationOf(service);
   const workload = application && workloadOf(actionsWorkload(name), application);
   if (service.accept !== undefined) {
@@ -165,7 +172,10 @@ export function defineService(definition: Service): Target {
     system: { container, recordCalls, stubs, ...defined({ helpers, image, programs }), ...status },
     async prepare(connection: Connection, running: string) {
       if (setup !== undefined) await setUp(connection, setup, http);
-      if (application !== undefined && running === workload?.name) await tryOut(connection, application, http);
+      if (application !== undefined && running === workload?.name) {
+        if (users !== undefined) await logInAll(connection, http);
+        await tryOut(connection, application, http);
+      }
       const client = service.clients?.[running];
       if (client !== undefined) await tryRead(running, client, connection);
     },
@@ -183,7 +193,7 @@ function programsOf({ programs, container }: Service): System['programs'] {
 /** The simulator reads container settings too, so a service without containers gets them from its programs. */
 function withContainers(service: Service, programs: Programs | undefined): Service & Pick<System, 'container'> {
   const { name, container } = service;
-  if (container !== undefined) return { ...service, container };
+  if (container !== undefined) return { ...service, ...withStorePorts(container, service.helpers) };
   if (programs === undefined) {
     const hint = "Add `...composeFile('compose.yaml')`, `container` or `programs`.";
     throw mistake(`The service \`${name}\` does not say what to run.`, hint);
@@ -199,6 +209,17 @@ function withContainers(service: Service, programs: Programs | undefined): Servi
   return { ...service, ...layoutOfPrograms(programs) };
 }
 
+const withStorePorts = (
+  container: System['container'],
+  helpers: System['helpers'],
+): Pick<System, 'container' | 'helpers'> => ({
+  container: (...node) => withStorePort(container(...node)),
+  ...(helpers && {
+    helpers: (...run) =>
+      Object.fromEntries(Object.entries(helpers(...run)).map(([id, one]) => [id, withStorePort(one)])),
+  }),
+});
+
 /** Whether a Compose project can be simulated is found out only when that is asked for. */
 function worldsOf({ container, programs, describe }: Service): readonly WorldKind[] {
   if (container === undefined) return ['sim'];
@@ -213,6 +234,7 @@ function applicationOf({
   checkers = [],
   http,
   setup,
+  users,
   accept,
 }: Service): Application | undefined {
   if (!Array.isArray(invariants))
@@ -231,6 +253,7 @@ function applicationOf({
       "Add `actions`, such as `{ browse: ({ get }) => get('/') }`.",
     );
   }
+  if (users !== undefined) throw mistake('`users` only applies to actions.', 'Add `actions`, or remove it.');
   if (http !== undefined && setup === undefined) {
     throw mistake(
       '`http` only applies to actions, invariants and `setup`.',

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { root, run } from '../testing/program.ts';
-import { config, configWithExamples, exampleNames, steps } from './guide.ts';
+import { config, configWithExamples, exampleNames, flowsWithExamples, steps } from './guide.ts';
 
 const shop = join(root, 'examples/shop');
 
@@ -39,11 +39,9 @@ it("the guide's examples and the config file from `new --compose` load and have 
   onTestFinished(() => rmSync(folder, { recursive: true }));
   mkdirSync(join(folder, 'node_modules'));
   symlinkSync(root, join(folder, 'node_modules/pitchpole'));
-  for (const name of ['pg', '@types'])
-    symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name));
+  symlinkSync(join(root, 'node_modules/@types'), join(folder, 'node_modules/@types'));
   cpSync(join(shop, 'compose.yaml'), join(folder, 'compose.yaml'));
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
-  writeFileSync(join(folder, 'pg.d.ts'), "declare module 'pg';");
 
   await run(['new', 'shop', '--compose', 'compose.yaml'], folder);
   expect(await targetsIn(folder)).toEqual(['shop']);
@@ -52,12 +50,13 @@ it("the guide's examples and the config file from `new --compose` load and have 
   writeFileSync(join(folder, 'generated.ts'), uncommented);
   writeFileSync(join(folder, 'pitchpole.config.ts'), configWithExamples);
   expect(await targetsIn(folder)).toEqual(exampleNames);
+  writeFileSync(join(folder, 'flows.ts'), flowsWithExamples);
 
   const options = ['--noEmit', '--strict', '--skipLibCheck', '--module', 'nodenext', '--types', 'node'];
   const tsc = [
     join(root, 'node_modules/typescript/bin/tsc'),
     ...options,
-    'pg.d.ts',
+    'flows.ts',
     'generated.ts',
     'pitchpole.config.ts',
   ];

@@ -34,3 +34,15 @@ export const configWithExamples = [
   '];',
   "export default defineConfig({ targets, builtIn: false, world: 'docker' });",
 ].join('\n');
+
+const [flowsConfig, ...flowsExamples] = [
+  ...readFileSync(join(root, 'docs/guides/flows.md'), 'utf8').matchAll(/^```ts\n(.*?)^```$/gms),
+].map(([, code]) => code);
+
+/** The config file of "Flows and users", and a service for each of its later examples. */
+export const flowsWithExamples = [
+  flowsConfig,
+  ...flowsExamples.map((code) => `defineService({ name: 'example',\n${code}});`),
+  "declare module 'pitchpole' { interface SetupData { products: number[] } }",
+  "flow().step('typed', async ({ data }) => data.products.map(Math.abs));",
+].join('\n');

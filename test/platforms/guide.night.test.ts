@@ -11,7 +11,7 @@ import { system as redis } from '../../targets/systems/redis/server.ts';
 import { steps } from '../examples/guide.ts';
 import { provideOfficialImages } from '../examples/images.ts';
 import { startDocker } from './engines.ts';
-import { useMachine, userId } from './machine.ts';
+import { useMachine } from './machine.ts';
 
 const packages = [postgres, redis].flatMap(({ image }) => image?.packages ?? []);
 const { home, shell, socket } = useMachine(startDocker, packages);
@@ -24,10 +24,6 @@ beforeAll(async () => {
   vi.stubEnv('PITCHPOLE_OFFLINE', '1');
   await baseImage({ engine: connectEngine(), offline: false });
   await provideOfficialImages('shop');
-  // The guide also installs `pg`, and the sandbox has only the user's npm cache.
-  const cache = join(home(), '.npm');
-  await execa('npm', ['install', '--prefix', join(home(), 'pg'), '--cache', cache, '--no-audit', 'pg']);
-  await execa('chown', ['-R', `${userId}:${userId}`, cache]);
   await shell(`mkdir -p ${folder} .docker/cli-plugins`, { folder: '.' });
   const { PITCHPOLE_COMPOSE: compose } = testEnvironment();
   if (compose !== undefined) cpSync(compose, join(home(), '.docker/cli-plugins/docker-compose'), { dereference: true });

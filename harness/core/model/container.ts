@@ -21,6 +21,8 @@ export interface SystemContainer {
   readonly aliases?: readonly string[];
   /** TCP ports to publish on loopback. Clients use the first one by default. */
   readonly ports: readonly number[];
+  /** More ports to publish, for which start-up does not wait. `defineService` adds that of a database. */
+  readonly extraPorts?: readonly number[];
   /** The folder with the durable data. It is a volume of its own, and the target of `wipe`, `power` and disk faults. */
   readonly dataFolder?: string;
   /** The folders that may hold the data. With several, a fault on the data is refused. One overrides the image's volumes. */

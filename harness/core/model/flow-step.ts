@@ -6,6 +6,8 @@ export type StepInput = {
   readonly input: Json;
   /** The outputs of the earlier steps, by name. */
   readonly outputs: JsonObject;
+  /** The user who sends it, if not the one whose turn it is. */
+  readonly user?: number;
 };
 
 /** Undefined for any other operation. */

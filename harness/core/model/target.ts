@@ -69,6 +69,14 @@ export interface PlainResponse {
   readonly body: string;
 }
 
+/** The containers or programs of one run of a service. All connections of the run share this object. */
+export interface RunningStack {
+  /** The settings of each node and helper. */
+  readonly containers: ReadonlyMap<NodeId, SystemContainer>;
+  /** Masks the value in everything that leaves the run. */
+  learnSecret(value: string): void;
+}
+
 /** A client's access to the nodes, in any world. It never retries, queues or reconnects implicitly. */
 export interface Connection {
   /** The number of this client's logical process. */
@@ -91,6 +99,8 @@ export interface Connection {
   traceRequests?(): RequestRecorder | undefined;
   /** The stubs of outside providers. Services only. */
   readonly stubs?: Stubs;
+  /** Services only. */
+  readonly stack?: RunningStack;
   /** Sends a request of `httpClient` or an action faster than `fetch` does, and rejects like it. Simulated services only. */
   readonly http?: (request: PlainRequest) => Promise<PlainResponse>;
 }

@@ -142,7 +142,7 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
     });
     // The restart policy may already have begun the next start.
     if (attachment === current && state === 'starting') state = 'running';
-    const published = await publishedPorts(container, setting.ports);
+    const published = await publishedPorts(container, [...setting.ports, ...(setting.extraPorts ?? [])]);
     if (attachment === current && state === 'running') ports = published;
   }
 

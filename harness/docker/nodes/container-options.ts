@@ -34,7 +34,7 @@ export function containerOptions(
   refuseUnsafe(id, runtimeOptions);
   const { cap_drop: dropped = [], domainname: Domainname, mac_address: MacAddress } = runtimeOptions;
   const byPort = <T>(value: T): Record<string, T> =>
-    Object.fromEntries(setting.ports.map((port) => [`${port}/tcp`, value]));
+    Object.fromEntries([...setting.ports, ...(setting.extraPorts ?? [])].map((port) => [`${port}/tcp`, value]));
   return {
     Image: image,
     name: `pitchpole-${run}-${id}`,

@@ -1,11 +1,11 @@
 /** An action is one thing that a user of the application does, such as placing an order. */
 import type { Random } from '../../core/util/random.ts';
-import type { HttpRequests } from '../http-session.ts';
 import { mistake, preview, refuseUnknownKeys, requireFunction } from '../mistakes.ts';
+import type { UserContext } from '../users/visitors.ts';
 import { type Flow, isFlow, type StepPlace, stepsOf } from './flow.ts';
 
 /** The argument of an action's `run`. */
-export interface ActionContext<Input = null> extends HttpRequests {
+export interface ActionContext<Input = null> extends UserContext {
   /** Identifies the request, such as `order-18`. Only its repeats and the steps of one flow share a key. */
   readonly key: string;
   /** The value that the action's `input` returned. */

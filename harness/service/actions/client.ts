@@ -3,16 +3,18 @@ import { drawnInputOf, stepInputOf } from '../../core/model/flow-step.ts';
 import type { ClientFactory, Connection } from '../../core/model/target.ts';
 import type { Completion, CompletionNotes, Invocation } from '../../core/model/types.ts';
 import { HarnessError } from '../../core/util/errors.ts';
-import { type HttpOptions, overHttp, type SessionOptions, sessionOptions } from '../http-session.ts';
+import { type HttpOptions, sessionOptions } from '../http-session.ts';
 import type { Invariant } from '../invariants/invariant.ts';
 import { placeOf, type Stored, store } from '../json.ts';
 import { mistake, preview } from '../mistakes.ts';
 import { describeThrown, isAssertion, isProgrammingError } from '../thrown.ts';
+import type { Users } from '../users/login.ts';
+import { type VisitOptions, visit } from '../users/visitors.ts';
 import type { ResolvedAction } from './action.ts';
 import { watchOutputs } from './steps.ts';
 import type { Application } from './workload.ts';
 
-export type Settings = Omit<SessionOptions, 'isRead'>;
+export type Settings = Omit<VisitOptions, 'isRead'>;
 
 /** A read may scan a whole table, and `setup` may create many rows. */
 const patientTimeoutMs = 10_000;
@@ -21,9 +23,10 @@ const timeoutsPerOperation = 5;
 const maxOutputMb = 32;
 
 /** An application takes responsibility for a request when it answers 202, and its invariants check that it does the work. */
-export const settingsOf = (options: HttpOptions = {}): Settings => ({
+export const settingsOf = (options: HttpOptions = {}, users?: Users): Settings => ({
   ...sessionOptions('`http`', { timeoutMs: 2000, trustAccepted: true, ...options }),
   hasExactIntegers: true,
+  users,
 });
 
 export const patient = (settings: Settings): Settings => ({
@@ -64,19 +67,22 @@ async function perform(
   invocation: Invocation,
   settings: Settings,
 ): Promise<Completion> {
-  const { action: name, key = '', node = connection.node } = invocation;
+  const { action: name, key = '', node } = invocation;
   const { step } = action;
   const isRead = step?.isRead === true;
   const owner = `The ${step ? 'step' : 'action'} \`${name}\``;
   const { outputs, missing } = watchOutputs(name, stepInputOf(invocation)?.outputs ?? {});
   const input = structuredClone(step ? drawnInputOf(invocation) : invocation.input);
-  const completion = await overHttp(connection, node, { ...settings, isRead }, async (requests, session) => {
+  const turn = Number(/\d+$/.exec(key)?.[0] ?? 0) % (settings.users?.count ?? 1);
+  const who = { node, key, user: stepInputOf(invocation)?.user ?? turn };
+  const options = { ...settings, isRead, follows: 'all' } as const;
+  const completion = await visit(connection, options, who, async (context, session) => {
     const refuseMissing = (error?: unknown): void => {
       if (missing() === undefined || !(isProgrammingError(error) || session.hasRequested(/\bundefined\b/))) return;
       throw mistake(`${owner} ${missing()}.`, 'Return that value from the earlier step, or use another.');
     };
     try {
-      const result = await action.run({ ...requests, key, input, reject, ...(step && { outputs }) });
+      const result = await action.run({ ...context, key, input, reject, ...(step && { outputs }) });
       refuseMissing();
       // A lookup that finds nothing may be one step of an action, but not all of it.
       const { notFound, ...others } = session.notes();
@@ -96,8 +102,8 @@ async function perform(
 
 /** During a fault, a read can go wrong in many ways. The checker decides whether that matters. */
 export function read(connection: Connection, invariant: Invariant, settings: Settings): Promise<Completion> {
-  return overHttp(connection, connection.node, { ...patient(settings), isRead: true }, async (requests, session) => {
-    const result = await invariant.read?.(requests);
+  return visit(connection, { ...patient(settings), isRead: true }, { user: 0 }, async (context, session) => {
+    const result = await invariant.read?.(context);
     if (result instanceof Set && invariant.account !== undefined) {
       throw mistake(
         `The \`read\` of the invariant \`${invariant.name}\` returned a Set, which cannot show a duplicate.`,

@@ -1,11 +1,14 @@
-/** What happens before the load: the user's `setup`, and a trial that reports mistakes in the invariants at once. */
+/** What happens before the load: the user's `setup`, the logins, and a trial that reports mistakes in the invariants at once. */
 import type { Connection } from '../../core/model/target.ts';
 import type { Completion } from '../../core/model/types.ts';
-import { type HttpRequests, overHttp } from '../http-session.ts';
+import { HarnessError } from '../../core/util/errors.ts';
+import { type SetupData, setupOf } from '../context.ts';
+import { LoginError } from '../http-errors.ts';
 import { pastOf } from '../invariants/past.ts';
 import { restore } from '../json.ts';
 import { mistake, preview } from '../mistakes.ts';
 import { describeThrown } from '../thrown.ts';
+import { memberOf, type UserContext, visit } from '../users/visitors.ts';
 import { patient, read, type Settings } from './client.ts';
 import { requestOf } from './requests.ts';
 import type { Application } from './workload.ts';
@@ -26,14 +29,17 @@ const inTime = (pending: Promise<Completion>, limitMs: number): Promise<Completi
 /** @throws HarnessError if `setup` fails */
 export async function setUp(
   connection: Connection,
-  setup: (requests: HttpRequests) => Promise<unknown>,
+  setup: (context: UserContext) => Promise<unknown>,
   settings: Settings,
 ): Promise<void> {
   const completion = await inTime(
-    overHttp(connection, connection.node, { ...patient(settings), isRead: false }, async (requests) => {
-      await setup(requests);
+    visit(connection, { ...patient(settings), isRead: false, follows: 'all' }, {}, async (context) => {
+      setupOf(connection).data = ((await setup(context)) ?? {}) as SetupData;
       return { type: 'ok', output: null };
-    }).catch((error: unknown): Completion => ({ type: 'info', error: describeThrown(error) })),
+    }).catch((error: unknown): Completion => {
+      if (error instanceof HarnessError) throw error;
+      return { type: 'info', error: describeThrown(error) };
+    }),
     setupLimitMs,
   );
   if (completion.type === 'ok') return;
@@ -42,6 +48,27 @@ export async function setUp(
     `\`setup\` failed: ${reason}.`,
     'Check its requests, and that the health check waits until the service is ready.',
   );
+}
+
+/** @throws HarnessError if a login fails */
+export async function logInAll(connection: Connection, settings: Settings): Promise<void> {
+  const options = { ...patient(settings), isRead: false };
+  for (let [index, attempt] = [0, 1]; index < (settings.users?.count ?? 1); ) {
+    try {
+      await memberOf(connection, connection.node, options, index).credentials();
+      index++;
+    } catch (error) {
+      if (!(error instanceof LoginError)) throw error;
+      // A proxy may be up before the application is. A wrong password is not repeated, since that may lock the account.
+      const isEarly = error.kind === 'unreachable' || /: HTTP 50[234]/.test(error.message);
+      if (!isEarly || attempt++ === trialAttempts)
+        throw mistake(
+          `T${error.message.slice(1)}.`,
+          'Check `users.login`, and that the account exists. `setup` runs first, and can create it.',
+        );
+      await pause(250);
+    }
+  }
 }
 
 /** Calls every function of the application that has no effect on the service. @throws HarnessError for a mistake in one */

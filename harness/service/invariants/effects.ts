@@ -3,9 +3,9 @@ import { formatCount, formatDuration } from '../../core/measure/format.ts';
 import { seconds } from '../../core/model/define.ts';
 import type { Json, JsonObject } from '../../core/model/types.ts';
 import type { DurationText } from '../../core/util/duration.ts';
-import type { HttpRequests } from '../http-session.ts';
 import { mistake, preview, requireFunction } from '../mistakes.ts';
 import { describeThrown } from '../thrown.ts';
+import type { UserContext } from '../users/visitors.ts';
 import { accountFor, isLatestPage, newEntries } from './entries.ts';
 import { type Breach, common, type Invariant, ownerOf } from './invariant.ts';
 import type { ActionRequest, HistorySoFar } from './past.ts';
@@ -17,7 +17,7 @@ export interface AtMostOnceOptions<Input = JsonObject, Output = JsonObject, Outp
   /** The action that causes the effect, or a step of a flow, such as `buy.pay`. */
   readonly action: string;
   /** Lists all effects so far: one entry for each, with the key of its request. An entry that nothing explains prevents a pass. */
-  read(requests: HttpRequests): Promise<readonly (string | number | bigint)[]>;
+  read(context: UserContext): Promise<readonly (string | number | bigint)[]>;
   /**
    * The entry of a request in that list, if it is not its key: `({ output }) => output.id`. For a step, prefer the output of an
    * earlier step, which is also known if this one was refused or got no answer: `({ outputs }) => outputs.cart.id`.

@@ -7,10 +7,10 @@ import type { Json, Nanos, Operation } from '../../core/model/types.ts';
 import { defined } from '../../core/util/defined.ts';
 import { type DurationText, parseDuration } from '../../core/util/duration.ts';
 import { HarnessError } from '../../core/util/errors.ts';
-import type { HttpRequests } from '../http-session.ts';
 import { isObject } from '../json.ts';
 import { mistake, preview, refuseUnknownKeys, requireFunction, suggestion } from '../mistakes.ts';
 import { describeThrown, isAssertion } from '../thrown.ts';
+import type { UserContext } from '../users/visitors.ts';
 import type { HistorySoFar } from './past.ts';
 
 /** One violation of an invariant, with its proof. */
@@ -61,7 +61,7 @@ export interface Invariant {
   /** The actions that it refers to. */
   readonly actions: readonly string[];
   /** Reads the value. Without it, the invariant is checked once, on the whole history. */
-  readonly read?: ((requests: HttpRequests) => Promise<unknown>) | undefined;
+  readonly read?: ((context: UserContext) => Promise<unknown>) | undefined;
   /** Describes the values that `read` may return. */
   readonly expects: string;
   /** Whether a value is one of them. */
@@ -89,7 +89,7 @@ export interface Invariant {
 /** Options of `always` and `sometimes`. */
 export interface InvariantOptions<Value> {
   /** Reads a value from the API or a database. Without it, `check` runs once, at the end, on the whole history. */
-  read?(requests: HttpRequests): Promise<Value>;
+  read?(context: UserContext): Promise<Value>;
   /** Decides whether the invariant holds for the value, as JSON with BigInts. It must not be async or have side effects. */
   check(value: Value, history: HistorySoFar): CheckResult;
   /** The pause between reads during the load. Default: 250 ms. */

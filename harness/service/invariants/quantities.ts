@@ -2,10 +2,10 @@
 
 import type { Json, JsonObject, Operation } from '../../core/model/types.ts';
 import type { DurationText } from '../../core/util/duration.ts';
-import type { HttpRequests } from '../http-session.ts';
 import { isObject } from '../json.ts';
 import { mistake, preview, requireFunction } from '../mistakes.ts';
 import { describeThrown } from '../thrown.ts';
+import type { UserContext } from '../users/visitors.ts';
 import { abs, type Decimal, decimalOf, formatDecimal, isAmount, isRounded } from './decimal.ts';
 import { type Breach, common, type Invariant, ownerOf } from './invariant.ts';
 import type { ActionRequest, HistorySoFar } from './past.ts';
@@ -19,7 +19,7 @@ type Quantities = Amount | Readonly<Record<string, Amount>>;
 /** Options of `conserved`. */
 export interface ConservedOptions<Input = JsonObject> {
   /** Reads the total or its parts, from one consistent snapshot. */
-  read(requests: HttpRequests): Promise<Quantities>;
+  read(context: UserContext): Promise<Quantities>;
   /** The total at the start. Default: the first read, before any action. */
   readonly total?: Amount;
   /**
@@ -45,7 +45,7 @@ export interface ConservedOptions<Input = JsonObject> {
 /** Options of `withinBounds`. At least one bound is required. */
 export interface WithinBoundsOptions {
   /** Reads a number, or numbers by name. A violation points to the requests whose input contains that name. */
-  read(requests: HttpRequests): Promise<Quantities>;
+  read(context: UserContext): Promise<Quantities>;
   /** The lowest value allowed. */
   readonly min?: Amount;
   /** The highest value allowed. */

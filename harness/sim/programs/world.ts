@@ -132,12 +132,16 @@ async function boot(
 }
 
 function connectionsTo(
-  { roles }: WorldOptions,
+  { roles, secrets }: WorldOptions,
   { adaptConnection = (connection) => connection }: Deployment,
   { services, clients, logs }: { services: readonly Service[]; clients: Clients; logs: Logs },
 ): World['connection'] {
   const nodes = Object.keys(roles);
   const { random } = clients.host.kernel;
+  const stack = {
+    containers: new Map(services.map(({ id, settings }) => [id, { image: '', ...settings }])),
+    learnSecret: (value: string) => secrets?.learn(value),
+  };
   /** A program by its name, or all that have the name as an alias, such as the replicas of a service. */
   const servicesNamed = (name: NodeId): readonly Service[] => {
     const exact = services.filter(({ id }) => id === name);
@@ -148,6 +152,7 @@ function connectionsTo(
       process,
       node,
       nodes,
+      stack,
       random: random.split(`client:${process}`),
       now: clients.now,
       after: clients.after,

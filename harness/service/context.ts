@@ -1,0 +1,59 @@
+/** What an action, a read, a login and `setup` can do besides plain HTTP requests, and what they share during one run. */
+import type { Connection } from '../core/model/target.ts';
+import type { Json } from '../core/model/types.ts';
+import type { HttpRequests, Session } from './http-session.ts';
+import { type Queries, queriesOf } from './stores/queries.ts';
+import { type FormFields, type Page, type Submission, submitForm } from './users/form.ts';
+
+/**
+ * What `setup` returned. To give its fields their types, extend this interface.
+ *
+ * @example declare module 'pitchpole' { interface SetupData { products: number[] } }
+ */
+export interface SetupData {
+  readonly [name: string]: Json;
+}
+
+/** Requests that keep cookies and follow redirects as a browser does. */
+export interface BrowserRequests extends HttpRequests {
+  /** Loads the page, fills in its form, and submits it together with its hidden fields. */
+  form(path: string, fields?: FormFields): Promise<Page>;
+  /** Requests to another service or node: `at('bank').get('/transfers')`. Default for `port`: its first. */
+  at(service: string, port?: number): BrowserRequests;
+}
+
+/** What actions, reads, logins and `setup` have in common. */
+export interface ServiceContext extends BrowserRequests, Queries {
+  /** What `setup` returned in this run. */
+  readonly data: SetupData;
+}
+
+/** Returns a function that gives each run a value of its own. */
+export function perRun<Value>(create: () => Value): (connection: Connection) => Value {
+  const values = new WeakMap<object, Value>();
+  return (connection) => {
+    const run = connection.stack ?? connection;
+    if (!values.has(run)) values.set(run, create());
+    return values.get(run) as Value;
+  };
+}
+
+export const setupOf = perRun((): { data: SetupData } => ({ data: {} }));
+
+export function contextOf(
+  connection: Connection,
+  requests: HttpRequests,
+  { timeoutMs, bypass }: Session,
+  submitted?: (submission: Submission) => void,
+): ServiceContext {
+  const withForms = (plain: HttpRequests): BrowserRequests => ({
+    ...plain,
+    at: (service, port) => withForms(plain.at(service, port)),
+    async form(path, fields = {}) {
+      const submission = await submitForm(plain.send, path, fields, (value) => connection.stack?.learnSecret(value));
+      submitted?.(submission);
+      return submission.page;
+    },
+  });
+  return { ...withForms(requests), ...queriesOf(connection, { timeoutMs, sending: bypass }), ...setupOf(connection) };
+}

@@ -1,0 +1,110 @@
+/** Who sends an operation's requests: one of the run's users, or a guest who has only cookies. */
+import type { Connection } from '../../core/model/target.ts';
+import type { Completion, JsonObject, NodeId } from '../../core/model/types.ts';
+import { contextOf, perRun, type ServiceContext } from '../context.ts';
+import type { Credentials, Visitor } from '../http-redirects.ts';
+import { overHttp, type Session, type SessionOptions } from '../http-session.ts';
+import { mistake, preview } from '../mistakes.ts';
+import { createCookies } from './cookies.ts';
+import { type Login, logIn, type Users } from './login.ts';
+
+/** One of the `users`. */
+export interface User {
+  /** Its number, from 0. */
+  readonly index: number;
+  /** What its login returned, except `bearer` and `headers`. */
+  readonly data: JsonObject;
+}
+
+/** The argument of `setup` and of an invariant's `read`. `setup` runs as a guest, and a read as user 0. */
+export interface UserContext extends ServiceContext {
+  /** Who sends the requests. Without `users`, that is a guest with the number 0. */
+  readonly user: User;
+  /** Requests as another of the `users`: `as(1).get('/orders')`. */
+  as(index: number): UserContext;
+}
+
+export interface VisitOptions extends Omit<SessionOptions, 'visitor'> {
+  readonly users?: Users | undefined;
+}
+
+/** Without `user` or without users, a guest. Guests with the same key share their cookies. */
+interface Who {
+  readonly node?: NodeId | undefined;
+  readonly user?: number;
+  readonly key?: string;
+}
+
+interface Account {
+  /** Set while a login is in progress or believed to be valid, so that concurrent operations share it. */
+  pending?: Promise<Login> | undefined;
+  valid?: Login | undefined;
+  latest?: Login;
+}
+
+const stateOf = perRun(() => ({ accounts: [] as Account[], guests: new Map<string, Credentials>() }));
+
+/** Performs one operation, as `overHttp` does. */
+export function visit(
+  connection: Connection,
+  options: VisitOptions,
+  { node = connection.node, user, key }: Who,
+  perform: (context: UserContext, session: Session) => Promise<Completion>,
+): Promise<Completion> {
+  const { users } = options;
+  return overHttp(connection, node, options, (_, session, requestsAs) => {
+    const contextAs = (visitor: Visitor, index: number): UserContext => ({
+      ...contextOf(connection, requestsAs(visitor), session),
+      user: { index, data: stateOf(connection).accounts[index]?.latest?.data ?? {} },
+      as: (other) => contextAs(memberOf(connection, node, options, other), other),
+    });
+    const isGuest = user === undefined || users === undefined;
+    const context = isGuest
+      ? contextAs(guestOf(connection, users, key), 0)
+      : contextAs(memberOf(connection, node, options, user), user);
+    return perform(context, session);
+  });
+}
+
+export function memberOf(connection: Connection, node: NodeId, options: VisitOptions, index: number): Visitor {
+  const { users } = options;
+  const count = users === undefined ? 0 : (users.count ?? 1);
+  if (users === undefined || !Number.isInteger(index) || index < 0 || index >= count) {
+    const hint = count === 0 ? 'Add `users` to `defineService`.' : `Use a number from 0 to ${count - 1}.`;
+    throw mistake(`There is no user ${preview(index)}.`, hint);
+  }
+  const { accounts } = stateOf(connection);
+  const account = accounts[index] ?? {};
+  accounts[index] = account;
+  async function renew(given: Users): Promise<Login> {
+    try {
+      account.latest = await logIn(connection, node, options, given, index);
+      account.valid = account.latest;
+      return account.latest;
+    } catch (error) {
+      account.pending = undefined;
+      throw error;
+    }
+  }
+  return {
+    state: 'logged-in',
+    credentials() {
+      account.pending ??= renew(users);
+      return account.pending;
+    },
+    expire(credentials) {
+      if (credentials === account.valid) account.valid = account.pending = undefined;
+    },
+    isLoginPage: (url) => looksLikeLogin(url) || (url.pathname !== '/' && url.pathname === account.latest?.page),
+  };
+}
+
+function guestOf(connection: Connection, users: Users | undefined, key: string | undefined): Visitor {
+  const { guests } = stateOf(connection);
+  const credentials = guests.get(key ?? '') ?? { headers: {}, cookies: createCookies(users?.csrf) };
+  if (key) guests.set(key, credentials);
+  return { state: 'guest', credentials: async () => credentials, expire() {}, isLoginPage: looksLikeLogin };
+}
+
+const looksLikeLogin = ({ pathname }: URL): boolean =>
+  /[/-](log[-_]?[io]n|sign[-_]?in|sso|auth(orize)?|sessions?\/new)(\.\w+|\/)?$/i.test(pathname);
