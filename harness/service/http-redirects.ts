@@ -12,7 +12,7 @@ export interface Credentials {
 
 /** Whoever sends the requests of an application's operation. Those of `httpClient` have none. */
 export interface Visitor {
-  readonly state: 'guest' | 'logging-in' | 'logged-in';
+  readonly state: 'anonymous' | 'logging-in' | 'logged-in';
   /** Logs in first if necessary. */
   credentials(): Promise<Credentials>;
   /** The next request needs a new login, unless another operation has already made one. */
@@ -96,8 +96,8 @@ function isFollowed(hop: Hop, status: number, target: URL, { visitor, follows }:
   const isSafe = hasSafeMethod(request);
   if (request.redirect === 'manual' || request.redirect === 'error') return false;
   if (visitor?.isLoginPage(target) && !visitor.isLoginPage(url)) {
-    // A guest may well be sent there after signing up.
-    if (visitor.state === 'logged-in' || (visitor.state === 'guest' && isSafe && !hop.isAfterWrite)) return false;
+    // An anonymous user may well be sent there after signing up.
+    if (visitor.state === 'logged-in' || (visitor.state === 'anonymous' && isSafe && !hop.isAfterWrite)) return false;
   }
   // 301 says that the write went to the wrong path. The GET that would follow proves nothing.
   if (request.redirect === 'follow' || visitor?.state === 'logging-in') return isSafe || status !== 301 || !visitor;

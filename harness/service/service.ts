@@ -45,7 +45,7 @@ export interface Service extends Partial<Pick<System, 'container' | 'helpers' | 
   readonly accept?: Accepted;
   /** Runs once before the load, for example to create accounts. Actions, reads and logins get its result as `data`. */
   setup?(context: UserContext): Promise<unknown>;
-  /** The users who send the requests of actions, each with a login and cookies. Default: each request or flow is a new guest. */
+  /** The users who send the requests of actions, each with a login and cookies. Default: each request or flow is anonymous. */
   readonly users?: Users;
   /** Options for the requests of actions, invariants and `setup`. Default: a timeout of 2 s, and 202 counts as accepted. */
   readonly http?: HttpOptions;

@@ -52,8 +52,8 @@ test('after a redirect to the login page, a read is sent again, but a write is n
   expect([answers('look'), answers('order'), verdicts[0]?.anomalies]).toEqual([new Set(['ok']), new Set(['info']), []]);
 });
 
-test('a guest keeps its cookies through a flow, and may handle a redirect itself', async () => {
-  const body = new URLSearchParams({ name: 'guest', pw, csrf: 'a&b' });
+test('an anonymous user keeps its cookies through a flow, and may handle a redirect itself', async () => {
+  const body = new URLSearchParams({ name: 'anonymous', pw, csrf: 'a&b' });
   const visit = flow()
     .read('page', ({ get }) => get('/enter'))
     .step('enter', async ({ send }) => (await send('/enter', { method: 'POST', body, redirect: 'manual' })).status)

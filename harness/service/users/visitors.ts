@@ -1,4 +1,4 @@
-/** Who sends an operation's requests: one of the run's users, or a guest who has only cookies. */
+/** Who sends an operation's requests: one of the run's users, or an anonymous one who has only cookies. */
 import type { Connection } from '../../core/model/target.ts';
 import type { Completion, JsonObject, NodeId } from '../../core/model/types.ts';
 import { contextOf, perRun, type ServiceContext } from '../context.ts';
@@ -16,9 +16,9 @@ export interface User {
   readonly data: JsonObject;
 }
 
-/** The argument of `setup` and of an invariant's `read`. `setup` runs as a guest, and a read as user 0. */
+/** The argument of `setup` and of an invariant's `read`. `setup` runs without a login, and a read as user 0. */
 export interface UserContext extends ServiceContext {
-  /** Who sends the requests. Without `users`, that is a guest with the number 0. */
+  /** Who sends the requests. Without `users`, that is an anonymous user with the number 0. */
   readonly user: User;
   /** Requests as another of the `users`: `as(1).get('/orders')`. */
   as(index: number): UserContext;
@@ -28,7 +28,7 @@ export interface VisitOptions extends Omit<SessionOptions, 'visitor'> {
   readonly users?: Users | undefined;
 }
 
-/** Without `user` or without users, a guest. Guests with the same key share their cookies. */
+/** Without `user` or without users, anonymous. Those with the same key share their cookies. */
 interface Who {
   readonly node?: NodeId | undefined;
   readonly user?: number;
@@ -42,7 +42,7 @@ interface Account {
   latest?: Login;
 }
 
-const stateOf = perRun(() => ({ accounts: [] as Account[], guests: new Map<string, Credentials>() }));
+const stateOf = perRun(() => ({ accounts: [] as Account[], anonymous: new Map<string, Credentials>() }));
 
 /** Performs one operation, as `overHttp` does. */
 export function visit(
@@ -58,9 +58,9 @@ export function visit(
       user: { index, data: stateOf(connection).accounts[index]?.latest?.data ?? {} },
       as: (other) => contextAs(memberOf(connection, node, options, other), other),
     });
-    const isGuest = user === undefined || users === undefined;
-    const context = isGuest
-      ? contextAs(guestOf(connection, users, key), 0)
+    const isAnonymous = user === undefined || users === undefined;
+    const context = isAnonymous
+      ? contextAs(anonymousOf(connection, users, key), 0)
       : contextAs(memberOf(connection, node, options, user), user);
     return perform(context, session);
   });
@@ -99,11 +99,11 @@ export function memberOf(connection: Connection, node: NodeId, options: VisitOpt
   };
 }
 
-function guestOf(connection: Connection, users: Users | undefined, key: string | undefined): Visitor {
-  const { guests } = stateOf(connection);
-  const credentials = guests.get(key ?? '') ?? { headers: {}, cookies: createCookies(users?.csrf) };
-  if (key) guests.set(key, credentials);
-  return { state: 'guest', credentials: async () => credentials, expire() {}, isLoginPage: looksLikeLogin };
+function anonymousOf(connection: Connection, users: Users | undefined, key: string | undefined): Visitor {
+  const { anonymous } = stateOf(connection);
+  const credentials = anonymous.get(key ?? '') ?? { headers: {}, cookies: createCookies(users?.csrf) };
+  if (key) anonymous.set(key, credentials);
+  return { state: 'anonymous', credentials: async () => credentials, expire() {}, isLoginPage: looksLikeLogin };
 }
 
 const looksLikeLogin = ({ pathname }: URL): boolean =>
