@@ -11,7 +11,7 @@ const patternFiles = ['targets/mechanisms/*/patterns.ts', 'targets/mechanisms/*/
  * `seeded` code may not use real clocks, timers or randomness. If two rows match a file, the later one applies.
  */
 const layers = [
-  { files: ['harness/core'], folders: [], packages: ['pure-rand/**'], seeded: true },
+  { files: ['harness/core'], folders: [], packages: ['pure-rand/**', 'bson', 'hpack.js'], seeded: true },
   { files: ['harness/sim'], folders: ['core'], packages: ['node:v8', 'node:module', 'node:vm'], seeded: true },
   // These put real programs on simulated time, so they need the real clocks and modules that they replace.
   {

@@ -210,7 +210,7 @@ const schemas: Readonly<Record<HistoryLine['t'], LineSchema>> = {
     from: string,
     to: string,
     connection: count,
-    protocol: oneOf('postgres', 'mysql', 'redis', 'amqp', 'http', 'tls', 'tcp'),
+    protocol: oneOf('postgres', 'mysql', 'redis', 'mongodb', 'amqp', 'kafka', 'grpc', 'http', 'tls', 'tcp'),
     label: string,
     request: string,
     reply: optional(string),

@@ -34,6 +34,17 @@ export function createReader(parser: Parser): (bytes: Bytes) => Bytes | undefine
   };
 }
 
+/** For messages that can only be decoded as a whole. */
+export const maxLongRead = 16 * maxRead;
+
+/** Reads this many bytes, and returns at most `maxLongRead` of them. */
+export function* readLong(size: number): Parser<Bytes> {
+  let bytes = '';
+  while (bytes.length < Math.min(size, maxLongRead)) bytes += yield Math.min(size - bytes.length, maxRead);
+  if (size > bytes.length) yield size - bytes.length;
+  return bytes;
+}
+
 /** An unsigned big-endian integer. Missing bytes count as 0. */
 export function bigEndian(bytes: Bytes, at: number, size: number): number {
   let value = 0;
@@ -54,6 +65,9 @@ export interface Cursor {
   bytes(size: number): Bytes;
   /** Bytes after their length, which takes `size` bytes. */
   sized(size: number): Bytes;
+  /** An integer of seven bits per byte, the lowest first. */
+  varint(): number;
+  bigVarint(): bigint;
   isAtEnd(): boolean;
 }
 
@@ -65,14 +79,32 @@ export function cursorOf(message: Bytes): Cursor {
     return message.slice(start, at);
   };
   const number = (size: number): number => bigEndian(bytes(size), 0, size);
-  return { number, bytes, sized: (size) => bytes(number(size)), isAtEnd: () => at >= message.length };
+  const bigVarint = (): bigint => {
+    let value = 0n;
+    for (let [shift, byte] = [0n, 128]; byte >= 128 && shift < 70n; shift += 7n) {
+      byte = number(1);
+      value |= BigInt(byte & 127) << shift;
+    }
+    return value;
+  };
+  const varint = (): number => (message.charCodeAt(at) < 128 ? number(1) : Number(bigVarint()));
+  return {
+    number,
+    bytes,
+    sized: (size) => bytes(number(size)),
+    varint,
+    bigVarint,
+    isAtEnd: () => at >= message.length,
+  };
 }
 
-export const arrayOf = (bytes: Bytes): Uint8Array => Uint8Array.from(bytes, (byte) => byte.charCodeAt(0));
+export const bufferOf = (bytes: Bytes): Buffer => Buffer.from(bytes, 'latin1');
+
+export const hexOf = (bytes: Bytes): string => bufferOf(bytes).toString('hex');
 
 const utf8 = new TextDecoder();
 
-export const textOf = (bytes: Bytes): string => (/[\x80-\xff]/.test(bytes) ? utf8.decode(arrayOf(bytes)) : bytes);
+export const textOf = (bytes: Bytes): string => (/[\x80-\xff]/.test(bytes) ? utf8.decode(bufferOf(bytes)) : bytes);
 
 export const isBinary = (bytes: Bytes): boolean => /[^\t\n\r -\xff]/.test(bytes);
 
@@ -80,5 +112,5 @@ export const isBinary = (bytes: Bytes): boolean => /[^\t\n\r -\xff]/.test(bytes)
 export function showBytes(bytes: Bytes, quote = ''): string {
   if (!isBinary(bytes)) return `${quote}${textOf(bytes)}${quote}`;
   if (bytes.length > 16) return `<${bytes.length}${bytes.length < maxRead ? '' : ' or more'} bytes>`;
-  return `0x${[...bytes].map((byte) => byte.charCodeAt(0).toString(16).padStart(2, '0')).join('')}`;
+  return `0x${hexOf(bytes)}`;
 }

@@ -5,9 +5,13 @@
 import { truncate } from '../measure/format.ts';
 import type { CallProtocol, Nanos } from '../model/types.ts';
 import { maskSecrets } from '../secrets/classify.ts';
-import { amqp, amqpGreeting, isAmqpFrame } from './amqp.ts';
-import { type Bytes, bigEndian, createReader, littleEndian } from './bytes.ts';
+import { amqp, amqpGreeting } from './amqp.ts';
+import { type Bytes, createReader } from './bytes.ts';
+import { detect } from './detect.ts';
 import { http } from './http.ts';
+import { http2 } from './http2.ts';
+import { kafka, type Topics } from './kafka.ts';
+import { mongodb } from './mongodb.ts';
 import { isMysqlGreeting, mysql } from './mysql.ts';
 import { createTurns, tls } from './opaque.ts';
 import { postgres } from './postgres.ts';
@@ -32,8 +36,11 @@ export interface Decoder {
   interrupt(): void;
 }
 
-/** @param isJoinedMidway The first bytes of the connection were missed. */
-export function createDecoder(listener: ExchangeListener, isJoinedMidway = false): Decoder {
+/**
+ * @param isJoinedMidway The first bytes of the connection were missed.
+ * @param topics The same for all connections of a run.
+ */
+export function createDecoder(listener: ExchangeListener, isJoinedMidway = false, topics: Topics = new Map()): Decoder {
   const open = new Set<Exchange>();
   let isMidway = isJoinedMidway;
   let now: Nanos = 0;
@@ -49,7 +56,7 @@ export function createDecoder(listener: ExchangeListener, isJoinedMidway = false
     return exchange;
   };
   const exchanges: Exchanges = {
-    open: (label, request) => begin(label, request),
+    open: (label, request, own) => begin(label, request, own && { protocol: own }),
     send: (label, request) => exchanges.end(begin(label, request, { isOneWay: true, answeredAt: now })),
     push: (label, text) => exchanges.end(begin(label, label, { isPush: true }), { text }),
     isFull: () => open.size >= maxPending,
@@ -84,8 +91,10 @@ export function createDecoder(listener: ExchangeListener, isJoinedMidway = false
         start = '';
         turns.request();
       } else {
-        const { requests, replies } = parsersOf(protocol, exchanges, start + bytes, greeting);
+        const { requests, replies } = parsersOf(protocol, exchanges, start + bytes, greeting, topics);
         readers = { requests: createReader(requests), replies: createReader(replies) };
+        // An HTTP/2 server may send its settings first.
+        if (protocol === 'grpc') readers.replies(greeting);
         return read(start + bytes);
       }
       return '';
@@ -122,47 +131,16 @@ function excerptOf(text: string): string {
   return truncate(safe, maxExcerpt);
 }
 
-const httpStart = /^(CONNECT \w|[A-Z-]{3,20} (\/|\* |https?:))/;
-/** Other text protocols look much the same, so only common commands count. Memcached's are in lower case. */
-const inlineRedisStart =
-  /^(ping|PING|AUTH|SELECT|CLIENT|INFO|ECHO|MULTI|EXISTS|DEL|[HM]?[GS]ET|INCR(BY)?|[LR]PUSH|[SXZ]ADD)\s/;
-const incompleteStart = /^(\0.{0,9}|\*\d{0,7}\r?\n?|p|pi|ping?|[A-Z-]{1,20}( (\*|h|htt?|https?)?)?)$/s;
-/** Version 3 of PostgreSQL's protocol, and the code of its requests for encryption or cancellation. */
-const postgresVersions = [3, 1234];
-
-/** Returns undefined if more bytes are needed. */
-function detect(bytes: Bytes, greeting: Bytes, isMidway: boolean): CallProtocol | undefined {
-  if (isMysqlGreeting(greeting)) return 'mysql';
-  if (bytes.startsWith(amqpGreeting) || (isMidway && isAmqpFrame(bytes))) return 'amqp';
-  if (httpStart.test(bytes)) return 'http';
-  if (/^\*\d{1,7}\r\n\$/.test(bytes)) return 'redis';
-  if (bytes.startsWith('\x16\x03')) return 'tls';
-  if (bytes.startsWith('\0\0') && bytes.length >= 8 && postgresVersions.includes(bigEndian(bytes, 4, 2)))
-    return 'postgres';
-  if (isMidway && isPostgresQuery(bytes)) return 'postgres';
-  if (isMidway && isMysqlQuery(bytes)) return 'mysql';
-  if (bytes === '\x16' || amqpGreeting.startsWith(bytes) || incompleteStart.test(bytes)) return undefined;
-  return !isMidway && greeting === '' && inlineRedisStart.test(bytes) ? 'redis' : 'tcp';
-}
-
-/** A Query, Parse or Bind message that is complete. */
-function isPostgresQuery(bytes: Bytes): boolean {
-  const length = bigEndian(bytes, 1, 4);
-  return /^[QPB]/.test(bytes) && length > 5 && length < bytes.length && (bytes[0] !== 'Q' || bytes[length] === '\0');
-}
-
-/** Exactly one packet, with a query or a prepared statement. */
-const isMysqlQuery = (bytes: Bytes): boolean =>
-  littleEndian(bytes, 0, 3) === bytes.length - 4 && ['\0\x03', '\0\x16', '\0\x17'].includes(bytes.slice(3, 5));
-
 function parsersOf(
   protocol: Exclude<CallProtocol, 'tcp'>,
   exchanges: Exchanges,
   first: Bytes,
   greeting: Bytes,
+  topics: Topics,
 ): Parsers {
   if (protocol === 'postgres') return postgres(exchanges, first[0] !== '\0');
   if (protocol === 'mysql') return mysql(exchanges, isMysqlGreeting(greeting) ? greeting : '');
   if (protocol === 'amqp') return amqp(exchanges, !first.startsWith(amqpGreeting));
-  return { http, redis, tls }[protocol](exchanges);
+  if (protocol === 'kafka') return kafka(exchanges, topics);
+  return { grpc: http2, http, mongodb, redis, tls }[protocol](exchanges);
 }

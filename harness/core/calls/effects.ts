@@ -1,12 +1,17 @@
 /** Which calls may have a lasting effect. A call that is not known to be harmless counts as a write. */
 import type { Call, CallProtocol } from '../model/types.ts';
+import { grpcRead } from './grpc.ts';
 
 const sql =
   /^(SELECT|SHOW|EXPLAIN|BEGIN|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|(RE)?SET|USE|DISCARD|DEALLOCATE|(UN)?LISTEN)\b/;
 const harmless: Partial<Record<CallProtocol, RegExp>> = {
   postgres: sql,
   mysql: sql,
-  amqp: /^(basic\.deliver|tx\.)/,
+  amqp: /^tx\./,
+  kafka: /^(Fetch|EndTxn)\b/,
+  mongodb:
+    /^((find|getMore|count|distinct|list\w+|\w+Stats|explain|(commit|abort)Transaction)\b|aggregate(?!.* \$(out|merge)$))/,
+  grpc: grpcRead,
   http: /^(GET|HEAD|OPTIONS) /,
   redis:
     /^(H?M?GET|HGETALL|H?EXISTS|H?KEYS|HVALS|\w?SCAN|\w+LEN|\wCARD|\w(REV)?RANGE(BY\w+)?|LINDEX|SMEMBERS|SISMEMBER|ZSCORE|ZCOUNT|P?TTL|TYPE|TIME|XREAD|XPENDING|XINFO|SCRIPT|(UN)?WATCH|MULTI|EXEC|DISCARD)\b/,
@@ -18,9 +23,11 @@ const routine =
 export const isOpaque = ({ protocol }: Call): boolean => protocol === 'tls' || protocol === 'tcp';
 
 /** Whether the call makes the earlier writes of its transaction take effect. */
-export const isCommit = ({ label }: Pick<Call, 'label'>): boolean => /^(COMMIT|EXEC|tx\.commit)\b/.test(label);
+export const isCommit = ({ label }: Pick<Call, 'label'>): boolean =>
+  /^(COMMIT|EXEC|tx\.commit|commitTransaction|EndTxn commit)\b/.test(label);
 
-export function isWrite({ protocol, label, request, isEmpty, isError }: Call): boolean {
+export function isWrite({ protocol, label, request, isEmpty, isError, isPush }: Call): boolean {
+  if (isPush) return false;
   // A script may write and return nothing.
   if (isError === true || (isEmpty === true && !/^(EVAL|FCALL|CALL)/.test(label))) return false;
   return routine.test(request) || !label.split('; ').every((part) => harmless[protocol]?.test(part));

@@ -5,7 +5,7 @@ import { type Exchange, type Exchanges, maxExcerpt, maxPending, type Parsers } f
 /** The only headers that are recorded. They identify a request, and none is a credential. */
 export const shownHeaders = /^((x-)?(idempotency-key|request-id|correlation-id)|if-match|retry-after)$/;
 /** Only at the root or below a customary prefix, because `/jobs/ready` is a call. */
-const healthCheck =
+export const healthCheck =
   /^(GET|HEAD) (\/(api|v\d+|actuator|_?internal|[_q-]))*\/_?(health(z|check|-check|y)?|ready|readyz|readiness|livez|liveness|ping|metrics)(\/(live|ready)\w*)?\/?$/;
 
 interface Head {
@@ -26,7 +26,7 @@ export function http(exchanges: Exchanges): Parsers {
 }
 
 /** Replaces the segments that look like values: `/v1/orders/o18?full=1` becomes `/v1/orders/:id`. */
-function routeOf(target: string): string {
+export function routeOf(target: string): string {
   const path = target.replace(/^\w+:\/\/[^/]*/, '').replace(/[?#].*/, '');
   const isName = (segment: string): boolean => /^(v\d{1,2}|oauth2|[a-z_.*-]{0,31})$/i.test(segment);
   return path
@@ -74,7 +74,7 @@ function* replies(exchanges: Exchanges, pending: Pending[]): Parser {
     if (method !== 'GET' || start.isError || (hasBody && head.length === undefined)) exchanges.preview(exchange, start);
     const body = yield* readBody(hasBody ? (head.length ?? Number.POSITIVE_INFINITY) : 0);
     if (body === undefined) return;
-    const isEmpty = method === 'GET' && !start.isError && (!hasBody || /^\s*(\[\]|\{\}|null)\s*$/.test(body));
+    const isEmpty = method === 'GET' && !start.isError && (!hasBody || isEmptyBody(body));
     exchanges.end(exchange, { ...start, text: start.text + body, isEmpty });
   }
 }
@@ -110,7 +110,9 @@ function* readBody(length: number | 'chunked'): Parser<string | undefined> {
   }
 }
 
-function showBody(bytes: Bytes, length: number): string {
+export const isEmptyBody = (body: string): boolean => /^\s*(\[\]|\{\}|null)\s*$/.test(body);
+
+export function showBody(bytes: Bytes, length: number): string {
   if (length === 0) return '';
   const start = bytes.slice(0, 2 * maxExcerpt);
   // In a multipart form, a password is not next to its name, so it could not be masked.

@@ -1,5 +1,5 @@
 /** The protocol of MySQL and MariaDB. A call is a query or the execution of a prepared statement. */
-import { arrayOf, type Bytes, littleEndian, type Parser, showBytes, textOf } from './bytes.ts';
+import { type Bytes, bufferOf, littleEndian, type Parser, showBytes, textOf } from './bytes.ts';
 import { type Exchange, type Exchanges, maxPending, type Parsers, remember } from './protocol.ts';
 import {
   addRow,
@@ -212,10 +212,10 @@ function parametersOf(fields: Fields, count: number, known: Pick<Prepared, 'type
     if (nulls.charCodeAt(index >> 3) & (1 << (index & 7))) return 'NULL';
     const size = sizes[type & 0xff];
     if (size === undefined) return showValue(fields.string());
-    const view = new DataView(arrayOf(fields.take(size).padEnd(8, '\0')).buffer);
-    if (type === types.float) return String(view.getFloat32(0, true));
-    if (type === types.double) return String(view.getFloat64(0, true));
-    const value = view.getBigUint64(0, true);
+    const buffer = bufferOf(fields.take(size).padEnd(8, '\0'));
+    if (type === types.float) return String(buffer.readFloatLE());
+    if (type === types.double) return String(buffer.readDoubleLE());
+    const value = buffer.readBigUInt64LE();
     return String(type & types.unsigned ? value : BigInt.asIntN(size * 8, value));
   });
 }

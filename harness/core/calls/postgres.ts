@@ -1,5 +1,6 @@
 /** PostgreSQL's protocol, version 3. A call is a simple query or the execution of a prepared statement. */
-import { type Bytes, bigEndian, type Parser, showBytes, textOf } from './bytes.ts';
+import { type Bytes, bigEndian, type Cursor, cursorOf, type Parser, textOf } from './bytes.ts';
+import { showValue } from './postgres-values.ts';
 import { type Exchange, type Exchanges, maxPending, type Parsers, remember } from './protocol.ts';
 import {
   addRow,
@@ -15,6 +16,8 @@ interface Prepared {
   readonly statement: Statement;
   /** Known once the client has asked for a description. */
   columns: readonly string[];
+  /** The OIDs of their types. The client may state those of the parameters, or ask for them. */
+  types: { parameters: readonly number[]; columns: readonly number[] };
 }
 
 /** A message that awaits its response. `sync` and `query` end with ReadyForQuery. */
@@ -22,11 +25,23 @@ interface Pending {
   readonly kind: 'query' | 'execute' | 'describe' | 'sync';
   readonly prepared: Prepared;
   readonly exchange?: Exchange | undefined;
+  /** Of the result's columns. */
+  readonly formats?: readonly number[];
+}
+
+interface Portal extends Pick<Pending, 'prepared'> {
+  readonly parameters: readonly string[];
+  readonly formats: readonly number[];
 }
 
 const maxMessage = 2 ** 30;
 const maxParsed = 64;
-const unknown = (): Prepared => ({ statement: unknownStatement, columns: [] });
+const preparedOf = (statement: Statement, parameters: readonly number[] = []): Prepared => ({
+  statement,
+  columns: [],
+  types: { parameters, columns: [] },
+});
+const unknown = (): Prepared => preparedOf(unknownStatement);
 
 export function postgres(exchanges: Exchanges, isMidway: boolean): Parsers {
   const pending: Pending[] = [];
@@ -42,13 +57,13 @@ function* requests(exchanges: Exchanges, pending: Pending[], isMidway: boolean):
     pending.push(sync);
   }
   const statements = new Map<Bytes, Prepared>();
-  const portals = new Map<Bytes, { readonly prepared: Prepared; readonly parameters: readonly string[] }>();
+  const portals = new Map<Bytes, Portal>();
   /** Drivers send the same few statements again and again, and parsing them is most of the cost of decoding. */
   const parsed = new Map<Bytes, Statement>();
-  const prepare = (sql = ''): Prepared => {
+  const prepare = (sql: Bytes, types?: readonly number[]): Prepared => {
     const statement = parsed.get(sql) ?? parseStatement(textOf(sql), 'postgres');
     if (parsed.size < maxParsed) parsed.set(sql, statement);
-    return { statement, columns: [] };
+    return preparedOf(statement, types);
   };
   while (pending.length < maxPending) {
     const header = yield 5;
@@ -56,20 +71,26 @@ function* requests(exchanges: Exchanges, pending: Pending[], isMidway: boolean):
     if (!'QPBEDCSHFXpdcf'.includes(type) || length < 4 || length > maxMessage) return;
     const body = yield length - 4;
     const [first = '', second = ''] = body.split('\0', 2);
+    const rest = cursorOf(body.slice(first.length + second.length + 2));
     if (type === 'Q') {
       const prepared = prepare(first);
       pending.push({ kind: 'query', prepared, exchange: openStatement(exchanges, prepared.statement) });
-    } else if (type === 'P') remember(statements, first, prepare(second));
+    } else if (type === 'P') remember(statements, first, prepare(second, numbersOf(rest, 4)));
     else if (type === 'B') {
-      const formatsAt = first.length + second.length + 2;
-      const parameters = valuesOf(body, formatsAt + 2 + 2 * bigEndian(body, formatsAt, 2));
-      remember(portals, first, { prepared: statements.get(second) ?? unknown(), parameters });
+      const prepared = statements.get(second) ?? unknown();
+      const parameters = valuesOf(rest, numbersOf(rest, 2), prepared.types.parameters);
+      remember(portals, first, { prepared, parameters, formats: numbersOf(rest, 2) });
     } else if (type === 'D') {
       const prepared = first[0] === 'S' ? statements.get(first.slice(1)) : portals.get(first.slice(1))?.prepared;
       pending.push({ kind: 'describe', prepared: prepared ?? unknown() });
     } else if (type === 'E') {
-      const { prepared = unknown(), parameters = [] } = portals.get(first) ?? {};
-      pending.push({ kind: 'execute', prepared, exchange: openStatement(exchanges, prepared.statement, parameters) });
+      const { prepared = unknown(), parameters = [], formats = [] } = portals.get(first) ?? {};
+      pending.push({
+        kind: 'execute',
+        prepared,
+        formats,
+        exchange: openStatement(exchanges, prepared.statement, parameters),
+      });
     } else if (type === 'C') (first[0] === 'S' ? statements : portals).delete(first.slice(1));
     else if (type === 'S' || type === 'F') pending.push(sync);
     // The server ignores a Sync that arrives during a COPY.
@@ -90,10 +111,13 @@ function* replies(exchanges: Exchanges, pending: Pending[]): Parser {
     const body = yield length - 4;
     const [oldest] = pending;
     if (oldest === undefined) continue;
-    if (type === 'T' || type === 'n') {
-      oldest.prepared.columns = columnsOf(body);
+    const { prepared, formats = [] } = oldest;
+    if (type === 't') prepared.types.parameters = numbersOf(cursorOf(body), 4);
+    else if (type === 'T' || type === 'n') {
+      [prepared.columns, prepared.types.columns] = columnsOf(body);
       if (oldest.kind === 'describe') pending.shift();
-    } else if (type === 'D') addRow(result, oldest.prepared.columns, () => valuesOf(body, 0));
+    } else if (type === 'D')
+      addRow(result, prepared.columns, () => valuesOf(cursorOf(body), formats, prepared.types.columns));
     else if (type === 'C' || type === 's' || type === 'I') {
       result.status = type === 's' ? 'more rows follow' : body.slice(0, -1);
       const count = /\d+$/.exec(result.status)?.[0];
@@ -121,24 +145,35 @@ function* replies(exchanges: Exchanges, pending: Pending[]): Parser {
   }
 }
 
-/** The parameters of a Bind or the fields of a DataRow: a count, then each value after its length. */
-function valuesOf(body: Bytes, start: number): string[] {
+/** A count, and then that many numbers of this size. */
+function numbersOf(fields: Cursor, size: number): number[] {
+  const numbers: number[] = [];
+  for (let left = fields.number(2); left > 0 && !fields.isAtEnd(); left--) numbers.push(fields.number(size));
+  return numbers;
+}
+
+/**
+ * The parameters of a Bind or the fields of a DataRow: a count, then each value after its length.
+ *
+ * @param formats 1 for a binary value. A single format applies to all.
+ */
+function valuesOf(fields: Cursor, formats: readonly number[], types: readonly number[]): string[] {
   const values: string[] = [];
-  const count = Math.min(100, bigEndian(body, start, 2));
-  for (let at = start + 2; values.length < count && at + 4 <= body.length; ) {
-    const length = bigEndian(body, at, 4);
-    const isNull = length === 0xffffffff;
-    values.push(isNull ? 'NULL' : showBytes(body.slice(at + 4, at + 4 + Math.min(length, 300)), "'"));
-    at += 4 + (isNull ? 0 : length);
+  for (let [index, count] = [0, fields.number(2)]; index < count && !fields.isAtEnd(); index++) {
+    const length = fields.number(4);
+    const bytes = length === 0xffffffff ? undefined : fields.bytes(length).slice(0, 300);
+    const type = (formats[index] ?? formats[0]) === 1 ? (types[index] ?? 0) : 0;
+    if (index < 100) values.push(bytes === undefined ? 'NULL' : showValue(bytes, type));
   }
   return values;
 }
 
-function columnsOf(body: Bytes): string[] {
-  const names: string[] = [];
-  // Each name is followed by 18 bytes that describe its type.
+function columnsOf(body: Bytes): [names: string[], types: number[]] {
+  const [names, types]: [string[], number[]] = [[], []];
+  // Each name is followed by 18 bytes that describe the column.
   for (let at = 2, end = body.indexOf('\0', at); end >= 0; at = end + 19, end = body.indexOf('\0', at)) {
     names.push(textOf(body.slice(at, end)));
+    types.push(bigEndian(body, end + 7, 4));
   }
-  return names;
+  return [names, types];
 }

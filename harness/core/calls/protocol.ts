@@ -1,5 +1,5 @@
 /** The interface between a connection's decoder and the parsers of one protocol. */
-import type { Call } from '../model/types.ts';
+import type { Call, CallProtocol } from '../model/types.ts';
 import type { Parser } from './bytes.ts';
 
 /** The most characters that a call keeps of its request, and of its reply. */
@@ -18,8 +18,12 @@ export interface DecodedReply {
 
 /** The methods ignore `undefined`, which parsers use for requests that are not calls, such as logins and pings. */
 export interface Exchanges {
-  /** Reports a complete request. */
-  open(label: string, request: string): Exchange;
+  /**
+   * Reports a complete request.
+   *
+   * @param protocol Default: that of the connection.
+   */
+  open(label: string, request: string, protocol?: CallProtocol): Exchange;
   /** Reports a complete request to which the protocol has no reply. */
   send(label: string, request: string): void;
   /** Reports a complete message that the callee sent unasked. */

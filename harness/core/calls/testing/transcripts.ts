@@ -24,8 +24,9 @@ export function decodeAll(turns: Iterable<Turn>, isMidway = false): Exchange[] {
 /** Decodes each connection, and then closes it. */
 export function feed(turns: Iterable<Turn>, listener: ExchangeListener, isMidway: boolean): void {
   const decoders = new Map<number, Decoder>();
+  const topics = new Map<Bytes, string>();
   for (const [side, bytes, connection = 0] of turns) {
-    const decoder = decoders.get(connection) ?? createDecoder(listener, isMidway);
+    const decoder = decoders.get(connection) ?? createDecoder(listener, isMidway, topics);
     decoders.set(connection, decoder);
     decoder[side](bytes, 0);
   }
@@ -35,9 +36,9 @@ export function feed(turns: Iterable<Turn>, listener: ExchangeListener, isMidway
 export const ask = (...parts: Bytes[]): Turn => ['request', parts.join('')];
 export const tell = (...parts: Bytes[]): Turn => ['reply', parts.join('')];
 
-const little = (value: number, size: number): Bytes =>
+export const little = (value: number, size: number): Bytes =>
   String.fromCharCode(...Array.from({ length: size }, (_, index) => Math.floor(value / 256 ** index) % 256));
-const big = (value: number, size: number): Bytes => [...little(value, size)].reverse().join('');
+export const big = (value: number, size: number): Bytes => [...little(value, size)].reverse().join('');
 
 export const pg = (type: string, body = ''): Bytes => type + big(body.length + 4, 4) + body;
 const values = (...items: (string | null)[]): Bytes =>

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Side } from '../../../core/calls/match.ts';
+import { amqpDelivery, amqpPublish, amqpWithConfirms } from '../../../core/calls/testing/binary.ts';
 import { command } from '../../../core/calls/testing/transcripts.ts';
 import type { CallFault } from '../../../core/faults/cluster.ts';
 import type { Call } from '../../../core/model/types.ts';
@@ -112,6 +113,23 @@ test('a trap on replies hits a request that was already waiting', () => {
   arm('kill-after', 'BRPOP');
   queue(0, segment('reply', command('jobs', 'o18')));
   expect(verdicts).toEqual(['sprung at BRPOP jobs 0']);
+});
+
+test('a trap on replies hits a push', () => {
+  const { verdicts, segment, copy, queue, arm } = connect();
+  copy(segment('request', amqpWithConfirms));
+  arm('lose-reply', 'basic.deliver jobs');
+  queue(0, segment('reply', amqpDelivery('jobs')));
+  expect(verdicts).toEqual(['sprung at basic.deliver jobs']);
+});
+
+test('a push does not keep a trap from the requests after it', () => {
+  const { verdicts, segment, copy, queue, arm } = connect();
+  copy(segment('request', amqpWithConfirms), segment('reply', amqpDelivery('jobs').repeat(20)));
+  arm('hold', 'basic.publish done');
+  queue(0, segment('reply', amqpDelivery('jobs')));
+  queue(1, segment('request', amqpPublish('done', 'x')));
+  expect(verdicts).toEqual(['accept 0', 'sprung at basic.publish done\n\nx']);
 });
 
 test('a reset packet reads back as it was written', () => {

@@ -4,6 +4,7 @@
  */
 import type { Bytes } from '../../../core/calls/bytes.ts';
 import { createDecoder, type Decoder } from '../../../core/calls/decoder.ts';
+import type { Topics } from '../../../core/calls/kafka.ts';
 import type { Side } from '../../../core/calls/match.ts';
 import type { Exchange } from '../../../core/calls/protocol.ts';
 import type { Call, NodeId } from '../../../core/model/types.ts';
@@ -57,7 +58,9 @@ export function createFlows(names: ReadonlyMap<number, NodeId>, listener: FlowLi
   const open = new Map<Exchange, Flow>();
   const ids = new WeakMap<Exchange, number>();
   let [calls, connections, earlyBytes] = [0, 0, 0];
-  /** Where the bytes that are being decoded begin. */
+  const topics: Topics = new Map();
+  /** The direction of the bytes that are being decoded, and where they begin. */
+  let direction: Side = 'request';
   let position = 0;
 
   const keyOf = (caller: Endpoint, callee: Endpoint): number =>
@@ -92,7 +95,8 @@ export function createFlows(names: ReadonlyMap<number, NodeId>, listener: FlowLi
         onRequest(exchange) {
           ids.set(exchange, calls++);
           open.set(exchange, flow);
-          if (!exchange.isPush) listener.onMessage(flow, 'request', exchange, position);
+          // A push, or a reply that comes before its request is complete, has no request that could be withheld.
+          if (direction === 'request') listener.onMessage(flow, 'request', exchange, position);
         },
         onReply: (exchange) => listener.onMessage(flow, 'reply', exchange, position),
         onEnd(exchange) {
@@ -101,6 +105,7 @@ export function createFlows(names: ReadonlyMap<number, NodeId>, listener: FlowLi
         },
       },
       syn === undefined,
+      topics,
     );
     const key = keyOf(caller, callee);
     close(flows.get(key));
@@ -123,7 +128,7 @@ export function createFlows(names: ReadonlyMap<number, NodeId>, listener: FlowLi
   const decode = (flow: Flow, side: Side, sequence: number, data: Bytes, at: number): void => {
     const stream = flow[side];
     stream.next ??= sequence;
-    position = stream.next;
+    [direction, position] = [side, stream.next];
     if (ahead(sequence, position) > 0) {
       const growth = data.length - (stream.early.get(sequence)?.length ?? 0);
       if (growth <= 0 || earlyBytes > maxEarlyBytes) return;

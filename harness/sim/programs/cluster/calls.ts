@@ -2,7 +2,8 @@
  * Records the calls between programs and sets traps on them, with the decoders that containers use. Bytes are decoded as
  * they are sent. A trap withholds the segment that completes its request or reply, and all that follow it.
  */
-import { createDecoder } from '../../../core/calls/decoder.ts';
+import { createDecoder, type ExchangeListener } from '../../../core/calls/decoder.ts';
+import type { Topics } from '../../../core/calls/kafka.ts';
 import { type CallCounter, createCallCounter, type Side } from '../../../core/calls/match.ts';
 import type { Exchange } from '../../../core/calls/protocol.ts';
 import type { ActiveFault, Calls } from '../../../core/faults/cluster.ts';
@@ -40,6 +41,7 @@ export function recordCalls(clients: Clients, recorder: Recorder, mask: (text: s
   const log = createCallLog(recorder, clients.now);
   const open = new Map<Exchange, { readonly id: number; readonly flow: Flow }>();
   const traps = new Set<Trap>();
+  const topics: Topics = new Map();
   let [calls, connections] = [0, 0];
 
   const callOf = (exchange: Exchange, { from, to, connection }: Flow): Call => {
@@ -68,7 +70,7 @@ export function recordCalls(clients: Clients, recorder: Recorder, mask: (text: s
       sockets: { request: caller, reply: callee },
       isHeld: { request: false, reply: false },
     };
-    const decoder = createDecoder({
+    const listener: ExchangeListener = {
       onRequest(exchange) {
         open.set(exchange, { id: calls++, flow });
         offerToTraps(flow, 'request', exchange);
@@ -78,7 +80,8 @@ export function recordCalls(clients: Clients, recorder: Recorder, mask: (text: s
         if (log.isNeeded()) log.add(callOf(exchange, flow));
         open.delete(exchange);
       },
-    });
+    };
+    const decoder = createDecoder(listener, false, topics);
     for (const side of ['request', 'reply'] as const) {
       flow.sockets[side].sender.tap = (bytes) => {
         decoder[side](Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1'), clients.now());
