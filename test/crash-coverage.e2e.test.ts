@@ -80,7 +80,7 @@ const hidden = { start: 'every(1000, opaque)', order: 'await opaque()' };
 it.each([
   ['cannot be caused again', { order: "if (key === 'order-5') await transfer()" }, 'irregular'],
   ['is one more with a regular label', { order: "if (key === 'order-5') await transfer('/audit?')" }, 'irregular'],
-  ['first comes among the faults', { order: 'if (n === 13 || n === 14) await transfer()' }, 'irregular'],
+  ['first comes among the faults', { order: 'if (n >= 13) await transfer()' }, 'irregular'],
   ['is on an opaque link with a heartbeat', hidden, 'indistinct'],
 ])('is inconclusive if a write %s', async (_, service, reason) => {
   expect(await crash(create(service))).toMatchObject({

@@ -29,11 +29,15 @@ it.each(examples)('%s passes every point', { timeout: 1_200_000 }, async (exampl
 });
 
 it.each([
-  ['shop', 'outbox', /^api killed after `db: COMMIT`, before `redis: LPUSH`\. Lost effect: order-\d+/],
+  ['shop', 'outbox', /^api killed after `db: COMMIT\(.*\)`, before `redis: LPUSH`\. Lost effect: order-\d+/],
   ['shop', 'idempotency', /^api held after `db: SELECT orders`, .* was sent again\. Duplicate effect: order-\d+/],
   ['payouts', 'early-ack', /^consumer killed after `broker: XACK, XDEL`, before .*\. Lost effect: payout-\d+/],
   ['payouts', 'retry-key', /^consumer lost the reply to `bank: POST \/transfers`\. Duplicate effect: payout-\d+/],
-  ['payouts', 'split-commit', /^consumer killed after `db: COMMIT`, before `db: UPDATE sellers`\. Total not conserved/],
+  [
+    'payouts',
+    'split-commit',
+    /^consumer killed after `db: COMMIT\(.*\)`, before `db: .*UPDATE sellers\)?`\. Total not conserved/,
+  ],
 ] as const)('%s with BUG=%s fails in its window', { timeout: 600_000 }, async (example, bug, sentence) => {
   const { code, violation } = await runWith(example, bug, 'crash', example);
   expect([code, violation?.because]).toEqual([1, expect.stringMatching(sentence)]);

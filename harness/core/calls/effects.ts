@@ -16,9 +16,9 @@ const harmless: Partial<Record<CallProtocol, RegExp>> = {
   redis:
     /^(H?M?GET|HGETALL|H?EXISTS|H?KEYS|HVALS|\w?SCAN|\w+LEN|\wCARD|\w(REV)?RANGE(BY\w+)?|LINDEX|SMEMBERS|SISMEMBER|ZSCORE|ZCOUNT|P?TTL|TYPE|TIME|XREAD|XPENDING|XINFO|SCRIPT|(UN)?WATCH|MULTI|EXEC|DISCARD)\b/,
 };
-/** `SELECT transfer(…)`, unless the function is one that drivers call when they connect. */
+/** `SELECT transfer(…)`, unless the function is one that drivers call when they connect, or only draws an ID. */
 const routine =
-  /^select\s+(?:\*\s+from\s+)?(?!pg_|current_|set_config|version|database|now)[\w.]+\s*\((?!.*\bfrom\b)/is;
+  /^select\s+(?:\*\s+from\s+)?(?!pg_|current_|set_config|version|database|now|nextval)[\w.]+\s*\((?!.*\bfrom\b)/is;
 
 export const isOpaque = ({ protocol }: Call): boolean => protocol === 'tls' || protocol === 'tcp';
 

@@ -34,6 +34,18 @@ test('with `after`, only later calls on the same connection count', () => {
   expect([commit({}), commit(connection)]).toEqual([false, true]);
 });
 
+test('with `after`, the commit of a later transaction does not count', () => {
+  const counter = createCallCounter({
+    label: 'COMMIT',
+    occurrence: 1,
+    after: { label: 'INSERT a' },
+    fault: 'lose-reply',
+  });
+  const see = (request: string) => counter.see('reply', { label: request.replace(/ TO.*/, ''), request }, connection);
+  const statements = ['INSERT a', 'ROLLBACK', 'INSERT b', 'COMMIT', 'INSERT a', 'ROLLBACK TO s', 'COMMIT'];
+  expect(statements.map(see).indexOf(true)).toBe(6);
+});
+
 test('with `except`, a call is skipped if it differs only in its numbers', () => {
   const counter = createCallCounter({ label: 'INCRBY', occurrence: 1, except: ['INCRBY uptime'], fault: 'hold' });
   const see = (request: string) => counter.see('request', { label: 'INCRBY', request }, connection);

@@ -1,6 +1,7 @@
 /** Decides which calls a trap counts, in any world. */
 import type { CallFault, CallPoint } from '../faults/cluster.ts';
 import type { Call } from '../model/types.ts';
+import { endsTransaction } from './transactions.ts';
 
 export type Side = 'request' | 'reply';
 
@@ -37,7 +38,7 @@ export interface CallCounter {
 
 export function createCallCounter(point: Omit<CallPoint, 'from' | 'to'>): CallCounter {
   const counted = new WeakSet<Content>();
-  /** By connection: the first call that matched `after`. */
+  /** By connection: the first call of its transaction that matched `after`. */
   const predecessors = new WeakMap<object, Content>();
   let matches = 0;
   return {
@@ -47,6 +48,7 @@ export function createCallCounter(point: Omit<CallPoint, 'from' | 'to'>): CallCo
         if (side === sideOf('kill-after', call) && isMatch(after, side, call)) predecessors.set(connection, call);
         return false;
       }
+      if (side === 'reply' && endsTransaction(call)) predecessors.delete(connection);
       if (side !== sideOf(point.fault, call) || counted.has(call) || !isMatch(point, side, call)) return false;
       if (isAmong(call.request, point.except)) return false;
       counted.add(call);

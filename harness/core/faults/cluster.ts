@@ -83,7 +83,7 @@ export interface CallPoint {
   readonly skipEmpty?: boolean;
   /** Do not count calls whose request, with or without the words that have digits, is one of these, such as `INCRBY uptime`. */
   readonly except?: readonly string[];
-  /** Only count calls on a connection on which such a call has been answered since the trap was set. */
+  /** Only count calls on a connection on which such a call has been answered, up to the end of that call's transaction. */
   readonly after?: Pick<CallPoint, 'label' | 'contains' | 'skipEmpty'>;
   readonly fault: CallFault;
 }

@@ -1,12 +1,16 @@
 /** Finds the writes that only some requests cause, or that come late, by sending the inputs of earlier requests again. */
 
-import { isCacheFill, isCommit, isWrite } from '../../core/calls/effects.ts';
+import { isCacheFill, isWrite } from '../../core/calls/effects.ts';
+import { seconds } from '../../core/model/define.ts';
 import type { Nanos, Operation } from '../../core/model/types.ts';
 import { coverageOf } from './coverage.ts';
-import { hasCall, type Point, pointsOf, regularCalls, type Sample } from './points.ts';
+import { hasCall, narrowed, type Point, pointsOf, regularCalls, type Sample } from './points.ts';
 import { record, sampleOf } from './sample.ts';
 import type { Session } from './session.ts';
-import { kindOf, type NumberedCall, numbered, type OwnCall, signatureOf, startOf } from './traffic.ts';
+import { familyOf, type NumberedCall, numbered, type OwnCall, signatureOf, startOf } from './traffic.ts';
+
+/** How long an action's rare calls are looked for on containers. Those that are not found by then are shown as left out. */
+const searchLimit = seconds(40);
 
 /** The calls so far that need a point, and that the action's samples give none. */
 export async function rareCallsOf(
@@ -17,7 +21,7 @@ export async function rareCallsOf(
   const { leftovers } = await coverageOf(session, pointsOf(action, samples), [action]);
   const unknown = leftovers.filter(({ reason }) => ['irregular', 'unrelated', 'setup'].includes(reason));
   return [
-    ...unknown.map(({ call }) => call).filter((call) => !mayBeJob(call, session)),
+    ...unknown.map(({ call }) => call).filter((call) => !session.mayBeJob(call)),
     ...furtherWrites(session, action, samples),
   ];
 }
@@ -33,12 +37,20 @@ export async function branchesOf(
   session.status(`recording the rare calls of \`${action}\``);
   const [regular, signatures] = [regularCalls(samples), new Set(rare.map(signatureOf))];
   const isRare = (call: NumberedCall): boolean =>
-    !regular.has(call.name) && signatures.has(signatureOf(call)) && !mayBeJob(call, session);
+    !regular.has(call.name) && signatures.has(signatureOf(call)) && !session.mayBeJob(call);
   const further = furtherWrites(session, action, samples);
   const delay = delayOf(rare, samples.at(-1) as Sample);
   const found: Sample[] = [];
-  const isConfirmed = ({ name }: NumberedCall): boolean => found.filter((sample) => hasCall(sample, name)).length > 1;
-  for (const request of firstAttempts(session, action)) {
+  const isConfirmed = ({ name, hasKey }: NumberedCall): boolean => {
+    const [first, ...others] = found.filter((sample) => hasCall(sample, name));
+    const isAwaited = first?.calls.some((call) => call.name === name && call.sentAt <= first.answeredAt);
+    // A slow job may follow two requests by chance, but not two in a row.
+    const followsAnother = (sample: Sample): boolean => hasCall(found[found.indexOf(sample) - 1] as Sample, name);
+    return others.some((sample) => hasKey || isAwaited || followsAnother(sample));
+  };
+  const deadline = session.isSimulated() ? Number.POSITIVE_INFINITY : session.now() + searchLimit;
+  for (const request of suspectsFirst(firstAttempts(session, action), rare)) {
+    if (session.now() > deadline) break;
     for (let attempt = 0; attempt < 2; attempt++) {
       const recording = await record(session, session.competitorOf(request), delay);
       if (recording === undefined) return undefined;
@@ -48,7 +60,9 @@ export async function branchesOf(
     }
   }
   for (const call of further) if (!isConfirmed(call)) session.unconfirmed.add(call.id);
-  return found.map((sample) => branchOf(sample, regular, (call) => isRare(call) && isConfirmed(call)));
+  return found.map((sample) =>
+    narrowed(sample, (call) => regular.has(call.name) || (isRare(call) && isConfirmed(call))),
+  );
 }
 
 /**
@@ -76,36 +90,27 @@ function furtherWrites(session: Session, action: string, samples: readonly Sampl
     .flatMap(({ key = '', calledAt, returnedAt = calledAt }) =>
       numbered(session.ownSince(calledAt, key).filter(({ sentAt }) => sentAt >= calledAt && sentAt <= returnedAt)),
     )
-    .filter((call) => regular.has(`${signatureOf(call)} 1`) && !late.includes(signatureOf(call)));
+    .filter((call) => regular.has(`${familyOf(call)} 1`) && !late.includes(signatureOf(call)));
   const seen = [...awaited, ...samples.flatMap(({ calls }) => calls)];
   return seen
     .filter(({ number, name }) => number > 1 && !regular.has(name))
-    .filter((call) => isWrite(call) && !isCacheFill(call, seen) && !mayBeJob(call, session));
+    .filter((call) => isWrite(call) && !isCacheFill(call, seen) && !session.mayBeJob(call));
 }
 
-const mayBeJob = (call: OwnCall, { periodic }: Session): boolean =>
-  !call.hasKey && !call.isPoll && periodic.has(kindOf(call));
-
 const firstAttempts = (session: Session, action: string): readonly Operation[] =>
-  session.requests().filter((one, index, all) => one.action === action && all[index - 1]?.key !== one.key);
+  session
+    .requests()
+    .filter((one) => one.action === action)
+    .filter(({ key }, index, all) => all[index - 1]?.key !== key);
+
+/** The requests that a rare call followed come first. */
+function suspectsFirst(requests: readonly Operation[], rare: readonly OwnCall[]): readonly Operation[] {
+  const suspects = new Set(rare.map((call) => requests.findLast(({ calledAt }) => calledAt <= startOf(call))));
+  return requests.toSorted((a, b) => Number(suspects.has(b)) - Number(suspects.has(a)));
+}
 
 /** How long after the last request its calls still came. */
 function delayOf(rare: readonly OwnCall[], { sentAt, endedAt }: Sample): Nanos {
   const latest = Math.max(...rare.map(startOf));
   return latest > endedAt ? latest - sentAt : 0;
-}
-
-/** Keeps the regular and the wanted calls. The commit of a wanted call gets its own name, because its number may be a regular one's. */
-function branchOf(sample: Sample, regular: ReadonlySet<string>, isWanted: (call: NumberedCall) => boolean): Sample {
-  const uncommitted = new Map<number, NumberedCall>();
-  const calls = sample.calls.flatMap((call): NumberedCall[] => {
-    const write = uncommitted.get(call.connection);
-    if (isCommit(call) && write !== undefined) {
-      uncommitted.delete(call.connection);
-      return [{ ...call, name: `${call.name} ${write.name}`, branch: write.label }];
-    }
-    if (isWanted(call)) uncommitted.set(call.connection, call);
-    return isWanted(call) || regular.has(call.name) ? [call] : [];
-  });
-  return { ...sample, calls };
 }

@@ -4,6 +4,8 @@ import { isCacheFill, isOpaque, isWrite } from '../../core/calls/effects.ts';
 import { formatCount } from '../../core/measure/format.ts';
 import { milliseconds, seconds } from '../../core/model/define.ts';
 import type { Call, Nanos, Operation } from '../../core/model/types.ts';
+import { groupsOf } from '../../core/util/groups.ts';
+import { memoized } from '../../core/util/memoized.ts';
 import type { Point } from './points.ts';
 import type { Session } from './session.ts';
 import { linkOf, type OwnCall, signatureOf, startOf } from './traffic.ts';
@@ -101,10 +103,12 @@ function leftoversOf(
   explored: readonly string[],
 ): readonly Leftover[] {
   const requests = session.requests();
-  const requestOf = (call: OwnCall) => requests.findLast(({ calledAt }) => calledAt <= startOf(call)) as Operation;
+  const requestOf = memoized(
+    (call: OwnCall) => requests.findLast(({ calledAt }) => calledAt <= startOf(call)) as Operation,
+  );
   // A Redis client sends a script's text once, and its hash from then on.
-  const commandOf = (call: Call): string => signatureOf({ ...call, label: call.label.replace(/^EVAL$/, 'EVALSHA') });
-  const covered = points.flatMap(({ examples, isRedundant }) => (isRedundant ? [] : examples));
+  const commandOf = (call: Call): string => signatureOf(call.label === 'EVAL' ? { ...call, label: 'EVALSHA' } : call);
+  const covered = points.flatMap(({ examples, isRedundant, isMerged }) => (isRedundant && !isMerged ? [] : examples));
   const [commands, links] = [new Set(covered.map(commandOf)), new Set(covered.map(linkOf))];
   const isFirst = (call: OwnCall, { calledAt, action }: Operation): boolean =>
     !own.some((other) => {
@@ -117,9 +121,10 @@ function leftoversOf(
     if (!explored.includes(request.action)) return 'unexplored';
     if (!matters) return 'harmless';
     const isAwaited = call.sentAt <= (request.returnedAt ?? 0) && isServing(call, session, own);
-    if (isAwaited && requests.find(({ key }) => key === request.key) !== request) return 'repeat';
+    if (isAwaited && requests.find(({ key, action }) => key === request.key && action === request.action) !== request)
+      return 'repeat';
     if (call.hasKey) return 'irregular';
-    if (!isAwaited) return 'unrelated';
+    if (!isAwaited || session.mayBeJob(call)) return 'unrelated';
     return call.answeredAt !== undefined && isFirst(call, request) ? 'setup' : 'irregular';
   };
   const found = own
@@ -129,8 +134,10 @@ function leftoversOf(
       return { call, request, reason: reasonOf(call, request) };
     });
   // Writes that follow several requests, and never occur in the idle system, are no coincidence.
-  return groupsOf(found, ({ call, reason }) => reason + linkOf(call)).flatMap((group) =>
-    group[0].reason === 'unrelated' && new Set(group.map(({ request }) => request)).size >= 3
+  return groupsOf(found, ({ call, reason }) => reason + linkOf(call) + session.mayBeJob(call)).flatMap((group) =>
+    group[0].reason === 'unrelated' &&
+    !session.mayBeJob(group[0].call) &&
+    new Set(group.map(({ request }) => request)).size >= 3
       ? group.map((leftover): Leftover => ({ ...leftover, reason: 'irregular' }))
       : group,
   );
@@ -171,14 +178,4 @@ function isMoreFrequent(calls: readonly Call[], requests: readonly Operation[], 
     if (count > 0) busy++;
   }
   return Math.min(surplus, busy) >= requests.length / 4;
-}
-
-function groupsOf<Item>(items: readonly Item[], keyOf: (item: Item) => string): readonly [Item, ...Item[]][] {
-  const groups = new Map<string, [Item, ...Item[]]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) groups.set(keyOf(item), [item]);
-    else group.push(item);
-  }
-  return [...groups.values()];
 }

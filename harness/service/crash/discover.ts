@@ -1,20 +1,22 @@
 /** Runs each action alone and without faults, to learn which calls it causes and how long they take. */
 
 import { isWrite } from '../../core/calls/effects.ts';
+import { isControl } from '../../core/calls/transactions.ts';
 import { milliseconds, seconds } from '../../core/model/define.ts';
 import type { Call, Nanos, Operation } from '../../core/model/types.ts';
 import { preview } from '../mistakes.ts';
 import { branchesOf, rareCallsOf } from './branches.ts';
-import { hasCall, type Point, pointsOf, regularCalls, type Sample } from './points.ts';
-import { type Recording, record, sampleOf, sampleQuiet } from './sample.ts';
+import { hasCall, narrowed, type Point, pointsOf, regularCalls, type Sample } from './points.ts';
+import { type Recording, record, sampleOf } from './sample.ts';
 import type { Session } from './session.ts';
-import { kindOf, signatureOf, startOf } from './traffic.ts';
+import { finish, sampleQuiet } from './steps.ts';
+import { kindOf, type NumberedCall, signatureOf, startOf } from './traffic.ts';
 
 /** What an action does when nothing goes wrong. */
 export interface Profile {
   readonly points: readonly Point[];
-  /** The names of the calls that every request makes. */
-  readonly expected: readonly string[];
+  /** The calls that every request makes. */
+  readonly expected: readonly NumberedCall[];
   /** From the request to its last call. */
   readonly duration: Nanos;
   /** A request that causes no call for this long has finished, or is waiting for a timeout. */
@@ -33,21 +35,32 @@ const waits = {
   real: { delayed: seconds(10), periodic: seconds(20) },
 };
 
-export function refusalOf({ completion }: Operation): string {
+/** @param action the one that was to run, if `operation` may be an earlier step's */
+export function refusalOf({ completion, action: step }: Operation, action = step): string {
   if (completion.type === 'ok') return 'accepted';
-  return completion.output === undefined ? completion.error : preview(completion.output);
+  const reason = completion.output === undefined ? completion.error : preview(completion.output);
+  return step === action ? reason : `${reason} in the earlier step \`${step}\``;
 }
 
-/** Resolves to whether the invariants hold afterwards. */
-export async function warmUp(session: Session, action: string): Promise<boolean> {
-  for (let count = 0; count < warmUpCount; count++) {
-    const request = session.fresh(action);
-    await session.conclude(request, session.send(request));
-    // If a plain repeat has a second effect, no fault is to blame for that.
-    if (session.isIdempotent(action) && count % 3 === 0) await session.conclude(request, session.send(request));
+/** Runs every action and flow, because one may need the results of another. Resolves to whether the invariants hold afterwards. */
+export async function warmUp(session: Session): Promise<boolean> {
+  for (const [action, { step }] of session.application.actions) {
+    if (step !== undefined && step.earlier.length > 0) continue;
+    session.status(`running \`${step?.flow ?? action}\` without faults`);
+    for (let count = 0; count < warmUpCount; count++) {
+      const request = session.fresh(action);
+      await finish(session, request, await session.perform(request), count % 3 === 0);
+    }
+    await session.untilQuiet(session.now(), session.prefixOf(action), milliseconds(300));
+    if (!(await session.settle())) return false;
   }
-  await session.untilQuiet(session.now(), `${action}-`, milliseconds(300));
-  return session.settle();
+  await session.untilQuiet(
+    session.now(),
+    [...session.application.actions.keys()].map(session.prefixOf).at(-1) ?? '',
+    sampleQuiet,
+  );
+  // Reading takes other calls now that there is data.
+  return session.learnReads();
 }
 
 /** Resolves to each action's profile, or to the reason why it has none. Resolves to undefined if an invariant did not hold. */
@@ -55,7 +68,7 @@ export async function discover(
   session: Session,
   actions: readonly string[],
 ): Promise<ReadonlyMap<string, Profile | string> | undefined> {
-  const isSimulated = session.controls.recorder.soFar().header.world === 'sim';
+  const isSimulated = session.isSimulated();
   const { delayed, periodic } = isSimulated ? waits.simulated : waits.real;
   const profiles = new Map<string, Profile | string>();
   const recordings = new Map<string, readonly Recording[]>();
@@ -67,6 +80,7 @@ export async function discover(
     if (found === undefined) return undefined;
     if (typeof found === 'string') profiles.set(action, found);
     else recordings.set(action, found);
+    session.quietTimes.set(action, timingOf(samplesOf(action)).quiet);
     if (!isSimulated && (await isClear(session, action, samplesOf(action)))) continue;
     needsWatching = true;
     await session.wait(delayed, 'delayed work');
@@ -83,7 +97,7 @@ export async function discover(
     const profile = profileOf(action, samplesOf(action), branches);
     const ofJobs = withJobs
       .filter((point) => point.action === action && !profile.points.some(({ id }) => id === point.id))
-      .map((point) => ({ ...point, isRedundant: true, isRare: true }));
+      .map((point) => ({ ...point, isRedundant: true, isMerged: false, isRare: true }));
     profiles.set(action, { ...profile, points: [...profile.points, ...ofJobs] });
   }
   return profiles;
@@ -96,14 +110,14 @@ export async function recordAccepted(
   count: number,
 ): Promise<readonly Recording[] | string | undefined> {
   const accepted: Recording[] = [];
-  await session.untilQuiet(session.now(), `${action}-`, sampleQuiet);
+  await session.untilQuiet(session.now(), session.prefixOf(action), sampleQuiet);
   for (let rejections = 0; accepted.length < count; ) {
     const recording = await record(session, session.fresh(action));
     if (recording === undefined) return undefined;
     if (recording.operation.completion.type === 'ok') accepted.push(recording);
     else if (++rejections >= maxRejections) {
       if (accepted.length > 0) break;
-      return `none of ${rejections} \`${action}\` requests was accepted (${refusalOf(recording.operation)})`;
+      return `none of ${rejections} \`${action}\` requests was accepted (${refusalOf(recording.operation, action)})`;
     }
   }
   return accepted;
@@ -145,18 +159,26 @@ function removeSlowJobs(session: Session, idle: readonly Call[], recordings: Map
 }
 
 function profileOf(action: string, samples: readonly Sample[], branches: readonly Sample[]): Profile {
-  const regular = regularCalls(samples);
-  const all = samples.flatMap(({ calls }) => calls);
-  const timelines = samples.map(({ sentAt, calls }) => [
-    sentAt,
-    ...calls.filter(({ name }) => regular.has(name)).map((call) => call.answeredAt ?? startOf(call)),
-  ]);
-  const gaps = timelines.flatMap((times) => times.slice(1).map((time, index) => time - (times[index] as Nanos)));
-  const latencies = all.filter(({ name }) => regular.has(name)).map((call) => (call.answeredAt ?? 0) - startOf(call));
+  const isExpected = (call: NumberedCall): boolean =>
+    !isControl(call) && samples.every((one) => hasCall(one, call.name));
   return {
     points: pointsOf(action, samples, branches),
-    expected: [...regular].filter((name) => all.filter((call) => call.name === name).length === samples.length),
-    duration: Math.max(...timelines.map((times) => Math.max(...times) - Math.min(...times))),
+    expected: samples[0]?.calls.filter(isExpected) ?? [],
+    ...timingOf(samples),
+  };
+}
+
+function timingOf(all: readonly Sample[]): Pick<Profile, 'duration' | 'quiet' | 'slowestCall'> {
+  const regular = regularCalls(all);
+  const samples = all.map((sample) => narrowed(sample, ({ name }) => regular.has(name)));
+  const timelines = samples.map(({ sentAt, calls }) => [
+    sentAt,
+    ...calls.map((call) => call.answeredAt ?? startOf(call)),
+  ]);
+  const gaps = timelines.flatMap((times) => times.slice(1).map((time, index) => time - (times[index] as Nanos)));
+  const latencies = samples.flatMap(({ calls }) => calls).map((call) => (call.answeredAt ?? 0) - startOf(call));
+  return {
+    duration: Math.max(0, ...timelines.map((times) => Math.max(...times) - Math.min(...times))),
     quiet: Math.min(seconds(3), Math.max(milliseconds(200), ...gaps.map((gap) => 2 * gap))),
     slowestCall: Math.max(0, ...latencies),
   };

@@ -56,28 +56,40 @@ describe('a crash test', () => {
   test('passes a sound shop, with a point for each of its calls and none for idle polls or reads', async () => {
     const { valid, doubts, tried } = await explore();
     expect([valid, doubts]).toEqual(['valid', []]);
-    const onRequest = ['api/%/db:SELECT orders', 'api/%/db:INSERT orders', 'api/%/db:COMMIT'];
-    onRequest.push('worker/%/carrier:POST /parcels', 'worker/%/db:COMMIT');
+    const effects = [
+      'api/%/db:COMMIT(INSERT orders)',
+      'worker/%/carrier:POST /parcels',
+      'worker/%/db:COMMIT(DELETE jobs)',
+    ];
+    const statements = ['api/%/db:INSERT orders', 'worker/%/db:DELETE jobs'];
+    const at = (calls: readonly string[], ...faults: string[]) =>
+      calls.flatMap((call) => faults.map((fault) => call.replace('%', fault)));
     const expected = [
-      ...onRequest.flatMap((call) => ['kill-before', 'lose-reply', 'hold'].map((fault) => call.replace('%', fault))),
-      'api/kill-after/db:COMMIT',
-      'worker/kill-after/db:COMMIT',
+      ...at(effects, 'kill-before', 'lose-reply', 'hold'),
+      ...at(statements, 'lose-reply', 'hold'),
+      'api/hold/db:SELECT orders',
+      'api/kill-after/db:COMMIT(INSERT orders)',
+      'worker/kill-after/db:COMMIT(DELETE jobs)',
       'worker/lose-reply/db:SELECT jobs',
     ];
     expect([...tried.keys()].sort()).toEqual(expected.map((id) => `order/${id}`).sort());
     expect(tried.get('order/worker/lose-reply/db:SELECT jobs')?.evidence).toEqual([
       expect.stringMatching(/→ order-\d+/),
     ]);
-    expect(tried.get('order/worker/kill-after/db:COMMIT')?.evidence).toEqual(['COMMIT  → job done']);
+    expect(tried.get('order/worker/kill-after/db:COMMIT(DELETE jobs)')?.evidence).toEqual(['COMMIT  → job done']);
   });
 
   test.each([
     [
       'outbox',
       'api/kill-before/queue:POST /jobs',
-      /^api killed after `db: COMMIT`, before `queue: POST \/jobs`\. Lost/,
+      /^api killed after `db: COMMIT\(INSERT orders\)`, before `queue: POST \/jobs`\. Lost/,
     ],
-    ['outbox-with-recovery', 'api/lose-reply/db:COMMIT', /^api lost the reply to `db: COMMIT`\. Lost effect/],
+    [
+      'outbox-with-recovery',
+      'api/lose-reply/db:COMMIT(INSERT orders)',
+      /^api lost the reply to `db: COMMIT.*`\. Lost effect/,
+    ],
     ['check-then-insert', 'api/hold/db:INSERT orders', /^api held after .*, while (order-\d+) was sent again\. .* \1 /],
   ] as const)('finds %s at %s, and again if only that point is tried', async (bug, point, sentence) => {
     const id = `order/${point}`;
@@ -86,6 +98,36 @@ describe('a crash test', () => {
     expect(found.text).toMatch(sentence);
     expect((await explore(bug, (points) => points.filter((other) => other.id === id))).blamed).toEqual([id]);
   });
+
+  test('a commit is still found by its number, and a merged point by its ID', async () => {
+    const ids = ['order/worker/kill-before/db:COMMIT', 'order/api/kill-before/db:SELECT orders'];
+    const { valid, tried } = await explore(undefined, (points) => points.filter(({ id }) => ids.includes(id)));
+    expect([valid, [...tried.keys()].sort()]).toEqual(['valid', ids.sort()]);
+  });
+
+  test.each(['migrations', 'endless-migrations'] as const)(
+    '%s change neither the points nor their order',
+    async (work) => {
+      const listOf = async (bug?: Bug): Promise<readonly string[]> => {
+        let ids: readonly string[] = [];
+        await explore(bug, (points) => {
+          ids = byLikelihood(points).map(({ id }) => id);
+          return [];
+        });
+        return ids;
+      };
+      const ids = await listOf(work);
+      expect(ids).toEqual(await listOf());
+      expect(ids.slice(0, 6).map((id) => id.split('/')[2]?.split('-')[0])).toEqual([
+        'hold',
+        'kill',
+        'lose',
+        'hold',
+        'kill',
+        'lose',
+      ]);
+    },
+  );
 
   test('blames a violation that shows during a later point on the point of its key', async () => {
     const id = 'order/worker/kill-before/db:COMMIT';

@@ -34,9 +34,7 @@ export interface CrashTestOptions {
   isShortened(): boolean;
 }
 
-/** The likeliest windows first. */
-export const byLikelihood = (points: readonly Point[]): readonly Point[] =>
-  points.filter(({ isRedundant }) => !isRedundant).sort((a, b) => a.rank - b.rank);
+export { byLikelihood } from './order.ts';
 
 /** `sometimes` describes what a load must reach, and a crash test has no load. */
 export const crashCheckers = (application: Application, others: readonly Checker[]): readonly Checker[] =>
@@ -57,11 +55,7 @@ export const crashTest =
 
     status('watching the idle system');
     if (!(await session.observeIdle())) return stopped('before the first request');
-    // One action may need the results of another.
-    for (const action of application.actions.keys()) {
-      status(`running \`${action}\` without faults`);
-      if (!(await warmUp(session, action))) return stopped('without faults');
-    }
+    if (!(await warmUp(session))) return stopped('without faults');
     const discovered = await discover(session, actions);
     if (discovered === undefined) return stopped('without faults');
     const profiles = new Map<string, Profile>();
@@ -84,9 +78,11 @@ export const crashTest =
     const notes = [...new Set(spared.map(({ caller }) => `Not killed, because it is not in \`nodes\`: ${caller}`))];
     const points = all.filter((point) => !spared.includes(point));
 
+    const chosen = options.choose(points, notes);
+    if (chosen.length === 0) return doubts;
     const from = session.now();
     session.faultPeriod = { from, to: Number.POSITIVE_INFINITY };
-    for (const point of options.choose(points, notes)) {
+    for (const point of chosen) {
       current = point;
       status('', point);
       const start = session.now();

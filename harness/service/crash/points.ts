@@ -1,10 +1,13 @@
 /** Turns the calls of an action into crash points: a fault at a call, and the window that it opens. */
-
-import { isCommit } from '../../core/calls/effects.ts';
-import { type CallFault, type CallPoint, stubFaults } from '../../core/faults/cluster.ts';
+import { isBoundary, withTheirTransactions } from '../../core/calls/transactions.ts';
+import type { CallFault, CallPoint } from '../../core/faults/cluster.ts';
 import { serviceOf } from '../../core/faults/topology.ts';
-import type { Call, Json, Nanos } from '../../core/model/types.ts';
-import { type NumberedCall, startOf } from './traffic.ts';
+import type { Call, Json, Nanos, NodeId } from '../../core/model/types.ts';
+import { groupsOf } from '../../core/util/groups.ts';
+import { type Batch, batchesOf, mayLast, mayWrite, namesOf, numberedLabel, precedes } from './batches.ts';
+import { type NumberedCall, numbered, startOf } from './traffic.ts';
+import { trapOf } from './trap.ts';
+import { windowsOf } from './windows.ts';
 
 /** One request without faults. */
 export interface Sample {
@@ -19,18 +22,23 @@ export interface Sample {
 export interface Point {
   /** The same in every run of the same application, such as `order/api/kill-before/redis:LPUSH`. */
   readonly id: string;
+  /** An action, or a step of a flow such as `buy.pay`. */
   readonly action: string;
   /** The service that makes the call. */
   readonly caller: string;
   readonly fault: CallFault;
   /** Such as `api → redis: LPUSH`. */
   readonly call: string;
-  /** Such as "api killed after `db: COMMIT`, before `redis: LPUSH`". */
+  /** Such as "api killed after `db: COMMIT(INSERT orders)`, before `redis: LPUSH`". */
   readonly window: string;
-  /** It is tried only if it is named, like a `kill-after` that opens the same window as the next call's `kill-before`. */
+  /** It is tried only if it is named: it is merged, it is another name of a point, or its call is a job's. */
   readonly isRedundant: boolean;
-  /** Lower ranks are tried first: a hold between a check and its write, a kill between two effects, a lost reply to an effect. */
+  /** Another point opens the same window, as a `kill-before` of the next call does for a `kill-after`. */
+  readonly isMerged: boolean;
+  /** Lower ranks are tried first. */
   readonly rank: number;
+  /** The call or its transaction names the request. */
+  readonly hasKey: boolean;
   /** The calls as they were recorded, and the request that caused them. */
   readonly examples: readonly Call[];
   readonly sample: Sample;
@@ -39,46 +47,24 @@ export interface Point {
   trap(key: string): CallPoint;
 }
 
-/** Calls that are sent together, before the first is answered. No fault can come between them. */
-type Step = readonly [NumberedCall, ...NumberedCall[]];
-
-const lastOf = (step: Step): NumberedCall => step.at(-1) as NumberedCall;
-const endOf = (step: Step): Nanos => lastOf(step).answeredAt ?? Number.POSITIVE_INFINITY;
-
-function stepsOf(calls: readonly NumberedCall[]): readonly Step[] {
-  const steps: [NumberedCall, ...NumberedCall[]][] = [];
-  for (const call of calls) {
-    const open = steps.findLast(([first]) => first.connection === call.connection);
-    if (open !== undefined && !open[0].isPoll && call.sentAt < Math.max(open[0].answeredAt ?? 0, open[0].sentAt + 1))
-      open.push(call);
-    else steps.push([call]);
-  }
-  return steps;
-}
-
-/** `db: COMMIT #2`, or `redis: XACK, XDEL` for a pipeline. */
-function nameOf(step: Step): string {
-  const commands = step.filter(({ label }) => label !== 'MULTI' && label !== 'EXEC');
-  const labels = (commands.length > 0 ? commands : step).map(({ label }) => label);
-  const suffix = step.length === 1 ? suffixOf(step[0]) : '';
-  return `${serviceOf(step[0].to)}: ${[...new Set(labels)].join(', ')}${suffix && ` ${suffix}`}`;
-}
-
-const suffixOf = ({ number, branch }: NumberedCall): string =>
-  branch ? `(${branch})` : number > 1 ? `#${number}` : '';
-
 /**
- * The names of the calls that belong to the action. A call that most samples lack and that does not mention the key is a
- * rare background job, or the setup of a connection.
+ * The names of the calls that belong to the action: those that mention the key, the writes of most samples, and the reads of all.
+ * The others are jobs, cache misses, or the setup of a connection.
  */
 export function regularCalls(samples: readonly Sample[]): ReadonlySet<string> {
   const all = samples.flatMap(({ calls }) => calls);
-  const isRegular = ({ name, hasKey }: NumberedCall): boolean =>
-    hasKey || 2 * all.filter((other) => other.name === name).length > samples.length;
-  return new Set(all.filter(isRegular).map(({ name }) => name));
+  const isRegular = (same: readonly NumberedCall[]): boolean =>
+    same.some(({ hasKey }) => hasKey) || same.length > (same.some(mayWrite) ? samples.length / 2 : samples.length - 1);
+  return new Set(groupsOf(all, ({ name }) => name).flatMap((same) => (isRegular(same) ? same[0].name : [])));
 }
 
 export const hasCall = ({ calls }: Sample, name: string): boolean => calls.some((call) => call.name === name);
+
+/** The sample with only some of its statements. Commits are numbered anew, without those of the other transactions. */
+export function narrowed(sample: Sample, isKept: (call: NumberedCall) => boolean): Sample {
+  const kept = withTheirTransactions(sample.calls, isKept);
+  return { ...sample, calls: numbered(kept).map((call, index) => (isBoundary(call) ? call : (kept[index] ?? call))) };
+}
 
 /**
  * The points of an action, in the order of its calls.
@@ -91,100 +77,100 @@ export function pointsOf(
   branches: readonly Sample[] = [],
 ): readonly Point[] {
   const regular = regularCalls(samples);
-  const isRare = ({ name }: NumberedCall): boolean => !samples.every((sample) => hasCall(sample, name));
-  const pointsAt = (isKept: (call: NumberedCall) => boolean): readonly Point[] =>
-    samples.flatMap((sample) => pointsOfSample(action, { ...sample, calls: sample.calls.filter(isKept) }, isRare));
+  const own = samples.map((sample) => narrowed(sample, ({ name }) => regular.has(name)));
+  const origin = {
+    action,
+    concurrent: concurrentIn(own),
+    isRare: (call: NumberedCall) => !isBoundary(call) && !samples.every((sample) => hasCall(sample, call.name)),
+  };
+  const pointsIn = (some: readonly Sample[]) => some.flatMap((sample) => pointsOfSample(sample, origin));
   const points = new Map<string, Point>();
-  for (const point of [
-    ...pointsAt(({ name }) => regular.has(name)),
-    ...branches.flatMap((sample) => pointsOfSample(action, sample, isRare)).filter((point) => point.isRare),
-  ]) {
-    if (points.get(point.id)?.isRedundant !== false) points.set(point.id, point);
+  for (const point of [...pointsIn(own), ...pointsIn(branches).filter(({ isRare }) => isRare)]) {
+    const known = points.get(point.id);
+    if (known === undefined || (known.isRedundant && !point.isRedundant)) points.set(point.id, point);
   }
   // A pipeline that begins or ends with a lookalike can also be named by its other calls.
-  for (const point of pointsAt(({ name, isLookalike }) => regular.has(name) && !isLookalike)) {
-    if (!points.has(point.id)) points.set(point.id, { ...point, isRedundant: true });
+  for (const point of pointsIn(own.map((sample) => narrowed(sample, ({ isLookalike }) => !isLookalike)))) {
+    if (!points.has(point.id)) points.set(point.id, { ...point, isRedundant: true, isMerged: false });
   }
   return [...points.values()];
 }
 
-function pointsOfSample(action: string, sample: Sample, isRareCall: (call: NumberedCall) => boolean): readonly Point[] {
-  const steps = stepsOf(sample.calls);
-  const precedes = (a: Step, b: Step): boolean => a !== b && a[0].from === b[0].from && endOf(a) <= startOf(b[0]);
-  return steps.flatMap((step) => {
-    const [first] = step;
-    const [previous, next] = [steps.findLast((a) => precedes(a, step)), steps.find((b) => precedes(step, b))];
-    const caller = serviceOf(first.from);
-    const answered = step.findLast(({ isOneWay }) => !isOneWay);
-    const isRare = step.some(isRareCall);
-    const between = (after: Step | undefined, before: Step | undefined): string =>
-      [after && `after \`${nameOf(after)}\``, before && `before \`${nameOf(before)}\``].filter(Boolean).join(', ');
-    const point = (fault: CallFault, window: string, rank: number, isRedundant = false): Point => {
-      const call = fault === 'kill-after' ? lastOf(step) : fault === 'lose-reply' ? (answered ?? first) : first;
-      const id = `${action}/${caller}/${fault}/${serviceOf(call.to)}:${call.label}${suffixOf(call)}`;
-      const trap = (key: string): CallPoint => trapOf(call, fault, key);
-      const origin = { examples: step, sample, isRare };
-      return {
-        id,
+interface Origin {
+  readonly action: string;
+  /** The services that do several things at once. */
+  readonly concurrent: ReadonlySet<string>;
+  isRare(call: NumberedCall): boolean;
+}
+
+function pointsOfSample(sample: Sample, { action, concurrent, isRare: isRareCall }: Origin): readonly Point[] {
+  const { calls } = sample;
+  const { writeOf, idOf, textOf } = namesOf(calls, (call) => isRareCall(call) && mayWrite(call));
+  const isRare = (batch: Batch): boolean => batch.some((call) => isRareCall(writeOf(call) ?? call));
+  const all = batchesOf(calls);
+  return all.flatMap((batch) => {
+    const [{ from, transaction }] = batch;
+    const caller = serviceOf(from);
+    const batches = all.filter(([first]) => first.from === from);
+    const timeline = {
+      batches,
+      answers: answersOf(from, sample),
+      isConcurrent: concurrent.has(caller),
+      isRare,
+      textOf,
+    };
+    const hasKey = calls.some(
+      (call) => call.hasKey && (batch.includes(call) || (transaction && call.transaction === transaction)),
+    );
+    return windowsOf(batch, timeline).flatMap(({ fault, call, text, rank, isMerged }): readonly Point[] => {
+      const prefix = `${action}/${caller}/${fault}/${serviceOf(call.to)}:`;
+      const point = {
+        id: prefix + idOf(call),
         action,
         caller,
         fault,
-        call: `${caller} → ${nameOf(step)}`,
-        window,
-        isRedundant,
+        call: `${caller} → ${textOf(batch)}`,
+        window: `${caller} ${text}`,
+        isRedundant: isMerged,
+        isMerged,
         rank,
-        trap,
-        ...origin,
+        hasKey,
+        examples: batch,
+        sample,
+        isRare: isRare(batch),
+        // The key is the surer mark of a transaction, unless only some requests make the write.
+        trap: (key: string) => trapOf(call, calls, fault, hasKey && !isRare(batch) ? undefined : writeOf(call), key),
       };
-    };
-    // A statement before its commit has no lasting effect.
-    const isLasting = isCommit(lastOf(step)) || !['postgres', 'mysql'].includes(first.protocol);
-    const followsRead = previous !== undefined && /^(SELECT|H?GET|EXISTS)\b/.test(lastOf(previous).label);
-    // A rare call and its neighbor are tried with different inputs.
-    const isSameWindow =
-      next !== undefined && !isRare && !next.some(isRareCall) && !next[0].isPoll && !answersBetween(step, next, sample);
-    const onRequest = [
-      point('kill-before', `${caller} killed ${between(previous, step)}`, isHandover(previous, step) ? 1 : 7),
-      point('hold', `${caller} held ${between(previous, step)}`, followsRead ? 0 : isLasting ? 3 : 6),
-    ];
-    for (const fault of first.isToStub ? stubFaults : []) {
-      onRequest.push(point(fault, `${caller} got a ${fault.slice(-3)} for \`${nameOf(step)}\``, 2));
-    }
-    const lost = `${first.isPush ? '' : 'the reply to '}\`${nameOf(step)}\``;
-    const afterRank = isHandover(step, next) ? 1 : isLasting ? 4 : 7;
-    return [
-      ...(first.isPoll ? [] : onRequest),
-      ...(answered ? [point('lose-reply', `${caller} lost ${lost}`, isLasting ? 2 : 5)] : []),
-      point('kill-after', `${caller} killed ${between(step, next)}`, afterRank, isSameWindow),
-    ];
+      // A commit also answers to its number, as in `COMMIT#2`.
+      const byNumber = { ...point, id: prefix + numberedLabel(call).join(''), isRedundant: true, isMerged: false };
+      return byNumber.id === point.id ? [point] : [point, byNumber];
+    });
   });
 }
 
-/** Whether one effect is complete and the next has not begun: after a commit, or between two callees. */
-const isHandover = (a: Step | undefined, b: Step | undefined): boolean =>
-  a !== undefined && b !== undefined && (isCommit(lastOf(a)) || serviceOf(a[0].to) !== serviceOf(b[0].to));
-
-/** Whether the client or another service gets an answer between two calls. A kill before and after that answer differ. */
-function answersBetween(a: Step, b: Step, { answeredAt, calls }: Sample): boolean {
-  const answers = calls.filter(({ to }) => to === a[0].from).map((call) => call.answeredAt ?? 0);
-  const isServing = a[0].from === calls[0]?.from;
-  return [...answers, ...(isServing ? [answeredAt] : [])].some((at) => at > endOf(a) && at < b[0].sentAt);
+/** When the node answered the client or another service. */
+function answersOf(node: NodeId, { calls, answeredAt }: Sample): readonly Nanos[] {
+  const answers = calls.filter(({ to }) => to === node).map((call) => call.answeredAt ?? 0);
+  return node === calls[0]?.from ? [...answers, answeredAt] : answers;
 }
 
-function trapOf(call: NumberedCall, fault: CallFault, key: string): CallPoint {
-  const { from, to, occurrence, follows, except } = call;
-  const matching = ({ label, hasKey, isPoll }: Pick<NumberedCall, 'label' | 'hasKey' | 'isPoll'>) => ({
-    label,
-    ...(hasKey && { contains: key }),
-    ...(isPoll && { skipEmpty: true }),
-  });
-  const link = { from: serviceOf(from), to: serviceOf(to) };
-  return {
-    ...link,
-    ...matching(call),
-    occurrence,
-    fault,
-    ...(except && { except }),
-    ...(follows && { after: matching(follows) }),
-  };
+/** The services whose calls overlap, or whose effects and answers come in different orders. */
+function concurrentIn(samples: readonly Sample[]): ReadonlySet<string> {
+  const isCommon = ([{ name }]: Batch): boolean => samples.every((sample) => hasCall(sample, name));
+  const timelines = samples.flatMap((sample) =>
+    groupsOf(batchesOf(sample.calls), ([{ from }]) => from).map((batches) => {
+      const [[{ from }]] = batches;
+      const answered = (at: Nanos): number => answersOf(from, sample).filter((answer) => answer < at).length;
+      const effects = batches.filter((batch) => mayLast(batch) && isCommon(batch));
+      return {
+        service: serviceOf(from),
+        overlaps: batches.slice(1).some((batch, index) => !precedes(batches[index] as Batch, batch)),
+        order: effects.map(([first]) => `${first.name} ${answered(startOf(first))}`).join(),
+      };
+    }),
+  );
+  const isConcurrent = (same: typeof timelines) => same.some((one) => one.overlaps || one.order !== same[0]?.order);
+  return new Set(
+    groupsOf(timelines, ({ service }) => service).flatMap((same) => (isConcurrent(same) ? same[0].service : [])),
+  );
 }

@@ -3,10 +3,12 @@ import { milliseconds } from '../../core/model/define.ts';
 import type { Call, Nanos, Operation } from '../../core/model/types.ts';
 import type { Sample } from './points.ts';
 import type { Request, Session } from './session.ts';
+import { finish, prepare, sampleQuiet } from './steps.ts';
 import { numbered, ownCalls } from './traffic.ts';
 
 export interface Recording {
   readonly request: Request;
+  /** The request's own, or that of an earlier step that was not accepted. */
   readonly operation: Operation;
   /** When the invariants held again. */
   readonly settledAt: Nanos;
@@ -15,29 +17,29 @@ export interface Recording {
   readonly calls: readonly Call[];
 }
 
-/** Work that no invariant waits for is seen if it starts within this time. */
-export const sampleQuiet = milliseconds(1200);
-
 /**
  * Resolves to undefined if an invariant did not hold.
  *
  * @param delay how much longer than usual to wait for calls
  */
-export async function record(session: Session, request: Request, delay: Nanos = 0): Promise<Recording | undefined> {
+export async function record(session: Session, fresh: Request, delay: Nanos = 0): Promise<Recording | undefined> {
+  const prepared = await prepare(session, fresh);
+  if (prepared === undefined) return undefined;
   const since = session.now();
+  if ('refused' in prepared)
+    return { request: fresh, operation: prepared.refused, settledAt: since, endedAt: since, calls: [] };
+  const { request } = prepared;
   const operation = await session.ended(session.send(request));
   await session.untilQuiet(since, request.key, milliseconds(200));
-  if (!(await session.settle())) return undefined;
+  if (!(await session.settle(request.action))) return undefined;
   const settledAt = session.now();
   if (operation.completion.type !== 'fail') await session.untilQuiet(since, request.key, sampleQuiet + delay);
   await session.calls.flush();
-  return {
-    request,
-    operation,
-    settledAt,
-    endedAt: session.now(),
-    calls: session.withoutReads(session.answeredSince(since)),
-  };
+  const calls = session.withoutReads(session.answeredSince(since));
+  const recording = { request, operation, settledAt, endedAt: session.now(), calls };
+  if (!(await finish(session, request, operation))) return recording;
+  await session.untilQuiet(recording.endedAt, request.key, sampleQuiet);
+  return (await session.settle()) ? recording : undefined;
 }
 
 export function sampleOf({ background }: Session, { request, operation, endedAt, calls }: Recording): Sample {

@@ -1,17 +1,29 @@
 /** The steps that discovery and trials share: send requests one at a time, watch their calls, and read the invariants. */
+import { stemOf, withTheirTransactions } from '../../core/calls/transactions.ts';
 import type { Calls } from '../../core/faults/cluster.ts';
 import { formatDuration } from '../../core/measure/format.ts';
 import { milliseconds, seconds } from '../../core/model/define.ts';
 import type { Controls } from '../../core/model/driver.ts';
 import type { Call, Invocation, Nanos, NodeId, Operation } from '../../core/model/types.ts';
-import type { Action } from '../actions/action.ts';
+import type { ResolvedAction } from '../actions/action.ts';
 import { retryLimit } from '../actions/final-phase.ts';
-import { isWorthRetrying, requestOf } from '../actions/requests.ts';
+import { isWorthRetrying, keyPrefixOf, requestOf } from '../actions/requests.ts';
 import type { Application } from '../actions/workload.ts';
 import type { Invariant } from '../invariants/invariant.ts';
 import { isSettled, isViolated, readOf } from '../invariants/readings.ts';
 import { competingInput } from './competing-input.ts';
-import { type Background, backgroundOf, kindOf, type OwnCall, ownCalls, signatureOf, startOf } from './traffic.ts';
+import { untilIdle } from './startup.ts';
+import {
+  type Background,
+  backgroundOf,
+  inSendingOrder,
+  kindOf,
+  type OwnCall,
+  ownCalls,
+  signatureOf,
+  startOf,
+  statementOf,
+} from './traffic.ts';
 
 export type Request = Invocation & { readonly key: string };
 
@@ -23,8 +35,8 @@ interface Period {
 const isWithin = (at: Nanos, { from, to }: Period): boolean => at >= from && at <= to;
 
 const tick = milliseconds(20);
-/** Long enough to see a poll twice that runs every second. */
-const idleTime = milliseconds(2500);
+/** A service may clean up after it has answered a read. */
+const readTail = milliseconds(200);
 /** A system may never fall quiet, if its background traffic has changed since it was observed. */
 const quietLimit = seconds(5);
 
@@ -37,8 +49,10 @@ export class Session {
   background: Background = new Map();
   /** From the first point until the late effects have been awaited. */
   faultPeriod: Period | undefined;
-  /** The kinds of the calls in the second idle time, with those that an action makes too. */
-  periodic: ReadonlySet<string> = new Set();
+  /** The kinds of the calls in the idle times, with those that an action makes too. */
+  readonly #periodic = new Set<string>();
+  /** By action: how long its work pauses at most. */
+  readonly quietTimes = new Map<string, Nanos>();
   /** The IDs of writes that have no point, although others with their signature have one. */
   readonly unconfirmed = new Set<number>();
   #firstIdle: Record<'ended' | 'waiting', readonly Call[]> = { ended: [], waiting: [] };
@@ -47,7 +61,7 @@ export class Session {
   readonly #counts = new Map<string, number>();
   /** When invariants were read, and which calls that takes. */
   readonly #reads: Period[] = [];
-  #readSignatures = new Set<string>();
+  readonly #readStatements = new Set<string>();
   #turn = 0;
 
   constructor(controls: Controls, calls: Calls, application: Application, status: (text: string) => void) {
@@ -59,6 +73,8 @@ export class Session {
   }
 
   now = (): Nanos => this.controls.cluster.now();
+
+  isSimulated = (): boolean => this.controls.recorder.soFar().header.world === 'sim';
 
   /** Resolves to false if the time runs out first. */
   async until(isDone: () => boolean | Promise<boolean>, limit: Nanos, pause = tick): Promise<boolean> {
@@ -77,16 +93,24 @@ export class Session {
   /** Learns the calls that are not caused by requests. Resolves to whether the invariants hold at the start. */
   async observeIdle(): Promise<boolean> {
     const start = this.now();
-    await this.controls.sleep(idleTime);
+    const from = await untilIdle(this);
     const waiting = await this.calls.flush();
-    this.#idleTimes.push({ from: start, to: this.now() });
-    this.#firstIdle = { ended: this.answeredSince(start), waiting };
+    this.#idleTimes.push({ from, to: this.now() });
+    this.#firstIdle = { ended: this.answeredSince(from), waiting };
+    if (from > start) for (const call of this.answeredSince(start)) this.#periodic.add(kindOf(call));
     this.addBackground([]);
-    const readFrom = this.now();
+    return this.learnReads();
+  }
+
+  /** Reads the invariants while nothing else runs, to learn which calls that takes. Resolves to whether they hold. */
+  async learnReads(): Promise<boolean> {
+    const from = this.now();
     const holds = await this.settle();
+    await this.controls.sleep(readTail);
     await this.calls.flush();
-    const ofReads = this.answeredSince(readFrom).filter(({ sentAt }) => sentAt >= readFrom);
-    this.#readSignatures = new Set(ofReads.map(signatureOf).filter((signature) => !this.background.has(signature)));
+    const calls = this.answeredSince(from).filter(({ sentAt }) => sentAt >= from);
+    const isRoutine = (call: Call): boolean => this.background.get(signatureOf(call))?.stems.has(stemOf(call)) === true;
+    for (const call of calls) if (!isRoutine(call)) this.#readStatements.add(statementOf(call));
     return holds;
   }
 
@@ -96,7 +120,7 @@ export class Session {
     await this.wait(duration, 'periodic jobs');
     this.#idleTimes.push({ from, to: this.now() });
     const calls = (await this.recorded()).filter(({ sentAt }) => sentAt >= from);
-    this.periodic = new Set(calls.map(kindOf));
+    for (const call of calls) this.#periodic.add(kindOf(call));
     return calls;
   }
 
@@ -112,6 +136,9 @@ export class Session {
         (idle) => calls.filter(({ sentAt }) => isWithin(sentAt, idle)).length / (idle.to - idle.from),
       ),
     );
+
+  /** Whether the idle system made such a call too. */
+  mayBeJob = (call: OwnCall): boolean => !call.hasKey && !call.isPoll && this.#periodic.has(kindOf(call));
 
   isAmongFaults = (at: Nanos): boolean => this.faultPeriod !== undefined && isWithin(at, this.faultPeriod);
 
@@ -132,8 +159,8 @@ export class Session {
 
   withoutReads(calls: readonly Call[]): readonly Call[] {
     const isOfRead = (call: Call): boolean =>
-      this.#readSignatures.has(signatureOf(call)) && this.#reads.some((read) => isWithin(call.sentAt, read));
-    return calls.filter((call) => !isOfRead(call));
+      this.#readStatements.has(statementOf(call)) && this.#reads.some((read) => isWithin(call.sentAt, read));
+    return withTheirTransactions(inSendingOrder(calls), (call) => !isOfRead(call));
   }
 
   /** The calls that requests have caused since then. */
@@ -145,8 +172,8 @@ export class Session {
   ownAmong(calls: readonly Call[]): readonly OwnCall[] {
     const start = this.requests()[0]?.calledAt ?? Number.POSITIVE_INFINITY;
     const own = new Map<number, OwnCall>();
-    for (const action of this.application.actions.keys()) {
-      for (const call of ownCalls(calls, `${action}-`, this.background)) {
+    for (const prefix of new Set([...this.application.actions.keys()].map(this.prefixOf))) {
+      for (const call of ownCalls(calls, prefix, this.background)) {
         if (startOf(call) >= start && (call.hasKey || !own.has(call.id))) own.set(call.id, call);
       }
     }
@@ -155,25 +182,32 @@ export class Session {
 
   /** Whether the request has caused no call for this long. */
   isQuiet(since: Nanos, key: string, duration: Nanos): boolean {
-    const times = this.ownSince(since, key).map((call) => call.answeredAt ?? startOf(call));
-    return this.now() - Math.max(since, ...times) >= duration;
+    return this.now() - this.#lastCallSince(since, key) >= duration;
   }
 
+  #lastCallSince = (since: Nanos, key: string): Nanos =>
+    Math.max(since, ...this.ownSince(since, key).map((call) => call.answeredAt ?? startOf(call)));
+
   async untilQuiet(since: Nanos, key: string, duration: Nanos): Promise<void> {
-    await this.until(() => this.isQuiet(since, key, duration), quietLimit + duration);
+    const deadline = this.now() + quietLimit + duration;
+    const timeLeft = (): Nanos => Math.min(deadline, this.#lastCallSince(since, key) + duration) - this.now();
+    for (let left = timeLeft(); left > 0; left = timeLeft()) await this.controls.sleep(Math.max(tick, left));
   }
+
+  /** How the keys of the action's requests begin. */
+  prefixOf = (name: string): string => keyPrefixOf(name, this.application.actions.get(name));
 
   /** A request with a key that no other has. */
   fresh(name: string): Request {
-    const index = this.#counts.get(name) ?? 0;
-    this.#counts.set(name, index + 1);
-    const action = this.application.actions.get(name) as Action;
+    const index = this.#counts.get(this.prefixOf(name)) ?? 0;
+    this.#counts.set(this.prefixOf(name), index + 1);
+    const action = this.application.actions.get(name) as ResolvedAction;
     return requestOf(name, action, index, this.controls.random.split(`${name}:${index}`)) as Request;
   }
 
   /** A request with a new key that competes with this one. */
   competitorOf({ action: name, input }: Pick<Invocation, 'action' | 'input'>): Request {
-    const action = this.application.actions.get(name) as Action;
+    const action = this.application.actions.get(name) as ResolvedAction;
     const random = this.controls.random.split('examples');
     const examples = Array.from({ length: 200 }, (_, index) => requestOf(name, action, index, random).input);
     const other = this.fresh(name);
@@ -184,6 +218,8 @@ export class Session {
 
   /** Sends a request to the next client node, and returns a function that gives the operation as it is by then. */
   send(request: Invocation, node = this.#nextNode()): () => Operation {
+    const read = request.key === undefined ? undefined : this.#reads.pop();
+    if (read !== undefined) this.#reads.push({ ...read, to: Math.min(read.to, this.now()) });
     const index = this.controls.invoke(request, node);
     return () => this.controls.recorder.soFar().operations[index] as Operation;
   }
@@ -216,21 +252,30 @@ export class Session {
     return attempt;
   }
 
+  perform = (request: Request): Promise<Operation> => this.conclude(request, this.send(request));
+
   needsRetry = ({ action, completion }: Operation): boolean => this.isIdempotent(action) && isWorthRetrying(completion);
 
   /**
    * Reads the invariants until all of them hold. Resolves to false if one is violated, or has not held or could not be read by
    * its deadline. The checkers decide which of these it was.
+   *
+   * @param step The flow has only come this far, so only the invariants about its steps so far are read.
    */
-  async settle(): Promise<boolean> {
-    const all = this.application.invariants.filter(({ read, sometimes }) => read && sometimes === undefined);
+  async settle(step = ''): Promise<boolean> {
+    const { next, earlier = [] } = this.application.actions.get(step)?.step ?? {};
+    const isDue = ({ actions }: Invariant): boolean =>
+      next === undefined || (actions.length > 0 && actions.every((name) => [...earlier, step].includes(name)));
+    const all = this.application.invariants.filter((one) => one.read && one.sometimes === undefined && isDue(one));
     const operations = (): readonly Operation[] => this.controls.recorder.soFar().operations;
     let start: Nanos | undefined;
     let due = all;
     for (let pause = milliseconds(50); ; pause = Math.min(Math.round(1.3 * pause), seconds(1))) {
       const from = this.now();
       const reads = await Promise.all(due.map((invariant) => this.ended(this.send(readOf(invariant)))));
-      this.#reads.push({ from, to: this.now() });
+      // One period for rounds that follow each other closely, so that the next request ends them all.
+      const previous = (this.#reads.at(-1)?.to ?? -1) >= from ? this.#reads.pop() : undefined;
+      this.#reads.push({ from: previous?.from ?? from, to: this.now() + readTail });
       start ??= Math.max(...reads.map(({ calledAt }) => calledAt));
       if (due.some((invariant) => isViolated(invariant, operations()))) return false;
       const isOpen = (invariant: Invariant, index: number): boolean =>

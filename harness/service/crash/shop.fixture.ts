@@ -1,4 +1,5 @@
 /** A model of a shop in virtual time, whose calls can be watched and trapped. Its bugs are the oracle for crash tests. */
+import { type CallCounter, createCallCounter, type Side } from '../../core/calls/match.ts';
 import type { CallPoint, Calls, CallTrap, Cluster } from '../../core/faults/cluster.ts';
 import { milliseconds, seconds } from '../../core/model/define.ts';
 import type { Call, Completion, Invocation } from '../../core/model/types.ts';
@@ -13,10 +14,13 @@ export type Bug =
   | 'late-duplicate'
   | 'not-idempotent'
   /** Not a bug: the API stops making one of its calls after the first 20 orders. */
-  | 'rare-call';
+  | 'rare-call'
+  /** Not bugs: the API builds an index each second, in a transaction of its own, for a minute or for ever. */
+  | 'migrations'
+  | 'endless-migrations';
 
 type Sprung = Awaited<CallTrap['sprung']>;
-type Trap = { point: CallPoint; matches: number; isSprung: boolean; after: Set<number>; spring(hit: Sprung): void };
+type Trap = { point: CallPoint; counter: CallCounter; isSprung: boolean; spring(hit: Sprung): void };
 class Broken extends Error {}
 
 function createNetwork({ now, sleep }: Cluster, restart: (node: string) => void) {
@@ -25,16 +29,12 @@ function createNetwork({ now, sleep }: Cluster, restart: (node: string) => void)
   const lives = new Map<string, number>();
   let trap: Trap | undefined;
   let ids = 0;
-  const fits = (call: Call, { label, contains = '', skipEmpty }: NonNullable<CallPoint['after']>): boolean =>
-    call.label === label && `${call.request} ${call.reply}`.includes(contains) && !(skipEmpty && call.isEmpty);
 
-  async function intercept(call: Call, faults: readonly string[]): Promise<void> {
+  async function intercept(call: Call, side: Side, connection: object): Promise<void> {
     const armed = trap;
     if (armed === undefined || armed.isSprung || armed.point.from !== call.from || armed.point.to !== call.to) return;
-    const { fault, after, occurrence } = armed.point;
-    if (after !== undefined && call.reply !== undefined && fits(call, after)) armed.after.add(call.connection);
-    if (!faults.includes(fault) || !fits(call, armed.point) || (after && !armed.after.has(call.connection))) return;
-    if (++armed.matches < occurrence) return;
+    if (!armed.counter.see(side, call, connection)) return;
+    const { fault } = armed.point;
     armed.isSprung = true;
     const isKill = fault.startsWith('kill');
     if (isKill) lives.set(call.from, -1);
@@ -56,17 +56,17 @@ function createNetwork({ now, sleep }: Cluster, restart: (node: string) => void)
   /** Opens a connection to each callee. `effect` returns the reply, which is empty if it found nothing. */
   const connect = (from: string) => {
     const life = lives.get(from);
-    const connections = new Map<string, number>();
+    const connections = new Map<string, { id: number }>();
     return async (to: string, label: string, argument = '', effect = (): string | Promise<string> => 'ok') => {
       if (life === -1 || lives.get(from) !== life) throw new Broken();
-      const connection = connections.get(to) ?? ids++;
+      const connection = connections.get(to) ?? { id: ids++ };
       connections.set(to, connection);
       const protocol = to === 'db' ? 'postgres' : 'http';
       const sent: Call = {
         id: ids++,
         from,
         to,
-        connection,
+        connection: connection.id,
         protocol,
         label,
         request: `${label} ${argument}`,
@@ -75,11 +75,11 @@ function createNetwork({ now, sleep }: Cluster, restart: (node: string) => void)
       let call = sent;
       open.add(sent);
       try {
-        await intercept(call, ['kill-before', 'hold']);
+        await intercept(call, 'request', connection);
         await sleep(milliseconds(1));
         const reply = await effect();
         call = { ...call, reply, answeredAt: now(), ...(reply === '' && { isEmpty: true }) };
-        await intercept(call, ['kill-after', 'lose-reply']);
+        await intercept(call, 'reply', connection);
         return reply;
       } finally {
         open.delete(sent);
@@ -94,14 +94,14 @@ function createNetwork({ now, sleep }: Cluster, restart: (node: string) => void)
     },
     flush: async () => [...open],
     async trap(point) {
-      const armed: Trap = { point, matches: 0, isSprung: false, after: new Set(), spring() {} };
+      const armed: Trap = { point, counter: createCallCounter(point), isSprung: false, spring() {} };
       trap = armed;
       const sprung = new Promise<Sprung>((resolve) => {
         armed.spring = resolve;
       });
       const disarm = async () => {
         trap = undefined;
-        return armed;
+        return { matches: armed.counter.matches(), isSprung: armed.isSprung };
       };
       return { sprung, disarm };
     },
@@ -126,6 +126,7 @@ export function createShop(cluster: Cluster, bug?: Bug) {
     let hasLock = false;
     try {
       if (bug === 'rare-call' && charged.length < 20) await call('cache', 'GET /warm');
+      await call('db', 'BEGIN');
       const found = await call('db', 'SELECT orders', key, async () => {
         while (locks.has(key) && bug !== 'check-then-insert') await sleep(milliseconds(1));
         locks.add(key);
@@ -152,11 +153,25 @@ export function createShop(cluster: Cluster, bug?: Bug) {
     });
     const ship = (): string => String((bug === 'late-duplicate' || !shipped.includes(key)) && shipped.push(key));
     if (key !== '') await call('carrier', 'POST /parcels', key, ship);
+    if (key !== '') await call('db', 'DELETE jobs');
     await call('db', 'COMMIT', '', () => (jobs.delete(key) ? 'job done' : 'nothing done'));
   }
   void (async () => {
     for (;;) await Promise.all([work().catch(() => {}), sleep(milliseconds(500))]);
   })();
+
+  async function migrate(): Promise<void> {
+    for (let count = 0; count < 60 || bug === 'endless-migrations'; count++) {
+      const call = connect('api');
+      const name = String(count).replace(/\d/g, (digit) => 'abcdefghij'.charAt(Number(digit)));
+      await call('db', 'BEGIN');
+      for (const verb of ['DROP', 'CREATE']) await call('db', verb, `INDEX ${name}`);
+      await call('db', 'DELETE migrations', `WHERE name = '${name}'`);
+      await call('db', 'COMMIT');
+      await sleep(seconds(1));
+    }
+  }
+  if (bug?.endsWith('migrations')) migrate().catch(() => {});
 
   async function perform({ action, key = '' }: Invocation): Promise<Completion> {
     try {

@@ -4,6 +4,7 @@
  * A trial ends only when the invariants hold again. If the next fault came earlier, its restart could rescue or destroy the
  * work that this one left behind, and neither a pass nor a failure would belong to one point.
  */
+import { isWrite } from '../../core/calls/effects.ts';
 import type { ActiveFault } from '../../core/faults/cluster.ts';
 import { serviceOf } from '../../core/faults/topology.ts';
 import { formatDuration } from '../../core/measure/format.ts';
@@ -14,7 +15,8 @@ import { pointNemesis } from './blame.ts';
 import { maxRejections, type Profile, refusalOf } from './discover.ts';
 import type { Point } from './points.ts';
 import type { Request, Session } from './session.ts';
-import { numbered, signatureOf } from './traffic.ts';
+import { finish, prepare } from './steps.ts';
+import { type NumberedCall, numbered, signatureOf } from './traffic.ts';
 
 export interface TrialResult {
   /** False if an invariant did not hold afterwards, which ends the run. */
@@ -44,55 +46,97 @@ export async function tryPoint(session: Session, point: Point, profile: Profile)
 
 async function untilHit(session: Session, point: Point, profile: Profile, rival?: Rival): Promise<TrialResult> {
   const { action, sample, isRare } = point;
-  const delay = isRare ? sample.endedAt - sample.sentAt : 0;
   for (let [misses, rejections, repeats] = [0, 0, 0]; ; ) {
     // The recorded input is the likeliest to cause the call, but it may be used up, so it alternates with new ones.
     const isRecorded =
       (misses + rejections + repeats) % 2 === (isRare ? 0 : 1) && (isRare || rejections + repeats === 0);
-    const request = isRecorded ? session.competitorOf({ action, input: sample.input }) : session.fresh(action);
-    const since = session.now();
-    const isComplete = (): boolean => {
-      const seen = new Set(numbered(session.ownSince(since, request.key)).map(({ name }) => name));
-      return profile.expected.every((name) => seen.has(name));
-    };
-    const trap = await session.calls.trap(point.trap(request.key));
-    let hasSprung = false;
-    const notice = (): void => {
-      hasSprung = true;
-    };
-    trap.sprung.then(notice, notice);
-    const first = session.send(request);
-    const hasPassed = (): boolean =>
-      first().returnedAt !== undefined &&
-      (first().completion.type !== 'ok' ||
-        (isRare ? session.now() >= since + delay : isComplete() && session.isQuiet(since, request.key, profile.quiet)));
-    await session.until(() => hasSprung || hasPassed(), seconds(5) + 3 * profile.duration + delay);
-    const hit = (await trap.disarm()).isSprung ? await trap.sprung : undefined;
-
-    const { last, doubt } =
-      hit === undefined
-        ? { last: await session.conclude(request, first), doubt: undefined }
-        : await inflict(session, { point, profile, request, first, hit, rival });
-    await session.untilQuiet(since, request.key, profile.quiet);
-    if (!(await session.settle())) return { holds: false };
-    if (hit === undefined) {
+    const fresh = isRecorded ? session.competitorOf({ action, input: sample.input }) : session.fresh(action);
+    const outcome = await attempt(session, point, profile, fresh, rival);
+    if (outcome === undefined) return { holds: false };
+    const { last, isHit, doubt } = outcome;
+    if (!isHit) {
       const isRejected = last.completion.type !== 'ok';
       if (isRejected ? ++rejections < maxRejections : ++misses < maxMisses[isRare ? 'rare' : 'regular']) continue;
       const why = isRejected
-        ? `${rejections} requests were not accepted (${refusalOf(last)})`
+        ? `${rejections} requests were not accepted (${refusalOf(last, action)})`
         : `${misses} accepted requests did not make this call`;
       return { holds: true, ...(repeats === 0 && { doubt: `the fault was not injected: ${why}` }) };
-    }
-    if (last.completion.type === 'ok' && !isComplete()) {
-      session.status('waiting for the rest of its calls');
-      await session.until(isComplete, redeliveryTime, milliseconds(50));
-      await session.untilQuiet(since, request.key, profile.quiet);
-      if (!(await session.settle())) return { holds: false };
     }
     if (doubt !== undefined) return { holds: true, doubt };
     // Rejecting a competitor may be the right answer, so only the trapped request counts.
     if (last.completion.type !== 'fail' || ++repeats > maxRepeats) return { holds: true };
   }
+}
+
+interface Outcome {
+  /** The request's last attempt, or the earlier step that was not accepted. */
+  readonly last: Operation;
+  readonly isHit: boolean;
+  readonly doubt?: string;
+}
+
+/** Sends one request into the trap. Resolves to undefined if an invariant did not hold. */
+async function attempt(
+  session: Session,
+  point: Point,
+  profile: Profile,
+  fresh: Request,
+  rival: Rival | undefined,
+): Promise<Outcome | undefined> {
+  // The competitor's earlier steps come first, because they could spring the trap, or wait for the held request.
+  const requests: Request[] = [];
+  for (const one of rival === 'competitor' ? [fresh, session.competitorOf(fresh)] : [fresh]) {
+    const prepared = await prepare(session, one);
+    if (prepared === undefined) return undefined;
+    if ('refused' in prepared) return { last: prepared.refused, isHit: false };
+    requests.push(prepared.request);
+  }
+  const [request = fresh, second = rival && request] = requests;
+  const { sample, isRare } = point;
+  const delay = isRare ? sample.endedAt - sample.sentAt : 0;
+  const since = session.now();
+  const hasMade = (calls: readonly NumberedCall[]): boolean => {
+    const seen = new Set(numbered(session.ownSince(since, request.key)).map(({ name }) => name));
+    return calls.every(({ name }) => seen.has(name));
+  };
+  const trap = await session.calls.trap(point.trap(request.key));
+  let hasSprung = false;
+  const notice = (): void => {
+    hasSprung = true;
+  };
+  trap.sprung.then(notice, notice);
+  const first = session.send(request);
+  const isOver = (): boolean =>
+    isRare
+      ? session.now() >= since + delay
+      : hasMade(profile.expected) && session.isQuiet(since, request.key, profile.quiet);
+  const hasPassed = (): boolean => first().returnedAt !== undefined && (first().completion.type !== 'ok' || isOver());
+  await session.until(() => hasSprung || hasPassed(), seconds(5) + 3 * profile.duration + delay);
+  const hit = (await trap.disarm()).isSprung ? await trap.sprung : undefined;
+
+  const outcome =
+    hit === undefined
+      ? { last: await session.conclude(request, first), isHit: false }
+      : await inflict(session, { point, profile, request, first, hit, second });
+  await finish(session, request, outcome.last);
+  const isSettled = async (): Promise<boolean> => {
+    await session.untilQuiet(since, request.key, profile.quiet);
+    return session.settle();
+  };
+  if (!(await isSettled())) return undefined;
+  const redelivered = queuedWork(profile, session);
+  if (!outcome.isHit || outcome.last.completion.type !== 'ok' || hasMade(redelivered)) return outcome;
+  session.status('waiting for the rest of its calls');
+  await session.until(() => hasMade(redelivered), redeliveryTime, milliseconds(50));
+  return (await isSettled()) ? outcome : undefined;
+}
+
+/** The writes of the services that take their work from a queue. What any other service has left undone stays undone. */
+function queuedWork({ expected }: Profile, { controls }: Session): readonly NumberedCall[] {
+  const polling = expected.filter(({ isPoll }) => isPoll).map(({ from }) => serviceOf(from));
+  const serving = [...controls.clientNodes, ...expected.map(({ to }) => to)].map(serviceOf);
+  const isWorker = (service: string): boolean => polling.includes(service) || !serving.includes(service);
+  return expected.filter((call) => isWrite(call) && isWorker(serviceOf(call.from)));
 }
 
 interface Injection {
@@ -101,22 +145,22 @@ interface Injection {
   readonly request: Request;
   readonly first: () => Operation;
   readonly hit: ActiveFault & { readonly call: Call };
-  readonly rival: Rival | undefined;
+  /** The request that runs during a hold. */
+  readonly second: Request | undefined;
 }
 
-/** Records the fault, heals it, and lets the clients finish. Resolves to the request's last attempt. */
-async function inflict(session: Session, injection: Injection): Promise<{ last: Operation; doubt?: string }> {
-  const { point, request, first, hit, rival } = injection;
+/** Records the fault, heals it, and lets the clients finish. */
+async function inflict(session: Session, injection: Injection): Promise<Outcome> {
+  const { point, request, first, hit, second } = injection;
   const { recorder, clientNodes } = session.controls;
   const { call, evidence } = hit;
-  const second = rival === 'competitor' ? session.competitorOf(request) : rival && request;
-  const meanwhile = rival === 'competitor' ? `${second?.key} ran with the same input` : `${request.key} was sent again`;
+  const meanwhile = second === request ? `${request.key} was sent again` : `${second?.key} ran with the same input`;
   const keys = [...new Set([request.key, second?.key ?? request.key])];
   const id = recorder.fault({
     nemesis: pointNemesis,
     options: { point: point.id, fault: point.fault, keys, call: call.id },
     nodes: [call.from],
-    what: rival === undefined ? point.window : `${point.window}, while ${meanwhile}`,
+    what: second === undefined ? point.window : `${point.window}, while ${meanwhile}`,
     from: call.answeredAt ?? call.sentAt,
     struck: [evidence],
   });
@@ -131,16 +175,18 @@ async function inflict(session: Session, injection: Injection): Promise<{ last: 
     if (point.fault.startsWith('kill')) await untilWorking(session, call.from);
     healed = result;
   };
-  const [last] = await Promise.all([
+  const [last, secondLast] = await Promise.all([
     session.conclude(request, first, () => healed !== undefined),
     second && secondAttempt && session.conclude(second, secondAttempt),
     heal(),
   ]);
-  if (!evidence.took) return { last, doubt: `the fault did not take effect: ${evidence.how}` };
-  if (healed?.took === false) return { last, doubt: `the fault did not heal: ${healed.how}` };
-  if (!session.needsRetry(last)) return { last };
+  if (second && secondLast && second !== request) await finish(session, second, secondLast);
+  const outcome = { last, isHit: true };
+  if (!evidence.took) return { ...outcome, doubt: `the fault did not take effect: ${evidence.how}` };
+  if (healed?.took === false) return { ...outcome, doubt: `the fault did not heal: ${healed.how}` };
+  if (!session.needsRetry(last)) return outcome;
   return {
-    last,
+    ...outcome,
     doubt: `${request.key} still failed after ${formatDuration(retryLimit)} of retries (${refusalOf(last)})`,
   };
 }
@@ -167,6 +213,7 @@ async function untilEndedOrBlocked(
 async function untilWorking(session: Session, node: NodeId): Promise<void> {
   const since = session.now();
   const frequent = [...session.background].filter(([, { kind }]) => kind !== 'slow');
+  if (session.controls.clientNodes.includes(node)) return;
   if (!frequent.some(([signature]) => JSON.parse(signature)[0] === serviceOf(node))) return;
   const isPoll = (call: Call): boolean =>
     call.from === node && call.sentAt >= since && session.background.has(signatureOf(call));

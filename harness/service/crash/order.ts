@@ -1,0 +1,28 @@
+/** The order in which points are tried, so that a sweep that is cut short has tried something of everything. */
+import { groupsOf } from '../../core/util/groups.ts';
+import type { Point } from './points.ts';
+
+const faultTurns = ['hold', 'kill', 'lose'];
+/** Both kills share a turn, and so do the answers of a stub, which come last. */
+const turnOf = ({ fault }: Point): number => {
+  const turn = faultTurns.findIndex((start) => fault.startsWith(start));
+  return turn < 0 ? faultTurns.length : turn;
+};
+
+/** By rank. Within a rank, the faults take turns, and for each fault the actions and then the callers do. Calls with the key lead. */
+export function byLikelihood(points: readonly Point[]): readonly Point[] {
+  const ranked = points
+    .filter(({ isRedundant }) => !isRedundant)
+    .sort((a, b) => a.rank - b.rank || turnOf(a) - turnOf(b));
+  return groupsOf(ranked, ({ rank }) => String(rank)).flatMap((same) =>
+    inTurns(same, [(point) => String(turnOf(point)), ({ action }) => action, ({ caller }) => caller]),
+  );
+}
+
+function inTurns(points: readonly Point[], [keyOf, ...inner]: readonly ((point: Point) => string)[]): readonly Point[] {
+  if (keyOf === undefined) return points.toSorted((a, b) => Number(b.hasKey) - Number(a.hasKey));
+  return groupsOf(points, keyOf)
+    .flatMap((group) => inTurns(group, inner).map((point, turn) => ({ point, turn })))
+    .sort((a, b) => a.turn - b.turn)
+    .map(({ point }) => point);
+}
