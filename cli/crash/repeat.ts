@@ -19,8 +19,8 @@ interface Repeatable {
 
 export function repeatable(options: CrashTestOptions): Repeatable {
   let chosen: readonly string[] = [];
-  const choose: CrashTestOptions['choose'] = (points, notes) => {
-    const result = options.choose(points, notes);
+  const choose: CrashTestOptions['choose'] = (points, notes, named) => {
+    const result = options.choose(points, notes, named);
     chosen = result.map(({ id }) => id);
     return result;
   };

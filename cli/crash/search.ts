@@ -60,9 +60,12 @@ export function createSearch({ stderr }: Context, application: Application, { mo
     printedAt = stderr.now();
   };
 
-  const choose: CrashTestOptions['choose'] = (points, remarks) => {
+  const choose: CrashTestOptions['choose'] = (points, remarks, pointsNamed) => {
     for (const remark of remarks) notes.add(remark);
-    const wanted = named.length === 0 ? byLikelihood(points) : named.map((id) => pointNamed(id, points));
+    const wanted =
+      named.length === 0
+        ? byLikelihood(points)
+        : [...new Set(named.flatMap((id) => required(id, pointsNamed(id), points)))];
     for (const { id, action, call, fault, window } of points.filter((point) => wanted.includes(point))) {
       if (!outcomes.has(id)) outcomes.set(id, { id, action, call, fault, window, outcome: 'SKIPPED' });
     }
@@ -139,9 +142,8 @@ function actionsOf(ids: readonly string[], { actions }: Application): readonly s
   });
 }
 
-function pointNamed(id: string, points: readonly Point[]): Point {
-  const found = points.find((point) => point.id === id);
-  if (found !== undefined) return found;
+function required(id: string, found: readonly Point[], points: readonly Point[]): readonly Point[] {
+  if (found.length > 0) return found;
   const ids = points.map((point) => point.id);
   throw new HarnessError({
     code: 'no-match',

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { pointsOfExchange } from './former-names.ts';
+import { pointsNamed } from './former-names.ts';
 import type { Point } from './points.ts';
 
 const points = [
@@ -13,9 +13,10 @@ const points = [
 test.each([
   ['pay/api/hold/ledger:exchange', [0]],
   ['pay/api/kill-before/ledger:exchange#3', [1, 2]],
+  ['pay/api/hold/cache:exchange', [4]],
   ['pay/worker/hold/ledger:exchange', []],
   ['pay/api/hold/cache:exchange#2', []],
   ['pay/api/hold/ledger:other', []],
 ])('%s stands for the points %j', (id, expected) => {
-  expect(pointsOfExchange(id, points).map((point) => points.indexOf(point))).toEqual(expected);
+  expect(pointsNamed(id, points).map((point) => points.indexOf(point))).toEqual(expected);
 });
