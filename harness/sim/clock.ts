@@ -8,6 +8,9 @@ import type { Random } from '../core/util/random.ts';
 import type { ClockOptions } from './options.ts';
 import type { Scheduler } from './scheduler.ts';
 
+/** For libraries and programs, the wall clock starts on 1 January 2025. They expect a plausible date. */
+export const epochMs = 1_735_689_600_000;
+
 export interface SimClock extends Clock {
   /** Adds `offset` to the wall clock. */
   shift(offset: Nanos): void;

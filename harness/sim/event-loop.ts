@@ -4,7 +4,7 @@
  * time, however many microtasks it needs.
  */
 import { formatCount, formatDuration } from '../core/measure/format.ts';
-import { microtasksUsed } from './microtasks.ts';
+import { microtasksUsed, timeHeldBy } from './microtasks.ts';
 import type { Scheduler } from './scheduler.ts';
 
 export interface EventLoop {
@@ -44,6 +44,11 @@ export function createEventLoop(scheduler: Scheduler, maxEvents: number): EventL
       new Promise((resolve, reject) => {
         /** Always called with an empty microtask queue. */
         const resume = (): void => {
+          const work = timeHeldBy();
+          if (work !== undefined) {
+            void work.then(() => macrotask(resume));
+            return;
+          }
           try {
             while (!closed && !finished()) {
               const before = microtasksUsed();

@@ -22,3 +22,14 @@ export function watchMicrotasks(): () => void {
   const hook = (): void => useMicrotask();
   return promiseHooks.createHook({ init: hook, settled: hook }) as () => void;
 }
+
+const pending = new Set<Promise<unknown>>();
+
+/** Stops simulated time until work in the real thread pool has finished, which takes an arbitrary real time. */
+export function holdTimeFor(work: Promise<unknown>): void {
+  pending.add(work);
+  void work.finally(() => pending.delete(work));
+}
+
+/** Undefined if nothing holds the time. */
+export const timeHeldBy = (): Promise<unknown> | undefined => (pending.size === 0 ? undefined : Promise.all(pending));

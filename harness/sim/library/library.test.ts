@@ -1,8 +1,9 @@
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import type { NodeFactory } from '../../core/model/node.ts';
 import type { Json } from '../../core/model/types.ts';
 import { createToyWorld } from '../toy.fixture.ts';
@@ -117,3 +118,26 @@ it('a library that requires node:net is rejected by name', async () => {
   ]);
   await world.close();
 });
+
+it.each(['timers', 'timers-promises', 'crypto', 'perf_hooks'])(
+  'the conformance script %s.cjs prints what it prints in Node.js, and repeats exactly',
+  async (name) => {
+    const script = fileURLToPath(new URL(`../node/conformance/scripts/${name}.cjs`, import.meta.url));
+    const [log, error] = [vi.spyOn(console, 'log'), vi.spyOn(console, 'error')];
+    onTestFinished(() => void vi.restoreAllMocks());
+    const node: NodeFactory = (environment) => {
+      loadLibrary(script, environment, from);
+      return { start() {}, onMessage() {}, onRequest() {}, inspect: () => null };
+    };
+    const run = async () => {
+      for (const spy of [log, error]) spy.mockClear().mockImplementation(() => {});
+      const { world, pass } = createToyWorld({ count: 1, node });
+      await pass(1e9);
+      await world.close();
+      return { stdout: `${log.mock.calls.join('\n')}\n`, stderr: [...error.mock.calls], hash: world.hash() };
+    };
+    const first = await run();
+    expect(first.stdout).toBe(execFileSync(process.execPath, [script], { encoding: 'utf8', stdio: 'pipe' }));
+    expect(await run()).toEqual(first);
+  },
+);

@@ -3,7 +3,7 @@ import { constants } from 'node:os';
 import { StringDecoder } from 'node:string_decoder';
 import type { Nanos } from '../../core/model/types.ts';
 import { errorMessage, HarnessError } from '../../core/util/errors.ts';
-import { epochMs } from '../library/globals.ts';
+import { epochMs } from '../clock.ts';
 import type { Cancel, Listener, Machine, Stream, StreamEvents } from '../programs/machine.ts';
 import { type Addon, type Handle, type Report, readReport, reportBufferSize, type ServerEvent } from './addon.ts';
 import { Connection, type ConnectionOwner } from './connection.ts';

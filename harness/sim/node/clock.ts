@@ -5,8 +5,8 @@
  * ahead of the rest of the simulation.
  */
 import type { Nanos } from '../../core/model/types.ts';
-import { epochMs } from '../library/globals.ts';
-import type { NodeProcess } from './process.ts';
+import { epochMs } from '../clock.ts';
+import type { NodeProcess, Runtime } from './process.ts';
 
 const freeReadings = 10_000;
 const readingCost: Nanos = 100;
@@ -55,4 +55,14 @@ export class ProcessClock {
     this.#readings = 0;
     this.#blocked = 0;
   }
+}
+
+/** The members of `process` that read a clock. */
+export function processClocks(clock: Runtime['clock']): object {
+  const hrtime = ([seconds, nanos]: readonly [number, number] = [0, 0]): [number, number] => {
+    const passed = clock.monotonic() - seconds * 1e9 - nanos;
+    return [Math.floor(passed / 1e9), passed % 1e9];
+  };
+  hrtime.bigint = (): bigint => BigInt(clock.monotonic());
+  return { hrtime, uptime: () => clock.uptime() / 1e9 };
 }

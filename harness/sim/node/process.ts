@@ -4,6 +4,7 @@
  * All processes share one thread and one realm. An event runs, then its ticks and microtasks, then the next event, so
  * all code between two events belongs to one process. Whatever is shared, such as `Date`, asks `currentProcess`.
  */
+import { AsyncResource } from 'node:async_hooks';
 import type { Nanos } from '../../core/model/types.ts';
 import type { Cancel, Machine } from '../programs/machine.ts';
 import type { ProcessClock } from './clock.ts';
@@ -42,6 +43,13 @@ export interface NodeProcess {
   requireDependency<T>(name: string): T;
 }
 
+/** The part of a process that timers, clocks and randomness need. `loadLibrary` provides it for the node of a mechanism. */
+export interface Runtime
+  extends Pick<NodeProcess, 'process' | 'createHandle' | 'bind' | 'defer' | 'refuse' | 'builtin'> {
+  readonly machine: Pick<Machine, 'after' | 'waitFor' | 'random'>;
+  readonly clock: Pick<ProcessClock, 'startedAtMs' | 'nowMs' | 'monotonic' | 'uptime'>;
+}
+
 /** Keeps its process alive while it is both active and referenced, like a libuv handle. It starts out referenced. */
 export interface Handle {
   setActive(isActive: boolean): void;
@@ -51,7 +59,7 @@ export interface Handle {
 }
 
 /** Creates a process's instance of a built-in module, or its value of a global, on first use. */
-export type Factory = (owner: NodeProcess) => unknown;
+export type Factory<Owner = NodeProcess> = (owner: Owner) => unknown;
 
 /**
  * Changes an object that all processes share with the harness, and returns a function that undoes the change. Patches
@@ -77,4 +85,12 @@ export function outsideProcess<T>(action: () => T): T {
   } finally {
     current = before;
   }
+}
+
+/** See `NodeProcess.bind`. */
+export function bindToContext<A extends unknown[], R>(callback: (...parameters: A) => R): (...parameters: A) => R {
+  const context = new AsyncResource('SimulatedCallback');
+  return function (this: unknown, ...parameters) {
+    return context.runInAsyncScope(callback as (...parameters: unknown[]) => R, this, ...parameters);
+  };
 }

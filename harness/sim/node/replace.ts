@@ -1,5 +1,5 @@
 /** Helpers for replacing parts of Node.js with simulated or refusing ones. */
-import { currentProcess, type NodeProcess } from './process.ts';
+import { currentProcess, type NodeProcess, type Runtime } from './process.ts';
 
 const { apply } = Reflect;
 
@@ -67,19 +67,14 @@ export const undoAll = (steps: readonly (() => void)[]) => (): void => {
 };
 
 /** A function that refuses `what` when it is called or constructed. A program can still import it and extend it. */
-export function refusingFunction(owner: NodeProcess, what: string, advice: string): () => never {
+export function refusingFunction(owner: Runtime, what: string, advice: string): () => never {
   return function refused() {
     return owner.refuse(what, advice);
   };
 }
 
 /** A copy of the real module `name` with its constants, in which every function is refused when it is called. */
-export function refusingModule(
-  owner: NodeProcess,
-  name: string,
-  real: object,
-  advice: string,
-): Record<string, unknown> {
+export function refusingModule(owner: Runtime, name: string, real: object, advice: string): Record<string, unknown> {
   const copy: Record<string, unknown> = {};
   for (const [key, { value }] of Object.entries(Object.getOwnPropertyDescriptors(real))) {
     if (key.startsWith('_') || value === undefined) continue;

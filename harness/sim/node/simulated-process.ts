@@ -14,7 +14,7 @@ import { dynamicImportName } from './loader/transform.ts';
 import { createProcessObject } from './modules/process.ts';
 import { unknownModule } from './modules/unsupported.ts';
 import type { Launch } from './options.ts';
-import { type Handle, type NodeProcess, setCurrentProcess } from './process.ts';
+import { bindToContext, type Handle, type NodeProcess, setCurrentProcess } from './process.ts';
 import { capturedFrames, useNeutralStacks } from './realm/stack-traces.ts';
 import { type Origin, Termination } from './termination.ts';
 
@@ -22,6 +22,7 @@ const thisFile = fileURLToPath(import.meta.url);
 
 export class SimulatedProcess implements NodeProcess, RunningProgram {
   readonly usesMicrotasks = true;
+  readonly bind = bindToContext;
   readonly machine: Machine;
   readonly root: string;
   readonly folders: Launch['folders'];
@@ -66,13 +67,6 @@ export class SimulatedProcess implements NodeProcess, RunningProgram {
 
   createHandle(type: string): Handle {
     return new ProcessHandle(type, this.#alive);
-  }
-
-  bind<A extends unknown[], R>(callback: (...parameters: A) => R): (...parameters: A) => R {
-    const context = new AsyncResource('SimulatedCallback');
-    return function (this: unknown, ...parameters) {
-      return context.runInAsyncScope(callback as (...parameters: unknown[]) => R, this, ...parameters);
-    };
   }
 
   defer(delay: Nanos, action: () => void): Cancel {

@@ -3,7 +3,7 @@
  * key pairs is refused. Randomized signatures and RSA encryption work, but their bytes differ from run to run.
  */
 import crypto, { type webcrypto } from 'node:crypto';
-import type { Factory, NodeProcess } from '../process.ts';
+import type { Factory, Runtime } from '../process.ts';
 import { copyModule, refusingFunction } from '../replace.ts';
 import { createRandomFunctions, threadPoolDelay, withCallback } from './random.ts';
 
@@ -30,7 +30,7 @@ const keyGenerators = [
   'getDiffieHellman',
 ];
 
-export const createCrypto: Factory = (owner) => {
+export const createCrypto: Factory<Runtime> = (owner) => {
   const { bytesOf, ...random } = createRandomFunctions(owner);
   const subtle = createSubtle(owner, bytesOf);
   const generateKeySync = (_: string, { length }: { length: number }) => crypto.createSecretKey(bytesOf(length >> 3));
@@ -63,7 +63,7 @@ export const createCrypto: Factory = (owner) => {
 };
 
 /** The real methods run in the thread pool. Simulated time waits for each result at a fixed point. */
-function createSubtle(owner: NodeProcess, bytesOf: (size: number) => Buffer): object {
+function createSubtle(owner: Runtime, bytesOf: (size: number) => Buffer): object {
   const subtle: Record<string, Method> = {};
   for (const [name, real] of subtleMethods)
     subtle[name] = (...parameters) => adopt(owner, real.apply(crypto.subtle, parameters));
@@ -78,7 +78,7 @@ function createSubtle(owner: NodeProcess, bytesOf: (size: number) => Buffer): ob
   return subtle;
 }
 
-function adopt(owner: NodeProcess, work: Promise<unknown>): Promise<unknown> {
+function adopt(owner: Runtime, work: Promise<unknown>): Promise<unknown> {
   const handle = owner.createHandle('Request');
   handle.setActive(true);
   return new Promise((resolve, reject) => {

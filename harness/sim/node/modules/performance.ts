@@ -1,6 +1,6 @@
 /** `node:perf_hooks`. Code takes no simulated time, so the event loop is always idle and never late. */
 import perfHooks from 'node:perf_hooks';
-import type { Factory, NodeProcess } from '../process.ts';
+import type { Factory, Runtime } from '../process.ts';
 import { refusingModule } from '../replace.ts';
 
 interface Entry {
@@ -25,7 +25,7 @@ const listOf = (entries: () => readonly Entry[]) => ({
     entries().filter((entry) => entry.name === name && entry.entryType === (type ?? entry.entryType)),
 });
 
-export const createPerfHooks: Factory = (owner) => {
+export const createPerfHooks: Factory<Runtime> = (owner) => {
   const observers = new Set<(entry: Entry) => void>();
   const performance = createPerformance(owner, (entry) => {
     for (const observer of observers) observer(entry);
@@ -49,7 +49,7 @@ export const createPerfHooks: Factory = (owner) => {
   });
 };
 
-function createPerformance({ clock }: NodeProcess, publish: (entry: Entry) => void) {
+function createPerformance({ clock }: Runtime, publish: (entry: Entry) => void) {
   let entries: Entry[] = [];
   const now = (): number => clock.uptime() / 1e6;
   const add = (entry: Entry): Entry => {
@@ -93,7 +93,7 @@ function createPerformance({ clock }: NodeProcess, publish: (entry: Entry) => vo
 }
 
 /** Observers get marks and measures. There are no entries of other types, such as `gc`. */
-const createObserverClass = (owner: NodeProcess, observers: Set<(entry: Entry) => void>): unknown =>
+const createObserverClass = (owner: Runtime, observers: Set<(entry: Entry) => void>): unknown =>
   class PerformanceObserver {
     static supportedEntryTypes = ['mark', 'measure'];
     readonly #callback: (list: unknown, observer: unknown) => void;

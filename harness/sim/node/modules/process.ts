@@ -5,6 +5,7 @@ import { constants } from 'node:os';
 import { resolve } from 'node:path';
 import realProcess from 'node:process';
 import { parseEnv } from 'node:util';
+import { processClocks } from '../clock.ts';
 import type { Launch } from '../options.ts';
 import type { NodeProcess } from '../process.ts';
 import { nodeError, refusingFunction } from '../replace.ts';
@@ -26,7 +27,7 @@ const unsupported = ['binding', 'dlopen', 'execve', 'setUncaughtExceptionCapture
 
 export function createProcessObject(owner: NodeProcess, launch: Launch, control: ProcessControl): NodeJS.Process {
   const process = new EventEmitter() as NodeJS.Process;
-  Object.assign(process, facts(owner, launch), clocks(owner), state(owner), lifecycle(owner, control));
+  Object.assign(process, facts(owner, launch), processClocks(owner.clock), state(owner), lifecycle(owner, control));
   process.emitWarning = createWarnings(process, launch.flags);
   for (const name of unsupported) {
     Reflect.set(process, name, refusingFunction(owner, `process.${name}`, 'Run this service on containers.'));
@@ -71,15 +72,6 @@ function facts({ machine }: NodeProcess, { entry, args, execArgv, env }: Launch)
     hasUncaughtExceptionCaptureCallback: () => false,
     setSourceMapsEnabled() {},
   };
-}
-
-function clocks({ clock }: NodeProcess): object {
-  const hrtime = ([seconds, nanos]: readonly [number, number] = [0, 0]): [number, number] => {
-    const passed = clock.monotonic() - seconds * 1e9 - nanos;
-    return [Math.floor(passed / 1e9), passed % 1e9];
-  };
-  hrtime.bigint = (): bigint => BigInt(clock.monotonic());
-  return { hrtime, uptime: () => clock.uptime() / 1e9 };
 }
 
 function state(owner: NodeProcess): object {

@@ -1,7 +1,7 @@
 /** The random functions of `node:crypto`, on the process's seeded stream. */
 import crypto from 'node:crypto';
 import type { Nanos } from '../../../core/model/types.ts';
-import type { NodeProcess } from '../process.ts';
+import type { Runtime } from '../process.ts';
 import { nodeError } from '../replace.ts';
 
 type Bytes = ArrayBufferView | ArrayBuffer;
@@ -18,7 +18,7 @@ export const threadPoolDelay: Nanos = 100_000;
  * the real thread pool would finish at an arbitrary simulated time.
  */
 export const withCallback =
-  <A extends unknown[]>(owner: NodeProcess, compute: (...parameters: A) => unknown) =>
+  <A extends unknown[]>(owner: Runtime, compute: (...parameters: A) => unknown) =>
   (...parameters: unknown[]): unknown => {
     if (typeof parameters.at(-1) !== 'function') return compute(...(parameters as A));
     const done = parameters.pop() as Done;
@@ -27,7 +27,7 @@ export const withCallback =
     return undefined;
   };
 
-export function createRandomFunctions(owner: NodeProcess) {
+export function createRandomFunctions(owner: Runtime) {
   const { random } = owner.machine;
 
   const randomFillSync = <T extends Bytes>(target: T, offset = 0, size?: number): T => {

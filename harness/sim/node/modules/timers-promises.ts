@@ -1,6 +1,6 @@
 /** `node:timers/promises`, on the process's simulated timers. */
 import type { TimerOptions } from 'node:timers';
-import type { Factory } from '../process.ts';
+import type { Factory, Runtime } from '../process.ts';
 
 interface Timer {
   unref(): unknown;
@@ -32,7 +32,7 @@ function wait<T>(start: (done: () => void) => Timer, value: T, { signal, ref = t
   });
 }
 
-export const createTimersPromises: Factory = (owner) => {
+export const createTimersPromises: Factory<Runtime> = (owner) => {
   const timers = owner.builtin<typeof import('node:timers')>('timers');
   const setTimeout = <T>(ms?: number, value?: T, options?: TimerOptions) =>
     wait((done) => timers.setTimeout(done, ms), value, options);

@@ -2,7 +2,7 @@
 import { promisify } from 'node:util';
 import type { Nanos } from '../../../core/model/types.ts';
 import type { Cancel } from '../../programs/machine.ts';
-import type { Factory, Handle, NodeProcess } from '../process.ts';
+import type { Factory, Handle, Runtime } from '../process.ts';
 import { nodeError } from '../replace.ts';
 
 type Callback = (...parameters: unknown[]) => void;
@@ -14,7 +14,7 @@ const maxDelayMs = 2 ** 31 - 1;
 
 /** What `Timeout` and `Immediate` have in common. */
 class Timer {
-  readonly #owner: NodeProcess;
+  readonly #owner: Runtime;
   readonly #handle: Handle;
   readonly #delay: Nanos;
   readonly #repeats: boolean;
@@ -22,14 +22,7 @@ class Timer {
   #action: (() => void) | undefined;
   #cancel: Cancel | undefined;
 
-  constructor(
-    owner: NodeProcess,
-    type: string,
-    callback: Callback,
-    parameters: unknown[],
-    delay: Nanos,
-    repeats: boolean,
-  ) {
+  constructor(owner: Runtime, type: string, callback: Callback, parameters: unknown[], delay: Nanos, repeats: boolean) {
     if (typeof callback !== 'function') {
       throw nodeError(TypeError, 'ERR_INVALID_ARG_TYPE', 'The "callback" argument must be of type function.');
     }
@@ -107,7 +100,7 @@ class Timeout extends Timer {
   #number: number | undefined;
 
   constructor(
-    owner: NodeProcess,
+    owner: Runtime,
     numbered: Timeout[],
     callback: Callback,
     ms: unknown,
@@ -131,7 +124,7 @@ class Timeout extends Timer {
   }
 }
 
-export const createTimers: Factory = (owner) => {
+export const createTimers: Factory<Runtime> = (owner) => {
   const numbered: Timeout[] = [];
   const promises = () => owner.builtin<Record<string, unknown>>('timers/promises');
   const clearTimeout = (given: unknown): void => {
@@ -159,3 +152,12 @@ export const createTimers: Factory = (owner) => {
   }
   return timers;
 };
+
+/** `AbortSignal.timeout`. */
+export function timeoutSignal(owner: Runtime, ms: number): AbortSignal {
+  const controller = new AbortController();
+  const abort = (): void =>
+    controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'));
+  owner.builtin<typeof import('node:timers')>('timers').setTimeout(abort, ms).unref();
+  return controller.signal;
+}

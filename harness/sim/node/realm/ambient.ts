@@ -1,10 +1,9 @@
 /** The remaining ways in which shared functions reach real time, real randomness or the real process. */
 import realProcess from 'node:process';
 import type { Random } from '../../../core/util/random.ts';
+import { timeoutSignal } from '../modules/timers.ts';
 import type { NodeProcess, Patch } from '../process.ts';
 import { replaceInProcess, undoAll } from '../replace.ts';
-
-type Timers = typeof import('node:timers');
 
 export const ambientPatch: Patch = () =>
   undoAll([
@@ -24,14 +23,6 @@ export const ambientPatch: Patch = () =>
 
 /** Uses all 53 bits, because programs make identifiers from the digits. */
 const randomDouble = (random: Random): number => random.unit() + Math.floor(random.unit() * 2 ** 21) / 2 ** 53;
-
-function timeoutSignal(owner: NodeProcess, ms: number): AbortSignal {
-  const controller = new AbortController();
-  const abort = (): void =>
-    controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'));
-  owner.builtin<Timers>('timers').setTimeout(abort, ms).unref();
-  return controller.signal;
-}
 
 /** No other thread exists that could end the wait, so it is a sleep. */
 function waitAlone(owner: NodeProcess, [array, index, expected, ms = Number.POSITIVE_INFINITY]: unknown[]): string {
