@@ -13,7 +13,7 @@ import { defined } from '../core/util/defined.ts';
 import { errorMessage, HarnessError } from '../core/util/errors.ts';
 import type { WorldFactory } from '../run/run-config.ts';
 import { lastOutputOf } from '../system/last-output.ts';
-import { StartUpError, wasKilled } from '../system/start-up-error.ts';
+import { StartUpError, wasKilled } from '../system/start-up/errors.ts';
 import type { Configured } from './configure.ts';
 import { settingsAt, sourceAt } from './copy.ts';
 import { settingResults } from './effects.ts';

@@ -132,7 +132,7 @@ async function perform(request: AgentRequest): Promise<Omit<AgentReply, 'id'>> {
     case 'connections':
       return { connections: await faults.connections(request.node, request.port) };
     case 'listeners':
-      return { listeners: await faults.listeners(request.node) };
+      return { listeners: await faults.listeners(request.container) };
     case 'disk':
       return { device: await faults.disk(request.node, request.megabytes, request.files) };
     case 'power-cut':

@@ -1,6 +1,5 @@
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { Agent } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -12,7 +11,6 @@ import { exposition } from './entry.ts';
 import { isMemoryTooLowError } from './faults/limit-faults.ts';
 import { tarball } from './images/tarball.ts';
 import { isTaken } from './nodes/network.ts';
-import { untilReady } from './nodes/readiness.ts';
 
 describe('an archive', () => {
   test('is extracted by tar with the same contents and modes', () => {
@@ -170,26 +168,4 @@ describe('inside a node’s container', () => {
     expect(fired).toHaveLength(1);
     expect(fired[0]).toBeGreaterThanOrEqual(30);
   });
-});
-
-test('an interrupt ends the wait for a node that never becomes ready', async () => {
-  const silent = { lastOutput: () => '', lines: () => 0, health: async () => undefined };
-  const node = {
-    id: 'n1',
-    setting: { image: 'toy', ports: [80] },
-    alive: () => true,
-    running: () => true,
-    port: () => undefined,
-    ...silent,
-  };
-  const interruption = new AbortController();
-  const waiting = untilReady(node, {
-    target: { name: 'toy' },
-    http: new Agent(),
-    mainPort: 80,
-    listeners: async () => [],
-    signal: interruption.signal,
-  });
-  interruption.abort();
-  await expect(waiting).rejects.toThrow('The run was interrupted before n1 was ready.');
 });

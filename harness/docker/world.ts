@@ -28,7 +28,6 @@ import { owner } from './engine/owner.ts';
 import { removeAll } from './engine/sweep.ts';
 import { ports } from './entry/settings.ts';
 import { prepare } from './images/preparation.ts';
-import { untilAssembled, untilLinked } from './nodes/assembly.ts';
 import type { ContainerNode } from './nodes/container-node.ts';
 import { ask } from './nodes/http.ts';
 import { createLogCollector } from './nodes/log-collector.ts';
@@ -119,11 +118,9 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
         agent = link;
       },
     });
-    const { nodes, mainPort } = started;
+    const { nodes, mainPort, proof } = started;
     const byId = new Map(nodes.map((node) => [node.id, node]));
     containers = [...nodes, ...started.helpers];
-    const proof = await untilAssembled({ ...options, nodes, mainPort });
-    await untilLinked({ ...options, nodes }, http);
     const connect = connectionsTo(options, started, clock, http);
     const connection: World['connection'] = (process, node) =>
       logs.traced({ ...connect(process, node), ...defined({ stubs: outside?.stubs }) });

@@ -126,6 +126,7 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/test/protocols/decoders': 300,
   'containers/test/release': 120,
   'containers/test/replay': 90,
+  'containers/test/start-up/containers': 480,
   'containers/test/stubs': 120,
   'containers/test/track-record': 1500,
   'containers/test/tutorial': 240,

@@ -41,12 +41,7 @@ export function createAgentContext(run: string, call: EngineCall, journal: Journ
     if (place === undefined) throw new Error(`there is no node ${node}`);
     return place;
   };
-  const pidOf = async (node: NodeId): Promise<number | undefined> => {
-    const { status, body } = await call('GET', `/containers/${locationOf(node).container}/json`);
-    if (status !== 200) return undefined;
-    const { Running, Pid } = (body as { State: { Running: boolean; Pid: number } }).State;
-    return Running && Pid > 0 ? Pid : undefined;
-  };
+  const pidOf = async (node: NodeId): Promise<number | undefined> => mainProcess(call, locationOf(node).container);
   return {
     run,
     call,
@@ -68,4 +63,12 @@ export function createAgentContext(run: string, call: EngineCall, journal: Journ
     leases: <Kind extends Lease['kind']>(kind: Kind) =>
       [...journal.active().values()].filter((lease): lease is Extract<Lease, { kind: Kind }> => lease.kind === kind),
   };
+}
+
+/** Undefined if the container is not running. */
+export async function mainProcess(call: EngineCall, container: string): Promise<number | undefined> {
+  const { status, body } = await call('GET', `/containers/${container}/json`);
+  if (status !== 200) return undefined;
+  const { Running, Pid } = (body as { State: { Running: boolean; Pid: number } }).State;
+  return Running && Pid > 0 ? Pid : undefined;
 }

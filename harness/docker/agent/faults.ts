@@ -4,8 +4,9 @@
  */
 import type { Corruption } from '../../core/faults/cluster.ts';
 import type { Evidence, NodeId } from '../../core/model/types.ts';
+import type { OpenPort } from '../../system/start-up/model.ts';
 import { createClocks } from './clock/clocks.ts';
-import { type AgentContext, createAgentContext } from './context.ts';
+import { type AgentContext, createAgentContext, mainProcess } from './context.ts';
 import { createDiskFaults } from './disk/failing-disks.ts';
 import { imageOf, makeDisk, removeDisk } from './disk/power.ts';
 import { createPowerFaults, type PowerFaults } from './disk/power-faults.ts';
@@ -17,7 +18,7 @@ import { breakConnections } from './network/reset.ts';
 import { createTraffic, type Traffic } from './network/traffic.ts';
 import { createProcessControl, type ProcessControl } from './process-control.ts';
 import { unlessGone } from './processes.ts';
-import type { AgentRequest, Fault, Lease, Listener, NodeLocation } from './protocol.ts';
+import type { AgentRequest, Fault, Lease, NodeLocation } from './protocol.ts';
 import type { EngineCall } from './removal.ts';
 import { reason } from './tool-errors.ts';
 
@@ -37,7 +38,7 @@ export interface Faults extends PowerFaults {
   corrupt(node: NodeId, folder: string, corruption: Corruption): Promise<Evidence>;
   reset(nodes: readonly NodeId[], peers: readonly NodeId[] | undefined): Promise<Evidence>;
   connections(node: NodeId, port: number): Promise<number>;
-  listeners(node: NodeId): Promise<readonly Listener[]>;
+  listeners(container: string): Promise<readonly OpenPort[]>;
   disk(node: NodeId, megabytes: number, files?: number): Promise<string>;
   restarted(node: NodeId): Promise<void>;
   healAll(): Promise<void>;
@@ -129,8 +130,8 @@ export function createFaults({ run, call, journal }: { run: string; call: Engine
       const pid = await pidOf(node);
       return pid === undefined ? 0 : countConnections(pid, port);
     },
-    async listeners(node) {
-      const pid = await pidOf(node);
+    async listeners(container) {
+      const pid = await mainProcess(call, container);
       return pid === undefined ? [] : findListeners(pid);
     },
     async disk(node, megabytes, files) {

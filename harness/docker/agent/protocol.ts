@@ -2,6 +2,7 @@
  * The protocol between the controller and the fault agent: one JSON object per line over the agent's stdin and stdout.
  * Every request except `beat` and `relay` gets a reply with the same id. Lines without an id are events.
  */
+
 import type {
   CallPoint,
   Capability,
@@ -11,6 +12,7 @@ import type {
   LinkTraffic,
 } from '../../core/faults/cluster.ts';
 import type { Call, Evidence, Nanos, NodeId } from '../../core/model/types.ts';
+import type { OpenPort } from '../../system/start-up/model.ts';
 
 /** If the controller is silent for this long, the agent considers it dead and removes the run. */
 export const heartbeatTimeoutMs = 10_000;
@@ -129,8 +131,8 @@ export type AgentRequest =
   | { readonly do: 'corrupt'; readonly node: NodeId; readonly folder: string; readonly corruption: Corruption }
   /** Counts the established TCP connections on the node's port. */
   | { readonly do: 'connections'; readonly node: NodeId; readonly port: number }
-  /** Lists the node's listening ports. */
-  | { readonly do: 'listeners'; readonly node: NodeId }
+  /** Lists the listening ports of a container, also before it is adopted. */
+  | { readonly do: 'listeners'; readonly container: string }
   /** Resets the nodes' TCP connections to `peers`. Default: all connections. */
   | { readonly do: 'reset'; readonly nodes: readonly NodeId[]; readonly peers?: readonly NodeId[] | undefined }
   /** Creates a disk that supports power cuts. Returns its device path. */
@@ -169,12 +171,6 @@ export const impossible = {
   'segment-reset': 'simulator only, for unmodified programs: use `reset` with `everyMs` instead',
 } as const satisfies Partial<Record<AbilityName, string>>;
 
-export interface Listener {
-  readonly port: number;
-  /** Bound to a loopback address, and so unreachable from outside the container. */
-  readonly local: boolean;
-}
-
 /** The times of calls are on the agent's monotonic clock. */
 export interface AgentEvent {
   /** Calls that have ended. */
@@ -193,7 +189,7 @@ export interface AgentReply {
   readonly abilities?: Abilities;
   readonly device?: string;
   readonly connections?: number;
-  readonly listeners?: readonly Listener[];
+  readonly listeners?: readonly OpenPort[];
   readonly links?: readonly LinkTraffic[] | undefined;
   readonly flushed?: { readonly unanswered: readonly Call[]; readonly missedPackets: number };
   /** The monotonic clock of the engine's host. */

@@ -1,13 +1,7 @@
-/**
- * Creates the containers of a run and starts them in dependency order.
- *
- * If one fails, the error is thrown only after all the others have settled. Otherwise a container could appear after the run has
- * been removed.
- */
+/** Creates the containers of a run. */
 import type Docker from 'dockerode';
 import type { SystemContainer } from '../../core/model/container.ts';
 import type { NodeId } from '../../core/model/types.ts';
-import { HarnessError } from '../../core/util/errors.ts';
 import { learnContainer } from '../../system/container-secrets.ts';
 import { type EngineResources, limitsOf } from '../engine/resources.ts';
 import { type NodeSettings, ports, settingsVariable } from '../entry/settings.ts';
@@ -18,7 +12,6 @@ import type { OutsideAccess } from '../stubs/outside.ts';
 import { createTrusting } from '../stubs/trust.ts';
 import { type ContainerNode, type ContainerNodeParts, createContainerNode } from './container-node.ts';
 import { containerOptions } from './container-options.ts';
-import { runHooks } from './hooks.ts';
 
 /** The files of a mechanism's node, inside its data folder. */
 export const nodeFolder = `${defaultDataFolder}/node`;
@@ -40,43 +33,16 @@ export interface FleetOptions extends Pick<ContainerNodeParts, 'engine' | 'liste
   readonly outside: OutsideAccess | undefined;
   readonly progress: ((text: string) => void) | undefined;
   readonly resources: EngineResources;
-  readonly settings: ReadonlyMap<NodeId, SystemContainer>;
   readonly addresses: Readonly<Record<NodeId, string>>;
   readonly binds: ReadonlyMap<NodeId, readonly Bind[]>;
   /** Resolves the `image` of a setting to a reference. */
   imageOf(name: string): string;
   /** The program that the nodes of a mechanism run. */
   readonly program: string | undefined;
-  /** Resolves when containers that depend on this one may start. */
-  untilReady(node: ContainerNode, condition: 'healthy' | undefined): Promise<void>;
 }
 
-export async function launchFleet(options: FleetOptions): Promise<ContainerNode[]> {
-  const launches = new Map<NodeId, Promise<ContainerNode>>();
-  const launch = async (id: NodeId, setting: SystemContainer): Promise<ContainerNode> => {
-    const { node, installTrust } = await createNode(id, setting, options);
-    const dependencies = (setting.after ?? []).map(async (name) => {
-      const dependency = (await launches.get(name)) as ContainerNode;
-      const condition = setting.conditions?.[name];
-      if (condition !== 'started') await options.untilReady(dependency, condition);
-    });
-    await Promise.all(dependencies);
-    await installTrust();
-    await node.start();
-    const failure = await runHooks(node, 'post_start');
-    if (failure === undefined) return node;
-    throw new HarnessError({
-      code: 'broken',
-      message: `${failure}.`,
-      hint: 'Fix that command, or remove it for the test.',
-    });
-  };
-  for (const [id, setting] of options.settings) launches.set(id, launch(id, setting));
-  await Promise.allSettled(launches.values());
-  return Promise.all(launches.values());
-}
-
-async function createNode(id: NodeId, setting: SystemContainer, options: FleetOptions) {
+/** Returns the node, and `installTrust`, which must be called right before its first start. */
+export async function createNode(id: NodeId, setting: SystemContainer, options: FleetOptions) {
   const { engine, program, progress } = options;
   const address = options.addresses[id] as string;
   const limits = limitsOf(setting, options.resources);

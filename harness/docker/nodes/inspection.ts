@@ -4,10 +4,10 @@ import type { Inspection } from '../../core/faults/cluster.ts';
 import type { System } from '../../core/model/target.ts';
 import type { Json, NodeId } from '../../core/model/types.ts';
 import { defined } from '../../core/util/defined.ts';
+import { isHealthy } from '../../system/start-up/readiness.ts';
 import type { ClusterParts, Injector } from '../faults/injector.ts';
 import type { ContainerNode } from './container-node.ts';
 import { isServed } from './ports.ts';
-import { isHealthy } from './readiness.ts';
 
 export function createInspector({ target, isBehind }: ClusterParts, { nodeOf, publishedPort, report }: Injector) {
   return async (id: NodeId, timeoutMs = 1000): Promise<Inspection | undefined> => {
@@ -43,6 +43,6 @@ async function stateOf({ inspect, ready }: System, id: NodeId, port: number): Pr
 }
 
 async function backendState(node: ContainerNode, port: number | undefined): Promise<Json> {
-  if ((await isHealthy(node, port, async () => undefined)) === true) return {};
+  if ((await isHealthy({ health: node.health, mainPort: port, accepts: isServed })) === true) return {};
   throw new Error('the node is not ready');
 }

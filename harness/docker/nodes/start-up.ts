@@ -3,8 +3,9 @@ import type { Agent } from 'node:http';
 import type { SystemContainer } from '../../core/model/container.ts';
 import type { NodeId } from '../../core/model/types.ts';
 import type { WorldOptions } from '../../core/model/world.ts';
-import { defined } from '../../core/util/defined.ts';
 import { mayFinish } from '../../system/helpers.ts';
+import type { StartUp } from '../../system/start-up/model.ts';
+import { startAll, untilAssembled } from '../../system/start-up/start-up.ts';
 import { createTasks, type Tasks } from '../../system/tasks.ts';
 import type { Abilities } from '../agent/protocol.ts';
 import { type AgentLink, startAgent } from '../agent-link.ts';
@@ -15,10 +16,10 @@ import { createVolumes } from '../storage/volumes.ts';
 import type { Outside } from '../stubs/outside.ts';
 import type { ContainerNode, NodeListener } from './container-node.ts';
 import { explainRefusal } from './container-options.ts';
-import { launchFleet, mechanismContainer, nodeFolder } from './fleet.ts';
-import { untilHelperReady } from './helpers.ts';
+import { createNode, mechanismContainer, nodeFolder } from './fleet.ts';
+import { answersInspection, untilLinked } from './linked.ts';
 import { createNetwork } from './network.ts';
-import { type ReadinessOptions, untilReady } from './readiness.ts';
+import { realClock, type StartingContainer, startingContainer } from './starting.ts';
 
 export interface StartUpOptions
   extends Pick<WorldOptions, 'target' | 'variant' | 'roles' | 'seed' | 'signal' | 'recorder'> {
@@ -47,6 +48,8 @@ export interface Started {
   readonly nodes: readonly ContainerNode[];
   readonly helpers: readonly ContainerNode[];
   readonly tasks: Tasks;
+  /** The evidence that the nodes have formed a cluster, if the system gives any. */
+  readonly proof: string | undefined;
   /** The port in the container that shows whether a node is up. */
   mainPort(node: NodeId): number | undefined;
 }
@@ -54,7 +57,7 @@ export interface Started {
 type ExaminedAgent = Pick<Started, 'agent' | 'abilities'>;
 
 export async function startUp(options: StartUpOptions): Promise<Started> {
-  const { engine, run, prepared, disks } = options;
+  const { engine, run, prepared, disks, target, http } = options;
   const started = startAgent({ engine, run, image: prepared.base, disks });
   const examined = started.then(async (agent) => {
     options.onAgent(agent);
@@ -65,27 +68,21 @@ export async function startUp(options: StartUpOptions): Promise<Started> {
   const tasks = createTasks(options);
   let isStarting = true;
   const listener = watchingExits(options, tasks, () => isStarting);
-  const launching = launch({ ...options, listener }, started, examined);
+  const system = target.system ?? { ready: (address: string) => answersInspection(address, http) };
+  const procedure: StartUp = { ...options, target: { name: target.name, system }, clock: realClock, tasks };
+  const launching = create({ ...options, listener }, started, examined).then((all) => startAll(procedure, all));
   // Wait for both even if one fails: nothing may appear after the run has been removed.
   await Promise.allSettled([examined, launching]);
   const [{ agent, abilities }, containers] = [await examined, await launching.catch(explainRefusal)];
-  const nodes = containers.filter(({ id }) => !(id in prepared.helpers));
+  isStarting = false;
+  const nodes = containers.filter(({ isHelper }) => !isHelper).map(({ node }) => node);
+  const helpers = containers.filter(({ isHelper }) => isHelper).map(({ node }) => node);
   const places = nodes.map(({ id, container, address }) => [id, { container: container.id, address }] as const);
   await agent.ask({ do: 'adopt', nodes: Object.fromEntries(places) });
-  const listeners = async (node: NodeId) => (await agent.ask({ do: 'listeners', node })).listeners ?? [];
-  const ports = await Promise.all(
-    nodes.map((node) => {
-      const [mainPort, ...otherPorts] = node.setting.ports;
-      const readiness = { ...waitingFor(options, prepared.isBehind(node.id)), mainPort, otherPorts, listeners };
-      return untilReady(node, readiness).catch((error: unknown) => {
-        if (tasks.hasFinished(node.id)) return undefined;
-        throw error;
-      });
-    }),
-  );
-  isStarting = false;
-  const mainPort = (node: NodeId): number | undefined => ports[nodes.findIndex(({ id }) => id === node)];
-  return { agent, abilities, nodes, helpers: containers.filter((node) => !nodes.includes(node)), tasks, mainPort };
+  const proof = await untilAssembled(procedure, containers);
+  if (target.system === undefined) await untilLinked(options, nodes, http);
+  const mainPort = (node: NodeId): number | undefined => containers.find(({ id }) => id === node)?.mainPort;
+  return { agent, abilities, nodes, helpers, tasks, proof, mainPort };
 }
 
 /** Takes the end of a task out of the exits, and reports a crash loop. One restart is normal while a dependency starts. */
@@ -114,12 +111,12 @@ function watchingExits(
   };
 }
 
-/** Resolves when all containers have started and the helpers are ready. */
-async function launch(
+/** Creates the network and the volumes, and begins to create the containers. */
+async function create(
   options: StartUpOptions,
   agent: Promise<AgentLink>,
   examined: Promise<ExaminedAgent>,
-): Promise<ContainerNode[]> {
+): Promise<Map<NodeId, Promise<StartingContainer>>> {
   const { engine, run, labels, target, variant, roles, seed, prepared } = options;
   const isolated = target.system?.isolated === true || (target.system?.stubs ?? []).length > 0;
   const { name: network, prefix } = await createNetwork(engine, `pitchpole-${run}`, labels, isolated);
@@ -134,46 +131,14 @@ async function launch(
   const binds = await createVolumes({ ...options, image: prepared.base, settings, disks });
   const link = await agent;
   const [outside] = await Promise.all([options.outside?.start(link, addresses), options.onNetwork?.(link, addresses)]);
-
-  const waits = new Map<string, Promise<void>>();
-  const untilDependencyReady = (node: ContainerNode, condition?: 'healthy'): Promise<void> => {
-    const isBehind = condition === 'healthy' || prepared.isBehind(node.id);
-    const key = `${node.id} ${isBehind}`;
-    const wait = waits.get(key) ?? untilHelperReady(node, waitingFor(options, isBehind));
-    waits.set(key, wait);
-    return wait;
+  const fleet = { ...options, ...prepared, network, isolated, outside, addresses, binds, program };
+  const createOne = async (id: NodeId, setting: SystemContainer): Promise<StartingContainer> => {
+    const facts = { isHelper: id in prepared.helpers, isBehind: prepared.isBehind(id), log: options.logOf?.(id) };
+    return startingContainer(await createNode(id, setting, fleet), facts, agent);
   };
-  const containers = await launchFleet({
-    ...options,
-    ...prepared,
-    network,
-    isolated,
-    outside,
-    addresses,
-    settings,
-    binds,
-    program,
-    untilReady: untilDependencyReady,
-  });
-  await Promise.all(containers.filter(({ id }) => id in prepared.helpers).map((node) => untilDependencyReady(node)));
-  return containers;
+  return new Map([...settings].map(([id, setting]) => [id, createOne(id, setting)]));
 }
 
 /** Without loop devices, as on a rootless engine, nodes get plain volumes and the faults that need a disk are skipped. */
 export const disksOf = ({ agent, abilities }: ExaminedAgent, nodes: readonly NodeId[]) =>
   'means' in abilities.power ? { agent, nodes } : undefined;
-
-/** `System.ready` applies only to nodes that clients use. Those behind them are ready when their health check or port says so. */
-function waitingFor({ target, http, progress, signal, logOf }: StartUpOptions, isBehind: boolean): ReadinessOptions {
-  return {
-    target: isBehind ? { name: target.name, system: {} } : target,
-    http,
-    isBehind,
-    mainPort: undefined,
-    progress,
-    signal,
-    // The agent does not know the containers yet.
-    listeners: async () => undefined,
-    ...defined({ log: logOf }),
-  };
-}

@@ -15,6 +15,7 @@ export type ProgramSettings = SecretSources &
     | 'aliases'
     | 'after'
     | 'conditions'
+    | 'healthCheck'
     | 'once'
     | 'restart'
     | 'stopSignal'

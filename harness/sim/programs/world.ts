@@ -8,14 +8,16 @@ import { assembledNote, type NodeId } from '../../core/model/types.ts';
 import type { World, WorldOptions } from '../../core/model/world.ts';
 import { defined } from '../../core/util/defined.ts';
 import { assert, HarnessError } from '../../core/util/errors.ts';
+import { checkStartOrder } from '../../system/helpers.ts';
+import { checkAlive, startAll, untilAssembled } from '../../system/start-up/start-up.ts';
 import type { StubServer } from '../../system/stubs/server.ts';
-import { createTasks } from '../../system/tasks.ts';
+import { createTasks, type Tasks } from '../../system/tasks.ts';
+import { startJitterDefault } from '../options.ts';
 import { recordCalls } from './cluster/calls.ts';
 import { type Clients, createClients } from './cluster/clients.ts';
 import { createCluster } from './cluster/cluster.ts';
 import { createLogs, type Logs } from './cluster/logs.ts';
 import { createService, type Service } from './cluster/service.ts';
-import { checkAlive, type StartUp, startAll, untilAssembled } from './cluster/start-up.ts';
 import { serveStubs } from './cluster/stubs.ts';
 import type { Deployment } from './deployment.ts';
 import { createKernel, type KernelOptions } from './kernel.ts';
@@ -71,7 +73,7 @@ export async function createProgramWorld(
     options.signal?.addEventListener('abort', interrupt);
     stubs =
       target.system?.stubs && serveStubs({ ...options, recordsCalls: needsCalls, mask: logs.mask }, services, clients);
-    proof = await clients.complete(() => boot({ ...options, services, clients, logs }, connection));
+    proof = await clients.complete(() => boot(options, { services, clients, tasks }, connection));
   } catch (error) {
     await close().catch(() => {});
     throw error;
@@ -110,12 +112,18 @@ export async function createProgramWorld(
 
 /** Returns the evidence that the nodes have formed a cluster, if the system gives any. */
 async function boot(
-  parts: StartUp & Pick<WorldOptions, 'recorder'>,
+  options: WorldOptions & KernelOptions,
+  { services, clients, tasks }: { services: readonly Service[]; clients: Clients; tasks: Tasks },
   connection: World['connection'],
 ): Promise<string | undefined> {
-  const { target, recorder, services, clients } = parts;
-  await startAll(parts);
-  const proof = await untilAssembled(parts);
+  const { target, variant, recorder, startJitter = startJitterDefault } = options;
+  checkStartOrder(target.name, new Map(services.map(({ id, setting }) => [id, setting.after ?? []])));
+  const { kernel } = clients.host;
+  const parts = { target, variant, tasks, clock: { ...clients, isSimulated: true, now: () => kernel.scheduler.now } };
+  const random = kernel.random.split('start');
+  const afterJitter = (service: Service) => clients.sleep(random.unit() * startJitter).then(() => service);
+  await startAll(parts, new Map(services.map((service) => [service.id, afterJitter(service)])));
+  const proof = await untilAssembled(parts, services);
   const first = services.find(({ isBehind }) => !isBehind);
   if (first !== undefined && target.prepare !== undefined) {
     const prepared = target.prepare(connection(0, first.id), recorder.header.workload).then(() => true);
@@ -127,7 +135,7 @@ async function boot(
       });
     }
   }
-  checkAlive(parts);
+  await checkAlive(parts, services);
   return proof;
 }
 
@@ -139,13 +147,13 @@ function connectionsTo(
   const nodes = Object.keys(roles);
   const { random } = clients.host.kernel;
   const stack = {
-    containers: new Map(services.map(({ id, settings }) => [id, { image: '', ...settings }])),
+    containers: new Map(services.map(({ id, setting }) => [id, { image: '', ...setting }])),
     learnSecret: (value: string) => secrets?.learn(value),
   };
   /** A program by its name, or all that have the name as an alias, such as the replicas of a service. */
   const servicesNamed = (name: NodeId): readonly Service[] => {
     const exact = services.filter(({ id }) => id === name);
-    return exact.length > 0 ? exact : services.filter(({ settings }) => settings.aliases?.includes(name));
+    return exact.length > 0 ? exact : services.filter(({ setting }) => setting.aliases?.includes(name));
   };
   return (process, node) =>
     adaptConnection({
@@ -161,7 +169,7 @@ function connectionsTo(
       // As on containers, a node that is down has an address that refuses connections. `fetch` would block port 1.
       address(to, port) {
         const running = servicesNamed(to).filter(({ host }) => host.up());
-        return running[process % running.length]?.address(port) ?? '127.0.0.1:2';
+        return running[process % running.length]?.addressOf(port) ?? '127.0.0.1:2';
       },
       traceRequests: () => logs.requestsOf(process),
     });

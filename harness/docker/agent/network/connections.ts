@@ -1,6 +1,6 @@
 /** Reads a node's listening ports and established TCP connections from the kernel's tables. */
 import { readFileSync } from 'node:fs';
-import type { Listener } from '../protocol.ts';
+import type { OpenPort } from '../../../system/start-up/model.ts';
 
 /** @param pid any process in the node's network namespace */
 export const countConnections = (pid: number, port: number): number =>
@@ -17,14 +17,14 @@ export function countIn(table: string, port: number): number {
 }
 
 /** @param pid any process in the node's network namespace */
-export const findListeners = (pid: number): Listener[] =>
+export const findListeners = (pid: number): OpenPort[] =>
   ['tcp', 'tcp6'].flatMap((table) => listenersIn(readTable(`/proc/${pid}/net/${table}`)));
 
 /** The address of the engine's DNS server, which listens in every container. */
 const nameServer = '0B00007F';
 
 /** State 0A is LISTEN. Addresses are little-endian 4-byte words. */
-export function listenersIn(table: string): Listener[] {
+export function listenersIn(table: string): OpenPort[] {
   return table
     .split('\n')
     .slice(1)

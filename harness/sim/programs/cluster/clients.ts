@@ -3,15 +3,17 @@
  * world is resolved in an event of that process, so the code that awaits it has a simulated network and clock.
  */
 import realProcess from 'node:process';
+import { milliseconds } from '../../../core/model/define.ts';
 import type { Nanos } from '../../../core/model/types.ts';
 import { errorMessage, HarnessError } from '../../../core/util/errors.ts';
+import type { StartClock } from '../../../system/start-up/model.ts';
 import { eventCode } from '../../fingerprint.ts';
 import type { ProgramHost } from '../host.ts';
 import type { Kernel } from '../kernel.ts';
 import type { Program } from '../machine.ts';
 import type { ProgramProcess } from '../process.ts';
 
-export interface Clients {
+export interface Clients extends Pick<StartClock, 'sleep' | 'within' | 'pollInterval'> {
   readonly host: ProgramHost;
   /** The run's clock, which stands at 0 until `begin`. */
   now(): Nanos;
@@ -19,9 +21,6 @@ export interface Clients {
   hasBegun(): boolean;
   /** Runs `action` in the clients' process. Delays also pass before `begin`. */
   after(delay: Nanos, action: () => void): void;
-  sleep(duration: Nanos): Promise<void>;
-  /** Resolves to `undefined` if `work` has not settled within `limit`. */
-  within<T>(limit: Nanos, work: T | Promise<T>): Promise<T | undefined>;
   /** Hashes `what`, and runs `action` outside any process. Use it to start, end or change other processes. */
   act<T>(what: string, action: () => T): Promise<T>;
   /** Runs the simulation until `work`, which starts in the clients' process, has settled. */
@@ -58,6 +57,7 @@ export function createClients(kernel: Kernel, program: Program): Clients {
         after(limit, () => resolve(undefined));
         Promise.resolve(work).then(resolve, reject);
       }),
+    pollInterval: (waited) => Math.min(milliseconds(500), Math.max(milliseconds(10), waited / 10)),
     act: (what, action) =>
       new Promise((resolve, reject) => {
         const perform = (): void => {

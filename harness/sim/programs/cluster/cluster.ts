@@ -9,6 +9,7 @@ import type { Target } from '../../../core/model/target.ts';
 import type { Json, NodeId } from '../../../core/model/types.ts';
 import type { WorldOptions } from '../../../core/model/world.ts';
 import { defined } from '../../../core/util/defined.ts';
+import { isHealthy } from '../../../system/start-up/readiness.ts';
 import { clockFaults } from '../../clock-faults.ts';
 import { supportedFaults, unsupportedFaults } from '../../cluster.ts';
 import { injectorOf } from '../../injector.ts';
@@ -98,7 +99,8 @@ export function createCluster(
 
 /** A node without an `inspect` hook has an empty state as long as it is ready. */
 async function stateOf(service: Service, { system }: Target): Promise<Json | undefined> {
-  const hooks = service.isBehind || service.settings.ports.length === 0 ? undefined : system;
-  if (hooks?.inspect !== undefined) return hooks.inspect(service.address(), service.id);
-  return (await (hooks?.ready?.(service.address()) ?? service.isHealthy())) ? {} : undefined;
+  const hooks = service.isBehind || service.setting.ports.length === 0 ? undefined : system;
+  if (hooks?.inspect !== undefined) return hooks.inspect(service.addressOf(), service.id);
+  const isReady = hooks?.ready?.(service.addressOf()) ?? isHealthy(service).then((state) => state === true);
+  return (await isReady) ? {} : undefined;
 }

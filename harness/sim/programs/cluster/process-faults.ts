@@ -10,7 +10,6 @@ import { processFaults, release } from '../../process-faults.ts';
 import type { ProgramHost } from '../host.ts';
 import type { Clients } from './clients.ts';
 import type { Service } from './service.ts';
-import { pollInterval } from './start-up.ts';
 
 const responseTimeout = seconds(30);
 const defaultStopTimeout = seconds(10);
@@ -76,7 +75,7 @@ export function programFaults(parts: Parts): FaultTable & Pick<Cluster, 'restart
     power: onSimulatedDisks(awaitingRecovery(power)),
     'disk-rot': onSimulatedDisks(awaitingRecovery(rot)),
     async restart(nodes) {
-      const dead = nodes.filter((id) => !parts.serviceOf(id).isAlive() && !injector.hostOf(id).heldDown());
+      const dead = nodes.filter((id) => !parts.serviceOf(id).alive() && !injector.hostOf(id).heldDown());
       const started = await restart(dead);
       return started && withResponses(started, dead, parts);
     },
@@ -86,7 +85,7 @@ export function programFaults(parts: Parts): FaultTable & Pick<Cluster, 'restart
 /** Sends the stop signal, and kills the processes that are still running after their stop timeout. */
 async function stop(nodes: readonly NodeId[], { injector, clients, serviceOf }: Parts): Promise<ActiveFault> {
   const running = injector.hostsOf(nodes).filter((host) => host.up());
-  const signalOf = (id: NodeId): string => serviceOf(id).settings.stopSignal ?? 'SIGTERM';
+  const signalOf = (id: NodeId): string => serviceOf(id).setting.stopSignal ?? 'SIGTERM';
   const ask = (host: ProgramHost): Evidence => {
     host.askToStop(signalOf(host.id));
     return { took: true, how: '' };
@@ -96,9 +95,9 @@ async function stop(nodes: readonly NodeId[], { injector, clients, serviceOf }: 
   const untilStopped = async (host: ProgramHost): Promise<Evidence> => {
     const { id } = host;
     if (!running.includes(host)) return { took: true, how: `${id} was not running` };
-    const deadline = began + (serviceOf(id).settings.stopTimeout ?? defaultStopTimeout);
+    const deadline = began + (serviceOf(id).setting.stopTimeout ?? defaultStopTimeout);
     while (host.up() && clients.now() < deadline) {
-      await clients.sleep(Math.min(deadline - clients.now(), pollInterval(clients.now() - began)));
+      await clients.sleep(Math.min(deadline - clients.now(), clients.pollInterval(clients.now() - began)));
     }
     await clients.act(`stop timeout ${id}`, () => {
       host.holdDown('stopped');
@@ -118,9 +117,9 @@ async function withResponses(started: Evidence, nodes: readonly NodeId[], parts:
   const waited = () => clients.now() - began;
   const responseOf = async (id: NodeId): Promise<string[]> => {
     const service = serviceOf(id);
-    for (; waited() < responseTimeout; await clients.sleep(pollInterval(waited()))) {
+    for (; waited() < responseTimeout; await clients.sleep(clients.pollInterval(waited()))) {
       if (service.host.heldDown() || service.host.paused()) return [];
-      if (!service.isAlive()) return [`${id} exited again: ${service.lastOutput()}`];
+      if (!service.alive()) return [`${id} exited again: ${service.lastOutput()}`];
       if ((await inspect(id)) !== undefined) return [`${id} responding after ${formatDuration(waited())}`];
     }
     return [`${id} did not respond within ${formatDuration(responseTimeout)}`];

@@ -6,34 +6,18 @@ import { errorMessage } from '../../../core/util/errors.ts';
 import { helperExitError, mayFinish } from '../../../system/helpers.ts';
 import { lastOutputOf, recentLineCount } from '../../../system/last-output.ts';
 import { createRestartPolicy, policyOf } from '../../../system/restart-policy.ts';
+import type { StartingNode } from '../../../system/start-up/model.ts';
 import type { Tasks } from '../../../system/tasks.ts';
-import { portPatienceMs } from '../../../system/wrong-port.ts';
 import type { DeployedProgram, ProgramSettings } from '../deployment.ts';
 import type { ProgramHost } from '../host.ts';
 import type { Clients } from './clients.ts';
 import type { Logs } from './logs.ts';
 
-export interface Service {
-  readonly id: NodeId;
+export interface Service extends StartingNode {
   readonly host: ProgramHost;
-  readonly settings: ProgramSettings;
-  readonly isHelper: boolean;
-  /** Whether clients send it no requests. `System.ready` and `System.inspect` then do not apply to it. */
-  readonly isBehind: boolean;
+  readonly setting: ProgramSettings;
   /** `ip:port`. Default for `port`: the first of its settings. */
-  address(port?: number): string;
-  /** Whether it runs, or its restart policy will bring it back. */
-  isAlive(): boolean;
-  /** The code of the last exit that no fault caused. */
-  exitCode(): number | undefined;
-  /** The log line that best explains the last exit, or an empty string. */
-  lastOutput(): string;
-  /** Whether its health check passes, or else whether it listens on its first port. */
-  isHealthy(): boolean | Promise<boolean>;
-  /** Whether it is a job or a one-off task that has succeeded. */
-  hasFinished(): boolean;
-  /** For start-up. If its first port is optional and has stayed closed for too long, `isHealthy` stops requiring that one. */
-  dropUnusedPort(): void;
+  addressOf(port?: number): string;
 }
 
 export interface ServiceParts extends Pick<WorldOptions, 'target' | 'roles' | 'recorder'> {
@@ -50,6 +34,7 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
   const isHelper = !Object.hasOwn(roles, id);
   const restartDelayMs = createRestartPolicy(policyOf(settings));
   let recentLines: string[] = [];
+  let lines = 0;
   let startedAt = 0;
   let exitCode: number | undefined;
   /** The incarnation that the restart policy is about to replace. */
@@ -91,6 +76,7 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
       exited,
       printed(_, line) {
         if (recentLines.push(line) > recentLineCount) recentLines.shift();
+        lines++;
         logs.write(id, line);
       },
       changed(kind) {
@@ -104,31 +90,26 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
     },
   });
   const [mainPort] = settings.ports;
-  const address = (port = mainPort ?? 0): string => `${host.address}:${port}`;
-  const isBehind = isHelper || (target.clientRole !== undefined && roles[id] !== target.clientRole);
-  const isOpen = (port: number): boolean => host.tcpPorts.find({ address: host.address, port }) !== undefined;
-  let requiredPort = mainPort;
+  const addressOf = (port = mainPort ?? 0): string => `${host.address}:${port}`;
   return {
     id,
     host,
-    settings,
+    setting: settings,
     isHelper,
-    isBehind,
-    address,
-    isAlive: () => host.up() || restarting === host.incarnation(),
-    exitCode: () => exitCode,
+    isBehind: isHelper || (target.clientRole !== undefined && roles[id] !== target.clientRole),
+    log: logs.pathOf(id),
+    mainPort,
+    start: () => clients.act(`start ${id}`, () => void host.restart()),
+    running: () => host.up(),
+    alive: () => host.up() || restarting === host.incarnation(),
+    incarnation: () => host.incarnation(),
+    exitCode: async () => exitCode,
     lastOutput,
-    isHealthy() {
-      if (!host.up()) return false;
-      if (deployed.isHealthy !== undefined) return deployed.isHealthy(address());
-      return requiredPort === undefined || isOpen(requiredPort);
-    },
-    hasFinished: () => (isHelper ? mayFinish(settings) && exitCode === 0 : tasks.hasFinished(id)),
-    dropUnusedPort() {
-      if (!isBehind || settings.dockerDefaults !== true || !host.up()) return;
-      const open = settings.ports.find(isOpen);
-      if ((scheduler.now - startedAt) / 1e6 > portPatienceMs(settings.ports, open !== undefined)) requiredPort = open;
-    },
+    lines: () => lines,
+    addressOf,
+    health: async () => deployed.isHealthy && ((await deployed.isHealthy(addressOf())) ? 'healthy' : 'starting'),
+    accepts: async (port) => host.tcpPorts.find({ address: host.address, port }) !== undefined,
+    listeners: async () => host.tcpPorts.list(),
   };
 }
 

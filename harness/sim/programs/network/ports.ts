@@ -1,5 +1,5 @@
 /** The TCP or UDP ports of one machine. */
-import type { OpenPort } from '../../../system/wrong-port.ts';
+import type { OpenPort } from '../../../system/start-up/model.ts';
 import type { Endpoint } from '../machine.ts';
 
 /** Linux's default range. */

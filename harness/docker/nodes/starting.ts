@@ -1,0 +1,58 @@
+/** Containers and real time, as the start-up procedure in `harness/system` sees them. */
+import { setTimeout as pause } from 'node:timers/promises';
+import { milliseconds } from '../../core/model/define.ts';
+import { HarnessError } from '../../core/util/errors.ts';
+import type { StartClock, StartingNode } from '../../system/start-up/model.ts';
+import type { AgentLink } from '../agent-link.ts';
+import type { ContainerNode } from './container-node.ts';
+import { runHooks } from './hooks.ts';
+import { isServed } from './ports.ts';
+
+export const realClock: StartClock = {
+  isSimulated: false,
+  now: () => performance.now() * 1e6,
+  sleep: (duration) => pause(duration / 1e6),
+  within: (limit, work) => Promise.race([work, pause(limit / 1e6, undefined, { ref: false })]),
+  pollInterval: (waited) => Math.min(milliseconds(500), Math.max(milliseconds(20), waited / 25)),
+};
+
+export interface StartingContainer extends StartingNode {
+  readonly node: ContainerNode;
+}
+
+export function startingContainer(
+  { node, installTrust }: { node: ContainerNode; installTrust(): Promise<void> },
+  facts: Pick<StartingNode, 'isHelper' | 'isBehind' | 'log'>,
+  agent: Promise<AgentLink>,
+): StartingContainer {
+  // An agent error is no reason to fail the node.
+  const listeners = () =>
+    agent
+      .then((link) => link.ask({ do: 'listeners', container: node.container.id }))
+      .then(
+        (reply) => reply.listeners,
+        () => undefined,
+      );
+  return {
+    ...node,
+    ...facts,
+    node,
+    mainPort: node.setting.ports[0],
+    async start() {
+      await installTrust();
+      await node.start();
+      const failure = await runHooks(node, 'post_start');
+      if (failure === undefined) return;
+      const hint = 'Fix that command, or remove it for the test.';
+      throw new HarnessError({ code: 'broken', message: `${failure}.`, hint });
+    },
+    addressOf: (port) => (node.port(port) === undefined ? undefined : `127.0.0.1:${node.port(port)}`),
+    async accepts(port) {
+      const published = node.port(port);
+      if (published === undefined || !(await isServed(published))) return false;
+      // On a busy host the engine's proxy may be slow to close a connection that nothing is listening for.
+      return (await listeners())?.some((open) => open.port === port) ?? true;
+    },
+    listeners: async () => (await listeners()) ?? [],
+  };
+}
