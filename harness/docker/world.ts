@@ -32,6 +32,7 @@ import type { ContainerNode } from './nodes/container-node.ts';
 import { ask } from './nodes/http.ts';
 import { createLogCollector } from './nodes/log-collector.ts';
 import { type Started, startUp } from './nodes/start-up.ts';
+import { createPhases, type Phases } from './phases.ts';
 import { createRunClock, measureEngineOffset, type RunClock } from './run-clock.ts';
 import { createOutside } from './stubs/outside.ts';
 
@@ -43,6 +44,8 @@ export interface DockerOptions {
   readonly entry?: string;
   /** Receives progress messages for slow steps, such as image builds. */
   readonly progress?: (text: string) => void;
+  /** Receives the phases of the start, and later those of the stop. */
+  readonly onTimed?: (what: 'started' | 'stopped', phases: Phases) => void;
   /** Never contact an image registry. Default: the value of `PITCHPOLE_OFFLINE`. */
   readonly offline?: boolean | undefined;
   /** Keep the containers and network after the run. The first sweep after this process has exited removes them. */
@@ -59,8 +62,10 @@ export interface DockerWorld extends World {
 export async function createDockerWorld(options: WorldOptions & DockerOptions): Promise<DockerWorld> {
   const { target, variant, roles, recorder, progress, entry, keep = false, powerCuttable: disks = false } = options;
   const engine = options.engine ?? connectEngine();
+  const phases = createPhases();
   await requireEngine(engine);
   const prepared = await prepare(options, { engine, progress, offline: options.offline });
+  phases.end('images');
   const run = randomBytes(4).toString('hex');
   const labels = { [runLabel]: run, [ownerLabel]: owner() };
   const http = new Agent({ keepAlive: true });
@@ -86,16 +91,21 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     if (clock.isOver()) return;
     clock.end();
     http.destroy();
+    const stop = createPhases();
     try {
       await logs.saveTrace(containers);
+      stop.end('trace');
       if (keep) {
         for (const node of containers) node.detach();
         await agent?.release();
       } else await agent?.finish();
+      stop.end('finish');
     } finally {
       if (!keep) await removeAll(engine, run);
       logs.close();
     }
+    stop.end('removal');
+    options.onTimed?.('stopped', stop);
   };
 
   try {
@@ -105,6 +115,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
       run,
       labels,
       prepared,
+      phases,
       http,
       disks,
       entry,
@@ -126,9 +137,12 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
       logs.traced({ ...connect(process, node), ...defined({ stubs: outside?.stubs }) });
     const clientNode = Object.keys(roles).find((id) => roles[id] === (target.clientRole ?? roles[id]));
     if (clientNode !== undefined) await target.prepare?.(connection(0, clientNode), recorder.header.workload);
+    phases.end('setup');
     await watchLinks(started);
     await calls?.begin();
     clock.begin(await measureEngineOffset(started.agent));
+    phases.end('fault agent');
+    options.onTimed?.('started', phases);
     for (const { id: node } of nodes) recorder.event({ at: 0, node, kind: 'started' });
     if (proof !== undefined && nodes[0] !== undefined) {
       recorder.event({ at: 0, node: nodes[0].id, kind: 'note', name: assembledNote, data: proof });

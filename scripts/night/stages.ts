@@ -179,6 +179,7 @@ function benchmarkPieces(firstSeed: number): Piece[] {
       'containers',
       ['--import', 'tsx', 'test/examples/build.ts', 'shop'],
       bench('calls'),
+      bench('start-up', '--runs', '1'),
       bench('services', '--duration', '5s', '--runs', '10'),
       bench('soak', '--runs', '2', '--seed', String(firstSeed), '--results', `.pitchpole/soak-${firstSeed}.jsonl`),
     ),

@@ -10,7 +10,7 @@ import { defaultDataFolder } from '../storage/mounts.ts';
 import type { Bind } from '../storage/volumes.ts';
 import type { OutsideAccess } from '../stubs/outside.ts';
 import { createTrusting } from '../stubs/trust.ts';
-import { type ContainerNode, type ContainerNodeParts, createContainerNode } from './container-node.ts';
+import { type ContainerNodeParts, createContainerNode } from './container-node.ts';
 import { containerOptions } from './container-options.ts';
 
 /** The files of a mechanism's node, inside its data folder. */

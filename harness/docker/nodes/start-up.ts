@@ -12,6 +12,7 @@ import { type AgentLink, startAgent } from '../agent-link.ts';
 import { nodeProgram } from '../bundle.ts';
 import type { Engine } from '../engine/engine.ts';
 import type { Preparation } from '../images/preparation.ts';
+import type { Phases } from '../phases.ts';
 import { createVolumes } from '../storage/volumes.ts';
 import type { Outside } from '../stubs/outside.ts';
 import type { ContainerNode, NodeListener } from './container-node.ts';
@@ -29,6 +30,7 @@ export interface StartUpOptions
   readonly prepared: Preparation;
   readonly http: Agent;
   readonly listener: NodeListener;
+  readonly phases: Phases;
   /** Give each node a disk that can lose power, if the engine can. */
   readonly disks: boolean;
   readonly entry: string | undefined;
@@ -57,7 +59,7 @@ export interface Started {
 type ExaminedAgent = Pick<Started, 'agent' | 'abilities'>;
 
 export async function startUp(options: StartUpOptions): Promise<Started> {
-  const { engine, run, prepared, disks, target, http } = options;
+  const { engine, run, prepared, disks, target, http, phases } = options;
   const started = startAgent({ engine, run, image: prepared.base, disks });
   const examined = started.then(async (agent) => {
     options.onAgent(agent);
@@ -69,18 +71,27 @@ export async function startUp(options: StartUpOptions): Promise<Started> {
   let isStarting = true;
   const listener = watchingExits(options, tasks, () => isStarting);
   const system = target.system ?? { ready: (address: string) => answersInspection(address, http) };
-  const procedure: StartUp = { ...options, target: { name: target.name, system }, clock: realClock, tasks };
+  const procedure: StartUp = {
+    ...options,
+    target: { name: target.name, system },
+    clock: realClock,
+    tasks,
+    onReady: phases.ready,
+  };
   const launching = create({ ...options, listener }, started, examined).then((all) => startAll(procedure, all));
   // Wait for both even if one fails: nothing may appear after the run has been removed.
   await Promise.allSettled([examined, launching]);
   const [{ agent, abilities }, containers] = [await examined, await launching.catch(explainRefusal)];
   isStarting = false;
+  phases.end('services');
   const nodes = containers.filter(({ isHelper }) => !isHelper).map(({ node }) => node);
   const helpers = containers.filter(({ isHelper }) => isHelper).map(({ node }) => node);
   const places = nodes.map(({ id, container, address }) => [id, { container: container.id, address }] as const);
   await agent.ask({ do: 'adopt', nodes: Object.fromEntries(places) });
+  phases.end('fault agent');
   const proof = await untilAssembled(procedure, containers);
   if (target.system === undefined) await untilLinked(options, nodes, http);
+  phases.end('cluster');
   const mainPort = (node: NodeId): number | undefined => containers.find(({ id }) => id === node)?.mainPort;
   return { agent, abilities, nodes, helpers, tasks, proof, mainPort };
 }
@@ -129,8 +140,10 @@ async function create(
   const program = target.node === undefined ? undefined : await nodeProgram(options.entry);
   const disks = options.disks ? disksOf(await examined, Object.keys(roles)) : undefined;
   const binds = await createVolumes({ ...options, image: prepared.base, settings, disks });
+  options.phases.end('network and volumes');
   const link = await agent;
   const [outside] = await Promise.all([options.outside?.start(link, addresses), options.onNetwork?.(link, addresses)]);
+  options.phases.end('fault agent');
   const fleet = { ...options, ...prepared, network, isolated, outside, addresses, binds, program };
   const createOne = async (id: NodeId, setting: SystemContainer): Promise<StartingContainer> => {
     const facts = { isHelper: id in prepared.helpers, isBehind: prepared.isBehind(id), log: options.logOf?.(id) };

@@ -10,6 +10,8 @@ export interface StartUp {
   readonly clock: StartClock;
   readonly tasks: Pick<Tasks, 'hasFinished'>;
   readonly progress?: ((text: string) => void) | undefined;
+  /** Called whenever a wait for a node succeeds, with the time since its start. */
+  readonly onReady?: (node: NodeId, took: Nanos) => void;
   readonly signal?: AbortSignal | undefined;
 }
 

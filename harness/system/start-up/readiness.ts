@@ -59,7 +59,7 @@ export function createReadiness(node: StartingNode, parts: Parts): Readiness {
     for (; ; await pause(began, 'finish')) {
       const isAlive = node.alive();
       const code = await node.exitCode();
-      if (code === 0) return;
+      if (code === 0) return parts.onReady?.(node.id, clock.now() - startedAt);
       if (code !== undefined) deadline = Math.min(deadline, clock.now() + limit);
       if (isAlive && clock.now() < deadline) continue;
       if (code !== undefined) throw helperExitError(target.name, node.id, `with code ${code}`, node.lastOutput());
@@ -77,7 +77,7 @@ export function createReadiness(node: StartingNode, parts: Parts): Readiness {
       const state = (await clock.within(checkTimeout, stateOf(node, ready))) ?? 'the check timed out';
       if (state === true) {
         if (purpose === 'run') readyIncarnation = node.incarnation();
-        return;
+        return parts.onReady?.(node.id, clock.now() - startedAt);
       }
       const { wrongPort, isStuck } = await checkPorts();
       const unused = state === closedPort ? await dropUnusedPort() : undefined;

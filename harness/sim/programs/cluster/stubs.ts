@@ -11,7 +11,7 @@ export function serveStubs(
   { host, now, after }: Clients,
 ): StubServer {
   const { internet, loop } = host.kernel;
-  const containers = new Map(services.map(({ id, settings }) => [id, settings]));
+  const containers = new Map(services.map(({ id, setting }) => [id, setting]));
   const stubs = createStubServer({ ...options, containers, now, fail: (error) => loop.fail(error) });
   internet.name(host, stubs.hosts);
   internet.onUnknownName = ({ id }, name) => containers.has(id) && stubs.lookedUp(id, name);

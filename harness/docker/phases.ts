@@ -1,0 +1,44 @@
+/** Times the phases of a run's start and stop, so that a user can tell pitchpole's share from the application's. */
+import type { Nanos, NodeId } from '../core/model/types.ts';
+
+export interface Phases {
+  /** Ends the current phase and begins the next. Phases of the same name add up. */
+  end(name: string): void;
+  /** Records how long one container took from its start until it was ready. */
+  ready(node: NodeId, took: Nanos): void;
+  elapsed(): Nanos;
+  /** For example `12.1 s: containers 1.1 s, services 10.6 s (db 4.0 s, api 6.5 s), setup 0.4 s`. */
+  describe(): string;
+}
+
+/** Anything shorter is left out of the description. */
+const noticeable: Nanos = 100e6;
+
+export function createPhases(): Phases {
+  const phases = new Map<string, Nanos>();
+  const nodes = new Map<NodeId, Nanos>();
+  const began = performance.now() * 1e6;
+  let elapsed = 0;
+  const list = (times: ReadonlyMap<string, Nanos>): string =>
+    [...times]
+      .filter(([, took]) => took >= noticeable)
+      .map(
+        ([name, took]) =>
+          `${name} ${inSeconds(took)}${times === phases && name === 'services' ? ` (${list(nodes)})` : ''}`,
+      )
+      .join(', ');
+  return {
+    end(name) {
+      const took = performance.now() * 1e6 - began - elapsed;
+      phases.set(name, (phases.get(name) ?? 0) + took);
+      elapsed += took;
+    },
+    ready(node, took) {
+      if (!nodes.has(node)) nodes.set(node, took);
+    },
+    elapsed: () => elapsed,
+    describe: () => `${inSeconds(elapsed)}: ${list(phases)}`,
+  };
+}
+
+const inSeconds = (duration: Nanos): string => `${(duration / 1e9).toFixed(1)} s`;
