@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createDockerWorld, type DockerWorld } from '../harness/docker/world.ts';
 import { defineService } from '../harness/service/service.ts';
 import { worldOptionsOf } from '../harness/system/stubs/testing/stubbed.ts';
+import { examplesOf } from './testing/page.ts';
 
 const url = 'https://pay.example/hello';
 const go = `package main
@@ -67,9 +68,9 @@ test('a bundle that the container names through a link is kept', async () => {
 });
 
 test("the JVM trusts the stub with the guide's trust store, and with another the run ends with an error", async () => {
-  const store = 'keytool -importcert -noprompt -file /pitchpole-ca/ca.pem -keystore /tmp/ca.p12 -storepass changeit';
+  const [, store = '', flags = ''] =
+    /(keytool .*)\n\s*exec java (.*) -jar/.exec(examplesOf('stubs.md', 'yaml').join()) ?? [];
   await shell(`cat > Main.java && ${store}`, java);
-  const flags = '-Djavax.net.ssl.trustStore=/tmp/ca.p12 -Djavax.net.ssl.trustStorePassword=changeit';
   expect(await shell(`java ${flags} Main.java`)).toBe('hello');
   await shell(store.replace('/pitchpole-ca/ca.pem', '/own.pem').replace('ca.p12', 'other.p12'));
   expect(await shell(`java ${flags.replace('ca.p12', 'other.p12')} Main.java`)).toContain('SSLHandshakeException');

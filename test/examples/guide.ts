@@ -1,7 +1,7 @@
 /** The parts of docs/guides/test-an-application.md that its tests use. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { stepsOf } from '../testing/page.ts';
+import { examplesOf, stepsOf } from '../testing/page.ts';
 import { root } from '../testing/program.ts';
 
 const page = 'test-an-application.md';
@@ -10,9 +10,7 @@ export const steps = stepsOf(page);
 export const config = steps.find(({ kind }) => kind === 'create')?.text ?? '';
 
 /** The examples after the tutorial. Each one is a few fields of `defineService`. */
-const examples = [...guide.matchAll(/^```ts\n(.*?)^```$/gms)]
-  .map(([, code = '']) => code)
-  .filter((code) => code !== config);
+const examples = examplesOf(page).filter((code) => code !== config);
 const importLine = /^import .*\n/gm;
 
 /** The name of the service that an example gets: its first field, such as `faults`, and its number. */
@@ -35,9 +33,7 @@ export const configWithExamples = [
   "export default defineConfig({ targets, builtIn: false, world: 'docker' });",
 ].join('\n');
 
-const [flowsConfig, ...flowsExamples] = [
-  ...readFileSync(join(root, 'docs/guides/flows.md'), 'utf8').matchAll(/^```ts\n(.*?)^```$/gms),
-].map(([, code]) => code);
+const [flowsConfig, ...flowsExamples] = examplesOf('flows.md');
 
 /** The config file of "Flows and users", and a service for each of its later examples. */
 export const flowsWithExamples = [

@@ -12,6 +12,14 @@ export type Step =
 
 const kinds = { Create: 'create', Change: 'change', 'Add to': 'add' } as const;
 
+/** The code blocks of a guide that are in one language. */
+export function examplesOf(page: string, language = 'ts'): string[] {
+  const text = readFileSync(join(root, 'docs/guides', page), 'utf8');
+  return [...text.matchAll(/^```(\w+)\n(.*?)^```$/gms)].flatMap(([, name, code = '']) =>
+    name === language ? code : [],
+  );
+}
+
 export function stepsOf(page: string): Step[] {
   const text = readFileSync(join(root, 'docs/guides', page), 'utf8');
   const blocks = text.matchAll(/(?:(Create|Change|Add to) `([^`]+)`:\n\n)?^```(\w+)\n(.*?)^```$/gms);

@@ -1,0 +1,45 @@
+/** Runs the examples of the guides on flows and stubs in the simulator. `storefront.night.test.ts` runs the one that needs Django. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { exactlyOnce, type Service, sometimes } from '../../api/index.ts';
+import { examplesOf } from '../testing/page.ts';
+import { programOf, simulate } from './simulate.ts';
+
+/** Runs the example, which is some fields of `defineService`. */
+async function run(fields: string, ...args: string[]) {
+  const folder = mkdtempSync(join(tmpdir(), 'pitchpole-guide-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, 'example.ts'), `export default (exactlyOnce) => ({${fields}});`);
+  const example: Partial<Service> = (await import(join(folder, 'example.ts'))).default(exactlyOnce);
+  const invariants = [sometimes('ran', { check: () => true })];
+  const { valid, verdicts, history } = await simulate({
+    programs: { web: programOf('shop', ...args) },
+    invariants,
+    ...example,
+  });
+  const requests = history.operations.filter(({ key }) => key !== undefined);
+  return { valid, verdicts, completions: requests.map(({ completion }) => completion) };
+}
+
+test.each(examplesOf('flows.md').slice(1))(
+  'example %$ after the storefront has every request accepted',
+  async (code) => {
+    const { valid, completions } = await run(code);
+    expect([valid, new Set(completions.map(({ type }) => type))]).toEqual(['valid', new Set(['ok'])]);
+  },
+);
+
+const [service = '', lookup = ''] = examplesOf('stubs.md');
+const stubbed = service.replace(/^.*composeFile.*?\n|\}\);\n$/gs, '').replace("'pay.example': {", `$& ${lookup}`);
+
+test('the stub charges each order once, and its second route finds the charge', async () => {
+  const { valid, completions } = await run(stubbed);
+  expect([valid, completions[0]]).toMatchObject(['valid', { output: { order: expect.stringMatching(/^order-/) } }]);
+});
+
+test('the stub shows the double charge of an application that sends no idempotency key', async () => {
+  const { valid, verdicts } = await run(stubbed, 'no-key');
+  expect([valid, verdicts[0]?.summary]).toEqual(['invalid', expect.stringMatching(/Duplicate/)]);
+});
