@@ -1,6 +1,7 @@
 /**
  * The registry as a module, for worker threads. Functions cannot be sent to a thread, so the config file is part of this
  * module's URL (`registry.js?config=…`), and each thread that imports the URL builds the same registry.
+ * Import only types from here: the build would move a shared module into a chunk, whose URL has no query.
  */
 import type { Definitions } from '../harness/config.ts';
 import { buildRegistry, loadBuiltInTargets, type Registry } from './build-registry.ts';

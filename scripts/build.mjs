@@ -1,70 +1,88 @@
-// Builds `dist`: the compiled sources, the two container bundles and the report's app.
+// Builds `dist`, and the `dist` of each checker package.
 // It always starts from scratch, so that moved or deleted files do not end up in the package.
 import { spawnSync } from 'node:child_process';
-import { chmodSync, copyFileSync, cpSync, existsSync, readdirSync, rmSync } from 'node:fs';
-import { posix, relative, resolve, sep } from 'node:path';
+import { chmodSync, cpSync, existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
+import { bundlePackage, common } from './bundle.mjs';
 
-const root = fileURLToPath(new URL('..', import.meta.url));
-process.chdir(root);
+process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 
 // In a clone, the first `npx pitchpole` links the package into npm's cache and runs `prepare` again. Skip that second build.
 const { npm_command: command, npm_lifecycle_event: event } = process.env;
 if (command === 'exec' && event === 'prepare' && existsSync('dist/claims/claims.tsv')) process.exit(0);
 
-for (const folder of ['dist', 'checkers/porcupine/dist', 'checkers/elle/dist'])
-  rmSync(folder, { recursive: true, force: true });
+const checkers = { porcupine: ['index', 'workers/index', 'workers/worker'], elle: ['index'] };
+const outputs = ['dist', ...Object.keys(checkers).map((name) => `checkers/${name}/dist`)];
+for (const folder of outputs) rmSync(folder, { recursive: true, force: true });
 
+// Of the compiler's output, the package needs only its public types, and the separate modules that `mutate` changes.
 run('node_modules/typescript/bin/tsc', '-b', 'tsconfig.build.json');
+const { exports } = JSON.parse(readFileSync('package.json', 'utf8'));
+const compiled = outputs.flatMap(filesIn);
+const mechanisms = compiled.filter((file) => /^dist\/targets\/(mechanisms|compositions|programs)\/.*\.js$/.test(file));
+const mutable = new Set(mechanisms.filter((file) => !file.includes('/checkers/')));
+const imported = new Set(mechanisms.flatMap(importsOf).filter((file) => !mutable.has(file)));
+const kept = new Set([...mutable, ...declarationsFrom(Object.values(exports).map(({ types }) => types))]);
+for (const file of compiled) if (!kept.has(file)) rmSync(file);
+
+// The checkers can also be installed alone, and run in browsers.
+for (const [name, entries] of Object.entries(checkers)) {
+  const entryPoints = entries.map((entry) => `checkers/${name}/src/${entry}.ts`);
+  await build({ ...common, entryPoints, outdir: `checkers/${name}/dist`, platform: 'neutral', splitting: true });
+}
+
+await bundlePackage([...imported].map((file) => file.slice('dist/'.length, -'.js'.length)));
 
 // A container has only Node.js, so these programs are bundled with all of their imports.
 await build({
+  ...common,
   entryPoints: { entry: 'controller/container-entry.ts', agent: 'harness/docker/agent.ts' },
   outdir: 'dist/container',
-  bundle: true,
-  platform: 'node',
-  target: 'node20',
-  format: 'esm',
-  logLevel: 'warning',
+  minifyWhitespace: true,
+  // Node.js prints the whole line of an uncaught error.
+  lineLimit: 120,
   // CommonJS libraries need `require`.
   banner: { js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);" },
 });
 
-cpSync('harness/docker/agent/perl', 'dist/container/perl', { recursive: true });
-
-// Every worker thread of a suite loads the real systems, and one file loads much faster than their many modules.
-const systems = resolve('dist/targets/systems');
-const externalizeOthers = ({ path, resolveDir }) => {
-  const from = relative(systems, resolve(resolveDir, path)).replaceAll(sep, posix.sep);
-  return from.startsWith('..') ? { path: from, external: true } : undefined;
-};
+// These programs run inside the simulator, which loads its own copy of every module.
 await build({
-  entryPoints: [resolve(systems, 'index.js')],
-  outdir: systems,
-  allowOverwrite: true,
-  bundle: true,
-  packages: 'external',
-  platform: 'node',
-  format: 'esm',
-  logLevel: 'warning',
-  plugins: [{ name: 'systems-only', setup: (plugin) => plugin.onResolve({ filter: /^\.\./ }, externalizeOthers) }],
+  ...common,
+  entryPoints: ['targets/packages/programs/*.ts'],
+  outdir: 'dist/targets/packages/programs',
+  splitting: true,
 });
 
-// The Java sources of the images are read at run time, relative to the bundle.
-for (const file of readdirSync('targets/systems', { recursive: true })) {
-  if (file.endsWith('.java')) copyFileSync(`targets/systems/${file}`, `dist/targets/systems/${file}`);
-}
-
-// These C sources are compiled on the user's machine, on first use.
-cpSync('harness/sim/lockstep/native', 'dist/harness/sim/lockstep/native', { recursive: true });
-
-run('scripts/bundle-cli.mjs');
 run('reports/html/build.mjs');
 
-copyFileSync('claims/claims.tsv', 'dist/claims/claims.tsv');
+// Files that are read at run time. The last one marks the build as complete.
+cpSync('harness/docker/agent/perl', 'dist/container/perl', { recursive: true });
+const javaSources = filesIn('targets/systems').filter((file) => file.endsWith('.java'));
+for (const path of [...javaSources, 'harness/sim/lockstep/native', 'claims/claims.tsv'])
+  cpSync(path, `dist/${path}`, { recursive: true });
 
 chmodSync('dist/cli/main.js', 0o755);
+
+function filesIn(folder) {
+  const entries = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  return entries.map(({ parentPath, name }) => posix.join(parentPath.replaceAll('\\', '/'), name));
+}
+
+/** The files that a compiled module or declaration imports by a relative path. */
+function importsOf(file) {
+  const imports = readFileSync(file, 'utf8').matchAll(/\b(?:from |import[ (])['"](\.\.?\/[^'"]+)['"]/g);
+  return [...imports].map(([, path]) => posix.join(posix.dirname(file), path));
+}
+
+function declarationsFrom(roots) {
+  const found = new Set(roots.map(posix.normalize));
+  for (const file of found) {
+    for (const path of importsOf(file)) found.add(path.replace(/\.[jt]s$/, '.d.ts'));
+  }
+  return found;
+}
 
 function run(script, ...args) {
   const { status } = spawnSync(process.execPath, [script, ...args], { stdio: 'inherit' });

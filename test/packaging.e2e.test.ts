@@ -17,6 +17,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 interface Packed {
   readonly filename: string;
+  readonly unpackedSize: number;
   readonly files: readonly { readonly path: string }[];
 }
 
@@ -48,6 +49,11 @@ describe('from its own tarball, without any install script', () => {
       'examples/payouts/pitchpole.config.ts',
       'examples/shop/pitchpole.config.ts',
     ]);
+  });
+
+  it('has at most 1,000 files and 10.5 MB', () => {
+    expect(packed.files.length).toBeLessThanOrEqual(1000);
+    expect(packed.unpackedSize).toBeLessThanOrEqual(10_500_000);
   });
 
   it('`npx pitchpole run` reproduces patterns and writes their report', () => {
@@ -116,6 +122,20 @@ describe('from its own tarball, without any install script', () => {
     ];
     writeFileSync(join(installed, 'subpaths.mjs'), lines.join('\n'));
     expect(inside(installed, 'node', 'subpaths.mjs')).toBe(`${imports.length}\n`.repeat(2));
+  });
+
+  it('every built-in mechanism can be bundled for mutation, and loaded', () => {
+    const lines = [
+      `import { readdirSync, writeFileSync } from 'node:fs';`,
+      `import { bundle, ownFolder } from './node_modules/pitchpole/dist/harness/mutate/build.js';`,
+      `const folder = ownFolder + '/targets';`,
+      `const files = readdirSync(folder, { recursive: true }).filter((file) => file.endsWith('/patterns.js'));`,
+      `const text = files.map((file, index) => \`export * as m\${index} from './\${file}';\`).join('');`,
+      `writeFileSync('built-in.mjs', (await bundle({ entry: { text, folder } })).code);`,
+      `console.log(Object.keys(await import('./built-in.mjs')).length);`,
+    ];
+    writeFileSync(join(installed, 'mutable.mjs'), lines.join('\n'));
+    expect(Number(inside(installed, 'node', 'mutable.mjs'))).toBeGreaterThan(20);
   });
 
   it("a user's mechanism runs, and is bundled for containers", () => {

@@ -5,11 +5,11 @@
 
 import { existsSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { registryUrl } from '../../controller/build-registry.ts';
 import type { Context } from '../../controller/context.ts';
 import { openProject, type Project } from '../../controller/lookup.ts';
 import { resolveSettings } from '../../controller/options/options.ts';
 import * as read from '../../controller/options/values.ts';
-import { registryUrl } from '../../controller/registry.ts';
 import { refuseForeign } from '../../controller/results/own-files.ts';
 import { overwrite } from '../../controller/screen.ts';
 import { type MutantResult, type MutationResult, scoreOf } from '../../harness/core/model/mutants.ts';

@@ -75,8 +75,8 @@ const ownPackage: Plugin = {
       const url = entryPoints[path] ?? (isBuilt ? undefined : checkerSources[path]);
       return { path: url === undefined ? resolve(path) : fileURLToPath(url) };
     });
-    // `pitchpole/test` loads the CLI when it is called, which a node never does.
-    onResolve({ filter: /^\.\.\/cli\/in-test\.[jt]s$/ }, ({ path }) => ({ path, external: true }));
+    // `pitchpole/test` loads the controller when it is called, which a node never does.
+    onResolve({ filter: /^\.\.\/controller\/in-test\.[jt]s$/ }, ({ path }) => ({ path, external: true }));
   },
 };
 

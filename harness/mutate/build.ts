@@ -80,27 +80,38 @@ function isExternal(file: string): boolean {
   return file.includes(`${sep}node_modules${sep}`) || harnessFolders.some((folder) => isIn(folder, file));
 }
 
-/** Maps a source file of this package to the file that is loaded at run time. */
-function runtimeFile(file: string): string {
-  if (!isCompiled || isIn(compiled, file) || !isIn(ownFolder, file) || !file.endsWith('.ts')) return file;
-  return join(compiled, relative(ownFolder, file).replace(/\.ts$/, '.js'));
-}
+/** The build merges most modules into chunks. `modules.js` exports, by path, those that built-in targets import. */
+const builtUrl = new URL('./modules.js', import.meta.url).href;
+
+const moduleName = (file: string): string =>
+  relative(isIn(compiled, file) ? compiled : ownFolder, file)
+    .replaceAll(sep, '/')
+    .replace(/\.[jt]s$/, '');
 
 const { resolve: resolvePackage } = createRequire(import.meta.url);
 
 /** Imports external modules by absolute URL, so that the bundle can be loaded from any folder. */
 const externals: Plugin = {
   name: 'externals',
-  setup(plugin) {
+  async setup(plugin) {
+    const built: Readonly<Record<string, object>> = isCompiled ? await import(builtUrl) : {};
     plugin.onResolve({ filter: /./ }, async ({ path, kind, importer, resolveDir, pluginData }) => {
       if (pluginData === externals || isBuiltin(path)) return undefined;
-      const external = (file: string) => ({ path: pathToFileURL(file).href, external: true });
+      if (path === builtUrl) return { path, external: true };
+      const file = join(resolveDir, path);
+      if (Object.hasOwn(built, moduleName(file)) && (isExternal(file) || !existsSync(file)))
+        return { path: moduleName(file), namespace: 'built' };
+      const external = (found: string) => ({ path: pathToFileURL(found).href, external: true });
       if (Object.hasOwn(entryPoints, path)) return { path: String(entryPoints[path]), external: true };
       if (path.startsWith('pitchpole/')) return external(resolvePackage(path));
       const found = await plugin.resolve(path, { kind, importer, resolveDir, pluginData: externals });
       if (found.errors.length > 0 || found.external) return found;
-      return isExternal(found.path) ? external(runtimeFile(found.path)) : found;
+      return isExternal(found.path) ? external(found.path) : found;
     });
+    plugin.onLoad({ filter: /./, namespace: 'built' }, ({ path }) => ({
+      contents: `import { '${path}' as all } from ${JSON.stringify(builtUrl)};
+export const { ${Object.keys(built[path] ?? {})} } = all;`,
+    }));
   },
 };
 

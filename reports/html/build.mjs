@@ -1,5 +1,5 @@
 /**
- * Bundles the report's app into `dist/reports/html`, after `tsc` has filled `dist`: `node reports/html/build.mjs`.
+ * Bundles the report's app into `dist/reports/html`, after the library has been built: `node reports/html/build.mjs`.
  * Fails if the script exceeds its size limit, because every page includes it.
  */
 import { writeAssets } from '../../dist/reports/html/assets.js';

@@ -39,6 +39,8 @@ const isChunked = (data: unknown): data is AsyncIterable<unknown> =>
   (Symbol.iterator in data || Symbol.asyncIterator in data);
 
 class FileHandle extends EventEmitter {
+  /** The bundler renames a class that refers to itself. */
+  static override readonly name = 'FileHandle';
   #fd: number;
   readonly #owner: NodeProcess;
   readonly #pending = new Set<Promise<unknown>>();

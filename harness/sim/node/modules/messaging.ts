@@ -84,6 +84,8 @@ class Receiver extends EventTarget {
 }
 
 class MessagePort extends Receiver {
+  /** The bundler renames a class that refers to itself. */
+  static override readonly name = 'MessagePort';
   #peer: MessagePort | undefined;
   readonly #listeners = new Map<Listener, (event: Event) => void>();
 
