@@ -5,6 +5,26 @@
 import * as faultPlan from '../harness/core/faults/fault-plan.ts';
 
 export type {
+  /** @deprecated Internal. */
+  Acquitted,
+  /** @deprecated Internal. */
+  Asked,
+  /** @deprecated Internal. */
+  FlawEvidence,
+  /** @deprecated Internal. */
+  FlawFinding,
+  /** @deprecated Internal. */
+  flawOf,
+  /** @deprecated Internal. */
+  ResolvedRun,
+  /** @deprecated Internal. */
+  Searched,
+  /** @deprecated Internal. */
+  ShrunkRun,
+  /** @deprecated Internal. */
+  worstStatus,
+} from '../harness/core/codec/stored.ts';
+export type {
   /** @deprecated Use `ActiveFault`. */
   ActiveFault as Injury,
   /** @deprecated Internal. */
@@ -104,41 +124,21 @@ export {
 } from '../harness/core/model/as-planned.ts';
 export type {
   /** @deprecated Internal. */
-  Acquitted,
-  /** @deprecated Internal. */
-  Asked,
-  /** @deprecated Internal. */
   ClaimFinding,
   /** @deprecated Internal. */
   Coverage,
   /** @deprecated Internal. */
-  FlawEvidence,
-  /** @deprecated Internal. */
-  FlawFinding,
-  /** @deprecated Internal. */
   FutureMoment,
-  /** @deprecated Internal. */
-  isMostlyInconclusive as isUnjudged,
   /** @deprecated Internal. */
   leastServed,
   /** @deprecated Internal. */
   pointOfNoReturn,
   /** @deprecated Internal. */
-  ResolvedRun,
-  /** @deprecated Internal. */
-  runName,
-  /** @deprecated Internal. */
-  Searched,
-  /** @deprecated Internal. */
   Shard,
-  /** @deprecated Internal. */
-  ShrunkRun,
   /** @deprecated Internal. */
   shardText,
   /** @deprecated Internal. */
   validityOf as judge,
-  /** @deprecated Internal. */
-  worstStatus,
 } from '../harness/core/model/finding.ts';
 export type {
   /** @deprecated Import it from `pitchpole/sim`. */
@@ -167,10 +167,6 @@ export type {
   Documentation,
   /** @deprecated Internal. */
   DocumentCard,
-  /** @deprecated Internal. */
-  flawOf,
-  /** @deprecated Internal. */
-  isExpected,
   /** @deprecated Internal. */
   Range,
   /** @deprecated Internal. */
@@ -302,7 +298,14 @@ export {
   /** @deprecated Import it from `pitchpole/sim`. */
   createService,
 } from '../targets/mechanisms/parts/service.ts';
-
+export type {
+  /** @deprecated Internal. */
+  isExpected,
+  /** @deprecated Internal. */
+  isUnjudged,
+  /** @deprecated Internal. */
+  runName,
+} from './former-signatures.ts';
 export {
   /** @deprecated Use `faultPlan`. */
   faultPlan as weather,

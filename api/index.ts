@@ -9,6 +9,13 @@ export { type Config, type ConfigInput, defineConfig } from '../controller/optio
 export { composeFile } from '../harness/compose/compose-file.ts';
 export type { KnownFailure } from '../harness/config.ts';
 export type {
+  Finding,
+  FindingStatus,
+  FixedRuns,
+  RunResult,
+  SuiteResult,
+} from '../harness/core/codec/stored.ts';
+export type {
   ActiveFault,
   Cluster,
   DefinedNemesis,
@@ -46,12 +53,7 @@ export {
 export type {
   FaultCoverage,
   FaultPair,
-  Finding,
-  FindingStatus,
-  FixedRuns,
   RunId,
-  RunResult,
-  SuiteResult,
 } from '../harness/core/model/finding.ts';
 export type {
   ContainerInput,
@@ -130,10 +132,6 @@ export type {
   /** Options of `clientProgram`. */
   ClientProgramOptions,
 } from '../harness/process/client-program.ts';
-export type {
-  /** Options of `runOnce`. */
-  RunConfig,
-} from '../harness/run/run.ts';
 export type { Accepted } from '../harness/service/accept.ts';
 export { type Action, type ActionContext, type Actions, action } from '../harness/service/actions/action.ts';
 export {
@@ -319,5 +317,9 @@ export {
   worst,
   type worstStatus,
 } from './deprecated.ts';
-export type { RunOptions } from './run-options.ts';
+export type {
+  /** Options of `runOnce`. */
+  RunConfig,
+  RunOptions,
+} from './run-options.ts';
 export { checkers, clientProgram, defineService, runOnce, type ServiceInput } from './wrappers.ts';

@@ -1,4 +1,5 @@
 /** Public functions that convert durations from text to numbers and then call the harness. */
+import type { RunResult } from '../harness/core/codec/stored.ts';
 import {
   type Containers,
   type FaultPlanInput,
@@ -9,14 +10,15 @@ import {
   type ScenarioInput,
 } from '../harness/core/model/inputs.ts';
 import type { ClientFactory, Target } from '../harness/core/model/target.ts';
+import type { History } from '../harness/core/model/types.ts';
 import type { Checker } from '../harness/core/model/verdict.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { resolveMillis, type WithDurationText } from '../harness/core/util/duration.ts';
 import { type ClientProgramOptions, clientProgram as createClientProgram } from '../harness/process/client-program.ts';
-import { type FullRunResult, type RunConfig, runOnce as run } from '../harness/run/run.ts';
+import { runOnce as run } from '../harness/run/run.ts';
 import { defineService as createService, type Service } from '../harness/service/service.ts';
 import { checkers as builtInCheckers } from '../targets/built-ins.ts';
-import { type RunOptions, withCurrentNames } from './run-options.ts';
+import { type RunConfig, type RunOptions, withCurrentNames } from './run-options.ts';
 
 /** A `Service` whose durations may be text. */
 export type ServiceInput = Replace<
@@ -68,6 +70,8 @@ export const clientProgram = (
   command: readonly [program: string, ...args: string[]],
   options: WithDurationText<ClientProgramOptions> = {},
 ): ClientFactory => createClientProgram(command, resolveMillis<ClientProgramOptions>(options));
+
+type FullRunResult = RunResult & { readonly history: History; readonly interrupted: boolean };
 
 /** Runs one scenario on one seed, and returns its history and verdicts. */
 export function runOnce(config: WithScenarioInput<RunConfig>): Promise<FullRunResult>;

@@ -65,9 +65,8 @@ async function driveReference(pool: Pool): Promise<boolean> {
     operations += result.operations;
     faults += result.faults;
     marks = addMarks(marks, result.marks);
-    for (const run of result.convicted)
-      failures.push(`FAIL          ${workload} ${seedText(run.seed)}: ${because(run)}`);
-    for (const run of result.unknown) {
+    for (const run of result.failed) failures.push(`FAIL          ${workload} ${seedText(run.seed)}: ${because(run)}`);
+    for (const run of result.inconclusive) {
       inconclusive.add(`${workload} ${seedText(run.seed)}: ${run.doubts[0] ?? because(run)}`);
     }
   };
@@ -103,7 +102,13 @@ async function driveReference(pool: Pool): Promise<boolean> {
 }
 
 async function verify(pool: Pool, flaw: string, own: readonly number[]): Promise<VerifyResult> {
-  const base = { target: targets.consensus.name, pattern: stressPattern.id, flaw, overrides: {} };
+  const base = {
+    target: targets.consensus.name,
+    pattern: stressPattern.id,
+    test: flaw,
+    variant: 'fixed',
+    overrides: {},
+  } as const;
   const result = await pool.run({ kind: 'verify', ...base, seeds: own });
   if (result.kind !== 'verify') throw new Error(`seeds ${own[0]}…: ${JSON.stringify(result)}`);
   return result;
@@ -131,7 +136,7 @@ async function findFlaws(pool: Pool): Promise<boolean> {
 }
 
 async function search(pool: Pool, pattern: string, flaw: string): Promise<Pick<SearchResult, 'tried' | 'found'>> {
-  const base = { target: targets.consensus.name, pattern, flaw, overrides: {} };
+  const base = { target: targets.consensus.name, pattern, test: flaw, variant: 'flawed', overrides: {} } as const;
   const size = 20;
   for (let first = 0; first < tries && !stop.signal.aborted; first += size) {
     const own = Array.from({ length: Math.min(size, tries - first) }, (_, index) => first + index);

@@ -8,7 +8,7 @@
  */
 import { parseArgs } from 'node:util';
 import Table from 'cli-table3';
-import { flawsOf, type Overrides, scenarioOf, seedOf } from '../harness/run/run-config.ts';
+import { type Overrides, scenarioOf, seedOf } from '../harness/run/run-config.ts';
 import { createMutator } from '../harness/suite/search/corpus.ts';
 import { createPool, defaultWorkers } from '../harness/suite/workers/pool.ts';
 import type { Task, TaskResult } from '../harness/suite/workers/task.ts';
@@ -92,7 +92,7 @@ async function searchAll(kind: 'search' | 'verify', flaw: string, guided: boolea
 }
 
 async function search(kind: 'search' | 'verify', name: string, guided: boolean, baseSeed: number): Promise<Searched> {
-  const pattern = target.patterns.find((entry) => flawsOf(entry).some((flaw) => flaw.name === name));
+  const pattern = target.patterns.find((entry) => entry.flaws.some((flaw) => flaw.name === name));
   const flaw = pattern?.flaws.find((entry) => entry.name === name);
   if (pattern === undefined || flaw === undefined) throw new Error(`consensus has no flaw ${name}`);
   const mutator = createMutator(baseSeed, scenarioOf(flaw, 'sim', overrides));
@@ -108,7 +108,8 @@ async function search(kind: 'search' | 'verify', name: string, guided: boolean, 
       kind,
       target: target.name,
       pattern: pattern.id,
-      flaw: name,
+      test: name,
+      variant: kind === 'search' ? 'flawed' : 'fixed',
       overrides,
       seeds: runs.map((run) => seedOf(baseSeed, run)),
       schedules: Object.fromEntries(mutated),

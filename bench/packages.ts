@@ -3,19 +3,21 @@
  *
  * Usage: `npm run bench -- packages [seeds] [package or pattern ...]`
  */
+
 import { selectPatterns } from '../controller/lookup.ts';
 import { registryOf } from '../controller/registry.ts';
+import { testsOf, variantsOf } from '../harness/core/test/test.ts';
 import { runOnce } from '../harness/run/run.ts';
-import { flawsOf, runConfigOf, variantsOf } from '../harness/run/run-config.ts';
+import { runConfigOf } from '../harness/run/run-config.ts';
 
 const [count = '100', ...filters] = process.argv.slice(2);
 const seeds = Array.from({ length: Number(count) }, (_, index) => index + 1);
 const registries = registryOf({});
 
 for (const { target, pattern } of selectPatterns(registries, filters.length > 0 ? filters : ['packages'], undefined)) {
-  for (const flaw of flawsOf(pattern)) {
-    for (const variant of variantsOf(flaw, 'both')) {
-      const config = runConfigOf({ target, pattern, flaw }, variant, 'sim');
+  for (const listed of testsOf(pattern)) {
+    for (const test of variantsOf(listed, 'both')) {
+      const config = runConfigOf({ target, pattern, test }, 'sim');
       const seedsByResult = new Map<string, number[]>();
       const startedAt = performance.now();
       for (const seed of seeds) {

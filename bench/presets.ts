@@ -7,12 +7,14 @@
  * `pitchpole run --fault-plan` gives all scenarios of a mechanism the same seeds, and so the same faults. Here each seed goes
  * to one scenario, so every run has different faults.
  */
+
 import { parseArgs } from 'node:util';
 import { percent } from '../harness/core/measure/format.ts';
 import type { Target } from '../harness/core/model/target.ts';
+import { testsOf } from '../harness/core/test/test.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { runOnce } from '../harness/run/run.ts';
-import { flawsOf, runConfigOf } from '../harness/run/run-config.ts';
+import { runConfigOf } from '../harness/run/run-config.ts';
 import { presets } from '../nemeses/presets.ts';
 import { nemeses, targets, workloads } from '../targets/catalogue.ts';
 
@@ -33,17 +35,17 @@ function named(name: string): Target {
 }
 
 async function drive(target: Target, preset: keyof typeof presets): Promise<void> {
-  const tests = target.patterns.flatMap((pattern) => flawsOf(pattern).map((flaw) => ({ target, pattern, flaw })));
+  const tests = target.patterns.flatMap((pattern) => testsOf(pattern).map((test) => ({ target, pattern, test })));
   const count = { valid: 0, unknown: 0, invalid: 0 };
   let lowestSuccessRate = 1;
   for (let seed = from; seed < from + seeds; seed++) {
     const test = tests[seed % tests.length] as (typeof tests)[number];
-    const config = runConfigOf(test, 'fixed', 'sim', { faultPlan: presets[preset] });
+    const config = runConfigOf(test, 'sim', { faultPlan: presets[preset] });
     const { valid, anomalies, served = 1 } = await runOnce({ ...config, seed, registries: { workloads, nemeses } });
     count[valid]++;
     if (valid === 'valid') lowestSuccessRate = Math.min(lowestSuccessRate, served);
     if (valid !== 'invalid') continue;
-    const replay = `${test.pattern.id} --flaw ${test.flaw.name} --variant fixed --seed ${seedText(seed)} --fault-plan ${preset}`;
+    const replay = `${test.pattern.id} --flaw ${test.test.name} --variant fixed --seed ${seedText(seed)} --fault-plan ${preset}`;
     console.log(`  ${anomalies.join(', ')}: npx pitchpole replay ${replay}`);
     process.exitCode = 1;
   }

@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import Table from 'cli-table3';
-import { flawNamed, openProject, selectPatterns } from '../controller/lookup.ts';
+import { openProject, selectPatterns, testNamed } from '../controller/lookup.ts';
 import { percentile } from '../harness/core/measure/latency.ts';
 import type { SuiteResult } from '../harness/core/model/finding.ts';
 import { runOnce } from '../harness/run/run.ts';
@@ -53,7 +53,7 @@ async function runSeeds(count: number): Promise<{ sizes: number[]; passed: numbe
   let passed = 0;
   while (sizes.length < count) {
     for (const chosen of all.slice(0, count - sizes.length)) {
-      const config = runConfigOf({ ...chosen, flaw: flawNamed(chosen, undefined) }, 'fixed', 'sim', {
+      const config = runConfigOf({ ...chosen, test: testNamed(chosen, undefined) }, 'sim', {
         rate: Number(options.rate),
       });
       const seed = sizes.length + 1;

@@ -6,9 +6,11 @@
  * It uses one thread, to measure how long a user waits for one script. Exits with code 1 if a script has more than
  * `--operations` operations or more than two faults, or takes longer than `--limit` seconds to shrink.
  */
+
 import { parseArgs } from 'node:util';
 import Table from 'cli-table3';
 import type { FailurePattern, Flaw, Target } from '../harness/core/model/target.ts';
+import { testOf } from '../harness/core/test/test.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { type FullRunResult, runOnce } from '../harness/run/run.ts';
 import { scenarioOf, settingsOf } from '../harness/run/run-config.ts';
@@ -85,6 +87,14 @@ async function scriptFor(pattern: FailurePattern, flaw: Flaw, run: FullRunResult
 
 function plan(pattern: FailurePattern, flaw: Flaw) {
   const scenario = scenarioOf(flaw, 'sim');
-  const settings = settingsOf(target, flaw, scenario, 'flawed');
-  return { target, pattern, flaw, variant: 'flawed', scenario, settings, registries: { nemeses, workloads } } as const;
+  const settings = settingsOf(target, testOf(flaw, 'flawed'), scenario);
+  return {
+    target,
+    pattern,
+    test: testOf(flaw, 'flawed'),
+    variant: 'flawed',
+    scenario,
+    settings,
+    registries: { nemeses, workloads },
+  } as const;
 }

@@ -78,7 +78,7 @@ describe('a verdict', () => {
   });
 
   test('about real time needs containers, and a slow machine refutes nothing', async () => {
-    const { pattern, flaw } = flawed('consensus stale-read');
+    const { pattern, test: flaw } = flawed('consensus stale-read');
     const id = 'consensus/decision-latency';
     const verdictWith = async (...statuses: readonly string[]) => {
       const claims = statuses.map((status) => ({ id, status }));

@@ -75,7 +75,7 @@ export const compared = (gauge: Gauge, setups: Readonly<Record<string, Setup>>, 
 export const rises = (name: FlawName, gauge: Gauge, factor = 2): Evidence =>
   compared(
     gauge,
-    { 'without the flaw': fixed(name), [`with it (${flawed(name).flaw.about})`]: flawed(name) },
+    { 'without the flaw': fixed(name), [`with it (${flawed(name).test.about})`]: flawed(name) },
     grows(factor),
   );
 

@@ -2,21 +2,22 @@
 
 import { formatDuration } from '../harness/core/measure/format.ts';
 import type { ClaimVerdict } from '../harness/core/model/claims.ts';
-import type { Flaw, ShownRuns } from '../harness/core/model/pattern.ts';
+import type { ShownRuns } from '../harness/core/model/pattern.ts';
 import type { Nanos, VariantSettings } from '../harness/core/model/types.ts';
 import type { Anomaly, Validity } from '../harness/core/model/verdict.ts';
+import { expects, isPaired, type Test } from '../harness/core/test/test.ts';
 import { assert } from '../harness/core/util/errors.ts';
-import { evaluateSource, planResolution } from '../harness/suite/results/resolutions.ts';
+import { planResolution, resolvedBy } from '../harness/suite/pairs/resolutions.ts';
 import { type Evidence, mapSeries, seeds, shared, verdictOf } from './evidence.ts';
 import { changed, type FlawName, fixed, flawed, type PatternSetup, type Run, run, type Setup } from './setups.ts';
 
 const maxSeeds = 20;
 const outcomeText = { valid: 'passes', invalid: 'fails', unknown: 'is inconclusive' } as const;
 
-const anomalyOf = ({ verdicts }: Run, { expect }: Flaw): Anomaly | undefined =>
-  verdicts.flatMap(({ anomalies }) => anomalies).find(({ name }) => expect.includes(name));
-const titleOf = ({ pattern, flaw }: PatternSetup): string =>
-  `${pattern.id}, ${flaw.expect.length === 0 ? 'control' : 'flaw'} ${flaw.name} (${flaw.about})`;
+const anomalyOf = ({ verdicts }: Run, test: Test): Anomaly | undefined =>
+  verdicts.flatMap(({ anomalies }) => anomalies).find(({ name }) => expects(test, name));
+const titleOf = ({ pattern, test }: PatternSetup): string =>
+  `${pattern.id}, ${isPaired(test) ? 'flaw' : 'control'} ${test.name} (${test.about})`;
 const withPeriod = (text: string): string => text.replace(/\.?$/, '.');
 
 type Outcome = readonly [holds: boolean | undefined, because: string];
@@ -34,7 +35,7 @@ async function failingRuns(setup: PatternSetup): Promise<readonly Run[]> {
   const runs: Run[] = [];
   for (let seed = 1; seed <= maxSeeds && runs.length < seeds.length; seed++) {
     const result = await run(setup, seed);
-    if (anomalyOf(result, setup.flaw) !== undefined) runs.push(result);
+    if (anomalyOf(result, setup.test) !== undefined) runs.push(result);
   }
   return runs;
 }
@@ -52,9 +53,9 @@ function onFailingRuns(
 
 /** The failure occurs with this flaw, and not without it. */
 export const shows = (name: FlawName): Evidence =>
-  onFailingRuns(name, 'failure', async (failing, { flaw }) => {
+  onFailingRuns(name, 'failure', async (failing, { test }) => {
     const { valid } = await run(fixed(name), failing.seed);
-    const anomaly = withPeriod(anomalyOf(failing, flaw)?.because ?? '');
+    const anomaly = withPeriod(anomalyOf(failing, test)?.because ?? '');
     return [valid === 'valid' || undefined, `${anomaly} Without the flaw, the same run ${outcomeText[valid]}`];
   });
 
@@ -71,9 +72,8 @@ export const resolves = (name: FlawName): Evidence =>
   onFailingRuns(name, 'resolution', async (failing, setup) => {
     const plan = planResolution(setup.pattern, failing);
     if (plan === undefined) return [undefined, 'the alert did not fire in time to apply the resolution'];
-    const resolved = await run({ ...setup, schedule: plan.bred }, plan.seed);
-    const { took, without } =
-      evaluateSource(setup.pattern, { flawed: failing, fixed: undefined, resolved }).resolved ?? {};
+    const resolved = await run({ ...setup, schedule: plan.schedule }, plan.seed);
+    const { took, without } = resolvedBy(setup.pattern, failing, resolved) ?? {};
     const recovery = (time: Nanos | undefined): string =>
       time === undefined ? 'did not recover' : `recovered in ${formatDuration(time)}`;
     const isSooner = took !== undefined && (without === undefined || took < without);
@@ -87,7 +87,7 @@ export const resolves = (name: FlawName): Evidence =>
 export const cures = (name: FlawName, remedy: string, settings: VariantSettings): Evidence =>
   onFailingRuns(name, remedy, async ({ seed }, setup) => {
     const result = await run(changed(setup, { settings }), seed);
-    const anomaly = anomalyOf(result, setup.flaw);
+    const anomaly = anomalyOf(result, setup.test);
     if (anomaly !== undefined) return [false, `the run still fails ${remedy}. ${anomaly.because}`];
     return [result.valid === 'valid' || undefined, `the run fails, and ${remedy} it ${outcomeText[result.valid]}`];
   });
@@ -109,10 +109,9 @@ export function checked(expected: Validity, checker: string, title: string, setu
 /** The fixed variant passes this checker. */
 export function keeps(name: FlawName, checker: string): Evidence {
   const setup = fixed(name);
-  const title =
-    setup.flaw.expect.length === 0
-      ? titleOf(setup)
-      : `The fixed variant of ${setup.pattern.id}, under the workload and faults of ${setup.flaw.name}`;
+  const title = !isPaired(setup.test)
+    ? titleOf(setup)
+    : `The fixed variant of ${setup.pattern.id}, under the workload and faults of ${setup.test.name}`;
   return checked('valid', checker, title, setup);
 }
 
@@ -130,7 +129,7 @@ export function claimed(name: FlawName, id: string): Evidence {
   const historyOf = async (seed: number) => (await run(setup, seed)).history;
   const pairs = shared<readonly ShownRuns[]>(
     async () =>
-      setup.flaw.expect.length === 0
+      !isPaired(setup.test)
         ? mapSeries(seeds, async (seed) => ({ fixed: await historyOf(seed) }))
         : mapSeries(await failingRuns(flawed(name)), async ({ seed, history }) => ({
             flawed: history,
@@ -148,13 +147,13 @@ export function claimed(name: FlawName, id: string): Evidence {
 /** A claim about real time, which only a stored run on containers can measure. */
 export function onContainers(name: FlawName, id: string): Evidence {
   const setup = fixed(name);
-  const { pattern, flaw } = setup;
+  const { pattern, test } = setup;
   claimOf(setup, id);
   const command = `npx pitchpole run ${pattern.id} -w docker`;
   return async ({ containerRuns }) => {
     const result = containerRuns
-      .flatMap((finding) => (finding.pattern.id === pattern.id ? finding.flaws : []))
-      .flatMap((finding) => (finding.flaw.name === flaw.name ? (finding.claims ?? []) : []))
+      .flatMap((finding) => (finding.pattern.id === pattern.id ? finding.tests : []))
+      .flatMap((found) => (found.test.name === test.name ? (found.claims ?? []) : []))
       .findLast((claim) => claim.id === id && claim.status !== 'unknown');
     if (result === undefined) {
       const because = 'This is about real time, and no run on containers that measures it was given (--with).';

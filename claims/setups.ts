@@ -5,15 +5,16 @@ import type { NodeFactory } from '../harness/core/model/node.ts';
 import type { FaultRule, Scenario } from '../harness/core/model/pattern.ts';
 import type { Target, Workload } from '../harness/core/model/target.ts';
 import type { JsonObject } from '../harness/core/model/types.ts';
+import { inVariant, testsOf } from '../harness/core/test/test.ts';
 import { assert } from '../harness/core/util/errors.ts';
 import { type FullRunResult, type RunConfig, runOnce } from '../harness/run/run.ts';
-import { flawsOf, runConfigOf, type VariantName } from '../harness/run/run-config.ts';
+import { runConfigOf, type VariantName } from '../harness/run/run-config.ts';
 import { nemeses, targets, workloads } from '../targets/catalogue.ts';
 import { usual } from '../targets/mechanisms/parts/scenario.ts';
 import { createService } from '../targets/mechanisms/parts/service.ts';
 
 export type Setup = Omit<RunConfig, 'seed'>;
-export type PatternSetup = Setup & Required<Pick<Setup, 'pattern' | 'flaw'>>;
+export type PatternSetup = Setup & Required<Pick<Setup, 'pattern' | 'test'>>;
 export type Run = FullRunResult;
 
 export const run = (setup: Setup, seed: number): Promise<Run> => runOnce({ ...setup, seed });
@@ -24,11 +25,13 @@ export type FlawName = `${keyof typeof targets} ${string}`;
 function variantNamed(name: FlawName, variant: VariantName): PatternSetup {
   const [found, ...others] = Object.values<Target>(targets).flatMap((target) =>
     target.patterns.flatMap((pattern) =>
-      flawsOf(pattern).flatMap((flaw) => (`${target.name} ${flaw.name}` === name ? [{ target, pattern, flaw }] : [])),
+      testsOf(pattern).flatMap((test) =>
+        `${target.name} ${test.name}` === name ? [{ target, pattern, test: inVariant(test, variant) }] : [],
+      ),
     ),
   );
   assert(found !== undefined && others.length === 0, `\`${name}\` must name exactly one flaw or control`);
-  return { ...runConfigOf(found, variant, 'sim'), registries: { workloads, nemeses } };
+  return { ...runConfigOf(found, 'sim'), registries: { workloads, nemeses } };
 }
 
 export const flawed = (name: FlawName): PatternSetup => variantNamed(name, 'flawed');

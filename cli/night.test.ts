@@ -1,9 +1,11 @@
 /** Features for unattended suites: sharding, merging, re-running failures and known failures. */
+
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { pipelineOf, shardOf } from '../controller/options/ci-options.ts';
+import { encodeSuite } from '../harness/core/codec/results.ts';
 import { readSuite } from '../harness/histories/store.ts';
 import { runCli } from './testing/run-cli.ts';
 import { tinyConfig } from './testing/tiny-config.ts';
@@ -16,7 +18,9 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const writeConfig = (more?: string): void => writeFileSync(join(folder, 'pitchpole.config.ts'), tinyConfig(more));
 const statuses = (run: string) =>
-  readSuite(join(folder, run), 'findings').findings.map(({ pattern, status }) => `${pattern.id} ${status}`);
+  encodeSuite(readSuite(join(folder, run), 'findings')).findings.map(
+    ({ pattern, status }) => `${pattern.id} ${status}`,
+  );
 
 test('three shards merge into the whole suite, and a missing shard is reported', async () => {
   writeConfig();

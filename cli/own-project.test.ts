@@ -107,11 +107,11 @@ it('the replay command of a run works in another checkout, with all its override
 
   // The other reports print the same command.
   const suite = readSuite(join(folder, 'results', id), 'findings');
-  const status = 'not-reproduced' as const;
+  const outcome = 'FAIL' as const;
   const failed = suite.findings.map((finding) => ({
     ...finding,
-    status,
-    flaws: finding.flaws.map((flaw) => ({ ...flaw, status })),
+    outcome,
+    tests: finding.tests.map((result) => ({ ...result, outcome, failure: 'missed' as const })),
   }));
   const xml = junitText({ ...suite, findings: failed });
   expect(xml.replaceAll('&apos;', "'").replaceAll('&quot;', '"')).toContain(replay);

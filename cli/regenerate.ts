@@ -1,4 +1,5 @@
 /** Regenerates the histories that a large suite omitted (`harness/histories/compact.ts`). */
+
 import { lstatSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
@@ -7,11 +8,11 @@ import { openProject } from '../controller/lookup.ts';
 import { overwrite } from '../controller/screen.ts';
 import type { Finding, RunResult, SuiteResult } from '../harness/core/model/finding.ts';
 import type { History } from '../harness/core/model/types.ts';
+import { mapRuns } from '../harness/core/test/map-runs.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { errorMessage, HarnessError } from '../harness/core/util/errors.ts';
 import { digestOf, readOmitted, suffixes } from '../harness/histories/compact.ts';
 import { addToManifest } from '../harness/histories/retention.ts';
-import { mapRuns } from '../harness/histories/store.ts';
 import type { Registry } from '../harness/run/registry.ts';
 import { originOf, type ReplayOptions, replay } from '../harness/run/replay.ts';
 
@@ -50,9 +51,9 @@ export async function withOmitted(
   folder: string,
   config: string | undefined,
 ): Promise<{ readonly suite: SuiteResult; readonly incomplete: readonly Finding[] }> {
-  const missingIn = ({ flaws }: Finding): RunResult[] =>
-    flaws
-      .flatMap(({ flawed, fixed }) => [flawed ?? [], fixed ?? []].flat())
+  const missingIn = ({ tests }: Finding): RunResult[] =>
+    tests
+      .flatMap(({ buggy, shown }) => [buggy?.shown ?? [], shown ?? []].flat())
       .filter(({ omittedFile, history }) => omittedFile !== undefined && history === undefined);
   const runs = suite.findings.flatMap(missingIn);
   if (runs.length === 0) return { suite, incomplete: [] };

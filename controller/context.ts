@@ -16,6 +16,8 @@ export interface Context {
   readonly signal: AbortSignal;
   /** Is notified in addition to the reporters that the settings choose. */
   readonly reporter?: Reporter;
+  /** The tests are run to replay an earlier result, which must stay as it is. */
+  readonly isFollowUp?: boolean;
 }
 
 /** The implementation of a command. It returns the exit code, or throws a HarnessError. */

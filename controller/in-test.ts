@@ -2,7 +2,7 @@
 import type { SuiteResult } from '../harness/core/model/finding.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { HarnessError, messageWithHint } from '../harness/core/util/errors.ts';
-import { findingReplay, findingSentence, pageName } from '../reports/model.ts';
+import { findingReplay, findingSentence, pageOf } from '../reports/model.ts';
 import type { Reporter, Screen } from '../reports/reporter.ts';
 import type { Context } from './context.ts';
 import { withOffline } from './options/offline.ts';
@@ -69,9 +69,9 @@ function flagsOf(settings: NonNullable<HoldsOptions['settings']>): Readonly<Reco
 }
 
 function describeFailures({ findings }: SuiteResult, paths: readonly string[]): string {
-  const failures = findings.filter((finding) => !isAcceptable(finding) || finding.status === 'unknown');
+  const failures = findings.filter((finding) => !isAcceptable(finding) || finding.outcome === 'INCONCLUSIVE');
   const paragraphs = failures.map((finding) => {
-    const report = paths.find((path) => path.endsWith(`/${pageName(finding)}`));
+    const report = pageOf(finding, paths);
     const replay = findingReplay(finding);
     return [
       `${finding.pattern.id}: ${findingSentence(finding)}`,

@@ -1,10 +1,10 @@
-/** Loads the project (the config file and the registry), and finds targets, patterns and flaws in it by name. */
+/** Loads the project (the config file and the registry), and finds targets, patterns and tests in it by name. */
 
 import { patternsOf } from '../harness/core/matrix/fault-matrix.ts';
-import type { FailurePattern, Flaw, Target } from '../harness/core/model/target.ts';
+import type { FailurePattern, Target } from '../harness/core/model/target.ts';
+import { type Test, testsOf } from '../harness/core/test/test.ts';
 import { HarnessError } from '../harness/core/util/errors.ts';
-import { flawsOf } from '../harness/run/run-config.ts';
-import { sabotagesOf } from '../harness/run/sabotage.ts';
+import { allTestsOf } from '../harness/run/registry.ts';
 import { buildRegistry, loadBuiltInTargets, type Registry, registryUrl } from './build-registry.ts';
 import { findConfig, loadConfig } from './options/config.ts';
 import type { ConfigInput } from './options/define-config.ts';
@@ -29,10 +29,10 @@ export async function openProject(
 ): Promise<Project> {
   const file = findConfig(folder, configOption);
   const config = file === undefined ? {} : await loadConfig(file);
-  const ownNames = (config.targets ?? []).flatMap(({ name, patterns }) => [
+  const ownNames = (config.targets ?? []).flatMap(({ name, patterns, optionalPatterns = [] }) => [
     name,
     `${name}/fault-matrix`,
-    ...patterns.map(({ id }) => id),
+    ...[...patterns, ...optionalPatterns].map(({ id }) => id),
   ]);
   const knownFailures = (config.knownFailures ?? []).map(({ pattern }) => pattern);
   const isSelfContained = names !== undefined && [...names, ...knownFailures].every((name) => ownNames.includes(name));
@@ -81,11 +81,14 @@ const groups: Readonly<Record<string, (target: Target) => boolean>> = {
 /**
  * Each filter is a target or a pattern. Without filters, all patterns are selected except those of targets that are untested
  * or need a download.
+ *
+ * @param optional the IDs of optional patterns that need not be named
  */
 export function selectPatterns(
   registry: Registry,
   filters: readonly string[],
   grep: string | undefined,
+  optional: readonly string[] = [],
 ): SelectedPattern[] {
   const all = allPatterns(registry);
   const names = [...Object.keys(groups), ...Object.keys(registry.targets), ...all.map(({ pattern }) => pattern.id)];
@@ -104,7 +107,9 @@ export function selectPatterns(
     (filters.length === 0 ? target.download === undefined : named.some((filter) => groups[filter]?.(target)));
   const chosen = all.filter(
     ({ target, pattern }) =>
-      (isImplied(target) || filters.includes(target.name) || filters.includes(pattern.id)) &&
+      (filters.includes(pattern.id) ||
+        ((!target.optionalPatterns?.includes(pattern) || optional.includes(pattern.id)) &&
+          (isImplied(target) || filters.includes(target.name)))) &&
       (expression === undefined || expression.test(pattern.id) || expression.test(pattern.title)),
   );
   if (chosen.length === 0 && expression !== undefined) {
@@ -117,12 +122,11 @@ export function selectPatterns(
   return chosen;
 }
 
-/** Finds a flaw or control of a pattern by name. Default: the first one. */
-export function flawNamed({ pattern }: SelectedPattern, name: string | undefined): Flaw {
-  const flaws = flawsOf(pattern);
-  const found = name === undefined ? flaws[0] : [...flaws, ...sabotagesOf(pattern)].find((flaw) => flaw.name === name);
+/** The test of a pattern that `--flaw` names, in the variant that must pass. Default: the first one. */
+export function testNamed({ pattern }: SelectedPattern, name: string | undefined): Test {
+  const found = allTestsOf(pattern).find((test) => name === undefined || test.name === name);
   if (found !== undefined) return found;
-  const names = flaws.map((flaw) => flaw.name);
+  const names = testsOf(pattern).map((test) => test.name);
   throw new HarnessError({
     code: 'bad-usage',
     message: `\`${pattern.id}\` has no flaw \`${name}\`.`,

@@ -1,25 +1,24 @@
 import { describe, expect, it } from 'vitest';
 import { linearizable } from '../checkers/consistency/linearizable.ts';
 import { type Draft, fault, historyOf, info, ok } from '../checkers/lib/history.fixture.ts';
-import type { Finding, FlawFinding, SuiteResult } from '../harness/core/model/finding.ts';
+import type { Finding, SuiteResult } from '../harness/core/model/finding.ts';
 import type { Fault, History } from '../harness/core/model/types.ts';
 import { type Anomaly, invalid, type Verdict } from '../harness/core/model/verdict.ts';
-import { fixtureFinding, fixtureSuite } from './fixtures.ts';
+import { findingPage } from './finding-page.ts';
+import { asOwnTest, fixtureFinding, fixtureSuite } from './fixtures.ts';
 import { annotations, markdownSummary } from './github.ts';
 import { renderFinding, renderIndex } from './html/render.ts';
 import { junitText } from './junit.ts';
-import { findingBlame, findingPage, findingSentence } from './model.ts';
+import { findingBlame, findingSentence } from './model.ts';
 import type { Screen } from './reporter.ts';
 import { createTerminalReporter } from './terminal.ts';
 
 /** A failed test of a user's service. */
 function failure(id: string, history: History, verdicts: readonly Verdict[]): Finding {
   const base = fixtureFinding({ status: 'regressed', operations: 20 });
-  const { flawed: _, ...found } = base.flaws[0] as FlawFinding;
   const counts = { operations: history.operations.length, faults: history.faults.length };
   const run = { seed: 1, variant: {}, valid: 'invalid', anomalies: [], doubts: [], milliseconds: 1 } as const;
-  const flaw = { ...found, flaw: { ...found.flaw, expect: [] }, fixed: { ...run, ...counts, verdicts, history } };
-  return { ...base, pattern: { ...base.pattern, id }, flaws: [flaw] };
+  return asOwnTest({ ...base, pattern: { ...base.pattern, id } }, { shown: { ...run, ...counts, verdicts, history } });
 }
 
 const staleRead = (key: string, at: number, value = 1): Draft[] => [

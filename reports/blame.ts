@@ -100,14 +100,14 @@ function seenBeforeFaults({ name }: Anomaly, { checker, anomalies }: Verdict, hi
   return `This happens without faults: it was seen at ${timestampText(seenAt)}, and the first fault began at ${timestampText(first)}.`;
 }
 
-function failsWithoutFaults({ flaws }: Finding, run: RunResult, checker: string, name: string): boolean {
-  return flaws.some(
-    ({ flaw, fixed }) =>
-      fixed !== undefined &&
-      isFaultFree(fixed) &&
-      (fixed.history?.header.workload ?? flaw.scenario.workload) === run.history?.header.workload &&
-      JSON.stringify(fixed.variant) === JSON.stringify(run.variant) &&
-      fixed.verdicts.some((other) => other.checker === checker && other.anomalies.some((one) => one.name === name)),
+function failsWithoutFaults({ tests }: Finding, run: RunResult, checker: string, name: string): boolean {
+  return tests.some(
+    ({ test, shown }) =>
+      shown !== undefined &&
+      isFaultFree(shown) &&
+      (shown.history?.header.workload ?? test.scenario.workload) === run.history?.header.workload &&
+      JSON.stringify(shown.variant) === JSON.stringify(run.variant) &&
+      shown.verdicts.some((other) => other.checker === checker && other.anomalies.some((one) => one.name === name)),
   );
 }
 

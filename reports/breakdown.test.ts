@@ -1,17 +1,15 @@
 import { expect, it } from 'vitest';
 import { fail, fault, historyOf, info, ok } from '../checkers/lib/history.fixture.ts';
-import type { FlawFinding, RunResult } from '../harness/core/model/finding.ts';
+import type { RunResult } from '../harness/core/model/finding.ts';
 import type { History } from '../harness/core/model/types.ts';
 import { breakdownOf } from './breakdown.ts';
-import { fixtureFinding, fixtureSuite } from './fixtures.ts';
+import { asOwnTest, fixtureFinding, fixtureSuite } from './fixtures.ts';
 import { renderFinding } from './html/render.ts';
 
 /** The page of a passing test that has no buggy variant. */
 function pageOf(history: History): string {
   const base = fixtureFinding({ operations: 20 });
-  const { flawed: _, ...found } = base.flaws[0] as FlawFinding;
-  const flaw = { ...found, flaw: { ...found.flaw, expect: [] }, fixed: { ...(found.fixed as RunResult), history } };
-  const finding = { ...base, flaws: [flaw] };
+  const finding = asOwnTest(base, { shown: { ...(base.tests[0]?.shown as RunResult), history } });
   return renderFinding(finding, fixtureSuite([finding]));
 }
 

@@ -1,6 +1,6 @@
 /** Dependency cycles in the terminal and in the HTML page. */
 import { describe, expect, it } from 'vitest';
-import type { Finding, FlawFinding } from '../harness/core/model/finding.ts';
+import type { Finding, TestResult } from '../harness/core/model/finding.ts';
 import type { CycleStep } from '../harness/core/model/verdict.ts';
 import { fixtureFinding, fixtureSuite, hostileStrings } from './fixtures.ts';
 import { renderFinding } from './html/render.ts';
@@ -15,16 +15,17 @@ const steps: readonly CycleStep[] = [
 
 /** Gives the failing run, buggy or fixed, a cycle as its anomaly. */
 function withCycle(cycle: readonly CycleStep[], finding: Finding): Finding {
-  const turned = ({ flawed, ...flaw }: FlawFinding): FlawFinding => {
+  const turned = (result: TestResult): TestResult => {
+    const flawed = result.buggy?.shown;
     const [verdict, ...others] = flawed?.verdicts ?? [];
     const [anomaly] = verdict?.anomalies ?? [];
     if (flawed === undefined || verdict === undefined || anomaly === undefined)
       throw new Error('the fixture has changed');
     const { counterexample: _, ...bare } = anomaly;
     const failing = { ...flawed, verdicts: [{ ...verdict, anomalies: [{ ...bare, cycle }] }, ...others] };
-    return { ...flaw, flawed: failing, ...(finding.status === 'regressed' ? { fixed: failing } : {}) };
+    return { ...result, buggy: { tried: 1, shown: failing }, ...(finding.outcome === 'FAIL' && { shown: failing }) };
   };
-  return { ...finding, flaws: finding.flaws.map(turned) };
+  return { ...finding, tests: finding.tests.map(turned) };
 }
 
 describe('a cycle as text', () => {

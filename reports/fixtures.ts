@@ -2,14 +2,9 @@
  * Test fixtures: a synthetic suite for testing reporters without running anything. It has a register on three nodes, a partition,
  * a deposed leader that returns a stale read, and strings that contain markup.
  */
-import type {
-  Finding,
-  FindingStatus,
-  FlawFinding,
-  RunResult,
-  ShrunkRun,
-  SuiteResult,
-} from '../harness/core/model/finding.ts';
+import { decodeFinding } from '../harness/core/codec/results.ts';
+import type { FindingStatus, FlawFinding } from '../harness/core/codec/stored.ts';
+import type { Finding, RunResult, ShrunkRun, SuiteResult, TestResult } from '../harness/core/model/finding.ts';
 import type { Flaw, Scenario } from '../harness/core/model/target.ts';
 import type {
   Completion,
@@ -21,6 +16,7 @@ import type {
   VariantSettings,
 } from '../harness/core/model/types.ts';
 import { type Anomaly, invalid, valid } from '../harness/core/model/verdict.ts';
+import { testOf } from '../harness/core/test/test.ts';
 import { createRandom } from '../harness/core/util/random.ts';
 
 const ms = 1_000_000;
@@ -316,7 +312,7 @@ export function fixtureFinding(options: FixtureOptions = {}): Finding {
       faults: 406,
     };
   });
-  return {
+  return decodeFinding({
     pattern: {
       id: 'consensus/split-brain',
       title: 'Split-Brain During Network Partitions',
@@ -338,8 +334,23 @@ export function fixtureFinding(options: FixtureOptions = {}): Finding {
     status,
     flaws,
     milliseconds: 1_240,
-  };
+  });
 }
+
+export const withTests = (finding: Finding, change: (result: TestResult) => Partial<TestResult>): Finding => ({
+  ...finding,
+  tests: finding.tests.map((result) => ({ ...result, ...change(result) })),
+});
+
+/** The result of the same runs in a user's own test, which has no buggy variant. */
+export const asOwnTest = (finding: Finding, change: Partial<TestResult> = {}): Finding => ({
+  ...finding,
+  tests: finding.tests.map(({ buggy: _, test: { name, about, scenario }, ...result }) => ({
+    ...result,
+    test: testOf({ name, about, scenario }),
+    ...change,
+  })),
+});
 
 export function fixtureSuite(findings: readonly Finding[] = [fixtureFinding()]): SuiteResult {
   return {

@@ -1,12 +1,14 @@
 /** The content of reports, independent of their format. */
+
 import { describe, expect, it } from 'vitest';
 import { historyOf, ok } from '../checkers/lib/history.fixture.ts';
 import { type Bin, binsOf, recoveriesOf } from '../harness/core/measure/series.ts';
 import { type Finding, pointOfNoReturn } from '../harness/core/model/finding.ts';
 import type { Json } from '../harness/core/model/types.ts';
-import { fixtureFinding, fixtureHistory, fixtureSuite } from './fixtures.ts';
+import { findingPage } from './finding-page.ts';
+import { asOwnTest, fixtureFinding, fixtureHistory, fixtureSuite, withTests } from './fixtures.ts';
 import { renderFinding } from './html/render.ts';
-import { displayStatus, findingPage, findingSentence } from './model.ts';
+import { displayStatus, findingSentence } from './model.ts';
 import { historyCap, outcomesOf } from './run-page.ts';
 import { nodeLanes, orderAxis, summarize } from './summary.ts';
 import { faultText, jsonText, sentence } from './text.ts';
@@ -21,16 +23,11 @@ describe('the report model', () => {
 
   it('shows a passing control as held, not as reproduced', () => {
     const finding = fixtureFinding();
-    const flaws = finding.flaws.map(({ flawed: _, ...flaw }) => ({
-      ...flaw,
-      flaw: { ...flaw.flaw, expect: [] },
-      flawedTried: 0,
-    }));
-    expect(displayStatus({ ...finding, flaws })).toBe('held');
-    expect(findingSentence({ ...finding, flaws })).toContain('No violation in ');
+    expect(displayStatus(asOwnTest(finding))).toBe('held');
+    expect(findingSentence(asOwnTest(finding))).toContain('No violation in ');
     expect(displayStatus(finding)).toBe('reproduced');
-    const fixedAlone = finding.flaws.map(({ flawed: _, ...flaw }) => ({ ...flaw, flawedTried: 0 }));
-    expect(displayStatus({ ...finding, flaws: fixedAlone })).toBe('held');
+    const fixedAlone = withTests(finding, () => ({ buggy: { tried: 0 } }));
+    expect(displayStatus(fixedAlone)).toBe('held');
   });
 
   it("shows a user's failing program as a violation, with a rerun command", () => {
@@ -66,7 +63,7 @@ describe('the report model', () => {
 
   it('has only the size of a very large value', () => {
     const finding = fixtureFinding();
-    const [first = {}] = finding.flaws[0]?.flawed?.history?.operations ?? [];
+    const [first = {}] = finding.tests[0]?.buggy?.shown?.history?.operations ?? [];
     Object.assign(first, { completion: { type: 'ok', output: Array(1e6).fill(1) } });
     const run = findingPage(finding, fixtureSuite([finding])).flaws[0]?.flawed;
     expect(run?.history?.operations[0]?.completion.output).toBe('(1,000,000 values: see the history file)');
@@ -75,7 +72,7 @@ describe('the report model', () => {
   it('computes rates from all operations, including omitted ones', () => {
     const finding = fixtureFinding({ operations: historyCap * 2 });
     const run = findingPage(finding, fixtureSuite([finding])).flaws[0]?.fixed;
-    const { operations = [], endedAt = 0 } = finding.flaws[0]?.fixed?.history ?? {};
+    const { operations = [], endedAt = 0 } = finding.tests[0]?.shown?.history ?? {};
     expect(run?.history?.operations.length).toBeLessThan(operations.length);
     const counted = (bins: readonly Bin[]) => bins.map(({ ok, fail, info }) => [ok, fail, info]);
     expect(run && counted(binsOf(outcomesOf(run), endedAt))).toEqual(counted(binsOf(operations, endedAt)));

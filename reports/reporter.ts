@@ -32,11 +32,13 @@ export const targetsOf = (patterns: readonly Pick<Finding, 'pattern' | 'target'>
 
 export interface SuiteProgress {
   readonly pattern: string;
-  /** Runs finished and runs planned, over both variants and all flaws of this pattern. */
+  /** Runs finished and runs planned, over all tests of this pattern. */
   readonly done: number;
   readonly planned: number;
   /** A short description of the current step. */
   readonly doing?: string;
+  /** `doing` is a new step, which is worth a line in a log. */
+  readonly isStep?: boolean;
   /** A failure that has just been found, if its finding will take a while. */
   readonly failure?: string;
   /** Progress of the whole suite. `before` counts the runs that finished before it was resumed. */

@@ -5,15 +5,14 @@
  */
 
 import type { Outcome } from '../harness/core/measure/series.ts';
-import type { FlawFinding, RunResult } from '../harness/core/model/finding.ts';
-import type { Flaw } from '../harness/core/model/target.ts';
-import type { History, Json, Nanos, NodeId, Observation, Operation, WorldKind } from '../harness/core/model/types.ts';
+import type { RunResult, TestResult } from '../harness/core/model/finding.ts';
+import type { History, Json, Nanos, NodeId, Observation, Operation } from '../harness/core/model/types.ts';
 import type { Anomaly, Validity } from '../harness/core/model/verdict.ts';
 import type { Trace } from '../harness/core/trace/trace.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { mainAnomaly, type Summary, summarize } from './summary.ts';
-import { hasVariants, plural, type Shown, sentence, visible } from './text.ts';
+import { plural, type Shown, sentence, visible } from './text.ts';
 import type { Records } from './trace/attribution.ts';
 
 export const historyCap = 10_000;
@@ -80,16 +79,16 @@ export interface MissingCalls {
 export function runPage(
   result: RunResult,
   variant: Shown,
-  flaw: FlawFinding,
+  tested: TestResult,
   replay: string,
   like: Summary | undefined,
 ): RunPage {
-  const anomaly = anomalyOf(result, flaw);
+  const anomaly = anomalyOf(result, tested);
   const { history } = result;
   const summary = history === undefined ? undefined : summarize(history, anomaly, like);
   return {
     variant,
-    name: nameOf(variant, flaw.flaw, history?.header.world ?? 'sim'),
+    name: nameOf(variant, tested),
     seed: seedText(result.seed),
     valid: result.valid,
     verdicts: result.verdicts.map(({ checker, valid, summary, anomalies, details }) => ({
@@ -120,10 +119,10 @@ export function runPage(
   };
 }
 
-function nameOf(shown: Shown, flaw: Flaw, world: WorldKind): string {
+function nameOf(shown: Shown, { test, buggy }: TestResult): string {
   if (shown === 'shrunk') return 'shrunk run';
-  if (flaw.sabotage !== undefined) return shown === 'flawed' ? 'sabotaged run' : 'normal run';
-  if (!hasVariants(flaw, world)) return 'run';
+  if (test.flaw?.sabotage !== undefined) return shown === 'flawed' ? 'sabotaged run' : 'normal run';
+  if (buggy === undefined) return 'run';
   return shown === 'flawed' ? 'buggy run' : 'fixed run';
 }
 
@@ -217,12 +216,12 @@ function causeOf({ verdicts }: RunResult, anomaly: Anomaly | undefined): Pick<Ru
 
 const readable = (anomaly: Anomaly): Anomaly => ({ ...anomaly, because: sentence(anomaly.because) });
 
-export const anomalyOf = (run: RunResult | undefined, flaw: FlawFinding): Anomaly | undefined =>
+export const anomalyOf = (run: RunResult | undefined, { test }: TestResult): Anomaly | undefined =>
   run === undefined
     ? undefined
     : mainAnomaly(
         run.verdicts.flatMap(({ anomalies }) => anomalies),
-        flaw.flaw.expect,
+        test.flaw?.expect ?? [],
       );
 
 /** The outcomes of all operations, including those omitted from the page. */

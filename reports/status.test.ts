@@ -1,7 +1,11 @@
 /** Every reporter shows the same five outcomes, and none mentions flaws or variants for a user's own system. */
+
 import { describe, expect, it } from 'vitest';
-import type { Finding, FindingStatus, FlawFinding } from '../harness/core/model/finding.ts';
-import { fixtureFinding, fixtureSuite } from './fixtures.ts';
+import type { FindingStatus } from '../harness/core/codec/stored.ts';
+import type { Finding, TestResult } from '../harness/core/model/finding.ts';
+import type { Flaw } from '../harness/core/model/pattern.ts';
+import { testOf } from '../harness/core/test/test.ts';
+import { asOwnTest, fixtureFinding, fixtureSuite, withTests } from './fixtures.ts';
 import { annotations, markdownSummary } from './github.ts';
 import { renderFinding, renderIndex } from './html/render.ts';
 import { junitText } from './junit.ts';
@@ -35,9 +39,9 @@ function outputsOf(finding: Finding) {
   };
 }
 
-function changed(status: FindingStatus, change: Partial<FlawFinding> = {}): Finding {
+function changed(status: FindingStatus, change: Partial<TestResult> = {}): Finding {
   const finding = fixtureFinding({ status, operations: 60 });
-  return { ...finding, flaws: finding.flaws.map((flaw) => ({ ...flaw, ...change })) };
+  return withTests(finding, () => change);
 }
 
 it.each([
@@ -54,20 +58,29 @@ it.each([
 });
 
 it('shows a skipped pattern with its reason', () => {
-  const { terminal, junit } = outputsOf({ ...changed('unknown'), flaws: [], skipped: 'it runs in docker only' });
+  const { terminal, junit } = outputsOf({
+    ...changed('unknown'),
+    outcome: 'SKIPPED',
+    tests: [],
+    skipped: 'it runs in docker only',
+  });
   expect(terminal).toMatch(/SKIPPED \(not run\) +it runs in docker only/);
   expect(junit).toContain('type="SKIPPED"');
 });
 
 it('calls a signal in the fixed variant a false alarm, and replays that run', () => {
-  const finding = changed('not-reproduced', { decisiveRun: { variant: 'fixed', seed: 7 } });
+  const finding = changed('not-reproduced', { failure: 'false-alarm', decisiveRun: { variant: 'fixed', seed: 7 } });
   expect(statusLabel(displayStatus(finding))).toBe('FAIL (false alarm)');
   expect(findingReplay(finding)).toMatch(/--variant fixed --seed 0x00000007$/);
 });
 
 it('does not blame the buggy variant if it was not run', () => {
-  const finding = changed('not-reproduced', { flawedTried: 0, because: 'the signal fired' });
-  const text = terminalText({ ...finding, flaws: finding.flaws.map(({ flawed: _, ...flaw }) => flaw) });
+  const finding = changed('not-reproduced', {
+    failure: 'false-alarm',
+    buggy: { tried: 0 },
+    because: 'the signal fired',
+  });
+  const text = terminalText(finding);
   expect(text).toContain('FAIL (false alarm)');
   expect(text).not.toMatch(/buggy|flawed|not reproduced/i);
 });
@@ -79,12 +92,11 @@ it('offers no replay of another run for a crash without a seed', () => {
 describe("a user's own system", () => {
   function ownFinding(status: FindingStatus, world: Finding['world'], source?: string): Finding {
     const finding = changed(status);
-    const { flawed: _, flaw, ...found } = finding.flaws[0] as FlawFinding;
-    const control = { name: 'kill', about: 'kills a node', scenario: flaw.scenario };
+    const control = { name: 'kill', about: 'kills a node', scenario: (finding.tests[0] as TestResult).test.scenario };
     // Users may leave the card out.
     const pattern = { id: 'shop/kill', title: 'shop', source, worlds: [world], flaws: [], controls: [control] };
-    const flaws = [{ ...found, flaw: { ...control, switches: {}, expect: [] }, flawedTried: 0, because: 'a reason' }];
-    return { ...finding, pattern: pattern as unknown as Finding['pattern'], target: 'shop', world, flaws };
+    const { tests } = asOwnTest(finding, { test: testOf(control), because: 'a reason' });
+    return { ...finding, pattern: pattern as unknown as Finding['pattern'], target: 'shop', world, tests };
   }
 
   it.each([
@@ -102,11 +114,10 @@ describe("a user's own system", () => {
 
   it('shows no variants under sabotage', () => {
     const finding = changed('reproduced', { because: 'a reason' });
-    const flaws = finding.flaws.map((found) => ({
-      ...found,
-      flaw: { ...found.flaw, sabotage: 'stale-read' as const },
+    const { tests } = withTests(finding, ({ test }) => ({
+      test: testOf({ ...(test.flaw as Flaw), sabotage: 'stale-read' }),
     }));
-    const { page, index } = outputsOf({ ...finding, flaws });
+    const { page, index } = outputsOf({ ...finding, tests });
     expect(page).toContain('sabotaged run');
     expect(page + index).not.toMatch(/buggy (run|variant)|fixed (run|variant)/);
   });

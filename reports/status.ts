@@ -1,19 +1,26 @@
-/** How a finding's status is shown: an outcome, with a short reason. */
-import type { FindingStatus } from '../harness/core/model/finding.ts';
+/** How an outcome is shown, with a short reason. */
+import type { Outcome as TestOutcome } from '../harness/core/test/outcome.ts';
+
+/** `KNOWN` is a failure that `knownFailures` accepts. */
+export type Outcome = TestOutcome | 'KNOWN';
 
 /** From worst to best. */
-export const outcomes = ['ERROR', 'FAIL', 'INCONCLUSIVE', 'KNOWN', 'PASS', 'SKIPPED'] as const;
-export type Outcome = (typeof outcomes)[number];
+export const outcomes: readonly Outcome[] = ['ERROR', 'FAIL', 'INCONCLUSIVE', 'KNOWN', 'PASS', 'SKIPPED'];
 
 /**
- * A finding's status, refined by what was run. A test without a buggy variant has `held` or is `broken`, sabotage is `noticed`
- * or `not-noticed`, and a `false-alarm` is a signal that fired in a passing run. A `known` failure is listed in `knownFailures`.
+ * An outcome, refined by what was run. A test has `held` or is `broken`. A flaw is `reproduced` or `not-reproduced`, or its fixed
+ * variant has `regressed`. Sabotage is `noticed` or `not-noticed`.
  */
 export type DisplayStatus =
-  | FindingStatus
+  | 'crashed'
+  | 'unknown'
   | 'skipped'
   | 'held'
+  | 'partial'
   | 'broken'
+  | 'reproduced'
+  | 'not-reproduced'
+  | 'regressed'
   | 'noticed'
   | 'not-noticed'
   | 'false-alarm'
@@ -38,6 +45,7 @@ const statuses: Readonly<Record<DisplayStatus, readonly [outcome: Outcome, reaso
   known: ['KNOWN', 'accepted failure', 'The test failed, and `knownFailures` in the config file accepts that for now.'],
   reproduced: ['PASS', 'reproduced', 'The buggy variant failed as expected, so this test detects the flaw.'],
   noticed: ['PASS', 'sabotage caught', 'The checkers detected the wrong client results.'],
+  partial: ['PASS', 'partial', 'No violation was found, but some points or calls were not tried.'],
   held: ['PASS', 'no violation', 'No violation was found.'],
   skipped: ['SKIPPED', 'not run', 'The pattern was not run.'],
 };
@@ -61,6 +69,16 @@ export const outcomeGlyphs: Readonly<Record<Outcome, string>> = {
   PASS: '✓',
   SKIPPED: '–',
 };
+
+/** The names of Chalk's colours. */
+export const outcomeColors = {
+  PASS: 'green',
+  FAIL: 'red',
+  INCONCLUSIVE: 'yellow',
+  KNOWN: 'yellow',
+  ERROR: 'magenta',
+  SKIPPED: 'dim',
+} as const;
 
 export const statusGlyph = (status: DisplayStatus): string => outcomeGlyphs[outcomeOf(status)];
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { RunResult } from '../harness/core/model/finding.ts';
 import { abstained } from '../harness/core/model/verdict.ts';
-import { fixtureFinding, fixtureSuite } from './fixtures.ts';
+import { fixtureFinding, fixtureSuite, withTests } from './fixtures.ts';
 import type { Screen } from './reporter.ts';
 import { createTerminalReporter } from './terminal.ts';
 
@@ -75,8 +75,8 @@ describe('the terminal', () => {
     const finding = fixtureFinding();
     const reporter = createTerminalReporter(options);
     reporter.start(suiteStart);
-    const flaws = finding.flaws.map((flaw) => ({ ...flaw, flawedTried: 0, leastServed: 0.437 }));
-    reporter.finding({ ...finding, flaws });
+    const { tests } = withTests(finding, () => ({ buggy: { tried: 0 }, leastServed: 0.437 }));
+    reporter.finding({ ...finding, tests });
     expect(written.results).toMatch(
       /✓ \S+ +PASS \(no violation\) +fixed: 200 runs passed · at least 43% of operations succeeded/,
     );
@@ -87,7 +87,7 @@ describe('the terminal', () => {
     const finding = fixtureFinding({ status: 'unknown' });
     const reporter = createTerminalReporter(options);
     reporter.start(suiteStart);
-    reporter.finding({ ...finding, flaws: finding.flaws.map((flaw) => ({ ...flaw, fixedUnknown: 3 })) });
+    reporter.finding(withTests(finding, () => ({ inconclusive: 3 })));
     expect(written.results).toMatch(/fixed: 197 runs passed, 3 inconclusive/);
   });
 
@@ -116,10 +116,10 @@ describe('the terminal', () => {
   it('lists skipped checks only with --verbose', () => {
     const finding = fixtureFinding();
     const verdicts = [abstained('served', 'skipped: too short')];
-    const flaws = finding.flaws.map((flaw) => ({ ...flaw, fixed: { ...(flaw.fixed as RunResult), verdicts } }));
+    const { tests } = withTests(finding, ({ shown }) => ({ shown: { ...(shown as RunResult), verdicts } }));
     for (const verbose of [false, true]) {
       const { written, options } = screens();
-      createTerminalReporter({ ...options, verbose }).finding({ ...finding, flaws });
+      createTerminalReporter({ ...options, verbose }).finding({ ...finding, tests });
       expect(written.results.includes('too short')).toBe(verbose);
     }
   });

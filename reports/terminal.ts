@@ -11,11 +11,12 @@ import { formatCount } from '../harness/core/measure/format.ts';
 import {
   type Coverage,
   type Finding,
-  type FlawFinding,
   runName,
   type SuiteResult,
   shardText,
+  type TestResult,
 } from '../harness/core/model/finding.ts';
+import { pointTotals } from '../harness/core/test/points.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { configurationLines } from './configuration.ts';
 import { untestedLine } from './fault-coverage.ts';
@@ -25,19 +26,22 @@ import {
   findingReplay,
   findingSentence,
   findingShrunk,
-  hasNoFlaw,
+  isSabotage,
   measures,
   minSuccessRateText,
-  pageName,
-  regressedCycle,
+  pageOf,
+  ranBuggy,
+  runsOf,
   skippedChecks,
-  statusOf,
   totalsOf,
+  violationCycle,
 } from './model.ts';
+import { pointDetails, pointTables } from './points.ts';
 import type { Reporter, Screen, SuiteProgress, SuiteStart } from './reporter.ts';
 import {
   displayStatuses,
   needsAttention,
+  outcomeColors,
   outcomeGlyphs,
   outcomeOf,
   outcomesText,
@@ -100,12 +104,18 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
     targets?.delete(name);
   };
   const printPattern = (finding: Finding): void => {
+    const sweep = sweepOf(finding);
+    if (sweep !== undefined && !brief) for (const line of pointTables(sweep, chalk)) print(line);
     print(findingLine(finding, nameWidth, chalk));
-    const sabotages = sabotagesIn(finding);
-    for (const { flaw, status, because } of sabotages) {
-      print(`     ${statusGlyph(status)} ${flaw.name}: ${visible(because)}`);
+    const sabotages = finding.tests.filter(isSabotage);
+    for (const { test, outcome, because } of sabotages) {
+      print(`     ${outcomeGlyphs[outcome]} ${test.name}: ${visible(because)}`);
     }
-    const isExplained = brief || sabotages.length > 0 || statusOf(finding) === 'reproduced';
+    const isExplained =
+      brief ||
+      sabotages.length > 0 ||
+      finding.outcome === 'PASS' ||
+      (sweep !== undefined && finding.accepted === undefined);
     if (!isExplained) print(`     ${findingSentence(finding)}`);
     const shrunk = isExplained ? undefined : findingShrunk(finding);
     if (shrunk !== undefined) print(`     Shrunk to ${shrunk.size}.`);
@@ -137,8 +147,12 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
         progressScreen.write(` … ${progress.pattern} ${visible(progress.failure)}\n`);
       }
       const now = progressScreen.now();
-      if (now - lastDrawnAt < (progressScreen.live ? redrawMs : heartbeatMs)) return;
+      if (!progress.isStep && now - lastDrawnAt < (progressScreen.live ? redrawMs : heartbeatMs)) return;
       lastDrawnAt = now;
+      if (progress.isStep !== undefined && !progressScreen.live) {
+        progressScreen.write(` … ${progress.pattern}: ${visible(progress.doing ?? '')}\n`);
+        return;
+      }
       pace = paceText(progress, now - startedAt);
       if (progressScreen.live) {
         erase();
@@ -187,10 +201,16 @@ function headline({ version, world, baseSeed, seeds, patterns, shard }: SuiteSta
   return `pitchpole ${version} · ${world} · ${plural(patterns.length, 'pattern')} · ${each} · base seed ${seedText(baseSeed)}`;
 }
 
-function liveLine({ pattern, done, planned, doing = '' }: SuiteProgress, width: number, columns: number): string {
+function liveLine(
+  { pattern, done, planned, doing = '', isStep }: SuiteProgress,
+  width: number,
+  columns: number,
+): string {
   const share = planned === 0 ? 0 : done / planned;
   const bar = '━'.repeat(Math.round(share * 20)).padEnd(20, '╌');
-  const line = ` … ${pattern.padEnd(width)} ${bar} ${formatCount(done)} of ${plural(planned, 'run')}  ${doing}`;
+  // A test that reports its steps counts them itself.
+  const runs = isStep === undefined ? `${bar} ${formatCount(done)} of ${plural(planned, 'run')} ` : '';
+  const line = ` … ${pattern.padEnd(width)} ${runs} ${visible(doing)}`;
   return line.slice(0, Math.max(20, columns - 1));
 }
 
@@ -205,17 +225,6 @@ export function paceText({ all }: Pick<SuiteProgress, 'all'>, elapsed: number): 
   return ` · ${formatCount(all.done)}/${formatCount(all.planned)} runs (${speed}/${unit})${left}`;
 }
 
-const sabotagesIn = ({ flaws }: Finding): readonly FlawFinding[] =>
-  flaws.filter(({ flaw }) => flaw.sabotage !== undefined);
-
-const colors = {
-  PASS: 'green',
-  FAIL: 'red',
-  INCONCLUSIVE: 'yellow',
-  KNOWN: 'yellow',
-  ERROR: 'magenta',
-  SKIPPED: 'dim',
-} as const;
 const labelWidth = Math.max(...displayStatuses.map((status) => statusLabel(status).length));
 
 const hasPassed = (finding: Finding): boolean => outcomeOf(displayStatus(finding)) === 'PASS';
@@ -230,10 +239,10 @@ function targetLine(
   const tested = findings.filter(({ skipped }) => skipped === undefined).length;
   const passed = findings.filter(hasPassed);
   if (passed.length === 0) return undefined;
-  const flaws = passed.flatMap((finding) => finding.flaws);
-  const reproduced = flaws.filter(({ flawedTried }) => flawedTried > 0).length;
-  const runs = flaws.reduce((sum, { flawedTried, fixedTried }) => sum + flawedTried + fixedTried, 0);
-  const least = reproduced === 0 ? minSuccessRateText(flaws) : undefined;
+  const tests = passed.flatMap((finding) => finding.tests);
+  const reproduced = tests.filter(ranBuggy).length;
+  const runs = tests.reduce((sum, result) => sum + runsOf(result), 0);
+  const least = reproduced === 0 ? minSuccessRateText(tests) : undefined;
   const details = [
     `${passed.length === tested ? '' : `${passed.length} of `}${plural(tested, 'pattern')}`,
     ...(reproduced === 0 ? [] : [`${plural(reproduced, 'flaw')} reproduced`]),
@@ -245,9 +254,9 @@ function targetLine(
 
 function findingLine(finding: Finding, width: number, chalk: ChalkInstance): string {
   const status = displayStatus(finding);
-  const color = chalk[colors[outcomeOf(status)]];
+  const color = chalk[outcomeColors[outcomeOf(status)]];
   // A pass without a reproduced failure is only as strong as the share of operations that succeeded.
-  const least = status === 'held' ? minSuccessRateText(finding.flaws) : undefined;
+  const least = status === 'held' && sweepOf(finding) === undefined ? minSuccessRateText(finding.tests) : undefined;
   const succeeded = least === undefined ? '' : `${least} of operations succeeded`;
   const details =
     finding.skipped ??
@@ -258,39 +267,44 @@ function findingLine(finding: Finding, width: number, chalk: ChalkInstance): str
   return ` ${color(statusGlyph(status))} ${finding.pattern.id.padEnd(width)}  ${color(label)} ${details}`;
 }
 
-/** `buggy: failed on seed 0x5eed1a7e · fixed: 200 runs passed`, or only the runs if there are no variants. */
+/** `200 runs passed`, or for a pair `buggy: failed on seed 0x5eed1a7e · fixed: 200 runs passed`. */
 function runsText(finding: Finding): string {
-  const sabotages = sabotagesIn(finding);
-  const caught = sabotages.filter(({ status }) => status === 'reproduced').length;
+  const sabotages = finding.tests.filter(isSabotage);
+  const caught = sabotages.filter(({ outcome }) => outcome === 'PASS').length;
   if (sabotages.length > 0) return `${caught} of ${plural(sabotages.length, 'kind')} caught`;
-  const [buggy, fixed] = [buggyText(finding), fixedText(finding)];
-  if (hasNoFlaw(finding)) return fixed;
+  const sweep = sweepOf(finding);
+  if (sweep !== undefined) return pointTotals(sweep);
+  const [buggy, fixed] = [buggyText(finding), passText(finding)];
+  if (!hasPairs(finding)) return fixed;
   return [buggy && `buggy: ${buggy}`, fixed && `fixed: ${fixed}`].filter(Boolean).join(' · ');
 }
 
+const sweepOf = ({ tests }: Finding): TestResult['sweep'] => tests[0]?.sweep;
+const hasPairs = ({ tests }: Finding): boolean => tests.some(({ buggy }) => buggy !== undefined);
+
 /** Container runs are not deterministic, so the number of tries shows how likely a replay is to fail. */
-const triesText = ({ world, flaws }: Finding): string =>
-  flaws
-    .filter(({ flawed, flawedTried }) => world === 'docker' && flawed?.valid === 'invalid' && flawedTried > 1)
-    .map(({ flaw, flawedTried }) => `${flaw.name} took ${flawedTried} tries`)
+const triesText = ({ world, tests }: Finding): string =>
+  tests
+    .filter(({ buggy }) => world === 'docker' && buggy?.shown?.valid === 'invalid' && buggy.tried > 1)
+    .map(({ test, buggy }) => `${test.name} took ${buggy?.tried} tries`)
     .join(', ');
 
-function buggyText({ flaws }: Finding): string {
-  const tried = flaws.filter(({ flawedTried }) => flawedTried > 0);
-  const failed = tried.flatMap(({ flawed }) => (flawed?.valid === 'invalid' ? [flawed] : []));
+function buggyText({ tests }: Finding): string {
+  const tried = tests.filter(ranBuggy);
+  const failed = tried.flatMap(({ buggy }) => (buggy?.shown?.valid === 'invalid' ? [buggy.shown] : []));
   if (tried.length === 0) return '';
   if (tried.length > 1) return `${failed.length} of ${tried.length} variants failed`;
   return failed[0] === undefined ? 'did not fail' : `failed on seed ${runName(failed[0])}`;
 }
 
-function fixedText({ flaws, status }: Finding): string {
-  const [failedSeed] = flaws.flatMap(({ fixedConvicted }) => fixedConvicted);
+function passText({ tests, outcome }: Finding): string {
+  const [failedSeed] = tests.flatMap(({ failedSeeds }) => failedSeeds);
   if (failedSeed !== undefined) return `failed on seed ${seedText(failedSeed)}`;
-  const tried = flaws.reduce((sum, flaw) => sum + flaw.fixedTried, 0);
-  const unknown = flaws.reduce((sum, flaw) => sum + flaw.fixedUnknown, 0);
+  const tried = tests.reduce((sum, result) => sum + result.tried, 0);
+  const unknown = tests.reduce((sum, result) => sum + result.inconclusive, 0);
   if (tried === 0) return '';
   // An aborted run is counted as tried, but did not pass.
-  if (status === 'crashed') return plural(tried, 'run');
+  if (outcome === 'ERROR') return plural(tried, 'run');
   if (unknown === tried) return `${plural(tried, 'run')} inconclusive`;
   return `${plural(tried - unknown, 'run')} passed${unknown > 0 ? `, ${formatCount(unknown)} inconclusive` : ''}`;
 }
@@ -303,23 +317,34 @@ function failureDetails(
   chalk: ChalkInstance,
 ): string[] {
   const status = displayStatus(finding);
+  const sweep = finding.outcome === 'ERROR' ? undefined : sweepOf(finding);
+  const points = sweep === undefined ? [] : pointDetails(finding, sweep);
+  const page = pageOf(finding, paths);
+  const lines = [
+    ...(points.length > 0 ? points : runDetails(finding, suite)),
+    ...(page === undefined ? [] : [`report  ${page}`]),
+  ];
+  return [
+    '',
+    `${chalk[outcomeColors[outcomeOf(status)]](`${statusGlyph(status)} ${finding.pattern.id} ${statusLabel(status)}`)}  ${statusMeaning(status)}`,
+    ...lines.map((line) => `     ${line}`),
+  ];
+}
+
+function runDetails(finding: Finding, suite: SuiteResult): string[] {
   const replay = findingReplay(finding);
   const blame = findingBlame(finding, suite);
   const shrunk = findingShrunk(finding);
-  const page = paths.find((path) => path.endsWith(pageName(finding)));
   return [
-    '',
-    `${chalk[colors[outcomeOf(status)]](`${statusGlyph(status)} ${finding.pattern.id} ${statusLabel(status)}`)}  ${statusMeaning(status)}`,
-    ...finding.flaws
-      .filter((flaw) => flaw.status !== 'reproduced')
-      .flatMap((flaw) => [
-        `     ${finding.flaws.length > 1 || !hasNoFlaw(finding) ? `${flaw.flaw.name}: ` : ''}${visible(flaw.because)}`,
-        ...cycleLines(regressedCycle(flaw)).map((line) => `     ${line}`),
+    ...finding.tests
+      .filter(({ outcome }) => outcome !== 'PASS')
+      .flatMap((result) => [
+        `${finding.tests.length > 1 || hasPairs(finding) ? `${result.test.name}: ` : ''}${visible(result.because)}`,
+        ...cycleLines(violationCycle(result)),
       ]),
-    ...(blame === undefined ? [] : [`     ${findingSentence(finding)}`, `     ${blame}`]),
-    ...(replay === undefined ? [] : [`     ${finding.world === 'process' ? 'rerun ' : 'replay'}  ${replay}`]),
-    ...(shrunk === undefined ? [] : [`     shrunk  to ${shrunk.size}:`, `             ${shrunk.replay}`]),
-    ...(page === undefined ? [] : [`     report  ${page}`]),
+    ...(blame === undefined ? [] : [findingSentence(finding), blame]),
+    ...(replay === undefined ? [] : [`${finding.world === 'process' ? 'rerun ' : 'replay'}  ${replay}`]),
+    ...(shrunk === undefined ? [] : [`shrunk  to ${shrunk.size}:`, `        ${shrunk.replay}`]),
   ];
 }
 

@@ -6,23 +6,20 @@
 
 import { formatCount, formatDuration, truncate } from '../harness/core/measure/format.ts';
 import { drawnInputOf } from '../harness/core/model/flow-step.ts';
-import type { Documentation, FailurePattern, Flaw } from '../harness/core/model/target.ts';
+import type { Documentation, FailurePattern } from '../harness/core/model/target.ts';
 import type { Json, JsonObject, Nanos, Operation, WorldKind } from '../harness/core/model/types.ts';
 import type { CycleStep, Validity } from '../harness/core/model/verdict.ts';
+import { isPaired, type Test, type VariantName, variantOf } from '../harness/core/test/test.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { configFlags, shellWord } from '../harness/core/util/shell.ts';
 
-export type VariantName = 'flawed' | 'fixed';
+export type { VariantName };
 
 /** The run being displayed: one of the variants, or the shrunk run. */
 export type Shown = VariantName | 'shrunk';
 
 /** The `flawed` variant is shown as "buggy". */
 export const variantLabel = (variant: VariantName): string => (variant === 'flawed' ? 'buggy' : variant);
-
-/** False for a control and for a user's own program, which have no buggy variant. */
-export const hasVariants = ({ expect, sabotage }: Flaw, world: WorldKind): boolean =>
-  sabotage !== undefined || (expect.length > 0 && world !== 'process');
 
 export const validityGlyphs: Readonly<Record<Validity, string>> = { valid: '✓', unknown: '?', invalid: '✕' };
 
@@ -121,12 +118,12 @@ export interface Selection {
   readonly variant?: VariantName;
 }
 
-/** Leaves out what `replay` does not need: a control has only one variant, and a pattern's only control needs no name. */
-export function selectionOf(pattern: FailurePattern, flaw: Flaw, variant: VariantName): Selection {
+/** Leaves out what `replay` does not need: the variant of a test that has none, and the name of a pattern's only test. */
+export function selectionOf(pattern: FailurePattern, test: Test): Selection {
   const { id, flaws, controls = [], isGenerated = false } = pattern;
-  if (flaw.expect.length > 0 || variant !== 'fixed') return { pattern: id, flaw: flaw.name, variant };
+  if (isPaired(test)) return { pattern: id, flaw: test.name, variant: variantOf(test) };
   // The result of a default run lists only one of the fault matrix's controls.
-  return flaws.length + controls.length === 1 && !isGenerated ? { pattern: id } : { pattern: id, flaw: flaw.name };
+  return flaws.length + controls.length === 1 && !isGenerated ? { pattern: id } : { pattern: id, flaw: test.name };
 }
 
 export const selectionFlags = ({ flaw, variant }: Selection): string[] => [

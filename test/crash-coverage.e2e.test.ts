@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import type { CrashResult } from '../cli/crash/text.ts';
+import type { CrashResult } from '../cli/crash/json.ts';
 import { run } from './testing/program.ts';
 
 const bank = `

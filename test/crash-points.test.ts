@@ -1,7 +1,9 @@
 /** Crash points fire at the recorded disk operation. The reference survives them, and acknowledging before a sync does not. */
+
 import { describe, expect, it } from 'vitest';
 import { seconds } from '../harness/core/model/define.ts';
 import type { FaultPlan } from '../harness/core/model/target.ts';
+import { testOf } from '../harness/core/test/test.ts';
 import { runOnce, type WorldFactory } from '../harness/run/run.ts';
 import { type CrashPointOfRun, crashPointsOf, evenly, tryPoints } from '../harness/suite/crash/crash-points.ts';
 import { type CrashTrials, tryCrashes } from '../harness/suite/crash/crash-trials.ts';
@@ -20,7 +22,7 @@ const run = (
 ) =>
   runOnce({
     target,
-    flaw,
+    test: testOf(flaw, variant),
     variant,
     settings,
     seed,
@@ -36,14 +38,14 @@ const pointsOf = (subject: VariantRun, alone = false): Promise<readonly CrashPoi
 async function failuresOf(subject: VariantRun, most: number): Promise<(readonly string[])[]> {
   const { target, pattern, flaw, variant } = subject;
   const pool = createPool({ workers: 0, registryUrl: '', registry });
-  const base = { target: target.name, pattern: pattern.id, flaw: flaw.name, overrides: { duration } };
+  const base = { target: target.name, pattern: pattern.id, test: flaw.name, variant, overrides: { duration } };
   const signal = new AbortController().signal;
   const points = evenly(await pointsOf(subject), most);
   let reported = 0;
   const progress = (done: number): void => {
     reported = done;
   };
-  const tried = await tryPoints(pool, points, { base, variant, seed, signal, progress });
+  const tried = await tryPoints(pool, points, { base, seed, signal, progress });
   expect([reported, tried.length]).toEqual([most, most]);
   expect(tried.filter(({ valid }) => valid === 'unknown')).toEqual([]);
   return tried.filter(({ valid }) => valid === 'invalid').map(({ anomalies }) => anomalies);
@@ -91,7 +93,7 @@ it("a suite's crash trials fail an early acknowledgement and pass the reference"
       run: (change) =>
         runOnce({
           target,
-          flaw,
+          test: testOf(flaw),
           settings,
           seed,
           world: 'sim',
@@ -100,8 +102,8 @@ it("a suite's crash trials fail an early acknowledgement and pass the reference"
           scenario: { ...flaw.scenario, duration, faults: [] },
         }),
     });
-  expect(await trials(fixed)).toEqual({ kind: 'crash-trials', tried: 12, convicted: [] });
-  const { convicted: failures } = (await trials(flawed)) as CrashTrials;
+  expect(await trials(fixed)).toEqual({ kind: 'crash-trials', tried: 12, failed: [] });
+  const { failed: failures } = (await trials(flawed)) as CrashTrials;
   expect(failures.length).toBeGreaterThan(0);
 });
 

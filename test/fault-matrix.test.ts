@@ -1,5 +1,7 @@
 /** The generated fault matrix: what it injects, what it leaves out, what it finds and what it reports. */
+
 import { describe, expect, test } from 'vitest';
+import { decodeFinding } from '../harness/core/codec/results.ts';
 import { rulesOf } from '../harness/core/faults/fault-plan.ts';
 import { mergeFaultCoverage } from '../harness/core/matrix/fault-coverage.ts';
 import { patternsOf } from '../harness/core/matrix/fault-matrix.ts';
@@ -8,7 +10,7 @@ import type { FaultPair } from '../harness/core/model/finding.ts';
 import type { FailurePattern, Target } from '../harness/core/model/target.ts';
 import type { History } from '../harness/core/model/types.ts';
 import { unknown, valid } from '../harness/core/model/verdict.ts';
-import { flawsOf } from '../harness/run/run-config.ts';
+import { testsOf } from '../harness/core/test/test.ts';
 import type { SuiteOptions } from '../harness/suite/options.ts';
 import { suite } from '../harness/suite/suite.fixture.ts';
 import { nemeses } from '../nemeses/index.ts';
@@ -35,7 +37,7 @@ const { faultModel: _, ...withoutModel } = small;
 const matrixOf = (target: Target) => patternsOf(target).at(-1) as FailurePattern;
 
 const faultsIn = (target: Target, role: string) => {
-  const rules = flawsOf(matrixOf(target)).flatMap(({ scenario }) => scenario.faults.flatMap(rulesOf));
+  const rules = testsOf(matrixOf(target)).flatMap(({ scenario }) => scenario.faults.flatMap(rulesOf));
   const aimed = rules.filter(({ options }) => (options?.role ?? options?.node ?? role) === role);
   return [
     ...new Set(aimed.filter(({ nemesis }) => nemesis !== 'lull').map((rule) => matrixFaultOf(rule) ?? rule.nemesis)),
@@ -57,7 +59,7 @@ describe('the fault model', () => {
 
   test("without one, a scenario's own checkers are left out", () => {
     const checkersOf = (target: Target) =>
-      new Set(flawsOf(matrixOf(target)).flatMap(({ scenario }) => scenario.checkers.map(({ name }) => name)));
+      new Set(testsOf(matrixOf(target)).flatMap(({ scenario }) => scenario.checkers.map(({ name }) => name)));
     expect(checkersOf(small).size).toBeGreaterThan(1);
     expect([...checkersOf(withoutModel)]).toEqual(['crashes']);
   });
@@ -100,7 +102,9 @@ test('the default run takes one control, which rotates with the base seed', asyn
 
 test("the default run's replay command names the control that ran", async () => {
   const { findings } = await run(small, { baseSeed: 6 }, true);
-  expect(findings.map(findingReplay).at(-1)).toContain('fan-out/fault-matrix --flaw at-worker --seed');
+  expect(findings.map(decodeFinding).map(findingReplay).at(-1)).toContain(
+    'fan-out/fault-matrix --flaw at-worker --seed',
+  );
 });
 
 describe("if most runs of the default run's control prove nothing", () => {
@@ -111,7 +115,7 @@ describe("if most runs of the default run's control prove nothing", () => {
       check: ({ header }: History) => (idleSeeds.includes(header.seed) ? unknown : valid)('serving', 'a test'),
     };
     const pattern = small.patterns[0] as FailurePattern;
-    const controls = flawsOf(pattern).map((own) => ({ ...own, scenario: { ...own.scenario, checkers: [idle] } }));
+    const controls = testsOf(pattern).map((own) => ({ ...own, scenario: { ...own.scenario, checkers: [idle] } }));
     const target = { ...small, patterns: [{ ...pattern, controls }] };
     const found = (await run(target, { baseSeed: 6, seeds: 3 }, true)).findings.at(-1)?.flaws[0];
     return [found?.status, found?.fixedTried];

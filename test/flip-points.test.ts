@@ -1,7 +1,9 @@
 /** Bit flips in stored data: the reference log detects each one, and the variant without checksums fails. */
+
 import { expect, test } from 'vitest';
 import { seconds } from '../harness/core/model/define.ts';
 import type { FaultPlan, Flaw, Target } from '../harness/core/model/target.ts';
+import { testOf } from '../harness/core/test/test.ts';
 import { runOnce, type WorldFactory } from '../harness/run/run.ts';
 import { scenarioOf, settingsOf } from '../harness/run/run-config.ts';
 import { flipPointsOf } from '../harness/suite/crash/flip-points.ts';
@@ -15,13 +17,13 @@ function run(variantName: 'flawed' | 'fixed', faults: readonly FaultPlan[], crea
   const scenario = { ...scenarioOf(flaw, 'sim'), duration, faults };
   return runOnce({
     target,
-    flaw,
+    test: testOf(flaw, variantName),
     variant: variantName,
     scenario,
     seed: 1,
     world: 'sim',
     registries: { workloads, nemeses },
-    settings: settingsOf(target, flaw, scenario, variantName),
+    settings: settingsOf(target, testOf(flaw, variantName), scenario),
     ...(createWorld === undefined ? {} : { createWorld }),
   });
 }

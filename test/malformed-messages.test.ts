@@ -1,10 +1,10 @@
 /** Protocol rules read what a faulty node sends. A malformed message must fail the run, and not make the rules throw. */
+
 import { expect, test } from 'vitest';
 import type { NodeFactory } from '../harness/core/model/node.ts';
-import type { Flaw } from '../harness/core/model/target.ts';
 import type { Json } from '../harness/core/model/types.ts';
+import { type Test, testsOf } from '../harness/core/test/test.ts';
 import { runOnce } from '../harness/run/run.ts';
-import { flawsOf } from '../harness/run/run-config.ts';
 import { nemeses, workloads } from '../targets/catalogue.ts';
 import { partitioning } from '../targets/mechanisms/partitioning/patterns.ts';
 import { mergeCells } from '../targets/mechanisms/quorum/checkers/dots.ts';
@@ -22,7 +22,7 @@ const sending =
   };
 
 test.each(['news', 'owners'])('partitioning fails if a message has missing %s', async (name) => {
-  const { scenario } = partitioning.patterns.flatMap(flawsOf).find((flaw) => flaw.scenario.rules) as Flaw;
+  const { scenario } = partitioning.patterns.flatMap(testsOf).find((flaw) => flaw.scenario.rules) as Test;
   const { anomalies } = await runOnce({
     target: { ...partitioning, node: sending(partitioning.node as NodeFactory, name) },
     settings: { ...partitioning.reference, ...scenario.settings },

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import type { SuiteResult } from '../harness/core/model/finding.ts';
+import type { SuiteResult } from '../harness/core/codec/stored.ts';
 import { adapters } from '../targets/packages/index.ts';
 import { run } from './testing/program.ts';
 

@@ -93,7 +93,7 @@ it.each([
     const where = /--results (\S+)/.exec(report)?.[1]?.replace('/results', 'results') ?? '';
     const { findings, missing } = readSuite(join(folder, where), 'findings');
     expect({ code: merged.code, missing }).toEqual({ code: 0, missing: undefined });
-    expect(findings.find(({ skipped }) => skipped === undefined)?.flaws[0]?.fixedTried).toBeGreaterThanOrEqual(4);
+    expect(findings.find(({ skipped }) => skipped === undefined)?.tests[0]?.tried).toBeGreaterThanOrEqual(4);
   },
   120_000,
 );

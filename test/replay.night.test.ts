@@ -1,6 +1,8 @@
 /** Replays a simulator failure in containers, where the same schedule must expose the same bug in real time. */
+
 import { expect, test } from 'vitest';
 import type { History } from '../harness/core/model/types.ts';
+import { testOf } from '../harness/core/test/test.ts';
 import { checkReplayedFaults, injectedOf } from '../harness/run/cross-backend-replay.ts';
 import { originOf, replay } from '../harness/run/replay.ts';
 import { runScript } from '../harness/suite/shrink/seeded-script.ts';
@@ -17,7 +19,7 @@ if (flaw === undefined) throw new Error('consensus/unsynced-log has no flaw');
 
 /** A failing simulator run of the buggy variant, whose schedule cuts the power of all nodes. */
 async function failInSimulator() {
-  const origin = { target, pattern: unsyncedLogPattern, flaw, variant: 'flawed', seed: 11, world: 'sim' } as const;
+  const origin = { target, pattern: unsyncedLogPattern, test: testOf(flaw, 'flawed'), seed: 11, world: 'sim' } as const;
   const { run } = await replay({ ...origin, registries: registry });
   expect(run.anomalies).toContain('lost-write');
   return { ...origin, history: run.history, settings: run.variant };

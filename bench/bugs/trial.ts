@@ -1,15 +1,15 @@
 /** Runs a mechanism that has a bug like `pitchpole run <mechanism> --variant fixed`, and finds out what detects the bug. */
 import { buildRegistry, type Registry } from '../../controller/build-registry.ts';
 import { selectPatterns } from '../../controller/lookup.ts';
-import type { Finding, FlawFinding, RunResult } from '../../harness/core/model/finding.ts';
+import type { Finding, RunResult, TestResult } from '../../harness/core/model/finding.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { assert } from '../../harness/core/util/errors.ts';
 import { seedText } from '../../harness/core/util/random.ts';
 import { createStore } from '../../harness/histories/store.ts';
 import { observeChecks } from '../../harness/mutate/checks.ts';
-import { type FlawNames, findFlaw } from '../../harness/run/registry.ts';
+import { findTest, type TestNames } from '../../harness/run/registry.ts';
 import { runOnce } from '../../harness/run/run.ts';
-import { flawUnder, type Overrides, runConfigOf } from '../../harness/run/run-config.ts';
+import { type Overrides, runConfigOf, testUnder } from '../../harness/run/run-config.ts';
 import { runSuite } from '../../harness/suite/suite.ts';
 import type { Planned } from '../../harness/suite/workers/task.ts';
 import { targets } from '../../targets/index.ts';
@@ -50,16 +50,16 @@ async function search(trial: Trial): Promise<Outcome> {
   const stop = new AbortController();
   let best: Outcome = { kind: 'missed', because: 'every run passed' };
   const rankOf = ({ kind }: Outcome): number => ranking.indexOf(kind);
-  const examine = async ({ pattern, flaws }: Finding): Promise<void> => {
-    for (const finding of flaws) {
+  const examine = async ({ pattern, tests }: Finding): Promise<void> => {
+    for (const finding of tests) {
       if (stop.signal.aborted) return;
       const outcome = await outcomeOf(
         trial,
-        { target: mechanism, pattern: pattern.id, flaw: finding.flaw.name },
+        { target: mechanism, pattern: pattern.id, test: finding.test.name, variant: 'fixed' },
         finding,
       );
       if (outcome === undefined || rankOf(outcome) >= rankOf(best)) continue;
-      best = { ...outcome, because: `${outcome.because} (${pattern.id} ${finding.flaw.name})` };
+      best = { ...outcome, because: `${outcome.because} (${pattern.id} ${finding.test.name})` };
       if (best.kind === 'visible') stop.abort();
     }
   };
@@ -88,12 +88,12 @@ async function search(trial: Trial): Promise<Outcome> {
   return best;
 }
 
-async function outcomeOf(trial: Trial, names: FlawNames, finding: FlawFinding): Promise<Outcome | undefined> {
-  const { status, because, fixed, fixedConvicted } = finding;
-  if (status === 'reproduced') return undefined;
-  if (status === 'crashed') return { kind: 'error', because };
-  if (status === 'unknown') return { kind: 'inconclusive', because };
-  const others = fixedConvicted.filter((seed) => seed !== fixed?.seed).map((seed) => ({ seed }));
+async function outcomeOf(trial: Trial, names: TestNames, finding: TestResult): Promise<Outcome | undefined> {
+  const { outcome: result, because, shown: fixed, failedSeeds } = finding;
+  if (result === 'PASS') return undefined;
+  if (result === 'ERROR') return { kind: 'error', because };
+  if (result === 'INCONCLUSIVE') return { kind: 'inconclusive', because };
+  const others = failedSeeds.filter((seed) => seed !== fixed?.seed).map((seed) => ({ seed }));
   let first: Outcome | undefined;
   for (const plan of fixed === undefined ? others : [fixed, ...others]) {
     const outcome = await classify(trial, names, plan);
@@ -104,14 +104,18 @@ async function outcomeOf(trial: Trial, names: FlawNames, finding: FlawFinding): 
 }
 
 /** Repeats a failed run with and without the bug, and decides like `pitchpole mutate` whether clients can see the failure. */
-async function classify({ registry, overrides }: Trial, names: FlawNames, { seed, bred }: Planned): Promise<Outcome> {
+async function classify(
+  { registry, overrides }: Trial,
+  names: TestNames,
+  { seed, schedule }: Planned,
+): Promise<Outcome> {
   const repeat = async (registries: Registry) => {
-    const named = findFlaw(registries, names);
+    const named = findTest(registries, names);
     assert(named !== undefined, 'a bug leaves the patterns as they are');
     // Only a run with a crash point has a schedule of its own, and the suite counts that as other faults.
-    const changes = bred === undefined ? overrides : { ...overrides, otherFaults: true };
-    const config = runConfigOf({ ...named, flaw: flawUnder(overrides, named.flaw) }, 'fixed', 'sim', changes);
-    const checks = observeChecks({ ...config, seed, registries, ...defined({ schedule: bred }) });
+    const changes = schedule === undefined ? overrides : { ...overrides, otherFaults: true };
+    const config = runConfigOf({ ...named, test: testUnder(overrides, named.test) }, 'sim', changes);
+    const checks = observeChecks({ ...config, seed, registries, ...defined({ schedule }) });
     return { checks, run: await runOnce(checks.options) };
   };
   const fails = ({ valid, signal }: RunResult): boolean => valid === 'invalid' || signal !== undefined;

@@ -9,28 +9,31 @@
 
 import { Chalk, type ChalkInstance } from 'chalk';
 import type { Context } from '../../controller/context.ts';
-import { findPattern, flawNamed, openProject, type Project, type SelectedPattern } from '../../controller/lookup.ts';
+import { findPattern, openProject, type Project, type SelectedPattern, testNamed } from '../../controller/lookup.ts';
 import { flagsOf, overridesOf, resolveSettings } from '../../controller/options/options.ts';
+import { pointSettings } from '../../controller/options/points.ts';
 import { refuseNemeses, refuseWorkload } from '../../controller/options/validate-options.ts';
 import * as read from '../../controller/options/values.ts';
+import { provenanceOf } from '../../controller/results/provenance.ts';
 import { overwrite } from '../../controller/screen.ts';
+import { encodeDiskPoints } from '../../harness/core/codec/commands.ts';
 import { formatCount } from '../../harness/core/measure/format.ts';
-import type { Flaw } from '../../harness/core/model/target.ts';
+import type { Finding } from '../../harness/core/model/finding.ts';
+import {
+  inVariant,
+  isPaired,
+  type Test,
+  type VariantName,
+  variantLabel,
+  variantOf,
+  variantsOf,
+} from '../../harness/core/test/test.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
 import { seedText } from '../../harness/core/util/random.ts';
-import { relativePath } from '../../harness/core/util/shell.ts';
+import { namesOf } from '../../harness/run/registry.ts';
 import { runOnce, type WorldFactory } from '../../harness/run/run.ts';
-import {
-  faultPlanOf,
-  isControl,
-  type Overrides,
-  runConfigOf,
-  storedOverrides,
-  type VariantName,
-  variantLabel,
-  variantsOf,
-} from '../../harness/run/run-config.ts';
+import { type Overrides, runConfigOf } from '../../harness/run/run-config.ts';
 import { applicationIn } from '../../harness/service/actions/workload.ts';
 import {
   crashPointsOf,
@@ -42,8 +45,9 @@ import {
 } from '../../harness/suite/crash/crash-points.ts';
 import { flipMoments, flipPointsOf } from '../../harness/suite/crash/flip-points.ts';
 import { createPool, defaultWorkers, type Pool } from '../../harness/suite/workers/pool.ts';
+import { seedReplay } from '../../reports/replay-command.ts';
 import { paceText } from '../../reports/terminal.ts';
-import { plural, replayCommand, selectionOf } from '../../reports/text.ts';
+import { plural, selectionOf } from '../../reports/text.ts';
 
 interface Flags {
   readonly flaw?: string;
@@ -62,13 +66,14 @@ const defaultPoints = 500;
 
 interface Plan {
   readonly chosen: SelectedPattern;
-  readonly flaw: Flaw;
+  readonly test: Test;
   readonly seed: number;
   readonly overrides: Overrides;
   readonly alone: boolean;
   readonly flipsBits: boolean;
   readonly most: number;
-  readonly config: string | undefined;
+  /** What the replay commands need. */
+  readonly origin: Pick<Finding, 'config' | 'folder' | 'provenance'>;
 }
 
 export async function crash(context: Context, id: string, flags: Flags): Promise<number> {
@@ -85,7 +90,7 @@ export async function crash(context: Context, id: string, flags: Flags): Promise
   }
   const { settings } = resolveSettings({ ...flags, seed: undefined }, context.variables, { ...project.config });
   const chosen = findPattern(project.registry, id);
-  const flaw = flawNamed(chosen, flags.flaw);
+  const test = testNamed(chosen, flags.flaw);
   if (!chosen.pattern.worlds.includes('sim') || chosen.target.system !== undefined) {
     throw new HarnessError({
       code: 'no-match',
@@ -101,17 +106,21 @@ export async function crash(context: Context, id: string, flags: Flags): Promise
   refuseNemeses(settings, project);
   refuseWorkload(settings, [chosen], project);
   const plan: Plan = {
-    config: project.configFile && relativePath(project.configFile, context.folder),
+    origin: defined({
+      config: project.configFile,
+      folder: context.folder,
+      provenance: provenanceOf(chosen.target.name, project),
+    }),
     chosen,
-    flaw,
+    test,
     alone: flags.alone === true,
     flipsBits: flags.flipBits === true,
-    overrides: storedOverrides({ ...overridesOf(settings), faultPlan: settings.faultPlan ?? [] }),
+    overrides: { ...overridesOf(settings), faultPlan: settings.faultPlan ?? [] },
     seed: read.seed(flags.seed ?? '1', '--seed'),
     most: read.wholeNumber(1, 10_000_000)(flags.points ?? String(defaultPoints), '--points'),
   };
   const { workers = defaultWorkers() } = settings;
-  const variants = variantsOf(flaw, settings.variant).toReversed();
+  const variants = variantsOf(test, settings.variant).map(variantOf).toReversed();
   const pool = createPool({ workers, registryUrl: project.url, registry: project.registry });
   // Simulated runs hold no real resources, so an interruption can stop them immediately.
   const stop = (): void => void pool.close();
@@ -122,17 +131,20 @@ export async function crash(context: Context, id: string, flags: Flags): Promise
       if (!context.signal.aborted) results.push(await crashVariant(context, project, pool, plan, variant));
     }
     const summaries = results.map((result) => summaryOf(plan, result));
-    const json = { pattern: id, flaw: flaw.name, seed: plan.seed, alone: plan.alone, twins: summaries };
+    const json = { pattern: id, flaw: test.name, seed: plan.seed, alone: plan.alone, ...encodeDiskPoints(summaries) };
     context.stdout.write(settings.json ? `${JSON.stringify(json, null, 2)}\n` : crashText(context, plan, summaries));
     if (context.signal.aborted) return exitCodes.interrupted;
-    return summaries.some(({ twin: variant, convicted }) => variant === 'fixed' && convicted > 0) ? 1 : 0;
+    return summaries.some(({ variant, failed }) => variant === 'fixed' && failed > 0) ? 1 : 0;
   } finally {
     context.signal.removeEventListener('abort', stop);
     await pool.close();
   }
 }
 
-const serviceFlags = ['point', 'keepGoing', 'world', 'image', 'out'];
+const serviceFlags = [
+  ...pointSettings.filter((name) => name !== 'points'),
+  ...['world', 'image', 'build', 'shard', 'reporter', 'out', 'results', 'keep'],
+];
 const patternFlags = [
   ...['flaw', 'alone', 'flipBits', 'variant', 'nodes', 'nodeCount', 'duration', 'timeLimit', 'rate'],
   ...['concurrency', 'workload', 'faultPlan', 'weather', 'workers'],
@@ -162,23 +174,22 @@ async function crashVariant(
   plan: Plan,
   variant: VariantName,
 ): Promise<VariantResult> {
-  const { chosen, flaw, seed, overrides } = plan;
-  const { target, pattern } = chosen;
-  const config = runConfigOf({ ...chosen, flaw }, variant, 'sim', overrides);
+  const { chosen, seed, overrides } = plan;
+  const test = inVariant(plan.test, variant);
+  const config = runConfigOf({ ...chosen, test }, 'sim', overrides);
   const { points, chosenPoints } = await pointsOf(plan, config.scenario.duration, (createWorld) =>
     runOnce({ ...config, seed, registries: registry, createWorld }),
   );
   const startedAt = performance.now();
   let printedAt = startedAt;
   const tried = await tryPoints(pool, chosenPoints, {
-    variant,
     seed,
     signal: context.signal,
-    base: { target: target.name, pattern: pattern.id, flaw: flaw.name, overrides },
+    base: { ...namesOf({ ...chosen, test }), overrides },
     progress(done) {
       const now = performance.now();
       const all = { done, planned: chosenPoints.length, before: 0 };
-      const text = ` … ${variantLabel(flaw, variant) ?? flaw.name}${paceText({ all }, now - startedAt)}`;
+      const text = ` … ${variantLabel(test) ?? test.name}${paceText({ all }, now - startedAt)}`;
       overwrite(context.stderr, text);
       if (!context.stderr.live && now - printedAt > logIntervalMs) {
         printedAt = now;
@@ -208,16 +219,12 @@ const logIntervalMs = 15_000;
 
 const moments = ['before', 'midway', 'after', ...Object.keys(flipMoments)];
 
-/** The result of one variant, in the format of `--json`. */
-function summaryOf({ chosen, flaw, seed, overrides, config }: Plan, { variant, points, tried }: VariantResult) {
-  const replay = ({ fault }: DiskPoint): string =>
-    replayCommand({
-      ...selectionOf(chosen.pattern, flaw, variant),
-      seed,
-      world: 'sim',
-      ...defined({ config }),
-      flags: flagsOf(storedOverrides({ ...overrides, faultPlan: [...(faultPlanOf(overrides) ?? []), fault] })),
-    });
+/** The result of one variant. */
+function summaryOf({ chosen, test, seed, overrides, origin }: Plan, { variant, points, tried }: VariantResult) {
+  const replay = ({ fault }: DiskPoint): string => {
+    const flags = flagsOf({ ...overrides, faultPlan: [...(overrides.faultPlan ?? []), fault] });
+    return seedReplay({ ...origin, world: 'sim', flags }, selectionOf(chosen.pattern, inVariant(test, variant)), seed);
+  };
   const failed = tried.filter(({ valid }) => valid === 'invalid');
   const unknown = tried.filter(({ valid }) => valid === 'unknown');
   const groups = [...new Set(failed.map(({ point }) => kindOf(point)))].sort().map((operation) => {
@@ -225,7 +232,7 @@ function summaryOf({ chosen, flaw, seed, overrides, config }: Plan, { variant, p
     const [first] = among(failed) as [TriedPoint];
     return {
       operation,
-      convicted: among(failed).length,
+      failed: among(failed).length,
       tried: among(tried).length,
       moments: moments.filter((moment) => among(failed).some(({ point }) => point.moment === moment)),
       anomalies: [...new Set(among(failed).flatMap(({ anomalies }) => anomalies))].sort(),
@@ -233,10 +240,10 @@ function summaryOf({ chosen, flaw, seed, overrides, config }: Plan, { variant, p
     };
   });
   return {
-    twin: variant,
+    variant,
     points,
     tried: tried.length,
-    convicted: failed.length,
+    failed: failed.length,
     groups,
     unknown: unknown.length,
     ...(unknown[0] === undefined ? {} : { because: unknown[0].because, replay: replay(unknown[0].point) }),
@@ -246,7 +253,7 @@ function summaryOf({ chosen, flaw, seed, overrides, config }: Plan, { variant, p
 type Summary = ReturnType<typeof summaryOf>;
 
 function crashText({ stdout }: Context, plan: Plan, all: readonly Summary[]): string {
-  const { chosen, flaw, seed, alone, flipsBits } = plan;
+  const { chosen, test, seed, alone, flipsBits } = plan;
   const chalk = new Chalk({ level: stdout.colors });
   const method = flipsBits
     ? 'flips one bit of the data that a node has written'
@@ -254,22 +261,22 @@ function crashText({ stdout }: Context, plan: Plan, all: readonly Summary[]): st
       ? 'cuts the power of the node that is using its disk'
       : 'cuts the power of all nodes at once';
   return [
-    `${chosen.pattern.id} · ${flaw.name} · seed ${seedText(seed)} · ${method}`,
+    `${chosen.pattern.id} · ${test.name} · seed ${seedText(seed)} · ${method}`,
     ...all.flatMap((summary) => ['', ...linesOf(summary, plan, chalk)]),
     '',
   ].join('\n');
 }
 
-function linesOf(summary: Summary, { flaw, flipsBits }: Plan, chalk: ChalkInstance) {
-  const { twin: variant, tried, convicted, unknown, groups, because, replay } = summary;
+function linesOf(summary: Summary, { test, flipsBits }: Plan, chalk: ChalkInstance) {
+  const { variant, tried, failed, unknown, groups, because, replay } = summary;
   const amount = amountOf(summary, flipsBits);
-  const mark = convicted > 0 ? chalk.red('✕') : unknown > 0 || tried === 0 ? chalk.yellow('?') : chalk.green('✓');
-  const verdict = convicted > 0 ? chalk.red(`${formatCount(convicted)} failed`) : 'none failed';
-  const name = isControl(flaw) ? '' : `${variant === 'flawed' ? 'buggy' : 'fixed'}  `;
+  const mark = failed > 0 ? chalk.red('✕') : unknown > 0 || tried === 0 ? chalk.yellow('?') : chalk.green('✓');
+  const verdict = failed > 0 ? chalk.red(`${formatCount(failed)} failed`) : 'none failed';
+  const name = !isPaired(test) ? '' : `${variant === 'flawed' ? 'buggy' : 'fixed'}  `;
   return [
     ` ${mark} ${name}${amount}${tried === 0 ? '' : `: ${verdict}`}`,
     ...groups.flatMap((group) => [
-      `   ${chalk.bold(group.operation)}: ${formatCount(group.convicted)} of ${formatCount(group.tried)} (${group.moments.join(', ')}): ${group.anomalies.join(', ')}`,
+      `   ${chalk.bold(group.operation)}: ${formatCount(group.failed)} of ${formatCount(group.tried)} (${group.moments.join(', ')}): ${group.anomalies.join(', ')}`,
       `     ${chalk.dim(group.first.replay)}`,
     ]),
     ...(unknown === 0

@@ -6,10 +6,9 @@ import type { Context } from '../../controller/context.ts';
 import { allPatterns, openProject, type SelectedPattern } from '../../controller/lookup.ts';
 import { suggestion } from '../../controller/options/values.ts';
 import { nemesesOf } from '../../harness/core/faults/fault-plan.ts';
-import type { Flaw } from '../../harness/core/model/target.ts';
+import { isPaired, type Test, testsOf } from '../../harness/core/test/test.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { configFlags, shellWord } from '../../harness/core/util/shell.ts';
-import { flawsOf, isControl } from '../../harness/run/run-config.ts';
 import { documentationText } from '../../reports/text.ts';
 import { fullCheckerName, isBuiltIn, type Kind, ownCheckerText, readReference } from '../help/reference.ts';
 
@@ -108,17 +107,17 @@ function patternLines(chosen: SelectedPattern, config: string | undefined, style
     `${bold(id)}  ${title}`,
     dim(`${target.kind} ${target.name}, in ${worlds.join(' and ')}${origin}`),
     ...(rows.length === 0 ? [] : ['', ...rows]),
-    ...flawsOf(pattern).flatMap((flaw) => ['', ...testLines(chosen, flaw, command, style)]),
+    ...testsOf(pattern).flatMap((test) => ['', ...testLines(chosen, test, command, style)]),
   ];
 }
 
 function testLines(
   { target, pattern }: SelectedPattern,
-  flaw: Flaw,
+  test: Test,
   command: (verb: string, ...flags: readonly string[]) => string,
   { chalk, width }: Style,
 ): string[] {
-  const { name, about, switches, expect, signal, documentation, scenario } = flaw;
+  const { name, about, signal, scenario, flaw } = test;
   const row = (label: string, text: string): string[] => wrap(`  ${label}:`.padEnd(12), text, width);
   const replay = (...flags: readonly string[]): string =>
     command('replay', '--flaw', shellWord(name), ...flags, '--seed 1');
@@ -127,13 +126,14 @@ function testLines(
     ...row('workload', scenario.workload),
     ...row('faults', [...new Set(scenario.faults.flatMap(nemesesOf))].join(', ') || 'none'),
   ];
-  if (isControl(flaw)) {
+  if (flaw === undefined || !isPaired(test)) {
     return [
       ...head,
       ...row('expected', 'passes'),
       `  run:      ${pattern.flaws.length === 0 ? command('run') : replay()}`,
     ];
   }
+  const { switches, expect, documentation } = flaw;
   const changes = Object.entries(switches).map(
     ([key, value]) => `${key}: ${JSON.stringify(target.reference[key] ?? null)} -> ${JSON.stringify(value)}`,
   );

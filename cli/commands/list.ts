@@ -7,8 +7,8 @@ import { openProject } from '../../controller/lookup.ts';
 import { choice } from '../../controller/options/values.ts';
 import { patternsOf } from '../../harness/core/matrix/fault-matrix.ts';
 import type { FailurePattern, Target } from '../../harness/core/model/target.ts';
+import { testsOf } from '../../harness/core/test/test.ts';
 import { defined } from '../../harness/core/util/defined.ts';
-import { flawsOf } from '../../harness/run/run-config.ts';
 import type { presetNames } from '../../nemeses/presets.ts';
 import { firstSentence, fullCheckerName, isBuiltIn, ownCheckerText, readReference } from '../help/reference.ts';
 
@@ -86,7 +86,7 @@ function allLines(registry: Registry, chalk: ChalkInstance): string[] {
     `${bold(target.name)}  ${dim(describeTarget(target))}`,
     ...patternsOf(target).flatMap((pattern) => [
       `  ${cyan(pattern.id)}  ${pattern.title}`,
-      ...(pattern.isGenerated ? [] : flawsOf(pattern)).map(({ name, about }) => `      ${name}: ${about}`),
+      ...(pattern.isGenerated ? [] : testsOf(pattern)).map(({ name, about }) => `      ${name}: ${about}`),
     ]),
     '',
   ]);

@@ -2,17 +2,18 @@
  * `pitchpole merge`: combines the shards of a suite into one result and one report. Missing shards are listed, and the exit
  * code is that of the whole suite.
  */
+
 import { copyFileSync, existsSync, lstatSync, readdirSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import type { Context } from '../../controller/context.ts';
 import { openProject } from '../../controller/lookup.ts';
 import { resolveSettings } from '../../controller/options/options.ts';
-import { openStore } from '../../controller/results/folder.ts';
-import { exitCodeOfSuite, isAcceptable } from '../../controller/results/outcome.ts';
-import { createReporters, writeReportFiles } from '../../controller/results/reporting.ts';
+import { isAcceptable } from '../../controller/results/outcome.ts';
+import { publish, type Request } from '../../controller/results/publish.ts';
 import { type Finding, type RunResult, type SuiteResult, shardText } from '../../harness/core/model/finding.ts';
+import { mapRuns } from '../../harness/core/test/map-runs.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
-import { createRunId, mapRuns, readSuite } from '../../harness/histories/store.ts';
+import { readSuite, withHistories } from '../../harness/histories/store.ts';
 import { mergeShards } from '../../harness/suite/results/merge.ts';
 import { readProgress } from '../../harness/suite/results/progress.ts';
 import { targetsOf } from '../../reports/reporter.ts';
@@ -25,8 +26,8 @@ interface Flags {
 }
 
 export async function merge(context: Context, folders: readonly string[], flags: Flags): Promise<number> {
-  const { config } = await openProject(context.folder, flags.config, []);
-  const { settings } = resolveSettings(flags, context.variables, { ...config });
+  const project = await openProject(context.folder, flags.config, []);
+  const { settings } = resolveSettings(flags, context.variables, { ...project.config });
   const named = folders.map((folder) => resolve(context.folder, folder));
   const runs = named.flatMap((folder) => runsBelow(folder));
   const shards = runs
@@ -45,7 +46,7 @@ export async function merge(context: Context, folders: readonly string[], flags:
   const newest = new Map(shards.map((shard) => [shard.suite.shard?.index, shard]));
   const merged = mergeShards(
     [...newest.values()].map(({ folder, suite }) => withFiles(suite, (file) => join(folder, file))),
-    { id: createRunId(first.suite.baseSeed, new Date()), unfinished: unfinishedOf(runs) },
+    { id: first.suite.id, unfinished: unfinishedOf(runs) },
   );
   const { results } = settings;
   if (results !== undefined && shards.some(({ folder }) => isSameFile(context.folder, folder, results))) {
@@ -56,28 +57,34 @@ export async function merge(context: Context, folders: readonly string[], flags:
     });
   }
   const patterns = merged.findings.map(({ pattern }) => pattern.id);
-  const store = openStore(context.folder, settings, merged.id, { patterns });
-  /** Copies a file next to the report, under the name that it would have in an unsharded run. */
-  const copyToStore = (path: string): string => {
-    const folder = runs.find((run) => path.startsWith(`${run}/`)) ?? dirname(path);
-    const name = relative(folder, path).replaceAll('/', '-');
-    const copy = join(store.folder, name);
-    if (existsSync(path) && !lstatSync(copy, { throwIfNoEntry: false })) copyFileSync(path, copy);
-    return name;
+  const { world, baseSeed, seeds } = merged;
+  const request: Request = {
+    purpose: 'merge',
+    project,
+    settings,
+    world,
+    baseSeed,
+    seeds,
+    patterns,
+    command: ['merge', ...folders],
+    ...(patterns.length > 1 && { targets: targetsOf(merged.findings) }),
   };
   const parts = [...newest.values()].flatMap(({ suite }) => suite.findings);
-  const findings = merged.findings.map((finding) => withAcceptance(finding, parts));
-  store.saveResult(withFiles({ ...merged, findings, id: store.id }, copyToStore, store.folder));
-  const { suite } = await withOmitted(context, readSuite(store.folder), store.folder, flags.config);
-  const paths = await writeReportFiles(suite, store.folder, settings, context.variables);
-  for (const reporter of createReporters(settings, context)) {
-    const { version, world, baseSeed, seeds } = suite;
-    const targets = patterns.length > 1 ? { targets: targetsOf(suite.findings) } : {};
-    reporter.start({ version, world, baseSeed, seeds, patterns, ...targets });
-    for (const finding of suite.findings) reporter.finding(finding);
-    reporter.end(suite, paths);
-  }
-  return exitCodeOfSuite(suite, settings);
+  const { exitCode } = await publish(context, request, async ({ store, finding: show }) => {
+    /** Copies a file next to the report, under the name that it would have in an unsharded run. */
+    const copyToStore = (path: string): string => {
+      const folder = runs.find((run) => path.startsWith(`${run}/`)) ?? dirname(path);
+      const name = relative(folder, path).replaceAll('/', '-');
+      const copy = join(store.folder, name);
+      if (existsSync(path) && !lstatSync(copy, { throwIfNoEntry: false })) copyFileSync(path, copy);
+      return name;
+    };
+    const findings = merged.findings.map((finding) => withAcceptance(finding, parts));
+    const copied = withFiles({ ...merged, findings, id: store.id }, copyToStore, store.folder);
+    const { suite } = await withOmitted(context, withHistories(copied, store.folder), store.folder, flags.config);
+    return { ...suite, findings: suite.findings.map(show) };
+  });
+  return exitCode;
 }
 
 /** A failure is a known one if it was in every shard that saw it. */
@@ -111,9 +118,9 @@ function runsBelow(folder: string, depth = 3): string[] {
 function unfinishedOf(runs: readonly string[]): ReadonlyMap<number, string> {
   const unfinished = runs.filter((folder) => !isDone(folder)).map((folder) => readProgress(folder));
   return new Map(
-    unfinished.flatMap(({ shard, flaws }) => {
+    unfinished.flatMap(({ shard, tests }) => {
       if (shard === undefined) return [];
-      const tried = Object.values(flaws).reduce((sum, { acquitted }) => sum + acquitted.tried, 0);
+      const tried = Object.values(tests).reduce((sum, { verified }) => sum + verified.tried, 0);
       return [[shard.index, `shard ${shardText(shard)} did not finish (${tried} runs completed)`] as const];
     }),
   );
@@ -134,7 +141,7 @@ function withFiles(suite: SuiteResult, pathOf: (file: string) => string, folder?
       ...(form && { [form]: file }),
       ...(logs.length === 0 ? {} : { logs: Object.fromEntries(logs) }),
       ...(result.traceFile === undefined ? {} : { traceFile: pathOf(result.traceFile) }),
-      ...(result.toldBy === undefined || folder === undefined ? {} : { toldBy: join(folder, file ?? '') }),
+      ...(result.replayFile === undefined || folder === undefined ? {} : { replayFile: join(folder, file ?? '') }),
     };
   };
   return { ...suite, findings: suite.findings.map((finding) => mapRuns(finding, run)) };

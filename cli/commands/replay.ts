@@ -10,15 +10,14 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { withRecordedConfig } from '../../controller/configuration/replay.ts';
 import type { Context } from '../../controller/context.ts';
-import { findPattern, flawNamed, openProject, type Project, type SelectedPattern } from '../../controller/lookup.ts';
+import { findPattern, openProject, type Project, type SelectedPattern, testNamed } from '../../controller/lookup.ts';
 import { flagsOf, overridesOf, resolveSettings } from '../../controller/options/options.ts';
 import { refuseUnknownSettings } from '../../controller/options/set.ts';
 import { refuseNemeses, refuseWorkload } from '../../controller/options/validate-options.ts';
 import * as read from '../../controller/options/values.ts';
 import type { Registry } from '../../controller/registry.ts';
-import { describeProvenance } from '../../controller/results/provenance.ts';
-import { writeReportFiles } from '../../controller/results/reporting.ts';
-import { exitCodeOfRun, suiteOfOne } from '../../controller/results/suite-of-one.ts';
+import { describeProvenance, provenanceOf } from '../../controller/results/provenance.ts';
+import { publish, type Request } from '../../controller/results/publish.ts';
 import { imageFlags, onImage } from '../../controller/running/against.ts';
 import {
   inChosenWorld,
@@ -27,30 +26,23 @@ import {
   refuseForSimulatedServices,
   worldFlags,
 } from '../../controller/running/simulated-services.ts';
+import { lineageOf } from '../../harness/core/codec/header.ts';
+import { encodeRun } from '../../harness/core/codec/results.ts';
+import type { Finding, RunResult } from '../../harness/core/model/finding.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import type { History, WorldKind } from '../../harness/core/model/types.ts';
+import { hasPoints, inVariant, mustPass, variantLabel, variantOf } from '../../harness/core/test/test.ts';
 import { defined } from '../../harness/core/util/defined.ts';
-import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
+import { HarnessError } from '../../harness/core/util/errors.ts';
 import { seedText } from '../../harness/core/util/random.ts';
 import { shellWord } from '../../harness/core/util/shell.ts';
-import {
-  createRunId,
-  createStore,
-  historyName,
-  listLogs,
-  logsName,
-  readHistory,
-} from '../../harness/histories/store.ts';
+import { historyName, readHistory } from '../../harness/histories/store.ts';
 import { checkReplayedFaults, injectedOf } from '../../harness/run/cross-backend-replay.ts';
+import { findTest } from '../../harness/run/registry.ts';
 import { type Origin, originOf, replay as replayRun } from '../../harness/run/replay.ts';
-import {
-  faultPlanOf,
-  isControl,
-  type Overrides,
-  type VariantName,
-  variantLabel,
-} from '../../harness/run/run-config.ts';
-import { crashPatternId } from '../../harness/service/crash/blame.ts';
+import type { Overrides } from '../../harness/run/run-config.ts';
+import { findingOfRuns } from '../../harness/suite/results/single-runs.ts';
+import { storedRun } from '../../harness/suite/runners/stored-run.ts';
 import { displayStatus } from '../../reports/model.ts';
 import { statusLabel } from '../../reports/status.ts';
 import { selectionFlags, selectionOf } from '../../reports/text.ts';
@@ -72,9 +64,9 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   const opened = await openProject(context.folder, flags.config);
   const path = resolve(context.folder, await storedHistory(context, what, flags.config));
   const stored = existsSync(path) ? readHistory(path).history : undefined;
-  const service = stored && opened.registry.targets[stored.header.target];
-  if (stored !== undefined && service !== undefined && isCrashTest(stored, service)) {
-    return replayCrashTest(context, opened, service, stored, flags);
+  const recorded = stored && findTest(opened.registry, lineageOf(stored.header));
+  if (stored !== undefined && recorded?.test.explore !== undefined) {
+    return (await import('../replay/replay-points.ts')).replayPoints(context, opened, recorded, stored, flags);
   }
   const asked = resolveSettings({ ...flags, seed: undefined, variant: undefined }, context.variables, {
     ...opened.config,
@@ -85,8 +77,8 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   const origin: Origin =
     stored === undefined
       ? { ...namedRun(project.registry, what, flags), world: settings.world, overrides: changes }
-      : inWorld(storedRun(stored, project.registry, changes), origins.world === 'flag' ? settings.world : undefined);
-  const { pattern, flaw, variant, seed, world, overrides = {} } = origin;
+      : inWorld(recordedRun(stored, project.registry, changes), origins.world === 'flag' ? settings.world : undefined);
+  const { pattern, test, seed, world, overrides = {} } = origin;
   const nodes = origin.nodes ?? overrides.nodes;
   const [chosen] = onImage([{ target: origin.target, pattern }], settings.image, { nodes }) as [SelectedPattern];
   refuseWorld(stored === undefined ? inChosenWorld(chosen, resolved) : chosen, world);
@@ -96,16 +88,13 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   refuseWorkload(settings, [chosen], project);
   const log = (text: string): void => context.stderr.write(`${text}\n`);
   const simulation = isSimulatedService(chosen, world)
-    ? await prepareServices(context, { project, chosen: [chosen], nodes })
+    ? await prepareServices(context, { chosen: [chosen], nodes })
     : undefined;
   const breakpoint = await breakpointOf(context, flags, chosen.target, world);
   const clusters =
     world === 'docker'
       ? await (await import('../../controller/running/clusters.ts')).openClusters(project, false, log)
       : undefined;
-  const store = createStore(resolve(context.folder, settings.out), createRunId(seed, new Date()));
-  const file = historyName(pattern, flaw, variant);
-  const history = store.openHistory(file);
   const original = stored === undefined || stored.header.world === world ? undefined : stored;
   const replayFlags = [
     ...worldFlags(chosen.target, world, project),
@@ -113,10 +102,10 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
     ...flagsOf(overrides),
     ...systemFlags,
   ];
-  const root = resolve(context.folder, settings.out);
-  const provenance = simulation?.provenances[chosen.target.name];
+  const provenance =
+    simulation && provenanceOf(chosen.target.name, project, simulation.provenances[chosen.target.name]);
   const check = createReplayCheck({
-    root,
+    root: resolve(context.folder, settings.out),
     origin,
     stored,
     flags: replayFlags,
@@ -124,75 +113,77 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
     provenance,
     log,
   });
-  const createWorld = clusters?.createWorld ?? breakpoint?.createWorld;
-  try {
-    const { run: replayed, digest } = await replayRun({
-      ...origin,
-      target: chosen.target,
-      registries: project.registry,
-      ...defined({ createWorld }),
-      sink(line) {
-        check.onLine(line);
-        breakpoint?.onLine(line);
-        history.sink(line);
-      },
-      rewrite: (lines) => store.saveHistory(file, lines),
-      ...(world === 'docker' || simulation !== undefined ? { logs: resolve(store.folder, logsName(file)) } : {}),
-      signal: context.signal,
+  const request: Request = {
+    purpose: 'follow-up',
+    project,
+    settings,
+    world,
+    baseSeed: seed,
+    seeds: 1,
+    patterns: [pattern.id],
+    command: [
+      'replay',
+      ...argumentsOf(origin, project, stored && { file: what, world: stored.header.world }),
+      ...imageFlags(settings.image),
+      ...flagsOf(changes),
+      ...systemFlags,
+    ],
+    replay: () => ({ flags: replayFlags, provenance: provenance ?? clusters?.provenanceOf(pattern.id) }),
+  };
+  const file = historyName(pattern, test, variantOf(test));
+  let digest = '';
+  let differences: readonly string[] = [];
+  const { result, folder, paths, exitCode } = await publish(context, request, async ({ store, signal }) => {
+    const run = await storedRun(store, file, async ({ sink, rewrite, logs }) => {
+      const replayed = await replayRun({
+        ...origin,
+        target: chosen.target,
+        registries: project.registry,
+        rewrite,
+        signal,
+        ...defined({ createWorld: clusters?.createWorld ?? breakpoint?.createWorld }),
+        ...(world === 'docker' || simulation !== undefined ? { logs } : {}),
+        sink(line) {
+          check.onLine(line);
+          breakpoint?.onLine(line);
+          sink(line);
+        },
+      });
+      [digest, differences] = [replayed.digest, check.end(replayed.run)];
+      return original === undefined ? replayed.run : checkReplayedFaults(replayed.run, original);
     });
-    history.close();
-    const differing = check.end(replayed);
-    const run = original === undefined ? replayed : checkReplayedFaults(replayed, original);
-    const { interrupted, ...finished } = run;
-    const result = { ...finished, ...listLogs(store.folder, file, run.history.header.nodes) };
     // A run that came from a file can only be replayed from a file.
-    const source = stored === undefined ? {} : { toldBy: resolve(store.folder, file) };
-    const suite = suiteOfOne({
-      id: store.id,
-      version: context.version,
-      ...chosen,
-      flaw,
-      runs: { [variant]: { ...result, ...source, file } },
-      interrupted,
-      flags: replayFlags,
-      config: project.configFile,
-      folder: context.folder,
-      environment: {
-        ...simulation?.servers,
-        ...(differing.length > 0 && { 'differs from the recorded run': differing.join('; ') }),
-      },
-      command: [
-        'replay',
-        ...argumentsOf(origin, project, stored && { file: what, world: stored.header.world }),
-        ...imageFlags(settings.image),
-        ...flagsOf(changes),
-        ...systemFlags,
-      ],
-    });
-    store.saveResult(suite);
-    const paths = await writeReportFiles(suite, store.folder, { reporter: ['html'], json: false });
-    const summary = {
-      ...result,
-      history: undefined,
-      digest,
-      file: resolve(store.folder, file),
-      report: paths.at(-1),
-      ...(differing.length === 0 ? {} : { differences: differing }),
-      ...(original === undefined ? {} : { faultsBefore: injectedOf(original), faultsHere: injectedOf(run.history) }),
+    const runs = { [variantOf(test)]: { ...run, ...(stored && { replayFile: resolve(store.folder, file) }) } };
+    const differing = differences.length > 0 && { 'differs from the recorded run': differences.join('; ') };
+    return {
+      findings: [findingOfRuns({ ...chosen, test, runs, interrupted: signal.aborted })],
+      environment: { ...simulation?.servers, ...differing },
     };
-    const outcome = suite.findings.map((finding) => statusLabel(displayStatus(finding))).join();
-    context.stdout.write(
-      flags.json
-        ? `${JSON.stringify(summary, null, 2)}\n`
-        : replayText(context, summary, variantLabel(flaw, variant), outcome, describeProvenance([run.history.header])),
-    );
-    if (interrupted) return exitCodes.interrupted;
-    return exitCodeOfRun(result, variant, flaw);
-  } finally {
-    history.close();
+  }).finally(() => {
     breakpoint?.close();
-    await clusters?.close();
-  }
+    return clusters?.close();
+  });
+  const finding = result.findings[0] as Finding;
+  const {
+    history,
+    replayFile: _,
+    ...run
+  } = finding.tests.map(({ buggy, shown }) => buggy?.shown ?? shown)[0] as RunResult;
+  const details = {
+    digest,
+    file: resolve(folder, file),
+    report: paths.at(-1),
+    ...(differences.length > 0 && { differences }),
+    ...(original && history && { faultsBefore: injectedOf(original), faultsHere: injectedOf(history) }),
+  };
+  const used = describeProvenance([history?.header]);
+  context.stdout.write(
+    flags.json
+      ? `${JSON.stringify({ ...encodeRun(run), ...details }, null, 2)}\n`
+      : replayText(context, { ...run, ...details }, variantLabel(test), statusLabel(displayStatus(finding)), used),
+  );
+  // A buggy variant that is inconclusive has not failed as expected.
+  return mustPass(test) || result.interrupted ? exitCode : Number(finding.outcome !== 'PASS');
 }
 
 /** The arguments that select this run: its history file and any other world, or its pattern and seed. */
@@ -201,35 +192,10 @@ function argumentsOf(
   project: Project,
   stored?: { readonly file: string; readonly world: WorldKind },
 ): string[] {
-  const { target, pattern, flaw, variant, seed, world } = origin;
+  const { target, pattern, test, seed, world } = origin;
   if (stored !== undefined) return [shellWord(stored.file), ...(stored.world === world ? [] : ['-w', world])];
-  const selection = selectionFlags(selectionOf(pattern, flaw, variant));
+  const selection = selectionFlags(selectionOf(pattern, test));
   return [pattern.id, ...selection, '--seed', seedText(seed), ...worldFlags(target, world, project)];
-}
-
-const isCrashTest = ({ header }: History, { name, patterns }: Target): boolean =>
-  header.pattern === crashPatternId(name) && !patterns.some(({ id }) => id === header.pattern);
-
-/** A crash test has no schedule. Its replay finds the calls again, and tries the points that failed. */
-async function replayCrashTest(context: Context, project: Project, service: Target, stored: History, flags: Flags) {
-  const { config, json, image, out, offline: _, world, ...others } = flags;
-  const [name] = Object.keys(others).filter((other) => others[other] !== undefined);
-  if (name !== undefined) {
-    throw new HarnessError({
-      code: 'bad-usage',
-      message: `The option \`${name}\` does not apply to the history of a crash test.`,
-      hint: `Remove it, or run \`pitchpole crash ${service.name}\`.`,
-    });
-  }
-  const { crashService, replayFlags } = await import('../crash/service.ts');
-  return crashService(context, project, service, {
-    config,
-    json,
-    image,
-    out,
-    ...replayFlags(service, stored),
-    ...defined({ world }),
-  });
 }
 
 /** The inspector is loaded only if it is asked for. */
@@ -244,7 +210,14 @@ function namedRun(
   { flaw: flawName, seed, variant: variantName }: Flags,
 ): Omit<Origin, 'world' | 'overrides'> {
   const chosen = findPattern(registry, id);
-  const flaw = flawNamed(chosen, flawName);
+  const test = testNamed(chosen, flawName);
+  if (hasPoints(chosen.pattern)) {
+    throw new HarnessError({
+      code: 'bad-usage',
+      message: `\`${id}\` tries points, and a seed alone does not say which.`,
+      hint: `Pass its history file, or use \`pitchpole run ${id} --point <id>\`.`,
+    });
+  }
   if (seed === undefined) {
     throw new HarnessError({
       code: 'bad-usage',
@@ -252,15 +225,14 @@ function namedRun(
       hint: 'Add --seed with the seed that was printed, or pass the history file instead of the pattern.',
     });
   }
-  const usual: VariantName = isControl(flaw) ? 'fixed' : 'flawed';
-  const variant: VariantName = read.choice('flawed', 'fixed')(variantName ?? usual, '--variant');
-  return { ...chosen, flaw, variant, seed: read.seed(seed, '--seed') };
+  const variant = read.choice('flawed', 'fixed')(variantName ?? 'flawed', '--variant');
+  return { ...chosen, test: inVariant(test, variant), seed: read.seed(seed, '--seed') };
 }
 
 /** The stored run with the user's overrides. If they replace the faults, a new schedule is drawn. */
-function storedRun({ header }: History, registry: Registry, changes: Overrides): Origin {
+function recordedRun({ header }: History, registry: Registry, changes: Overrides): Origin {
   const { schedule, nodes, ...origin } = originOf(header, registry);
-  const otherFaults = faultPlanOf(changes) !== undefined || changes.nemesis !== undefined;
+  const otherFaults = changes.faultPlan !== undefined || changes.nemesis !== undefined;
   return {
     ...origin,
     overrides: { ...origin.overrides, ...changes },

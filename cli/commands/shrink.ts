@@ -7,34 +7,28 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Context } from '../../controller/context.ts';
-import { findPattern, flawNamed, openProject, type Project } from '../../controller/lookup.ts';
+import { findPattern, openProject, type Project, testNamed } from '../../controller/lookup.ts';
 import { resolveSettings } from '../../controller/options/options.ts';
 import * as read from '../../controller/options/values.ts';
 import { differences } from '../../controller/results/provenance.ts';
-import { writeReportFiles } from '../../controller/results/reporting.ts';
-import { suiteOfOne } from '../../controller/results/suite-of-one.ts';
+import { publish, type Request } from '../../controller/results/publish.ts';
 import { worldFlags } from '../../controller/running/simulated-services.ts';
 import { overwrite } from '../../controller/screen.ts';
+import { encodeVariant } from '../../harness/core/codec/commands.ts';
 import { seconds } from '../../harness/core/model/define.ts';
-import { pointOfNoReturn, type ShrunkRun } from '../../harness/core/model/finding.ts';
-import { type Flaw, isExpected } from '../../harness/core/model/target.ts';
+import { type Finding, pointOfNoReturn, type ShrunkRun } from '../../harness/core/model/finding.ts';
+import { expects, inVariant, mustPass, type Test, variantOf } from '../../harness/core/test/test.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
 import { seedText } from '../../harness/core/util/random.ts';
 import { shellWord } from '../../harness/core/util/shell.ts';
-import {
-  createRunId,
-  createStore,
-  historyName,
-  listLogs,
-  logsName,
-  type RunStore,
-  readHistory,
-} from '../../harness/histories/store.ts';
-import type { NamedFlaw } from '../../harness/run/registry.ts';
+import { historyName, readHistory } from '../../harness/histories/store.ts';
+import type { NamedTest } from '../../harness/run/registry.ts';
 import { originOf } from '../../harness/run/replay.ts';
 import { type FullRunResult, type RunConfig, runOnce } from '../../harness/run/run.ts';
-import { changesOf, isControl, runConfigOf, scenarioOf, type VariantName } from '../../harness/run/run-config.ts';
+import { changesOf, runConfigOf, scenarioOf } from '../../harness/run/run-config.ts';
+import { findingOfRuns } from '../../harness/suite/results/single-runs.ts';
+import { storedRun } from '../../harness/suite/runners/stored-run.ts';
 import { futuresOf } from '../../harness/suite/shrink/futures.ts';
 import { drawnSettings, runScript } from '../../harness/suite/shrink/seeded-script.ts';
 import { shrink as shrinkRun } from '../../harness/suite/shrink/shrink.ts';
@@ -58,22 +52,23 @@ const searchedSeeds = 500;
 
 /** The run to shrink. */
 interface Original {
-  readonly config: RunConfig & NamedFlaw & { readonly variant: VariantName };
+  readonly config: RunConfig & NamedTest;
   readonly run: FullRunResult;
 }
 
 export async function shrink(context: Context, what: string, flags: Flags): Promise<number> {
   const { signal, stderr } = context;
   const project = await openProject(context.folder, flags.config);
-  const { out } = resolveSettings({ out: flags.out }, context.variables, { ...project.config }).settings;
+  const { settings } = resolveSettings({ out: flags.out }, context.variables, { ...project.config });
   const limit = flags.limit === undefined ? undefined : read.duration(flags.limit, '--limit');
   const path = resolve(context.folder, await storedHistory(context, what, flags.config));
   const { config, run } = await (existsSync(path)
     ? fromFile(context, project, path)
     : fromPattern(context, project, what, flags));
-  const { target, pattern, flaw, variant } = config;
+  const { target, pattern, test } = config;
+  const variant = variantOf(test);
   const isService = target.system !== undefined;
-  const anomaly = anomalyOf(run, flaw);
+  const anomaly = anomalyOf(run, test);
   const setup = { ...config, settings: run.variant, anomaly };
   const shrunk = await shrinkRun({
     ...setup,
@@ -93,48 +88,46 @@ export async function shrink(context: Context, what: string, flags: Flags): Prom
     });
   }
   const { seeded, runs, finished } = shrunk;
-  const store = createStore(resolve(context.folder, out), createRunId(seeded.seed, new Date()));
-  const small = await stored(store, historyName(pattern, flaw, 'shrunk'), (sink, logs) =>
-    runScript(setup, seeded, sink, logs),
-  );
-  const full = await stored(store, historyName(pattern, flaw, variant), (sink, logs) =>
-    runOnce({ ...config, sink, logs, messages: true }),
-  );
-  if (isService && (small.hash !== shrunk.run.hash || full.hash !== run.hash)) throw notDeterministic(pattern.id);
-  const failedAt = small.verdicts.flatMap(({ anomalies }) => anomalies).find(({ name }) => name === anomaly)?.at;
-  const futures =
-    // That search takes a thousand runs.
-    flags.futures === false || isService
-      ? undefined
-      : await futuresOf(setup, seeded, failedAt ?? small.history.endedAt, {
-          signal,
-          progress: (done, of) => overwrite(stderr, `${done} of ${of} forked runs`),
-        });
-  overwrite(stderr, '');
+  const request: Request = {
+    purpose: 'follow-up',
+    project,
+    settings,
+    world: 'sim',
+    baseSeed: seeded.seed,
+    seeds: 1,
+    patterns: [pattern.id],
+    command: ['shrink', shellWord(what)],
+    replay: () => ({ flags: worldFlags(target, 'sim', project), provenance: run.history.header }),
+  };
   const before = { operations: run.operations, faults: run.faults, nodes: run.history.header.nodes.length };
-  const shrunkRun: ShrunkRun = { run: small, of: before, nodes: seeded.nodes, runs, finished, ...defined({ futures }) };
-  const file = small.toldBy;
-  const suite = suiteOfOne({
-    id: store.id,
-    version: context.version,
-    target,
-    pattern,
-    flaw,
-    runs: { [variant]: full },
-    shrunk: shrunkRun,
+  const { result, paths } = await publish(context, request, async ({ store }) => {
+    const stored = async (name: string, perform: Parameters<typeof storedRun>[2]) => {
+      const file = historyName(pattern, test, name);
+      return { ...(await storedRun(store, file, perform)), replayFile: resolve(store.folder, file) };
+    };
+    const small = await stored('shrunk', ({ sink, logs }) => runScript(setup, seeded, sink, logs));
+    const full = await stored(variant, ({ sink, logs }) => runOnce({ ...config, sink, logs, messages: true }));
+    if (isService && (small.hash !== shrunk.run.hash || full.hash !== run.hash)) throw notDeterministic(pattern.id);
+    const failedAt = small.verdicts.flatMap(({ anomalies }) => anomalies).find(({ name }) => name === anomaly)?.at;
+    const futures =
+      // That search takes a thousand runs.
+      flags.futures === false || isService
+        ? undefined
+        : await futuresOf(setup, seeded, failedAt ?? small.history.endedAt, {
+            signal,
+            progress: (done, of) => overwrite(stderr, `${done} of ${of} forked runs`),
+          });
+    overwrite(stderr, '');
+    const smallest = { run: small, of: before, nodes: seeded.nodes, runs, finished, ...defined({ futures }) };
     // An interruption ends the shrinking, but the failure itself is established.
-    interrupted: false,
-    flags: worldFlags(target, 'sim', project),
-    config: project.configFile,
-    folder: context.folder,
-    command: ['replay', shellWord(file)],
+    return { findings: [findingOfRuns({ target, pattern, test, runs: { [variant]: full }, shrunk: smallest })] };
   });
-  const result = { ...suite, interrupted: signal.aborted };
-  store.saveResult(result);
-  const reports = await writeReportFiles(result, store.folder, { reporter: ['html'], json: false });
+  const finding = result.findings[0] as Finding;
+  const { run: small, futures } = finding.tests.map((found) => found.shrunk)[0] as ShrunkRun;
+  const file = small.replayFile as string;
   const summary: ShrinkSummary = {
     anomaly,
-    twin: variant,
+    variant,
     seed: seeded.seed,
     before,
     after: { operations: seeded.script.operations.length, faults: seeded.schedule.length, nodes: seeded.nodes },
@@ -143,18 +136,18 @@ export async function shrink(context: Context, what: string, flags: Flags): Prom
     finished,
     ...(futures === undefined ? {} : { futures, pointOfNoReturn: pointOfNoReturn(futures) ?? null }),
     file,
-    replay: storedReplay(file, {
-      folder: context.folder,
-      provenance: small.history.header,
-      ...defined({ config: project.configFile }),
-    }),
-    report: reports.at(-1),
+    replay: storedReplay(file, finding),
+    report: paths.at(-1),
     settings: Object.fromEntries(
       drawnSettings(setup, small.variant).map(([name, usual]) => [name, { drawn: small.variant[name], usual }]),
     ),
   };
   const { stdout } = context;
-  stdout.write(flags.json ? `${JSON.stringify(summary, null, 2)}\n` : shrinkText(summary, shrunk.run, stdout.colors));
+  stdout.write(
+    flags.json
+      ? `${JSON.stringify(encodeVariant(summary), null, 2)}\n`
+      : shrinkText(summary, shrunk.run, stdout.colors),
+  );
   return signal.aborted ? exitCodes.interrupted : 0;
 }
 
@@ -165,8 +158,8 @@ const notDeterministic = (pattern: string): HarnessError =>
     hint: `Run \`pitchpole run ${pattern} -w sim\`, which reports the first event that differs.`,
   });
 
-function anomalyOf({ anomalies, valid, seed }: FullRunResult, flaw: Flaw): string {
-  const anomaly = anomalies.find((name) => isExpected(flaw, name)) ?? anomalies[0];
+function anomalyOf({ anomalies, valid, seed }: FullRunResult, test: Test): string {
+  const anomaly = anomalies.find((name) => expects(test, name)) ?? anomalies[0];
   if (valid === 'invalid' && anomaly !== undefined) return anomaly;
   throw new HarnessError({
     code: 'bad-usage',
@@ -175,29 +168,19 @@ function anomalyOf({ anomalies, valid, seed }: FullRunResult, flaw: Flaw): strin
   });
 }
 
-/** Performs a run and stores its history. */
-async function stored(
-  store: RunStore,
-  file: string,
-  run: (sink: (line: string) => void, logs: string) => Promise<FullRunResult>,
-) {
-  const lines: string[] = [];
-  const { interrupted: _, ...result } = await run((line) => lines.push(line), resolve(store.folder, logsName(file)));
-  store.saveHistory(file, lines);
-  return {
-    ...result,
-    ...listLogs(store.folder, file, result.history.header.nodes),
-    file,
-    toldBy: resolve(store.folder, file),
-  };
-}
-
 /** A history from Docker is repeated in the simulator, and must fail there too. */
 async function fromFile({ stderr }: Context, { registry }: Project, file: string): Promise<Original> {
   const { header } = readHistory(file).history;
   const { overrides = {}, nodes: _, sourceWorld: __, ...origin } = originOf(header, registry);
-  const scenario = { ...scenarioOf(origin.flaw, 'sim', overrides), nodes: header.nodes.length };
-  const original = await simulate({ ...origin, world: 'sim', scenario, registries: registry, ...changesOf(overrides) });
+  const scenario = { ...scenarioOf(origin.test, 'sim', overrides), nodes: header.nodes.length };
+  const original = await simulate({
+    ...origin,
+    variant: variantOf(origin.test),
+    world: 'sim',
+    scenario,
+    registries: registry,
+    ...changesOf(overrides),
+  });
   for (const difference of differences(header, original.run.history.header)) {
     stderr.write(`This run differs from the recorded one: ${difference}.\n`);
   }
@@ -211,9 +194,11 @@ async function fromPattern(
   flags: Flags,
 ): Promise<Original> {
   const chosen = findPattern(registry, id);
-  const flaw = flawNamed(chosen, flags.flaw);
-  const variant = read.choice('flawed', 'fixed')(flags.variant ?? (isControl(flaw) ? 'fixed' : 'flawed'), '--variant');
-  const config = { ...runConfigOf({ ...chosen, flaw }, variant, 'sim'), registries: registry };
+  const test = inVariant(
+    testNamed(chosen, flags.flaw),
+    read.choice('flawed', 'fixed')(flags.variant ?? 'flawed', '--variant'),
+  );
+  const config = { ...runConfigOf({ ...chosen, test }, 'sim'), registries: registry };
   if (flags.seed !== undefined) return simulate({ ...config, seed: read.seed(flags.seed, '--seed') });
   for (let seed = 1; seed <= searchedSeeds; seed++) {
     if (signal.aborted)
@@ -224,7 +209,7 @@ async function fromPattern(
       });
     overwrite(stderr, `Looking for a failure: seed ${seed}`);
     const original = await simulate({ ...config, seed }).finally(() => overwrite(stderr, ''));
-    if (original.run.anomalies.some((name) => isControl(flaw) || isExpected(flaw, name))) return original;
+    if (original.run.anomalies.some((name) => mustPass(test) || expects(test, name))) return original;
   }
   throw new HarnessError({
     code: 'no-match',
@@ -234,6 +219,13 @@ async function fromPattern(
 }
 
 async function simulate(config: Original['config']): Promise<Original> {
+  if (config.test.explore !== undefined) {
+    throw new HarnessError({
+      code: 'bad-usage',
+      message: `\`${config.pattern.id}\` tries one point at a time, so its failures are as small as they can be.`,
+      hint: 'Repeat one with the replay command of its report.',
+    });
+  }
   const { node, system, worlds } = config.target;
   if (node !== undefined || (system !== undefined && worlds.includes('sim')))
     return { config, run: await runOnce(config) };

@@ -3,33 +3,33 @@
  * goodput recovers by itself. Both variants are mapped, and the report shows one run of each over time.
  */
 
-import { resolve } from 'node:path';
 import { Chalk, type ChalkInstance } from 'chalk';
 import type { Context } from '../../controller/context.ts';
-import { findPattern, flawNamed, openProject, type Project, type SelectedPattern } from '../../controller/lookup.ts';
-import { flagsOf, overridesOf, resolveSettings } from '../../controller/options/options.ts';
+import { findPattern, openProject, type Project, type SelectedPattern, testNamed } from '../../controller/lookup.ts';
+import { flagsOf, overridesOf, resolveSettings, type Settings } from '../../controller/options/options.ts';
 import { refuseNemeses } from '../../controller/options/validate-options.ts';
 import * as read from '../../controller/options/values.ts';
-import { writeReportFiles } from '../../controller/results/reporting.ts';
-import { suiteOfOne } from '../../controller/results/suite-of-one.ts';
+import { publish, type Request } from '../../controller/results/publish.ts';
 import { overwrite } from '../../controller/screen.ts';
 import { formatCount } from '../../harness/core/measure/format.ts';
 import type { RunResult } from '../../harness/core/model/finding.ts';
 import type { StabilityField, StabilityMap } from '../../harness/core/model/stability.ts';
-import type { Flaw } from '../../harness/core/model/target.ts';
-import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
-import { seedText } from '../../harness/core/util/random.ts';
-import { createRunId, createStore, historyName } from '../../harness/histories/store.ts';
-import { runOnce } from '../../harness/run/run.ts';
 import {
-  type Overrides,
-  runConfigOf,
-  scenarioOf,
-  storedOverrides,
+  inVariant,
+  type Test,
+  testOf,
   type VariantName,
   variantLabel,
+  variantOf,
   variantsOf,
-} from '../../harness/run/run-config.ts';
+} from '../../harness/core/test/test.ts';
+import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
+import { seedText } from '../../harness/core/util/random.ts';
+import { historyName } from '../../harness/histories/store.ts';
+import { runOnce } from '../../harness/run/run.ts';
+import { type Overrides, runConfigOf, scenarioOf } from '../../harness/run/run-config.ts';
+import { findingOfRuns } from '../../harness/suite/results/single-runs.ts';
+import { storedRun } from '../../harness/suite/runners/stored-run.ts';
 import { mapStability, triggerFor, triggerOf, warmUp } from '../../harness/suite/stability.ts';
 import { createPool, defaultWorkers } from '../../harness/suite/workers/pool.ts';
 import { durationText } from '../../reports/text.ts';
@@ -50,7 +50,7 @@ export async function stability(context: Context, what: string, flags: Flags): P
   const project = await openProject(context.folder, flags.config, [what]);
   const { settings } = resolveSettings({ ...flags, seed: undefined }, context.variables, { ...project.config });
   refuseNemeses(settings, project);
-  const { chosen, flaw } = choose(project, what, flags.flaw);
+  const { chosen, test } = choose(project, what, flags.flaw);
   if (!chosen.pattern.worlds.includes('sim') || chosen.target.system !== undefined) {
     throw new HarnessError({
       code: 'no-match',
@@ -69,16 +69,16 @@ export async function stability(context: Context, what: string, flags: Flags): P
     rate: undefined,
     duration: undefined,
   });
-  const planned = scenarioOf(flaw, 'sim', overridesOf(settings));
+  const planned = scenarioOf(test, 'sim', overridesOf(settings));
   const trigger = triggerOf(planned);
-  const variants = variantsOf(flaw, settings.variant);
+  const variants = variantsOf(test, settings.variant).map(variantOf);
   const { workers = defaultWorkers() } = settings;
   const pool = createPool({ workers, registryUrl: project.url, registry: project.registry });
   const stop = (): void => void pool.close();
   context.signal.addEventListener('abort', stop);
   try {
     const map = await mapStability(pool, {
-      base: { target: chosen.target.name, pattern: chosen.pattern.id, flaw: flaw.name, overrides },
+      base: { target: chosen.target.name, pattern: chosen.pattern.id, test: test.name, overrides },
       variants,
       seed,
       trigger,
@@ -89,10 +89,18 @@ export async function stability(context: Context, what: string, flags: Flags): P
     });
     overwrite(context.stderr, '');
     const shown = { ...overrides, rate: planned.rate };
-    const report = await writeReport(context, project, { chosen, flaw, variants, seed, map, overrides: shown });
-    const json = { pattern: chosen.pattern.id, flaw: flaw.name, seed, ...map, report };
+    const report = await writeReport(context, project, {
+      chosen,
+      test,
+      settings,
+      variants,
+      seed,
+      map,
+      overrides: shown,
+    });
+    const json = { pattern: chosen.pattern.id, flaw: test.name, seed, ...map, report };
     context.stdout.write(
-      settings.json ? `${JSON.stringify(json, null, 2)}\n` : stabilityText(context, chosen, flaw, seed, map, report),
+      settings.json ? `${JSON.stringify(json, null, 2)}\n` : stabilityText(context, chosen, test, seed, map, report),
     );
     return 0;
   } catch (error) {
@@ -105,11 +113,11 @@ export async function stability(context: Context, what: string, flags: Flags): P
 }
 
 /** Resolves a pattern or a target. For a target, prefers a flaw that causes a collapse under overload. */
-function choose(project: Project, what: string, name: string | undefined): { chosen: SelectedPattern; flaw: Flaw } {
+function choose(project: Project, what: string, name: string | undefined): { chosen: SelectedPattern; test: Test } {
   const target = project.registry.targets[what];
   if (target === undefined) {
     const chosen = findPattern(project.registry, what);
-    return { chosen, flaw: flawNamed(chosen, name) };
+    return { chosen, test: testNamed(chosen, name) };
   }
   const all = target.patterns.flatMap((pattern) =>
     pattern.flaws.map((flaw) => ({ chosen: { target, pattern }, flaw })),
@@ -117,7 +125,7 @@ function choose(project: Project, what: string, name: string | undefined): { cho
   const collapses = ({ flaw }: (typeof all)[number]): boolean =>
     name === undefined ? flaw.expect.some((anomaly) => collapseAnomalies.includes(anomaly)) : flaw.name === name;
   const found = all.find(collapses) ?? (name === undefined ? all[0] : undefined);
-  if (found !== undefined) return found;
+  if (found !== undefined) return { chosen: found.chosen, test: testOf(found.flaw) };
   throw new HarnessError({
     code: 'no-match',
     message: `\`${what}\` has no flaw${name === undefined ? '' : ` \`${name}\``} to map.`,
@@ -129,7 +137,8 @@ const collapseAnomalies: readonly string[] = ['metastable-failure', 'goodput-col
 
 interface ReportOptions {
   readonly chosen: SelectedPattern;
-  readonly flaw: Flaw;
+  readonly test: Test;
+  readonly settings: Settings;
   readonly variants: readonly VariantName[];
   readonly seed: number;
   readonly map: StabilityMap;
@@ -138,42 +147,35 @@ interface ReportOptions {
 
 /** Writes a report with the map, and one run of each variant with a trigger of medium length. */
 async function writeReport(context: Context, project: Project, shown: ReportOptions): Promise<string | undefined> {
-  const { chosen, flaw, variants, seed, map, overrides } = shown;
-  const store = createStore(resolve(context.folder, '.pitchpole/runs'), createRunId(seed, new Date()));
+  const { chosen, test, settings, variants, seed, map, overrides } = shown;
   const lasts = map.lengths[5] ?? 0;
   const changed: Overrides = {
     ...overrides,
     duration: warmUp + lasts + shownWatch,
     faultPlan: [triggerFor(map.trigger, lasts)],
   };
-  const runs: Partial<Record<VariantName, RunResult>> = {};
-  for (const variant of variants) {
-    const file = historyName(chosen.pattern, flaw, variant);
-    const lines: string[] = [];
-    const { interrupted: _, ...run } = await runOnce({
-      ...runConfigOf({ ...chosen, flaw }, variant, 'sim', changed),
-      seed,
-      registries: project.registry,
-      sink: (line: string) => lines.push(line),
-    });
-    store.saveHistory(file, lines);
-    runs[variant] = { ...run, file };
-  }
-  const suite = suiteOfOne({
-    id: store.id,
-    version: context.version,
-    ...chosen,
-    flaw,
-    runs,
-    stability: map,
-    interrupted: false,
-    flags: flagsOf(storedOverrides(changed)),
-    config: project.configFile,
-    folder: context.folder,
-    command: ['stability', chosen.pattern.id, '--flaw', flaw.name, '--seed', seedText(seed)],
+  const request: Request = {
+    purpose: 'follow-up',
+    project,
+    settings,
+    world: 'sim',
+    baseSeed: seed,
+    seeds: 1,
+    patterns: [chosen.pattern.id],
+    command: ['stability', chosen.pattern.id, '--flaw', test.name, '--seed', seedText(seed)],
+    replay: () => ({ flags: flagsOf(changed) }),
+  };
+  const { paths } = await publish(context, request, async ({ store }) => {
+    const runs: Partial<Record<VariantName, RunResult>> = {};
+    for (const variant of variants) {
+      const config = runConfigOf({ ...chosen, test: inVariant(test, variant) }, 'sim', changed);
+      runs[variant] = await storedRun(store, historyName(chosen.pattern, test, variant), ({ sink }) =>
+        runOnce({ ...config, seed, registries: project.registry, sink }),
+      );
+    }
+    return { findings: [findingOfRuns({ ...chosen, test, runs, stability: map })] };
   });
-  store.saveResult(suite);
-  return (await writeReportFiles(suite, store.folder, { reporter: ['html'], json: false })).at(0);
+  return paths.at(0);
 }
 
 const glyphs: Readonly<Record<StabilityField['outcome'], string>> = { back: '✓', away: '✕', overloaded: '–' };
@@ -181,7 +183,7 @@ const glyphs: Readonly<Record<StabilityField['outcome'], string>> = { back: '✓
 function stabilityText(
   { stdout }: Context,
   { pattern }: SelectedPattern,
-  flaw: Flaw,
+  test: Test,
   seed: number,
   map: StabilityMap,
   report: string | undefined,
@@ -189,8 +191,8 @@ function stabilityText(
   const chalk = new Chalk({ level: stdout.colors });
   const options = Object.entries(map.trigger.options).map(([name, value]) => `${name} ${String(value)}`);
   const lines = [
-    `${chalk.bold(pattern.id)} · ${flaw.name} · seed ${seedText(seed)} · trigger: ${[map.trigger.nemesis, ...options].join(', ')}`,
-    ...(['flawed', 'fixed'] as const).flatMap((variant) => gridOf(flaw, variant, map, chalk)),
+    `${chalk.bold(pattern.id)} · ${test.name} · seed ${seedText(seed)} · trigger: ${[map.trigger.nemesis, ...options].join(', ')}`,
+    ...(['flawed', 'fixed'] as const).flatMap((variant) => gridOf(test, variant, map, chalk)),
     '',
     `${glyphs.back} goodput recovered   ${glyphs.away} not recovered ${durationText(map.watched)} after the trigger   ${glyphs.overloaded} overloaded even without the trigger`,
     ...(report === undefined ? [] : [`report  ${report}`]),
@@ -199,7 +201,7 @@ function stabilityText(
 }
 
 function gridOf(
-  flaw: Flaw,
+  test: Test,
   variant: VariantName,
   { fields, rates, lengths }: StabilityMap,
   chalk: ChalkInstance,
@@ -212,7 +214,7 @@ function gridOf(
   const cell = ({ outcome }: StabilityField): string => ' '.repeat(width - 1) + colors[outcome](glyphs[outcome]);
   return [
     '',
-    `${variantLabel(flaw, variant) ?? flaw.name}: goodput did not recover in ${away} of ${rows.flat().length} cells`,
+    `${variantLabel(inVariant(test, variant)) ?? test.name}: goodput did not recover in ${away} of ${rows.flat().length} cells`,
     '   trigger',
     ...rows
       .map((row, index) => `${`${(lengths[index] ?? 0) / 1e9} s`.padStart(10)}${row.map(cell).join('')}`)

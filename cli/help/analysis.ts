@@ -1,5 +1,5 @@
 /** The commands that investigate one failure, and those that explore a target with many simulated runs. */
-import { type Commands, config, flaw, json, option, repeatable, setting, settings } from './command.ts';
+import { type Commands, config, flaw, json, option, setting, settings } from './command.ts';
 
 const variant = option(
   '--variant <variant>',
@@ -77,13 +77,12 @@ export const analysisCommands: Commands = {
         '--points <count>',
         'Try at most this many points: the likeliest of a service (default: all), or evenly spread ones for each variant of a pattern (default: 500)',
       ),
-      repeatable('--point <id>', 'Try only this point of a service'),
-      option('--keep-going', 'Restart the service after a failure and try the remaining points'),
+      ...settings('point', 'keepGoing'),
       ...setting('world', {
         about: 'Run the service in containers (docker) or in the simulator (sim)',
         fallbackText: 'docker if the service has containers',
       }),
-      ...settings('image', 'out'),
+      ...settings('image', 'build', 'shard', 'reporter', 'out', 'results', 'keep'),
       option('--alone', 'Cut the power only on the node that performs the disk operation (default: on all nodes)'),
       option('--flip-bits', 'Flip one bit of the written data in each run, instead of cutting the power'),
       ...settings('variant', 'nodes', 'duration', 'rate', 'concurrency', 'workload'),

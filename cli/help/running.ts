@@ -1,6 +1,8 @@
 /** The commands that run tests, and those that show and prepare what can be run. */
+
 import type { Option } from 'commander';
 import { type Help, optionsOf, type SettingName, table } from '../../controller/options/options.ts';
+import { pointSettings } from '../../controller/options/points.ts';
 import { type Commands, config, json, option, repeatable, settings } from './command.ts';
 import { unsupportedOptions } from './unsupported-flags.ts';
 
@@ -26,6 +28,7 @@ const notInTest: readonly SettingName[] = [
   'repeat',
   'against',
   'build',
+  ...pointSettings,
 ];
 const hiddenInTest: readonly SettingName[] = ['image', 'keepCluster', 'offline'];
 

@@ -1,10 +1,13 @@
 /** Checks one of pitchpole's own histories with the checkers of its run. If one of them is not defined here, it cannot be valid. */
+
 import { linearizable } from '../../checkers/consistency/linearizable.ts';
+import { lineageOf } from '../../harness/core/codec/header.ts';
 import type { Workload } from '../../harness/core/model/target.ts';
 import type { History } from '../../harness/core/model/types.ts';
 import { abstained, type Checker, unknown, type Verdict } from '../../harness/core/model/verdict.ts';
-import { findFlaw, type Registry } from '../../harness/run/registry.ts';
-import { flawsOf, scenarioOf } from '../../harness/run/run-config.ts';
+import { testsOf } from '../../harness/core/test/test.ts';
+import { findTest, type Registry } from '../../harness/run/registry.ts';
+import { checkersOf, scenarioOf } from '../../harness/run/run-config.ts';
 import { servingVerdicts } from '../../harness/run/vacuity/vacuity.ts';
 import { applicationIn } from '../../harness/service/actions/workload.ts';
 
@@ -12,17 +15,21 @@ import { applicationIn } from '../../harness/service/actions/workload.ts';
 export function checkStoredRun(history: History, registry: Registry): readonly Verdict[] {
   const { header } = history;
   const target = registry.targets[header.target];
-  const first = target?.patterns.filter(({ id }) => id === header.pattern).flatMap(flawsOf)[0];
-  const flaw = header.flaw === undefined ? first : findFlaw(registry, header)?.flaw;
-  const scenario = flaw && scenarioOf(flaw, header.world);
+  const first = target?.patterns.filter(({ id }) => id === header.pattern).flatMap(testsOf)[0];
+  const lineage = lineageOf(header);
+  const test = lineage.test === undefined ? first : findTest(registry, lineage)?.test;
+  const scenario = test && scenarioOf(test, header.world);
   const { workloadOptions = scenario?.workloadOptions ?? {} } = header;
   const workload = registry.workloads[header.workload];
-  const checkers = [...(workload?.checkers(workloadOptions) ?? [linearizable()]), ...(scenario?.checkers ?? [])];
+  const checkers =
+    test && scenario && workload
+      ? checkersOf({ test, scenario }, workload, workloadOptions)
+      : [...(workload?.checkers(workloadOptions) ?? [linearizable()]), ...(scenario?.checkers ?? [])];
   const isProgram = header.world === 'process';
   // A history that another tool wrote names no pattern, and is checked against its workload or model.
-  const lacksTest = header.pattern !== undefined && (flaw === undefined || workload === undefined);
+  const lacksTest = header.pattern !== undefined && (test === undefined || workload === undefined);
   const missing = lacksTest
-    ? [`the test ${header.pattern}${header.flaw === undefined ? '' : ` (${header.flaw})`}`]
+    ? [`the test ${header.pattern}${lineage.test === undefined ? '' : ` (${lineage.test})`}`]
     : missingNames(history, workload, checkers);
   const because = `not checked completely: the config file does not define ${missing.join(', ')}. Pass the one that produced this history with --config, or check only a model with --model`;
   return [

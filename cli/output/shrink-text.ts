@@ -11,7 +11,7 @@ import type { Screen } from '../../reports/reporter.ts';
 export interface ShrinkSummary extends Pick<ShrunkRun, 'runs' | 'finished' | 'futures'> {
   readonly anomaly: string;
   /** The variant. */
-  readonly twin: VariantName;
+  readonly variant: VariantName;
   readonly seed: number;
   readonly before: ShrunkRun['of'];
   readonly after: ShrunkRun['of'];

@@ -3,8 +3,10 @@
 import { differences, recordedFindings } from '../../controller/results/provenance.ts';
 import type { Finding } from '../../harness/core/model/finding.ts';
 import type { History, HistoryHeader, Provenance } from '../../harness/core/model/types.ts';
+import { variantOf } from '../../harness/core/test/test.ts';
 import type { Origin } from '../../harness/run/replay.ts';
 import type { FullRunResult } from '../../harness/run/run.ts';
+import { runOf } from '../../reports/model.ts';
 
 export interface ReplayCheckOptions {
   /** The folder of all runs. */
@@ -72,7 +74,8 @@ function hasRecordedHash(
 ): boolean {
   const hashes = findings
     .filter((finding) => finding.world === 'sim' && (finding.flags ?? []).join(' ') === flags.join(' '))
-    .flatMap(({ flaws }) => flaws.find(({ flaw }) => flaw.name === origin.flaw.name)?.[origin.variant] ?? [])
+    .flatMap(({ tests }) => tests.filter(({ test }) => test.name === origin.test.name))
+    .flatMap((result) => runOf(result, variantOf(origin.test)) ?? [])
     .filter(({ seed }) => seed === run.seed)
     .map(({ hash }) => hash);
   return hashes.length === 0 || hashes.includes(run.hash);

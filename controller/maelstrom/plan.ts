@@ -4,7 +4,7 @@ import { okShare } from '../../checkers/availability/ok-share.ts';
 import { spread } from '../../checkers/consistency/spread.ts';
 import { traffic } from '../../checkers/traffic/traffic.ts';
 import { every, fault, mix } from '../../harness/core/faults/fault-plan.ts';
-import type { FaultPlan, Flaw, Scenario } from '../../harness/core/model/target.ts';
+import type { Control, FaultPlan, Scenario } from '../../harness/core/model/target.ts';
 import type { JsonObject, Nanos } from '../../harness/core/model/types.ts';
 import type { Checker } from '../../harness/core/model/verdict.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
@@ -36,8 +36,8 @@ const workloadOptions = {
 const clientsForReader: Readonly<Record<string, number>> = { 'lin-kv': 2, 'txn-list-append': 3, 'txn-rw-register': 3 };
 
 /** @throws HarnessError for a setting that does not apply to this workload */
-export function programScenario(settings: Settings, flaw: Flaw, workload: string, nodes: number): Scenario {
-  const planned = scenarioOf(flaw, 'process', overridesOf(settings, nodes));
+export function programScenario(settings: Settings, test: Control, workload: string, nodes: number): Scenario {
+  const planned = scenarioOf(test, 'process', overridesOf(settings, nodes));
   const { nemesis, nemesisInterval } = settings;
   const faults = nemesis?.split(',').map((name) => recurring(name, nemesisInterval, workload)) ?? planned.faults;
   // Every node needs several clients. Otherwise a node could lose writes unnoticed, or see too little concurrency.

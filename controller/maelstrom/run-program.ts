@@ -5,25 +5,22 @@
 
 import { randomInt } from 'node:crypto';
 import { relative, resolve } from 'node:path';
-import { flawOf } from '../../harness/core/model/target.ts';
+import { testOf } from '../../harness/core/test/test.ts';
 import { defined } from '../../harness/core/util/defined.ts';
-import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
+import { HarnessError } from '../../harness/core/util/errors.ts';
 import { seedText } from '../../harness/core/util/random.ts';
 import { shellWord } from '../../harness/core/util/shell.ts';
-import { createRunId } from '../../harness/histories/store.ts';
 import { commandOf } from '../../harness/process/command.ts';
 import { createProcessWorld } from '../../harness/process/world.ts';
 import { runOnce, type WorldFactory } from '../../harness/run/run.ts';
-import { seedOf, settingsOf, storedOverrides } from '../../harness/run/run-config.ts';
+import { seedOf, settingsOf } from '../../harness/run/run-config.ts';
+import { findingOfRuns } from '../../harness/suite/results/single-runs.ts';
 import { ownProgram, programWorkloads, setupMessagesOf } from '../../targets/programs/program.ts';
 import type { Context } from '../context.ts';
 import type { Project } from '../lookup.ts';
 import { flagsOf, overridesOf, type Settings } from '../options/options.ts';
 import { suggestion } from '../options/values.ts';
-import { applyRetention, openStore } from '../results/folder.ts';
-import { exitCodeOfSuite } from '../results/outcome.ts';
-import { createReporters, writeReportFiles } from '../results/reporting.ts';
-import { exitCodeOfRun, suiteOfOne } from '../results/suite-of-one.ts';
+import { publish, type Request } from '../results/publish.ts';
 import { runChosen } from '../running/run-suite.ts';
 import { followLogs } from './follow-logs.ts';
 import { networkFor, programFlags, programScenario } from './plan.ts';
@@ -60,10 +57,10 @@ async function runSabotaged(context: Context, settings: Settings, project: Proje
   const { bin, workload, nodeNames } = program;
   const { target, pattern, control } = ownProgram(bin, workload, nodeNames);
   const nodes = settings.nodes ?? target.defaultNodes;
-  const scenario = { ...programScenario(settings, flawOf(control), workload, nodes), nodes };
+  const scenario = { ...programScenario(settings, control, workload, nodes), nodes };
   const { nemesis, faultPlan } = settings;
   const { concurrency } = overridesOf(settings, nodes);
-  const { result } = await runChosen(context, {
+  const { exitCode } = await runChosen(context, {
     // The nodes, the clients and the faults are already part of the scenario.
     settings: { ...settings, nodes: undefined, concurrency: undefined, nemesis: undefined, faultPlan: undefined },
     chosen: [{ target, pattern: { ...pattern, controls: [{ ...control, scenario }] } }],
@@ -75,28 +72,28 @@ async function runSabotaged(context: Context, settings: Settings, project: Proje
         '--bin',
         shellWord(bin),
         ...nodesFlag(nodeNames ?? nodes),
-        ...flagsOf(storedOverrides(defined({ concurrency, nemesis, faultPlan }))),
+        ...flagsOf(defined({ concurrency, nemesis, faultPlan })),
         ...programFlags(settings),
         '--sabotage',
       ],
     },
   });
-  return exitCodeOfSuite(result, settings);
+  return exitCode;
 }
 
 /** One run, with its own results folder. */
 async function runSeed(
   context: Context,
   settings: Settings,
-  { registry, configFile }: Project,
+  project: Project,
   { bin, workload, nodeNames, seed, baseSeed }: Program & { readonly seed: number; readonly baseSeed: number },
 ): Promise<number> {
   const command = commandOf(bin, context.folder);
   const { target, pattern, control } = ownProgram(bin, workload, nodeNames);
-  const flaw = flawOf(control);
+  const test = testOf(control);
   const nodes = settings.nodes ?? target.defaultNodes;
   const overrides = overridesOf({ ...settings, nodes: undefined }, nodes);
-  const scenario = programScenario(settings, flaw, workload, nodes);
+  const scenario = programScenario(settings, test, workload, nodes);
   const createWorld = programWorlds(settings, command, workload);
   const flags = [
     '--bin',
@@ -105,65 +102,51 @@ async function runSeed(
     ...flagsOf(overrides),
     ...programFlags(settings),
   ];
-  const store = openStore(context.folder, settings, createRunId(seed, new Date()), { patterns: [pattern.id] });
-  const file = `program-${workload}.jsonl`;
-  const logs = resolve(store.folder, `program-${workload}`);
-  const history = store.openHistory(file);
-  const reporters = createReporters(settings, context);
-  const { version } = context;
-  const start = { version, world: 'process', baseSeed: seed, seeds: 1, patterns: [pattern.id] } as const;
-  for (const reporter of reporters) reporter.start(start);
-  const ids = Object.keys(target.roles(nodes));
-  const logOf = (node: string): string => `${logs}.${node}.log`;
-  const follower = settings.logStderr ? followLogs(ids, logOf, (text) => context.stderr.write(text)) : undefined;
-  try {
+  const request: Request = {
+    purpose: 'tests',
+    project,
+    settings,
+    world: 'process',
+    baseSeed: seed,
+    seeds: 1,
+    patterns: [pattern.id],
+    command: ['run', '-w', 'process', ...flags, '--seed', seedText(seed)],
+    replay: () => ({ flags }),
+    // All seeds of one command count as one run.
+    group: { name: `program ${baseSeed}`, part: String(seed) },
+  };
+  const { exitCode } = await publish(context, request, async ({ store, signal, finding: show }) => {
+    const file = `program-${workload}.jsonl`;
+    const logs = resolve(store.folder, `program-${workload}`);
+    const history = store.openHistory(file);
+    const ids = Object.keys(target.roles(nodes));
+    const logOf = (node: string): string => `${logs}.${node}.log`;
+    const follower = settings.logStderr ? followLogs(ids, logOf, (text) => context.stderr.write(text)) : undefined;
     const { interrupted, ...run } = await runOnce({
       target,
       pattern,
-      flaw,
+      test,
       variant: 'fixed',
       scenario,
       seed,
       world: 'process',
-      registries: registry,
-      settings: settingsOf(target, flaw, scenario, 'fixed'),
+      signal,
+      registries: project.registry,
+      settings: settingsOf(target, test, scenario),
       createWorld: (options) => createWorld({ ...options, logs }),
       sink: history.sink,
       messages: true,
       stopEarly: overrides.stopEarly ?? false,
-      signal: context.signal,
+    }).finally(() => {
+      follower?.stop();
+      history.close();
     });
-    history.close();
-    follower?.stop();
-    const suite = suiteOfOne({
-      id: store.id,
-      version,
-      target,
-      pattern,
-      flaw,
-      runs: { fixed: { ...run, file } },
-      interrupted,
-      flags,
-      config: configFile,
-      command: ['run', '-w', 'process', ...flags, '--seed', seedText(seed)],
+    return {
+      findings: [show(findingOfRuns({ target, pattern, test, runs: { fixed: { ...run, file } }, interrupted }))],
       environment: Object.fromEntries(ids.map((node) => [`log of ${node}`, relative(context.folder, logOf(node))])),
-    });
-    store.saveResult(suite);
-    const paths = await writeReportFiles(suite, store.folder, settings);
-    for (const reporter of reporters) {
-      for (const finding of suite.findings) reporter.finding(finding);
-      reporter.end(suite, paths);
-    }
-    if (interrupted) return exitCodes.interrupted;
-    const code = exitCodeOfRun(run, 'fixed', flaw);
-    // All seeds of one command count as one run.
-    const group = { name: `program ${baseSeed}`, part: String(seed) };
-    applyRetention(store, settings, { passed: code === 0, reports: paths, group });
-    return code;
-  } finally {
-    follower?.stop();
-    history.close();
-  }
+    };
+  });
+  return exitCode;
 }
 
 const nodesFlag = (nodes: number | readonly string[] | undefined): string[] =>

@@ -13,6 +13,7 @@ interface WrittenAs {
   faultPlan: string | FaultPlanInput | readonly FaultPlanInput[];
   reporter: string | readonly string[];
   shard: string;
+  point: string | readonly string[];
   availability: number | 'total';
   latency: number | string;
   nemesisInterval: number | string;

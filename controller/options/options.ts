@@ -87,17 +87,17 @@ export function resolveSettings(
  * @param defaultNodes the cluster size for `--concurrency 2n` if `--nodes` is not set
  */
 export function overridesOf(settings: Settings, defaultNodes?: number): Overrides {
-  const { nodes, duration, rate, workload, nemesis, faultPlan: weather, set } = settings;
+  const { nodes, duration, rate, workload, nemesis, faultPlan, set } = settings;
   const concurrency = clientsFor(settings.concurrency, nodes ?? defaultNodes);
   const stopEarly = settings.stopEarly || undefined;
-  return defined({ nodes, duration, rate, concurrency, workload, nemesis, weather, stopEarly, set });
+  return defined({ nodes, duration, rate, concurrency, workload, nemesis, faultPlan, stopEarly, set });
 }
 
 /** Formats overrides as shell-quoted flags, for the replay commands in reports. */
-export const flagsOf = ({ duration, weather, stopEarly, set, otherFaults: _, ...plain }: Overrides): string[] => [
+export const flagsOf = ({ duration, faultPlan, stopEarly, set, otherFaults: _, ...plain }: Overrides): string[] => [
   ...Object.entries(set ?? {}).flatMap(([name, value]) => ['--set', shellWord(`${name}=${value}`)]),
   ...(stopEarly ? ['--stop-early'] : []),
-  ...(weather === undefined ? [] : ['--fault-plan', shellWord(faultPlanText(weather))]),
+  ...(faultPlan === undefined ? [] : ['--fault-plan', shellWord(faultPlanText(faultPlan))]),
   ...(duration === undefined ? [] : ['--duration', `${duration / 1e6}ms`]),
   ...Object.entries(plain).flatMap(([name, value]) => [`--${name}`, shellWord(String(value))]),
 ];

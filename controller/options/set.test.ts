@@ -6,7 +6,7 @@ import { runCli } from '../../cli/testing/run-cli.ts';
 import { readHistory } from '../../harness/histories/store.ts';
 import { runConfigOf } from '../../harness/run/run-config.ts';
 import { drawVaried } from '../../harness/run/varied.ts';
-import { findPattern, flawNamed, selectPatterns } from '../lookup.ts';
+import { findPattern, selectPatterns, testNamed } from '../lookup.ts';
 import { registryOf } from '../registry.ts';
 import { flagsOf } from './options.ts';
 import { readAssignments, underSet } from './set.ts';
@@ -46,7 +46,7 @@ it('leaves out the patterns that compare two values of the setting', () => {
 it('no longer draws the setting from the seed, but still draws the others', () => {
   const selected = findPattern(registry, 'ioredis/commands');
   const set = { enableReadyCheck: false };
-  const config = runConfigOf({ ...selected, flaw: flawNamed(selected, undefined) }, 'fixed', 'sim', { set });
+  const config = runConfigOf({ ...selected, test: testNamed(selected, undefined) }, 'sim', { set });
   const drawn = Array.from({ length: 20 }, (_, seed) => drawVaried({ ...config, seed }).settings);
   expect(new Set(drawn.map((settings) => settings.enableReadyCheck))).toEqual(new Set([false]));
   expect(new Set(drawn.map((settings) => settings.enableOfflineQueue)).size).toBe(2);

@@ -100,6 +100,24 @@ const loadAndFaults = inGroup('Load and faults', {
   }),
 });
 
+const points = inGroup('Points', {
+  point: optional({
+    flags: '--point <id>',
+    about: 'Try only this point of a test, such as a crash point. May be repeated',
+    read: read.words,
+    repeats: true,
+    data: true,
+    fallbackText: 'all points',
+  }),
+  points: optional({
+    flags: '--points <count>',
+    about: 'Try at most this many points of each test, the likeliest first',
+    read: read.wholeNumber(1, 10_000_000),
+    fallbackText: 'all points',
+  }),
+  keepGoing: toggle('--keep-going', 'Restart the service after a point has failed, and try the remaining ones'),
+});
+
 const execution = inGroup('Execution', {
   seed: optional({
     flags: '--seed <seed>',
@@ -211,6 +229,7 @@ const output = inGroup('Output', {
 export const table = {
   ...selection,
   ...loadAndFaults,
+  ...points,
   ...execution,
   ...containers,
   ...output,

@@ -4,8 +4,8 @@ import { nemesesOf, rulesOf } from '../../harness/core/faults/fault-plan.ts';
 import { validateFaults } from '../../harness/core/faults/topology.ts';
 import { upgradePlan } from '../../harness/core/faults/upgrade-plan.ts';
 import type { FaultPlan, Scenario, Target } from '../../harness/core/model/target.ts';
+import { testsOf } from '../../harness/core/test/test.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
-import { flawsOf } from '../../harness/run/run-config.ts';
 import { withoutRotation } from '../../harness/run/sequence/rotation.ts';
 import type { Project, SelectedPattern } from '../lookup.ts';
 import { programRows } from '../maelstrom/options.ts';
@@ -34,7 +34,7 @@ export function refuseGuided({ world }: Settings): void {
 
 /** Refuses settings that a run of a Maelstrom program would ignore. */
 export function refuseForPrograms(settings: Settings): void {
-  const names = ['shard', 'lastFailed', 'repeat', 'image', 'against', 'set'] as const;
+  const names = ['shard', 'lastFailed', 'repeat', 'image', 'against', 'set', 'point', 'points', 'keepGoing'] as const;
   const given = names.find((name) => settings[name] !== table[name].fallback);
   if (given === undefined) return;
   throw new HarnessError({
@@ -82,7 +82,7 @@ export function refuseNemeses(
 /** Refuses scenarios that name an unknown nemesis, nemesis option, node or workload. */
 export function refuseScenarios(chosen: readonly SelectedPattern[], project: Project, settings: Settings): void {
   for (const { target, pattern } of chosen) {
-    for (const { scenario, inDocker } of flawsOf(pattern)) {
+    for (const { scenario, inDocker } of testsOf(pattern)) {
       const faultPlan = [...scenario.faults, ...(inDocker?.faults ?? [])];
       refuseNemeses({ faultPlan }, project);
       refuseUpgrades(faultPlan, target, settings.nodes ?? scenario.nodes);

@@ -98,6 +98,12 @@ export const word: Reader<string> = (text, name) => {
   throw badValue(text, name, 'a non-empty value');
 };
 
+/** One value, or a JSON array of them. */
+export const words: Reader<readonly string[]> = (text, name) => {
+  const items: unknown = /^\[("|\]$)/.test(text) ? JSON.parse(text) : [text];
+  return (items as readonly unknown[]).map((item) => word(String(item), name));
+};
+
 /** Images with or without services, as text or JSON. The result is in the form `shop:rc1,db=postgres:17`. */
 export const images: Reader<string> = (text, name) => {
   let value: unknown = text;

@@ -1,21 +1,13 @@
 /** The exit code of a suite, and the known failures that the config file accepts until a given date. */
 import type { KnownFailure } from '../../harness/config.ts';
 import { actionsWorkload } from '../../harness/core/measure/application.ts';
-import {
-  type Finding,
-  type FindingStatus,
-  isMostlyInconclusive,
-  type SuiteResult,
-  worstStatus,
-} from '../../harness/core/model/finding.ts';
+import type { Finding, SuiteResult, TestResult } from '../../harness/core/model/finding.ts';
+import { isFailure, worstOutcome } from '../../harness/core/test/outcome.ts';
 import { exitCodes, HarnessError, inconclusiveExitCode } from '../../harness/core/util/errors.ts';
 import type { Settings } from '../options/options.ts';
 
-const failures: readonly FindingStatus[] = ['crashed', 'regressed', 'not-reproduced'];
-
 /** True unless the finding is a failure that needs attention. */
-export const isAcceptable = ({ status, skipped, accepted }: Finding): boolean =>
-  skipped !== undefined || accepted !== undefined || !failures.includes(status);
+export const isAcceptable = ({ outcome, accepted }: Finding): boolean => accepted !== undefined || !isFailure(outcome);
 
 /** In order of precedence: interrupted, error, failure, inconclusive, pass. A suite with a missing shard does not pass. */
 export function exitCodeOfSuite(
@@ -23,24 +15,22 @@ export function exitCodeOfSuite(
   { failOn }: Pick<Settings, 'failOn'>,
 ): number {
   if (interrupted) return exitCodes.interrupted;
-  const done = findings.filter(({ skipped, accepted }) => skipped === undefined && accepted === undefined);
-  const status = worstStatus(done.map((finding) => finding.status));
-  if (status === 'crashed') return exitCodes.broken;
-  if (status === 'regressed' || status === 'not-reproduced') return 1;
+  const done = findings.filter(({ accepted }) => accepted === undefined);
+  const outcome = worstOutcome(done.map((finding) => finding.outcome));
+  if (outcome === 'ERROR') return exitCodes.broken;
+  if (outcome === 'FAIL') return 1;
   if (missing !== undefined) return inconclusiveExitCode;
-  if (status === 'reproduced') return 0;
-  return failOn === 'unknown' || done.some(isUndecided) ? inconclusiveExitCode : 0;
+  if (outcome !== 'INCONCLUSIVE') return 0;
+  const isOpen = done.some(({ target, tests }) => tests.some((result) => isUndecided(result, target)));
+  return failOn === 'unknown' || isOpen ? inconclusiveExitCode : 0;
 }
 
-/** One inconclusive seed of an application is enough, because it may be the one that met a rare bug. */
-const isUndecided = ({ target, flaws }: Finding): boolean =>
-  flaws.some(
-    (found) =>
-      isMostlyInconclusive(found) ||
-      (found.status === 'unknown' &&
-        found.fixedUnknown > 0 &&
-        found.flaw.scenario.workload === actionsWorkload(target)),
-  );
+/** If most runs were inconclusive, nothing is known. For an application one is enough, because it may have met a rare bug. */
+function isUndecided({ test, outcome, tried, inconclusive, buggy }: TestResult, target: string): boolean {
+  if (outcome !== 'INCONCLUSIVE') return false;
+  if (tried === 0) return (buggy?.shown?.valid ?? 'unknown') === 'unknown';
+  return test.scenario.workload === actionsWorkload(target) ? inconclusive > 0 : 2 * inconclusive > tried;
+}
 
 /**
  * Applies `knownFailures`.
@@ -61,7 +51,7 @@ export function acceptance(known: readonly KnownFailure[], patterns: readonly st
   return {
     accept(finding: Finding): Finding {
       const entry = entriesFor(finding).find(({ until, anomaly }) => until >= today && isOnly(finding, anomaly));
-      if (entry === undefined || !failures.includes(finding.status)) return finding;
+      if (entry === undefined || !isFailure(finding.outcome)) return finding;
       return {
         ...finding,
         accepted: { until: entry.until, ...(entry.because === undefined ? {} : { because: entry.because }) },
@@ -73,7 +63,9 @@ export function acceptance(known: readonly KnownFailure[], patterns: readonly st
         entriesFor(finding).flatMap(({ until }) => {
           const { id } = finding.pattern;
           if (finding.accepted !== undefined || finding.skipped !== undefined) return [];
-          if (finding.status === 'reproduced') return [`${id} passes again: remove it from \`knownFailures\`.`];
+          const isPartial = finding.tests.some(({ sweep }) => sweep?.partial === true);
+          if (finding.outcome === 'PASS' && !isPartial)
+            return [`${id} passes again: remove it from \`knownFailures\`.`];
           if (until < today) return [`The failure of ${id} was accepted until ${until}, which has passed.`];
           return [];
         }),
@@ -82,12 +74,15 @@ export function acceptance(known: readonly KnownFailure[], patterns: readonly st
 }
 
 /** Whether this is the finding's only anomaly. A crash has none. */
-function isOnly({ flaws }: Finding, anomaly: string | undefined): boolean {
+function isOnly({ tests }: Finding, anomaly: string | undefined): boolean {
   if (anomaly === undefined) return true;
-  const failed = flaws.filter(({ status }) => failures.includes(status));
-  return failed.every(
-    ({ status, fixed }) => status === 'regressed' && fixed?.anomalies.every((name) => name === anomaly),
-  );
+  return tests
+    .filter(({ outcome }) => isFailure(outcome))
+    .every(
+      ({ failure, shown, sweep }) =>
+        failure === 'violation' &&
+        (sweep?.runs ?? [shown]).every((run) => run?.anomalies.every((name) => name === anomaly)),
+    );
 }
 
 const invalidEntry = (what: string, hint: string): HarnessError =>

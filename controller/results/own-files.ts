@@ -2,13 +2,15 @@
  * Tells pitchpole's files from the user's in a results folder. A name proves nothing: a file is pitchpole's only if a run in
  * the folder accounts for it. Only the folder's own entries are considered, so no listed name can lead out of it.
  */
+
 import { closeSync, lstatSync, openSync, readdirSync, readFileSync, readSync, writeFileSync } from 'node:fs';
 import { basename, extname, join } from 'node:path';
 import { z } from 'zod';
 import type { SuiteResult } from '../../harness/core/model/finding.ts';
+import { mapRuns } from '../../harness/core/test/map-runs.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { manifestName, sizesOf } from '../../harness/histories/retention.ts';
-import { logsName, mapRuns, readSuite } from '../../harness/histories/store.ts';
+import { logsName, readSuite } from '../../harness/histories/store.ts';
 import { readProgress } from '../../harness/suite/results/progress.ts';
 
 /** Whether a run of these patterns may write a file with this name. */

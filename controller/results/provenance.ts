@@ -1,14 +1,25 @@
 /** Shows the images and variables of a run in its report, and compares those of a replay with the recorded ones. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Finding } from '../../harness/core/model/finding.ts';
 import type { Provenance, UsedImage } from '../../harness/core/model/types.ts';
-import { recordVariables } from '../../harness/core/util/secrets.ts';
+import { defined } from '../../harness/core/util/defined.ts';
+import { mergeVariables, recordVariables } from '../../harness/core/util/secrets.ts';
 import { assignments, shellWord } from '../../harness/core/util/shell.ts';
 import { latestRun, readSuite } from '../../harness/histories/store.ts';
+import type { Project } from '../lookup.ts';
+
+/** The variables of the config file count for the targets that it defines. Undefined if there is nothing to record. */
+export function provenanceOf(target: string, project: Project, recorded: Provenance = {}): Provenance | undefined {
+  const isOwn = project.config.targets?.some(({ name }) => name === target) === true;
+  const variables = mergeVariables([recorded, configVariables(isOwn ? project.configFile : undefined)]);
+  const provenance = { ...defined({ images: recorded.images }), ...variables };
+  return Object.keys(provenance).length === 0 ? undefined : provenance;
+}
 
 /** The variables that the config file reads by name. Those of the files that it imports are not found. */
-export function configVariables(configFile: string | undefined): Provenance {
+function configVariables(configFile: string | undefined): Provenance {
   const source = configFile === undefined ? '' : readFileSync(configFile, 'utf8');
   const single = [...source.matchAll(/\bprocess\.env(?:\.|\[['"])(\w+)/g)].map(([, name = '']) => name);
   const destructured = [...source.matchAll(/\{([^{}]*)\}\s*=\s*process\.env\b/g)].flatMap(([, names = '']) =>

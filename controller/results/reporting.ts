@@ -1,12 +1,16 @@
 /** Chooses the reporters of a run and writes the report files. The JUnit and HTML reporters are imported on demand. */
+
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { FindingStatus, SuiteResult } from '../../harness/core/model/finding.ts';
+import { encodeFinding, encodeSuite } from '../../harness/core/codec/results.ts';
+import type { SuiteResult } from '../../harness/core/model/finding.ts';
+import { mapRuns } from '../../harness/core/test/map-runs.ts';
+import type { Outcome } from '../../harness/core/test/outcome.ts';
 import { readMutations } from '../../harness/histories/mutations.ts';
 import { latestRun, readSuite } from '../../harness/histories/store.ts';
 import { doneByOthers } from '../../harness/suite/shard.ts';
 import { annotations, markdownSummary } from '../../reports/github.ts';
-import { findingBlame, findingReplay, findingSentence, pageName, resultKey, statusOf } from '../../reports/model.ts';
+import { findingBlame, findingReplay, findingSentence, pageOf, resultKey } from '../../reports/model.ts';
 import type { Reporter } from '../../reports/reporter.ts';
 import { createTerminalReporter } from '../../reports/terminal.ts';
 import type { Context, Variables } from '../context.ts';
@@ -17,6 +21,9 @@ interface Choice extends Pick<Settings, 'reporter' | 'json'> {
   /** The names of existing pages that must not be replaced. */
   readonly keptPages?: readonly string[];
 }
+
+/** What `--json` prints. */
+export type JsonOf = (suite: SuiteResult, paths: readonly string[]) => unknown;
 
 /** A shard's result lists every pattern, because `merge` needs them. Its reports show only the patterns that it had a part in. */
 export const withoutOtherShards = (suite: SuiteResult): SuiteResult =>
@@ -30,7 +37,8 @@ const forShard = (reporter: Reporter): Reporter => ({
 });
 
 /** The terminal reporter is the default. With `--json`, stdout contains only JSON. */
-export function createReporters(choice: Choice, { stdout, stderr, variables, reporter }: Context): Reporter[] {
+export function createReporters(choice: Choice, context: Context, jsonOf: JsonOf = suiteJson): Reporter[] {
+  const { stdout, stderr, variables, reporter } = context;
   const names = namesOf(choice);
   const json = names.has('json');
   const wantsText = names.has('line') || names.has('list');
@@ -39,7 +47,7 @@ export function createReporters(choice: Choice, { stdout, stderr, variables, rep
   const terminal = { screen, progressScreen: stderr, brief: names.has('line'), verbose: choice.verbose ?? false };
   return [
     ...(reporter === undefined ? [] : [reporter]),
-    ...(json ? [createJsonReporter(stdout.write)] : []),
+    ...(json ? [createJsonReporter(stdout.write, jsonOf)] : []),
     ...(names.has('github') || isOnGithub(choice, variables)
       ? [createGithubReporter(stderr.write, variables.GITHUB_WORKSPACE)]
       : []),
@@ -98,35 +106,36 @@ function namesOf({ reporter, json }: Choice): ReadonlySet<ReporterName> {
   return names;
 }
 
-/** Prints a single JSON object. Histories stay in their files. */
-const createJsonReporter = (write: (text: string) => void): Reporter => ({
+const createJsonReporter = (write: (text: string) => void, jsonOf: JsonOf): Reporter => ({
   start() {},
   progress() {},
   finding() {},
-  end(suite, paths) {
-    const findings = suite.findings.map((finding) => ({
-      ...finding,
-      sentence: findingSentence(finding),
-      blame: findingBlame(finding, suite),
-      replay: findingReplay(finding),
-      report: paths.find((path) => path.endsWith(`/${pageName(finding)}`)),
-    }));
-    const json = { ...suite, findings, reports: paths };
-    write(`${JSON.stringify(json, (key, value) => (key === 'history' ? undefined : value), 2)}\n`);
-  },
+  end: (suite, paths) => write(`${JSON.stringify(jsonOf(suite, paths), null, 2)}\n`),
 });
+
+/** Histories stay in their files. */
+const suiteJson: JsonOf = (suite, paths) => {
+  const findings = suite.findings.map((finding) => ({
+    ...encodeFinding(mapRuns(finding, ({ history: _, ...run }) => run)),
+    sentence: findingSentence(finding),
+    blame: findingBlame(finding, suite),
+    replay: findingReplay(finding),
+    report: pageOf(finding, paths),
+  }));
+  return { ...encodeSuite({ ...suite, findings: [] }), findings, reports: paths };
+};
 
 /** How many earlier runs to search. The latest ones may have run only a single pattern. */
 const maxEarlierRuns = 20;
 
 /** The previous status of each pattern, so that the index can show what is new, still failing or resolved. */
-function previousTo(suite: SuiteResult, root: string): ReadonlyMap<string, FindingStatus | 'skipped'> | undefined {
-  const found = new Map<string, FindingStatus | 'skipped'>();
+function previousTo(suite: SuiteResult, root: string): ReadonlyMap<string, Outcome> | undefined {
+  const found = new Map<string, Outcome>();
   let before = latestRun(root, suite.id);
   for (let searched = 0; before !== undefined && searched < maxEarlierRuns; searched++) {
     for (const finding of findingsOf(join(root, before))) {
       const key = resultKey(finding);
-      if (finding.skipped === undefined && !found.has(key)) found.set(key, statusOf(finding));
+      if (finding.skipped === undefined && !found.has(key)) found.set(key, finding.outcome);
     }
     if (suite.findings.every((finding) => found.has(resultKey(finding)))) break;
     before = latestRun(root, before);

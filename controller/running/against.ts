@@ -6,6 +6,7 @@ import { describeServiceLevel, serviceLevelsOf } from '../../checkers/availabili
 import type { Finding, SuiteResult } from '../../harness/core/model/finding.ts';
 import type { System, Target } from '../../harness/core/model/target.ts';
 import type { NodeId, VariantSettings } from '../../harness/core/model/types.ts';
+import { testsOf } from '../../harness/core/test/test.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import {
   assignImages,
@@ -19,7 +20,6 @@ import {
   servicesOf,
 } from '../../harness/core/util/image-choice.ts';
 import { shellWord } from '../../harness/core/util/shell.ts';
-import { flawsOf } from '../../harness/run/run-config.ts';
 import { displayStatus } from '../../reports/model.ts';
 import { statusLabel } from '../../reports/status.ts';
 import type { SelectedPattern } from '../lookup.ts';
@@ -42,7 +42,7 @@ export function onImage(
   if (choices.length === 0) return chosen;
   const assign = (stack: Stack) => assignImages(choices, stack, (choice) => `${flag} ${imageText(choice)}`);
   const ids = chosen.flatMap(({ target, pattern }) =>
-    flawsOf(pattern).flatMap(({ scenario }) => {
+    testsOf(pattern).flatMap(({ scenario }) => {
       const system = systemOf(target);
       const all = Object.keys(target.roles(nodes ?? scenario.nodes ?? target.defaultNodes));
       const stack = stackOf(system, all, target.reference);
@@ -138,13 +138,13 @@ function differenceOf(current: Finding, baseline: Finding, image: string): strin
 }
 
 function outcomeOf(finding: Finding): string {
-  const anomalies = new Set(finding.flaws.flatMap(({ fixed }) => fixed?.anomalies ?? []));
+  const anomalies = new Set(finding.tests.flatMap(({ shown }) => shown?.anomalies ?? []));
   const status = statusLabel(displayStatus(finding));
   return anomalies.size === 0 ? status : `${status} (${[...anomalies].join(', ')})`;
 }
 
 /** The availability and latency of the run that the report shows. */
-function serviceLine({ flaws }: Finding, label: string): string {
-  const history = flaws.find(({ fixed }) => fixed?.history !== undefined)?.fixed?.history;
+function serviceLine({ tests }: Finding, label: string): string {
+  const history = tests.find(({ shown }) => shown?.history !== undefined)?.shown?.history;
   return history === undefined ? '' : `${label}: ${serviceLevelsOf(history).map(describeServiceLevel).join('; ')}`;
 }

@@ -18,7 +18,7 @@ import { type PlannedRun, settingsOf, usedImages } from '../../harness/docker/im
 import { createDockerWorld } from '../../harness/docker/world.ts';
 import type { WorldFactory } from '../../harness/run/run.ts';
 import type { Project } from '../lookup.ts';
-import { configVariables } from '../results/provenance.ts';
+import { provenanceOf } from '../results/provenance.ts';
 
 export interface Clusters {
   readonly createWorld: WorldFactory;
@@ -64,8 +64,7 @@ export async function openClusters(
   const provenance = async (run: PlannedRun): Promise<Provenance> => {
     if (run.target.system === undefined) return {};
     const fromFiles = Object.values(settingsOf(run)).map(({ resolvedWith = {} }) => resolvedWith);
-    const isOwn = userTargets.some(({ name }) => name === run.target.name);
-    const variables = mergeVariables([...fromFiles, configVariables(isOwn ? project.configFile : undefined)]);
+    const variables = provenanceOf(run.target.name, project, mergeVariables(fromFiles));
     return { images: await usedImages(run, { engine, progress }, build), ...variables };
   };
   const createWorld: WorldFactory = async (options) => {

@@ -1,4 +1,5 @@
 /** What a suite of many patterns stores and prints, and that every command can open what it stores. */
+
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,6 +7,7 @@ import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runCli } from '../../cli/testing/run-cli.ts';
 import { forgetfulConfig } from '../../cli/testing/tiny-config.ts';
+import { encodeSuite } from '../../harness/core/codec/results.ts';
 import { readSuite } from '../../harness/histories/store.ts';
 import { lacksChromium, launchChromium } from '../../test/testing/chromium.ts';
 
@@ -13,7 +15,7 @@ const folder = mkdtempSync(join(tmpdir(), 'pitchpole-large-'));
 const cli = (line: string) => runCli(folder, line.split(' '));
 const read = (path: string): string => readFileSync(join(folder, path), 'utf8');
 const flawOf = (run: string, id: string) =>
-  readSuite(join(folder, run), 'findings').findings.find(({ pattern }) => pattern.id === id)?.flaws[0];
+  encodeSuite(readSuite(join(folder, run), 'findings')).findings.find(({ pattern }) => pattern.id === id)?.flaws[0];
 const copy = (name: string): void => cpSync(join(folder, 'large'), join(folder, name), { recursive: true });
 let output = '';
 

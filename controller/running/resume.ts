@@ -6,7 +6,6 @@
  */
 
 import { basename, dirname, resolve } from 'node:path';
-import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { latestStopped, type Progress, readProgress } from '../../harness/suite/results/progress.ts';
 import type { Context } from '../context.ts';
@@ -19,7 +18,7 @@ export interface Stopped {
   readonly settings: Settings;
 }
 
-const overrideNames = ['nodes', 'duration', 'rate', 'concurrency', 'workload', 'nemesis', 'set'] as const;
+const overrideNames = ['nodes', 'duration', 'rate', 'concurrency', 'workload', 'nemesis', 'faultPlan', 'set'] as const;
 const storedSettings: readonly SettingName[] = [
   'world',
   'grep',
@@ -29,7 +28,6 @@ const storedSettings: readonly SettingName[] = [
   'guided',
   'sabotage',
   'stopEarly',
-  'faultPlan',
   ...overrideNames,
 ];
 
@@ -68,11 +66,8 @@ export function findStopped(
       hint: 'Resume it with that version, or start a new run.',
     });
   }
-  const { baseSeed: seed, seeds, twins: variant, overrides, breed: guided = false, sabotage = false } = progress;
-  const stored = {
-    ...Object.fromEntries(overrideNames.map((name) => [name, overrides[name]])),
-    ...defined({ faultPlan: overrides.weather }),
-  };
+  const { baseSeed: seed, seeds, variants: variant, overrides, guided, sabotage = false } = progress;
+  const stored = Object.fromEntries(overrideNames.map((name) => [name, overrides[name]]));
   const stopEarly = overrides.stopEarly ?? false;
   return {
     id,

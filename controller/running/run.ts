@@ -1,8 +1,9 @@
 /** `pitchpole run`: runs failure patterns on many seeds. The findings decide the exit code. */
 
 import type { DownloadOptions } from '../../harness/core/model/target.ts';
+import { testsOf, variantsOf } from '../../harness/core/test/test.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
-import { flawsOf, isPlanned, runConfigOf, variantsOf } from '../../harness/run/run-config.ts';
+import { isPlanned, runConfigOf } from '../../harness/run/run-config.ts';
 import { hasImageTools, refuseUninstalled } from '../../harness/run/uninstalled.ts';
 import { configurableTarget } from '../configuration/choose.ts';
 import type { Context } from '../context.ts';
@@ -10,6 +11,7 @@ import { openProject, type Project, type SelectedPattern, selectPatterns } from 
 import { settleWithNames } from '../maelstrom/node-names.ts';
 import { asProgram } from '../maelstrom/options.ts';
 import { overridesOf, type ResolvedSettings, type Settings } from '../options/options.ts';
+import { refuseForPoints } from '../options/points.ts';
 import { underSet } from '../options/set.ts';
 import {
   refuseForPrograms,
@@ -22,11 +24,10 @@ import {
   refuseWorkload,
 } from '../options/validate-options.ts';
 import { lastResult } from '../results/folder.ts';
-import { exitCodeOfSuite } from '../results/outcome.ts';
 import { baselineImages, comparison, onImage } from './against.ts';
 import { defaultRun, type Selection } from './default-run.ts';
 import { findStopped } from './resume.ts';
-import { runChosen } from './run-suite.ts';
+import { runChosen, type Shortcut } from './run-suite.ts';
 import { howToSimulate, inChosenWorld, prepareServices, refuseForSimulatedServices } from './simulated-services.ts';
 
 interface Flags {
@@ -70,15 +71,28 @@ export async function run(context: Context, filters: readonly string[], flags: F
   refuseProgram(asked);
   refuseRepeat(asked);
   const { chosen, settings } = select(project, filters, { ...settled, settings: asked }, failed?.patterns);
+  return runSelection(context, { ...settled, project, chosen, settings, filters });
+}
+
+interface Request extends Selection, Pick<ResolvedSettings, 'origins'> {
+  readonly project: Project;
+  readonly filters: readonly string[];
+  readonly shortcut?: Shortcut;
+}
+
+/** Checks the selection, prepares its world and runs it. Returns the exit code. */
+export async function runSelection(context: Context, request: Request): Promise<number> {
+  const { project, chosen, settings, filters, shortcut } = request;
   const { image, against, nodes } = settings;
-  refuseForSimulatedServices(chosen, { ...settled, settings });
+  refuseForSimulatedServices(chosen, request);
+  refuseForPoints(chosen, request);
   const wanted = onImage(chosen, image, { nodes });
   const baseline = against === undefined ? undefined : baselineImages(image, against);
   const others = onImage(chosen, baseline, { nodes, flag: '--against' });
   refuseWorkload(settings, wanted, project);
   refuseScenarios(wanted, project, settings);
   const docker = settings.world === 'docker';
-  if (!docker) refuseBuild(settled);
+  if (!docker) refuseBuild(request);
   const log = (text: string): void => context.stderr.write(`${text}\n`);
   for (const { name, untested } of new Set(wanted.map(({ target }) => target))) {
     if (untested !== undefined)
@@ -87,13 +101,14 @@ export async function run(context: Context, filters: readonly string[], flags: F
   await download(wanted, settings, { progress: log, signal: context.signal });
   const { chosen: runnable, ...simulation } = docker
     ? { chosen: wanted }
-    : await prepareServices(context, { project, chosen: wanted, nodes, mayOmit: filters.length === 0 });
+    : await prepareServices(context, { chosen: wanted, nodes, mayOmit: filters.length === 0 });
   const clusters = docker
     ? await (await import('./clusters.ts')).openClusters(project, settings.keepCluster, log, settings)
     : undefined;
   try {
-    const { result } = await runChosen(context, {
+    const { result, exitCode } = await runChosen(context, {
       settings,
+      shortcut,
       chosen: runnable,
       project,
       clusters,
@@ -121,7 +136,7 @@ export async function run(context: Context, filters: readonly string[], flags: F
     }
     const kept = clusters?.kept();
     if (kept !== undefined && !context.signal.aborted) await holdCluster(context, kept, () => clusters?.leave());
-    return exitCodeOfSuite(result, settings);
+    return exitCode;
   } finally {
     await clusters?.close();
   }
@@ -135,7 +150,7 @@ function select(
   only?: readonly string[],
 ): Selection {
   const { settings } = resolved;
-  const matching = selectPatterns(project.registry, filters, settings.grep)
+  const matching = selectPatterns(project.registry, filters, settings.grep, only)
     .filter(({ pattern }) => only?.includes(pattern.id) !== false)
     .filter(({ pattern }) => pattern.isGenerated !== true || filters.includes(pattern.id) || wantsFaultMatrix(settings))
     .map((selected) => inChosenWorld(selected, resolved));
@@ -164,16 +179,15 @@ async function resumeRun(
   const stopped = findStopped(context, settled, filters, run);
   const { settings } = stopped;
   const chosen = selectPatterns(project.registry, stopped.progress.patterns, undefined);
-  const prepared = await prepareServices(context, { project, chosen, nodes: settings.nodes });
-  const { result } = await runChosen(context, { ...prepared, settings, project, filters: [], stopped });
-  return exitCodeOfSuite(result, settings);
+  const prepared = await prepareServices(context, { chosen, nodes: settings.nodes });
+  return (await runChosen(context, { ...prepared, settings, project, filters: [], stopped })).exitCode;
 }
 
 /** The patterns that did not pass in the last run, and the seeds that it used. */
 function lastFailed({ folder }: Context, { settings, origins }: ResolvedSettings) {
   const { findings, baseSeed, seeds } = lastResult(folder, settings);
   const patterns = findings
-    .filter(({ skipped, status }) => skipped === undefined && status !== 'reproduced')
+    .filter(({ outcome }) => outcome !== 'SKIPPED' && outcome !== 'PASS')
     .map(({ pattern }) => pattern.id);
   const own = {
     ...(origins.seed === 'default' ? { seed: baseSeed } : {}),
@@ -226,11 +240,9 @@ function installed(
 /** A run would do this itself, but without progress, and each worker thread on its own. */
 async function download(chosen: readonly SelectedPattern[], settings: Settings, how: DownloadOptions): Promise<void> {
   for (const { target, pattern } of chosen.filter(({ target }) => target.download !== undefined)) {
-    for (const flaw of flawsOf(pattern)) {
-      for (const variant of variantsOf(flaw, settings.variant)) {
-        const config = runConfigOf({ target, pattern, flaw }, variant, settings.world, overridesOf(settings));
-        await target.download?.(config.settings, how);
-      }
+    for (const test of testsOf(pattern).flatMap((listed) => variantsOf(listed, settings.variant))) {
+      const config = runConfigOf({ target, pattern, test }, settings.world, overridesOf(settings));
+      await target.download?.(config.settings, how);
     }
   }
 }

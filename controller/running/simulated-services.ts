@@ -2,11 +2,9 @@
 import type { Target } from '../../harness/core/model/target.ts';
 import type { Provenance, WorldKind } from '../../harness/core/model/types.ts';
 import { HarnessError, messageWithHint } from '../../harness/core/util/errors.ts';
-import { mergeVariables } from '../../harness/core/util/secrets.ts';
 import type { Context } from '../context.ts';
 import type { Project, SelectedPattern } from '../lookup.ts';
 import type { ResolvedSettings } from '../options/options.ts';
-import { configVariables } from '../results/provenance.ts';
 import { overwrite } from '../screen.ts';
 
 /** What the report says about the simulated services. */
@@ -63,7 +61,6 @@ export const worldFlags = ({ system, worlds }: Target, world: WorldKind, { confi
     : [];
 
 interface Request {
-  readonly project: Project;
   readonly chosen: readonly SelectedPattern[];
   /** The value of `--nodes`. */
   readonly nodes?: number | undefined;
@@ -74,7 +71,7 @@ interface Request {
 /** @throws HarnessError if a service cannot be simulated */
 export async function prepareServices(
   { stderr }: Context,
-  { project, chosen, nodes, mayOmit = false }: Request,
+  { chosen, nodes, mayOmit = false }: Request,
 ): Promise<Simulation & Pick<Request, 'chosen'>> {
   const servers: Record<string, string> = {};
   const provenances: Record<string, Provenance> = {};
@@ -91,8 +88,7 @@ export async function prepareServices(
       );
       for (const [id, version] of Object.entries(versions)) servers[`${name}: ${id}`] = version;
       for (const difference of differences) stderr.write(`${name}, ${difference}\n`);
-      const own = provenanceOf({ target, variant, roles: target.roles(count) });
-      provenances[name] = withConfigVariables(own, target, project);
+      provenances[name] = provenanceOf({ target, variant, roles: target.roles(count) });
     } catch (error) {
       remaining = remaining.filter((selected) => selected.target !== target);
       if (!(error instanceof HarnessError) || !mayOmit || remaining.length === 0) throw error;
@@ -100,9 +96,4 @@ export async function prepareServices(
     }
   }
   return { chosen: remaining, servers, provenances };
-}
-
-function withConfigVariables(provenance: Provenance, { name }: Target, { config, configFile }: Project): Provenance {
-  const isOwn = config.targets?.some((target) => target.name === name) === true;
-  return { ...provenance, ...mergeVariables([provenance, configVariables(isOwn ? configFile : undefined)]) };
 }

@@ -1,7 +1,9 @@
 /** Adds the answers about a configuration to the result of a suite. */
+
 import { type ConfigurationReport, placeText, type StartResult } from '../core/model/configuration-report.ts';
 import type { Finding, SuiteResult } from '../core/model/finding.ts';
-import { flawOf, type Scenario } from '../core/model/target.ts';
+import type { Scenario } from '../core/model/target.ts';
+import { testOf } from '../core/test/test.ts';
 import type { Configured } from './configure.ts';
 import { badUsage } from './files.ts';
 import { guaranteeResults } from './guarantees.ts';
@@ -64,8 +66,9 @@ function startFinding(target: string, { outcome, message, file, line, server = '
   const what = { serves: 'serves', refused: 'refuses the configuration', 'never-serves': 'starts but never serves' }[
     outcome
   ];
-  const status = outcome === 'serves' ? 'reproduced' : 'regressed';
-  const counts = { flawedTried: 0, fixedTried: 0, fixedUnknown: 0, fixedConvicted: [], operations: 0, faults: 0 };
+  const ending =
+    outcome === 'serves' ? ({ outcome: 'PASS' } as const) : ({ outcome: 'FAIL', failure: 'violation' } as const);
+  const counts = { tried: 0, inconclusive: 0, failedSeeds: [], operations: 0, faults: 0 };
   const because = `${server} ${what}${place}: ${message}`;
   return {
     pattern: {
@@ -77,8 +80,8 @@ function startFinding(target: string, { outcome, message, file, line, server = '
     },
     target,
     world: 'docker',
-    status,
+    outcome: ending.outcome,
     milliseconds: 0,
-    flaws: [{ flaw: flawOf(control), status, because, ...counts }],
+    tests: [{ test: testOf(control), ...ending, because, ...counts }],
   };
 }

@@ -5,15 +5,17 @@
  * Of a pattern that passed, the run that its page opens with is compressed, unless it is long. The others are omitted: a small
  * file holds what is needed to regenerate them. Of any other pattern, nothing is omitted.
  */
+
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { z } from 'zod';
 import type { Finding, RunResult } from '../core/model/finding.ts';
 import type { HistoryHeader } from '../core/model/types.ts';
+import { mapRuns } from '../core/test/map-runs.ts';
 import { HarnessError } from '../core/util/errors.ts';
 import { parseHistory } from './history-file.ts';
-import { mapRuns, type RunStore } from './store.ts';
+import type { RunStore } from './store.ts';
 
 /** The field of a run that names each form, and what the form appends to the history's name. */
 export const suffixes = { file: '', compressedFile: '.gz', omittedFile: '.omitted' } as const;
@@ -40,9 +42,9 @@ export function createCompactStore(store: RunStore, version: string, budget = un
   let left = budget;
   /** Lines may be serialized on demand, so they are read only if the history might be kept. */
   const contentOf = (run: RunResult, finding: Finding, lines: Iterable<string>): [Form, string | Uint8Array] => {
-    const isOptional = finding.status === 'reproduced' && run.hash !== undefined;
-    const [first] = finding.flaws;
-    const isShown = run === (first?.shrunk?.run ?? first?.flawed);
+    const isOptional = finding.outcome === 'PASS' && run.hash !== undefined;
+    const [first] = finding.tests;
+    const isShown = run === (first?.shrunk?.run ?? first?.buggy?.shown);
     const text = isOptional && !isShown ? undefined : `${[...lines].join('\n')}\n`;
     if (text === undefined || (isOptional && text.length > longHistory)) {
       const [header] = lines;
@@ -68,11 +70,15 @@ export function createCompactStore(store: RunStore, version: string, budget = un
     },
     withFiles: (finding) =>
       mapRuns(finding, (run) => {
-        const { file = '', toldBy, ...rest } = run;
+        const { file = '', replayFile, ...rest } = run;
         const form = forms.get(file);
         if (form === undefined) return run;
         const suffix = suffixes[form];
-        return { ...rest, [form]: `${file}${suffix}`, ...(toldBy === undefined ? {} : { toldBy: toldBy + suffix }) };
+        return {
+          ...rest,
+          [form]: `${file}${suffix}`,
+          ...(replayFile === undefined ? {} : { replayFile: replayFile + suffix }),
+        };
       }),
   };
 }

@@ -2,6 +2,7 @@ import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFi
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { decodeFinding } from '../core/codec/results.ts';
 import { linesOf } from '../core/history/history.ts';
 import type { SuiteResult } from '../core/model/finding.ts';
 import { HarnessError } from '../core/util/errors.ts';
@@ -155,7 +156,16 @@ describe('the result of a suite', () => {
       world: 'sim',
       baseSeed: 1,
       seeds: 1,
-      findings: [{ pattern, target: 'notebook', world: 'sim', status: 'reproduced', flaws: [found], milliseconds: 1 }],
+      findings: [
+        decodeFinding({
+          pattern,
+          target: 'notebook',
+          world: 'sim',
+          status: 'reproduced',
+          flaws: [found],
+          milliseconds: 1,
+        }),
+      ],
       milliseconds: 1,
       interrupted: false,
       environment: {},
@@ -165,7 +175,7 @@ describe('the result of a suite', () => {
   test('is read back with its histories, and without functions', async () => {
     const result = await suite();
     const store = createStore(folder, 'run');
-    const flawed = result.findings[0]?.flaws[0]?.flawed;
+    const flawed = result.findings[0]?.tests[0]?.buggy?.shown;
     if (flawed?.history === undefined) throw new Error('no history');
     const lines: string[] = [];
     await run((line) => lines.push(line));
@@ -173,9 +183,9 @@ describe('the result of a suite', () => {
     store.saveResult(result);
     expect(readFileSync(join(folder, 'run', 'result.json'), 'utf8')).not.toContain('"operations": [');
     const again = readSuite(store.folder);
-    expect(again.findings[0]?.flaws[0]?.flawed?.history).toEqual(flawed.history);
+    expect(again.findings[0]?.tests[0]?.buggy?.shown?.history).toEqual(flawed.history);
     expect(again.findings[0]?.pattern.card).toEqual(result.findings[0]?.pattern.card);
-    expect(again.findings[0]?.flaws[0]?.flaw.signal?.quote).toBe('numbers go missing');
+    expect(again.findings[0]?.tests[0]?.test.signal?.quote).toBe('numbers go missing');
     expect(readdirSync(store.folder).toSorted()).toEqual(['h.jsonl', 'result.json']);
   });
 

@@ -1,9 +1,10 @@
 /**
  * Stores runs in `.pitchpole/runs/<id>/`: a `result.json`, and the histories that the report shows.
  *
- * Functions cannot be stored. A pattern that is read back has its texts, no checkers, and signals that never fire. That is
- * enough to report the results but not to run it again.
+ * Functions cannot be stored. A pattern that is read back has its texts, which is enough to report the results but not to
+ * run it again.
  */
+
 import { randomBytes, randomUUID } from 'node:crypto';
 import {
   closeSync,
@@ -18,10 +19,12 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { z } from 'zod';
-import type { Finding, FlawFinding, RunResult, SuiteResult } from '../core/model/finding.ts';
-import type { FailurePattern, Flaw } from '../core/model/target.ts';
+import { decodeSuite, encodeSuite } from '../core/codec/results.ts';
+import type * as stored from '../core/codec/stored.ts';
+import type { RunResult, SuiteResult } from '../core/model/finding.ts';
+import type { Control, FailurePattern } from '../core/model/target.ts';
 import type { NodeId } from '../core/model/types.ts';
+import { mapRuns } from '../core/test/map-runs.ts';
 import { traceName } from '../core/trace/trace.ts';
 import { HarnessError, isDiskFull } from '../core/util/errors.ts';
 import {
@@ -32,6 +35,7 @@ import {
   readHistory as readUncompressed,
   writeHistory,
 } from './history-file.ts';
+import { suiteSchema } from './result-schema.ts';
 
 export { parseHistory };
 
@@ -114,7 +118,7 @@ export function createStore(root: string, wanted: string, options: StoreOptions 
       // Indentation nearly doubles the size.
       const indent = result.findings.length > largeSuite ? undefined : 1;
       // The rename is atomic, so a reader never sees a partial file.
-      writeFileSync(`${file}.part`, `${JSON.stringify(result, withoutHistories, indent)}\n`);
+      writeFileSync(`${file}.part`, `${JSON.stringify(encodeSuite(result), withoutHistories, indent)}\n`);
       renameSync(`${file}.part`, file);
     },
   };
@@ -179,7 +183,7 @@ export function createRunId(baseSeed: number, date: Date): string {
 }
 
 /** Relative to the run's folder: `consensus-split-brain.stale-read.flawed.jsonl`. */
-export const historyName = ({ id }: FailurePattern, { name }: Flaw, what: string): string =>
+export const historyName = ({ id }: FailurePattern, { name }: Control, what: string): string =>
   `${id}.${name}.${what}.jsonl`.replaceAll('/', '-');
 
 /** The common prefix of a history's log files: the output of node `n1` is in `<prefix>.n1.log`. */
@@ -272,73 +276,21 @@ export function readSuite(folder: string, wanted: 'histories' | 'findings' = 'hi
       hint: 'Run the patterns again.',
     });
   }
-  const suite = value as SuiteResult;
-  if (wanted === 'findings') return suite;
-  return { ...suite, findings: suite.findings.map((finding) => revive(finding, folder)) };
+  const suite = decodeSuite(value as stored.SuiteResult);
+  return wanted === 'findings' ? suite : withHistories(suite, folder);
 }
 
 const resultName = 'result.json';
 
-const withoutHistories = (key: string, value: unknown): unknown => (key === 'history' ? undefined : value);
+export const withoutHistories = (key: string, value: unknown): unknown => (key === 'history' ? undefined : value);
 
-/** Replaces each run of a finding that can have a stored history. */
-export function mapRuns(finding: Finding, map: (run: RunResult) => RunResult): Finding {
-  const flaws = finding.flaws.map((flaw): FlawFinding => {
-    const { flawed, shrunk, fixed, resolved } = flaw;
-    return {
-      ...flaw,
-      ...(fixed && { fixed: map(fixed) }),
-      ...(shrunk && { shrunk: { ...shrunk, run: map(shrunk.run) } }),
-      ...(flawed && { flawed: map(flawed) }),
-      ...(resolved && { resolved: { ...resolved, run: map(resolved.run) } }),
-    };
-  });
-  return { ...finding, flaws };
-}
-
-function revive(finding: Finding, folder: string): Finding {
-  const flaws = finding.flaws.map((found) => ({ ...found, flaw: reviveFlaw(found.flaw) }));
-  return mapRuns({ ...finding, pattern: revivePattern(finding.pattern), flaws }, (run) => {
-    const file = run.file ?? run.compressedFile;
-    return file === undefined ? run : { ...run, history: readHistory(join(folder, file)).history };
-  });
-}
-
-/** Drops the claims, whose functions were not stored. Their results are already in the finding. */
-const revivePattern = ({ claims: _, ...pattern }: FailurePattern): FailurePattern => ({
-  ...pattern,
-  flaws: pattern.flaws.map(reviveFlaw),
-});
-
-const reviveFlaw = (flaw: Flaw): Flaw => ({
-  ...flaw,
-  scenario: { ...flaw.scenario, checkers: [] },
-  ...(flaw.signal === undefined ? {} : { signal: { ...flaw.signal, fires: () => undefined } }),
-});
-
-const status = z.enum(['reproduced', 'not-reproduced', 'regressed', 'unknown', 'crashed']);
-const run = z.looseObject({
-  seed: z.number(),
-  valid: z.enum(['valid', 'unknown', 'invalid']),
-  verdicts: z.array(z.looseObject({ checker: z.string(), summary: z.string() })),
-  file: z.string().optional(),
-  compressedFile: z.string().optional(),
-  omittedFile: z.string().optional(),
-});
-const flaw = z.looseObject({ name: z.string(), about: z.string() });
-const suiteSchema = z.looseObject({
-  id: z.string(),
-  version: z.string(),
-  world: z.enum(['sim', 'docker', 'process']),
-  baseSeed: z.number(),
-  findings: z.array(
-    z.looseObject({
-      pattern: z.looseObject({ id: z.string(), title: z.string(), flaws: z.array(flaw) }),
-      target: z.string(),
-      status,
-      flaws: z.array(
-        z.looseObject({ flaw, status, because: z.string(), flawed: run.optional(), fixed: run.optional() }),
-      ),
+/** Loads the histories of a result that was read from this folder. */
+export const withHistories = (suite: SuiteResult, folder: string): SuiteResult => ({
+  ...suite,
+  findings: suite.findings.map((finding) =>
+    mapRuns(finding, (run) => {
+      const file = run.file ?? run.compressedFile;
+      return file === undefined ? run : { ...run, history: readHistory(join(folder, file)).history };
     }),
   ),
 });

@@ -4,6 +4,7 @@
  * One build contains all mutants. Coverage of the unmodified code shows which runs each mutant can affect, and the most
  * promising of those are repeated with the mutant until one fails. All runs are seeded, so the score is reproducible.
  */
+
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,11 +17,12 @@ import {
   type MutationResult,
 } from '../core/model/mutants.ts';
 import type { Target } from '../core/model/target.ts';
+import { testsOf } from '../core/test/test.ts';
 import { HarnessError, messageWithHint } from '../core/util/errors.ts';
 import { seedText } from '../core/util/random.ts';
-import type { NamedFlaw } from '../run/registry.ts';
-import { flawsOf, seedOf } from '../run/run-config.ts';
-import { isSameTest, type Test, testOf } from '../suite/repeats.ts';
+import type { NamedTest } from '../run/registry.ts';
+import { seedOf } from '../run/run-config.ts';
+import { isSameSetup, type Setup, setupOf } from '../suite/repeats.ts';
 import { bundle, type Entry } from './build.ts';
 import { type BuildName, instrument, type MarkedMutant } from './instrument.ts';
 import { createMutantPool, type MutantPool, StuckError } from './pool.ts';
@@ -115,15 +117,15 @@ export async function mutate(options: MutateOptions): Promise<MutationResult> {
 }
 
 /** The distinct scenarios. Flaws that share one run the reference identically. */
-function scenariosOf(target: Target): NamedFlaw[] {
-  const tests: Test[] = [];
+function scenariosOf(target: Target): NamedTest[] {
+  const setups: Setup[] = [];
   return target.patterns
     .filter(({ worlds }) => worlds.includes('sim'))
-    .flatMap((pattern) => flawsOf(pattern).map((flaw) => ({ target, pattern, flaw })))
+    .flatMap((pattern) => testsOf(pattern).map((test) => ({ target, pattern, test })))
     .filter((candidate) => {
-      const test = testOf(candidate, 'sim', {});
-      if (tests.some((other) => isSameTest(other, test))) return false;
-      tests.push(test);
+      const setup = setupOf(candidate, 'sim', {});
+      if (setups.some((other) => isSameSetup(other, setup))) return false;
+      setups.push(setup);
       return true;
     });
 }
@@ -139,10 +141,10 @@ async function measureCoverage(
   mutants: readonly MarkedMutant[],
 ): Promise<Baseline> {
   const loaded = await pool.ask<'load'>({ kind: 'load' });
-  const planned = scenariosOf(target).flatMap(({ pattern, flaw }) =>
+  const planned = scenariosOf(target).flatMap(({ pattern, test }) =>
     Array.from({ length: seeds }, (_, index) => ({
       pattern: pattern.id,
-      flaw: flaw.name,
+      flaw: test.name,
       seed: seedOf(baseSeed, index),
     })),
   );

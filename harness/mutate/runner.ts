@@ -4,13 +4,15 @@
  * The target's modules are reused between mutants, because JIT-compiled code is several times faster. They are evaluated
  * again for a mutant in load-time code, and after a mutant that left state behind in module variables.
  */
+
 import type { Definitions } from '../config.ts';
 import type { MutantRun } from '../core/model/mutants.ts';
 import type { Node } from '../core/model/node.ts';
 import type { Target } from '../core/model/target.ts';
+import { withoutSignal } from '../core/test/test.ts';
 import { defined } from '../core/util/defined.ts';
 import { messageWithHint } from '../core/util/errors.ts';
-import { findFlaw, type Registry } from '../run/registry.ts';
+import { findTest, type Registry } from '../run/registry.ts';
 import { type FullRunResult, runOnce } from '../run/run.ts';
 import { runConfigOf } from '../run/run-config.ts';
 import { isInNode } from '../sim/guard.ts';
@@ -74,11 +76,10 @@ export function createRunner({ target, mutants, evaluate, registryOf }: RunnerOp
   let reusable: Registry | undefined;
 
   const prepare = (registry: Registry, { pattern, flaw, seed }: MutantRun): Checks => {
-    const named = findFlaw(registry, { target, pattern, flaw });
+    const named = findTest(registry, { target, pattern, test: flaw, variant: 'fixed' });
     if (named === undefined) throw new Error(`there is no flaw ${flaw} of ${pattern}`);
     // A signal has no effect on the verdict.
-    const { signal: _, ...withoutSignal } = named.flaw;
-    const config = runConfigOf({ ...named, flaw: withoutSignal }, 'fixed', 'sim');
+    const config = runConfigOf({ ...named, test: withoutSignal(named.test) }, 'sim');
     return observeChecks({ ...config, seed, registries: registry, stopEarly: false });
   };
 

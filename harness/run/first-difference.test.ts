@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { encodeSuite } from '../core/codec/results.ts';
 import type { NodeFactory } from '../core/model/node.ts';
 import type { Flaw, Target } from '../core/model/target.ts';
 import { createStore } from '../histories/store.ts';
@@ -55,7 +56,7 @@ const suite = (target: Target, seeds: number) =>
     workers: 0,
     version: '0',
     environment: {},
-  });
+  }).then(encodeSuite);
 
 test('detects a nondeterministic target and names the first differing event', async () => {
   const { findings } = await suite(nondeterministic(1), 3);

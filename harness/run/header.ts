@@ -1,10 +1,11 @@
 /** Builds the header of a run's history, which includes its fault schedule. */
+import { encodeLineage } from '../core/codec/header.ts';
 import { validateFaults } from '../core/faults/topology.ts';
 import type { Workload, WorkloadPlan } from '../core/model/target.ts';
 import type { HistoryHeader, Nanos } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';
 import { createRandom } from '../core/util/random.ts';
-import type { RunConfig } from './run-config.ts';
+import { checkersOf, type RunConfig } from './run-config.ts';
 import { drawSchedule } from './schedule.ts';
 import { threadsOf } from './script.ts';
 import { withoutRotation } from './sequence/rotation.ts';
@@ -27,19 +28,27 @@ export async function prepareHeader(config: RunConfig, workload: Workload, plan:
 /** A fault that the end of the load would cut shorter than this has little effect, so a load that can wait lets it go on. */
 const overtime: Nanos = 1_000_000_000;
 
-/** The header is a stored format and keeps the former field names. */
 function headerOf(config: RunConfig, workload: Workload, plan: WorkloadPlan): HistoryHeader {
-  const { target, pattern, flaw, variant, scenario, settings, seed, world, script, stalls = true } = config;
+  const { target, pattern, test, variant, scenario, settings, seed, world, script, stalls = true } = config;
   const facts = target.facts?.(settings);
   // A script fixes the time and the node of each operation.
   const { recoverWithin = 0, failover = false } = script === undefined ? scenario : {};
   const changed = pattern?.isGenerated === true ? { ...config.changed, otherFaults: true } : config.changed;
-  const checkers = target.system && [...workload.checkers(plan.options), ...scenario.checkers];
+  const checkers = target.system && checkersOf(config, workload, plan.options);
+  const { sourceWorld } = config;
+  const stored = encodeLineage({
+    target: target.name,
+    pattern: pattern?.id,
+    test: test?.name,
+    variant,
+    script,
+    sourceWorld,
+  });
   const draws = createRandom(seed).split('schedule');
   return {
     pitchpole: 1,
     target: target.name,
-    ...defined({ pattern: pattern?.id, flaw: flaw?.name, twin: variant }),
+    ...defined(stored.names),
     world,
     seed,
     variant: settings,
@@ -56,7 +65,7 @@ function headerOf(config: RunConfig, workload: Workload, plan: WorkloadPlan): Hi
       ...(recoverWithin > 0 ? { recoverWithin } : {}),
       ...(failover ? { failover } : {}),
     },
-    ...defined({ story: script, changed, cameFrom: config.sourceWorld, facts }),
+    ...defined({ ...stored.script, changed, ...stored.sourceWorld, facts }),
     ...(world !== 'sim' ? {} : target.system !== undefined ? { programs: true } : stalls ? { stalls } : {}),
     ...(script === undefined && plan.needsUniqueValues === false ? { boundaries: true } : {}),
   };

@@ -2,10 +2,11 @@
  * Resolves names to targets, workloads and nemeses. Patterns contain functions, which cannot be sent to a thread or stored in
  * a file, so tasks and history headers refer to them by name.
  */
+import type { Lineage } from '../core/codec/header.ts';
 import type { Nemesis } from '../core/faults/cluster.ts';
 import { patternsOf } from '../core/matrix/fault-matrix.ts';
-import type { FailurePattern, Flaw, Target, Workload } from '../core/model/target.ts';
-import { flawsOf } from './run-config.ts';
+import type { FailurePattern, Target, Workload } from '../core/model/target.ts';
+import { inVariant, type Test, testOf, testsOf, type VariantName, variantOf } from '../core/test/test.ts';
 import { sabotagesOf } from './sabotage.ts';
 
 /** The workloads and nemeses that scenarios refer to by name. */
@@ -19,23 +20,36 @@ export interface Registry extends Registries {
   readonly targets: Readonly<Record<string, Target>>;
 }
 
-export interface FlawNames {
+export interface TestNames {
   readonly target: string;
-  readonly pattern?: string;
-  readonly flaw?: string;
+  readonly pattern: string;
+  readonly test: string;
+  readonly variant: VariantName;
 }
 
-export interface NamedFlaw {
+export interface NamedTest {
   readonly target: Target;
   readonly pattern: FailurePattern;
-  readonly flaw: Flaw;
+  readonly test: Test;
 }
 
-/** Returns undefined if the target, the pattern or the flaw is unknown. */
-export function findFlaw({ targets }: Registry, names: FlawNames): NamedFlaw | undefined {
+export const namesOf = ({ target, pattern, test }: NamedTest): TestNames => ({
+  target: target.name,
+  pattern: pattern.id,
+  test: test.name,
+  variant: variantOf(test),
+});
+
+/** The tests that can be named: the pattern's own, and those that `--sabotage` adds. */
+export const allTestsOf = (pattern: FailurePattern): readonly Test[] => [
+  ...testsOf(pattern),
+  ...sabotagesOf(pattern).map((flaw) => testOf(flaw)),
+];
+
+/** Returns undefined if the target, the pattern or the test is unknown. The oldest histories name no variant. */
+export function findTest({ targets }: Registry, names: Lineage): NamedTest | undefined {
   const target = targets[names.target];
   const pattern = target && patternsOf(target).find(({ id }) => id === names.pattern);
-  const all = pattern === undefined ? [] : [...flawsOf(pattern), ...sabotagesOf(pattern)];
-  const flaw = all.find(({ name }) => name === names.flaw);
-  return target === undefined || pattern === undefined || flaw === undefined ? undefined : { target, pattern, flaw };
+  const test = pattern && allTestsOf(pattern).find(({ name }) => name === names.test);
+  return target && pattern && test && { target, pattern, test: inVariant(test, names.variant ?? 'flawed') };
 }

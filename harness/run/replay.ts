@@ -6,28 +6,22 @@
  */
 
 import { createHash } from 'node:crypto';
+import { lineageOf } from '../core/codec/header.ts';
 import type { Scenario } from '../core/model/target.ts';
 import type { HistoryHeader, VariantSettings } from '../core/model/types.ts';
+import { variantOf } from '../core/test/test.ts';
 import { defined } from '../core/util/defined.ts';
 import { HarnessError } from '../core/util/errors.ts';
-import { findFlaw, type NamedFlaw, type Registry } from './registry.ts';
+import { findTest, type NamedTest, type Registry } from './registry.ts';
 import { type FullRunResult, type RunConfig, runOnce } from './run.ts';
-import {
-  changesOf,
-  crossWorldScenario,
-  type Overrides,
-  settingsOf,
-  type VariantName,
-  withSwarmDuration,
-} from './run-config.ts';
+import { changesOf, crossWorldScenario, type Overrides, settingsOf, withSwarmDuration } from './run-config.ts';
 
 /** Identifies a run, so that it can be repeated. */
 export interface Origin
-  extends NamedFlaw,
+  extends NamedTest,
     Pick<RunConfig, 'seed' | 'world' | 'sourceWorld' | 'schedule' | 'script' | 'stalls' | 'boundaries'> {
-  readonly variant: VariantName;
   readonly overrides?: Overrides;
-  /** Default: the variant's settings. */
+  /** Default: the test's settings. */
   readonly settings?: VariantSettings;
   /** Overrides the scenario's number of nodes. */
   readonly nodes?: number;
@@ -52,9 +46,9 @@ export async function replay({
   ...options
 }: ReplayOptions): Promise<Replay> {
   const { sourceWorld = options.world, load, ...config } = options;
-  const { target, flaw, variant, world, settings } = config;
-  const overrides = withSwarmDuration(flaw, sourceWorld, requested);
-  const planned = crossWorldScenario(flaw, sourceWorld, world, overrides);
+  const { target, test, world, settings } = config;
+  const overrides = withSwarmDuration(test, sourceWorld, requested);
+  const planned = crossWorldScenario(test, sourceWorld, world, overrides);
   const scenario = {
     ...(settings === undefined ? planned : withoutVariedSettings(planned)),
     ...(load === undefined ? {} : { recoverWithin: load.recoverWithin ?? 0, failover: load.failover === true }),
@@ -69,7 +63,8 @@ export async function replay({
     messages: true,
     ...config,
     scenario,
-    settings: settings ?? settingsOf(target, flaw, scenario, variant),
+    settings: settings ?? settingsOf(target, test, scenario),
+    variant: variantOf(test),
     stopEarly: overrides.stopEarly ?? false,
     ...changesOf(overrides),
     ...(sourceWorld === world ? {} : { sourceWorld }),
@@ -89,7 +84,7 @@ const withoutVariedSettings = (scenario: Scenario): Scenario =>
 /**
  * Reads a run's origin from the header of its history.
  *
- * @throws HarnessError if the registry does not have the target, pattern or flaw.
+ * @throws HarnessError if the registry does not have the target, pattern or test.
  */
 export function originOf(header: HistoryHeader, registry: Registry): Origin & { readonly settings: VariantSettings } {
   if (header.world === 'process') {
@@ -99,9 +94,10 @@ export function originOf(header: HistoryHeader, registry: Registry): Origin & { 
       hint: 'Run it again with the command in its report, or check the history with `pitchpole check`.',
     });
   }
-  const named = findFlaw(registry, header);
+  const lineage = lineageOf(header);
+  const named = findTest(registry, lineage);
   if (named === undefined) {
-    const name = [header.target, header.pattern, header.flaw].filter((part) => part !== undefined).join(', ');
+    const name = [lineage.target, lineage.pattern, lineage.test].filter((part) => part !== undefined).join(', ');
     throw new HarnessError({
       code: 'bad-input',
       message: `This history comes from a test that is not defined here: ${name}.`,
@@ -110,7 +106,6 @@ export function originOf(header: HistoryHeader, registry: Registry): Origin & { 
   }
   return {
     ...named,
-    variant: header.twin ?? 'flawed',
     seed: header.seed,
     world: header.world,
     settings: header.variant,
@@ -118,6 +113,11 @@ export function originOf(header: HistoryHeader, registry: Registry): Origin & { 
     nodes: header.nodes.length,
     stalls: header.stalls === true,
     boundaries: header.boundaries === true,
-    ...defined({ overrides: header.changed, script: header.story, sourceWorld: header.cameFrom, load: header.load }),
+    ...defined({
+      overrides: header.changed,
+      script: lineage.script,
+      sourceWorld: lineage.sourceWorld,
+      load: header.load,
+    }),
   };
 }

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { fault, swarm } from '../core/faults/fault-plan.ts';
 import { seconds } from '../core/model/define.ts';
 import type { Flaw } from '../core/model/target.ts';
+import { testOf } from '../core/test/test.ts';
 import { named } from '../suite/suite.fixture.ts';
 import * as notebooks from './notebook.fixture.ts';
 import { replay } from './replay.ts';
@@ -23,8 +24,8 @@ test('settings combine the reference, the scenario and, in the buggy variant, th
   const keyed = { ...flaw, scenario: { ...flaw.scenario, workloadOptions: { keys: 1 } } };
   expect(scenarioOf(keyed, 'sim', { rate: 1 }).workloadOptions).toEqual({ keys: 1 });
   expect(scenarioOf(keyed, 'sim', { workload: 'idle' }).workloadOptions).toEqual({});
-  expect(settingsOf(target, flaw, scenario, 'fixed')).toEqual({ a: 0, b: 1 });
-  expect(settingsOf(target, flaw, scenario, 'flawed')).toEqual({ a: 2, b: 1 });
+  expect(settingsOf(target, testOf(flaw, 'fixed'), scenario)).toEqual({ a: 0, b: 1 });
+  expect(settingsOf(target, testOf(flaw, 'flawed'), scenario)).toEqual({ a: 2, b: 1 });
   expect(seedOf(0xffffffff, 2)).toBe(1);
 });
 
@@ -33,8 +34,8 @@ test('a swarm of faults extends the run, and the header records it', () => {
   const of = (world: 'sim' | 'docker', duration?: number) => {
     const plan = [swarm(fault('kill', seconds(1)))];
     const overrides = duration === undefined ? { faultPlan: plan } : { faultPlan: plan, duration };
-    const found = { target: notebook, pattern, flaw: pattern.flaws[0] as Flaw };
-    const { scenario, changed } = runConfigOf(found, 'fixed', world, overrides);
+    const found = { target: notebook, pattern, test: testOf(pattern.flaws[0] as Flaw) };
+    const { scenario, changed } = runConfigOf(found, world, overrides);
     return [scenario.duration, changed?.duration];
   };
   expect(of('docker')).toEqual([seconds(20), seconds(20)]);
@@ -47,8 +48,7 @@ test('a replay by seed extends the run in the same way', async () => {
   const { run } = await replay({
     target: notebook,
     pattern,
-    flaw: pattern.flaws[0] as Flaw,
-    variant: 'fixed',
+    test: testOf(pattern.flaws[0] as Flaw),
     seed: 1,
     world: 'sim',
     registries: notebooks,

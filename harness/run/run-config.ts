@@ -1,25 +1,26 @@
 /**
- * Derives the scenario and the target settings of a run from a flaw, a variant, a world and the user's overrides. Every command
+ * Derives the scenario and the target settings of a run from a test, a world and the user's overrides. Every command
  * uses these functions, so a replay gets the same configuration as the original run.
  */
 
 import { isAsPlanned } from '../core/model/as-planned.ts';
 import type { Driver } from '../core/model/driver.ts';
-import type { Asked } from '../core/model/finding.ts';
-import {
-  type FailurePattern,
-  type FaultPlan,
-  type FaultRule,
-  type Flaw,
-  flawOf,
-  type Range,
-  type Scenario,
-  type Target,
-  type Varied,
+import type { Overrides } from '../core/model/finding.ts';
+import type {
+  Control,
+  FailurePattern,
+  FaultPlan,
+  FaultRule,
+  Range,
+  Scenario,
+  Target,
+  Varied,
+  Workload,
 } from '../core/model/target.ts';
 import type {
   Changes,
   HistoryHeader,
+  JsonObject,
   Nanos,
   Provenance,
   ScheduledFault,
@@ -27,13 +28,14 @@ import type {
   VariantSettings,
   WorldKind,
 } from '../core/model/types.ts';
+import type { Checker } from '../core/model/verdict.ts';
 import type { Fork, World, WorldOptions } from '../core/model/world.ts';
+import { type Test, type VariantName, variantOf, withoutSignal } from '../core/test/test.ts';
 import { defined } from '../core/util/defined.ts';
 import { HarnessError } from '../core/util/errors.ts';
-import type { NamedFlaw, Registries } from './registry.ts';
+import type { NamedTest, Registries } from './registry.ts';
 
-/** `flawed` is the buggy variant. */
-export type VariantName = 'flawed' | 'fixed';
+export type { Overrides, VariantName };
 
 /** Creates the world of a run. */
 export interface WorldFactory {
@@ -48,9 +50,9 @@ export interface RunConfig {
   readonly target: Target;
   /** Recorded in the header, so that the stored history can be checked and replayed. */
   readonly pattern?: FailurePattern;
-  /** The flaw that the scenario and the signal belong to, in either variant. */
-  readonly flaw?: Flaw;
-  /** Which variant `settings` describes. Recorded in the header; `flawed` also turns on the flaw's sabotage. */
+  /** The test that the scenario belongs to. Its signal and its sabotage apply. */
+  readonly test?: Test;
+  /** Which variant `settings` describes. Recorded in the header. */
   readonly variant?: VariantName;
   readonly scenario: Scenario;
   /** The settings that the target's nodes and clients receive. */
@@ -66,7 +68,7 @@ export interface RunConfig {
   readonly script?: Script;
   /** Decides the operations and faults during the run. Overrides the workload's generators and the schedule. */
   readonly driver?: Driver;
-  /** How `scenario` differs from the flaw's. Recorded in the header. */
+  /** How `scenario` differs from the planned one. Recorded in the header. */
   readonly changed?: Changes;
   /** The world that the scenario was written for, if it is not `world`. Recorded in the header. */
   readonly sourceWorld?: WorldKind;
@@ -91,40 +93,12 @@ export interface RunConfig {
   readonly logs?: string;
 }
 
-/** The user's changes to a pattern's scenario. */
-export interface Overrides extends Changes {
-  /** Comma-separated nemeses, without options, that replace the scenario's faults. */
-  readonly nemesis?: string;
-  /** Replaces the scenario's faults. */
-  readonly faultPlan?: readonly FaultPlan[];
-  /** @deprecated The name of `faultPlan` in stored results. */
-  readonly weather?: readonly FaultPlan[];
-}
-
-function splitOverrides({ nemesis, weather, faultPlan = weather, ...changes }: Overrides) {
-  return { nemesis, faultPlan, changes };
-}
-
-export const faultPlanOf = (overrides: Overrides): readonly FaultPlan[] | undefined =>
-  splitOverrides(overrides).faultPlan;
-
-/** The overrides as `result.json` and `progress.json` store them. */
-export const storedOverrides = ({ faultPlan, ...overrides }: Overrides): Asked['overrides'] => ({
-  ...overrides,
-  ...defined({ weather: faultPlan }),
-});
-
 /** Everything that `runOnce` needs except the seed and the registries. */
-export function runConfigOf(
-  { target, pattern, flaw }: NamedFlaw,
-  variant: VariantName,
-  world: WorldKind,
-  given: Overrides = {},
-) {
-  const overrides = withSwarmDuration(flaw, world, given);
-  const scenario = scenarioOf(flaw, world, overrides);
-  const settings = settingsOf(target, flaw, scenario, variant);
-  return { target, pattern, flaw, variant, world, scenario, settings, ...changesOf(overrides) };
+export function runConfigOf({ target, pattern, test }: NamedTest, world: WorldKind, given: Overrides = {}) {
+  const overrides = withSwarmDuration(test, world, given);
+  const scenario = scenarioOf(test, world, overrides);
+  const settings = settingsOf(target, test, scenario);
+  return { target, pattern, test, variant: variantOf(test), world, scenario, settings, ...changesOf(overrides) };
 }
 
 /**
@@ -133,17 +107,17 @@ export function runConfigOf(
  */
 const swarmDuration: Partial<Readonly<Record<WorldKind, Nanos>>> = { sim: 10_000_000_000, docker: 20_000_000_000 };
 
-export function withSwarmDuration(flaw: Flaw, world: WorldKind, overrides: Overrides): Overrides {
-  const isSwarm = faultPlanOf(overrides)?.some((part) => 'swarm' in part) === true;
+export function withSwarmDuration(test: Control, world: WorldKind, overrides: Overrides): Overrides {
+  const isSwarm = overrides.faultPlan?.some((part) => 'swarm' in part) === true;
   const minimum = swarmDuration[world];
   if (minimum === undefined || !isSwarm || overrides.duration !== undefined) return overrides;
-  return { ...overrides, duration: Math.max(minimum, scenarioOf(flaw, world).duration) };
+  return { ...overrides, duration: Math.max(minimum, scenarioOf(test, world).duration) };
 }
 
-export function scenarioOf(flaw: Flaw, world: WorldKind, overrides: Overrides = {}): Scenario {
-  const { nemesis, faultPlan, changes } = splitOverrides(overrides);
+export function scenarioOf(test: Control, world: WorldKind, overrides: Overrides = {}): Scenario {
+  const { nemesis, faultPlan, ...changes } = overrides;
   const { stopEarly: _, otherFaults: __, set, ...fields } = changes;
-  const planned = { ...flaw.scenario, ...(world === 'docker' ? flaw.inDocker : {}) };
+  const planned = { ...test.scenario, ...(world === 'docker' ? test.inDocker : {}) };
   const scenario = { ...planned, ...fields };
   const faults = nemesis?.split(',').map((name) => repeatedFault(name, scenario.duration)) ?? faultPlan;
   return {
@@ -170,7 +144,7 @@ function variedWithout({ varied, workload }: Scenario, chosen: Changes): Varied 
 
 /** The overrides as a history's header records them. The faults themselves are in the header's schedule. */
 export function changesOf(overrides: Overrides): { readonly changed?: Changes } {
-  const { nemesis, faultPlan, changes } = splitOverrides(overrides);
+  const { nemesis, faultPlan, ...changes } = overrides;
   const otherFaults = nemesis !== undefined || (faultPlan !== undefined && !isSingleCrashPoint(faultPlan));
   const changed = otherFaults ? { ...changes, otherFaults } : changes;
   return Object.keys(changed).length === 0 ? {} : { changed };
@@ -184,24 +158,27 @@ const isSingleCrashPoint = ([first, ...others]: readonly FaultPlan[]): boolean =
   'nemesis' in first.of &&
   first.of.nemesis === 'crash-point';
 
-/** Whether the run uses the flaw's own faults and load. */
+/** Whether the run uses the test's own faults and load. */
 export const isPlanned = (overrides: Overrides): boolean => isAsPlanned(changesOf(overrides).changed);
 
 /** Whether the user's overrides caused the error. Every run would then throw it, so the whole suite is refused. */
 export const isUsageError = (error: unknown, overrides: Overrides): error is HarnessError =>
   error instanceof HarnessError && error.code === 'bad-usage' && !isPlanned(overrides);
 
-/** A signal is tuned to its flaw's own faults and load, so it is dropped under others. */
-export function flawUnder(overrides: Overrides, flaw: Flaw): Flaw {
-  const { signal: _, ...withoutSignal } = flaw;
-  return isPlanned(overrides) ? flaw : withoutSignal;
-}
+/** A signal is tuned to its test's own faults and load, so it is dropped under others. */
+export const testUnder = (overrides: Overrides, test: Test): Test =>
+  isPlanned(overrides) ? test : withoutSignal(test);
 
 /** Keeps the load of the source world, and observes and checks as is usual in the world that the run is replayed in. */
-export function crossWorldScenario(flaw: Flaw, source: WorldKind, world: WorldKind, overrides?: Overrides): Scenario {
-  const original = scenarioOf(flaw, source, overrides);
+export function crossWorldScenario(
+  test: Control,
+  source: WorldKind,
+  world: WorldKind,
+  overrides?: Overrides,
+): Scenario {
+  const original = scenarioOf(test, source, overrides);
   if (source === world) return original;
-  const { settle, observeEvery, checkers } = scenarioOf(flaw, world, overrides);
+  const { settle, observeEvery, checkers } = scenarioOf(test, world, overrides);
   return { ...original, settle, observeEvery, checkers };
 }
 
@@ -211,29 +188,19 @@ function repeatedFault(nemesis: string, duration: Nanos): FaultRule {
   return { nemesis, first: range, lasts: range, gap: range };
 }
 
-/** A pattern's flaws, followed by its controls. */
-export const flawsOf = ({ flaws, controls = [] }: FailurePattern): readonly Flaw[] => [
-  ...flaws,
-  ...controls.map(flawOf),
-];
+/** The target's settings in a test: the reference, the scenario's settings and the test's own. */
+export const settingsOf = (target: Target, test: Test, scenario: Scenario): VariantSettings => ({
+  ...target.reference,
+  ...scenario.settings,
+  ...test.settings,
+});
 
-/** The target settings of a variant: the reference, the scenario's settings and, in the buggy variant, the flaw's switches. */
-export function settingsOf(target: Target, flaw: Flaw, scenario: Scenario, variant: VariantName): VariantSettings {
-  return { ...target.reference, ...scenario.settings, ...(variant === 'flawed' ? flaw.switches : {}) };
-}
-
-/** A control expects no anomaly and has no buggy variant. */
-export const isControl = (flaw: Flaw): boolean => flaw.expect.length === 0;
-
-/** The variants to run for `--variant`, buggy first. */
-export const variantsOf = (flaw: Flaw, wanted: 'both' | VariantName): readonly VariantName[] =>
-  isControl(flaw) ? ['fixed'] : wanted === 'both' ? ['flawed', 'fixed'] : [wanted];
+/** The workload's checkers describe its load, which a test of points does not have. */
+export const checkersOf = (
+  { test, scenario }: Pick<RunConfig, 'test' | 'scenario'>,
+  workload: Workload,
+  options: JsonObject,
+): readonly Checker[] => [...(test?.explore === undefined ? workload.checkers(options) : []), ...scenario.checkers];
 
 /** The seed of a suite's run number `index`. */
 export const seedOf = (baseSeed: number, index: number): number => (baseSeed + index) >>> 0;
-
-/** How messages refer to a variant. A control has no variants to distinguish. */
-export function variantLabel(flaw: Flaw, variant: VariantName): string | undefined {
-  if (flaw.sabotage !== undefined) return variant === 'flawed' ? 'with sabotage' : 'without sabotage';
-  return isControl(flaw) ? undefined : `${variant === 'flawed' ? 'buggy' : 'fixed'} variant`;
-}

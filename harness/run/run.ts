@@ -29,7 +29,7 @@ import { refuseMissingActions } from './missing-actions.ts';
 import { createOnlineChecker } from './online-checker.ts';
 import { checkRecovery, checksRecovery, type StoppedLoad } from './recovery/final-check.ts';
 import { createSealableRecorder } from './recovery/sealable-recorder.ts';
-import type { RunConfig, WorldFactory } from './run-config.ts';
+import { checkersOf, type RunConfig, type WorldFactory } from './run-config.ts';
 import { createSaboteur } from './sabotage.ts';
 import { playScript } from './script.ts';
 import { drive } from './sequence/drive.ts';
@@ -88,7 +88,7 @@ async function execute(config: RunConfig, secrets?: Secrets): Promise<FullRunRes
   const clientNodes = plan.nodes.filter((node) => target.clientRole === undefined || roles[node] === target.clientRole);
   if (script === undefined) refuseMissingActions(target.name, client, workload, plan);
   const header = await prepareHeader(config, workload, plan);
-  const checkers = [...workload.checkers(plan.options), ...scenario.checkers];
+  const checkers = checkersOf(config, workload, plan.options);
   if (secrets !== undefined) learnSecrets(secrets, header);
   const online = createOnlineChecker(createRecorder(header, config.sink), config.stopEarly === true ? checkers : []);
   const { recorder, seal } = createSealableRecorder(online.recorder);
@@ -107,7 +107,7 @@ async function execute(config: RunConfig, secrets?: Secrets): Promise<FullRunRes
     ...defined({ fork: config.fork, signal: config.signal, logs: config.logs, stalls: header.stalls }),
     ...defined({ rules: scenario.rules, secrets }),
   });
-  const sabotage = config.variant === 'flawed' ? config.flaw?.sabotage : undefined;
+  const sabotage = config.test?.sabotage;
   const saboteur = sabotage && createSaboteur(sabotage, workload, { random: random.split('sabotage'), recorder });
   const openClient = (connection: Connection): Client => client(connection, settings);
   if (config.fork !== undefined) {
@@ -245,7 +245,7 @@ async function worldFactoryOf({ world, target, registries: { nemeses } }: RunCon
 function checkHistory(
   history: History,
   checkers: readonly Checker[],
-  { target, scenario, flaw }: RunConfig,
+  { target, scenario, test }: RunConfig,
 ): Pick<RunResult, 'verdicts' | 'anomalies' | 'signal'> {
   let mistake: HarnessError | undefined;
   const verdicts = [
@@ -261,7 +261,7 @@ function checkHistory(
   ];
   const names = new Set(verdicts.flatMap(({ anomalies }) => anomalies.map(({ name }) => name)));
   if (mistake !== undefined && names.size === 0) throw mistake;
-  const signal = flaw?.signal?.fires(history);
+  const signal = test?.signal?.fires(history);
   const all = scenario.checkCoverage === true ? withCoverage(verdicts, history) : verdicts;
   return { verdicts: withUnknownHosts(all, history), anomalies: [...names].sort(), ...defined({ signal }) };
 }

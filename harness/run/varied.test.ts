@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Scenario, Varied } from '../core/model/target.ts';
-import { flawOf } from '../core/model/target.ts';
+import { testOf } from '../core/test/test.ts';
 import { scenario } from './notebook.fixture.ts';
 import { run } from './run.fixture.ts';
 import { scenarioOf } from './run-config.ts';
@@ -28,7 +28,7 @@ test('the header records the drawn values', async () => {
 });
 
 test('a value that the user sets is not drawn', () => {
-  const flaw = flawOf({ name: 'c', about: '', scenario: { ...scenario, varied } });
+  const flaw = testOf({ name: 'c', about: '', scenario: { ...scenario, varied } });
   expect(scenarioOf(flaw, 'sim', { rate: 7 }).varied).toEqual({
     settings: varied.settings,
     workloadOptions: varied.workloadOptions,

@@ -5,20 +5,21 @@
  * The history's header records the drawn values. A scripted run uses them instead of drawing again.
  */
 
-import type { Flaw, Scenario } from '../core/model/target.ts';
+import type { Scenario } from '../core/model/target.ts';
 import type { VariantSettings } from '../core/model/types.ts';
+import type { Test } from '../core/test/test.ts';
 import { createRandom, type Random } from '../core/util/random.ts';
 
 interface Config {
   readonly scenario: Scenario;
   readonly settings: VariantSettings;
-  readonly flaw?: Flaw;
+  readonly test?: Test;
   readonly seed: number;
 }
 
 /** Returns the configuration with all varied values drawn. The flaw's switches are never overridden. */
 export function drawVaried<T extends Config>(config: T): T {
-  const { scenario, settings, flaw, seed } = config;
+  const { scenario, settings, test, seed } = config;
   const { varied } = scenario;
   if (varied === undefined) return config;
   const random = createRandom(seed).split('varied');
@@ -29,7 +30,7 @@ export function drawVaried<T extends Config>(config: T): T {
   );
   return {
     ...config,
-    settings: { ...settings, ...drawn, ...pick(settings, Object.keys(flaw?.switches ?? {})) },
+    settings: { ...settings, ...drawn, ...pick(settings, Object.keys(test?.flaw?.switches ?? {})) },
     scenario: {
       ...scenario,
       rate,

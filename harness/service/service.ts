@@ -19,6 +19,7 @@ import type { Invariant } from './invariants/invariant.ts';
 import { mistake, preview, refuseUnknownKeys } from './mistakes.ts';
 import { layoutOf, type ServiceNodes } from './nodes.ts';
 import { patternsOf } from './patterns.ts';
+import { withPointTests } from './points/kinds.ts';
 import { layoutOfPrograms, type Programs, resolvePrograms, type ServicePrograms } from './programs.ts';
 import { tryRead, withShapeCheck } from './read-shapes.ts';
 import { type ServiceStatus, statusHooks } from './status.ts';
@@ -161,6 +162,7 @@ export function defineService(definition: Service): Target {
     ...(application && workload && { [workload.name]: clientOf(application, http) }),
     ...Object.fromEntries(given.map(([workload, client]) => [workload, withShapeCheck(workload, client)])),
   };
+  const patterns = patternsOf({ ...service, worlds, clients }, services);
   return {
     name,
     kind: 'system',
@@ -179,7 +181,9 @@ export function defineService(definition: Service): Target {
       const client = service.clients?.[running];
       if (client !== undefined) await tryRead(running, client, connection);
     },
-    patterns: patternsOf({ ...service, worlds, clients }, services),
+    ...(application && workload
+      ? withPointTests({ name, worlds, patterns }, application, workload.name)
+      : { patterns }),
   };
 }
 

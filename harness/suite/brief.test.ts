@@ -1,7 +1,7 @@
 /** A brief run checks the same seeds as a full one, and saves time only on presenting expected results. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { FlawFinding, RunResult } from '../core/model/finding.ts';
+import type { FlawFinding, RunResult } from '../core/codec/stored.ts';
 import type { Flaw } from '../core/model/target.ts';
 import type { History } from '../core/model/types.ts';
 import { type Anomaly, invalid, valid } from '../core/model/verdict.ts';

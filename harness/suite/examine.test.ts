@@ -1,6 +1,8 @@
 /** The run that a finding shows and replays is the one that its reason refers to. */
+
 import { describe, expect, test } from 'vitest';
-import type { FlawFinding } from '../core/model/finding.ts';
+import { decodeSuite, encodeSuite } from '../core/codec/results.ts';
+import type { FlawFinding } from '../core/codec/stored.ts';
 import type { Flaw } from '../core/model/target.ts';
 import type { History } from '../core/model/types.ts';
 import { invalid, unknown, type Verdict, valid } from '../core/model/verdict.ts';
@@ -83,7 +85,7 @@ test('merged shards name and show the same seed as a single machine', async () =
   for (const index of [1, 2, 3]) {
     shards.push(await runSuiteOf(falseAlarm, { shard: { index, of: 3 }, store: createStore(folder, `${index}`) }));
   }
-  const merged = mergeShards(shards, { id: 'merged' }).findings[0]?.flaws[0];
+  const merged = encodeSuite(mergeShards(shards.map(decodeSuite), { id: 'merged' })).findings[0]?.flaws[0];
   expect(merged).toMatchObject({ status: 'not-reproduced', decisiveRun, fixed: { seed: badSeed }, fixedTried: 6 });
 });
 

@@ -1,111 +1,94 @@
-/**
- * Tests one flaw in any world: searches for a seed on which the buggy variant fails, runs the fixed variant on every seed, and
- * picks the runs that the report shows. A `Runner` performs the runs.
- */
+/** Runs a test that must pass on every seed, and picks the run that the report shows. A `Runner` performs the runs. */
 
-import type { FixedRuns, FlawEvidence, RunResult, Searched, ShrunkRun } from '../core/model/finding.ts';
+import type { RunError, RunResult, Searched, ShrunkRun, Verified } from '../core/model/finding.ts';
+import type { Sweep } from '../core/test/points.ts';
 import { defined } from '../core/util/defined.ts';
 import type { RunStore } from '../histories/store.ts';
-import type { NamedFlaw } from '../run/registry.ts';
-import { isControl, type Overrides, type VariantName } from '../run/run-config.ts';
+import type { NamedTest } from '../run/registry.ts';
+import type { Overrides } from '../run/run-config.ts';
 import { suspectOf } from './results/conclude.ts';
-import type { FlawRuns } from './results/flaw-finding.ts';
-import { evaluateSource, planResolution } from './results/resolutions.ts';
-import { addFixedRuns, allPassed, bestOf, fixedRunsOf, noFixedRuns, noSearch } from './results/runs.ts';
+import { addVerified, noSearch, verifiedOf } from './results/runs.ts';
+import type { TestRuns } from './results/test-result.ts';
 import type { Share } from './shard.ts';
 import type { Planned } from './workers/task.ts';
 
-export interface ExamineOptions extends NamedFlaw {
-  readonly variants: 'both' | VariantName;
+export interface ExamineOptions extends NamedTest {
   readonly baseSeed: number;
-  /** The number of seeds for the fixed variant. */
+  /** The number of seeds on which a test must pass. */
   readonly seeds: number;
-  /** The maximum number of seeds for the buggy variant. */
+  /** The maximum number of seeds for a test that must fail. */
   readonly tries: number;
   /** The part of the work that this shard does. */
   readonly share: Share;
   readonly overrides: Overrides;
   readonly store: RunStore;
   readonly signal: AbortSignal;
+  /** Receives unexpected errors. The first one ends the test, and the other test of its pair. */
+  readonly errors: RunError[];
   /** Called when runs have finished. */
-  tick(variant: VariantName, runs: number): void;
+  tick(test: NamedTest['test'], runs: number): void;
+  /** Reports the current activity. @param isStep it is worth a line in a log */
+  doing(what: string, isStep?: boolean): void;
 }
 
 /**
- * Performs the runs of one flaw in one world. After an interruption or an unexpected error, each method returns what it has without
+ * Performs the runs of one test in one world. After an interruption or an unexpected error, each method returns what it has without
  * starting another run. Every single run that a method returns has a stored history.
  */
 export interface Runner {
-  /** Runs the buggy variant until it fails as expected, or until the tries are used up. */
-  search(): Promise<Searched>;
-  /** Runs the fixed variant on this shard's seeds. It may wait for the search, or run alongside it. */
-  verify(search: Promise<Searched>): Promise<FixedRuns>;
+  /**
+   * Runs a test that must pass on this shard's seeds.
+   *
+   * @param firstSeed a runner that can afford few runs waits for it, and starts there
+   */
+  verify(firstSeed?: Promise<number | undefined>): Promise<Verified>;
   /** Returns an earlier run with its history. */
-  record(variant: VariantName, run: RunResult): Promise<RunResult | undefined>;
-  /** The run of the fixed variant to compare with a buggy run, or a typical one if there is no buggy run. */
-  pair(buggy: RunResult | undefined): Promise<RunResult | undefined>;
-  /** Runs the buggy variant with a schedule that includes the pattern's resolution. */
-  resolve(plan: Required<Planned>): Promise<RunResult | undefined>;
-  /** @param asExpected every run of the fixed variant passed, so the failure only illustrates the flaw */
-  shrink?(failure: RunResult, asExpected: boolean): Promise<ShrunkRun | undefined>;
-  /** Shrinks the failure of a control, which has been recorded. */
-  shrinkFixed?(failure: RunResult): Promise<ShrunkRun | undefined>;
-  /** The first unexpected error. */
-  crash(): Crash | undefined;
+  record(run: RunResult): Promise<RunResult | undefined>;
+  /** A typical run. A runner that can afford it uses this plan. */
+  sample(plan?: Planned): Promise<RunResult | undefined>;
+  /** @param isIllustration the failure was expected, and nothing else went wrong */
+  shrink?(failure: RunResult, isIllustration: boolean): Promise<ShrunkRun | undefined>;
+  /** For a test of points: what it tried. */
+  sweep?(): Sweep & { readonly runs: readonly RunResult[] };
 }
 
-export type Crash = Required<Pick<FlawEvidence, 'crashed'>> & Pick<FlawEvidence, 'crashedIn'>;
+/** Can also run a test that must fail. */
+export interface SearchingRunner extends Runner {
+  /** Runs the test until it fails as expected, or until the tries are used up. */
+  search(): Promise<Searched>;
+  /** Runs the test with a schedule that includes the pattern's resolution. */
+  resolve(plan: Required<Planned>): Promise<RunResult | undefined>;
+}
 
 /** @throws HarnessError if no run is possible: an override is invalid, or the world is not available. */
-export async function examine(runner: Runner, options: ExamineOptions): Promise<FlawRuns> {
-  const { pattern, flaw, variants, share, signal } = options;
-  const searches = variants !== 'fixed' && !isControl(flaw) && share.isHome;
-  const search = searches ? runner.search() : Promise.resolve(noSearch);
-  const [searched, fixedRuns] = await Promise.all([
-    search,
-    variants === 'flawed' ? noFixedRuns : runner.verify(search),
-  ]);
-  const best = bestOf(searched);
-  const flawed = best && ((await runner.record('flawed', best)) ?? best);
-  const { fixed, paired } = variants === 'flawed' ? {} : await chooseFixedRun(runner, fixedRuns, best);
-  const asExpected = allPassed(fixedRuns) && (fixed === undefined || allPassed(fixedRunsOf(fixed)));
-  const shrunk =
-    isControl(flaw) && fixed?.valid === 'invalid'
-      ? await runner.shrinkFixed?.(fixed)
-      : searched.found && (await runner.shrink?.(searched.found, asExpected));
-  const plan = planResolution(pattern, flawed);
-  const resolved = plan && (await runner.resolve(plan));
+export async function examine(runner: Runner, { signal, errors }: ExamineOptions): Promise<TestRuns> {
+  const verified = await runner.verify();
+  const { shown, paired } = await chooseShown(runner, verified);
+  const shrunk = shown?.valid === 'invalid' ? await runner.shrink?.(shown, false) : undefined;
   return {
-    searched,
-    acquitted: fixedRuns,
+    verified,
+    searched: noSearch,
     interrupted: signal.aborted,
-    ...defined({ flawed, shrunk, fixed, paired: paired && withoutFiles(paired) }),
-    ...runner.crash(),
-    ...evaluateSource(pattern, { flawed, fixed: paired ?? fixed, resolved }),
+    ...defined({ shown, shrunk, paired, sweep: runner.sweep?.(), error: errors[0] }),
   };
 }
 
-/** The report shows the run that keeps the fixed variant from passing. If there is none, it shows the buggy run's counterpart. */
-async function chooseFixedRun(
+/**
+ * The report shows the run that keeps a test from passing, or else a sample. `paired` is the sample, if that is not shown.
+ *
+ * @param buggy a run of the buggy variant, to which the sample should be comparable
+ */
+export async function chooseShown(
   runner: Runner,
-  runs: FixedRuns,
-  buggy: RunResult | undefined,
-): Promise<{ readonly fixed?: RunResult | undefined; readonly paired?: RunResult | undefined }> {
-  const needsPair = runs.convicted.length === 0 && (buggy !== undefined || suspectOf(runs) === undefined);
-  const paired = needsPair ? await runner.pair(buggy) : undefined;
-  // The counterpart may fail even though all other seeds passed.
+  runs: Verified,
+  buggy?: RunResult,
+): Promise<{ readonly shown?: RunResult | undefined; readonly paired?: RunResult | undefined }> {
+  const needsSample = runs.failed.length === 0 && (buggy !== undefined || suspectOf(runs) === undefined);
+  const sample = needsSample ? await runner.sample(buggy) : undefined;
+  // The sample may fail even though all other seeds passed.
   const suspect = suspectOf(
-    paired === undefined ? runs : { ...addFixedRuns(runs, fixedRunsOf(paired)), tried: runs.tried },
+    sample === undefined ? runs : { ...addVerified(runs, verifiedOf(sample)), tried: runs.tried },
   );
-  const fixed = suspect === undefined || suspect === paired ? undefined : await runner.record('fixed', suspect);
-  return fixed === undefined ? { fixed: paired } : { fixed, paired };
+  const shown = suspect === undefined || suspect === sample ? undefined : await runner.record(suspect);
+  return shown === undefined ? { shown: sample } : { shown, paired: sample };
 }
-
-export const withoutFiles = ({
-  history: _,
-  file: __,
-  toldBy: ___,
-  logs: ____,
-  traceFile: _____,
-  ...run
-}: RunResult): RunResult => run;

@@ -1,37 +1,38 @@
-/** Turns the flaws of a pattern into jobs, which count their runs and save their progress. */
+/** Turns the tests of a pattern into jobs, which count their runs and save their progress. */
 
 import { withoutPlans } from '../core/matrix/fault-matrix.ts';
-import type { Finding, FlawFinding } from '../core/model/finding.ts';
-import { worstStatus } from '../core/model/finding.ts';
-import type { Flaw } from '../core/model/target.ts';
+import type { Finding, TestResult } from '../core/model/finding.ts';
 import type { WorldKind } from '../core/model/types.ts';
+import { worstOutcome } from '../core/test/outcome.ts';
+import { mustPass, testsOf, variantLabel } from '../core/test/test.ts';
 import { defined } from '../core/util/defined.ts';
-import { flawsOf, flawUnder, isPlanned, storedOverrides, variantLabel } from '../run/run-config.ts';
+import { isPlanned, testUnder } from '../run/run-config.ts';
 import { isSabotaged } from '../run/sabotage.ts';
 import type { SuiteOptions, SuitePattern, SuiteProgress } from './options.ts';
-import type { Plan } from './repeats.ts';
-import { createProgressFile, type FlawProgress, lengthOf, progressKey } from './results/progress.ts';
+import type { PlannedTest } from './repeats.ts';
+import { createProgressFile, lengthOf, progressKey, type TestProgress } from './results/progress.ts';
+import { noneVerified, noSearch } from './results/runs.ts';
 import type { SimOptions } from './runners/session.ts';
 import { spareSeedsOfSample } from './search/matrix-sample.ts';
 import type { Share } from './shard.ts';
 
-/** One flaw to test. All flaws of a pattern share one `PatternState`. */
-export interface Job extends SimOptions {
+/** One test to run, with its buggy variant if it has one. All jobs of a pattern share one `PatternState`. */
+export interface Job extends SimOptions, PlannedTest {
   readonly index: number;
   readonly state: PatternState;
 }
 
 interface PatternState {
-  readonly flaws: FlawFinding[];
+  readonly results: TestResult[];
   remaining: number;
   startedAt?: number;
 }
 
 export type Counts = { -readonly [K in keyof SuiteProgress['all']]: number };
 
-/** The progress of each flaw, and the file that stores it. */
+/** The progress of each test, and the file that stores it. */
 interface ProgressLog {
-  readonly flaws: Record<string, FlawProgress>;
+  readonly tests: Record<string, TestProgress>;
   save(now?: boolean): void;
   remove(): void;
 }
@@ -39,27 +40,28 @@ interface ProgressLog {
 export function createLog({ store, version, baseSeed, seeds, patterns, shard, ...options }: SuiteOptions): ProgressLog {
   const { variants = 'both', overrides = {}, guided = false, resume } = options;
   const file = createProgressFile(store.folder);
-  const flaws = { ...resume?.flaws };
-  const ids = patterns.map(({ pattern }) => pattern.id);
+  const tests = { ...resume?.tests };
   const header = {
     version,
     baseSeed,
     seeds,
-    twins: variants,
-    overrides: storedOverrides(overrides),
-    breed: guided,
-    patterns: ids,
+    variants,
+    overrides,
+    guided,
+    patterns: patterns.map(({ pattern }) => pattern.id),
     brief: resume?.brief ?? patterns.filter(({ brief }) => brief).map(({ pattern }) => pattern.id),
   };
   const sabotage = patterns.some(({ pattern }) => isSabotaged(pattern)) || undefined;
   const save = (now?: boolean): void =>
-    store.write(() => file.save({ ...header, ...defined({ shard, sabotage }), flaws }, now));
-  return { flaws, save, remove: file.remove };
+    store.write(() => file.save({ ...header, ...defined({ shard, sabotage }), tests }, now));
+  return { tests, save, remove: file.remove };
 }
+
+const noProgress: TestProgress = { searched: noSearch, verified: noneVerified, done: [] };
 
 export function jobsOf(
   suitePattern: SuitePattern,
-  plan: readonly (Plan['flaws'][number] & { readonly share: Share })[],
+  plan: readonly (PlannedTest & { readonly share: Share })[],
   options: SuiteOptions,
   signal: AbortSignal,
   all: Counts,
@@ -67,31 +69,23 @@ export function jobsOf(
 ): Job[] {
   const { target, pattern } = suitePattern;
   const { world, baseSeed, seeds, store, overrides = {}, guided = false, repeat = 1 } = options;
-  // Only the pattern's own faults are certain to trigger the flaw eventually.
+  // Only the pattern's own faults are certain to trigger a flaw eventually.
   const defaultTries = isPlanned(overrides) ? Math.max(200, 5 * seeds) : seeds;
   const tries = options.tries ?? (world === 'docker' ? 8 : defaultTries);
-  const jobs = plan.map((test) => ({ ...test, flaw: flawUnder(overrides, test.flaw) }));
-  const flaws = jobs.map(({ flaw }) => flaw);
-  const state: PatternState = { flaws: [], remaining: flaws.length };
-  const savedProgress = (flaw: Flaw): FlawProgress | undefined => log?.flaws[progressKey(pattern.id, flaw.name)];
-  const searchedBefore = sumOf(flaws.map((flaw) => savedProgress(flaw)?.searched.tried ?? 0));
-  let done = searchedBefore + sumOf(flaws.map((flaw) => lengthOf(savedProgress(flaw)?.done ?? [])));
-  let planned = searchedBefore + sumOf(jobs.map(({ share }) => (share.to - share.from) * repeat));
+  const state: PatternState = { results: [], remaining: plan.length };
+  const progressOf = (name: string): TestProgress => log?.tests[progressKey(pattern.id, name)] ?? noProgress;
+  const saved = plan.map(({ test }) => progressOf(test.name));
+  const searchedBefore = sumOf(saved.map(({ searched }) => searched.tried));
+  let done = searchedBefore + sumOf(saved.map((progress) => lengthOf(progress.done)));
+  let planned = searchedBefore + sumOf(plan.map(({ share }) => (share.to - share.from) * repeat));
   all.done += done;
   all.planned += planned;
-  const notify = (doing?: string, failure?: string): void =>
-    options.progress?.({
-      pattern: pattern.id,
-      done,
-      planned,
-      all: { ...all },
-      ...defined({ doing, failure }),
-    });
-  return jobs.map(({ flaw, variants, share }, index) => ({
-    ...defined({ resume: savedProgress(flaw) }),
+  const notify = (news: Pick<SuiteProgress, 'doing' | 'isStep' | 'failure'>): void =>
+    options.progress?.({ pattern: pattern.id, done, planned, all: { ...all }, ...news });
+  return plan.map(({ test, variants, share }, index) => ({
     target,
     pattern,
-    flaw,
+    test: testUnder(overrides, test),
     variants,
     share,
     baseSeed,
@@ -101,27 +95,29 @@ export function jobsOf(
     guided,
     store,
     signal,
+    errors: [],
     index,
     state,
-    isFirst: flaw.name === flawsOf(pattern)[0]?.name,
+    isFirst: test.name === testsOf(pattern)[0]?.name,
     crashes: index === 0 && pattern.isGenerated !== true,
     brief: isBrief(suitePattern, options),
     // A shard does not know the results of the others.
     spareSeeds: isSampled(suitePattern, options) && options.shard === undefined ? spareSeedsOfSample : 0,
-    save(progress) {
+    progress: () => progressOf(test.name),
+    save(update) {
       if (log === undefined) return;
-      log.flaws[progressKey(pattern.id, flaw.name)] = progress;
+      log.tests[progressKey(pattern.id, test.name)] = { ...progressOf(test.name), ...update };
       log.save();
     },
-    doing: notify,
-    announce: (failure) => notify('failed', failure),
-    tick(variant, runs) {
-      const unplanned = variant === 'flawed' ? runs : Math.max(0, done + runs - planned);
+    doing: (doing, isStep) => notify({ doing, ...defined({ isStep }) }),
+    announce: (failure) => notify({ doing: 'failed', failure }),
+    tick(ran, runs) {
+      const unplanned = mustPass(ran) ? Math.max(0, done + runs - planned) : runs;
       done += runs;
       all.done += runs;
       planned += unplanned;
       all.planned += unplanned;
-      notify([flaw.name, variantLabel(flaw, variant)].filter((part) => part !== undefined).join(': '));
+      notify({ doing: [ran.name, variantLabel(ran)].filter((part) => part !== undefined).join(': ') });
     },
   }));
 }
@@ -139,8 +135,8 @@ export function findingOf({ pattern, target, state }: Job, world: WorldKind): Fi
     pattern: withoutPlans(pattern),
     target: target.name,
     world,
-    status: worstStatus(state.flaws.map(({ status }) => status)),
-    flaws: state.flaws,
+    outcome: worstOutcome(state.results.map(({ outcome }) => outcome)),
+    tests: state.results,
     milliseconds: performance.now() - (state.startedAt ?? performance.now()),
   };
 }

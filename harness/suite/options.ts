@@ -3,6 +3,7 @@
 import type { Finding, Shard } from '../core/model/finding.ts';
 import type { FailurePattern, Target } from '../core/model/target.ts';
 import type { WorldKind } from '../core/model/types.ts';
+import type { PointSelection } from '../core/test/points.ts';
 import type { RunStore } from '../histories/store.ts';
 import type { Registry } from '../run/registry.ts';
 import type { WorldFactory } from '../run/run.ts';
@@ -16,13 +17,15 @@ export interface SuitePattern {
   readonly brief?: boolean;
 }
 
-/** The progress of one pattern, in runs of both variants of all its flaws. */
+/** The progress of one pattern, in runs of all its tests. */
 export interface SuiteProgress {
   readonly pattern: string;
   readonly done: number;
   /** Grows during the search of the buggy variant, whose length is not known in advance. */
   readonly planned: number;
   readonly doing?: string;
+  /** `doing` is a new step, which is worth a line in a log. */
+  readonly isStep?: boolean;
   /** A failure that has just been found in a simulated service. Its finding follows once it is shrunk. */
   readonly failure?: string;
   /** The whole suite, including patterns that have not started. */
@@ -38,10 +41,12 @@ export interface SuiteOptions {
   readonly patterns: readonly SuitePattern[];
   readonly world: WorldKind;
   readonly baseSeed: number;
-  /** The number of seeds for the fixed variant. */
+  /** The number of seeds on which a test must pass. */
   readonly seeds: number;
   readonly variants?: 'both' | VariantName;
   readonly overrides?: Overrides;
+  /** For the tests of points. Default: all points, until one fails. */
+  readonly points?: PointSelection;
   /** Receives the histories. The caller writes `result.json`, because it may add to the result. */
   readonly store: RunStore;
   readonly registry: Registry;
@@ -64,7 +69,7 @@ export interface SuiteOptions {
   readonly stopAtFailure?: boolean;
   /** Shrinks a service's failure before its other tests have begun, for a caller that stops at the first failure. Default: false. */
   readonly shrinkFirst?: boolean;
-  /** How often each seed of the fixed variant is run outside the simulator. Default: 1. */
+  /** How often each seed is run outside the simulator. Default: 1. */
   readonly repeat?: number;
   /** Runs only this shard (`merge.ts`). */
   readonly shard?: Shard;

@@ -12,7 +12,7 @@ const flawLike = (name: string, change: Partial<Scenario> = {}): Flaw => ({
 });
 const pattern = (id: string, ...list: Flaw[]) => ({ ...patterns[0], id, flaws: list }) as (typeof patterns)[number];
 const planned = (plan: ReturnType<ReturnType<typeof createPlanner>>) =>
-  plan.flaws.map(({ flaw, variants }) => `${flaw.name} ${variants}`);
+  plan.tests.map(({ test, variants }) => `${test.name} ${variants}`);
 
 it('under custom faults, flaws that differ only in their faults share one test of the fixed variant', () => {
   const one = flawLike('one');

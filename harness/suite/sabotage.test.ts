@@ -5,7 +5,7 @@ import type { ClientFactory, FailurePattern, Flaw, Target, Workload } from '../c
 import type { Json } from '../core/model/types.ts';
 import { type Checker, invalid, valid } from '../core/model/verdict.ts';
 import { nemeses, notebook, workloads } from '../run/notebook.fixture.ts';
-import { findFlaw } from '../run/registry.ts';
+import { findTest } from '../run/registry.ts';
 import { sabotaged } from '../run/sabotage.ts';
 import { named, suite } from './suite.fixture.ts';
 
@@ -71,6 +71,6 @@ test('each kind is reported separately as detected, missed or not applicable', a
 
 test('a stored run finds its flaw by name', () => {
   const { id } = named('reproduced');
-  const found = findFlaw(registry, { target: 'notebook', pattern: id, flaw: 'lost-write' });
-  expect(found?.flaw.sabotage).toBe('lost-write');
+  const found = findTest(registry, { target: 'notebook', pattern: id, test: 'lost-write' });
+  expect(found?.test.sabotage).toBe('lost-write');
 });

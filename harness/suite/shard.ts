@@ -1,23 +1,26 @@
 /**
- * Spreads a suite over machines. Every shard runs some seeds of each flaw's fixed variant. The search of the buggy variant
- * stops at its first failure, so it belongs to one shard, the flaw's home.
+ * Spreads a suite over machines. Every shard runs some seeds of each test. The search of a buggy variant stops at its
+ * first failure, so it belongs to one shard, the test's home.
  */
 import type { Shard } from '../core/model/finding.ts';
 
 /** The skip reason of a pattern that this shard has no part in. `merge` recognizes it in stored results. */
 export const doneByOthers = 'other shards run it';
 
-/** This shard's part of one flaw. */
+/** This shard's part of one test. */
 export interface Share {
   /** This shard runs the buggy variant and records the runs for the report. */
   readonly isHome: boolean;
-  /** The seeds of the fixed variant, counted from the base seed. */
+  /** The seeds to verify, counted from the base seed. */
   readonly from: number;
   readonly to: number;
 }
 
+/** A test of points has one seed, and the shards divide its points. */
+export const onEveryShard: Share = { isHome: true, from: 0, to: 1 };
+
 /**
- * The returned function is called once per flaw, in the same order on every machine.
+ * The returned function is called once per test, in the same order on every machine.
  *
  * @param indivisible the seeds depend on each other, as in a guided search, and must stay on one shard
  */
@@ -25,9 +28,9 @@ export function createShares(
   { index, of }: Shard = { index: 1, of: 1 },
   indivisible = false,
 ): (seeds: number) => Share {
-  let flaws = 0;
+  let tests = 0;
   return (seeds) => {
-    const position = (((index - 1 - flaws++) % of) + of) % of;
+    const position = (((index - 1 - tests++) % of) + of) % of;
     const isHome = position === 0;
     if (indivisible) return { isHome, from: 0, to: isHome ? seeds : 0 };
     const begin = (part: number): number => Math.ceil((part * seeds) / of);

@@ -3,11 +3,12 @@ import * as registry from '../../targets/catalogue.ts';
 import { retry } from '../../targets/mechanisms/retry/patterns.ts';
 import { milliseconds, seconds } from '../core/model/define.ts';
 import type { FaultRule } from '../core/model/target.ts';
+import { testOf } from '../core/test/test.ts';
 import { mapStability, measureRecovery, type StabilityResult, triggerFor, triggerOf } from './stability.ts';
 import type { Pool } from './workers/pool.ts';
 import type { Task } from './workers/task.ts';
 
-const names = { target: 'toy', pattern: 'toy/storm', flaw: 'no-budget', overrides: {} };
+const names = { target: 'toy', pattern: 'toy/storm', test: 'no-budget', overrides: {} };
 
 /** Handles up to 60 calls per second. Above 30, a trigger longer than one second takes it down permanently. */
 function toy(change: Partial<StabilityResult> = {}): Pool {
@@ -68,7 +69,7 @@ it('goodput recovers with a retry budget and not without', async () => {
   const trigger = triggerFor({ nemesis: 'dependency', options: { latencyMs: 20 } }, seconds(1));
   const plan = { rate: 130, trigger, duration: seconds(7), share: 0.8 };
   const run = (variant: 'flawed' | 'fixed') =>
-    measureRecovery({ target: retry, pattern, flaw }, variant, 1, plan, {}, registry);
+    measureRecovery({ target: retry, pattern, test: testOf(flaw, variant) }, 1, plan, {}, registry);
   const [flawed, fixed] = [await run('flawed'), await run('fixed')];
   expect(flawed.late).toBeLessThan(0.2);
   expect(flawed.after).toBeUndefined();

@@ -9,7 +9,7 @@ import type { StabilityField, StabilityMap } from '../core/model/stability.ts';
 import type { FaultRule, Scenario } from '../core/model/target.ts';
 import type { History, Nanos } from '../core/model/types.ts';
 import { HarnessError } from '../core/util/errors.ts';
-import type { NamedFlaw, Registry } from '../run/registry.ts';
+import type { NamedTest, Registry } from '../run/registry.ts';
 import { runOnce } from '../run/run.ts';
 import { runConfigOf, type VariantName } from '../run/run-config.ts';
 import type { Pool } from './workers/pool.ts';
@@ -55,15 +55,14 @@ export const triggerFor = (
 
 /** Performs one run of the map and measures its goodput. */
 export async function measureRecovery(
-  named: NamedFlaw,
-  variant: VariantName,
+  named: NamedTest,
   seed: number,
   { rate, trigger, duration, share }: StabilityPlan,
   overrides: TaskBase['overrides'],
   registry: Registry,
 ): Promise<StabilityResult> {
   const faultPlan = trigger === undefined ? [] : [trigger];
-  const config = runConfigOf(named, variant, 'sim', { ...overrides, rate, duration, faultPlan });
+  const config = runConfigOf(named, 'sim', { ...overrides, rate, duration, faultPlan });
   const { history } = await runOnce({
     ...config,
     scenario: { ...config.scenario, checkers: [] },
@@ -90,7 +89,7 @@ function lateShare({ operations }: History, from: Nanos, to: Nanos): number {
 }
 
 export interface MapOptions {
-  readonly base: TaskBase;
+  readonly base: Omit<TaskBase, 'variant'>;
   readonly variants: readonly VariantName[];
   readonly seed: number;
   readonly trigger: ReturnType<typeof triggerOf>;

@@ -3,7 +3,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach } from 'vitest';
-import type { Finding } from '../core/model/finding.ts';
+import { encodeSuite } from '../core/codec/results.ts';
+import type { Finding } from '../core/codec/stored.ts';
 import type { FailurePattern } from '../core/model/target.ts';
 import { createStore } from '../histories/store.ts';
 import * as registry from '../run/notebook.fixture.ts';
@@ -17,7 +18,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-export const suite = (which: readonly FailurePattern[], change: Partial<SuiteOptions> = {}) =>
+export const resultOfSuite = (which: readonly FailurePattern[], change: Partial<SuiteOptions> = {}) =>
   runSuite({
     patterns: which.map((pattern) => ({ target: notebook, pattern })),
     world: 'sim',
@@ -32,6 +33,9 @@ export const suite = (which: readonly FailurePattern[], change: Partial<SuiteOpt
     environment: {},
     ...change,
   });
+
+/** The result as `--json` has it, which users rely on. */
+export const suite = async (...args: Parameters<typeof resultOfSuite>) => encodeSuite(await resultOfSuite(...args));
 
 export const named = (name: string): FailurePattern => patterns.find(({ title }) => title === name) as FailurePattern;
 export const only = async (name: string, change: Partial<SuiteOptions> = {}) => {

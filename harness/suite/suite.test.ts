@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { decodeSuite, encodeSuite } from '../core/codec/results.ts';
 import { milliseconds } from '../core/model/define.ts';
 import type { Flaw } from '../core/model/target.ts';
 import { HarnessError } from '../core/util/errors.ts';
@@ -155,8 +156,8 @@ describe('stored results', () => {
   test('include both variants of the failing seed, with their messages', async () => {
     const result = await suite([named('reproduced')]);
     const store = createStore(folder, 'run', { resumes: true });
-    store.saveResult(result);
-    const flaw = readSuite(store.folder).findings[0]?.flaws[0];
+    store.saveResult(decodeSuite(result));
+    const flaw = encodeSuite(readSuite(store.folder)).findings[0]?.flaws[0];
     for (const run of [flaw?.flawed, flaw?.fixed]) {
       expect(run?.history?.complete).toBe(true);
       expect(run?.history?.messages.length).toBeGreaterThan(100);

@@ -1,5 +1,5 @@
 /**
- * Runs a suite: patterns, their flaws, two variants and many seeds. The simulator uses all cores; real worlds run a few
+ * Runs a suite: the tests of many patterns, on many seeds. The simulator uses all cores; real worlds run a few
  * clusters at a time.
  *
  * It prints nothing and sets no exit code. The caller is notified of progress and of each finding, and receives all findings
@@ -10,17 +10,19 @@ import { faultCoverageOf } from '../core/matrix/fault-coverage.ts';
 import type { Finding, SuiteResult } from '../core/model/finding.ts';
 import type { FailurePattern, Target } from '../core/model/target.ts';
 import type { WorldKind } from '../core/model/types.ts';
+import { testsOf } from '../core/test/test.ts';
 import { defined } from '../core/util/defined.ts';
-import { flawsOf, storedOverrides } from '../run/run-config.ts';
 import { inRealTime, inSimulator } from './dispatch.ts';
 import { type Counts, createLog, findingOf, isSampled, type Job, jobsOf } from './jobs.ts';
 import type { SuiteOptions, SuitePattern } from './options.ts';
+import { claimsOf } from './pairs/resolutions.ts';
 import { createPlanner } from './repeats.ts';
-import { type FlawRuns, findingOfFlaw } from './results/flaw-finding.ts';
 import { progressKey } from './results/progress.ts';
+import { withoutFiles } from './results/runs.ts';
+import { resultOf, type TestRuns } from './results/test-result.ts';
 import { coverageOf } from './search/coverage.ts';
 import { sampleOf, seedsOfSample } from './search/matrix-sample.ts';
-import { createShares, doneByOthers } from './shard.ts';
+import { createShares, doneByOthers, onEveryShard } from './shard.ts';
 
 /** @throws HarnessError if the world is not available. An error in a pattern is reported in its finding. */
 export async function runSuite(options: SuiteOptions): Promise<SuiteResult> {
@@ -54,24 +56,29 @@ export async function runSuite(options: SuiteOptions): Promise<SuiteResult> {
       );
     }
     const fixedSeeds = isSampled(suitePattern, options) ? seedsOfSample(seeds) : seeds;
-    const planned = plan.flaws.map((test) => ({
-      ...test,
-      share: shareOf(test.variants === 'flawed' ? 0 : fixedSeeds),
+    const planned = plan.tests.map(({ test, variants }) => ({
+      test,
+      variants,
+      share: test.explore === undefined ? shareOf(variants === 'flawed' ? 0 : fixedSeeds) : onEveryShard,
     }));
     const local = planned.filter(({ share }) => share.isHome || share.from < share.to);
     if (local.length === 0 && planned.length > 0)
       findings.set(pattern, skippedFinding(suitePattern, world, doneByOthers));
-    for (const { flaw } of planned.filter((test) => !local.includes(test))) {
-      elsewhere.push(progressKey(pattern.id, flaw.name));
+    for (const { test } of planned.filter((other) => !local.includes(other))) {
+      elsewhere.push(progressKey(pattern.id, test.name));
     }
     return jobsOf(suitePattern, local, options, signal, all, log);
   });
   all.before = all.done;
-  const finish = (job: Job, runs: FlawRuns): void => {
-    const { searched, acquitted, paired, crashed, crashedIn, interrupted } = runs;
-    const evidence = { searched, acquitted, interrupted, ...defined({ paired, crashed, crashedIn }) };
-    const found = findingOfFlaw(runs, { ...job, world, repeated: (options.repeat ?? 1) > 1 });
-    job.state.flaws[job.index] = shard === undefined ? found : { ...found, evidence };
+  const finish = (job: Job, runs: TestRuns): void => {
+    const { searched, verified, paired, error, interrupted, buggy, shown } = runs;
+    const evidence = { searched, verified, interrupted, ...defined({ paired: paired && withoutFiles(paired), error }) };
+    const claims = claimsOf(job.pattern, buggy, paired ?? shown);
+    const result = resultOf(
+      { ...runs, ...defined({ claims }) },
+      { ...job, world, repeated: (options.repeat ?? 1) > 1 },
+    );
+    job.state.results[job.index] = shard === undefined ? result : { ...result, evidence };
     if (--job.state.remaining > 0) return;
     const finding = findingOf(job, world);
     findings.set(job.pattern, finding);
@@ -98,7 +105,7 @@ export async function runSuite(options: SuiteOptions): Promise<SuiteResult> {
     milliseconds: performance.now() - startedAt,
     interrupted: signal.aborted,
     environment,
-    asked: { twins: variants, guided, overrides: storedOverrides(overrides) },
+    asked: { variants, guided, overrides },
     ...(shard === undefined ? {} : { shard: { ...shard, elsewhere } }),
   };
 }
@@ -107,8 +114,8 @@ const skippedFinding = ({ target, pattern }: SuitePattern, world: WorldKind, ski
   pattern,
   target: target.name,
   world,
-  status: 'unknown',
-  flaws: [],
+  outcome: 'SKIPPED',
+  tests: [],
   milliseconds: 0,
   skipped,
 });
@@ -117,5 +124,5 @@ const skippedFinding = ({ target, pattern }: SuitePattern, world: WorldKind, ski
 function skipReason(world: WorldKind, target: Target, pattern: FailurePattern): string | undefined {
   const worlds = pattern.worlds.filter((kind) => target.worlds.includes(kind));
   if (!worlds.includes(world)) return `runs only in ${worlds.join(' and ')}`;
-  return flawsOf(pattern).length === 0 ? 'has no flaws or controls' : undefined;
+  return testsOf(pattern).length === 0 ? 'has no flaws or controls' : undefined;
 }

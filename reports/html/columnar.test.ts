@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
+import { findingPage } from '../finding-page.ts';
 import { fixtureFinding, fixtureSuite } from '../fixtures.ts';
-import { findingPage } from '../model.ts';
 import { historyCap } from '../run-page.ts';
 import { pack, unpack } from './columnar.ts';
 

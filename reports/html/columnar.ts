@@ -6,7 +6,7 @@
 import type { Outcome } from '../../harness/core/measure/series.ts';
 import type { Completion, History, Json, Nanos, Operation } from '../../harness/core/model/types.ts';
 import { defined } from '../../harness/core/util/defined.ts';
-import type { FindingPage, FlawPage } from '../model.ts';
+import type { FindingPage, FlawPage } from '../finding-page.ts';
 import type { RunPage } from '../run-page.ts';
 
 interface Times {

@@ -4,7 +4,7 @@ import { milliseconds, seconds } from '../../harness/core/model/define.ts';
 import type { Finding, RunResult } from '../../harness/core/model/finding.ts';
 import type { StabilityMap } from '../../harness/core/model/stability.ts';
 import { valid } from '../../harness/core/model/verdict.ts';
-import { fixtureFinding, fixtureSuite } from '../fixtures.ts';
+import { fixtureFinding, fixtureSuite, withTests } from '../fixtures.ts';
 import { renderFinding } from './render.ts';
 
 /** Ten requests per second for 20 s. None succeeds from 5 s until `back`. */
@@ -30,20 +30,19 @@ const stability: StabilityMap = {
   },
 };
 
-function pageOf(change: Partial<Finding['flaws'][number]> = {}, checker = 'goodput'): string {
+function pageOf(change: Partial<Finding['tests'][number]> = {}, checker = 'goodput'): string {
   const finding = fixtureFinding();
   const checked = (run: RunResult | undefined, back: number) => ({
     ...(run as RunResult),
     history: history(back),
     verdicts: [valid(checker, 'checked')],
   });
-  const flaws = finding.flaws.map((flaw) => ({
-    ...flaw,
-    flawed: checked(flaw.flawed, 20_000),
-    fixed: checked(flaw.fixed, 9000),
+  const shown = withTests(finding, ({ buggy, shown }) => ({
+    buggy: { tried: 3, shown: checked(buggy?.shown, 20_000) },
+    shown: checked(shown, 9000),
     ...change,
   }));
-  const page = renderFinding({ ...finding, flaws }, fixtureSuite());
+  const page = renderFinding(shown, fixtureSuite());
   return page.slice(page.indexOf('<body>'), page.indexOf('<template'));
 }
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { fixtureFinding, fixtureSuite } from '../fixtures.ts';
+import { fixtureFinding, fixtureSuite, withTests } from '../fixtures.ts';
 import { renderIndex } from './render.ts';
 
 const marks = [
@@ -27,27 +27,27 @@ it('omits coverage if there are no marks', () => {
 
 it("omits variants that were not run, and names none for a user's program", () => {
   const finding = fixtureFinding({ status: 'regressed' });
-  const flaws = finding.flaws.map(({ flawed: _, ...flaw }) => ({ ...flaw, flawedTried: 0 }));
+  const { tests } = withTests(finding, () => ({ buggy: { tried: 0 } }));
   expect(renderIndex(fixtureSuite([finding]))).toContain(
     'stale-read: buggy variant failed in run 3; fixed variant failed on 1 seed',
   );
-  expect(renderIndex(fixtureSuite([{ ...finding, flaws }]))).toContain('stale-read: fixed variant failed on 1 seed');
-  expect(renderIndex(fixtureSuite([{ ...finding, flaws, world: 'process' }]))).toContain('stale-read: failed on 1');
+  expect(renderIndex(fixtureSuite([{ ...finding, tests }]))).toContain('stale-read: fixed variant failed on 1 seed');
+  expect(renderIndex(fixtureSuite([{ ...finding, tests, world: 'process' }]))).toContain('stale-read: failed on 1');
 });
 
 it('marks patterns as new, still failing or resolved, and shows the totals', () => {
   const page = renderIndex(
     { ...fixtureSuite([fixtureFinding({ status: 'regressed' })]), coverage: [{ target: 'raft', marks }] },
-    new Map([['consensus/split-brain', 'reproduced']]),
+    new Map([['consensus/split-brain', 'PASS']]),
   );
   expect(page).toMatch(/<b>new<\/b>: +<a href="\.\/consensus-split-brain\.html">/);
   expect(page).toContain('<dt>code paths never reached</dt><dd>1 of 3</dd>');
-  const changeOf = (now: 'regressed' | 'reproduced' | 'unknown', before: 'regressed' | 'unknown'): string | undefined =>
+  const changeOf = (now: 'regressed' | 'reproduced' | 'unknown', before: 'FAIL' | 'INCONCLUSIVE'): string | undefined =>
     /<b>(new|still failing|resolved)<\/b>: /.exec(
       renderIndex(fixtureSuite([fixtureFinding({ status: now })]), new Map([['consensus/split-brain', before]])),
     )?.[1];
-  expect(changeOf('regressed', 'regressed')).toBe('still failing');
-  expect(changeOf('reproduced', 'regressed')).toBe('resolved');
-  expect(changeOf('unknown', 'regressed')).toBeUndefined();
-  expect(changeOf('regressed', 'unknown')).toBe('new');
+  expect(changeOf('regressed', 'FAIL')).toBe('still failing');
+  expect(changeOf('reproduced', 'FAIL')).toBe('resolved');
+  expect(changeOf('unknown', 'FAIL')).toBeUndefined();
+  expect(changeOf('regressed', 'INCONCLUSIVE')).toBe('new');
 });

@@ -13,7 +13,7 @@ import type { EvaluatedClaim } from '../../harness/core/model/claims.ts';
 import type { Finding, SuiteResult } from '../../harness/core/model/finding.ts';
 import type { MutationResult } from '../../harness/core/model/mutants.ts';
 import { defined } from '../../harness/core/util/defined.ts';
-import { type FlawPage, findingPage } from '../model.ts';
+import { type FlawPage, findingPage } from '../finding-page.ts';
 import { abridged } from '../run-page.ts';
 import { statusGlyph, statusLabel } from '../status.ts';
 import { tracedPage } from '../trace/page-trace.ts';

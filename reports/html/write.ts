@@ -10,9 +10,9 @@ import { renderFinding, renderIndex, renderMutants } from './render.ts';
 import type { PreviousStatuses } from './view/index-page.ts';
 
 /** If a suite stores less of a pattern that passed, so does its page. Any other page is complete and can be sent on its own. */
-const isAbridged = ({ status, flaws }: Finding): boolean =>
-  status === 'reproduced' &&
-  flaws.some(({ flawed, fixed }) => [flawed, fixed].some((run) => run?.omittedFile ?? run?.compressedFile));
+const isAbridged = ({ outcome, tests }: Finding): boolean =>
+  outcome === 'PASS' &&
+  tests.some(({ buggy, shown }) => [buggy?.shown, shown].some((run) => run?.omittedFile ?? run?.compressedFile));
 
 /**
  * @param kept the names of existing pages that must not be replaced

@@ -2,15 +2,17 @@
  * Test fixture: a shop that loses a job. Six orders overlap. The API is killed between the commit of `order-3` and the push of
  * its job, and the retry finds the order already placed.
  */
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { createRecorder } from '../../harness/core/history/history.ts';
-import type { Finding, FlawFinding, RunResult } from '../../harness/core/model/finding.ts';
+import type { Finding, RunResult } from '../../harness/core/model/finding.ts';
 import type { Call, Completion, History } from '../../harness/core/model/types.ts';
 import { invalid } from '../../harness/core/model/verdict.ts';
+import { testOf } from '../../harness/core/test/test.ts';
 import type { LogLine, Trace, TracedRequest } from '../../harness/core/trace/trace.ts';
-import { fixtureFinding } from '../fixtures.ts';
+import { asOwnTest, fixtureFinding } from '../fixtures.ts';
 
 const ms = 1_000_000;
 const services = { 'api-1': 'api', 'api-2': 'api', worker: 'worker', db: 'db', redis: 'redis' };
@@ -90,13 +92,21 @@ export function lostJobFinding(folder: string, { history, trace } = lostJob()): 
   const because = `Lost effect: ${lostKey} was accepted at 224 ms and was still not in \`shipped\``;
   const verdicts = [invalid('shipped', [{ name: 'lost-effect', because, operations: [3, 6, 7] }], '1 violation')];
   const base = fixtureFinding({ status: 'regressed' });
-  const { flawed: _, ...found } = base.flaws[0] as FlawFinding;
-  const { signal: __, ...flaw } = { ...found.flaw, name: 'actions-kill', expect: [], switches: {} };
-  const fixed = { ...(found.fixed as RunResult), history, verdicts, anomalies: ['lost-effect'], traceFile };
-  return {
-    ...base,
-    pattern: { id: 'shop/actions-kill', title: 'Kills', worlds: ['docker'], flaws: [], controls: [flaw] },
-    world: 'docker',
-    flaws: [{ ...found, flaw, fixed, flawedTried: 0, because: 'failed in 1 of 1 runs' }],
-  };
+  const { test, shown } = base.tests[0] as Finding['tests'][number];
+  const control = { name: 'actions-kill', about: test.about, scenario: test.scenario };
+  const pattern = {
+    id: 'shop/actions-kill',
+    title: 'Kills',
+    worlds: ['docker'],
+    flaws: [],
+    controls: [control],
+  } as const;
+  return asOwnTest(
+    { ...base, pattern, world: 'docker' },
+    {
+      test: testOf(control),
+      shown: { ...(shown as RunResult), history, verdicts, anomalies: ['lost-effect'], traceFile },
+      because: 'failed in 1 of 1 runs',
+    },
+  );
 }

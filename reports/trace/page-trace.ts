@@ -1,10 +1,12 @@
 /** Builds the trace of a page from a run's trace file and the calls in its history, within the page's size limits. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { type Interval, injectedFaults } from '../../harness/core/measure/phases.ts';
-import type { Finding, RunResult, SuiteResult } from '../../harness/core/model/finding.ts';
+import type { Finding, RunResult, SuiteResult, TestResult } from '../../harness/core/model/finding.ts';
 import { type Call, type History, missingCallsNote, type Operation } from '../../harness/core/model/types.ts';
+import { mapRuns } from '../../harness/core/test/map-runs.ts';
 import {
   distanceTo,
   recordOverhead,
@@ -16,7 +18,8 @@ import {
 import type { LogLine, Trace } from '../../harness/core/trace/trace.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { errorMessage } from '../../harness/core/util/errors.ts';
-import { type FindingPage, findingPage } from '../model.ts';
+import { type FindingPage, findingPage, sectionsOf } from '../finding-page.ts';
+import { runOf } from '../model.ts';
 import type { MissingCalls, PageTrace, RunPage } from '../run-page.ts';
 import { type Attribution, createAttribution, groupBy, groupTransactions, type Link } from './attribution.ts';
 
@@ -53,14 +56,12 @@ export function tracedPage(finding: Finding, suite: SuiteResult, folder?: string
     traces.set(loaded, stored ?? { trace: noTrace });
     return loaded;
   };
-  const results = finding.flaws.map((flaw) => ({
-    ...flaw,
-    ...defined({ flawed: load(flaw.flawed), fixed: load(flaw.fixed) }),
-  }));
-  const page = findingPage({ ...finding, flaws: results }, suite);
+  const loaded = mapRuns(finding, (run) => load(run) ?? run);
+  const sections = sectionsOf(loaded);
+  const page = findingPage(loaded, suite);
   const flaws = page.flaws.map((flaw, position) => {
     const traced = (variant: 'flawed' | 'fixed'): RunPage | undefined => {
-      const [run, result] = [flaw[variant], results[position]?.[variant]];
+      const [run, result] = [flaw[variant], runOf(sections[position] as TestResult, variant)];
       const stored = traces.get(result);
       return run && stored && result?.history && { ...run, trace: pageTrace(result.history, stored, run, limits) };
     };

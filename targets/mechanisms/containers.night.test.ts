@@ -5,9 +5,10 @@
 
 import { describe, expect, test } from 'vitest';
 import type { Flaw, Target } from '../../harness/core/model/target.ts';
+import { testOf } from '../../harness/core/test/test.ts';
 import { runOnce } from '../../harness/run/run.ts';
 import { scenarioOf, settingsOf } from '../../harness/run/run-config.ts';
-import { isSameTest, testOf } from '../../harness/suite/repeats.ts';
+import { isSameSetup, setupOf } from '../../harness/suite/repeats.ts';
 import { nemeses, targets, workloads } from '../catalogue.ts';
 
 const seeds = [1, 2, 3];
@@ -24,6 +25,7 @@ const flaws = testedTargets.flatMap((target) =>
         target,
         pattern,
         flaw,
+        test: testOf(flaw),
       })),
     ),
 );
@@ -32,12 +34,22 @@ describe.each(flaws)('$name', (testCase) => {
   const { target, pattern, flaw } = testCase;
   // Flaws that share a scenario share a fixed variant, so run it only for the first of them.
   const isRepeat =
-    flaws.find((other) => isSameTest(testOf(other, 'docker', {}), testOf(testCase, 'docker', {}))) !== testCase;
+    flaws.find((other) => isSameSetup(setupOf(other, 'docker', {}), setupOf(testCase, 'docker', {}))) !== testCase;
   const run = (variant: 'flawed' | 'fixed', seed: number) => {
     const scenario = scenarioOf(flaw, 'docker');
-    const settings = settingsOf(target, flaw, scenario, variant);
+    const settings = settingsOf(target, testOf(flaw, variant), scenario);
     const registries = { workloads, nemeses };
-    return runOnce({ target, pattern, flaw, variant, scenario, settings, seed, world: 'docker', registries });
+    return runOnce({
+      target,
+      pattern,
+      test: testOf(flaw, variant),
+      variant,
+      scenario,
+      settings,
+      seed,
+      world: 'docker',
+      registries,
+    });
   };
 
   test('the buggy variant fails', async () => {

@@ -2,20 +2,22 @@
  * Checks that protocol rules detect nodes that deviate from their settings, and that bugs found under severe faults
  * stay fixed.
  */
+
 import { expect, test } from 'vitest';
 import type { NodeFactory } from '../../harness/core/model/node.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import type { VariantSettings } from '../../harness/core/model/types.ts';
+import { testsOf } from '../../harness/core/test/test.ts';
 import { runOnce } from '../../harness/run/run.ts';
-import { flawsOf, runConfigOf } from '../../harness/run/run-config.ts';
+import { runConfigOf } from '../../harness/run/run-config.ts';
 import { presets } from '../../nemeses/presets.ts';
 import { nemeses, targets, workloads } from '../catalogue.ts';
 
 const registries = { workloads, nemeses };
 
 function caseOf(target: Target, name: string) {
-  const all = target.patterns.flatMap((pattern) => flawsOf(pattern).map((flaw) => ({ target, pattern, flaw })));
-  const found = all.find(({ flaw }) => flaw.name === name);
+  const all = target.patterns.flatMap((pattern) => testsOf(pattern).map((test) => ({ target, pattern, test })));
+  const found = all.find(({ test }) => test.name === name);
   if (found === undefined) throw new Error(`${target.name} has no flaw or control named ${name}`);
   return found;
 }
@@ -31,7 +33,7 @@ test.each<[keyof typeof targets, string, VariantSettings, string]>([
   const node: NodeFactory = (environment, variant) =>
     (target.node as NodeFactory)(environment, { ...variant, ...overrides });
   const { verdicts } = await runOnce({
-    ...runConfigOf(caseOf({ ...target, node }, control), 'fixed', 'sim', {}),
+    ...runConfigOf(caseOf({ ...target, node }, control), 'sim', {}),
     seed: 1,
     registries,
   });
@@ -46,7 +48,7 @@ test.each([
   ['a replica rebuilds a drifted table before it becomes primary', caseOf(targets.replication, 'rebuilt'), 1],
 ])('%s', async (_, testCase, seed) => {
   const { valid } = await runOnce({
-    ...runConfigOf(testCase, 'fixed', 'sim', { faultPlan: presets.severe }),
+    ...runConfigOf(testCase, 'sim', { faultPlan: presets.severe }),
     seed,
     registries,
   });

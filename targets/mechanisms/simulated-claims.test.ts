@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import type { Target } from '../../harness/core/model/target.ts';
+import { testsOf } from '../../harness/core/test/test.ts';
 import { runOnce } from '../../harness/run/run.ts';
-import { flawsOf, runConfigOf } from '../../harness/run/run-config.ts';
+import { runConfigOf } from '../../harness/run/run-config.ts';
 import { nemeses, targets, workloads } from '../catalogue.ts';
 
 test.each([
@@ -17,11 +18,11 @@ test.each([
   const [found] = target.patterns.flatMap((pattern) =>
     (pattern.claims ?? [])
       .filter((claim) => claim.id === id)
-      .flatMap((claim) => flawsOf(pattern).map((flaw) => ({ target, pattern, flaw, claim }))),
+      .flatMap((claim) => testsOf(pattern).map((test) => ({ target, pattern, test, claim }))),
   );
   if (found === undefined) throw new Error(`${name} has no claim ${id}`);
   const registries = { workloads, nemeses };
-  const { history } = await runOnce({ ...runConfigOf(found, 'fixed', 'sim'), seed: 1, registries });
+  const { history } = await runOnce({ ...runConfigOf(found, 'sim'), seed: 1, registries });
   const relabelled = { ...history, header: { ...history.header, world: 'docker' as const } };
   expect(found.claim.measure({ flawed: history, fixed: history })).toBeUndefined();
   expect(found.claim.measure({ flawed: relabelled, fixed: relabelled })).toBeDefined();

@@ -1,11 +1,12 @@
 /** Tests the definitions of all systems and their checkers, without containers. */
+
 import { describe, expect, it } from 'vitest';
 import { type Draft, fail, fault, follows, historyOf, info, names, ok } from '../../checkers/lib/history.fixture.ts';
 import { nemesesOf } from '../../harness/core/faults/fault-plan.ts';
 import type { Target, Workload } from '../../harness/core/model/target.ts';
 import type { Json } from '../../harness/core/model/types.ts';
+import { testsOf } from '../../harness/core/test/test.ts';
 import { recipesOf } from '../../harness/docker/images/images.ts';
-import { flawsOf } from '../../harness/run/run-config.ts';
 import { deliveries } from '../../workloads/deliveries.ts';
 import { wholePairs } from './cassandra/workloads.ts';
 import { runningCounts } from './flink/counts.ts';
@@ -14,7 +15,7 @@ import { attemptLimit, duringFaults, errorRateLimit } from './parts/checkers.ts'
 import { leavesOpen, singleProbes } from './resilience4j/checkers.ts';
 
 describe.each(Object.values<Target>(systems).filter(({ untested }) => untested === undefined))('$name', (target) => {
-  const scenarios = target.patterns.flatMap(flawsOf).map(({ scenario }) => scenario);
+  const scenarios = target.patterns.flatMap(testsOf).map(({ scenario }) => scenario);
 
   it('is run under a partition, a kill and a pause', () => {
     expect(scenarios.flatMap(({ faults }) => faults.flatMap(nemesesOf))).toEqual(

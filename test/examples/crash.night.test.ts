@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { CrashResult } from '../../cli/crash/text.ts';
+import type { CrashResult } from '../../cli/crash/json.ts';
 import { run } from '../testing/program.ts';
 import { buildExample, type Example, examples, folderOf } from './images.ts';
 

@@ -3,7 +3,7 @@
  *
  * Usage: `npx tsx test/examples/repeat-seed.ts <repeats>`
  */
-import { findPattern, flawNamed, openProject } from '../../controller/lookup.ts';
+import { findPattern, openProject, testNamed } from '../../controller/lookup.ts';
 import { milliseconds, seconds } from '../../harness/core/model/define.ts';
 import { replay } from '../../harness/run/replay.ts';
 import { installShop } from './installed.ts';
@@ -28,8 +28,7 @@ const [duration, rate] = [seconds(2), 20];
 for (let left = Number(process.argv[2]); left > 0; left--) {
   const { run, digest } = await replay({
     ...chosen,
-    flaw: flawNamed(chosen, undefined),
-    variant: 'fixed',
+    test: testNamed(chosen, undefined),
     world: 'sim',
     seed: 1,
     schedule,

@@ -1,8 +1,10 @@
 /** Runs one variant of a pattern on containers. */
+
 import { onImage } from '../../controller/running/against.ts';
 import type { Target } from '../../harness/core/model/target.ts';
+import { inVariant, testsOf } from '../../harness/core/test/test.ts';
 import { type FullRunResult, runOnce } from '../../harness/run/run.ts';
-import { flawsOf, runConfigOf, type VariantName } from '../../harness/run/run-config.ts';
+import { runConfigOf, type VariantName } from '../../harness/run/run-config.ts';
 import { nemeses, targets, workloads } from '../../targets/catalogue.ts';
 
 /** @param image as for `--image` */
@@ -15,13 +17,13 @@ export function run(
 ): Promise<FullRunResult> {
   const named = Object.values<Target>(targets)
     .flatMap((target) =>
-      target.patterns.flatMap((pattern) => flawsOf(pattern).map((flaw) => ({ target, pattern, flaw }))),
+      target.patterns.flatMap((pattern) => testsOf(pattern).map((test) => ({ target, pattern, test }))),
     )
-    .find(({ pattern, flaw }) => pattern.id === patternId && flaw.name === flawName);
+    .find(({ pattern, test }) => pattern.id === patternId && test.name === flawName);
   if (named === undefined) throw new Error(`there is no ${patternId} ${flawName}`);
   const [chosen] = onImage([named], image);
   return runOnce({
-    ...runConfigOf({ ...named, ...chosen }, variant, 'docker'),
+    ...runConfigOf({ ...named, ...chosen, test: inVariant(named.test, variant) }, 'docker'),
     seed,
     registries: { workloads, nemeses },
   });

@@ -4,6 +4,7 @@ import type { Nemesis } from '../../harness/core/faults/cluster.ts';
 import { seconds } from '../../harness/core/model/define.ts';
 import type { FailurePattern, FaultRule, Flaw, Scenario, Target, Workload } from '../../harness/core/model/target.ts';
 import type { VariantSettings } from '../../harness/core/model/types.ts';
+import { testOf } from '../../harness/core/test/test.ts';
 import { type FullRunResult, runOnce } from '../../harness/run/run.ts';
 import * as shipped from '../../targets/catalogue.ts';
 
@@ -49,7 +50,7 @@ export async function runVariant(
   const result = await runOnce({
     target,
     pattern,
-    flaw,
+    test: testOf(flaw, variant),
     variant,
     scenario,
     settings,

@@ -23,7 +23,7 @@ export function faultCoverageOf(targets: Iterable<Target>, findings: readonly Fi
     const own = findings.filter((finding) => finding.target === target.name);
     const patterns = patternsOf(target).filter(({ worlds }) => worlds.includes('sim'));
     if (!patterns.every(({ id }) => own.some(({ pattern }) => pattern.id === id))) return [];
-    const injected = new Set(own.flatMap(({ flaws }) => flaws.flatMap(({ faultPairs = [] }) => faultPairs)));
+    const injected = new Set(own.flatMap(({ tests }) => tests.flatMap(({ faultPairs = [] }) => faultPairs)));
     return injected.size === 0 ? [] : [{ target: target.name, pairs: pairsOf(target, injected) }];
   });
 }

@@ -11,9 +11,13 @@ import { type MatrixCluster, randomPlan, sweepPlan, unnoticedPlan } from './matr
 
 const generated = new WeakMap<Target, readonly FailurePattern[]>();
 
-/** A target's own patterns, followed by its fault matrix if it has one. */
+/** A target's own patterns, followed by its optional ones and by its fault matrix if it has one. */
 export function patternsOf(target: Target): readonly FailurePattern[] {
-  const patterns = generated.get(target) ?? [...target.patterns, ...faultMatrixOf(target)];
+  const patterns = generated.get(target) ?? [
+    ...target.patterns,
+    ...(target.optionalPatterns ?? []),
+    ...faultMatrixOf(target),
+  ];
   generated.set(target, patterns);
   return patterns;
 }

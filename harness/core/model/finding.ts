@@ -1,15 +1,13 @@
-/**
- * The results of a suite. A finding combines the runs of two variants: the buggy one must fail with the expected anomaly, and
- * the fixed one must pass. Findings decide the exit code.
- *
- * These types are also the format of `result.json` and `--json`, so their field names must not change.
- */
+/** The results of runs, tests, patterns and suites. `harness/core/codec` translates them from and to the stored format. */
 
 import type { MatrixFault } from '../matrix/fault-model.ts';
+import type { Failure, Outcome } from '../test/outcome.ts';
+import type { Sweep } from '../test/points.ts';
+import type { Test, VariantName } from '../test/test.ts';
 import { seedText } from '../util/random.ts';
 import type { ConfigurationReport } from './configuration-report.ts';
+import type { FailurePattern, FaultPlan } from './pattern.ts';
 import type { StabilityMap } from './stability.ts';
-import type { FailurePattern, FaultPlan, Flaw } from './target.ts';
 import type {
   Changes,
   History,
@@ -22,10 +20,7 @@ import type {
 } from './types.ts';
 import { together, type Validity, type Verdict, worst } from './verdict.ts';
 
-/** Shown to users as PASS (`reproduced`), FAIL (`not-reproduced`, `regressed`), INCONCLUSIVE (`unknown`) and ERROR (`crashed`). */
-export type FindingStatus = 'reproduced' | 'not-reproduced' | 'regressed' | 'unknown' | 'crashed';
-
-/** Identifies one run of a flaw. */
+/** Identifies one run of a test. */
 export interface RunId {
   readonly variant: 'flawed' | 'fixed';
   readonly seed: number;
@@ -40,7 +35,7 @@ export interface RunResult {
   readonly verdicts: readonly Verdict[];
   /** The distinct anomaly names, sorted. */
   readonly anomalies: readonly string[];
-  /** When and why the flaw's signal fired. */
+  /** When and why the test's signal fired. */
   readonly signal?: { readonly at: Nanos; readonly because: string };
   readonly operations: number;
   /** The share of the load's operations that succeeded, from 0 to 1. */
@@ -74,19 +69,19 @@ export interface RunResult {
   /** The file with the operations' HTTP requests and the log lines on the run's clock, next to the history. */
   readonly traceFile?: string;
   /** The fault schedule, if it was not drawn from the seed, as in a guided search (`harness/suite/search/corpus.ts`). */
-  readonly bred?: readonly ScheduledFault[];
+  readonly schedule?: readonly ScheduledFault[];
   /** The history file to replay, if the seed alone does not reproduce the run. */
-  readonly toldBy?: string;
+  readonly replayFile?: string;
 }
 
 /** The run's seed, marked if the seed alone does not reproduce it. */
-export const runName = ({ seed, bred }: Pick<RunResult, 'seed' | 'bred'>): string =>
-  `${seedText(seed)}${bred === undefined ? '' : ' (guided)'}`;
+export const runName = ({ seed, schedule }: Pick<RunResult, 'seed' | 'schedule'>): string =>
+  `${seedText(seed)}${schedule === undefined ? '' : ' (guided)'}`;
 
 /** The smallest run found that fails with the same anomaly as the original run. */
-export interface ShrunkRun {
+export interface ShrunkRun<Run = RunResult> {
   /** The shrunk run, with its history. */
-  readonly run: RunResult;
+  readonly run: Run;
   /** The size of the original run. */
   readonly of: { readonly operations: number; readonly faults: number; readonly nodes: number };
   readonly nodes: number;
@@ -112,8 +107,8 @@ export function pointOfNoReturn(moments: readonly FutureMoment[], share = 0.95):
 }
 
 /** The buggy run repeated with the pattern's resolution applied when the signal fired. */
-export interface ResolvedRun {
-  readonly run: RunResult;
+export interface ResolvedRun<Run = RunResult> {
+  readonly run: Run;
   /** When the resolution was applied. */
   readonly at: Nanos;
   /** The time from `at` to recovery. Absent if the system did not recover. */
@@ -135,25 +130,23 @@ interface RunTotals {
   readonly faults: number;
 }
 
-/** The runs of the buggy variant. */
-export interface Searched extends RunTotals {
-  /** Failed with an expected anomaly, and the signal fired if the flaw has one. */
-  readonly found?: RunResult;
+/** The runs of a test that must fail. */
+export interface Searched<Run = RunResult> extends RunTotals {
+  /** Failed with an expected anomaly, and the signal fired if the test has one. */
+  readonly found?: Run;
   /** Failed with an expected anomaly, but the signal did not fire. */
-  readonly silent?: RunResult;
+  readonly silent?: Run;
   /** Failed, but not with an expected anomaly. */
-  readonly other?: RunResult;
-  readonly last?: RunResult;
+  readonly other?: Run;
+  readonly last?: Run;
 }
 
-/** The runs of the fixed variant. */
-export interface FixedRuns extends RunTotals {
-  /** The runs that failed. */
-  readonly convicted: readonly RunResult[];
-  /** The runs that were inconclusive. */
-  readonly unknown: readonly RunResult[];
+/** The runs of a test that must pass. */
+export interface Verified<Run = RunResult> extends RunTotals {
+  readonly failed: readonly Run[];
+  readonly inconclusive: readonly Run[];
   /** The runs that passed although the signal fired. */
-  readonly alarmed: readonly RunResult[];
+  readonly alarmed: readonly Run[];
   /** The lowest `RunResult.served` of any passing run. The fewer operations succeed, the less a pass proves. */
   readonly leastServed?: number;
   /** The number of runs that reached each mark. */
@@ -162,56 +155,58 @@ export interface FixedRuns extends RunTotals {
   readonly faultPairs?: readonly string[];
 }
 
-/** @deprecated Use `FixedRuns`. */
-export type Acquitted = FixedRuns;
+/** An unexpected error, which ends a test. */
+export interface RunError {
+  readonly message: string;
+  /** The run that threw it, if a seed reproduces it. */
+  readonly run?: RunId;
+}
 
-/** The runs of a flaw, on one machine or several. Its status is derived from this. */
-export interface FlawEvidence {
+/** The runs of a test and of its buggy variant, on one machine or several. The outcome is derived from this. */
+export interface TestEvidence {
+  readonly verified: Verified;
   readonly searched: Searched;
-  /** The runs of the fixed variant. */
-  readonly acquitted: FixedRuns;
   /** The fixed variant on the buggy variant's seed, if the report shows another run instead. */
   readonly paired?: RunResult;
-  /** The message of the first unexpected error. */
-  readonly crashed?: string;
-  /** The run that threw it, if a seed reproduces it. */
-  readonly crashedIn?: RunId;
+  readonly error?: RunError;
   readonly interrupted: boolean;
 }
 
-export interface FlawFinding {
-  readonly flaw: Flaw;
-  readonly status: FindingStatus;
-  /** The reason for the status, in one sentence. */
+/** The result of a test that must pass. If it has a buggy variant, the outcome and the totals are those of both. */
+export interface TestResult extends Pick<Verified, 'leastServed' | 'faultPairs' | 'operations' | 'faults'> {
+  readonly test: Test;
+  readonly outcome: Outcome;
+  /** Set if the outcome is `FAIL`. */
+  readonly failure?: Failure;
+  /** The reason for the outcome, in one sentence. */
   readonly because: string;
-  /** The run that `because` refers to, unless the flaw passed. The printed replay command repeats it. */
+  /** The run that `because` refers to, unless the test passed. The printed replay command repeats it. */
   readonly decisiveRun?: RunId;
-  /** The first buggy run that failed, or else the last one. */
-  readonly flawed?: RunResult;
-  /** `flawed`, shrunk as far as possible. Simulator only. */
+  /** The number of runs. */
+  readonly tried: number;
+  readonly failedSeeds: readonly number[];
+  /** The number of inconclusive runs. */
+  readonly inconclusive: number;
+  /** The first run that did not pass cleanly, or else a typical one. */
+  readonly shown?: RunResult;
+  /** The failure, shrunk as far as possible. In a pair, it is that of the buggy variant. Simulator only. */
   readonly shrunk?: ShrunkRun;
-  readonly resolved?: ResolvedRun;
+  /** For a test of points: the points, and one run for each start of the service. */
+  readonly sweep?: Sweep & { readonly runs: readonly RunResult[] };
+  readonly buggy?: {
+    readonly tried: number;
+    /** The first run that failed, or else the last one. */
+    readonly shown?: RunResult;
+    readonly resolved?: ResolvedRun;
+  };
   /** What these runs show about the pattern's claims. */
   readonly claims?: readonly ClaimFinding[];
-  readonly flawedTried: number;
-  /** The first fixed run that did not pass cleanly, or else the one on the same seed as `flawed`. */
-  readonly fixed?: RunResult;
-  readonly fixedTried: number;
-  /** The seeds on which the fixed variant failed. */
-  readonly fixedConvicted: readonly number[];
-  readonly fixedUnknown: number;
-  /** The lowest share of successful operations in any passing run of the fixed variant, from 0 to 1. */
-  readonly leastServed?: number;
-  readonly operations: number;
-  readonly faults: number;
-  /** The number of fixed runs that reached each mark. Simulator only. */
+  /** The number of runs that reached each mark. Simulator only. */
   readonly marks?: Readonly<Record<string, number>>;
-  /** The pairs of role and fault that any fixed run injected, such as `worker kill`. Simulated node code only. */
-  readonly faultPairs?: readonly string[];
   /** Set by `pitchpole stability`. Simulator only. */
   readonly stability?: StabilityMap;
   /** Set in a shard, for `pitchpole merge`. */
-  readonly evidence?: FlawEvidence;
+  readonly evidence?: TestEvidence;
 }
 
 /** How often a suite reached each of a target's marks (`Target.marks`). */
@@ -247,8 +242,9 @@ export interface Finding {
   readonly pattern: FailurePattern;
   readonly target: string;
   readonly world: WorldKind;
-  readonly status: FindingStatus;
-  readonly flaws: readonly FlawFinding[];
+  /** The worst outcome of its tests. */
+  readonly outcome: Outcome;
+  readonly tests: readonly TestResult[];
   readonly milliseconds: number;
   /** Why the pattern was not run. */
   readonly skipped?: string;
@@ -256,11 +252,13 @@ export interface Finding {
   readonly accepted?: { readonly until: string; readonly because?: string };
   /** The user's overrides as command-line flags, which a replay needs. */
   readonly flags?: readonly string[];
+  /** The command that selected a test of points, if it was not `run`: `['crash', 'shop']`. */
+  readonly command?: readonly string[];
   /** The config file, which a replay needs because it may define the target. */
   readonly config?: string;
   /** The working directory. The paths in replay commands are relative to it. */
   readonly folder?: string;
-  /** The images and environment variables of the runs. Real systems only. */
+  /** The images and environment variables of the runs. */
   readonly provenance?: Provenance;
 }
 
@@ -271,13 +269,19 @@ export interface Shard {
   readonly of: number;
 }
 
+/** The user's changes to a test's scenario. */
+export interface Overrides extends Changes {
+  /** Comma-separated nemeses, without options, that replace the scenario's faults. */
+  readonly nemesis?: string;
+  /** Replaces the scenario's faults. */
+  readonly faultPlan?: readonly FaultPlan[];
+}
+
 /** The options of a suite, other than patterns and seeds. */
 export interface Asked {
-  /** The variants that were run. */
-  readonly twins: 'both' | 'flawed' | 'fixed';
+  readonly variants: 'both' | VariantName;
   readonly guided: boolean;
-  /** `weather` is the fault plan. */
-  readonly overrides: Changes & { readonly nemesis?: string; readonly weather?: readonly FaultPlan[] };
+  readonly overrides: Overrides;
 }
 
 /** The result of `pitchpole run`. */
@@ -298,7 +302,7 @@ export interface SuiteResult {
   readonly environment: Readonly<Record<string, string>>;
   /** Absent for a single run, such as a replay. */
   readonly asked?: Asked;
-  /** Set in a shard. `elsewhere` lists the flaws (`pattern flaw`) that only other shards run. */
+  /** Set in a shard. `elsewhere` lists the tests (`pattern test`) that only other shards run. */
   readonly shard?: Shard & { readonly elsewhere: readonly string[] };
   /** Set in a merged result: one sentence per missing shard. */
   readonly missing?: readonly string[];
@@ -313,19 +317,6 @@ export function leastServed(shares: Iterable<number | undefined>): number | unde
   const known = [...shares].filter((share) => share !== undefined);
   return known.length === 0 ? undefined : Math.min(...known);
 }
-
-const severity: readonly FindingStatus[] = ['reproduced', 'unknown', 'not-reproduced', 'regressed', 'crashed'];
-
-export function worstStatus(statuses: Iterable<FindingStatus>): FindingStatus {
-  let result = 0;
-  for (const status of statuses) result = Math.max(result, severity.indexOf(status));
-  return severity[result] as FindingStatus;
-}
-
-/** True if most runs were inconclusive. Nothing is known about the flaw then, which must not count as a pass. */
-export const isMostlyInconclusive = ({ status, fixedTried, fixedUnknown, flawed }: FlawFinding): boolean =>
-  status === 'unknown' &&
-  (fixedTried === 0 ? flawed === undefined || flawed.valid === 'unknown' : 2 * fixedUnknown > fixedTried);
 
 /** The result of a run: its worst verdict, and at best `unknown` if there are warnings such as a fault without effect. */
 export const validityOf = (verdicts: readonly Verdict[], warnings: readonly string[]): Validity =>

@@ -159,11 +159,7 @@ export interface Documentation {
 /** A kind of wrong result that `--sabotage` injects in the clients. */
 export type Sabotage = 'stale-read' | 'lost-write' | 'double-write';
 
-/** Whether this anomaly counts as detecting the flaw. */
-export const isExpected = ({ expect, sabotage }: Pick<Flaw, 'expect' | 'sabotage'>, anomaly: string): boolean =>
-  sabotage !== undefined || expect.includes(anomaly);
-
-/** A test without a deliberate bug: the target must pass the scenario. Findings list it as a flaw without switches (`flawOf`). */
+/** A test without a deliberate bug: the target must pass the scenario. */
 export interface Control {
   readonly name: string;
   /** One line that describes the scenario. */
@@ -172,9 +168,6 @@ export interface Control {
   /** Overrides for Docker, mostly longer times. */
   readonly inDocker?: Partial<Scenario>;
 }
-
-/** Represents a control as a flaw with no switches and no expected anomaly. */
-export const flawOf = (control: Control): Flaw => ({ ...control, switches: {}, expect: [] });
 
 /** A description of a failure: its symptoms, causes and remedies. Reports and `pitchpole explain` show it. */
 export interface DocumentCard {

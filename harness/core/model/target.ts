@@ -43,7 +43,6 @@ export type {
   Span,
   Varied,
 } from './pattern.ts';
-export { flawOf, isExpected } from './pattern.ts';
 
 /** The outcome of a request to a node's client port. */
 export type Reply =
@@ -327,6 +326,8 @@ export interface Target {
   readonly checkers?: Readonly<Record<string, (options: never) => Checker>>;
   /** The failure patterns to test. */
   readonly patterns: readonly FailurePattern[];
+  /** Patterns that run only if they are named. `defineService` puts its crash points here. Default: none. */
+  readonly optionalPatterns?: readonly FailurePattern[];
 }
 
 /** The parameters of a run that a workload's generators receive. */

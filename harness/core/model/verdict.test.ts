@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { validityOf, worstStatus } from './finding.ts';
+import { worstStatus } from '../codec/stored.ts';
+import { validityOf } from './finding.ts';
 import { abstained, invalid, unknown, valid, worst } from './verdict.ts';
 
 describe('combining results', () => {

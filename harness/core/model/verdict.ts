@@ -33,6 +33,8 @@ export interface Anomaly {
   readonly at?: Nanos;
   /** The `id` of the fault that caused it, if the run tried its faults one at a time, as `pitchpole crash` does. */
   readonly fault?: number;
+  /** The ID of that fault's point. */
+  readonly point?: string;
   readonly counterexample?: Counterexample;
   /** A dependency cycle: each transaction must precede the next, and the last must precede the first (Adya 1999). */
   readonly cycle?: readonly CycleStep[];

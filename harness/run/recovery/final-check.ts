@@ -56,11 +56,12 @@ const significance = 1e-3;
 const gentlePace = 0.2;
 
 /** Whether a run ends with the check. */
-export function checksRecovery({ scenario, script, world, variant, flaw }: RunConfig): boolean {
+export function checksRecovery({ scenario, script, world, test }: RunConfig): boolean {
   // A script has no further operations, and a target that may reject every request has nothing to recover to.
   if (script !== undefined || scenario.leastSuccess === 0) return false;
   // A buggy variant only has to fail as expected.
-  if (variant === 'flawed' && flaw !== undefined && !flaw.expect.includes(noRecoveryNote)) return false;
+  const expectation = test?.expectation ?? 'pass';
+  if (expectation !== 'pass' && !expectation.anomalies.includes(noRecoveryNote)) return false;
   // Real systems take from a second to many minutes to recover, so no default limit fits them.
   return world !== 'docker' || (scenario.recoverWithin ?? 0) > 0;
 }

@@ -16,9 +16,9 @@ export interface FinishedRun {
 
 /** Why the run tested too little, or undefined. A script or a driver does exactly what it was told, however little that is. */
 export function whyTooLittle(config: RunConfig, { history, verdicts, isExhausted }: FinishedRun): string | undefined {
-  const { flaw, scenario, world, sourceWorld = world } = config;
+  const { test, scenario, world, sourceWorld = world } = config;
   if (config.script !== undefined || config.driver !== undefined) return undefined;
-  const planned = plannedOperations(flaw === undefined ? scenario : scenarioOf(flaw, sourceWorld));
+  const planned = plannedOperations(test === undefined ? scenario : scenarioOf(test, sourceWorld));
   const isShortened = plannedOperations(scenario) < planned;
   return (
     (isExhausted ? undefined : tooFewOperations(history, isShortened ? planned / 10 : 0)) ??
@@ -48,8 +48,8 @@ function missingFault({ header: { schedule } }: History, { faults, duration }: S
 }
 
 /** Finds the skipped checker that was to detect the flaw. In a test without a flaw, any of the scenario's own checkers will do. */
-function idleChecker({ flaw, scenario }: RunConfig, verdicts: readonly Verdict[]): string | undefined {
-  const expected = flaw?.expect ?? [];
+function idleChecker({ test, scenario }: RunConfig, verdicts: readonly Verdict[]): string | undefined {
+  const expected = test?.flaw?.expect ?? [];
   const own = verdicts.filter(
     ({ checker }) => checker !== 'crashes' && scenario.checkers.some(({ name }) => name === checker),
   );

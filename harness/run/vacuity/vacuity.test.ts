@@ -2,11 +2,12 @@ import { describe, expect, test } from 'vitest';
 import type { Nemesis } from '../../core/faults/cluster.ts';
 import { limit } from '../../core/generators/generators.ts';
 import { milliseconds, seconds } from '../../core/model/define.ts';
-import { type FlawFinding, isMostlyInconclusive, type RunResult } from '../../core/model/finding.ts';
+import type { RunResult } from '../../core/model/finding.ts';
 import type { NodeFactory } from '../../core/model/node.ts';
-import { flawOf, type Scenario, type WorkloadPlan } from '../../core/model/target.ts';
+import type { Scenario, WorkloadPlan } from '../../core/model/target.ts';
 import type { Completion, History } from '../../core/model/types.ts';
 import { abstained } from '../../core/model/verdict.ts';
+import { testOf } from '../../core/test/test.ts';
 import { conclude } from '../../suite/results/conclude.ts';
 import { nemeses, notebook, scenario, workloads } from '../notebook.fixture.ts';
 import { answering, quiet, run, withClient } from '../run.fixture.ts';
@@ -72,11 +73,11 @@ describe('a run is vacuous', () => {
 });
 
 describe('a run that tested too little', () => {
-  const flaw = flawOf({ name: 'quiet', about: '', scenario: { ...quiet, duration: seconds(3) } });
+  const quietTest = testOf({ name: 'quiet', about: '', scenario: { ...quiet, duration: seconds(3) } });
   const brief = { ...quiet, duration: milliseconds(500) };
 
   test('is inconclusive with a handful of operations, unless they are scripted', async () => {
-    const tiny = { flaw, scenario: { ...quiet, rate: 100, duration: milliseconds(30) } };
+    const tiny = { test: quietTest, scenario: { ...quiet, rate: 100, duration: milliseconds(30) } };
     const { valid, vacuous, history } = await run(tiny);
     expect([valid, vacuous]).toEqual(['unknown', expect.stringMatching(/^only \d operations ran \(minimum: 20\)/)]);
     expect((await run({ ...tiny, script: scriptOf(history, milliseconds(30)) })).valid).toBe('valid');
@@ -100,7 +101,10 @@ describe('a run that tested too little', () => {
   test('is inconclusive if it was shortened and the checker of its flaw had nothing to check', async () => {
     const checkers = [{ name: 'order', check: () => abstained('order', 'skipped: no waits', ['starvation']) }];
     const resultOf = (expect: readonly string[], planned: Scenario) =>
-      run({ flaw: { ...flaw, expect, scenario: planned }, scenario: { ...brief, checkers } });
+      run({
+        test: testOf({ name: 'quiet', about: '', switches: {}, expect, scenario: planned }),
+        scenario: { ...brief, checkers },
+      });
     const { vacuous } = await resultOf(['starvation'], quiet);
     expect(vacuous).toBe('the order checker had nothing to check (no waits): increase --duration or --rate');
     expect((await resultOf([], quiet)).valid).toBe('unknown');
@@ -131,7 +135,7 @@ describe('an unresponsive target', () => {
   test('is inconclusive if it stops after a fault and the run has no recovery check, with or without final reads', async () => {
     const faults = [{ nemesis: 'dark', first: milliseconds(500), lasts: milliseconds(100) }];
     for (const workload of ['adds', 'idle']) {
-      const unchecked = { variant: 'flawed', flaw: flawOf({ name: 'mute', about: '', scenario }) } as const;
+      const unchecked = { variant: 'flawed', test: testOf({ name: 'mute', about: '', scenario }) } as const;
       const { vacuous } = await run({ ...silentAfter(300), ...unchecked, scenario: { ...scenario, faults, workload } });
       expect(vacuous).toMatch(/but the last \d+ failed after all faults were healed \(timeout\)/);
     }
@@ -206,30 +210,27 @@ describe('across seeds', () => {
     doubts: ['no fault was injected'],
     vacuous: 'no fault was injected',
   };
-  const control = { name: 'c', about: '', switches: {}, expect: [], scenario };
+  const control = testOf({ name: 'c', about: '', scenario });
   const concluded = (count: number) =>
-    conclude(control, {
-      flawedTried: 0,
-      fixedTried: 10,
-      convicted: [],
-      alarmed: [],
-      interrupted: false,
-      asPlanned: true,
-      unknown: Array.from({ length: count }, () => vacuous),
-    });
+    conclude(
+      control,
+      {
+        tried: 10,
+        failed: [],
+        alarmed: [],
+        inconclusive: Array.from({ length: count }, () => vacuous),
+      },
+      { interrupted: false },
+    );
 
   test('a few vacuous runs are left out of the count', () => {
     expect(concluded(3)).toEqual({
-      status: 'reproduced',
+      outcome: 'PASS',
       because: expect.stringMatching(/\b7 seeds.*\b3\b.*no fault was injected/),
     });
   });
 
   test('the result is inconclusive if most runs are vacuous', () => {
-    const { status } = concluded(6);
-    expect(status).toBe('unknown');
-    const finding = { status, fixedTried: 10, fixedUnknown: 6, flawed: { ...vacuous, valid: 'invalid' } };
-    expect(isMostlyInconclusive(finding as unknown as FlawFinding)).toBe(true);
-    expect(isMostlyInconclusive({ ...finding, fixedUnknown: 4 } as unknown as FlawFinding)).toBe(false);
+    expect(concluded(6).outcome).toBe('INCONCLUSIVE');
   });
 });

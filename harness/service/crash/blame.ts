@@ -1,13 +1,10 @@
 /** Checks the history of a crash test, and names the point that each violation belongs to. */
 import type { Fault, History, Operation } from '../../core/model/types.ts';
-import type { Anomaly, Checker, Verdict } from '../../core/model/verdict.ts';
+import type { Anomaly, Checker } from '../../core/model/verdict.ts';
 import type { Application } from '../actions/workload.ts';
 
 /** The nemesis of a point's fault in the history. Its options are `point`, `fault`, `keys` and `call`. */
 export const pointNemesis = 'call-point';
-
-/** The pattern in the history. It is not one of the service's own, so `pitchpole run` does not select it. */
-export const crashPatternId = (service: string): string => `${service}/crash-points`;
 
 const faultOf = ({ faults }: History, key: string | undefined): Fault | undefined =>
   faults.find(({ options: { keys } }) => Array.isArray(keys) && keys.includes(key ?? ''));
@@ -41,28 +38,6 @@ export const blaming = (checker: Checker, { invariants }: Application): Checker 
     };
   },
 });
-
-/** Why a checker says nothing about the points before the one that ended the run, which may have left it unreadable. */
-export function whyUndecided(
-  checkers: readonly Checker[],
-  { verdicts, history }: { readonly verdicts: readonly Verdict[]; readonly history: History },
-  stoppedAt: string | undefined,
-): string | undefined {
-  const open = verdicts.filter(({ valid }) => valid === 'unknown');
-  const end = history.operations.findIndex(
-    ({ key }) => stoppedAt && faultOf(history, key)?.options.point === stoppedAt,
-  );
-  const before = { ...history, operations: history.operations.slice(0, end) };
-  const wasValid = ({ checker }: Verdict): boolean => {
-    try {
-      return end >= 0 && checkers.find(({ name }) => name === checker)?.check(before).valid === 'valid';
-    } catch {
-      // Its verdict already reports the error.
-      return false;
-    }
-  };
-  return open.find((verdict) => !wasValid(verdict))?.summary;
-}
 
 /** @param isDeadline it violates an `eventually`, which held before the last request, whichever key it concerns */
 function blamed(anomaly: Anomaly, isDeadline: boolean, all: readonly Anomaly[], history: History): Anomaly {

@@ -14,7 +14,6 @@ import { blaming } from './blame.ts';
 import { retryWithoutFaults } from './branches.ts';
 import { type Coverage, coverageOf, describeOmissions, effectOf } from './coverage.ts';
 import { discover, type Profile, recordAccepted, warmUp } from './discover.ts';
-import { pointsNamed } from './former-names.ts';
 import type { Point } from './points.ts';
 import { Session } from './session.ts';
 import { type TrialResult, tryPoint } from './trial.ts';
@@ -23,13 +22,8 @@ export interface CrashTestOptions {
   readonly application: Application;
   /** Only these actions are explored. Default: all. */
   readonly actions?: readonly string[];
-  /**
-   * Chooses the points to try, in order.
-   *
-   * @param notes which callers are not killed
-   * @param named the points that an ID stands for, also if an earlier release printed it
-   */
-  choose(points: readonly Point[], notes: readonly string[], named: (id: string) => readonly Point[]): readonly Point[];
+  /** Chooses the points to try, in order. `notes` say which callers are not killed. */
+  choose(points: readonly Point[], notes: readonly string[]): readonly Point[];
   /** Called when a point begins, or with what the run is waiting for. */
   status(text: string, point?: Point): void;
   /** @param result `evidence` says what each injection was seen to hit */
@@ -84,7 +78,7 @@ export const crashTest =
     const notes = [...new Set(spared.map(({ caller }) => `Not killed, because it is not in \`nodes\`: ${caller}`))];
     const points = all.filter((point) => !spared.includes(point));
 
-    const chosen = options.choose(points, notes, (id) => pointsNamed(id, points));
+    const chosen = options.choose(points, notes);
     if (chosen.length === 0) return doubts;
     const from = session.now();
     session.faultPeriod = { from, to: Number.POSITIVE_INFINITY };

@@ -12,7 +12,6 @@ import type { Nanos, NodeId } from '../../core/model/types.ts';
 import type { Validity } from '../../core/model/verdict.ts';
 import { defined } from '../../core/util/defined.ts';
 import type { WorldFactory } from '../../run/run.ts';
-import { faultPlanOf, type VariantName } from '../../run/run-config.ts';
 import type { SeenDiskOperation } from '../../sim/options.ts';
 import { createSimWorld } from '../../sim/world.ts';
 import type { PlanOutcome } from '../search/fault-plans.ts';
@@ -115,7 +114,6 @@ export interface TriedPoint {
 
 export interface TryOptions {
   readonly base: TaskBase;
-  readonly variant: VariantName;
   readonly seed: number;
   readonly signal: AbortSignal;
   /** Called after each batch. */
@@ -129,10 +127,10 @@ const batchSize = 10;
 export async function tryPoints(
   pool: Pool,
   points: readonly DiskPoint[],
-  { base, variant, seed, signal, progress }: TryOptions,
+  { base, seed, signal, progress }: TryOptions,
 ): Promise<readonly TriedPoint[]> {
   const tried: (readonly TriedPoint[])[] = [];
-  const faultPlan = faultPlanOf(base.overrides) ?? [];
+  const faultPlan = base.overrides.faultPlan ?? [];
   let next = 0;
   let done = 0;
   const pull = async (): Promise<void> => {
@@ -141,7 +139,7 @@ export async function tryPoints(
       next += batchSize;
       const batch = points.slice(from, next);
       const plans = batch.map(({ fault }) => [...faultPlan, fault]);
-      const result = await pool.run({ kind: 'fault-plans', ...base, variant, seed, plans }).catch((error: unknown) => {
+      const result = await pool.run({ kind: 'fault-plans', ...base, seed, plans }).catch((error: unknown) => {
         if (signal.aborted) return undefined;
         throw error;
       });

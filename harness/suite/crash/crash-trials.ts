@@ -16,7 +16,7 @@ export interface CrashTrials {
   readonly kind: 'crash-trials';
   readonly tried: number;
   /** The runs that failed. */
-  readonly convicted: readonly RunResult[];
+  readonly failed: readonly RunResult[];
 }
 
 export interface CrashTrialOptions {
@@ -44,8 +44,7 @@ export async function tryCrashes({
     },
     { duration, alone },
   );
-  if (original === undefined || 'kind' in original)
-    return original ?? { kind: 'crash-trials', tried: 0, convicted: [] };
+  if (original === undefined || 'kind' in original) return original ?? { kind: 'crash-trials', tried: 0, failed: [] };
   const failed: RunResult[] = [];
   const chosen = oneOfEach(random.shuffle(points)).slice(0, count);
   for (const point of chosen) {
@@ -55,7 +54,7 @@ export async function tryCrashes({
     const { history: _, interrupted: __, ...trial } = result;
     if (trial.valid === 'invalid') failed.push(trial);
   }
-  return { kind: 'crash-trials', tried: chosen.length, convicted: failed };
+  return { kind: 'crash-trials', tried: chosen.length, failed: failed };
 }
 
 /** The first of each kind, then the second, and so on. */

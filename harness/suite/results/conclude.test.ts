@@ -1,8 +1,10 @@
 import { expect, test } from 'vitest';
-import type { RunResult } from '../../core/model/finding.ts';
+import type { RunResult, Verified } from '../../core/model/finding.ts';
 import type { Flaw } from '../../core/model/target.ts';
+import { testOf } from '../../core/test/test.ts';
 import { scenario } from '../../run/notebook.fixture.ts';
-import { conclude, type Evidence } from './conclude.ts';
+import { noneVerified, searchOf } from './runs.ts';
+import { resultOf, type TestContext } from './test-result.ts';
 
 const flaw: Flaw = {
   name: 'f',
@@ -26,49 +28,57 @@ const run = (change: Partial<RunResult>): RunResult => ({
 });
 const signal = { at: 1, because: 'so' };
 const failed = run({ valid: 'invalid', anomalies: ['lost-write'], signal });
-const baseline: Evidence = {
-  flawed: failed,
-  flawedTried: 1,
-  fixedTried: 9,
-  convicted: [],
-  unknown: [],
-  alarmed: [],
-  interrupted: false,
-  asPlanned: true,
-};
 
-test.each<[string, Partial<Evidence>, string]>([
-  ['as expected', {}, 'reproduced'],
-  ['never failed', { flawed: run({}) }, 'not-reproduced'],
-  ['failed with another anomaly', { flawed: run({ valid: 'invalid', anomalies: ['other'] }) }, 'not-reproduced'],
-  ['silent signal', { flawed: run({ valid: 'invalid', anomalies: ['lost-write'] }) }, 'not-reproduced'],
+interface Runs extends Verified {
+  readonly buggy: RunResult;
+  readonly single: boolean;
+  readonly interrupted: boolean;
+  readonly crashed: string;
+}
+
+function conclude({ buggy = failed, single = false, interrupted = false, crashed, ...runs }: Partial<Runs>) {
+  const searched = searchOf(buggy, testOf(flaw, 'flawed'));
+  const verified = { ...noneVerified, tried: 9, ...runs };
+  const context: TestContext = {
+    test: testOf(flaw),
+    world: 'sim',
+    overrides: {},
+    guided: false,
+    baseSeed: 1,
+    seeds: 9,
+    single,
+  };
+  return resultOf({ searched, verified, buggy, interrupted, ...(crashed && { error: { message: crashed } }) }, context);
+}
+
+test.each<[string, Partial<Runs>, string]>([
+  ['as expected', {}, 'PASS'],
+  ['never failed', { buggy: run({}) }, 'missed'],
+  ['failed with another anomaly', { buggy: run({ valid: 'invalid', anomalies: ['other'] }) }, 'missed'],
+  ['silent signal', { buggy: run({ valid: 'invalid', anomalies: ['lost-write'] }) }, 'missed'],
   [
     'no signal before it was ended early',
-    { flawed: run({ valid: 'invalid', anomalies: ['lost-write'], stoppedAt: 1 }) },
-    'reproduced',
+    { buggy: run({ valid: 'invalid', anomalies: ['lost-write'], stoppedAt: 1 }) },
+    'PASS',
   ],
-  [
-    'silent signal in a replay',
-    { single: true, flawed: run({ valid: 'invalid', anomalies: ['lost-write'] }) },
-    'reproduced',
-  ],
-  ['inconclusive replay', { single: true, flawed: run({ valid: 'unknown' }) }, 'unknown'],
-  ['false alarm', { alarmed: [run({ signal })] }, 'not-reproduced'],
-  ['fixed variant unknown', { unknown: [run({ valid: 'unknown', doubts: ['no proof'] })] }, 'unknown'],
-  ['fixed variant failed', { convicted: [failed] }, 'regressed'],
-  ['crashed', { crashed: 'boom' }, 'crashed'],
-  ['interrupted', { interrupted: true }, 'unknown'],
-  ['interrupted before the flaw showed', { interrupted: true, flawed: run({}) }, 'unknown'],
-  ['interrupted after the fixed variant failed', { interrupted: true, convicted: [failed] }, 'regressed'],
-  ['unknown and false alarm', { unknown: [run({})], alarmed: [run({ signal })] }, 'not-reproduced'],
-  ['failed and crashed', { convicted: [failed], crashed: 'boom' }, 'crashed'],
-])('%s', (_, change, status) => {
-  const conclusion = conclude(flaw, { ...baseline, ...change });
-  expect(conclusion.status).toBe(status);
+  ['silent signal in a replay', { single: true, buggy: run({ valid: 'invalid', anomalies: ['lost-write'] }) }, 'PASS'],
+  ['inconclusive replay', { single: true, buggy: run({ valid: 'unknown' }) }, 'INCONCLUSIVE'],
+  ['false alarm', { alarmed: [run({ signal })] }, 'false-alarm'],
+  ['fixed variant unknown', { inconclusive: [run({ valid: 'unknown', doubts: ['no proof'] })] }, 'INCONCLUSIVE'],
+  ['fixed variant failed', { failed: [failed] }, 'violation'],
+  ['crashed', { crashed: 'boom' }, 'ERROR'],
+  ['interrupted', { interrupted: true }, 'INCONCLUSIVE'],
+  ['interrupted before the flaw showed', { interrupted: true, buggy: run({}) }, 'INCONCLUSIVE'],
+  ['interrupted after the fixed variant failed', { interrupted: true, failed: [failed] }, 'violation'],
+  ['unknown and false alarm', { inconclusive: [run({})], alarmed: [run({ signal })] }, 'false-alarm'],
+  ['failed and crashed', { failed: [failed], crashed: 'boom' }, 'ERROR'],
+])('%s', (_, change, expected) => {
+  const conclusion = conclude(change);
+  expect(conclusion.failure ?? conclusion.outcome).toBe(expected);
   expect(conclusion.because).not.toMatch(/undefined/);
 });
 
 test('the buggy variant is the reason if both variants give the same status', () => {
-  const conclusion = conclude(flaw, { ...baseline, flawed: run({}), alarmed: [run({ signal })] });
-  expect(conclusion.run?.variant).toBe('flawed');
+  const conclusion = conclude({ buggy: run({}), alarmed: [run({ signal })] });
+  expect(conclusion.decisiveRun?.variant).toBe('flawed');
 });

@@ -1,24 +1,27 @@
 import { expect, test } from 'vitest';
-import type { Finding, RunResult, SuiteResult } from '../../core/model/finding.ts';
+import { encodeSuite } from '../../core/codec/results.ts';
+import type { Finding, RunResult, SuiteResult, TestResult } from '../../core/model/finding.ts';
 import { createStore, readSuite } from '../../histories/store.ts';
 import { patterns } from '../../run/notebook.fixture.ts';
 import type { SuiteOptions } from '../options.ts';
 import { createShares } from '../shard.ts';
-import { folder, named, suite } from '../suite.fixture.ts';
+import { folder, named, resultOfSuite as suite } from '../suite.fixture.ts';
 import { mergeShards } from './merge.ts';
+
+const ranBuggy = ({ buggy }: TestResult): boolean => (buggy?.tried ?? 0) > 0;
 
 /** The findings without times and paths. */
 const comparable = (suite: SuiteResult): unknown => {
   const plain = ({ findings, coverage }: Pick<SuiteResult, 'findings' | 'coverage'>): unknown => ({
     findings: findings.map((finding: Finding) => ({
       pattern: finding.pattern.id,
-      status: finding.status,
+      outcome: finding.outcome,
       skipped: finding.skipped,
-      flaws: finding.flaws.map(({ evidence: _, flaw, flawed, fixed, shrunk, ...rest }) => ({
+      tests: finding.tests.map(({ evidence: _, test: { name }, buggy, shown, shrunk, ...rest }) => ({
         ...rest,
-        flaw: flaw.name,
-        flawed: runOf(flawed),
-        fixed: runOf(fixed),
+        name,
+        buggy: [buggy?.tried, runOf(buggy?.shown)],
+        shown: runOf(shown),
         shrunk: shrunk === undefined ? undefined : { ...shrunk, run: runOf(shrunk.run) },
       })),
     })),
@@ -48,16 +51,16 @@ test('a suite in eight shards merges into the findings of the whole suite with t
   const shards = await shardsOf(8, short);
   const merged = mergeShards(shards.toReversed(), { id: 'merged' });
   expect(comparable(merged)).toEqual(comparable(whole));
-  expect(new Set(merged.findings.map(({ status }) => status)).size).toBe(5);
+  expect(new Set(encodeSuite(merged).findings.map(({ status }) => status)).size).toBe(5);
   expect(merged).toMatchObject({ id: 'merged', interrupted: false, baseSeed: whole.baseSeed, asked: whole.asked });
   expect([merged.shard, merged.missing]).toEqual([undefined, undefined]);
 
   for (const { title } of patterns.filter((pattern) => pattern !== named('crashed'))) {
     const flaws = shards.flatMap(({ findings }) =>
-      findings.filter(({ pattern }) => pattern.title === title).flatMap((finding) => finding.flaws),
+      findings.filter(({ pattern }) => pattern.title === title).flatMap((finding) => finding.tests),
     );
-    expect(flaws.reduce((sum, { evidence }) => sum + (evidence?.acquitted.tried ?? 0), 0)).toBe(10);
-    expect(flaws.filter(({ flawedTried }) => flawedTried > 0)).toHaveLength(1);
+    expect(flaws.reduce((sum, { evidence }) => sum + (evidence?.verified.tried ?? 0), 0)).toBe(10);
+    expect(flaws.filter(ranBuggy)).toHaveLength(1);
   }
 }, 120_000);
 
@@ -66,18 +69,17 @@ test('a missing shard is named, and its tests are inconclusive', async () => {
   const unfinished = new Map([[3, 'shard 3/3 did not end']]);
   const merged = mergeShards([first, second] as SuiteResult[], { id: 'm', unfinished });
   expect(merged.missing).toEqual(['shard 3/3 did not end']);
-  const flaws = merged.findings.flatMap((finding) => finding.flaws);
+  const flaws = merged.findings.flatMap((finding) => finding.tests);
   expect(flaws).toHaveLength(patterns.length);
-  const searchedByThird = (third as SuiteResult).findings.filter(({ flaws: [flaw] }) => (flaw?.flawedTried ?? 0) > 0);
+  const searchedByThird = (third as SuiteResult).findings.filter(({ tests }) => tests.some(ranBuggy));
   expect(searchedByThird.length).toBeGreaterThan(0);
-  for (const { pattern, status } of searchedByThird.filter(({ status }) => status === 'reproduced')) {
-    expect([pattern.id, merged.findings.find((finding) => finding.pattern.id === pattern.id)?.status]).toEqual([
+  for (const { pattern } of searchedByThird.filter(({ outcome }) => outcome === 'PASS')) {
+    expect([pattern.id, merged.findings.find((finding) => finding.pattern.id === pattern.id)?.outcome]).toEqual([
       pattern.id,
-      'unknown',
+      'INCONCLUSIVE',
     ]);
-    expect(status).toBe('reproduced');
   }
-  const reproduced = merged.findings.find(({ pattern }) => pattern.title === 'reproduced')?.flaws[0];
+  const reproduced = merged.findings.find(({ pattern }) => pattern.title === 'reproduced')?.tests[0];
   expect(reproduced?.because).toBe('not all seeds were tried: shard 3/3 did not end');
 });
 

@@ -1,25 +1,19 @@
 /**
  * Merges the shards of a suite into the findings that a single machine would have produced. Nothing is checked again: the runs of
- * each flaw are added up, and its status is derived as usual.
+ * each test are added up, and its outcome is derived as usual.
  */
 
 import { mergeFaultCoverage } from '../../core/matrix/fault-coverage.ts';
-import {
-  type Coverage,
-  type Finding,
-  type FlawFinding,
-  type SuiteResult,
-  shardText,
-  worstStatus,
-} from '../../core/model/finding.ts';
-import type { Flaw } from '../../core/model/target.ts';
+import { type Coverage, type Finding, type SuiteResult, shardText, type TestResult } from '../../core/model/finding.ts';
+import { worst } from '../../core/model/verdict.ts';
+import { worstOutcome } from '../../core/test/outcome.ts';
+import { type Test, testsOf } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
 import { HarnessError } from '../../core/util/errors.ts';
-import { flawsOf } from '../../run/run-config.ts';
 import { doneByOthers } from '../shard.ts';
-import { type FlawRuns, findingOfFlaw } from './flaw-finding.ts';
 import { progressKey } from './progress.ts';
-import { compact, noSearch, sumFixedRuns } from './runs.ts';
+import { compact, noSearch, sumVerified } from './runs.ts';
+import { resultOf, type TestRuns } from './test-result.ts';
 
 type ShardResult = SuiteResult & Required<Pick<SuiteResult, 'shard' | 'asked'>>;
 
@@ -106,68 +100,73 @@ function refuseMismatch(first: ShardResult, other: ShardResult): void {
 function mergeFinding(pattern: string, shards: readonly ShardResult[], missing: readonly string[]): Finding {
   const findings = shards.flatMap(({ findings }) => findings.filter((finding) => finding.pattern.id === pattern));
   const first = (findings.find(({ skipped }) => skipped !== doneByOthers) ?? findings[0]) as Finding;
-  const flaws = flawsOf(first.pattern).flatMap((flaw): FlawFinding[] => {
-    const parts = findings.flatMap(({ flaws }) => flaws.filter((part) => part.flaw.name === flaw.name));
-    const isPlanned = shards.some(({ shard }) => shard.elsewhere.includes(progressKey(pattern, flaw.name)));
+  const tests = testsOf(first.pattern).flatMap((test): TestResult[] => {
+    const parts = findings.flatMap(({ tests }) => tests.filter((part) => part.test.name === test.name));
+    const isPlanned = shards.some(({ shard }) => shard.elsewhere.includes(progressKey(pattern, test.name)));
     if (parts.length === 0 && !isPlanned) return [];
-    return [mergeFlaw(parts[0]?.flaw ?? flaw, parts, shards[0] as ShardResult, missing)];
+    return [mergeTest(parts[0]?.test ?? test, parts, shards[0] as ShardResult, missing)];
   });
-  if (flaws.length === 0) return first;
+  if (tests.length === 0) return first;
   const { skipped: _, ...finding } = first;
   return {
     ...finding,
-    status: worstStatus(flaws.map(({ status }) => status)),
-    flaws,
+    outcome: worstOutcome(tests.map(({ outcome }) => outcome)),
+    tests,
     milliseconds: findings.reduce((sum, { milliseconds }) => sum + milliseconds, 0),
   };
 }
 
-function mergeFlaw(
-  flaw: Flaw,
-  parts: readonly FlawFinding[],
+function mergeTest(
+  test: Test,
+  parts: readonly TestResult[],
   { world, baseSeed, seeds, asked: { guided, overrides } }: ShardResult,
   missing: readonly string[],
-): FlawFinding {
+): TestResult {
   const evidence = parts.flatMap((part) => part.evidence ?? []);
-  // Only the flaw's home shard runs the buggy variant.
+  // Only the test's home shard runs the buggy variant.
   const searched = evidence.find((part) => part.searched.tried > 0)?.searched ?? noSearch;
-  const home = parts.find(({ flawed }) => flawed !== undefined);
-  const fixedRuns = evidence.map(({ acquitted }) => acquitted);
-  // Each message starts with its seed, so this is the crash that a single machine would have hit first.
-  const [crash] = evidence
-    .filter(({ crashed }) => crashed !== undefined)
-    .toSorted(({ crashed: a = '' }, { crashed: b = '' }) => Number(a > b) - Number(a < b));
-  const runs: FlawRuns = {
+  const home = parts.find(({ buggy }) => buggy?.shown !== undefined);
+  // Each message starts with its seed, so this is the error that a single machine would have hit first.
+  const [error] = evidence
+    .flatMap((part) => part.error ?? [])
+    .toSorted(({ message: a }, { message: b }) => Number(a > b) - Number(a < b));
+  const sweep = mergeSweeps(parts.flatMap((part) => part.sweep ?? []));
+  const verified = evidence.map((part) => part.verified);
+  const runs: TestRuns = {
     searched,
-    acquitted: compact(sumFixedRuns(fixedRuns, baseSeed)),
+    verified: compact(sumVerified(verified, baseSeed)),
     interrupted: evidence.some(({ interrupted }) => interrupted),
-    ...defined({ flawed: home?.flawed, shrunk: home?.shrunk, paired: home?.evidence?.paired ?? home?.fixed }),
-    ...defined({
-      resolved: home?.resolved,
-      claims: home?.claims,
-      crashed: crash?.crashed,
-      crashedIn: crash?.crashedIn,
-    }),
+    ...defined({ buggy: home?.buggy?.shown, resolved: home?.buggy?.resolved, claims: home?.claims, error, sweep }),
+    ...defined({ shrunk: home?.shrunk, paired: home?.evidence?.paired ?? home?.shown }),
   };
-  // The home shard also has seeds of the fixed variant, unless that variant was not requested.
-  const isComplete = runs.acquitted.tried >= seeds || (searched.tried > 0 && runs.acquitted.tried === 0);
+  // The home shard also has seeds of the fixed variant, unless that variant was not requested. Every shard has points.
+  const { tried } = runs.verified;
+  const isComplete = sweep === undefined && (tried >= seeds || (searched.tried > 0 && tried === 0));
   const reason = missing.join(', ') || (parts.length === 0 ? 'no shard finished this test' : undefined);
-  const context = {
-    flaw,
-    world,
-    baseSeed,
-    seeds,
-    guided,
-    overrides,
-    ...(isComplete ? {} : defined({ missing: reason })),
-  };
-  // Show the stored fixed run that the merged status refers to.
-  const stored = parts.flatMap(({ fixed }) => fixed ?? []);
-  const decisive = stored.find((fixed) => {
-    const { decisiveRun } = findingOfFlaw({ ...runs, fixed }, context);
-    return decisiveRun?.variant === 'fixed' && decisiveRun.seed === fixed.seed;
+  const context = { test, world, baseSeed, seeds, guided, overrides, ...(!isComplete && defined({ missing: reason })) };
+  // Show the stored run that the merged outcome refers to. The runs of a test of points all have the same seed.
+  const stored = parts.flatMap(({ shown }) => shown ?? []);
+  const worstRun = worst(stored.map(({ valid }) => valid));
+  const decisive = stored.find((shown) => {
+    if (sweep !== undefined) return shown.valid === worstRun;
+    const { decisiveRun } = resultOf({ ...runs, shown }, context);
+    return decisiveRun?.variant === 'fixed' && decisiveRun.seed === shown.seed;
   });
-  return findingOfFlaw({ ...runs, ...defined({ fixed: decisive ?? home?.fixed ?? stored[0] }) }, context);
+  return resultOf({ ...runs, ...defined({ shown: decisive ?? home?.shown ?? stored[0] }) }, context);
+}
+
+/** Each shard lists its own points, and has observed the same system. */
+function mergeSweeps(sweeps: readonly NonNullable<TestResult['sweep']>[]): TestResult['sweep'] {
+  const [first] = sweeps;
+  return (
+    first && {
+      ...first,
+      partial: sweeps.some(({ partial }) => partial),
+      points: sweeps.flatMap(({ points }) => points),
+      notes: [...new Set(sweeps.flatMap(({ notes }) => notes))],
+      runs: sweeps.flatMap(({ runs }) => runs),
+    }
+  );
 }
 
 /** Each shard counted only its own runs. */

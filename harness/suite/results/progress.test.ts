@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, wri
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { encodeSuite } from '../../core/codec/results.ts';
 import type { NodeFactory } from '../../core/model/node.ts';
 import type { FailurePattern, Target } from '../../core/model/target.ts';
 import { createStore } from '../../histories/store.ts';
@@ -83,7 +84,7 @@ const suite = (target: Target, pattern: FailurePattern, change: Partial<SuiteOpt
     version: '0',
     environment: {},
     ...change,
-  });
+  }).then(encodeSuite);
 
 describe('an interrupted suite', () => {
   test('resumes with the same finding as an uninterrupted one', async () => {
@@ -125,7 +126,7 @@ describe('an interrupted suite', () => {
       flawed: expected?.flawed?.hash,
       fixed: expected?.fixed?.hash,
     });
-    const known = resume.flaws['notebook/regressed regressed'];
+    const known = resume.tests['notebook/regressed regressed'];
     expect(seen[0]?.all.before).toBe(lengthOf(known?.done ?? []) + (known?.searched.tried ?? 0));
     expect(seen[0]?.all.before).toBeGreaterThanOrEqual(15);
     expect(seen.at(-1)?.all.done).toBe(seen.at(-1)?.all.planned);
@@ -142,7 +143,7 @@ describe('an interrupted suite', () => {
       progress: ({ all }) => all.done >= 15 && controller.abort(),
     });
     const resume = readProgress(join(folder, 'run'));
-    const done = lengthOf(resume.flaws['notebook/reproduced unsynced']?.done ?? []);
+    const done = lengthOf(resume.tests['notebook/reproduced unsynced']?.done ?? []);
     expect(done).toBeGreaterThanOrEqual(15);
     // Every twentieth seed is run twice.
     expect(runs.fixed).toBe(done + Math.ceil(done / 20));

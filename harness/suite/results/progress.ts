@@ -1,6 +1,6 @@
 /**
  * Stores the progress of a simulated suite in `progress.json`, so that it can be resumed after Ctrl-C, a crash or a power
- * failure. The field names are a stored format.
+ * failure.
  *
  * Finished seeds are stored as intervals, because workers finish out of order. There are never more gaps than workers, so the
  * file does not grow with the number of seeds.
@@ -8,45 +8,22 @@
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import type { Asked, FixedRuns, Shard } from '../../core/model/finding.ts';
+import {
+  decodeState,
+  encodeState,
+  type StoredState,
+  type SuiteState,
+  type TestState,
+} from '../../core/codec/progress.ts';
 import { HarnessError } from '../../core/util/errors.ts';
-import type { VariantName } from '../../run/run-config.ts';
+import { progressSchema } from '../../histories/result-schema.ts';
 import type { Corpus } from '../search/corpus.ts';
-import type { SearchResult } from '../workers/task.ts';
 
-/** The suite's options, and each flaw's results so far. */
-export interface Progress {
-  readonly version: string;
-  readonly baseSeed: number;
-  readonly seeds: number;
-  /** The variants to run. */
-  readonly twins: 'both' | VariantName;
-  readonly overrides: Asked['overrides'];
-  /** The search is guided. */
-  readonly breed?: boolean;
-  readonly sabotage?: boolean;
-  readonly shard?: Shard;
-  /** Pattern IDs, in the order in which they run. */
-  readonly patterns: readonly string[];
-  /** The IDs of the patterns that are run briefly (`SimOptions.brief`). */
-  readonly brief?: readonly string[];
-  /** By `progressKey`. */
-  readonly flaws: Readonly<Record<string, FlawProgress>>;
-}
+export type Progress = SuiteState<Corpus>;
+export type TestProgress = TestState<Corpus>;
+export type Intervals = TestProgress['done'];
 
-export interface FlawProgress {
-  readonly searched: SearchResult;
-  readonly acquitted: FixedRuns & { readonly kind: 'acquit' };
-  /** The finished seeds of the fixed variant. */
-  readonly done: Intervals;
-  /** The corpus of each variant in a guided search. */
-  readonly broods?: Partial<Readonly<Record<VariantName, Corpus>>>;
-}
-
-/** Ascending, disjoint, half-open intervals, counted from the base seed. */
-export type Intervals = readonly (readonly [from: number, to: number])[];
-
-export const progressKey = (pattern: string, flaw: string): string => `${pattern} ${flaw}`;
+export const progressKey = (pattern: string, test: string): string => `${pattern} ${test}`;
 
 /** The number of seeds in the intervals. */
 export const lengthOf = (intervals: Intervals): number => intervals.reduce((sum, [from, to]) => sum + to - from, 0);
@@ -92,7 +69,7 @@ export function createProgressFile(folder: string): ProgressFile {
       if (!now && performance.now() - savedAt < saveIntervalMs) return;
       savedAt = performance.now();
       // Write and rename, so that the file is complete whenever the process dies.
-      writeFileSync(`${file}.part`, `${JSON.stringify(progress)}\n`);
+      writeFileSync(`${file}.part`, `${JSON.stringify(encodeState(progress))}\n`);
       renameSync(`${file}.part`, file);
     },
     remove() {
@@ -121,7 +98,7 @@ export function readProgress(folder: string): Progress {
     });
   }
   try {
-    return schema.parse(JSON.parse(readFileSync(file, 'utf8'))) as unknown as Progress;
+    return decodeState(progressSchema.parse(JSON.parse(readFileSync(file, 'utf8'))) as unknown as StoredState<Corpus>);
   } catch (cause) {
     throw new HarnessError({
       code: 'bad-input',
@@ -131,25 +108,3 @@ export function readProgress(folder: string): Progress {
     });
   }
 }
-
-const result = { tried: z.number(), operations: z.number(), faults: z.number() };
-const schema = z.looseObject({
-  version: z.string(),
-  baseSeed: z.number(),
-  seeds: z.number(),
-  twins: z.enum(['both', 'flawed', 'fixed']),
-  overrides: z.looseObject({}),
-  breed: z.boolean().optional(),
-  sabotage: z.boolean().optional(),
-  shard: z.looseObject({ index: z.number(), of: z.number() }).optional(),
-  patterns: z.array(z.string()),
-  brief: z.array(z.string()).optional(),
-  flaws: z.record(
-    z.string(),
-    z.looseObject({
-      searched: z.looseObject({ kind: z.literal('search'), ...result }),
-      acquitted: z.looseObject({ kind: z.literal('acquit'), ...result }),
-      done: z.array(z.tuple([z.number(), z.number()])),
-    }),
-  ),
-});

@@ -1,33 +1,41 @@
-/** Adds up the runs of a variant: within a batch, across batches and across shards. */
+/** Adds up the runs of a test: within a batch, across batches and across shards. */
 
-import { type FixedRuns, leastServed, type RunResult, type Searched } from '../../core/model/finding.ts';
-import type { Flaw } from '../../core/model/target.ts';
+import { leastServed, type RunResult, type Searched, type Verified } from '../../core/model/finding.ts';
 import type { Anomaly } from '../../core/model/verdict.ts';
+import { expects, type Test } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
 import { addMarks } from '../search/coverage.ts';
-import { classify } from './conclude.ts';
 
 export const noSearch: Searched = { tried: 0, operations: 0, faults: 0 };
 
-export const noFixedRuns: FixedRuns = {
+export const noneVerified: Verified = {
   tried: 0,
   operations: 0,
   faults: 0,
-  convicted: [],
-  unknown: [],
+  failed: [],
+  inconclusive: [],
   alarmed: [],
   marks: {},
 };
 
-/** The most informative run of the buggy variant. */
+/** The most informative run of a test that must fail. */
 export const bestOf = ({ found, silent, other, last }: Searched): RunResult | undefined =>
   found ?? silent ?? other ?? last;
 
-/** Summarizes one run of the buggy variant. */
-export function searchOf(run: RunResult, flaw: Flaw): Searched {
-  const kind = classify(run, flaw);
+/** Summarizes one run of a test that must fail. */
+export function searchOf(run: RunResult, test: Test): Searched {
+  const kind = classify(run, test);
   const { operations, faults } = run;
   return { tried: 1, operations, faults, last: run, ...(kind === undefined ? {} : { [kind]: run }) };
+}
+
+/** Classifies a failing run as in `Searched`. Undefined if the run did not fail. */
+export function classify(run: RunResult, test: Test): 'found' | 'silent' | 'other' | undefined {
+  if (run.valid !== 'invalid') return undefined;
+  if (!run.anomalies.some((name) => expects(test, name))) return 'other';
+  // A run that stopped at its first violation may have been too short for the signal.
+  const isSilent = test.signal !== undefined && run.signal === undefined && run.stoppedAt === undefined;
+  return isSilent ? 'silent' : 'found';
 }
 
 /** Keeps the first run of each kind, and the last run. */
@@ -37,15 +45,15 @@ export const addSearches = (a: Searched, b: Searched): Searched => ({
   ...defined({ silent: a.silent ?? b.silent, other: a.other ?? b.other }),
 });
 
-/** Summarizes one run of the fixed variant. */
-export function fixedRunsOf(run: RunResult): FixedRuns {
+/** Summarizes one run of a test that must pass. */
+export function verifiedOf(run: RunResult): Verified {
   const { valid, signal, operations, faults, served, marks = [], faultPairs } = run;
   return {
     tried: 1,
     operations,
     faults,
-    convicted: valid === 'invalid' ? [run] : [],
-    unknown: valid === 'unknown' ? [run] : [],
+    failed: valid === 'invalid' ? [run] : [],
+    inconclusive: valid === 'unknown' ? [run] : [],
     alarmed: valid === 'valid' && signal !== undefined ? [run] : [],
     ...(valid === 'valid' ? defined({ leastServed: served }) : {}),
     marks: Object.fromEntries(marks.map((mark) => [mark, 1])),
@@ -58,21 +66,21 @@ export const violationOf = ({ verdicts }: RunResult): string | undefined =>
   verdicts.find(({ valid }) => valid === 'invalid')?.summary;
 
 /** The number of runs that failed, were inconclusive or raised a false alarm. */
-export const problemsIn = ({ convicted, unknown, alarmed }: FixedRuns): number =>
-  convicted.length + unknown.length + alarmed.length;
+export const problemsIn = ({ failed, inconclusive, alarmed }: Verified): number =>
+  failed.length + inconclusive.length + alarmed.length;
 
-export const allPassed = (runs: FixedRuns): boolean => problemsIn(runs) === 0;
+export const allPassed = (runs: Verified): boolean => problemsIn(runs) === 0;
 
 /** @param baseSeed sorts the runs by seed, counting from this one. Without it, the runs of `a` come first. */
-export function addFixedRuns(a: FixedRuns, b: FixedRuns, baseSeed?: number): FixedRuns {
+export function addVerified(a: Verified, b: Verified, baseSeed?: number): Verified {
   const position = ({ seed }: RunResult): number => (baseSeed === undefined ? 0 : (seed - baseSeed) >>> 0);
-  const join = (kind: 'convicted' | 'unknown' | 'alarmed'): RunResult[] =>
+  const join = (kind: 'failed' | 'inconclusive' | 'alarmed'): RunResult[] =>
     [...a[kind], ...b[kind]].sort((x, y) => position(x) - position(y));
   const faultPairs = [...new Set([...(a.faultPairs ?? []), ...(b.faultPairs ?? [])])].sort();
   return {
     ...addTotals(a, b),
-    convicted: join('convicted'),
-    unknown: join('unknown'),
+    failed: join('failed'),
+    inconclusive: join('inconclusive'),
     alarmed: join('alarmed'),
     ...defined({ leastServed: leastServed([a.leastServed, b.leastServed]) }),
     marks: addMarks(a.marks, b.marks),
@@ -80,14 +88,23 @@ export function addFixedRuns(a: FixedRuns, b: FixedRuns, baseSeed?: number): Fix
   };
 }
 
-export const sumFixedRuns = (all: readonly FixedRuns[], baseSeed?: number): FixedRuns =>
-  all.reduce((sum, runs) => addFixedRuns(sum, runs, baseSeed), noFixedRuns);
+export const sumVerified = (all: readonly Verified[], baseSeed?: number): Verified =>
+  all.reduce((sum, runs) => addVerified(sum, runs, baseSeed), noneVerified);
 
-const addTotals = (a: Searched | FixedRuns, b: Searched | FixedRuns) => ({
+const addTotals = (a: Searched | Verified, b: Searched | Verified) => ({
   tried: a.tried + b.tried,
   operations: a.operations + b.operations,
   faults: a.faults + b.faults,
 });
+
+export const withoutFiles = ({
+  history: _,
+  file: __,
+  replayFile: ___,
+  logs: ____,
+  traceFile: _____,
+  ...run
+}: RunResult): RunResult => run;
 
 const maxAnomaliesPerName = 100;
 
@@ -111,15 +128,20 @@ export function withFewAnomalies<T extends RunResult>(run: T): T {
 const detailedRuns = 3;
 
 /** Drops the details of all but the first runs of each kind, so that memory and `progress.json` stay small. */
-export function compact<T extends FixedRuns>(runs: T): T {
+export function compact<T extends Verified>(runs: T): T {
   // The first inconclusive run that is not vacuous may come late, and is cited and replayed.
-  const cited = runs.unknown.find(({ vacuous }) => vacuous === undefined);
+  const cited = runs.inconclusive.find(({ vacuous }) => vacuous === undefined);
   const shorten = (run: RunResult, index: number): RunResult => {
     if (index < detailedRuns || run === cited) return run;
-    const { bred: _, ...rest } = run;
+    const { schedule: _, ...rest } = run;
     const reason = run.verdicts.filter(({ valid }) => valid === 'unknown').slice(0, 1);
     return { ...rest, verdicts: run.valid === 'unknown' ? reason.map(({ details: __, ...verdict }) => verdict) : [] };
   };
-  const { convicted, unknown, alarmed } = runs;
-  return { ...runs, convicted: convicted.map(shorten), unknown: unknown.map(shorten), alarmed: alarmed.map(shorten) };
+  const { failed, inconclusive, alarmed } = runs;
+  return {
+    ...runs,
+    failed: failed.map(shorten),
+    inconclusive: inconclusive.map(shorten),
+    alarmed: alarmed.map(shorten),
+  };
 }

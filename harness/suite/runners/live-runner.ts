@@ -1,113 +1,112 @@
 /**
- * Runs a flaw in real time, in containers or processes. Runs are slow, so the buggy variant gets few tries and the fixed variant
- * starts with the seed on which the buggy one failed. Histories are written during the runs.
+ * Runs a test in real time, in containers or processes. Runs are slow, so a buggy variant gets few tries and its fixed variant
+ * starts with the seed on which it failed. Histories are written during the runs.
  *
  * A seed fixes the operations and the fault schedule here, but not the execution.
  */
 
-import { join } from 'node:path';
 import type { RunResult } from '../../core/model/finding.ts';
 import type { WorldKind } from '../../core/model/types.ts';
+import { variantLabel, variantOf } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
 import { HarnessError, messageWithHint } from '../../core/util/errors.ts';
 import { seedText } from '../../core/util/random.ts';
-import { historyName, listLogs, logsName } from '../../histories/store.ts';
+import { historyName } from '../../histories/store.ts';
 import type { Registries } from '../../run/registry.ts';
 import { runOnce, type WorldFactory } from '../../run/run.ts';
-import { isUsageError, runConfigOf, seedOf, type VariantName, variantLabel } from '../../run/run-config.ts';
-import type { Crash, ExamineOptions, Runner } from '../examine.ts';
-import { addSearches, bestOf, fixedRunsOf, noSearch, searchOf, sumFixedRuns } from '../results/runs.ts';
+import { isUsageError, runConfigOf, seedOf } from '../../run/run-config.ts';
+import type { ExamineOptions, SearchingRunner } from '../examine.ts';
+import { addSearches, noSearch, searchOf, sumVerified, verifiedOf } from '../results/runs.ts';
 import type { Planned } from '../workers/task.ts';
+import { storedRun } from './stored-run.ts';
 
 export interface LiveOptions extends ExamineOptions {
   readonly registries: Registries;
   readonly createWorld?: WorldFactory;
   readonly world: WorldKind;
-  /** How often each seed of the fixed variant is run. */
+  /** How often each seed of a test that must pass is run. */
   readonly repeat: number;
-  /** Reports the current activity. */
-  doing(what: string): void;
 }
 
-export function createLiveRunner(options: LiveOptions): Runner {
-  const { flaw, baseSeed, share, overrides, signal, tries, repeat } = options;
-  const fixedRuns: RunResult[] = [];
-  let crash: Crash | undefined;
-
-  const attempt = async (variant: VariantName, plan: Planned, repetition = 0): Promise<RunResult | undefined> => {
-    if (signal.aborted || crash !== undefined) return undefined;
-    try {
-      const run = await runLive(options, variant, plan, repetition);
-      options.tick(variant, 1);
-      return run;
-    } catch (error) {
-      if (error instanceof HarnessError && error.code === 'interrupted') return undefined;
-      // No other flaw could be run either.
-      if ((error instanceof HarnessError && error.code === 'missing') || isUsageError(error, overrides)) throw error;
-      crash = {
-        crashed: `${runLabel(options, variant, plan.seed)}: ${messageWithHint(error)}`,
-        ...(plan.bred === undefined ? { crashedIn: { variant, seed: plan.seed } } : {}),
-      };
-      return undefined;
-    }
-  };
+export function createLiveRunner(options: LiveOptions): SearchingRunner {
+  const { test, baseSeed, share, overrides, tries, repeat } = options;
+  const runs: RunResult[] = [];
+  const attempt = (plan: Planned, repetition = 0): Promise<RunResult | undefined> =>
+    attemptLive(
+      options,
+      plan,
+      () => runLive(options, plan, repetition),
+      (error) => isUsageError(error, overrides),
+    );
 
   return {
     async search() {
       let total = noSearch;
       while (total.tried < tries && total.found === undefined) {
-        const run = await attempt('flawed', { seed: seedOf(baseSeed, total.tried) });
+        const run = await attempt({ seed: seedOf(baseSeed, total.tried) });
         if (run === undefined) break;
-        total = addSearches(total, searchOf(run, flaw));
+        total = addSearches(total, searchOf(run, test));
       }
       return total;
     },
-    async verify(search) {
-      const firstSeed = bestOf(await search)?.seed ?? baseSeed;
+    async verify(firstSeed) {
+      const first = (await firstSeed) ?? baseSeed;
       for (let index = share.from * repeat; index < share.to * repeat; index++) {
-        const run = await attempt('fixed', { seed: seedOf(firstSeed, Math.floor(index / repeat)) }, index % repeat);
-        if (run !== undefined) fixedRuns.push(run);
+        const run = await attempt({ seed: seedOf(first, Math.floor(index / repeat)) }, index % repeat);
+        if (run !== undefined) runs.push(run);
       }
-      return sumFixedRuns(fixedRuns.map(fixedRunsOf));
+      return sumVerified(runs.map(verifiedOf));
     },
-    record: async (_, run) => run,
-    pair: async () => fixedRuns.find(({ valid }) => valid === 'valid'),
-    resolve: (plan) => attempt('flawed', plan),
-    crash: () => crash,
+    record: async (run) => run,
+    sample: async () => runs.find(({ valid }) => valid === 'valid'),
+    resolve: (plan) => attempt(plan),
   };
 }
 
-const runLabel = ({ flaw }: LiveOptions, variant: VariantName, seed: number): string =>
-  [`seed ${seedText(seed)}`, variantLabel(flaw, variant)].filter((part) => part !== undefined).join(', ');
-
-async function runLive(
-  options: LiveOptions,
-  variant: VariantName,
-  { seed, bred: schedule }: Planned,
-  repetition: number,
-): Promise<RunResult> {
-  const { pattern, flaw, world, overrides, registries, createWorld, store, signal } = options;
-  const name = schedule === undefined ? variant : 'resolved';
-  const file = historyName(pattern, flaw, `${name}.${seedText(seed)}${repetition === 0 ? '' : `-${repetition + 1}`}`);
-  const history = store.openHistory(file);
-  options.doing(
-    `${flaw.name}: ${runLabel(options, variant, seed)}${schedule === undefined ? '' : ', with resolution'}`,
-  );
+/**
+ * Returns undefined if the run was interrupted or threw. An error is noted in the options.
+ *
+ * @param isRefusal whether an error refuses the whole suite, as a missing engine does
+ */
+export async function attemptLive(
+  options: ExamineOptions,
+  { seed, schedule }: Planned,
+  run: () => Promise<RunResult>,
+  isRefusal: (error: HarnessError) => boolean,
+): Promise<RunResult | undefined> {
+  const { test, signal, errors, tick } = options;
+  if (signal.aborted || errors.length > 0) return undefined;
   try {
-    const { interrupted: _, ...run } = await runOnce({
-      ...runConfigOf(options, variant, world, overrides),
+    const result = await run();
+    tick(test, 1);
+    return result;
+  } catch (error) {
+    if (error instanceof HarnessError && error.code === 'interrupted') return undefined;
+    if (error instanceof HarnessError && (error.code === 'missing' || isRefusal(error))) throw error;
+    const message = `${runLabel(options, seed)}: ${messageWithHint(error)}`;
+    errors.push({ message, ...(schedule === undefined && { run: { variant: variantOf(test), seed } }) });
+    return undefined;
+  }
+}
+
+const runLabel = ({ test }: ExamineOptions, seed: number): string =>
+  [`seed ${seedText(seed)}`, variantLabel(test)].filter((part) => part !== undefined).join(', ');
+
+function runLive(options: LiveOptions, { seed, schedule }: Planned, repetition: number): Promise<RunResult> {
+  const { pattern, test, world, overrides, registries, createWorld, store, signal } = options;
+  const name = schedule === undefined ? variantOf(test) : 'resolved';
+  const file = historyName(pattern, test, `${name}.${seedText(seed)}${repetition === 0 ? '' : `-${repetition + 1}`}`);
+  options.doing(`${test.name}: ${runLabel(options, seed)}${schedule === undefined ? '' : ', with resolution'}`);
+  return storedRun(store, file, (output) =>
+    runOnce({
+      ...runConfigOf(options, world, overrides),
       seed,
       registries,
       signal,
       stopEarly: overrides.stopEarly ?? false,
       ...defined({ createWorld, schedule }),
       messages: world === 'process',
-      sink: history.sink,
-      rewrite: (lines) => store.saveHistory(file, lines),
-      logs: join(store.folder, logsName(file)),
-    });
-    return { ...run, file, ...listLogs(store.folder, file, run.history.header.nodes) };
-  } finally {
-    history.close();
-  }
+      ...output,
+    }),
+  );
 }

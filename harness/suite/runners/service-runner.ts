@@ -1,20 +1,22 @@
 /**
- * Runs a flaw of a service in the simulator. A run of real programs takes a second or more, where a mechanism takes milliseconds, so
+ * Runs a test of a service in the simulator. A run of real programs takes a second or more, where a mechanism takes milliseconds, so
  * each seed is a task of its own, and the order matters: all tests run their first seed, then failures are shrunk, and then the
  * other seeds run. A failure is announced as soon as it is found.
  *
  * Every failure that the report shows, and one in ten of the other runs, is executed twice. The two hashes must match.
  */
 
+import { lineageOf } from '../../core/codec/header.ts';
 import { formatCount } from '../../core/measure/format.ts';
-import type { FixedRuns, RunResult, ShrunkRun } from '../../core/model/finding.ts';
+import type { RunResult, ShrunkRun, Verified } from '../../core/model/finding.ts';
 import type { Target } from '../../core/model/target.ts';
+import { mustPass } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
 import { seedText } from '../../core/util/random.ts';
-import { seedOf, type VariantName } from '../../run/run-config.ts';
-import { type Runner, withoutFiles } from '../examine.ts';
+import { seedOf } from '../../run/run-config.ts';
+import type { SearchingRunner } from '../examine.ts';
 import { gapsOf, withInterval } from '../results/progress.ts';
-import { addFixedRuns, compact, fixedRunsOf, violationOf } from '../results/runs.ts';
+import { addVerified, compact, verifiedOf, violationOf, withoutFiles } from '../results/runs.ts';
 import type { Pool } from '../workers/pool.ts';
 import type { ProgressListener } from '../workers/task.ts';
 import { createTurns, type Turns } from '../workers/turns.ts';
@@ -36,7 +38,7 @@ const shrinkLimits = { maxRuns: 30, maxOperations: 2000 };
 const maxShortScript = 20;
 /** One in this many runs is executed twice. */
 const determinismCheckEvery = 10;
-/** The rank of all tasks but shrinking and the seeds of the fixed variant, whose rank is their number. */
+/** The rank of all tasks but shrinking and the seeds of a test that must pass, whose rank is their number. */
 const urgent = -1;
 
 /** See `SuiteOptions`. */
@@ -55,37 +57,34 @@ interface Suite extends Policy {
   readonly shrunk: Map<string, Promise<boolean>>;
 }
 
-export function createServiceRunners(pool: Pool, policy: Policy): (options: SimOptions) => Runner {
+export function createServiceRunners(pool: Pool, policy: Policy): (options: SimOptions) => SearchingRunner {
   const suite: Suite = { ...policy, pool, turns: createTurns(pool.width), failed: new Set(), shrunk: new Map() };
   const inTurn: Pool = { ...pool, run: (task) => suite.turns.take(urgent, () => pool.run(task)) };
   let tests = 0;
-  return (options) => createRunner(suite, createSession(inTurn, { ...options, brief: false }), tests++);
+  return (options) =>
+    createRunner(suite, createSession(inTurn, { ...options, brief: false }), mustPass(options.test) ? tests++ : 0);
 }
 
 /** @param position the number of the test in the suite, so that different tests repeat different seeds */
-function createRunner(suite: Suite, session: Session, position: number): Runner {
-  const { baseSeed, share } = session.options;
-  const repeat = async (variant: VariantName, run: RunResult): Promise<RunResult | undefined> => {
-    if (session.crash !== undefined) return undefined;
-    if (session.kept[variant]?.seed === run.seed) return session.kept[variant];
-    session.kept[variant] = await record(session, variant, run, defined({ hash: run.hash, summary: violationOf(run) }));
-    return session.kept[variant];
-  };
+function createRunner(suite: Suite, session: Session, position: number): SearchingRunner {
+  const { test, baseSeed, share, errors } = session.options;
   return {
     search: () => search(session),
-    verify: async (searching) => (await Promise.all([verify(suite, session, position), searching]))[0],
-    record: repeat,
-    async pair(buggy) {
-      const { fixed } = session.kept;
-      const seed = buggy?.seed ?? seedOf(baseSeed, 0);
-      // After an error, such as a difference between two executions, no run is offered for a replay.
-      if (!share.isHome || session.crash !== undefined) return undefined;
-      return fixed?.seed === seed ? fixed : record(session, 'fixed', { seed });
+    verify: () => verify(suite, session, position),
+    async record(run) {
+      if (errors.length > 0) return undefined;
+      if (session.kept?.seed !== run.seed)
+        session.kept = await record(session, run, defined({ hash: run.hash, summary: violationOf(run) }));
+      return session.kept;
     },
-    resolve: (plan) => record(session, 'flawed', plan, { name: 'resolved' }),
-    shrink: () => shrinkRun(suite, session, 'flawed', session.kept.flawed),
-    shrinkFixed: (failure) => shrinkUnlessKnown(suite, session, failure),
-    crash: () => session.crash,
+    async sample({ seed } = { seed: seedOf(baseSeed, 0) }) {
+      // After an error, such as a difference between two executions, no run is offered for a replay.
+      if (!share.isHome || errors.length > 0) return undefined;
+      return session.kept?.seed === seed ? session.kept : record(session, { seed });
+    },
+    resolve: (plan) => record(session, plan, { name: 'resolved' }),
+    shrink: (failure) =>
+      mustPass(test) ? shrinkUnlessKnown(suite, session, failure) : shrinkRun(suite, session, session.kept),
   };
 }
 
@@ -96,7 +95,7 @@ function createRunner(suite: Suite, session: Session, position: number): Runner 
 function shrinkUnlessKnown(suite: Suite, session: Session, failure: RunResult): Promise<ShrunkRun | undefined> {
   const key = JSON.stringify([session.options.target.name, failure.anomalies[0]]);
   const earlier = suite.shrunk.get(key) ?? Promise.resolve(false);
-  const own = earlier.then((isKnown) => (isKnown ? undefined : shrinkRun(suite, session, 'fixed', failure)));
+  const own = earlier.then((isKnown) => (isKnown ? undefined : shrinkRun(suite, session, failure)));
   suite.shrunk.set(
     key,
     own.then(
@@ -108,12 +107,12 @@ function shrinkUnlessKnown(suite: Suite, session: Session, failure: RunResult): 
 }
 
 const isShort = (shrunk: ShrunkRun | undefined): boolean =>
-  (shrunk?.run.history?.header.story?.operations.length ?? Number.POSITIVE_INFINITY) <= maxShortScript;
+  shrunk?.run.history !== undefined &&
+  (lineageOf(shrunk.run.history.header).script?.operations.length ?? Number.POSITIVE_INFINITY) <= maxShortScript;
 
 async function shrinkRun(
   { pool, turns, shrinkFirst }: Suite,
   session: Session,
-  variant: VariantName,
   original: RunResult | undefined,
 ): Promise<ShrunkRun | undefined> {
   if (original?.history === undefined) return undefined;
@@ -122,21 +121,21 @@ async function shrinkRun(
     doing(`shrinking, run ${runs}: ${formatCount(operations)} of ${formatCount(original.operations)} operations left`);
   const rank = shrinkFirst ? urgent : share.from + 0.5;
   const inTurn: Pool = { ...pool, run: (task) => turns.take(rank, () => pool.run(task, progress)) };
-  return shrink(session, { variant, seed: original.seed, original, ...shrinkLimits }, inTurn);
+  return shrink(session, { seed: original.seed, original, ...shrinkLimits }, inTurn);
 }
 
 async function verify(
   { pool, turns, stopAtFailure, failed }: Suite,
   session: Session,
   position: number,
-): Promise<FixedRuns> {
-  const { target, baseSeed, share, tick, announce } = session.options;
-  let { acquitted: total, done } = session.progress;
+): Promise<Verified> {
+  const { target, test, baseSeed, share, tick, announce } = session.options;
+  let { verified: total, done } = session.options.progress();
   const gaps = gapsOf(done, share.to, share.from).map(([from, to]) => ({ from, to }));
   const isNeeded = (index: number): boolean =>
     canContinue(session) && !(stopAtFailure && failed.has(target) && index > share.from);
 
-  const perform = async (index: number): Promise<FixedRuns | undefined> => {
+  const perform = async (index: number): Promise<Verified | undefined> => {
     const seed = seedOf(baseSeed, index);
     const twice = (position + index) % determinismCheckEvery === 0;
     if (index > 0) {
@@ -148,21 +147,21 @@ async function verify(
       return result?.kind === 'verify' ? result : undefined;
     }
     // The report shows the first seed unless another one fails, so it is stored at once.
-    session.kept.fixed = await record(session, 'fixed', { seed }, { twice, name: `fixed.${seedText(seed)}` }, pool);
-    return session.kept.fixed && fixedRunsOf(withoutFiles(session.kept.fixed));
+    session.kept = await record(session, { seed }, { twice, name: `fixed.${seedText(seed)}` }, pool);
+    return session.kept && verifiedOf(withoutFiles(session.kept));
   };
   const runSeed = async (index: number): Promise<void> => {
     const result = await perform(index);
     if (result === undefined) return;
-    tick('fixed', 1);
-    const [failure] = result.convicted;
+    tick(test, 1);
+    const [failure] = result.failed;
     if (failure !== undefined) {
       failed.add(target);
-      if (total.convicted.length === 0) announce(`failed on seed ${seedText(failure.seed)}: ${violationOf(failure)}`);
+      if (total.failed.length === 0) announce(`failed on seed ${seedText(failure.seed)}: ${violationOf(failure)}`);
     }
-    total = { kind: 'acquit', ...compact(addFixedRuns(total, result, baseSeed)) };
+    total = compact(addVerified(total, result, baseSeed));
     done = withInterval(done, [index, index + 1]);
-    saveProgress(session, 'fixed', { acquitted: total, done });
+    saveProgress(session, { verified: total, done });
   };
   const runGaps = async (): Promise<void> => {
     for (let gap = gaps[0]; gap !== undefined && isNeeded(gap.from); gap = gaps[0]) {

@@ -1,20 +1,21 @@
 /**
- * Runs a flaw in the simulator, in batches on a pool of workers. Histories are not kept; the few runs that the report shows are
+ * Runs a test in the simulator, in batches on a pool of workers. Histories are not kept; the few runs that the report shows are
  * repeated with everything recorded.
  *
  * Repeating those runs, and every twentieth of the others, is also the determinism check. If a repeated run has a different hash,
- * no result can be replayed, and the flaw ends in an error.
+ * no result can be replayed, and the test ends in an error.
  *
  * A brief run (`SimOptions.brief`) keeps the histories that the report shows from their first execution instead.
  */
 
-import type { FixedRuns, RunResult, Searched } from '../../core/model/finding.ts';
+import type { RunResult, Searched, Verified } from '../../core/model/finding.ts';
+import { mustPass } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
-import { isPlanned, scenarioOf, seedOf, type VariantName } from '../../run/run-config.ts';
-import type { Runner } from '../examine.ts';
+import { isPlanned, scenarioOf, seedOf } from '../../run/run-config.ts';
+import type { SearchingRunner } from '../examine.ts';
 import { lacksEvidence } from '../results/conclude.ts';
 import { gapsOf, withInterval } from '../results/progress.ts';
-import { addFixedRuns, addSearches, allPassed, compact, fixedRunsOf, problemsIn } from '../results/runs.ts';
+import { addSearches, addVerified, allPassed, compact, problemsIn, verifiedOf } from '../results/runs.ts';
 import { createMutator, type Mutator } from '../search/corpus.ts';
 import type { Pool } from '../workers/pool.ts';
 import type { Batch, Planned } from '../workers/task.ts';
@@ -36,42 +37,38 @@ const maxBatchSize = 25;
 /** One in this many seeds is run twice. */
 const determinismCheckEvery = 20;
 const seedsPerCrashPoint = 5;
-/** Stop after this many fixed runs have not passed. More would add nothing but time and memory. */
+/** Stop after this many runs have not passed. More would add nothing but time and memory. */
 const maxProblemRuns = 1000;
 /** In a brief run, an expected failure with more operations is not shrunk. Its page shows an excerpt instead. */
 const maxBriefShrink = 250;
 
-export function createSimRunner(pool: Pool, options: SimOptions): Runner {
-  const { baseSeed, seeds, share, brief, isFirst } = options;
+export function createSimRunner(pool: Pool, options: SimOptions): SearchingRunner {
+  const { test, baseSeed, seeds, share, brief, isFirst } = options;
   const session = createSession(pool, options);
   return {
     search: () => search(session),
-    async verify(searching) {
-      const [runs] = await Promise.all([verify(session), searching]);
-      return withCrashPoints(session, runs);
+    verify: async () => withCrashPoints(session, await verify(session)),
+    async record(run) {
+      // A run that had to pass may come from a crash point, which is configured differently, so its hash is not compared.
+      if (mustPass(test)) return record(session, run);
+      const { kept, base } = session;
+      return kept ? save(session, kept, base.variant) : record(session, run, defined({ hash: run.hash }));
     },
-    async record(variant, run) {
-      // A fixed run may come from a crash point, which is configured differently, so only the buggy run's hash is compared.
-      if (variant === 'fixed') return record(session, variant, run);
-      const { flawed } = session.kept;
-      return flawed ? save(session, flawed, variant) : record(session, variant, run, defined({ hash: run.hash }));
-    },
-    pair: async (buggy) => (share.isHome ? pair(session, buggy ?? { seed: seedOf(baseSeed, 0) }) : undefined),
-    resolve: (plan) => record(session, 'flawed', plan, { name: 'resolved', brief }),
-    async shrink({ seed, bred, operations }, asExpected) {
-      const isNeeded = !brief || !asExpected || (isFirst && operations <= maxBriefShrink);
+    sample: async (plan = { seed: seedOf(baseSeed, 0) }) => (share.isHome ? sample(session, plan) : undefined),
+    resolve: (plan) => record(session, plan, { name: 'resolved', brief }),
+    async shrink({ seed, schedule, operations }, isIllustration) {
+      const isNeeded = !mustPass(test) && (!brief || !isIllustration || (isFirst && operations <= maxBriefShrink));
       // A quick suite must stay quick. After 30 runs a script is either small or needs hundreds more, which `pitchpole shrink` does.
       const maxRuns = Math.min(Math.max(30, seeds), 200);
-      return isNeeded ? shrink(session, { variant: 'flawed', seed, ...defined({ bred }), maxRuns }) : undefined;
+      return isNeeded ? shrink(session, { seed, ...defined({ schedule }), maxRuns }) : undefined;
     },
-    crash: () => session.crash,
   };
 }
 
 export async function search(session: Session): Promise<Searched> {
-  const { tries, tick, brief } = session.options;
-  const mutator = mutatorOf(session, 'flawed');
-  let total = session.progress.searched;
+  const { test, tries, tick, brief } = session.options;
+  const mutator = mutatorOf(session);
+  let total = session.options.progress().searched;
   let size = 2;
   while (total.tried < tries && total.found === undefined) {
     const first = total.tried;
@@ -88,22 +85,22 @@ export async function search(session: Session): Promise<Searched> {
       brief,
     });
     if (result?.kind !== 'search') break;
-    session.kept.flawed = result.kept;
+    session.kept = result.kept;
     mutator?.learn(first, result.paths ?? []);
     size = nextSize(size, result.tried, performance.now() - startedAt);
-    tick('flawed', result.tried);
-    total = { kind: 'search', ...addSearches(total, result) };
-    saveProgress(session, 'flawed', { searched: total }, mutator);
+    tick(test, result.tried);
+    total = addSearches(total, result);
+    saveProgress(session, { searched: total }, mutator);
   }
   return total;
 }
 
-async function verify(session: Session): Promise<FixedRuns> {
-  const { baseSeed, share, spareSeeds, tick, brief } = session.options;
+async function verify(session: Session): Promise<Verified> {
+  const { test, baseSeed, share, spareSeeds, tick, brief } = session.options;
   const keep = brief && share.isHome ? seedOf(baseSeed, 0) : undefined;
-  const mutator = mutatorOf(session, 'fixed');
+  const mutator = mutatorOf(session);
   let size = 5;
-  let { acquitted: total, done } = session.progress;
+  let { verified: total, done } = session.options.progress();
   const needsMore = (): boolean => canContinue(session) && problemsIn(total) < maxProblemRuns;
   const runGaps = async (gaps: { from: number; readonly to: number }[]): Promise<void> => {
     for (let gap = gaps[0]; gap !== undefined && needsMore(); gap = gaps[0]) {
@@ -114,13 +111,13 @@ async function verify(session: Session): Promise<FixedRuns> {
       const startedAt = performance.now();
       const result = await attempt(session, { kind: 'verify', ...session.base, ...batch, ...defined({ keep }) });
       if (result?.kind !== 'verify') return;
-      session.kept.fixed ??= result.kept;
+      session.kept ??= result.kept;
       size = nextSize(size, result.tried, performance.now() - startedAt);
-      tick('fixed', result.tried);
+      tick(test, result.tried);
       mutator?.learn(from, result.paths ?? []);
-      total = { kind: 'acquit', ...compact(addFixedRuns(total, result, baseSeed)) };
+      total = compact(addVerified(total, result, baseSeed));
       done = withInterval(done, [from, from + result.tried]);
-      saveProgress(session, 'fixed', { acquitted: total, done }, mutator);
+      saveProgress(session, { verified: total, done }, mutator);
     }
   };
   const needsSeed = (index: number): boolean =>
@@ -134,26 +131,25 @@ async function verify(session: Session): Promise<FixedRuns> {
 }
 
 /** If no seed failed, tries a few crash points. They do not count as runs. */
-async function withCrashPoints(session: Session, runs: FixedRuns): Promise<FixedRuns> {
+async function withCrashPoints(session: Session, runs: Verified): Promise<Verified> {
   const { baseSeed, seeds, share, overrides, crashes, brief } = session.options;
   // The default run has fewer seeds than that. It still tries one crash point, unless `--seeds 1` asks for the minimum.
   const count = Math.max(Math.floor(seeds / seedsPerCrashPoint), brief && seeds > 1 ? 1 : 0);
-  if (!crashes || !share.isHome || !isPlanned(overrides) || count === 0 || runs.convicted.length > 0) return runs;
+  if (!crashes || !share.isHome || !isPlanned(overrides) || count === 0 || runs.failed.length > 0) return runs;
   const result = await attempt(session, { kind: 'crash-trials', ...session.base, seed: seedOf(baseSeed, 0), count });
-  return result?.kind === 'crash-trials' ? { ...runs, convicted: result.convicted } : runs;
+  return result?.kind === 'crash-trials' ? { ...runs, failed: result.failed } : runs;
 }
 
-/** The fixed variant on the buggy run's seed. */
-async function pair(session: Session, plan: Planned): Promise<RunResult | undefined> {
-  const { fixed } = session.kept;
-  const isKept = fixed?.seed === plan.seed && fixed.bred === undefined && plan.bred === undefined;
-  return isKept && allPassed(fixedRunsOf(fixed)) ? save(session, fixed, 'fixed') : record(session, 'fixed', plan);
+async function sample(session: Session, plan: Planned): Promise<RunResult | undefined> {
+  const { kept, base } = session;
+  const isKept = kept?.seed === plan.seed && kept.schedule === undefined && plan.schedule === undefined;
+  return isKept && allPassed(verifiedOf(kept)) ? save(session, kept, base.variant) : record(session, plan);
 }
 
 function batchOf(options: SimOptions, first: number, count: number, mutator: Mutator | undefined): Batch {
   const { baseSeed, brief, isFirst } = options;
   const seeds = Array.from({ length: count }, (_, index) => seedOf(baseSeed, first + index));
-  // In a brief run, the first flaw repeats the first seed for the whole pattern.
+  // In a brief run, the first test repeats the first seed for the whole pattern.
   const isRepeated = (index: number): boolean =>
     index === 0 ? !brief || isFirst : index % determinismCheckEvery === 0;
   const twice = seeds.filter((_, index) => isRepeated(first + index));
@@ -165,9 +161,11 @@ function batchOf(options: SimOptions, first: number, count: number, mutator: Mut
   return { seeds, twice, schedules: Object.fromEntries(schedules) };
 }
 
-function mutatorOf({ options, progress }: Session, variant: VariantName): Mutator | undefined {
-  const { guided, baseSeed, flaw, overrides } = options;
-  return guided ? createMutator(baseSeed, scenarioOf(flaw, 'sim', overrides), progress.broods?.[variant]) : undefined;
+function mutatorOf({ options, base }: Session): Mutator | undefined {
+  const { guided, baseSeed, test, overrides } = options;
+  return guided
+    ? createMutator(baseSeed, scenarioOf(test, 'sim', overrides), options.progress().corpora?.[base.variant])
+    : undefined;
 }
 
 /** The elapsed time includes waiting in the queue. That only makes batches smaller than necessary. */

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { encodeSuite } from '../../core/codec/results.ts';
 import type { FailurePattern, Target } from '../../core/model/target.ts';
 import { createStore } from '../../histories/store.ts';
 import * as registry from '../../run/notebook.fixture.ts';
@@ -30,7 +31,7 @@ const run = async (given: Target, all: readonly FailurePattern[] = [pattern]) =>
     registry: { ...registry, targets: { notebook: target } },
     registryUrl: import.meta.url,
     environment: {},
-  });
+  }).then(encodeSuite);
 };
 
 test('counts each run of the fixed variant once per mark, and ignores the buggy variant', async () => {

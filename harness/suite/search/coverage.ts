@@ -19,11 +19,11 @@ export function addMarks(counts: Counts, more: Counts): Counts {
 export function coverageOf(targets: Iterable<Target>, findings: readonly Finding[]): Coverage[] {
   return [...targets].flatMap(({ name: target, marks = {}, patterns }) => {
     const own = findings.filter((finding) => finding.target === target);
-    const flaws = own.flatMap((finding) => finding.flaws);
+    const tests = own.flatMap((finding) => finding.tests);
     const ids = patterns.filter(({ worlds }) => worlds.includes('sim')).map(({ id }) => id);
     const ranAll = ids.every((id) => own.some(({ pattern }) => pattern.id === id));
-    if (!ranAll || Object.keys(marks).length === 0 || flaws.every(({ fixedTried }) => fixedTried === 0)) return [];
-    const reached = flaws.reduce<Counts>((sum, flaw) => addMarks(sum, flaw.marks ?? {}), {});
+    if (!ranAll || Object.keys(marks).length === 0 || tests.every(({ tried }) => tried === 0)) return [];
+    const reached = tests.reduce<Counts>((sum, result) => addMarks(sum, result.marks ?? {}), {});
     const rows = Object.entries(marks).map(([name, wanted]) => ({ name, runs: reached[name] ?? 0, wanted }));
     return [{ target, marks: rows }];
   });

@@ -2,7 +2,8 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { FlawFinding } from '../../core/model/finding.ts';
+import { encodeSuite } from '../../core/codec/results.ts';
+import type { FlawFinding } from '../../core/codec/stored.ts';
 import type { FailurePattern } from '../../core/model/target.ts';
 import { createStore, readHistory } from '../../histories/store.ts';
 import * as registry from '../../run/notebook.fixture.ts';
@@ -36,7 +37,7 @@ async function guidedSuite(change: Partial<SuiteOptions> = {}): Promise<FlawFind
     environment: {},
     registryUrl: new URL('../../run/notebook.fixture.ts', import.meta.url).href,
     ...change,
-  });
+  }).then(encodeSuite);
   return findings[0]?.flaws[0] as FlawFinding;
 }
 
@@ -70,7 +71,7 @@ describe('a guided suite', () => {
     const controller = new AbortController();
     await guidedSuite({ signal: controller.signal, progress: ({ all }) => all.done >= 70 && controller.abort() });
     const resume = readProgress(join(folder, 'run'));
-    expect(resume.breed).toBe(true);
+    expect(resume.guided).toBe(true);
     expect(comparable(await guidedSuite({ resume }))).toEqual(comparable(whole));
   });
 });

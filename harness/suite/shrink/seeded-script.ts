@@ -8,7 +8,7 @@ import { settingsOf } from '../../run/run-config.ts';
 /** The configuration of the failing run. Its scenario provides the checkers and the settle time, but not the faults or the load. */
 export type ScriptSetup = Pick<
   RunConfig,
-  'target' | 'pattern' | 'flaw' | 'variant' | 'scenario' | 'settings' | 'changed' | 'registries' | 'fork'
+  'target' | 'pattern' | 'test' | 'variant' | 'scenario' | 'settings' | 'changed' | 'registries' | 'fork'
 >;
 
 /** One candidate of the shrinker. */
@@ -25,11 +25,11 @@ export interface SeededScript {
 
 /** The settings for which the seed drew a value other than the scenario's, each with the scenario's value. */
 export function drawnSettings(
-  { target, flaw, scenario, variant = 'flawed' }: ScriptSetup,
+  { target, test, scenario }: ScriptSetup,
   settings: VariantSettings,
 ): readonly (readonly [name: string, usual: Json])[] {
-  if (flaw === undefined) return [];
-  const usual = settingsOf(target, flaw, scenario, variant);
+  if (test === undefined) return [];
+  const usual = settingsOf(target, test, scenario);
   return Object.keys(scenario.varied?.settings ?? {}).flatMap((name) => {
     const value = usual[name];
     return value === undefined || value === settings[name] ? [] : [[name, value] as const];
@@ -59,7 +59,7 @@ export function runScript(
   sink?: (line: string) => void,
   logs?: string,
 ): Promise<FullRunResult> {
-  const { target, pattern, flaw, variant, scenario, settings, changed, registries, fork } = setup;
+  const { target, pattern, test, variant, scenario, settings, changed, registries, fork } = setup;
   const { seed, nodes, schedule, script, stalls = false } = seeded;
   return runOnce({
     target,
@@ -71,7 +71,7 @@ export function runScript(
     schedule,
     script,
     stalls,
-    ...defined({ pattern, flaw, variant, changed, fork, logs }),
+    ...defined({ pattern, test, variant, changed, fork, logs }),
     ...(sink === undefined ? {} : { sink, messages: true }),
   });
 }

@@ -1,4 +1,5 @@
 /** Where the shrinking of a service starts. Its runs are slow, so short scripts are tried before the whole run. */
+import { lineageOf } from '../../core/codec/header.ts';
 import { isApplication } from '../../core/measure/application.ts';
 import { linkOf } from '../../core/measure/coverage.ts';
 import { injectedFaults } from '../../core/measure/phases.ts';
@@ -24,8 +25,9 @@ interface Failure extends ScriptSetup {
  * script gets the faults that the history records. Its final reads poll until a deadline, so they are left to the workload.
  */
 function serviceScriptOf(history: History): SeededScript {
-  const { seed, nodes, story, schedule, load } = history.header;
-  if (story !== undefined) return { seed, nodes: nodes.length, schedule, script: story };
+  const { seed, nodes, schedule, load } = history.header;
+  const { script } = lineageOf(history.header);
+  if (script !== undefined) return { seed, nodes: nodes.length, schedule, script };
   const operations = scriptOf(history, 0).operations.filter(({ phase }) => phase === 'main');
   const faults = injectedFaults(history).map((fault) => asScheduled(fault, history.endedAt));
   const duration = Math.max(load?.duration ?? 0, (operations.at(-1)?.at ?? 0) + 1, ...faults.map(endOf));

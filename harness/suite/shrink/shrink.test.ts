@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { FailurePattern, Flaw } from '../../core/model/target.ts';
 import type { History } from '../../core/model/types.ts';
+import { testOf } from '../../core/test/test.ts';
 import { nemeses, notebook, patterns, scenario, workloads } from '../../run/notebook.fixture.ts';
 import { type FullRunResult, runOnce } from '../../run/run.ts';
 import { settingsOf } from '../../run/run-config.ts';
@@ -14,8 +15,8 @@ import { type ShrinkConfig, shrink } from './shrink.ts';
 const registries = { workloads, nemeses };
 const pattern = patterns[0] as FailurePattern;
 const flaw = pattern.flaws[0] as Flaw;
-const base = { target: notebook, pattern, flaw, scenario, registries };
-const settingsFor = (variant: 'flawed' | 'fixed') => settingsOf(notebook, flaw, scenario, variant);
+const base = { target: notebook, pattern, test: testOf(flaw, 'flawed'), scenario, registries };
+const settingsFor = (variant: 'flawed' | 'fixed') => settingsOf(notebook, testOf(flaw, variant), scenario);
 
 const runSeed = (seed: number, variant: 'flawed' | 'fixed'): Promise<FullRunResult> =>
   runOnce({ ...base, settings: settingsFor(variant), seed, world: 'sim' });

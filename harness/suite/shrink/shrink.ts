@@ -6,9 +6,12 @@
  * candidate is run, and only an actual failure counts. In a second pass, a candidate that does not fail is also tried on a few
  * other seeds: a script that fails on any seed is just as useful.
  */
+
 import { createHash } from 'node:crypto';
+import { lineageOf } from '../../core/codec/header.ts';
 import type { History, Nanos } from '../../core/model/types.ts';
 import type { Verdict } from '../../core/model/verdict.ts';
+import { inVariant, mustPass } from '../../core/test/test.ts';
 import { assert } from '../../core/util/errors.ts';
 import type { FullRunResult } from '../../run/run.ts';
 import { settingsOf } from '../../run/run-config.ts';
@@ -92,11 +95,12 @@ export async function shrink(config: ShrinkConfig): Promise<Shrunk | undefined> 
 
 /** A script on which the fixed variant fails too does not demonstrate the flaw. */
 async function failsWithoutFlaw(setup: ScriptSetup, seeded: SeededScript): Promise<boolean> {
-  const { target, flaw, scenario, variant } = setup;
-  if (flaw === undefined || variant !== 'flawed') return false;
-  const others = Object.entries(seeded.settings ?? setup.settings).filter(([name]) => !(name in flaw.switches));
-  const settings = { ...settingsOf(target, flaw, scenario, 'fixed'), ...Object.fromEntries(others) };
-  const { valid } = await runScript({ ...setup, variant: 'fixed' }, { ...seeded, settings });
+  const { target, test, scenario } = setup;
+  if (test === undefined || mustPass(test)) return false;
+  const fixed = inVariant(test, 'fixed');
+  const others = Object.entries(seeded.settings ?? setup.settings).filter(([name]) => !(name in test.settings));
+  const settings = { ...settingsOf(target, fixed, scenario), ...Object.fromEntries(others) };
+  const { valid } = await runScript({ ...setup, test: fixed, variant: 'fixed' }, { ...seeded, settings });
   return valid === 'invalid';
 }
 
@@ -189,7 +193,7 @@ const originalOf = ({ history, scenario, settings }: ShrinkConfig): SeededScript
   seed: history.header.seed,
   nodes: history.header.nodes.length,
   schedule: history.header.schedule.map((fault, stream) => ({ ...fault, stream: fault.stream ?? stream })),
-  script: history.header.story ?? scriptOf(history, scenario.duration),
+  script: lineageOf(history.header).script ?? scriptOf(history, scenario.duration),
   stalls: history.header.stalls === true,
   settings,
 });

@@ -1,28 +1,22 @@
 /** Executes tasks in the simulator. A history is returned only if the task asks for it, because copying one to another thread is slow. */
 
-import type { FixedRuns, RunResult } from '../../core/model/finding.ts';
-import { isExpected } from '../../core/model/target.ts';
+import { encodeLineage } from '../../core/codec/header.ts';
+import type { RunResult, Verified } from '../../core/model/finding.ts';
+import { expects, mustPass } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
 import { assert, HarnessError, messageWithHint } from '../../core/util/errors.ts';
 import { firstDifference, firstDifferenceOfService } from '../../run/first-difference.ts';
-import { findFlaw, type NamedFlaw, type Registry } from '../../run/registry.ts';
+import { findTest, type NamedTest, type Registry } from '../../run/registry.ts';
 import { type FullRunResult, type RunConfig, runOnce } from '../../run/run.ts';
-import {
-  flawUnder,
-  isUsageError,
-  type Overrides,
-  runConfigOf,
-  scenarioOf,
-  type VariantName,
-} from '../../run/run-config.ts';
+import { isUsageError, type Overrides, runConfigOf, scenarioOf, testUnder } from '../../run/run-config.ts';
 import { tryCrashes } from '../crash/crash-trials.ts';
 import {
   addSearches,
   compact,
-  fixedRunsOf,
   noSearch,
   searchOf,
-  sumFixedRuns,
+  sumVerified,
+  verifiedOf,
   violationOf,
   withFewAnomalies,
 } from '../results/runs.ts';
@@ -33,21 +27,21 @@ import { shrink } from '../shrink/shrink.ts';
 import { measureRecovery } from '../stability.ts';
 import type { Batch, CrashResult, Planned, ProgressListener, SharedRun, Task, TaskResult } from './task.ts';
 
-/** A task's flaw with its names resolved. */
+/** A task's test with its names resolved. */
 interface Context {
-  readonly named: NamedFlaw;
+  readonly named: NamedTest;
   readonly overrides: Overrides;
   readonly registry: Registry;
 }
 
-/** An error in a run is returned as a `CrashResult`. Rejects if the registry does not have the task's flaw. */
+/** An error in a run is returned as a `CrashResult`. Rejects if the registry does not have the task's test. */
 export async function perform(task: Task, registry: Registry, progress?: ProgressListener): Promise<TaskResult> {
-  const found = findFlaw(registry, task);
+  const found = findTest(registry, task);
   if (found === undefined) {
-    throw new Error(`the registry has no flaw ${task.flaw} of ${task.pattern} of ${task.target}`);
+    throw new Error(`the registry has no test ${task.test} of ${task.pattern} of ${task.target}`);
   }
   const { overrides } = task;
-  const named = { ...found, flaw: flawUnder(overrides, found.flaw) };
+  const named = { ...found, test: testUnder(overrides, found.test) };
   const context: Context = { named, overrides, registry };
   switch (task.kind) {
     case 'search':
@@ -58,14 +52,14 @@ export async function perform(task: Task, registry: Registry, progress?: Progres
       return record(context, task);
     case 'fault-plans':
       return tryFaultPlans(task.plans, (faultPlan) =>
-        runVariant({ ...context, overrides: { ...overrides, faultPlan } }, task.variant, task),
+        runTest({ ...context, overrides: { ...overrides, faultPlan } }, task),
       );
     case 'crash-trials':
       return crashTrials(context, task);
     case 'shrink':
       return shrinkFailure(context, task, progress);
     case 'stability':
-      return measureRecovery(named, task.variant, task.seed, task.plan, overrides, registry);
+      return measureRecovery(named, task.seed, task.plan, overrides, registry);
   }
 }
 
@@ -76,10 +70,10 @@ async function search(context: Context, task: TaskOf<'search'>): Promise<TaskRes
   let kept: RunResult | undefined;
   const paths = pathsFor(task);
   for (const seed of task.seeds) {
-    const run = await runChecked(context, 'flawed', seed, task, paths);
+    const run = await runChecked(context, seed, task, paths);
     if ('kind' in run) return run;
     const { history, interrupted: _, ...result } = task.brief === true ? withFewAnomalies(run) : run;
-    total = addSearches(total, searchOf(result, context.named.flaw));
+    total = addSearches(total, searchOf(result, context.named.test));
     if (total.found === undefined) continue;
     if (task.brief === true) kept = { ...result, history };
     break;
@@ -89,27 +83,27 @@ async function search(context: Context, task: TaskOf<'search'>): Promise<TaskRes
 
 async function verify(context: Context, task: TaskOf<'verify'>): Promise<TaskResult> {
   const { named, overrides, registry } = context;
-  const runs: FixedRuns[] = [];
+  const runs: Verified[] = [];
   let kept: RunResult | undefined;
   const alike = task.alike?.map((names) => ({
     names,
-    flaw: flawUnder(overrides, (findFlaw(registry, names) ?? named).flaw),
+    test: testUnder(overrides, (findTest(registry, names) ?? named).test),
     runs: [] as SharedRun[],
   }));
   const paths = pathsFor(task);
   for (const seed of task.seeds) {
-    const run = await runChecked(context, 'fixed', seed, task, paths);
+    const run = await runChecked(context, seed, task, paths);
     if ('kind' in run) return run;
     const { history, interrupted: _, ...result } = run;
-    runs.push(fixedRunsOf(result));
+    runs.push(verifiedOf(result));
     if (seed === task.keep) kept = { ...result, history };
     const { signal: __, ...withoutSignal } = result;
-    for (const { names, flaw, runs: shared } of alike ?? []) {
+    for (const { names, test, runs: shared } of alike ?? []) {
       try {
-        const own = { ...withoutSignal, ...defined({ signal: flaw.signal?.fires(history) }) };
-        const header = { ...history.header, pattern: names.pattern, flaw: names.flaw };
+        const own = { ...withoutSignal, ...defined({ signal: test.signal?.fires(history) }) };
+        const header = { ...history.header, ...defined(encodeLineage(names).names) };
         const withHistory = seed === task.keep ? { kept: { ...own, history: { ...history, header } } } : {};
-        shared.push({ seed, runs: fixedRunsOf(own), ...withHistory });
+        shared.push({ seed, runs: verifiedOf(own), ...withHistory });
       } catch {
         // Only the other flaw's signal is broken. That flaw will run this seed itself and report the error.
       }
@@ -117,7 +111,7 @@ async function verify(context: Context, task: TaskOf<'verify'>): Promise<TaskRes
   }
   return {
     kind: 'verify',
-    ...compact(sumFixedRuns(runs)),
+    ...compact(sumVerified(runs)),
     ...defined({ paths, kept, alike: alike?.map(({ runs }) => runs) }),
   };
 }
@@ -126,15 +120,15 @@ async function verify(context: Context, task: TaskOf<'verify'>): Promise<TaskRes
 const pathsFor = ({ schedules }: Batch): number[][] | undefined => (schedules === undefined ? undefined : []);
 
 async function record(context: Context, task: TaskOf<'record'>): Promise<TaskResult> {
-  const { variant, hash, twice, logs, brief = false } = task;
+  const { hash, twice, logs, brief = false } = task;
   const lines: string[] = [];
   const hooks = brief ? {} : { sink: (line: string) => lines.push(line), messages: true, ...defined({ logs }) };
-  const run = await runVariant(context, variant, task, hooks);
+  const run = await runTest(context, task, hooks);
   if ('kind' in run) return run;
   const { interrupted: _, ...result } = brief ? withFewAnomalies(run) : run;
-  const again = twice || (twice === false && run.valid === 'invalid') ? await runVariant(context, variant, task) : run;
+  const again = twice || (twice === false && run.valid === 'invalid') ? await runTest(context, task) : run;
   if ('kind' in again) return again;
-  const differs = (hash ?? again.hash) === run.hash ? undefined : await describeDifference(context, variant, task);
+  const differs = (hash ?? again.hash) === run.hash ? undefined : await describeDifference(context, task);
   if (differs !== undefined && context.named.target.system !== undefined) {
     return unrepeatable(task, differs, task.summary ?? violationOf(run) ?? violationOf(again));
   }
@@ -143,15 +137,15 @@ async function record(context: Context, task: TaskOf<'record'>): Promise<TaskRes
 
 async function crashTrials(context: Context, { seed, count }: TaskOf<'crash-trials'>): Promise<TaskResult> {
   const { named, overrides, registry } = context;
-  if (!Object.hasOwn(registry.nemeses, 'crash-point')) return { kind: 'crash-trials', tried: 0, convicted: [] };
+  if (!Object.hasOwn(registry.nemeses, 'crash-point')) return { kind: 'crash-trials', tried: 0, failed: [] };
   // Limits are tuned to the pattern's own faults, and the crash is an additional one.
   const withCrash = { ...context, overrides: { ...overrides, otherFaults: true } };
   return tryCrashes({
     seed,
     count,
-    duration: scenarioOf(named.flaw, 'sim', overrides).duration,
+    duration: scenarioOf(named.test, 'sim', overrides).duration,
     run: ({ schedule, createWorld }) =>
-      runVariant(withCrash, 'fixed', { seed, ...defined({ bred: schedule }) }, defined({ createWorld })),
+      runTest(withCrash, { seed, ...defined({ schedule }) }, defined({ createWorld })),
   });
 }
 
@@ -161,14 +155,14 @@ async function shrinkFailure(
   listener?: ProgressListener,
 ): Promise<TaskResult> {
   const { named, overrides, registry } = context;
-  const { variant, maxRuns, maxOperations, logs } = task;
-  const original = task.original ?? (await runVariant(context, variant, task));
+  const { maxRuns, maxOperations, logs } = task;
+  const original = task.original ?? (await runTest(context, task));
   if ('kind' in original) return original;
-  const anomaly = original.anomalies.find((name) => variant === 'fixed' || isExpected(named.flaw, name));
+  const anomaly = original.anomalies.find((name) => mustPass(named.test) || expects(named.test, name));
   if (anomaly === undefined) return { kind: 'shrink', lines: [] };
   const { history, verdicts, operations, faults } = original;
   assert(history !== undefined, 'a run to shrink has a history');
-  const setup = { ...runConfigOf(named, variant, 'sim', overrides), registries: registry, settings: original.variant };
+  const setup = { ...runConfigOf(named, 'sim', overrides), registries: registry, settings: original.variant };
   const until = failedAt({ history, verdicts }, anomaly);
   const progress = named.target.system === undefined ? undefined : listener;
   const optional = defined({ until, maxOperations, progress });
@@ -185,24 +179,23 @@ async function shrinkFailure(
 /** Runs one seed of a batch, twice if the batch asks for a determinism check. */
 async function runChecked(
   context: Context,
-  variant: VariantName,
   seed: number,
   batch: Batch,
   paths: number[][] | undefined,
 ): Promise<FullRunResult | CrashResult> {
-  const plan: Planned = { seed, ...defined({ bred: batch.schedules?.[seed] }) };
+  const plan: Planned = { seed, ...defined({ schedule: batch.schedules?.[seed] }) };
   const marked = (trail: readonly string[]): void => void paths?.push(pathsOf(trail));
-  const run = await runVariant(context, variant, plan, paths === undefined ? {} : { marked });
+  const run = await runTest(context, plan, paths === undefined ? {} : { marked });
   if ('kind' in run || !batch.twice?.includes(seed)) return run;
-  const again = await runVariant(context, variant, plan);
+  const again = await runTest(context, plan);
   if ('kind' in again || again.hash === run.hash) return run;
-  const difference = await describeDifference(context, variant, plan);
+  const difference = await describeDifference(context, plan);
   return context.named.target.system === undefined
-    ? crashOf(variant, plan, difference)
+    ? crashOf(plan, difference)
     : unrepeatable(plan, difference, violationOf(run) ?? violationOf(again));
 }
 
-/** A crash without a variant has no replay command. A violation is real even if it cannot be repeated. */
+/** This error has no replay command. A violation is real even if it cannot be repeated. */
 const unrepeatable = ({ seed }: Planned, difference: string, violation: string | undefined): CrashResult => ({
   kind: 'crash',
   seed,
@@ -213,38 +206,37 @@ const unrepeatable = ({ seed }: Planned, difference: string, violation: string |
   ].join(' '),
 });
 
-async function describeDifference(context: Context, variant: VariantName, plan: Planned): Promise<string> {
+async function describeDifference(context: Context, plan: Planned): Promise<string> {
   const find = context.named.target.system === undefined ? firstDifference : firstDifferenceOfService;
-  const difference = await find((createWorld) => runVariant(context, variant, plan, { createWorld }));
+  const difference = await find((createWorld) => runTest(context, plan, { createWorld }));
   return `the run is not deterministic; ${difference}`;
 }
 
-const crashOf = (variant: VariantName, { seed, bred }: Planned, message: string): CrashResult => ({
+const crashOf = ({ seed, schedule }: Planned, message: string): CrashResult => ({
   kind: 'crash',
   seed,
   message,
-  ...(bred === undefined ? { variant } : {}),
+  isRepeatable: schedule === undefined,
 });
 
-async function runVariant(
+async function runTest(
   { named, overrides, registry }: Context,
-  variant: VariantName,
   plan: Planned,
   hooks: Pick<RunConfig, 'sink' | 'logs' | 'messages' | 'createWorld' | 'marked'> = {},
 ): Promise<FullRunResult | CrashResult> {
-  const { seed, bred: schedule } = plan;
+  const { seed, schedule } = plan;
   try {
     const run = await runOnce({
-      ...runConfigOf(named, variant, 'sim', overrides),
+      ...runConfigOf(named, 'sim', overrides),
       seed,
       registries: registry,
       stopEarly: overrides.stopEarly ?? false,
       ...defined({ schedule }),
       ...hooks,
     });
-    return schedule === undefined ? run : { ...run, bred: schedule };
+    return schedule === undefined ? run : { ...run, schedule };
   } catch (error) {
-    const crash = crashOf(variant, plan, messageWithHint(error));
+    const crash = crashOf(plan, messageWithHint(error));
     const isMissing = error instanceof HarnessError && error.code === 'missing' && named.target.system !== undefined;
     if (!isMissing && !isUsageError(error, overrides)) return crash;
     const { code, message, hint } = error as HarnessError;

@@ -3,12 +3,12 @@
  * `perform.ts` executes them.
  */
 
-import type { FixedRuns, RunResult, Searched, ShrunkRun } from '../../core/model/finding.ts';
+import type { RunResult, Searched, ShrunkRun, Verified } from '../../core/model/finding.ts';
 import type { FaultPlan } from '../../core/model/target.ts';
 import type { ScheduledFault } from '../../core/model/types.ts';
 import type { HarnessError } from '../../core/util/errors.ts';
-import type { FlawNames } from '../../run/registry.ts';
-import type { Overrides, VariantName } from '../../run/run-config.ts';
+import type { TestNames } from '../../run/registry.ts';
+import type { Overrides } from '../../run/run-config.ts';
 import type { CrashTrials } from '../crash/crash-trials.ts';
 import type { FaultPlansResult } from '../search/fault-plans.ts';
 import type { ShrinkProgress } from '../shrink/shrink.ts';
@@ -17,28 +17,27 @@ import type { StabilityPlan, StabilityResult } from '../stability.ts';
 export type Task = TaskBase &
   (
     | ({
-        /** Runs the buggy variant until it fails as expected and the signal fires. */
+        /** Runs the test until it fails as expected and the signal fires. */
         readonly kind: 'search';
         /** Returns the run that failed as expected with its history, and only the earliest anomalies of each run. */
         readonly brief?: boolean;
       } & Batch)
     | ({
-        /** Runs the fixed variant on every seed. */
+        /** Runs the test on every seed. */
         readonly kind: 'verify';
         /** Returns the run of this seed with its history. */
         readonly keep?: number;
         /** Other flaws with the same fixed variant (`shared-runs.ts`). */
-        readonly alike?: readonly Required<FlawNames>[];
+        readonly alike?: readonly TestNames[];
       } & Batch)
     | ({ readonly kind: 'record' } & RecordTask)
     | ({
         /** Performs one run per fault plan, each replacing the scenario's faults. */
         readonly kind: 'fault-plans';
-        readonly variant: VariantName;
         readonly plans: readonly (readonly FaultPlan[])[];
       } & Planned)
     | {
-        /** Repeats a run of the fixed variant with a power cut at each of `count` disk operations. */
+        /** Repeats a run with a power cut at each of `count` disk operations. */
         readonly kind: 'crash-trials';
         readonly seed: number;
         readonly count: number;
@@ -47,7 +46,6 @@ export type Task = TaskBase &
     | {
         /** Performs one run of a stability map. */
         readonly kind: 'stability';
-        readonly variant: VariantName;
         readonly seed: number;
         readonly plan: StabilityPlan;
       }
@@ -55,7 +53,6 @@ export type Task = TaskBase &
 
 /** Performs one run with everything recorded. */
 export interface RecordTask extends Planned {
-  readonly variant: VariantName;
   /** The hash of an earlier execution, which must match. */
   readonly hash?: string;
   /** The violation that the earlier execution found. */
@@ -70,7 +67,6 @@ export interface RecordTask extends Planned {
 
 /** Shrinks a failing run. */
 export interface ShrinkTask extends Planned {
-  readonly variant: VariantName;
   /** The run with its history, if sending it is faster than repeating it. */
   readonly original?: RunResult;
   readonly maxRuns: number;
@@ -83,15 +79,15 @@ export interface ShrinkTask extends Planned {
 /** Receives the progress of a task that shrinks a service, whose runs are slow. */
 export type ProgressListener = (progress: ShrinkProgress) => void;
 
-/** The flaw to run, and the user's overrides. */
-export interface TaskBase extends Required<FlawNames> {
+/** The test to run, and the user's overrides. */
+export interface TaskBase extends TestNames {
   readonly overrides: Overrides;
 }
 
 /** A seed, and a fault schedule if it is not drawn from the seed. */
-export type Planned = Pick<RunResult, 'seed' | 'bred'>;
+export type Planned = Pick<RunResult, 'seed' | 'schedule'>;
 
-/** Several runs of one variant. */
+/** Several runs of one test. */
 export interface Batch {
   readonly seeds: readonly number[];
   /** The seeds to run twice as a determinism check. */
@@ -109,7 +105,7 @@ export interface SearchResult extends Searched {
   readonly kept?: RunResult;
 }
 
-export interface VerifyResult extends FixedRuns {
+export interface VerifyResult extends Verified {
   readonly kind: 'verify';
   readonly paths?: Paths;
   readonly kept?: RunResult;
@@ -120,7 +116,7 @@ export interface VerifyResult extends FixedRuns {
 /** A run of a fixed variant, as a result of another flaw that has the same one. */
 export interface SharedRun {
   readonly seed: number;
-  readonly runs: FixedRuns;
+  readonly runs: Verified;
   readonly kept?: RunResult;
 }
 
@@ -143,8 +139,8 @@ interface ShrinkResult {
 export interface CrashResult {
   readonly kind: 'crash';
   readonly seed: number;
-  /** Set if this variant and the seed reproduce the error. */
-  readonly variant?: VariantName;
+  /** The seed reproduces the error. */
+  readonly isRepeatable?: boolean;
   readonly message: string;
   /** Set if no run is possible: one of the user's overrides is invalid, or a program is not installed. */
   readonly refused?: Pick<HarnessError, 'code' | 'message' | 'hint'>;

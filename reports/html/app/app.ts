@@ -4,7 +4,7 @@ import type { VNode } from 'preact';
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { linesOf } from '../../../harness/core/history/history.ts';
 import type { History, Operation } from '../../../harness/core/model/types.ts';
-import type { FindingPage } from '../../model.ts';
+import type { FindingPage } from '../../finding-page.ts';
 import type { PageTrace, RunPage } from '../../run-page.ts';
 import { durationText, requestText, resultText, timestampText } from '../../text.ts';
 import { Page } from '../view/page.ts';

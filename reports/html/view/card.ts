@@ -2,7 +2,7 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import type { Breakdown } from '../../breakdown.ts';
-import type { FindingPage, FlawPage } from '../../model.ts';
+import type { FindingPage, FlawPage } from '../../finding-page.ts';
 import type { RunPage } from '../../run-page.ts';
 import { durationText, faultText, timestampText } from '../../text.ts';
 import { Table } from './table.ts';

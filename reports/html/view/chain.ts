@@ -13,9 +13,9 @@ interface Row extends Stages {
 }
 
 export function Chain({ finding }: { finding: Finding }): VNode | null {
-  const [whole] = finding.flaws.flatMap(({ flaw, flawed }) => rowOf(flaw, flawed));
+  const [whole] = finding.tests.flatMap(({ test, buggy }) => rowOf(test, buggy?.shown));
   if (whole === undefined) return null;
-  const controls = finding.flaws.flatMap(({ flaw, fixed }) => (flaw.expect.length === 0 ? rowOf(flaw, fixed) : []));
+  const controls = finding.tests.flatMap(({ test, shown, buggy }) => (buggy === undefined ? rowOf(test, shown) : []));
   const [first] = controls.filter(({ reached }) => reached < whole.reached).sort((a, b) => a.reached - b.reached);
   return html`<section class="chain"><h2>Stages of the failure</h2>
     <div class="scroll" tabindex="0" role="group" aria-label="Stages of the failure">${picture(whole)}</div>

@@ -6,7 +6,7 @@ import { formatCount } from '../../../harness/core/measure/format.ts';
 import { percentile } from '../../../harness/core/measure/latency.ts';
 import { binsOf } from '../../../harness/core/measure/series.ts';
 import { assembledNote } from '../../../harness/core/model/types.ts';
-import type { FlawPage } from '../../model.ts';
+import type { FlawPage } from '../../finding-page.ts';
 import { outcomesOf, type RunPage } from '../../run-page.ts';
 import { durationText, plural, timestampText, validityGlyphs } from '../../text.ts';
 import { BreakdownTables } from './breakdown.ts';

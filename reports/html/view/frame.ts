@@ -4,7 +4,7 @@
  */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import type { Cell, FindingPage, FlawPage } from '../../model.ts';
+import type { Cell, FindingPage, FlawPage } from '../../finding-page.ts';
 import { operationsByIndex } from '../../run-page.ts';
 import { statusClass, statusGlyph, statusLabel, statusMeaning } from '../../status.ts';
 import { variantLabel, visible } from '../../text.ts';

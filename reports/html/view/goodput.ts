@@ -8,7 +8,7 @@ import { useMemo } from 'preact/hooks';
 import { formatCount } from '../../../harness/core/measure/format.ts';
 import type { Outcome } from '../../../harness/core/measure/series.ts';
 import type { Fault, History, Nanos } from '../../../harness/core/model/types.ts';
-import type { FlawPage } from '../../model.ts';
+import type { FlawPage } from '../../finding-page.ts';
 import { outcomesOf, type RunPage } from '../../run-page.ts';
 import { type Axis, timeAxis } from '../../summary.ts';
 import { durationText, timestampText } from '../../text.ts';

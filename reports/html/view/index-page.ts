@@ -3,25 +3,20 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { formatCount } from '../../../harness/core/measure/format.ts';
-import type {
-  Coverage,
-  FaultCoverage,
-  Finding,
-  FindingStatus,
-  FlawFinding,
-  SuiteResult,
-} from '../../../harness/core/model/finding.ts';
+import type { Coverage, FaultCoverage, Finding, SuiteResult, TestResult } from '../../../harness/core/model/finding.ts';
 import type { MutationResult } from '../../../harness/core/model/mutants.ts';
+import { isFailure, type Outcome } from '../../../harness/core/test/outcome.ts';
+import { pointTotals } from '../../../harness/core/test/points.ts';
 import { seedText } from '../../../harness/core/util/random.ts';
 import { groupPairs, testedText } from '../../fault-coverage.ts';
 import {
   displayStatus,
   findingExplanation,
   findingReplay,
-  flawStatus,
+  isSabotage,
   pageName,
   resultKey,
-  statusOf,
+  testStatus,
   totalsOf,
 } from '../../model.ts';
 import { mutantsPageName, scoreText } from '../../mutants.ts';
@@ -34,26 +29,21 @@ import {
   statusLabel,
   statusMeaning,
 } from '../../status.ts';
-import { durationText, hasVariants, plural } from '../../text.ts';
+import { durationText, plural } from '../../text.ts';
 import { ConfigurationSections } from './configuration.ts';
 
-type Status = FindingStatus | 'skipped';
-
-/** The previous status of each pattern, by `resultKey`. */
-export type PreviousStatuses = ReadonlyMap<string, Status>;
+/** The previous outcome of each pattern, by `resultKey`. */
+export type PreviousStatuses = ReadonlyMap<string, Outcome>;
 
 const changes = ['new', 'still failing', 'resolved'] as const;
 type Change = (typeof changes)[number];
 
 /** An inconclusive result neither counts as a failure nor resolves one. */
-const isFailing = (status: Status | undefined): boolean =>
-  status === 'not-reproduced' || status === 'regressed' || status === 'crashed';
-
 function changeOf(finding: Finding, previous: PreviousStatuses | undefined): Change | undefined {
-  const [now, before] = [statusOf(finding), previous?.get(resultKey(finding))];
   if (previous === undefined) return undefined;
-  if (isFailing(now)) return isFailing(before) ? 'still failing' : 'new';
-  return isFailing(before) && now === 'reproduced' ? 'resolved' : undefined;
+  const hadFailed = isFailure(previous.get(resultKey(finding)) ?? 'SKIPPED');
+  if (isFailure(finding.outcome)) return hadFailed ? 'still failing' : 'new';
+  return hadFailed && finding.outcome === 'PASS' ? 'resolved' : undefined;
 }
 
 export function IndexPage({
@@ -165,29 +155,28 @@ function tile(finding: Finding, suite: SuiteResult, previous: PreviousStatuses |
     <h3><a href=${`./${pageName(finding)}`}>${finding.pattern.title}</a></h3>
     <p class="id">${finding.pattern.id}${finding.world === 'sim' ? '' : ` · ${finding.world}`}</p>
     <p>${findingExplanation(finding, suite)}</p>
-    <ul class="plain flaws">${finding.flaws.map((flaw) => {
-      const status = flawStatus(flaw, finding);
+    <ul class="plain flaws">${finding.tests.map((result) => {
+      const status = testStatus(result);
       return html`<li><span class=${`status ${statusClass(status)}`}><span aria-hidden="true">${statusGlyph(status)}</span><span class="sr"> ${statusLabel(status)}</span></span>
-      ${` ${flaw.flaw.name}: ${runsText(flaw, finding)}`}</li>`;
+      ${` ${result.test.name}: ${runsText(result)}`}</li>`;
     })}</ul>
     ${replay === undefined ? null : html`<code class="command">${replay}</code>`}
   </li>` as VNode;
 }
 
 /** The results of the variants that were run. */
-function runsText(flaw: FlawFinding, { world }: Finding): string {
-  const flawed =
-    flaw.flawed?.valid === 'invalid'
-      ? `failed in run ${flaw.flawedTried}`
-      : `did not fail in ${plural(flaw.flawedTried, 'run')}`;
-  const fixed =
-    flaw.fixedConvicted.length > 0
-      ? `failed on ${plural(flaw.fixedConvicted.length, 'seed')}`
-      : `passed ${formatCount(flaw.fixedTried - flaw.fixedUnknown)} of ${plural(flaw.fixedTried, 'run')}`;
-  if (flaw.flaw.sabotage !== undefined) return flawed;
-  if (!hasVariants(flaw.flaw, world)) return fixed;
-  return [
-    ...(flaw.flawedTried > 0 ? [`buggy variant ${flawed}`] : []),
-    ...(flaw.fixedTried > 0 ? [`fixed variant ${fixed}`] : []),
-  ].join('; ');
+function runsText(result: TestResult): string {
+  const { tried, failedSeeds, inconclusive, buggy, sweep } = result;
+  if (sweep !== undefined) return pointTotals(sweep);
+  const own =
+    failedSeeds.length > 0
+      ? `failed on ${plural(failedSeeds.length, 'seed')}`
+      : `passed ${formatCount(tried - inconclusive)} of ${plural(tried, 'run')}`;
+  if (buggy === undefined) return own;
+  const search =
+    buggy.shown?.valid === 'invalid' ? `failed in run ${buggy.tried}` : `did not fail in ${plural(buggy.tried, 'run')}`;
+  if (isSabotage(result)) return search;
+  return [...(buggy.tried > 0 ? [`buggy variant ${search}`] : []), ...(tried > 0 ? [`fixed variant ${own}`] : [])].join(
+    '; ',
+  );
 }

@@ -5,7 +5,7 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useMemo } from 'preact/hooks';
-import type { FlawPage } from '../../model.ts';
+import type { FlawPage } from '../../finding-page.ts';
 import { statusClass, statusGlyph, statusLabel } from '../../status.ts';
 import type { Shown } from '../../text.ts';
 import { hasDescription, PatternCard } from './card.ts';

@@ -1,5 +1,5 @@
 /** The view state of a finding's page. The static markup and the app start from the same state, which hydration requires. */
-import type { FindingPage, FlawPage } from '../../model.ts';
+import type { FindingPage, FlawPage } from '../../finding-page.ts';
 import type { RunPage } from '../../run-page.ts';
 import type { Shown } from '../../text.ts';
 

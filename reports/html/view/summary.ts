@@ -10,8 +10,8 @@ import {
   stallNote,
 } from '../../../harness/core/model/types.ts';
 import type { Anomaly, Counterexample } from '../../../harness/core/model/verdict.ts';
+import type { FlawPage } from '../../finding-page.ts';
 import { type Focus, focusOf, occurrences } from '../../gist.ts';
-import type { FlawPage } from '../../model.ts';
 import { operationsByIndex, type RunPage } from '../../run-page.ts';
 import { isAcknowledgement, nodeLanes, withLast } from '../../summary.ts';
 import { jsonText, plural, requestText, resultText, timestampText, visible } from '../../text.ts';

@@ -7,7 +7,7 @@ import type { VNode } from 'preact';
 import { formatCount, truncate } from '../../../harness/core/measure/format.ts';
 import { type Bin, binsOf } from '../../../harness/core/measure/series.ts';
 import type { History } from '../../../harness/core/model/types.ts';
-import type { FlawPage } from '../../model.ts';
+import type { FlawPage } from '../../finding-page.ts';
 import { outcomesOf, type RunPage } from '../../run-page.ts';
 import { type Axis, nodeLanes, timeAxis } from '../../summary.ts';
 import { durationText, timestampText } from '../../text.ts';

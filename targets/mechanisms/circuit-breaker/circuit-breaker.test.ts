@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Json } from '../../../harness/core/model/types.ts';
+import { testOf } from '../../../harness/core/test/test.ts';
 import { runOnce } from '../../../harness/run/run.ts';
 import { workloads } from '../../../workloads/index.ts';
 import { nemeses } from '../../catalogue.ts';
@@ -12,7 +13,7 @@ const run = (flaw: (typeof pattern.flaws)[number], flawed: boolean, seed: number
   runOnce({
     target: circuitBreaker,
     pattern,
-    flaw,
+    test: testOf(flaw, flawed ? 'flawed' : 'fixed'),
     variant: flawed ? 'flawed' : 'fixed',
     scenario: flaw.scenario,
     settings: { ...circuitBreaker.reference, ...flaw.scenario.settings, ...(flawed ? flaw.switches : {}) },

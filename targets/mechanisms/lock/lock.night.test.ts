@@ -1,5 +1,7 @@
 /** Runs each flaw of the lock in containers. */
+
 import { describe, expect, test } from 'vitest';
+import { testOf } from '../../../harness/core/test/test.ts';
 import { runOnce } from '../../../harness/run/run.ts';
 import { scenarioOf, settingsOf } from '../../../harness/run/run-config.ts';
 import { workloads } from '../../../workloads/index.ts';
@@ -10,12 +12,12 @@ const [pattern] = lock.patterns;
 
 function run(flaw: (typeof pattern.flaws)[number], variant: 'flawed' | 'fixed') {
   const scenario = scenarioOf(flaw, 'docker');
-  const settings = settingsOf(lock, flaw, scenario, variant);
+  const settings = settingsOf(lock, testOf(flaw, variant), scenario);
   const registries = { workloads, nemeses };
   return runOnce({
     target: lock,
     pattern,
-    flaw,
+    test: testOf(flaw, variant),
     variant,
     scenario,
     settings,

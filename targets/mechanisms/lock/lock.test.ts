@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { FailurePattern } from '../../../harness/core/model/target.ts';
 import type { Fault, Json } from '../../../harness/core/model/types.ts';
+import { inVariant, testsOf } from '../../../harness/core/test/test.ts';
 import { runOnce } from '../../../harness/run/run.ts';
-import { flawsOf, scenarioOf, settingsOf } from '../../../harness/run/run-config.ts';
+import { scenarioOf, settingsOf } from '../../../harness/run/run-config.ts';
 import { workloads } from '../../../workloads/index.ts';
 import { nemeses } from '../../catalogue.ts';
 import { fakeEnvironment } from '../parts/environment.fixture.ts';
@@ -15,13 +16,23 @@ const seeds = [1, 2, 3, 4, 5, 6, 7, 8];
 const patterns: readonly FailurePattern[] = lock.patterns;
 
 function run(flawName: string, variant: 'flawed' | 'fixed', seed: number) {
-  const pattern = patterns.find((candidate) => flawsOf(candidate).some(({ name }) => name === flawName));
-  const flaw = pattern && flawsOf(pattern).find(({ name }) => name === flawName);
+  const pattern = patterns.find((candidate) => testsOf(candidate).some(({ name }) => name === flawName));
+  const flaw = pattern && testsOf(pattern).find(({ name }) => name === flawName);
   if (pattern === undefined || flaw === undefined) throw new Error(`there is no flaw ${flawName}`);
   const scenario = scenarioOf(flaw, 'sim');
-  const settings = settingsOf(lock, flaw, scenario, variant);
+  const settings = settingsOf(lock, inVariant(flaw, variant), scenario);
   const registries = { workloads, nemeses };
-  return runOnce({ target: lock, pattern, flaw, variant, scenario, settings, seed, world: 'sim', registries });
+  return runOnce({
+    target: lock,
+    pattern,
+    test: inVariant(flaw, variant),
+    variant,
+    scenario,
+    settings,
+    seed,
+    world: 'sim',
+    registries,
+  });
 }
 
 describe.each(patterns.flatMap(({ flaws }) => flaws))('$name', (flaw) => {

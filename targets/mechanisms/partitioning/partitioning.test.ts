@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
+import { testOf } from '../../../harness/core/test/test.ts';
 import { runOnce } from '../../../harness/run/run.ts';
 import { runConfigOf } from '../../../harness/run/run-config.ts';
-import { evaluateSource, planResolution } from '../../../harness/suite/results/resolutions.ts';
+import { planResolution, resolvedBy } from '../../../harness/suite/pairs/resolutions.ts';
 import { nemeses, workloads } from '../../catalogue.ts';
 import { provePatterns } from '../testing/prove-patterns.ts';
 import { mappings } from './claims.ts';
@@ -40,11 +41,11 @@ test('the ring claims of the specification hold, and its ShardMapper claim does 
 
 test('isolating the hot slot speeds up the other keys, which stay slow without it', async () => {
   const pattern = partitioning.patterns[1];
-  const found = { target: partitioning, pattern, flaw: pattern.flaws[0] };
-  const config = { ...runConfigOf(found, 'flawed', 'sim'), seed: 1, registries: { workloads, nemeses } };
+  const found = { target: partitioning, pattern, test: testOf(pattern.flaws[0], 'flawed') };
+  const config = { ...runConfigOf(found, 'sim'), seed: 1, registries: { workloads, nemeses } };
   const flawed = await runOnce(config);
-  const resolved = await runOnce({ ...config, schedule: planResolution(pattern, flawed)?.bred ?? [] });
-  const { took, without } = evaluateSource(pattern, { flawed, fixed: undefined, resolved }).resolved ?? {};
+  const resolved = await runOnce({ ...config, schedule: planResolution(pattern, flawed)?.schedule ?? [] });
+  const { took, without } = resolvedBy(pattern, flawed, resolved) ?? {};
   expect(took).toBeLessThan(1.5e9);
   expect(without).toBeUndefined();
 });

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Flaw } from '../../../harness/core/model/target.ts';
+import { testOf } from '../../../harness/core/test/test.ts';
 import { runOnce } from '../../../harness/run/run.ts';
 import { runConfigOf } from '../../../harness/run/run-config.ts';
 import { shrink } from '../../../harness/suite/shrink/shrink.ts';
@@ -10,7 +11,7 @@ test('shrinking terminates if the run fails at any length', async () => {
   const [, pattern] = partitioning.patterns;
   const flaw = pattern.flaws.find(({ name }) => name === 'one-place-each') as Flaw;
   const options = {
-    ...runConfigOf({ target: partitioning, pattern, flaw }, 'flawed', 'sim', {}),
+    ...runConfigOf({ target: partitioning, pattern, test: testOf(flaw, 'flawed') }, 'sim', {}),
     registries: { workloads, nemeses },
   };
   const { history } = await runOnce({ ...options, seed: 1 });

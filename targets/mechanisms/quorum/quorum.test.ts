@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { testOf } from '../../../harness/core/test/test.ts';
 import { runOnce } from '../../../harness/run/run.ts';
 import { runConfigOf } from '../../../harness/run/run-config.ts';
 import { presets } from '../../../nemeses/presets.ts';
@@ -11,7 +12,7 @@ provePatterns(quorum, [1, 2, 3]);
 test('a new cluster becomes available even if it fails before all nodes have noticed that it is new', async () => {
   const [pattern] = quorum.patterns;
   const [flaw] = pattern.flaws;
-  const config = runConfigOf({ target: quorum, pattern, flaw }, 'fixed', 'sim', {
+  const config = runConfigOf({ target: quorum, pattern, test: testOf(flaw, 'fixed') }, 'sim', {
     faultPlan: presets.severe,
   });
   const { valid } = await runOnce({ ...config, seed: 7, registries: { workloads, nemeses } });

@@ -1,6 +1,7 @@
 import { assert, expect, test } from 'vitest';
+import { testsOf } from '../../../harness/core/test/test.ts';
 import { runOnce } from '../../../harness/run/run.ts';
-import { flawsOf, runConfigOf } from '../../../harness/run/run-config.ts';
+import { runConfigOf } from '../../../harness/run/run-config.ts';
 import { nemeses, workloads } from '../../catalogue.ts';
 import { provePatterns } from '../testing/prove-patterns.ts';
 import { replication } from './patterns.ts';
@@ -9,12 +10,12 @@ provePatterns(replication, [1, 2]);
 
 test('a wiped replica catches up after it answered a message that the primary sent before a reboot', async () => {
   const [named] = replication.patterns.flatMap((pattern) =>
-    flawsOf(pattern)
+    testsOf(pattern)
       .filter(({ name }) => name === 'late-messages-of-3')
-      .map((flaw) => ({ target: replication, pattern, flaw })),
+      .map((test) => ({ target: replication, pattern, test })),
   );
   assert(named);
-  const config = runConfigOf(named, 'fixed', 'sim');
+  const config = runConfigOf(named, 'sim');
   const { valid, anomalies } = await runOnce({ ...config, seed: 0x180f7e60, registries: { workloads, nemeses } });
   expect({ valid, anomalies }).toEqual({ valid: 'valid', anomalies: [] });
 });

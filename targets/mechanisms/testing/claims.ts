@@ -1,8 +1,10 @@
 /** Measures a pattern's claims in one run of a flaw or control. */
-import type { Flaw, Target } from '../../../harness/core/model/target.ts';
+
+import type { Target } from '../../../harness/core/model/target.ts';
 import type { WorldKind } from '../../../harness/core/model/types.ts';
+import { inVariant, testsOf } from '../../../harness/core/test/test.ts';
 import { runOnce } from '../../../harness/run/run.ts';
-import { flawsOf, runConfigOf, type VariantName } from '../../../harness/run/run-config.ts';
+import { runConfigOf, type VariantName } from '../../../harness/run/run-config.ts';
 import { nemeses, workloads } from '../../catalogue.ts';
 
 type Measured = Readonly<Record<string, { readonly measured: string; readonly holds: boolean } | undefined>>;
@@ -15,11 +17,15 @@ export async function measureClaims(
   world: WorldKind = 'sim',
 ): Promise<Measured> {
   const [found] = target.patterns.flatMap((pattern) =>
-    flawsOf(pattern).flatMap((flaw: Flaw) => (flaw.name === name ? [{ target, pattern, flaw }] : [])),
+    testsOf(pattern).flatMap((test) => (test.name === name ? [{ target, pattern, test }] : [])),
   );
   if (found === undefined) throw new Error(`${target.name} has no flaw or control named ${name}`);
   const registries = { workloads, nemeses };
-  const { history } = await runOnce({ ...runConfigOf(found, variant, 'sim'), seed: 1, registries });
+  const { history } = await runOnce({
+    ...runConfigOf({ ...found, test: inVariant(found.test, variant) }, 'sim'),
+    seed: 1,
+    registries,
+  });
   return Object.fromEntries(
     (found.pattern.claims ?? []).map(({ id, measure }) => [
       id,

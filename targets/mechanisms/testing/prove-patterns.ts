@@ -1,19 +1,34 @@
 /**
  * The standard test of a mechanism: each buggy variant fails with an expected anomaly, and the fixed variant passes.
  */
+
 import { describe, expect, test } from 'vitest';
+import { flawOf } from '../../../harness/core/codec/stored.ts';
 import type { Flaw, Target } from '../../../harness/core/model/target.ts';
+import { testOf } from '../../../harness/core/test/test.ts';
 import { runOnce } from '../../../harness/run/run.ts';
-import { flawsOf, scenarioOf, settingsOf } from '../../../harness/run/run-config.ts';
+import { scenarioOf, settingsOf } from '../../../harness/run/run-config.ts';
 import { nemeses, workloads } from '../../catalogue.ts';
 
 export function provePatterns(target: Target, seeds: readonly number[]): void {
-  const all = target.patterns.flatMap((pattern) => flawsOf(pattern).map((flaw) => ({ pattern, flaw })));
+  const all = target.patterns.flatMap((pattern) =>
+    [...pattern.flaws, ...(pattern.controls ?? []).map(flawOf)].map((flaw) => ({ pattern, flaw })),
+  );
   const run = (flaw: Flaw, pattern: (typeof all)[number]['pattern'], variant: 'flawed' | 'fixed', seed: number) => {
     const scenario = scenarioOf(flaw, 'sim');
-    const settings = settingsOf(target, flaw, scenario, variant);
+    const settings = settingsOf(target, testOf(flaw, variant), scenario);
     const registries = { workloads, nemeses };
-    return runOnce({ target, pattern, flaw, variant, scenario, settings, seed, world: 'sim', registries });
+    return runOnce({
+      target,
+      pattern,
+      test: testOf(flaw, variant),
+      variant,
+      scenario,
+      settings,
+      seed,
+      world: 'sim',
+      registries,
+    });
   };
 
   describe.each(all.map((entry) => ({ ...entry, name: `${entry.pattern.id} ${entry.flaw.name}` })))(

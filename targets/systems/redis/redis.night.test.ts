@@ -1,5 +1,7 @@
 /** Runs the `redis` target end to end in containers, through a power failure. */
+
 import { expect, test } from 'vitest';
+import { testOf } from '../../../harness/core/test/test.ts';
 import { runOnce } from '../../../harness/run/run.ts';
 import { scenarioOf, settingsOf } from '../../../harness/run/run-config.ts';
 import { workloads } from '../../../workloads/index.ts';
@@ -11,9 +13,19 @@ const [flaw] = pattern.flaws;
 
 function run(variant: 'flawed' | 'fixed') {
   const scenario = scenarioOf(flaw, 'docker');
-  const settings = settingsOf(redis, flaw, scenario, variant);
+  const settings = settingsOf(redis, testOf(flaw, variant), scenario);
   const registries = { workloads, nemeses };
-  return runOnce({ target: redis, pattern, flaw, variant, scenario, settings, seed: 1, world: 'docker', registries });
+  return runOnce({
+    target: redis,
+    pattern,
+    test: testOf(flaw, variant),
+    variant,
+    scenario,
+    settings,
+    seed: 1,
+    world: 'docker',
+    registries,
+  });
 }
 
 test('a power failure loses acknowledged writes with `appendfsync no`', async () => {

@@ -1,10 +1,11 @@
 /**
  * Tests what a pattern's source says: whether the recommended resolution helps and how fast, and whether its claims hold.
- * Neither affects the status.
+ * Neither affects the outcome.
  */
 
+import { lineageOf } from '../../core/codec/header.ts';
 import { recoveredAt } from '../../core/measure/series.ts';
-import type { ClaimFinding, FlawFinding, ResolvedRun, RunResult } from '../../core/model/finding.ts';
+import type { ClaimFinding, ResolvedRun, RunResult } from '../../core/model/finding.ts';
 import type { FailurePattern, Resolution } from '../../core/model/target.ts';
 import type { Nanos, ScheduledFault } from '../../core/model/types.ts';
 import { defined } from '../../core/util/defined.ts';
@@ -21,8 +22,8 @@ export function planResolution(
     return undefined;
   }
   if (signal.at >= duration || flawed === undefined) return undefined;
-  if (resolution.flaws?.includes(history.header.flaw ?? '') === false) return undefined;
-  return { seed: flawed.seed, bred: scheduleWith(resolution.act, signal.at, duration, history.header.schedule) };
+  if (resolution.flaws?.includes(lineageOf(history.header).test ?? '') === false) return undefined;
+  return { seed: flawed.seed, schedule: scheduleWith(resolution.act, signal.at, duration, history.header.schedule) };
 }
 
 function scheduleWith(
@@ -39,15 +40,8 @@ function scheduleWith(
     .filter(({ lasts }) => lasts > 0);
 }
 
-/** Evaluates the resolution and the claims on the runs that the report shows. */
-export function evaluateSource(
-  pattern: FailurePattern,
-  { flawed, fixed, resolved }: Readonly<Record<'flawed' | 'fixed' | 'resolved', RunResult | undefined>>,
-): Pick<FlawFinding, 'resolved' | 'claims'> {
-  return defined({ resolved: resolvedBy(pattern, flawed, resolved), claims: claimsOf(pattern, flawed, fixed) });
-}
-
-function resolvedBy(
+/** How long recovery took with the resolution, and without it. */
+export function resolvedBy(
   pattern: FailurePattern,
   flawed: RunResult | undefined,
   run: RunResult | undefined,
@@ -62,7 +56,8 @@ function resolvedBy(
   return { run, at, ...defined({ took: recovery(run), without: recovery(flawed) }) };
 }
 
-function claimsOf(
+/** Evaluates the claims on the runs that the report shows. */
+export function claimsOf(
   { claims }: FailurePattern,
   flawed: RunResult | undefined,
   fixed: RunResult | undefined,

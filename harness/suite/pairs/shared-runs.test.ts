@@ -1,11 +1,12 @@
 import { expect, test } from 'vitest';
-import type { FixedRuns } from '../core/model/finding.ts';
-import type { FailurePattern, Flaw } from '../core/model/target.ts';
-import { notebook, patterns } from '../run/notebook.fixture.ts';
-import { fixedRunsOf, sumFixedRuns } from './results/runs.ts';
+import type { Verified } from '../../core/model/finding.ts';
+import type { FailurePattern, Flaw } from '../../core/model/target.ts';
+import { testOf } from '../../core/test/test.ts';
+import { notebook, patterns } from '../../run/notebook.fixture.ts';
+import { sumVerified, verifiedOf } from '../results/runs.ts';
+import type { Pool } from '../workers/pool.ts';
+import type { Task, TaskResult } from '../workers/task.ts';
 import { sharingRuns } from './shared-runs.ts';
-import type { Pool } from './workers/pool.ts';
-import type { Task, TaskResult } from './workers/task.ts';
 
 const pattern = patterns[0] as FailurePattern;
 const first = pattern.flaws[0] as Flaw;
@@ -17,8 +18,8 @@ const shorter: Flaw = {
 };
 
 const signal = { at: 1, because: 'it fired' };
-const runOf = (seed: number, fires: boolean): FixedRuns =>
-  fixedRunsOf({
+const runOf = (seed: number, fires: boolean): Verified =>
+  verifiedOf({
     seed,
     variant: {},
     valid: 'valid',
@@ -39,12 +40,12 @@ function counting(): { pool: Pool; ran: string[] } {
     width: 2,
     async run(task: Task): Promise<TaskResult> {
       if (task.kind !== 'verify') throw new Error('unexpected task');
-      ran.push(`${task.flaw} ${task.seeds.join(' ')}`);
+      ran.push(`${task.test} ${task.seeds.join(' ')}`);
       await Promise.resolve();
       const alike = task.alike?.map(() => task.seeds.map((seed) => ({ seed, runs: runOf(seed, true) })));
       return {
         kind: 'verify',
-        ...sumFixedRuns(task.seeds.map((seed) => runOf(seed, false))),
+        ...sumVerified(task.seeds.map((seed) => runOf(seed, false))),
         ...(alike === undefined ? {} : { alike }),
       };
     },
@@ -57,12 +58,13 @@ const taskOf = (flaw: Flaw, seeds: readonly number[]): Task => ({
   kind: 'verify',
   target: notebook.name,
   pattern: pattern.id,
-  flaw: flaw.name,
+  test: flaw.name,
+  variant: 'fixed',
   overrides: {},
   seeds,
 });
 
-const flaws = [first, other, shorter].map((flaw) => ({ target: notebook, pattern, flaw }));
+const flaws = [first, other, shorter].map((flaw) => ({ target: notebook, pattern, test: testOf(flaw) }));
 
 test('flaws of the same scenario share their runs, each with its own signal, even if they ask concurrently', async () => {
   const { pool, ran } = counting();
@@ -75,7 +77,7 @@ test('flaws of the same scenario share their runs, each with its own signal, eve
   expect(ran).toEqual([`${first.name} 1 2`, `${first.name} 3 4`]);
   expect(results[0]).toMatchObject({ tried: 2, alarmed: [] });
   expect(results[2]).toMatchObject({ tried: 3, operations: 30, faults: 3, marks: { seen: 3 } });
-  expect((results[2] as FixedRuns).alarmed.map(({ seed }) => seed)).toEqual([1, 2, 3]);
+  expect((results[2] as Verified).alarmed.map(({ seed }) => seed)).toEqual([1, 2, 3]);
 });
 
 test('new seeds and different scenarios are run', async () => {

@@ -3,38 +3,37 @@
  * then checked against every flaw's signal.
  */
 
-import { defined } from '../core/util/defined.ts';
-import type { FlawNames, NamedFlaw } from '../run/registry.ts';
-import type { Overrides } from '../run/run-config.ts';
-import { isSameTest, type Test, testOf } from './repeats.ts';
-import { compact, sumFixedRuns } from './results/runs.ts';
-import type { Pool } from './workers/pool.ts';
-import type { SharedRun, Task, TaskResult } from './workers/task.ts';
+import { defined } from '../../core/util/defined.ts';
+import { type NamedTest, namesOf, type TestNames } from '../../run/registry.ts';
+import type { Overrides } from '../../run/run-config.ts';
+import { isSameSetup, type Setup, setupOf } from '../repeats.ts';
+import { compact, sumVerified } from '../results/runs.ts';
+import type { Pool } from '../workers/pool.ts';
+import type { SharedRun, Task, TaskResult } from '../workers/task.ts';
 
 type FixedTask = Extract<Task, { readonly kind: 'verify' }>;
 
 /** A flaw, and the results by seed that other flaws have produced for it. */
 interface Member {
-  readonly names: Required<FlawNames>;
+  readonly names: TestNames;
   readonly cached: Map<number, SharedRun>;
 }
 
 interface Group {
-  readonly test: Test;
+  readonly setup: Setup;
   readonly members: Member[];
   /** The batches in progress. */
   readonly inProgress: Set<{ readonly seeds: readonly number[]; readonly finished: Promise<void> }>;
 }
 
 /** Wraps a pool so that these flaws share the runs of their fixed variants. */
-export function sharingRuns(pool: Pool, flaws: readonly NamedFlaw[], overrides: Overrides): Pool {
+export function sharingRuns(pool: Pool, tests: readonly NamedTest[], overrides: Overrides): Pool {
   const groups: Group[] = [];
-  for (const named of flaws) {
-    const test = testOf(named, 'sim', overrides);
-    const names = { target: named.target.name, pattern: named.pattern.id, flaw: named.flaw.name };
-    const member: Member = { names, cached: new Map() };
-    const group = groups.find((other) => isSameTest(other.test, test));
-    if (group === undefined) groups.push({ test, members: [member], inProgress: new Set() });
+  for (const named of tests) {
+    const setup = setupOf(named, 'sim', overrides);
+    const member: Member = { names: namesOf(named), cached: new Map() };
+    const group = groups.find((other) => isSameSetup(other.setup, setup));
+    if (group === undefined) groups.push({ setup, members: [member], inProgress: new Set() });
     else group.members.push(member);
   }
   const shared = groups.filter(({ members }) => members.length > 1);
@@ -43,7 +42,7 @@ export function sharingRuns(pool: Pool, flaws: readonly NamedFlaw[], overrides: 
     run(task, progress) {
       if (task.kind !== 'verify' || task.schedules !== undefined) return pool.run(task, progress);
       for (const group of shared) {
-        const member = group.members.find(({ names }) => names.pattern === task.pattern && names.flaw === task.flaw);
+        const member = group.members.find(({ names }) => names.pattern === task.pattern && names.test === task.test);
         if (member !== undefined) return runShared(pool, task, group, member);
       }
       return pool.run(task);
@@ -61,7 +60,7 @@ async function runShared(pool: Pool, task: FixedTask, group: Group, member: Memb
     const shared = seeds.flatMap((seed) => cached.get(seed) ?? []);
     const kept = shared.find(({ seed }) => seed === task.keep)?.kept;
     for (const seed of seeds) cached.delete(seed);
-    return { kind: 'verify', ...compact(sumFixedRuns(shared.map(({ runs }) => runs))), ...defined({ kept }) };
+    return { kind: 'verify', ...compact(sumVerified(shared.map(({ runs }) => runs))), ...defined({ kept }) };
   }
   const others = group.members.filter((other) => other !== member);
   const running = pool.run({ ...task, alike: others.map(({ names }) => names) });

@@ -1,0 +1,181 @@
+/**
+ * The one path from runs to results. A command only produces findings. This file stores them, adds what a replay needs, applies
+ * `knownFailures`, notifies the reporters, deletes old runs and decides the exit code.
+ */
+import type { KnownFailure } from '../../harness/config.ts';
+import { configPatternIds } from '../../harness/configuration/probes.ts';
+import { type Finding, type SuiteResult, shardText } from '../../harness/core/model/finding.ts';
+import type { Provenance } from '../../harness/core/model/types.ts';
+import { defined } from '../../harness/core/util/defined.ts';
+import { HarnessError } from '../../harness/core/util/errors.ts';
+import { configFlags } from '../../harness/core/util/shell.ts';
+import type { RunGroup } from '../../harness/histories/retention.ts';
+import { createRunId, type RunStore } from '../../harness/histories/store.ts';
+import type { SuiteProgress } from '../../harness/suite/options.ts';
+import { appName } from '../../reports/html/assets.ts';
+import type { SuiteStart } from '../../reports/reporter.ts';
+import { createLiveFile } from '../../reports/server/live.ts';
+import type { Context } from '../context.ts';
+import { allPatterns, type Project } from '../lookup.ts';
+import type { Settings } from '../options/options.ts';
+import { applyRetention, discardRun, openStore } from './folder.ts';
+import { describeMachine } from './machine.ts';
+import { acceptance, exitCodeOfSuite } from './outcome.ts';
+import { describeProvenance, provenanceOf } from './provenance.ts';
+import { createReporters, type JsonOf, writeReportFiles } from './reporting.ts';
+
+export interface Request extends Omit<SuiteStart, 'version' | 'resume'> {
+  /**
+   * `tests` get everything. A `merge` has findings that their shards completed. A `follow-up`, such as a replay, looks into an
+   * earlier result: it writes only pages, prints its own text, and neither replaces nor deletes a run.
+   */
+  readonly purpose: 'tests' | 'merge' | 'follow-up';
+  readonly project: Project;
+  readonly settings: Pick<Settings, 'out' | 'results' | 'keep' | 'reporter' | 'json' | 'verbose' | 'failOn'>;
+  /** The arguments of the command, for the report. */
+  readonly command: readonly string[];
+  /** What a finding's replay command needs besides the seed and the config file. */
+  replay?(finding: Finding): Pick<Finding, 'flags' | 'command'> & { readonly provenance?: Provenance | undefined };
+  /** The ID of the run that this one continues. */
+  readonly resumes?: string | undefined;
+  /** The command that continues the run in this folder. */
+  resumeCommand?(folder: string): string;
+  /** Other patterns whose files the run writes. */
+  readonly alsoWrites?: readonly string[];
+  readonly group?: RunGroup | undefined;
+  /** Replaces the format of `--json`. */
+  readonly json?: JsonOf | undefined;
+}
+
+/** Where a command puts its runs. */
+export interface Results {
+  readonly store: RunStore;
+  /** Aborted by Ctrl-C, or when the disk is full. */
+  readonly signal: AbortSignal;
+  progress(progress: SuiteProgress): void;
+  /** Shows a finding as soon as it is known. Returns it as it will be stored. */
+  finding(finding: Finding): Finding;
+}
+
+/** What is missing is taken from the request. */
+export type Produced = Pick<SuiteResult, 'findings'> & Partial<SuiteResult>;
+
+export interface Published {
+  readonly result: SuiteResult;
+  readonly folder: string;
+  /** The reports, with the index last. */
+  readonly paths: readonly string[];
+  readonly exitCode: number;
+}
+
+export async function publish(
+  context: Context,
+  request: Request,
+  produce: (results: Results) => Promise<Produced>,
+): Promise<Published> {
+  const { purpose, project, world, baseSeed, seeds, patterns, shard, targets, resumes, alsoWrites = [] } = request;
+  const { version } = context;
+  const isFollowUp = purpose === 'follow-up';
+  const isFirstHand = purpose === 'tests' && context.isFollowUp !== true;
+  const settings = { ...request.settings, ...(isFollowUp ? pagesOnly : context.isFollowUp && { results: undefined }) };
+  const known = acceptanceOf(isFirstHand ? (project.config.knownFailures ?? []) : [], project);
+  const complete = (finding: Finding): Finding =>
+    purpose === 'merge' ? finding : known.accept(withReplayInfo(finding, request, context.folder));
+  const full = new AbortController();
+  const suffix = shard === undefined ? '' : `-${shardText(shard).replace('/', 'of')}`;
+  const store = openStore(context.folder, settings, resumes ?? `${createRunId(baseSeed, new Date())}${suffix}`, {
+    patterns: [...patterns, ...alsoWrites],
+    full: () => full.abort(),
+    resumes: resumes !== undefined,
+  });
+  const live = purpose === 'tests' ? createLiveFile(store.folder, store.write) : undefined;
+  const reporters = [
+    ...(isFollowUp ? [] : createReporters(settings, context, request.json)),
+    live?.reporter ?? [],
+  ].flat();
+  const signal = AbortSignal.any([context.signal, full.signal]);
+  const resume = request.resumeCommand?.(store.folder);
+  const start = { version, world, baseSeed, seeds, patterns, ...defined({ shard, targets, resume }) };
+  try {
+    for (const reporter of reporters) reporter.start(start);
+    const produced = await produce({
+      store,
+      signal,
+      progress(progress) {
+        for (const reporter of reporters) reporter.progress(progress);
+      },
+      finding(finding) {
+        const completed = complete(finding);
+        for (const reporter of reporters) reporter.finding(completed);
+        return completed;
+      },
+    });
+    const findings = produced.findings.map(complete);
+    const command = [...request.command, ...configFlags(project.configFile, context.folder)];
+    const result: SuiteResult = {
+      id: store.id,
+      version,
+      world,
+      baseSeed,
+      seeds,
+      milliseconds: findings.reduce((sum, { milliseconds }) => sum + milliseconds, 0),
+      ...produced,
+      findings,
+      interrupted: signal.aborted || (purpose === 'merge' && produced.interrupted === true),
+      environment: {
+        ...describeMachine(version, command),
+        ...produced.environment,
+        ...describeProvenance(findings.map(({ provenance }) => provenance)),
+      },
+    };
+    store.release();
+    store.saveResult(result);
+    const paths = await writeReportFiles(result, store.folder, settings, isFollowUp ? {} : context.variables);
+    for (const reporter of reporters) reporter.end(result, paths);
+    for (const remark of known.remarks(findings)) context.stderr.write(`${remark}\n`);
+    if (full.signal.aborted) throw diskFullError(store.folder);
+    const exitCode = exitCodeOfSuite(result, settings);
+    // A resumed run may be in a folder that was named with `--results`.
+    if (isFirstHand && resumes === undefined) {
+      applyRetention(store, settings, { passed: exitCode === 0, reports: [...paths, appName], group: request.group });
+    }
+    return { result, folder: store.folder, paths, exitCode };
+  } catch (error) {
+    // Nothing was run, so `--resume` must not find this folder.
+    const refused = error instanceof HarnessError && error.code === 'bad-usage';
+    if (refused && resumes === undefined) discardRun(store, settings);
+    throw error;
+  } finally {
+    live?.remove();
+    store.release();
+  }
+}
+
+const pagesOnly = { results: undefined, reporter: ['html'], json: false, failOn: undefined } as const;
+
+function acceptanceOf(entries: readonly KnownFailure[], { registry }: Project) {
+  const configurable = Object.values(registry.targets).filter(({ configuration }) => configuration);
+  const all = [
+    ...(entries.length === 0 ? [] : allPatterns(registry).map(({ pattern }) => pattern.id)),
+    ...configurable.flatMap(({ name }) => configPatternIds(name)),
+  ];
+  return acceptance(entries, all, new Date().toISOString().slice(0, 10));
+}
+
+function withReplayInfo(finding: Finding, { project, replay }: Request, folder: string): Finding {
+  const { flags = [], command, provenance: recorded } = replay?.(finding) ?? {};
+  const provenance = provenanceOf(finding.target, project, recorded);
+  return {
+    ...finding,
+    ...(flags.length > 0 && { flags }),
+    ...defined({ command, config: project.configFile, provenance }),
+    folder,
+  };
+}
+
+const diskFullError = (folder: string): HarnessError =>
+  new HarnessError({
+    code: 'missing',
+    message: `The disk of \`${folder}\` was full before the suite was done. The report has the results so far.`,
+    hint: 'Free some space, or choose another folder with --out.',
+  });

@@ -1,0 +1,23 @@
+/** Visits the runs of a finding. */
+import type { Finding, RunResult, TestResult } from '../model/finding.ts';
+
+/** Replaces each run of a finding that can have a stored history. */
+export function mapRuns(finding: Finding, map: (run: RunResult) => RunResult): Finding {
+  const tests = finding.tests.map((result): TestResult => {
+    const { shown, shrunk, sweep, buggy } = result;
+    return {
+      ...result,
+      ...(shown && { shown: map(shown) }),
+      ...(shrunk && { shrunk: { ...shrunk, run: map(shrunk.run) } }),
+      ...(sweep && { sweep: { ...sweep, runs: sweep.runs.map((run) => map(run)) } }),
+      ...(buggy && {
+        buggy: {
+          ...buggy,
+          ...(buggy.shown && { shown: map(buggy.shown) }),
+          ...(buggy.resolved && { resolved: { ...buggy.resolved, run: map(buggy.resolved.run) } }),
+        },
+      }),
+    };
+  });
+  return { ...finding, tests };
+}

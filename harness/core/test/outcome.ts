@@ -1,0 +1,16 @@
+/** How a test ends. */
+
+/** From worst to best. */
+export const outcomes = ['ERROR', 'FAIL', 'INCONCLUSIVE', 'PASS', 'SKIPPED'] as const;
+
+/** `ERROR`: a run threw. `INCONCLUSIVE`: there is not enough evidence to pass or fail. */
+export type Outcome = (typeof outcomes)[number];
+
+/** Why a test failed: it had a violation, it was to fail and did not, or its signal fired without a violation. */
+export type Failure = 'violation' | 'missed' | 'false-alarm';
+
+/** `SKIPPED` if there are none. */
+export const worstOutcome = (all: readonly Outcome[]): Outcome =>
+  outcomes.find((outcome) => all.includes(outcome)) ?? 'SKIPPED';
+
+export const isFailure = (outcome: Outcome): boolean => outcome === 'FAIL' || outcome === 'ERROR';

@@ -1,0 +1,95 @@
+/**
+ * Tests that try points one at a time, such as a fault at each call of an action. A point has the same ID in every run of the same
+ * application, so the suite can name it in a replay command and give it to one shard.
+ */
+import type { Driver } from '../model/driver.ts';
+import type { History, JsonObject } from '../model/types.ts';
+import type { Verdict } from '../model/verdict.ts';
+import type { Outcome } from './outcome.ts';
+
+/** The user's choice of points. */
+export interface PointSelection {
+  /** Only the points with these IDs. */
+  readonly named?: readonly string[];
+  /** At most this many, the likeliest first. */
+  readonly most?: number;
+  /** Starts the service again after a failure, and tries the remaining points. */
+  readonly keepGoing?: boolean;
+}
+
+export interface ExploreOptions extends PointSelection {
+  /** Whether this shard tries the point. */
+  isOwn(id: string): boolean;
+  /** @param isStep a new step has begun, which is worth a line in a log */
+  status(text: string, isStep: boolean): void;
+}
+
+/** @throws HarnessError if the selection cannot apply. No container has started by then. */
+export type Explore = (options: ExploreOptions) => Explorer;
+
+/** Keeps track of the points over all runs of a test. */
+export interface Explorer {
+  /** The driver of the next run, which skips the points that have been tried. */
+  begin(): Driver;
+  /** A driver that tries the points of the last run again and notes nothing, to check determinism. */
+  repeat(): Driver;
+  /** Takes what the checkers found in that run. Returns the verdicts, with the point of each anomaly. */
+  end(run: { readonly verdicts: readonly Verdict[]; readonly history: History }): readonly Verdict[];
+  /** Whether another run is wanted. */
+  hasNext(): boolean;
+  sweep(): Sweep;
+}
+
+/** A point as results show it. */
+export interface PointInfo {
+  readonly id: string;
+  readonly action: string;
+  /** Its row in the action's table, such as `api → redis: LPUSH`. */
+  readonly call: string;
+  /** Its column, such as `kill-before`. */
+  readonly fault: string;
+  /** What happens, in a sentence. */
+  readonly window: string;
+}
+
+export interface PointResult extends PointInfo {
+  readonly outcome: Exclude<Outcome, 'ERROR'>;
+  readonly because?: string;
+  /** What each injection was seen to hit. */
+  readonly evidence?: readonly string[];
+  readonly milliseconds?: number;
+}
+
+/** What a test tried, and what it left out. */
+export interface Sweep {
+  /** Some points were not tried, or something that may matter has none. */
+  readonly partial: boolean;
+  readonly points: readonly PointResult[];
+  /** Sentences that count what was observed. */
+  readonly account: readonly string[];
+  /** What was seen but has no points. */
+  readonly notes: readonly string[];
+  /** The figures of the account, in a form that the kind of test defines. */
+  readonly details: JsonObject;
+}
+
+/** The point that each anomaly is blamed on, if there is one. */
+export const withPoints = (verdicts: readonly Verdict[], { faults }: History): readonly Verdict[] =>
+  verdicts.map((verdict) => ({
+    ...verdict,
+    anomalies: verdict.anomalies.map((anomaly) => {
+      const point = faults.find(({ id }) => id === anomaly.fault)?.options.point;
+      return typeof point === 'string' ? { ...anomaly, point } : anomaly;
+    }),
+  }));
+
+/** `23 points: 1 failed, 8 passed, 14 not tried`. */
+export function pointTotals({ points }: Sweep): string {
+  const words = { FAIL: 'failed', INCONCLUSIVE: 'inconclusive', PASS: 'passed', SKIPPED: 'not tried' };
+  const counts = Object.entries(words).flatMap(([kind, text]) => {
+    const found = points.filter(({ outcome }) => outcome === kind).length;
+    return found === 0 ? [] : [`${found} ${text}`];
+  });
+  const { length } = points;
+  return length === 0 ? 'no point was tried' : `${length} ${length === 1 ? 'point' : 'points'}: ${counts.join(', ')}`;
+}

@@ -1,0 +1,79 @@
+/** Derives the outcome of a test that must fail, and combines it with that of its fixed variant. */
+
+import { type RunResult, runName, type Searched } from '../../core/model/finding.ts';
+import type { Sabotage } from '../../core/model/pattern.ts';
+import type { Test } from '../../core/test/test.ts';
+import { sabotageText } from '../../run/sabotage.ts';
+import { type Circumstances, type Conclusion, idOf, seedsText, whyInconclusive, worstOf } from '../results/conclude.ts';
+import { bestOf, classify } from '../results/runs.ts';
+
+export interface SearchCircumstances extends Pick<Circumstances, 'interrupted' | 'single'> {
+  /** The runs used the pattern's own faults and load. Others are not guaranteed to trigger the flaw. */
+  readonly asPlanned: boolean;
+}
+
+/** If both are equally bad, the reason is that of the buggy variant. */
+export function concludePair(
+  buggy: Test,
+  searched: Searched,
+  circumstances: SearchCircumstances,
+  fixed: Conclusion,
+): Conclusion {
+  const run = bestOf(searched);
+  // After an interruption, the seeds that were not tried might have triggered the flaw.
+  const miss = run && !circumstances.interrupted ? whyMissed(buggy, run, searched.tried, circumstances) : undefined;
+  if (run !== undefined && miss !== undefined) return worstOf([{ ...miss, run: idOf(buggy, run) }, fixed]) ?? fixed;
+  return fixed.outcome === 'PASS' ? { ...fixed, because: passReason(buggy, run, fixed.because) } : fixed;
+}
+
+const missed = (because: string): Conclusion => ({ outcome: 'FAIL', failure: 'missed', because });
+const inconclusive = (because: string): Conclusion => ({ outcome: 'INCONCLUSIVE', because });
+
+function whyMissed(
+  test: Test,
+  run: RunResult,
+  count: number,
+  { asPlanned, single = false }: SearchCircumstances,
+): Conclusion | undefined {
+  if (test.sabotage !== undefined) return whyNotDetected(test.sabotage, run, count);
+  const kind = classify(run, test);
+  if (kind === 'found' || (kind === 'silent' && single)) return undefined;
+  const expected = test.expectation === 'pass' ? '' : test.expectation.anomalies.join(' or ');
+  const [found, tried] = [run.anomalies.join(', '), seedsText(count)];
+  if (kind === 'silent')
+    return missed(
+      `the buggy variant failed with ${found}, but the signal "${test.signal?.name}" did not fire (${tried} tried)`,
+    );
+  const conclusion = asPlanned && !(single && run.valid === 'unknown') ? missed : inconclusive;
+  const custom = asPlanned ? '' : '; custom faults or load may not trigger the bug';
+  if (kind === 'other')
+    return conclusion(`the buggy variant failed with ${found} instead of ${expected} (${tried} tried)${custom}`);
+  const last = run.valid === 'unknown' ? `; the last run was inconclusive: ${whyInconclusive(run)}` : '';
+  return conclusion(`the buggy variant did not fail with ${expected} on ${tried}${custom}${last}`);
+}
+
+function whyNotDetected(sabotage: Sabotage, run: RunResult, tried: number): Conclusion | undefined {
+  if (run.valid === 'invalid') return undefined;
+  const { sabotaged: count = 0 } = run;
+  if (count === 0) return inconclusive(`not tried: ${requirements[sabotage]}`);
+  const what = sabotageText(sabotage, count);
+  return run.valid === 'unknown'
+    ? inconclusive(`the last run, with ${what}, was inconclusive: ${whyInconclusive(run)}`)
+    : missed(`no checker detected ${what} (the last of ${seedsText(tried)} tried)`);
+}
+
+/** What a workload lacks if no operation could be sabotaged. */
+const requirements: Readonly<Record<Sabotage, string>> = {
+  'stale-read': 'this needs a `read` effect that is repeated with the same key and input and returns changing results',
+  'lost-write':
+    'this needs a `write` in the `effects` of the workload, or one whose result is null, true or its own input',
+  'double-write': 'this needs a `write` effect that succeeds when it is sent again',
+};
+
+function passReason({ sabotage }: Test, run: RunResult | undefined, fixed: string): string {
+  if (run === undefined) return sabotage === undefined ? `${fixed}; the buggy variant was not run` : fixed;
+  const failure = `${run.anomalies.join(', ')} on seed ${runName(run)}`;
+  if (sabotage === undefined) return `the buggy variant failed with ${failure}; ${fixed}`;
+  const checkers = run.verdicts.filter(({ valid }) => valid === 'invalid').map(({ checker }) => checker);
+  return `${checkers.join(' and ')} detected ${sabotageText(sabotage, run.sabotaged ?? 0)}: ${failure}`;
+}

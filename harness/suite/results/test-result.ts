@@ -1,0 +1,69 @@
+/** Turns the runs of one test into its result, for a suite, a merged suite and a single run alike. */
+
+import type { ResolvedRun, RunResult, TestEvidence, TestResult } from '../../core/model/finding.ts';
+import type { WorldKind } from '../../core/model/types.ts';
+import { inVariant, isPaired, type Test } from '../../core/test/test.ts';
+import { defined } from '../../core/util/defined.ts';
+import { isPlanned, type Overrides } from '../../run/run-config.ts';
+import { concludePair } from '../pairs/conclude-pair.ts';
+import { type Circumstances, conclude } from './conclude.ts';
+import { addVerified, bestOf, verifiedOf } from './runs.ts';
+
+/** How the runs were configured. */
+export interface TestContext extends Pick<Circumstances, 'repeated' | 'single' | 'missing'> {
+  /** The test that must pass. */
+  readonly test: Test;
+  readonly world: WorldKind;
+  readonly overrides: Overrides;
+  readonly guided: boolean;
+  readonly baseSeed: number;
+  readonly seeds: number;
+}
+
+/** The totals of a test's runs, and the runs that the report shows. */
+export interface TestRuns extends TestEvidence, Pick<TestResult, 'shown' | 'shrunk' | 'claims' | 'sweep'> {
+  /** The run of the buggy variant. */
+  readonly buggy?: RunResult;
+  readonly resolved?: ResolvedRun;
+}
+
+export function resultOf(runs: TestRuns, context: TestContext): TestResult {
+  const { test, overrides, single, missing } = context;
+  const { searched, verified, error, interrupted, buggy, shrunk, shown, resolved, claims, sweep } = runs;
+  const extra = extraRun(runs, context);
+  const all = extra === undefined ? verified : addVerified(verified, verifiedOf(extra));
+  const repeated = context.repeated === true || sweep !== undefined;
+  const circumstances = { interrupted, repeated, ...defined({ error, single, missing }) };
+  const own = conclude(test, all, circumstances);
+  const { run, ...conclusion } = isPaired(test)
+    ? concludePair(inVariant(test, 'flawed'), searched, { ...circumstances, asPlanned: isPlanned(overrides) }, own)
+    : own;
+  // A guided run can only be replayed from its stored history.
+  const stored = run?.variant === 'flawed' ? buggy : shown;
+  const canReplay = run !== undefined && (run.schedule === undefined || stored?.seed === run.seed);
+  return {
+    test,
+    ...conclusion,
+    ...(canReplay && { decisiveRun: { variant: run.variant, seed: run.seed } }),
+    ...(isPaired(test) && { buggy: { tried: searched.tried, ...defined({ shown: buggy, resolved }) } }),
+    ...defined({ shown, shrunk, claims, sweep }),
+    tried: all.tried,
+    failedSeeds: all.failed.map(({ seed }) => seed),
+    inconclusive: all.inconclusive.length,
+    ...defined({ leastServed: verified.leastServed, faultPairs: verified.faultPairs }),
+    operations: searched.operations + all.operations,
+    faults: searched.faults + all.faults,
+    ...(Object.keys(verified.marks).length === 0 ? {} : { marks: verified.marks }),
+  };
+}
+
+/**
+ * In the simulator, the fixed variant is also run on the seed on which the buggy one failed. That counts as an extra run if the
+ * seed is outside the fixed variant's range, or if the search was guided.
+ */
+function extraRun(runs: TestRuns, { world, guided, baseSeed, seeds }: TestContext): RunResult | undefined {
+  const { searched, verified, shown, paired = shown } = runs;
+  const best = bestOf(searched);
+  if (world !== 'sim' || verified.failed.length > 0 || best === undefined) return undefined;
+  return paired?.seed === best.seed && (guided || (best.seed - baseSeed) >>> 0 >= seeds) ? paired : undefined;
+}

@@ -1,0 +1,81 @@
+/**
+ * Runs a test of points in any world, on the base seed. A violation may leave damage behind, so a run ends at its first one, and
+ * the remaining points get a new start. Every shard runs the test, with its own part of the points.
+ */
+
+import { createHash } from 'node:crypto';
+import { join } from 'node:path';
+import type { Overrides, RunResult, Shard } from '../../core/model/finding.ts';
+import type { Explore, Explorer, PointSelection } from '../../core/test/points.ts';
+import { defined } from '../../core/util/defined.ts';
+import { HarnessError } from '../../core/util/errors.ts';
+import { seedText } from '../../core/util/random.ts';
+import { historyName } from '../../histories/store.ts';
+import { firstDifferenceOfService } from '../../run/first-difference.ts';
+import { type RunConfig, runOnce } from '../../run/run.ts';
+import { runConfigOf } from '../../run/run-config.ts';
+import type { Runner } from '../examine.ts';
+import { sumVerified, verifiedOf, violationOf } from '../results/runs.ts';
+import { attemptLive, type LiveOptions } from './live-runner.ts';
+import { storedRun } from './stored-run.ts';
+
+export interface PointOptions extends LiveOptions {
+  readonly selection: PointSelection;
+  readonly shard: Shard;
+  /** The suite has no other test, so a mistake in this one refuses it. */
+  readonly isAlone: boolean;
+}
+
+/** A test of points has no load and no fault schedule to override. */
+export const overridesOfPoints = ({ nodes, set }: Overrides): Overrides => defined({ nodes, set });
+
+export function createPointRunner(explore: Explore, options: PointOptions): Runner {
+  const { selection, shard, baseSeed: seed, isAlone } = options;
+  const isOwn = (id: string): boolean =>
+    createHash('sha256').update(id).digest().readUInt32BE() % shard.of === shard.index - 1;
+  const explorer = explore({ ...selection, isOwn, status: options.doing });
+  const runs: RunResult[] = [];
+  return {
+    async verify() {
+      do {
+        // No two shards use the same number, so their files can be merged.
+        const number = runs.length * shard.of + shard.index;
+        const start = (): Promise<RunResult> => runPoints(explorer, options, number);
+        const run = await attemptLive(options, { seed }, start, ({ code }) => isAlone && code !== 'broken');
+        if (run === undefined) break;
+        runs.push(run);
+      } while (explorer.hasNext());
+      return sumVerified(runs.map(verifiedOf));
+    },
+    record: async (run) => run,
+    sample: async () => runs[0],
+    sweep: () => ({ ...explorer.sweep(), runs }),
+  };
+}
+
+async function runPoints(explorer: Explorer, options: PointOptions, number: number): Promise<RunResult> {
+  const { target, pattern, test, world, baseSeed: seed, registries, createWorld, store, signal } = options;
+  const file = historyName(pattern, test, number === 1 ? 'fixed' : `fixed.${seedText(seed)}-${number}`);
+  const config = { ...runConfigOf(options, world, overridesOfPoints(options.overrides)), seed, registries, signal };
+  options.doing(`starting ${target.name}`, true);
+  const run = await storedRun(store, file, (output) =>
+    runOnce({ ...config, messages: true, driver: explorer.begin(), ...defined({ createWorld }), ...output }),
+  );
+  if (world === 'sim' && run.valid === 'invalid' && !signal.aborted) {
+    options.doing('repeating the failure', true);
+    await checkDeterminism({ ...config, messages: true, driver: explorer.repeat() }, run);
+  }
+  return { ...run, verdicts: explorer.end(run), replayFile: join(store.folder, file) };
+}
+
+/** A failure is executed twice before a replay command is offered for it. */
+async function checkDeterminism(config: RunConfig, first: RunResult): Promise<void> {
+  const second = await runOnce(config);
+  if (second.interrupted || second.hash === first.hash) return;
+  const difference = await firstDifferenceOfService((createWorld) => runOnce({ ...config, createWorld }));
+  throw new HarnessError({
+    code: 'broken',
+    message: `The run is not deterministic; ${difference}. One execution failed: ${violationOf(first)}`,
+    hint: 'It cannot be replayed. Remove the cause, or test the service on containers.',
+  });
+}

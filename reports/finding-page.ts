@@ -1,0 +1,259 @@
+/** The data of a finding's HTML page. */
+
+import { formatCount } from '../harness/core/measure/format.ts';
+import {
+  type ClaimFinding,
+  type Finding,
+  type RunResult,
+  runName,
+  type ShrunkRun,
+  type SuiteResult,
+  type TestResult,
+} from '../harness/core/model/finding.ts';
+import type { StabilityMap } from '../harness/core/model/stability.ts';
+import type { DocumentCard } from '../harness/core/model/target.ts';
+import type { Nanos, WorldKind } from '../harness/core/model/types.ts';
+import { defined } from '../harness/core/util/defined.ts';
+import { seedText } from '../harness/core/util/random.ts';
+import { earliestFirst } from './blame.ts';
+import { type Breakdown, breakdownOf } from './breakdown.ts';
+import { type Divergence, divergenceOf } from './divergence.ts';
+import {
+  decisiveVariant,
+  displayStatus,
+  findingBlame,
+  findingReplay,
+  findingSentence,
+  isSabotage,
+  minSuccessRateText,
+  runOf,
+  runsOf,
+  testReplay,
+  testSentence,
+  testStatus,
+} from './model.ts';
+import { storedReplay } from './replay-command.ts';
+import { type RunPage, runPage } from './run-page.ts';
+import type { DisplayStatus } from './status.ts';
+import type { Summary } from './summary.ts';
+import {
+  documentationText,
+  durationText,
+  plural,
+  sentence,
+  timestampText,
+  type VariantName,
+  variantDifferences,
+} from './text.ts';
+
+export interface Cell {
+  readonly variant: VariantName;
+  readonly world: WorldKind;
+  readonly text: string;
+  readonly mark: 'failed' | 'passed' | 'unknown' | 'none';
+}
+
+export interface FlawPage {
+  readonly name: string;
+  readonly about: string;
+  readonly status: DisplayStatus;
+  readonly because: string;
+  /** What happened, in one sentence, with the values. */
+  readonly sentence: string;
+  /** False for a control, a sabotage and a user's own program. */
+  readonly hasBuggyVariant: boolean;
+  readonly switches: readonly { readonly name: string; readonly fixed: string; readonly flawed: string }[];
+  readonly cells: readonly Cell[];
+  readonly tried: string;
+  readonly signal?: { readonly name: string; readonly quote: string };
+  /** Whether the behaviour contradicts the library's documentation. */
+  readonly documentation?: string;
+  /** The recommended resolution, and its effect in this run. */
+  readonly resolution?: { readonly quote: string; readonly outcome: string; readonly file?: string };
+  readonly claims: readonly ClaimFinding[];
+  readonly flawed?: RunPage;
+  readonly fixed?: RunPage;
+  /** Each variant's outcomes by node and by action, over all of its operations. */
+  readonly breakdowns: Readonly<Partial<Record<VariantName, Breakdown>>>;
+  /** The minimized failing run. It is shown first. */
+  readonly shrunk?: RunPage;
+  /** The size of the original run, and when the failure became inevitable. */
+  readonly shrinkage?: Omit<ShrunkRun, 'run'>;
+  /** The variant whose evidence is shown: the fixed one if it regressed. */
+  readonly primary: VariantName;
+  readonly divergence?: Divergence;
+  readonly stability?: StabilityMap;
+}
+
+export interface FindingPage {
+  readonly id: string;
+  readonly title: string;
+  readonly target: string;
+  readonly world: WorldKind;
+  readonly status: DisplayStatus;
+  readonly sentence: string;
+  /** Whether the failure happens without faults, or else which fault coincided with it. */
+  readonly blame?: string;
+  readonly replay?: string;
+  readonly facts: readonly (readonly [name: string, value: string])[];
+  readonly card?: DocumentCard;
+  readonly source?: string;
+  readonly flaws: readonly FlawPage[];
+  readonly environment: readonly (readonly [name: string, value: string])[];
+  readonly version: string;
+  readonly run: string;
+  readonly index: string;
+}
+
+export function findingPage(finding: Finding, suite: SuiteResult): FindingPage {
+  const replay = findingReplay(finding);
+  const { card, source = card?.section } = finding.pattern;
+  const sample = finding.tests.map((result) => runOf(result)?.history).find((history) => history !== undefined);
+  return {
+    id: finding.pattern.id,
+    title: finding.pattern.title,
+    target: finding.target,
+    world: finding.world,
+    status: displayStatus(finding),
+    sentence: findingSentence(finding),
+    ...defined({ replay, blame: findingBlame(finding, suite) }),
+    facts: [
+      ['world', finding.world === 'sim' ? 'simulator (virtual time)' : finding.world],
+      ...(sample === undefined ? [] : [['nodes', sample.header.nodes.join(' ')] as const]),
+      ...(sample === undefined
+        ? []
+        : [['workload', `${sample.header.workload}, ${sample.header.concurrency} clients`] as const]),
+      ['base seed', seedText(suite.baseSeed)],
+      ['operations', formatCount(sum(finding.tests, 'operations'))],
+      ['faults injected', formatCount(sum(finding.tests, 'faults'))],
+      ['duration', durationText(finding.milliseconds * 1e6)],
+    ],
+    ...defined({ card, source }),
+    flaws: sectionsOf(finding).map((result) => flawPage(result, finding, suite)),
+    environment: Object.entries(suite.environment),
+    version: suite.version,
+    run: suite.id,
+    index: 'index.html',
+  };
+}
+
+/** Each test has a section of the page. A test of points with several violations has one for each. */
+export const sectionsOf = ({ tests }: Finding): readonly TestResult[] =>
+  tests.flatMap((result) => {
+    const failed = result.sweep?.runs.filter(({ valid }) => valid === 'invalid') ?? [];
+    if (failed.length < 2) return [result];
+    return failed.map((shown, index) => ({ ...result, shown, test: { ...result.test, name: `failure-${index + 1}` } }));
+  });
+
+const sum = (tests: readonly TestResult[], what: 'operations' | 'faults'): number =>
+  tests.reduce((total, result) => total + result[what], 0);
+
+function flawPage(result: TestResult, finding: Finding, suite: SuiteResult): FlawPage {
+  const { test, shown, buggy } = result;
+  const decisive = decisiveVariant(result);
+  // A run that threw has no result to show.
+  const primary = runOf(result) === undefined && buggy?.shown !== undefined ? 'flawed' : decisive;
+  const run = (variant: VariantName, like?: Summary): RunPage | undefined => {
+    const found = runOf(result, variant);
+    return found && runPage(earliestFirst(found), variant, result, testReplay(finding, result, variant) ?? '', like);
+  };
+  const first = run(primary);
+  const second = run(primary === 'fixed' ? 'flawed' : 'fixed', first?.summary);
+  const [flawed, fixed] = primary === 'flawed' ? [first, second] : [second, first];
+  const hasBuggyVariant = buggy !== undefined && !isSabotage(result);
+  const divergence = hasBuggyVariant ? divergenceOf(buggy.shown?.history, shown?.history) : undefined;
+  const { signal, flaw } = test;
+  const least = minSuccessRateText([result]);
+  const succeeded = least === undefined ? '' : `; ${least} of the operations in each passing run succeeded`;
+  return {
+    name: test.name,
+    about: test.about,
+    status: testStatus(result),
+    because: sentence(result.because),
+    sentence: testSentence(result),
+    hasBuggyVariant,
+    switches:
+      buggy?.shown !== undefined && shown !== undefined
+        ? variantDifferences(shown.variant, buggy.shown.variant)
+        : Object.entries(flaw?.switches ?? {}).map(([name, value]) => ({
+            name,
+            fixed: '(reference)',
+            flawed: JSON.stringify(value),
+          })),
+    cells: cellsOf(result, finding, suite),
+    tried: hasBuggyVariant
+      ? `${plural(buggy.tried, 'buggy run')}, ${plural(result.tried, 'fixed run')}${succeeded}`
+      : `${plural(runsOf(result), 'run')}${succeeded}`,
+    ...(signal && { signal: { name: signal.name, quote: signal.quote } }),
+    ...(flaw?.documentation && { documentation: documentationText(flaw.documentation) }),
+    ...defined({ resolution: resolutionOf(result, finding) }),
+    claims: result.claims ?? [],
+    ...defined({ flawed, fixed }),
+    breakdowns: defined({ flawed: breakdown(buggy?.shown), fixed: breakdown(shown) }),
+    ...shrunkOf(result, finding, suite.id),
+    primary,
+    ...defined({ divergence, stability: result.stability }),
+  };
+}
+
+const breakdown = (run: RunResult | undefined): Breakdown | undefined =>
+  run?.history &&
+  breakdownOf(
+    run.history,
+    run.verdicts.map(({ checker }) => checker),
+  );
+
+function resolutionOf({ buggy }: TestResult, { pattern }: Finding): FlawPage['resolution'] {
+  const { resolution } = pattern;
+  if (resolution === undefined || buggy?.resolved === undefined) return undefined;
+  const { at, took, without, run } = buggy.resolved;
+  const recovery = (time: Nanos | undefined): string =>
+    time === undefined ? 'did not recover in this run' : `recovered after ${durationText(time)}`;
+  const outcome = `${resolution.about} at ${timestampText(at)}, when the signal fired. The system ${recovery(took)}; without the resolution it ${recovery(without)}`;
+  return { quote: resolution.quote, outcome, ...defined({ file: run.file ?? run.compressedFile }) };
+}
+
+function shrunkOf(result: TestResult, finding: Finding, run: string): Pick<FlawPage, 'shrunk' | 'shrinkage'> {
+  if (result.shrunk === undefined || (decisiveVariant(result) === 'fixed' && result.buggy?.shown !== undefined))
+    return {};
+  const { run: small, ...shrinkage } = result.shrunk;
+  const file = small.file ?? small.compressedFile;
+  const replay =
+    file === undefined
+      ? (testReplay(finding, result, 'flawed') ?? '')
+      : storedReplay(small.replayFile ?? `.pitchpole/runs/${run}/${file}`, finding);
+  return { shrunk: runPage(earliestFirst(small), 'shrunk', result, replay, undefined), shrinkage };
+}
+
+function cellsOf(result: TestResult, finding: Finding, suite: SuiteResult): Cell[] {
+  const elsewhere = (world: WorldKind): TestResult | undefined =>
+    suite.findings
+      .find((other) => other.pattern.id === finding.pattern.id && other.world === world && other.skipped === undefined)
+      ?.tests.find((other) => other.test.name === result.test.name);
+  return (['sim', 'docker'] as const).flatMap((world) => {
+    const here = world === finding.world ? result : elsewhere(world);
+    return [
+      { variant: 'flawed', world, ...buggyCell(here?.buggy) },
+      { variant: 'fixed', world, ...fixedCell(here) },
+    ] as const;
+  });
+}
+
+type Content = Pick<Cell, 'text' | 'mark'>;
+
+const notRun: Content = { text: 'not run', mark: 'none' };
+
+function buggyCell({ tried, shown }: TestResult['buggy'] = { tried: 0 }): Content {
+  if (tried === 0) return notRun;
+  if (shown?.valid !== 'invalid') return { text: `did not fail in ${plural(tried, 'run')}`, mark: 'passed' };
+  return { text: `failed on seed ${runName(shown)}${tried === 1 ? '' : `, run ${tried}`}`, mark: 'failed' };
+}
+
+function fixedCell(result: TestResult | undefined): Content {
+  if (result === undefined || result.tried === 0) return notRun;
+  const { failedSeeds, inconclusive } = result;
+  const runs = plural(result.tried, 'run');
+  if (failedSeeds.length > 0) return { text: `failed in ${failedSeeds.length} of ${runs}`, mark: 'failed' };
+  if (inconclusive > 0) return { text: `inconclusive in ${inconclusive} of ${runs}`, mark: 'unknown' };
+  return { text: `passed ${runs}`, mark: 'passed' };
+}

@@ -1,0 +1,57 @@
+/** What the terminal shows of a test of points: a table for each action, and each violation with its own replay command. */
+import type { ChalkInstance } from 'chalk';
+import { callFaults } from '../harness/core/faults/cluster.ts';
+import type { Finding, RunResult, TestResult } from '../harness/core/model/finding.ts';
+import type { PointResult, Sweep } from '../harness/core/test/points.ts';
+import { pointReplay } from './replay-command.ts';
+import { outcomeColors, outcomeGlyphs } from './status.ts';
+import { visible } from './text.ts';
+
+const columnWidth = 13;
+
+/** A row for each call and a column for each fault, followed by what has no points. */
+export function pointTables({ points, notes }: Sweep, chalk: ChalkInstance): string[] {
+  const width = Math.max(0, ...points.flatMap(({ action, call }) => [action.length, visible(call).length + 2]));
+  const used = points.map(({ fault }) => fault);
+  const faults = [...new Set([...callFaults.filter((fault) => used.includes(fault)), ...used])];
+  const cellOf = (found: readonly PointResult[]): string =>
+    found.map(({ outcome }) => chalk[outcomeColors[outcome]](outcomeGlyphs[outcome])).join('') +
+    ' '.repeat(Math.max(1, columnWidth - found.length));
+  const tables = [...new Set(points.map(({ action }) => action))].flatMap((action) => {
+    const own = points.filter((point) => point.action === action);
+    const rows = [...new Set(own.map(({ call }) => call))].map((call) => {
+      const cells = faults.map((fault) => cellOf(own.filter((point) => point.call === call && point.fault === fault)));
+      return ` ${`  ${visible(call)}`.padEnd(width)}  ${cells.join('')}`.trimEnd();
+    });
+    const heading = ` ${action.padEnd(width)}  ${faults.map((fault) => fault.padEnd(columnWidth)).join('')}`;
+    return [chalk.bold(heading.trimEnd()), ...rows, ''];
+  });
+  return [...tables, ...notes.map((note) => chalk.dim(`   ${visible(note)}`)), ...(notes.length > 0 ? [''] : [])];
+}
+
+/** Why a run without a violation is inconclusive. */
+export function doubtsOf({ valid, verdicts, doubts }: RunResult): string[] {
+  const undecided = verdicts.filter((verdict) => verdict.valid === 'unknown' && verdict.checker !== 'coverage');
+  return valid === 'invalid' ? [] : [...doubts, ...undecided.map(({ summary }) => summary)];
+}
+
+/** The first violation of each point, and the reasons why a run is inconclusive. */
+export function pointDetails(finding: Finding, { runs, points }: NonNullable<TestResult['sweep']>): string[] {
+  const details = runs.flatMap((run) => {
+    const { seed, valid, verdicts, faults } = run;
+    if (valid !== 'invalid') return doubtsOf(run);
+    const anomalies = verdicts.flatMap((verdict) => verdict.anomalies);
+    return anomalies
+      .filter(({ point }, index) => anomalies.findIndex((other) => other.point === point) === index)
+      .flatMap(({ because, point }) => [
+        because,
+        ...(faults === 0 ? ['This happens without faults: the run injected none.'] : []),
+        `replay  ${pointReplay(finding, seed, point)}`,
+      ]);
+  });
+  const hasMore =
+    finding.outcome === 'FAIL' && runs.length === 1 && points.some(({ outcome }) => outcome === 'SKIPPED');
+  return [...details, ...(hasMore ? ['Add --keep-going to try the remaining points after a failure.'] : [])].map(
+    visible,
+  );
+}
