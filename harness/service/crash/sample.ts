@@ -1,4 +1,5 @@
 /** Records the calls that follow one request without faults. */
+import { isWrite } from '../../core/calls/effects.ts';
 import { milliseconds } from '../../core/model/define.ts';
 import type { Call, Nanos, Operation } from '../../core/model/types.ts';
 import type { Sample } from './points.ts';
@@ -30,12 +31,16 @@ export async function record(session: Session, fresh: Request, delay: Nanos = 0)
     return { request: fresh, operation: prepared.refused, settledAt: since, endedAt: since, calls: [] };
   const { request } = prepared;
   const operation = await session.ended(session.send(request));
-  await session.untilQuiet(since, request.key, milliseconds(200));
+  const isRejected = operation.completion.type === 'fail';
+  // The invariants are read late, so that their calls do not mix with the request's.
+  await session.untilQuiet(since, request.key, isRejected ? milliseconds(200) : sampleQuiet);
+  const readAt = session.now();
   if (!(await session.settle(request.action))) return undefined;
   const settledAt = session.now();
-  if (operation.completion.type !== 'fail') await session.untilQuiet(since, request.key, sampleQuiet + delay);
+  if (!isRejected) await session.untilQuiet(since, request.key, sampleQuiet + delay);
   await session.calls.flush();
-  const calls = session.withoutReads(session.answeredSince(since));
+  const isStillWorking = session.ownSince(readAt, request.key).some((call) => call.hasKey || isWrite(call));
+  const calls = session.withoutReads(session.answeredSince(since)).filter(({ sentAt }) => isStillWorking || sentAt < readAt);
   const recording = { request, operation, settledAt, endedAt: session.now(), calls };
   if (!(await finish(session, request, operation))) return recording;
   await session.untilQuiet(recording.endedAt, request.key, sampleQuiet);
