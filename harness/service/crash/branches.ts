@@ -12,13 +12,18 @@ import { familyOf, type NumberedCall, numbered, type OwnCall, signatureOf, start
 /** How long an action's rare calls are looked for on containers. Those that are not found by then are shown as left out. */
 const searchLimit = seconds(40);
 
+export type SamplesOf = (action: string) => readonly Sample[];
+
 /** The calls so far that need a point, and that the action's samples give none. */
-export async function rareCallsOf(
-  session: Session,
-  action: string,
-  samples: readonly Sample[],
-): Promise<readonly OwnCall[]> {
-  const { leftovers } = await coverageOf(session, pointsOf(action, samples), [action]);
+export async function rareCallsOf(session: Session, action: string, samplesOf: SamplesOf): Promise<readonly OwnCall[]> {
+  const samples = samplesOf(action);
+  const own = pointsOf(action, samples);
+  // In the warm-up, the work of one step of a flow goes on in the background during the others.
+  const ofOtherSteps = session
+    .stepsWith(action)
+    .flatMap((step) => (step === action ? [] : pointsOf(step, samplesOf(step))))
+    .filter(({ caller }) => !own.some((point) => point.caller === caller));
+  const { leftovers } = await coverageOf(session, [...own, ...ofOtherSteps], [action]);
   const unknown = leftovers.filter(({ reason }) => ['irregular', 'unrelated', 'setup'].includes(reason));
   return [
     ...unknown.map(({ call }) => call).filter((call) => !session.mayBeJob(call)),
@@ -30,9 +35,10 @@ export async function rareCallsOf(
 export async function branchesOf(
   session: Session,
   action: string,
-  samples: readonly Sample[],
+  samplesOf: SamplesOf,
 ): Promise<readonly Sample[] | undefined> {
-  const rare = await rareCallsOf(session, action, samples);
+  const samples = samplesOf(action);
+  const rare = await rareCallsOf(session, action, samplesOf);
   if (rare.length === 0) return [];
   session.status(`recording the rare calls of \`${action}\``);
   const [regular, signatures] = [regularCalls(samples), new Set(rare.map(signatureOf))];

@@ -4,8 +4,9 @@ import { isWrite } from '../../core/calls/effects.ts';
 import { isControl } from '../../core/calls/transactions.ts';
 import { milliseconds, seconds } from '../../core/model/define.ts';
 import type { Call, Nanos, Operation } from '../../core/model/types.ts';
+import { groupsOf } from '../../core/util/groups.ts';
 import { preview } from '../mistakes.ts';
-import { branchesOf, rareCallsOf } from './branches.ts';
+import { branchesOf, rareCallsOf, type SamplesOf } from './branches.ts';
 import { hasCall, narrowed, type Point, pointsOf, regularCalls, type Sample } from './points.ts';
 import { type Recording, record, sampleOf } from './sample.ts';
 import type { Session } from './session.ts';
@@ -81,7 +82,11 @@ export async function discover(
     if (typeof found === 'string') profiles.set(action, found);
     else recordings.set(action, found);
     session.quietTimes.set(action, timingOf(samplesOf(action)).quiet);
-    if (!isSimulated && (await isClear(session, action, samplesOf(action)))) continue;
+    // Each sample runs the whole flow, so one wait serves all of its steps.
+    const steps = session.stepsWith(action).filter((step) => actions.includes(step));
+    if (action !== steps.at(-1)) continue;
+    if (!isSimulated && (await Promise.all(steps.map((step) => isClear(session, step, samplesOf)))).every(Boolean))
+      continue;
     needsWatching = true;
     await session.wait(delayed, 'delayed work');
   }
@@ -92,7 +97,7 @@ export async function discover(
     if (!(await session.settle())) return undefined;
   }
   for (const action of recordings.keys()) {
-    const branches = await branchesOf(session, action, samplesOf(action));
+    const branches = await branchesOf(session, action, samplesOf);
     if (branches === undefined) return undefined;
     const profile = profileOf(action, samplesOf(action), branches);
     const ofJobs = withJobs
@@ -124,10 +129,11 @@ export async function recordAccepted(
 }
 
 /** Whether every write so far is certainly the action's, so that no real time need be spent on watching the idle system. */
-async function isClear(session: Session, action: string, samples: readonly Sample[]): Promise<boolean> {
+async function isClear(session: Session, action: string, samplesOf: SamplesOf): Promise<boolean> {
+  const samples = samplesOf(action);
   const writes = samples.flatMap(({ calls }) => calls).filter((call) => isWrite(call) && !call.hasKey);
   if (writes.some(({ name, isLookalike }) => isLookalike || !samples.every((one) => hasCall(one, name)))) return false;
-  return (await rareCallsOf(session, action, samples)).every(({ hasKey }) => hasKey);
+  return (await rareCallsOf(session, action, samplesOf)).every(({ hasKey }) => hasKey);
 }
 
 /** Moves the calls of slow jobs from the recordings to the background, except those that an action makes too. */
@@ -145,7 +151,12 @@ function removeSlowJobs(session: Session, idle: readonly Call[], recordings: Map
   };
   const shared: string[] = [];
   for (const [action, all] of recordings) {
-    const own = all.map(kindsWhileBusy).reduce((a, b) => a.filter((kind) => b.includes(kind)));
+    const own = groupsOf(
+      all.flatMap((one) => [...new Set(kindsWhileBusy(one))]),
+      (kind) => kind,
+    )
+      .flatMap((same) => (same.length > all.length / 2 ? same[0] : []))
+      .filter((kind) => all.every(({ calls }) => calls.some((call) => kindOf(call) === kind)));
     const withoutJobs = (one: Recording): Recording => ({
       ...one,
       calls: one.calls.filter((call) => !isLikeJob(call, one) || own.includes(kindOf(call))),

@@ -11,7 +11,7 @@ export interface Recording {
   readonly request: Request;
   /** The request's own, or that of an earlier step that was not accepted. */
   readonly operation: Operation;
-  /** When the invariants held again. */
+  /** When the invariants held again, if they had to wait for work. Otherwise when the request was sent. */
   readonly settledAt: Nanos;
   readonly endedAt: Nanos;
   /** Includes the background traffic, of which more may be known later. */
@@ -40,8 +40,16 @@ export async function record(session: Session, fresh: Request, delay: Nanos = 0)
   if (!isRejected) await session.untilQuiet(since, request.key, sampleQuiet + delay);
   await session.calls.flush();
   const isStillWorking = session.ownSince(readAt, request.key).some((call) => call.hasKey || isWrite(call));
-  const calls = session.withoutReads(session.answeredSince(since)).filter(({ sentAt }) => isStillWorking || sentAt < readAt);
-  const recording = { request, operation, settledAt, endedAt: session.now(), calls };
+  const calls = session
+    .withoutReads(session.answeredSince(since))
+    .filter(({ sentAt }) => isStillWorking || sentAt < readAt);
+  const recording = {
+    request,
+    operation,
+    settledAt: isStillWorking ? settledAt : since,
+    endedAt: session.now(),
+    calls,
+  };
   if (!(await finish(session, request, operation))) return recording;
   await session.untilQuiet(recording.endedAt, request.key, sampleQuiet);
   return (await session.settle()) ? recording : undefined;

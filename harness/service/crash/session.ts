@@ -197,6 +197,10 @@ export class Session {
   /** How the keys of the action's requests begin. */
   prefixOf = (name: string): string => keyPrefixOf(name, this.application.actions.get(name));
 
+  /** All steps of the action's flow, or only the action. */
+  stepsWith = (name: string): readonly string[] =>
+    [...this.application.actions.keys()].filter((other) => this.prefixOf(other) === this.prefixOf(name));
+
   /** A request with a key that no other has. */
   fresh(name: string): Request {
     const index = this.#counts.get(this.prefixOf(name)) ?? 0;
