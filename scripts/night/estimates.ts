@@ -119,7 +119,7 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/test/examples/tickets': 150,
   'containers/test/flows/guides': 20,
   'containers/test/flows/queries': 180,
-  'containers/test/flows/storefront': 600,
+  'containers/test/flows/storefront': 300,
   'containers/test/git-install': 90,
   'containers/test/load': 60,
   'containers/test/mutate': 120,

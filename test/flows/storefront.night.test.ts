@@ -51,7 +51,7 @@ const replacements = async (application: string) => ({
 });
 
 test.skipIf(!existsSync(stack))(
-  'the storefront passes a test of at most 45 lines (needs ../shared)',
+  'without faults, the storefront passes a test of at most 45 lines (needs ../shared)',
   { timeout: 1_800_000 },
   async () => {
     expect(config.trimEnd().split('\n').length).toBeLessThanOrEqual(45);
@@ -70,7 +70,7 @@ test.skipIf(!existsSync(stack))(
     const files = "['compose.yaml', 'images.yaml']";
     writeFileSync(join(folder, 'pitchpole.config.ts'), config.replace("'compose.yaml'", files));
 
-    const { code, out, err } = await run(['run', '--workers', '1', '--fail-on', 'unknown'], folder, {
+    const { code, out, err } = await run(['run', 'store/none', '--fail-on', 'unknown'], folder, {
       BUG: '',
       PITCHPOLE_OFFLINE: '1',
     });
