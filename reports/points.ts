@@ -9,8 +9,10 @@ import { visible } from './text.ts';
 
 const columnWidth = 13;
 
-/** A row for each call and a column for each fault, followed by what has no points. */
-export function pointTables({ points, notes }: Sweep, chalk: ChalkInstance): string[] {
+/** A row for each call and a column for each fault, followed by what has no points. A listing has only the IDs. */
+export function pointTables({ points, notes, isListing }: Sweep, chalk: ChalkInstance): string[] {
+  const remarks = [...notes.map((note) => chalk.dim(`   ${visible(note)}`)), ...(notes.length > 0 ? [''] : [])];
+  if (isListing) return [...points.map(({ id }) => visible(id)).sort(), '', ...remarks];
   const width = Math.max(0, ...points.flatMap(({ action, call }) => [action.length, visible(call).length + 2]));
   const used = points.map(({ fault }) => fault);
   const faults = [...new Set([...callFaults.filter((fault) => used.includes(fault)), ...used])];
@@ -26,7 +28,7 @@ export function pointTables({ points, notes }: Sweep, chalk: ChalkInstance): str
     const heading = ` ${action.padEnd(width)}  ${faults.map((fault) => fault.padEnd(columnWidth)).join('')}`;
     return [chalk.bold(heading.trimEnd()), ...rows, ''];
   });
-  return [...tables, ...notes.map((note) => chalk.dim(`   ${visible(note)}`)), ...(notes.length > 0 ? [''] : [])];
+  return [...tables, ...remarks];
 }
 
 /** Why a run without a violation is inconclusive. */

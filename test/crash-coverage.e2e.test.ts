@@ -113,6 +113,16 @@ it('a shortened sweep keeps its exit code, and is partial in the terminal and in
   expect([report.includes('(partial)'), /Recorded \d+ calls/.test(report)]).toEqual([true, true]);
 });
 
+it('--list prints the IDs and injects no fault, and a budget that allows no point is no pass', async () => {
+  const folder = create({});
+  const { code, out } = await run(['crash', 'app', '--list', '--action', 'order'], folder);
+  expect([code, out]).toEqual([
+    0,
+    expect.stringMatching(/^order\/api\/hold\/bank:POST \/audit$.*SKIPPED.*4 points listed.* 0 faults/ms),
+  ]);
+  expect(await crash(folder, '--budget', '1ms')).toMatchObject({ code: 2, outcome: 'INCONCLUSIVE', partial: true });
+});
+
 it('passes no point if an invariant was not tested', async () => {
   const { code, points } = await crash(
     create({ invariant: "atMostOnce('sent', { action: 'order', read: async () => [] })" }),

@@ -77,7 +77,7 @@ export const analysisCommands: Commands = {
         '--points <count>',
         'Try at most this many points: the likeliest of a service (default: all), or evenly spread ones for each variant of a pattern (default: 500)',
       ),
-      ...settings('point', 'keepGoing'),
+      ...settings('point', 'action', 'budget', 'list', 'keepGoing'),
       ...setting('world', {
         about: 'Run the service in containers (docker) or in the simulator (sim)',
         fallbackText: 'docker if the service has containers',
@@ -96,6 +96,8 @@ export const analysisCommands: Commands = {
     examples: [
       'pitchpole crash shop',
       'pitchpole crash shop -w sim',
+      'pitchpole crash shop --action order --budget 5m',
+      'pitchpole crash shop --list',
       'pitchpole crash shop --point order/api/lose-reply/db:COMMIT',
       'pitchpole crash consensus/unsynced-log --seed 1',
       'pitchpole crash consensus/log-compaction --variant fixed --alone --points 5000',

@@ -9,13 +9,16 @@ import { longFlagOf, type ResolvedSettings, type SettingName, type Settings, tab
 
 export const pointSettings = (Object.keys(table) as SettingName[]).filter((name) => table[name].group === 'Points');
 
-export const pointSelectionOf = ({ point: named, points: most, keepGoing }: Settings): PointSelection =>
-  defined({ named, most, keepGoing });
+export const pointSelectionOf = ({ point, action, points, budget, list, keepGoing }: Settings): PointSelection =>
+  defined({ named: point, actions: action, most: points, budget, list, keepGoing });
 
 /** The selection as flags, for the command in the report. */
-export const pointFlags = ({ point = [], points, keepGoing }: Settings): string[] => [
+export const pointFlags = ({ point = [], action = [], points, budget, list, keepGoing }: Settings): string[] => [
   ...point.flatMap((id) => ['--point', shellWord(id)]),
+  ...action.flatMap((name) => ['--action', shellWord(name)]),
   ...(points === undefined ? [] : ['--points', String(points)]),
+  ...(budget === undefined ? [] : ['--budget', `${budget / 1e9}s`]),
+  ...(list ? ['--list'] : []),
   ...(keepGoing ? ['--keep-going'] : []),
 ];
 
@@ -40,6 +43,19 @@ export function refuseForPoints(chosen: readonly SelectedPattern[], { settings, 
   }
   if (settings.point !== undefined && chosen.length > 1) {
     refuse(`A point belongs to one test, but ${chosen.length} tests are chosen.`, `Name the test, such as ${example}.`);
+  }
+  if (settings.point !== undefined && settings.action !== undefined) {
+    refuse('--action cannot be combined with --point, whose ID names its action.', 'Remove one of them.');
+  }
+  const forTrying = given(['budget', 'keepGoing']);
+  if (settings.list && forTrying !== undefined) {
+    refuse(`${forTrying} does not apply with --list, which tries no point.`, 'Remove one of them.');
+  }
+  if (settings.list && withPoints.length < chosen.length) {
+    refuse(
+      '--list applies only to tests with points, but others are chosen too.',
+      `Name the test, such as ${example}.`,
+    );
   }
   if (forLoad !== undefined && withPoints.length > 0 && withPoints.length === chosen.length) {
     refuse(

@@ -109,12 +109,27 @@ const points = inGroup('Points', {
     data: true,
     fallbackText: 'all points',
   }),
+  action: optional({
+    flags: '--action <name>',
+    about: 'Try only the points of this action, flow or step. May be repeated',
+    read: read.words,
+    repeats: true,
+    data: true,
+    fallbackText: 'all actions',
+  }),
   points: optional({
     flags: '--points <count>',
     about: 'Try at most this many points of each test, the likeliest first',
     read: read.wholeNumber(1, 10_000_000),
     fallbackText: 'all points',
   }),
+  budget: optional({
+    flags: '--budget <time>',
+    about: 'Begin no further point once a test has taken this long, such as 5m. Start-up and discovery count',
+    read: read.duration,
+    fallbackText: 'no limit',
+  }),
+  list: toggle('--list', 'Start the service and print the IDs of its points, without trying them'),
   keepGoing: toggle('--keep-going', 'Restart the service after a point has failed, and try the remaining ones'),
 });
 

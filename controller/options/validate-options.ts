@@ -10,6 +10,7 @@ import { withoutRotation } from '../../harness/run/sequence/rotation.ts';
 import type { Project, SelectedPattern } from '../lookup.ts';
 import { programRows } from '../maelstrom/options.ts';
 import { longFlagOf, type Settings, table } from './options.ts';
+import { pointSettings } from './points.ts';
 import { noSuch } from './values.ts';
 
 export function refuseProgram(settings: Settings): void {
@@ -34,7 +35,7 @@ export function refuseGuided({ world }: Settings): void {
 
 /** Refuses settings that a run of a Maelstrom program would ignore. */
 export function refuseForPrograms(settings: Settings): void {
-  const names = ['shard', 'lastFailed', 'repeat', 'image', 'against', 'set', 'point', 'points', 'keepGoing'] as const;
+  const names = ['shard', 'lastFailed', 'repeat', 'image', 'against', 'set', ...pointSettings] as const;
   const given = names.find((name) => settings[name] !== table[name].fallback);
   if (given === undefined) return;
   throw new HarnessError({

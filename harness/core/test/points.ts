@@ -3,7 +3,7 @@
  * application, so the suite can name it in a replay command and give it to one shard.
  */
 import type { Driver } from '../model/driver.ts';
-import type { History, JsonObject } from '../model/types.ts';
+import type { History, JsonObject, Nanos } from '../model/types.ts';
 import type { Verdict } from '../model/verdict.ts';
 import type { Outcome } from './outcome.ts';
 
@@ -11,8 +11,14 @@ import type { Outcome } from './outcome.ts';
 export interface PointSelection {
   /** Only the points with these IDs. */
   readonly named?: readonly string[];
+  /** Only the points of these actions. The name of a flow stands for all of its steps. */
+  readonly actions?: readonly string[];
   /** At most this many, the likeliest first. */
   readonly most?: number;
+  /** No point begins once the test has taken this much real time, with its start-up and discovery. */
+  readonly budget?: Nanos;
+  /** Finds the points, and tries none. */
+  readonly list?: boolean;
   /** Starts the service again after a failure, and tries the remaining points. */
   readonly keepGoing?: boolean;
 }
@@ -65,6 +71,8 @@ export interface Sweep {
   /** Some points were not tried, or something that may matter has none. */
   readonly partial: boolean;
   readonly points: readonly PointResult[];
+  /** The points were only to be listed. */
+  readonly isListing?: boolean;
   /** Sentences that count what was observed. */
   readonly account: readonly string[];
   /** What was seen but has no points. */
@@ -84,12 +92,14 @@ export const withPoints = (verdicts: readonly Verdict[], { faults }: History): r
   }));
 
 /** `23 points: 1 failed, 8 passed, 14 not tried`. */
-export function pointTotals({ points }: Sweep): string {
+export function pointTotals({ points, isListing }: Sweep): string {
   const words = { FAIL: 'failed', INCONCLUSIVE: 'inconclusive', PASS: 'passed', SKIPPED: 'not tried' };
   const counts = Object.entries(words).flatMap(([kind, text]) => {
     const found = points.filter(({ outcome }) => outcome === kind).length;
     return found === 0 ? [] : [`${found} ${text}`];
   });
   const { length } = points;
-  return length === 0 ? 'no point was tried' : `${length} ${length === 1 ? 'point' : 'points'}: ${counts.join(', ')}`;
+  const total = `${length} ${length === 1 ? 'point' : 'points'}`;
+  if (isListing) return `${total} listed`;
+  return length === 0 ? 'no point was tried' : `${total}: ${counts.join(', ')}`;
 }

@@ -23,7 +23,7 @@ export interface CrashTestOptions {
   /** Only these actions are explored. Default: all. */
   readonly actions?: readonly string[];
   /** Chooses the points to try, in order. `notes` say which callers are not killed. */
-  choose(points: readonly Point[], notes: readonly string[]): readonly Point[];
+  choose(points: readonly Point[], notes: readonly string[]): Iterable<Point>;
   /** Called when a point begins, or with what the run is waiting for. */
   status(text: string, point?: Point): void;
   /** @param result `evidence` says what each injection was seen to hit */
@@ -78,11 +78,9 @@ export const crashTest =
     const notes = [...new Set(spared.map(({ caller }) => `Not killed, because it is not in \`nodes\`: ${caller}`))];
     const points = all.filter((point) => !spared.includes(point));
 
-    const chosen = options.choose(points, notes);
-    if (chosen.length === 0) return doubts;
     const from = session.now();
-    session.faultPeriod = { from, to: Number.POSITIVE_INFINITY };
-    for (const point of chosen) {
+    for (const point of options.choose(points, notes)) {
+      session.faultPeriod ??= { from, to: Number.POSITIVE_INFINITY };
       current = point;
       status('', point);
       const start = session.now();
@@ -100,6 +98,7 @@ export const crashTest =
       }
       if (result.doubt !== undefined) doubts.push(`${point.id}: ${result.doubt}`);
     }
+    if (current === undefined) return doubts;
     current = undefined;
     const lastPointAt = session.now();
     let holds = await awaitLateEffects(session);

@@ -17,12 +17,12 @@ export const crashPoints: TestKind = {
   title: 'with a fault at each call',
   about: 'One request at a time, with a fault at one of its calls',
   checkers: crashCheckers,
-  driver(application, { named = [] }, tracker) {
+  driver(application, { named = [], actions = [...application.actions.keys()] }, tracker) {
     let remarks: readonly string[] = [];
     return crashTest({
       ...tracker,
       application,
-      actions: named.length === 0 ? [...application.actions.keys()] : actionsOf(named, application),
+      actions: named.length === 0 ? actions : actionsOf(named, application),
       choose(points, notes) {
         remarks = notes;
         return tracker.choose(
@@ -62,7 +62,7 @@ function actionsOf(ids: readonly string[], { actions }: Application): readonly s
   throw new HarnessError({
     code: 'bad-usage',
     message: `\`${stray}\` is not the ID of a point.`,
-    hint: `An ID starts with an action (${names.join(', ')}), as in \`${names[0]}/api/lose-reply/db:COMMIT\`. --json lists all IDs.`,
+    hint: `An ID starts with an action (${names.join(', ')}), as in \`${names[0]}/api/lose-reply/db:COMMIT\`. --list shows all IDs.`,
   });
 }
 

@@ -18,6 +18,7 @@ export interface TestKind {
   /**
    * Creates the driver of one run. It records the fault of each point with the option `point`, and stops at a violation.
    *
+   * @param selection its `actions` are names in the application. `tracker.choose` applies all of it except `named`.
    * @throws HarnessError if the selection cannot apply
    */
   driver(application: Application, selection: PointSelection, tracker: Tracker): Driver;
@@ -36,12 +37,12 @@ export interface Trial {
 /** What a driver asks and reports during a run. */
 export interface Tracker {
   /**
-   * Returns the points that this run is to try.
+   * Returns the points that this run is to try. Take each one only when it is due, because the time budget may end them early.
    *
    * @param wanted in the order in which to try them
    * @param all in the order in which to show them
    */
-  choose<Point extends PointInfo>(wanted: readonly Point[], all: readonly Point[]): readonly Point[];
+  choose<Point extends PointInfo>(wanted: readonly Point[], all: readonly Point[]): Iterable<Point>;
   /** Says what the run is waiting for. An empty text begins a point. */
   status(text: string, point?: PointInfo): void;
   tried(point: PointInfo, trial: Trial, duration: Nanos): void;

@@ -6,7 +6,7 @@ import { inVariant, isPaired, type Test } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
 import { isPlanned, type Overrides } from '../../run/run-config.ts';
 import { concludePair } from '../pairs/conclude-pair.ts';
-import { type Circumstances, conclude } from './conclude.ts';
+import { type Circumstances, type Conclusion, conclude } from './conclude.ts';
 import { addVerified, bestOf, verifiedOf } from './runs.ts';
 
 /** How the runs were configured. */
@@ -27,6 +27,8 @@ export interface TestRuns extends TestEvidence, Pick<TestResult, 'shown' | 'shru
   readonly resolved?: ResolvedRun;
 }
 
+const listed: Conclusion = { outcome: 'SKIPPED', because: 'the points were only listed' };
+
 export function resultOf(runs: TestRuns, context: TestContext): TestResult {
   const { test, overrides, single, missing } = context;
   const { searched, verified, error, interrupted, buggy, shrunk, shown, resolved, claims, sweep } = runs;
@@ -34,7 +36,8 @@ export function resultOf(runs: TestRuns, context: TestContext): TestResult {
   const all = extra === undefined ? verified : addVerified(verified, verifiedOf(extra));
   const repeated = context.repeated === true || sweep !== undefined;
   const circumstances = { interrupted, repeated, ...defined({ error, single, missing }) };
-  const own = conclude(test, all, circumstances);
+  const ofRuns = conclude(test, all, circumstances);
+  const own = sweep?.isListing && ofRuns.outcome === 'PASS' ? listed : ofRuns;
   const { run, ...conclusion } = isPaired(test)
     ? concludePair(inVariant(test, 'flawed'), searched, { ...circumstances, asPlanned: isPlanned(overrides) }, own)
     : own;
