@@ -3,6 +3,20 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
+/** No folder imports a later one, not even for types, so no cycle can cross them. Biome itself forbids cycles at run time. */
+export const topFolders = [
+  'harness',
+  'checkers',
+  'nemeses',
+  'workloads',
+  'reports',
+  'targets',
+  'claims',
+  'controller',
+  'api',
+  'cli',
+];
+
 const parts = ['checkers', 'workloads', 'nemeses'];
 const patternFiles = ['targets/mechanisms/*/patterns.ts', 'targets/mechanisms/*/{patterns,nemeses,workloads,checkers}'];
 
@@ -92,7 +106,8 @@ const deniedGlobals = {
 
 /** The contents of `lint/layers.json`, which `biome.json` extends. */
 export function biomeOverrides() {
-  const overrides = layers.map((layer) => ({
+  const defaults = topFolders.slice(0, -1).map((folder) => ({ files: [folder], except: [] }));
+  const overrides = [...defaults, ...layers].map((layer) => ({
     includes: [...layer.files.map(globOf), '!**/*.test.ts', '!**/testing/**'],
     linter: { rules: { style: rulesOf(layer) } },
   }));
@@ -121,8 +136,10 @@ function globOf(path) {
 function rulesOf({ files, folders, except, packages, seeded }) {
   const modules = packages
     ? ['**', '!./**', '!../**', ...packages.flatMap((name) => [`!${name}`, `!${name}/*`])]
-    : ['dockerode', 'execa'];
-  const forbidden = (except ?? allFolders.filter((name) => !folders.includes(name))).map((name) => `../**/${name}/**`);
+    : ['dockerode', 'execa', 'pitchpole'];
+  const later = topFolders.slice(topFolders.indexOf(files[0].split('/')[0]) + 1);
+  const names = new Set([...(except ?? allFolders.filter((name) => !folders.includes(name))), ...later]);
+  const forbidden = [...names].map((name) => `../**/${name}/**`);
   const message = `${files[0]} may not import this. See the table in lint/layers.mjs.`;
   return {
     noRestrictedImports: { level: 'error', options: { patterns: [{ group: [...modules, ...forbidden], message }] } },

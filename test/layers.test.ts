@@ -10,6 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
+const { biomeOverrides, markdownTable, topFolders } = await import(join(root, 'lint/layers.mjs'));
 const imports = 'lint/style/noRestrictedImports';
 const globals = 'lint/style/noRestrictedGlobals';
 
@@ -18,8 +19,17 @@ const longFunctions = 'lint/complexity/noExcessiveLinesPerFunction';
 
 const functionOf = (lines: number): string => `export function f() {\n${'  f();\n'.repeat(lines)}}`;
 
+/** A type import from a new subfolder of each top-level folder to each later one. */
+const upward = (topFolders as string[]).flatMap((from, index, all) =>
+  all
+    .slice(index + 1)
+    .map((to) => [`${from}/new/${to}.ts`, `import type { A } from '../../${to}/a.ts';`, imports] as const),
+);
+
 /** [file, its contents, the rule that must fire]. */
 const forbidden: readonly (readonly [file: string, line: string, rule: string])[] = [
+  ...upward,
+  ['controller/a.ts', "import type { A } from 'pitchpole';", imports],
   ['harness/core/a.ts', "import 'node:fs';", imports],
   ['harness/core/b.ts', "import 'zod';", imports],
   ['harness/core/c.ts', "import '../sim/world.ts';", imports],
@@ -150,7 +160,6 @@ describe('the lint rules', () => {
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   it('generates the checked-in Biome overrides and docs table (run `node lint/layers.mjs`)', async () => {
-    const { biomeOverrides, markdownTable } = await import(join(root, 'lint/layers.mjs'));
     expect(readFileSync(join(root, 'lint/layers.json'), 'utf8')).toBe(biomeOverrides());
     expect(readFileSync(join(root, 'docs/architecture.md'), 'utf8')).toContain(markdownTable());
   });
