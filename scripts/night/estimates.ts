@@ -108,6 +108,7 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/targets/systems/postgres/configuration/configuration': 270,
   'containers/targets/systems/redis/configuration/configuration': 240,
   'containers/targets/systems/redis/redis': 40,
+  'containers/test/add-guides': 200,
   'containers/test/client-go': 40,
   'containers/test/configuration-claims': 240,
   'containers/test/configuration-errors': 480,
