@@ -67,6 +67,18 @@ export function earliestFirst(run: RunResult): RunResult {
   return { ...run, verdicts: timed.sort((a, b) => a.at - b.at).map(({ verdict }) => verdict) };
 }
 
+/** Groups a run's anomalies by checker, name and crash point. */
+export function distinctViolations({ verdicts }: RunResult): (readonly [Anomaly, ...Anomaly[]])[] {
+  const kinds = new Map<string, [Anomaly, ...Anomaly[]]>();
+  for (const { checker, anomalies } of verdicts) {
+    for (const anomaly of anomalies) {
+      const kind = JSON.stringify([checker, anomaly.name, anomaly.point]);
+      if (kinds.get(kind)?.push(anomaly) === undefined) kinds.set(kind, [anomaly]);
+    }
+  }
+  return [...kinds.values()];
+}
+
 /**
  * Says whether an anomaly of the run happens without faults, or else which fault coincided with it.
  *

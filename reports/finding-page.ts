@@ -26,6 +26,7 @@ import {
   findingSentence,
   isSabotage,
   minSuccessRateText,
+  otherViolations,
   runOf,
   runsOf,
   testReplay,
@@ -94,6 +95,8 @@ export interface FindingPage {
   readonly sentence: string;
   /** Whether the failure happens without faults, or else which fault coincided with it. */
   readonly blame?: string;
+  /** The other violations of the failing run. */
+  readonly others: readonly string[];
   readonly replay?: string;
   readonly facts: readonly (readonly [name: string, value: string])[];
   readonly card?: DocumentCard;
@@ -116,6 +119,7 @@ export function findingPage(finding: Finding, suite: SuiteResult): FindingPage {
     world: finding.world,
     status: displayStatus(finding),
     sentence: findingSentence(finding),
+    others: otherViolations(finding),
     ...defined({ replay, blame: findingBlame(finding, suite) }),
     facts: [
       ['world', finding.world === 'sim' ? 'simulator (virtual time)' : finding.world],

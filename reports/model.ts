@@ -12,7 +12,7 @@ import {
 import { type Anomaly, abstentionsOf, type CycleStep, measuresOf } from '../harness/core/model/verdict.ts';
 import { pointTotals } from '../harness/core/test/points.ts';
 import { inVariant } from '../harness/core/test/test.ts';
-import { blameOf, earliestFirst } from './blame.ts';
+import { blameOf, distinctViolations, earliestFirst } from './blame.ts';
 import { pointReplay, seedReplay, storedReplay } from './replay-command.ts';
 import { anomalyOf } from './run-page.ts';
 import { type DisplayStatus, displayStatuses } from './status.ts';
@@ -95,6 +95,23 @@ export function findingBlame(finding: Finding, { findings }: Pick<SuiteResult, '
   if (run === undefined || anomaly === undefined) return undefined;
   const peers = findings.filter(({ target, world }) => target === finding.target && world === finding.world);
   return blameOf(anomaly, run, peers);
+}
+
+/** How often the violation of the finding's sentence occurred, and the first of each other kind in the same run. */
+export function otherViolations(finding: Finding): string[] {
+  const result = decisiveTest(finding);
+  const run = result?.failure === 'violation' && result.sweep === undefined ? runOf(result) : undefined;
+  if (result === undefined || run === undefined) return [];
+  const main = firstAnomaly(run, result);
+  const kinds = distinctViolations(earliestFirst(run));
+  // A checker lists only its first anomalies.
+  const more = ({ length }: readonly Anomaly[]): string[] =>
+    length > 1 ? [`The run has at least ${plural(length - 1, 'more violation')} like it.`] : [];
+  const others = kinds.filter((kind) => !kind.some((anomaly) => anomaly === main));
+  return [
+    ...kinds.filter((kind) => !others.includes(kind)).flatMap(more),
+    ...others.map((kind) => [`Also: ${sentence(kind[0].because)}`, ...more(kind)].join(' ')),
+  ];
 }
 
 /** What happened, followed by the part that faults had in it. */

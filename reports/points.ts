@@ -3,6 +3,7 @@ import type { ChalkInstance } from 'chalk';
 import { callFaults } from '../harness/core/faults/cluster.ts';
 import type { Finding, RunResult, TestResult } from '../harness/core/model/finding.ts';
 import type { PointResult, Sweep } from '../harness/core/test/points.ts';
+import { distinctViolations } from './blame.ts';
 import { pointReplay } from './replay-command.ts';
 import { outcomeColors, outcomeGlyphs } from './status.ts';
 import { visible } from './text.ts';
@@ -37,19 +38,17 @@ export function doubtsOf({ valid, verdicts, doubts }: RunResult): string[] {
   return valid === 'invalid' ? [] : [...doubts, ...undecided.map(({ summary }) => summary)];
 }
 
-/** The first violation of each point, and the reasons why a run is inconclusive. */
+/** The distinct violations of each point, and the reasons why a run is inconclusive. */
 export function pointDetails(finding: Finding, { runs, points }: NonNullable<TestResult['sweep']>): string[] {
   const details = runs.flatMap((run) => {
-    const { seed, valid, verdicts, faults } = run;
+    const { seed, valid, faults } = run;
     if (valid !== 'invalid') return doubtsOf(run);
-    const anomalies = verdicts.flatMap((verdict) => verdict.anomalies);
-    return anomalies
-      .filter(({ point }, index) => anomalies.findIndex((other) => other.point === point) === index)
-      .flatMap(({ because, point }) => [
-        because,
-        ...(faults === 0 ? ['This happens without faults: the run injected none.'] : []),
-        `replay  ${pointReplay(finding, seed, point)}`,
-      ]);
+    const anomalies = distinctViolations(run).map(([first]) => first);
+    return [...new Set(anomalies.map(({ point }) => point))].flatMap((point) => [
+      ...anomalies.filter((anomaly) => anomaly.point === point).map(({ because }) => because),
+      ...(faults === 0 ? ['This happens without faults: the run injected none.'] : []),
+      `replay  ${pointReplay(finding, seed, point)}`,
+    ]);
   });
   const hasMore =
     finding.outcome === 'FAIL' && runs.length === 1 && points.some(({ outcome }) => outcome === 'SKIPPED');

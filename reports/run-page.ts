@@ -14,6 +14,7 @@ import { seedText } from '../harness/core/util/random.ts';
 import { mainAnomaly, type Summary, summarize } from './summary.ts';
 import { plural, type Shown, sentence, visible } from './text.ts';
 import type { Records } from './trace/attribution.ts';
+import type { Race } from './trace/competing.ts';
 
 export const historyCap = 10_000;
 const observationCap = 5_000;
@@ -63,6 +64,8 @@ export interface PageTrace extends Records, Pick<Trace, 'services' | 'omissions'
   /** Why records are missing, apart from the size limits of the trace. */
   readonly problems: readonly string[];
   readonly missing: readonly MissingCalls[];
+  /** If the headline is a lost effect: its write, and the one that competed with it. */
+  readonly race?: Race;
   /** The operation that the headline links to. */
   readonly start?: number;
 }

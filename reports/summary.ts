@@ -53,7 +53,11 @@ export function summarize(history: History, anomaly: Anomaly | undefined, like?:
   const evidence = [...chosen];
   const steps = anomaly?.counterexample?.stations ?? [];
   const others = steps.length > 0 ? [] : counterparts(operations, evidence);
+  const requests = operations.filter(({ key }) => key !== undefined);
+  // The few requests of a shrunk run include the one that overwrote the lost effect.
+  const rivals = anomaly?.name === 'lost-effect' && requests.length <= maxOperations - 2 ? requests : [];
   const wanted = [
+    ...rivals.map(({ index }) => index),
     ...(evidence.length > 0 && operations.length <= shortHistory ? operations.keys() : others),
     ...(anomaly === undefined ? known(like?.operations ?? []) : []),
     ...known(steps.slice(-3).map(({ operation }) => operation)),

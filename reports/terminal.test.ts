@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { RunResult } from '../harness/core/model/finding.ts';
-import { abstained } from '../harness/core/model/verdict.ts';
+import { abstained, invalid } from '../harness/core/model/verdict.ts';
 import { fixtureFinding, fixtureSuite, withTests } from './fixtures.ts';
 import type { Screen } from './reporter.ts';
 import { createTerminalReporter } from './terminal.ts';
@@ -102,6 +102,27 @@ describe('the terminal', () => {
     reporter.end(fixtureSuite([finding]), ['/runs/1/index.html']);
     expect(written.results).toContain(`replay  npx pitchpole replay ${finding.pattern.id}`);
     expect(written.results).toContain('--variant fixed');
+  });
+
+  it('describes each distinct violation of a run once, and counts its repeats', () => {
+    const { written, options } = screens();
+    const verdictOf = (checker: string, name: string, ...texts: string[]) =>
+      invalid(
+        checker,
+        texts.map((because) => ({ name, because, operations: [] })),
+        '',
+      );
+    const verdicts = [
+      verdictOf('shipped', 'lost-effect', 'Lost order-1', 'Lost order-2', 'Lost order-3'),
+      verdictOf('stock', 'invariant-violated', 'Stock is -1'),
+      verdictOf('money', 'invariant-violated', 'Money is 99'),
+    ];
+    const finding = withTests(fixtureFinding({ status: 'regressed' }), ({ shown }) => ({
+      shown: { ...(shown as RunResult), verdicts },
+    }));
+    createTerminalReporter(options).end(fixtureSuite([finding]), []);
+    expect(written.results).toMatch(/Lost order-1\..*at least 2 more violations.*Stock is -1.*Money is 99/s);
+    expect(written.results).not.toContain('order-2');
   });
 
   it('prints the rate and remaining time, excluding runs from before a resume', () => {

@@ -29,6 +29,7 @@ import {
   isSabotage,
   measures,
   minSuccessRateText,
+  otherViolations,
   pageOf,
   ranBuggy,
   runsOf,
@@ -334,6 +335,7 @@ function failureDetails(
 function runDetails(finding: Finding, suite: SuiteResult): string[] {
   const replay = findingReplay(finding);
   const blame = findingBlame(finding, suite);
+  const others = otherViolations(finding);
   const shrunk = findingShrunk(finding);
   return [
     ...finding.tests
@@ -342,7 +344,9 @@ function runDetails(finding: Finding, suite: SuiteResult): string[] {
         `${finding.tests.length > 1 || hasPairs(finding) ? `${result.test.name}: ` : ''}${visible(result.because)}`,
         ...cycleLines(violationCycle(result)),
       ]),
-    ...(blame === undefined ? [] : [findingSentence(finding), blame]),
+    ...(blame === undefined && others.length === 0 ? [] : [findingSentence(finding)]),
+    ...(blame === undefined ? [] : [blame]),
+    ...others,
     ...(replay === undefined ? [] : [`${finding.world === 'process' ? 'rerun ' : 'replay'}  ${replay}`]),
     ...(shrunk === undefined ? [] : [`shrunk  to ${shrunk.size}:`, `        ${shrunk.replay}`]),
   ];

@@ -20,8 +20,9 @@ import { defined } from '../../harness/core/util/defined.ts';
 import { errorMessage } from '../../harness/core/util/errors.ts';
 import { type FindingPage, findingPage, sectionsOf } from '../finding-page.ts';
 import { runOf } from '../model.ts';
-import type { MissingCalls, PageTrace, RunPage } from '../run-page.ts';
+import { type MissingCalls, operationsByIndex, type PageTrace, type RunPage } from '../run-page.ts';
 import { type Attribution, createAttribution, groupBy, groupTransactions, type Link } from './attribution.ts';
+import { raceOf } from './competing.ts';
 
 /** The characters of each kind that a page holds of one run. They compress to about a tenth. */
 const pageLimits = { requests: 3_000_000, calls: 6_000_000, logs: 3_000_000 };
@@ -63,11 +64,20 @@ export function tracedPage(finding: Finding, suite: SuiteResult, folder?: string
     const traced = (variant: 'flawed' | 'fixed'): RunPage | undefined => {
       const [run, result] = [flaw[variant], runOf(sections[position] as TestResult, variant)];
       const stored = traces.get(result);
-      return run && stored && result?.history && { ...run, trace: pageTrace(result.history, stored, run, limits) };
+      return run && stored && result?.history && withTrace(run, pageTrace(result.history, stored, run, limits));
     };
     return { ...flaw, ...defined({ flawed: traced('flawed'), fixed: traced('fixed') }) };
   });
   return { ...page, flaws };
+}
+
+/** Also adds the competing write to the excerpt. */
+function withTrace(run: RunPage, trace: PageTrace): RunPage {
+  const { summary } = run;
+  const competing = operationsByIndex(run.history).get(trace.race?.competing.operation ?? -1);
+  if (summary === undefined || competing === undefined) return { ...run, trace };
+  const operations = [...new Set([...summary.operations, competing.index])].sort((a, b) => a - b);
+  return { ...run, trace, summary: { ...summary, operations, from: Math.min(summary.from, competing.calledAt) } };
 }
 
 function pageTrace(history: History, { trace, problem }: Stored, page: RunPage, limits: typeof pageLimits): PageTrace {
@@ -76,8 +86,10 @@ function pageTrace(history: History, { trace, problem }: Stored, page: RunPage, 
   const notes = history.events.flatMap(({ name, data }) => (name === missingCallsNote ? [String(data)] : []));
 
   const subjects = subjectsOf(page, history).slice(0, maxSubjects).map(attribute);
-  const related = new Set(subjects.flatMap(({ links }) => [...links.keys()]));
-  const attempts = subjects.flatMap((subject) => subject.attempts);
+  const race = raceOf(page, history, trace.requests, attribute);
+  const competitors = race === undefined ? [] : [attribute(history.operations[race.competing.operation] as Operation)];
+  const related = new Set([...subjects, ...competitors].flatMap(({ links }) => [...links.keys()]));
+  const attempts = [...subjects, ...competitors].flatMap((subject) => subject.attempts);
   const indices = new Set(attempts.map(({ index }) => index));
   const focus: Interval[] = [
     ...attempts.map(({ calledAt, returnedAt = calledAt }) => ({ from: calledAt, to: returnedAt })),
@@ -114,7 +126,7 @@ function pageTrace(history: History, { trace, problem }: Stored, page: RunPage, 
     problems: [...(problem === undefined ? [] : [problem]), ...notes],
     // A call that was not recorded would look like one that was not made.
     missing: notes.length > 0 ? [] : missingCalls(subjects, history, attribute, trace.services),
-    ...defined({ start: page.anomaly === undefined ? undefined : startOf(subjects[0], page) }),
+    ...defined({ race, start: page.anomaly === undefined ? undefined : startOf(subjects[0], page) }),
   };
 }
 

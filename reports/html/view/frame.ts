@@ -8,16 +8,20 @@ import type { Cell, FindingPage, FlawPage } from '../../finding-page.ts';
 import { operationsByIndex } from '../../run-page.ts';
 import { statusClass, statusGlyph, statusLabel, statusMeaning } from '../../status.ts';
 import { variantLabel, visible } from '../../text.ts';
+import { CompetingWrite } from './race.ts';
 import { anchorOf, firstState, runSlug } from './state.ts';
 
 export function Head({ page }: { page: FindingPage }): VNode {
+  const flaw = page.flaws[firstState(page).flaw];
   return html`<header class=${`verdict ${statusClass(page.status)}`}>
     <p class="crumb"><a href=${`./${page.index}`}>All patterns of this run</a></p>
     <h1><span class="word"><span aria-hidden="true">${statusGlyph(page.status)}</span> ${statusLabel(page.status)}</span>
       <span class="name">${page.title}</span> <span class="id">${page.id}</span></h1>
     <p class="sentence">${page.status === 'reproduced' ? html`<span class="quiet">Expected failure · </span>` : null}${withCode(page.sentence)}</p>
     ${page.blame === undefined ? null : html`<p class="meaning">${withCode(page.blame)}</p>`}
-    <${TraceLinks} flaw=${page.flaws[firstState(page).flaw]} />
+    ${flaw?.[flaw.primary] && html`<${CompetingWrite} flaw=${flaw} run=${flaw[flaw.primary]} />`}
+    <${TraceLinks} flaw=${flaw} />
+    ${page.others.map((other) => html`<p class="meaning">${withCode(other)}</p>`)}
     ${page.flaws.map((flaw) => html`<${NeverServed} flaw=${flaw} />`)}
     ${page.status === 'held' ? null : html`<p class="meaning">${meaningOf(page)}</p>`}
     ${
