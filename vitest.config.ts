@@ -34,6 +34,9 @@ const pure = [
 
 const all = ['{harness,controller,cli,api,targets,reports,claims,scripts,test}/**/*.test.ts'];
 
+/** Chromium drops its open requests when a network interface appears, so `npm test` does not run this beside containers. */
+const chromium = ['reports/server/server.test.ts'];
+
 export default defineConfig({
   resolve,
   test: {
@@ -43,7 +46,8 @@ export default defineConfig({
     // By default, Vitest leaves one core idle, which is half of a two-core machine.
     maxWorkers: '100%',
     projects: [
-      { extends: true, test: { name: 'isolated', include: all, exclude: [...exclude, ...pure] } },
+      { extends: true, test: { name: 'isolated', include: all, exclude: [...exclude, ...pure, ...chromium] } },
+      { extends: true, test: { name: 'chromium', include: chromium } },
       { extends: true, test: { name: 'pure', include: pure, exclude, isolate: false } },
     ],
   },

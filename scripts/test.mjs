@@ -4,8 +4,8 @@ import { runStages, vitest } from './stages.mjs';
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 
-/** Chromium drops its open requests when a network interface appears, so these tests must not run beside containers. */
-const inChromium = { unit: 'reports/server/server.test.ts', e2e: 'test/porcupine-browser.e2e.test.ts' };
+/** Chromium drops its open requests when a network interface appears, so this test must not run beside containers. */
+const inChromium = 'test/porcupine-browser.e2e.test.ts';
 
 await runStages([
   // The installations mostly wait for the network. They share a lane because apt-get cannot run twice at once.
@@ -25,8 +25,8 @@ await runStages([
   // The second lane runs one test at a time, and mostly waits for faults to pass in real time.
   [
     {
-      unit: (node) => vitest(node, '--exclude', inChromium.unit),
-      e2e: (node) => vitest(node, '--config', 'vitest.e2e.config.ts', '--exclude', inChromium.e2e),
+      unit: (node) => vitest(node, '--project', '!chromium'),
+      e2e: (node) => vitest(node, '--config', 'vitest.e2e.config.ts', '--exclude', inChromium),
     },
     {
       platform: async (node) =>
@@ -39,8 +39,8 @@ await runStages([
     {
       chromium: async (node) =>
         Math.max(
-          await vitest(node, inChromium.unit),
-          await vitest(node, '--config', 'vitest.e2e.config.ts', inChromium.e2e),
+          await vitest(node, '--project', 'chromium'),
+          await vitest(node, '--config', 'vitest.e2e.config.ts', inChromium),
         ),
     },
   ],
