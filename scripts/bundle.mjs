@@ -1,6 +1,6 @@
 // Bundles the library and the command line in one build with splitting, so that each module exists once.
 import { readFileSync } from 'node:fs';
-import { relative, sep } from 'node:path';
+import { relative, resolve, sep } from 'node:path';
 import { build, transform } from 'esbuild';
 
 export const common = { bundle: true, platform: 'node', target: 'node20', format: 'esm', logLevel: 'warning' };
@@ -23,9 +23,41 @@ const entries = [
   'reports/html/assets',
 ];
 
+/**
+ * Every command loads these and their imports. They share one chunk only if all other modules import them too.
+ * They end up in the bundles for containers, so they must not import `commander`.
+ */
+const base = [
+  'controller/options/table.ts',
+  'controller/screen.ts',
+  'harness/core/test/test.ts',
+  'harness/core/util/shell.ts',
+];
+
+/** The option table needs only the names of elle-ts's models, which are not worth loading all of it. */
+const elleNames = {
+  name: 'elle names',
+  setup: (plugin) =>
+    plugin.onResolve({ filter: /^pitchpole\/elle-ts$/ }, ({ importer }) =>
+      importer === resolve('controller/maelstrom/options.ts')
+        ? { path: resolve('checkers/elle/src/consistency/models.ts') }
+        : undefined,
+    ),
+};
+
 /** @param forMutants The modules that built-in mechanisms import. `harness/mutate/build.ts` links mutants to them. */
 export async function bundlePackage(forMutants) {
+  const { metafile } = await build({
+    ...common,
+    entryPoints: base,
+    outdir: 'dist',
+    packages: 'external',
+    plugins: [elleNames],
+    metafile: true,
+    write: false,
+  });
   const generated = {
+    base: ['generated:dist', ...base.map((path) => `./${path}`)].map((path) => `import '${path}';`).join(''),
     // Several entries import it, so it is always in a chunk.
     dist: "export const dist = new URL('../', import.meta.url);",
     modules: forMutants.map((path) => `export * as '${path}' from './${path}.ts';`).join('\n'),
@@ -37,11 +69,16 @@ export async function bundlePackage(forMutants) {
       resolveDir: '.',
     }));
     // Importing a built-in or CommonJS module makes Node.js analyze all of its exports first. `require` does not.
-    plugin.onResolve({ filter: /^(node:|commander$)/ }, ({ path, kind }) =>
-      kind === 'import-statement' ? { path, namespace: 'required' } : undefined,
+    plugin.onResolve({ filter: /^(node:|commander$)/ }, ({ path, kind, importer }) =>
+      // A copy for each importer keeps these from becoming chunks.
+      kind === 'import-statement' ? { path, namespace: 'required', suffix: `?${relative('.', importer)}` } : undefined,
     );
     plugin.onLoad({ filter: /./, namespace: 'required' }, ({ path }) => ({ contents: requiring(path) }));
-    plugin.onLoad({ filter: /\.ts$/ }, ({ path }) => withOwnUrl(path));
+    plugin.onLoad({ filter: /\.ts$/ }, async ({ path: file }) => {
+      const path = relative('.', file).replaceAll(sep, '/');
+      const code = await withOwnUrl(path);
+      return { contents: path in metafile.inputs ? code : `${code}\nimport 'generated:base';`, loader: 'ts' };
+    });
   };
   await build({
     ...common,
@@ -53,7 +90,7 @@ export async function bundlePackage(forMutants) {
     chunkNames: 'chunks/[name]-[hash]',
     splitting: true,
     packages: 'external',
-    plugins: [{ name: 'pitchpole', setup }],
+    plugins: [elleNames, { name: 'pitchpole', setup }],
   });
 }
 
@@ -65,10 +102,10 @@ const requiring = (name) =>
 /** Keeps `import.meta.url` at the module's own place in `dist`, whichever chunk its code moves to. */
 async function withOwnUrl(file) {
   const source = readFileSync(file, 'utf8');
-  const path = relative('.', file).replaceAll(sep, '/').replace(/\.ts$/, '.js');
+  const path = file.replace(/\.ts$/, '.js');
   // The registry reads the query of its real URL.
-  if (!source.includes('import.meta.url') || path === 'controller/registry.js') return undefined;
+  if (!source.includes('import.meta.url') || path === 'controller/registry.js') return source;
   const { code } = await transform(source, { loader: 'ts', define: { 'import.meta.url': 'moduleUrl' } });
   const header = `import { dist } from 'generated:dist';\nconst moduleUrl = new URL('${path}', dist).href;\n`;
-  return { contents: code.replace(/^(#!.*\n)?/, `$&${header}`) };
+  return code.replace(/^(#!.*\n)?/, `$&${header}`);
 }
