@@ -5,6 +5,7 @@
  * example shop, whose images must be built (`npx tsx test/examples/build.ts shop`).
  */
 import { loadavg } from 'node:os';
+import { basename, dirname } from 'node:path';
 import { parseArgs } from 'node:util';
 import { openProject } from '../controller/lookup.ts';
 import { createRecorder } from '../harness/core/history/history.ts';
@@ -18,7 +19,9 @@ const { runs, config } = parseArgs({
     config: { type: 'string', default: 'examples/shop/pitchpole.config.ts' },
   },
 }).values;
-const [target] = Object.values((await openProject('.', config, [])).registry.targets);
+// A config file may name its Compose files relative to the working directory.
+process.chdir(dirname(config));
+const [target] = Object.values((await openProject(process.cwd(), basename(config), [])).registry.targets);
 assert(target !== undefined, `${config} has no target`);
 const roles = target.roles(target.defaultNodes);
 

@@ -6,6 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { seconds } from '../../harness/core/model/define.ts';
 import type { Provenance } from '../../harness/core/model/types.ts';
 import type { WorldOptions } from '../../harness/core/model/world.ts';
 import { defined } from '../../harness/core/util/defined.ts';
@@ -33,6 +34,9 @@ export interface Clusters {
   close(): Promise<void>;
 }
 
+/** The first start or stop of a target that takes this long is reported by phase. */
+const slowStart = seconds(20);
+
 /** @throws HarnessError `missing` if the engine is unreachable, before any other work starts */
 export async function openClusters(
   project: Project,
@@ -57,9 +61,9 @@ export async function openClusters(
   const provenances = new Map<string | undefined, Provenance>();
   /** A target starts a cluster for every run, and each would say the same. */
   const said = new Set<string>();
-  const sayOnce = (text: string): void => {
-    if (!said.has(text)) progress(text);
-    said.add(text);
+  const sayOnce = (text: string, topic = text): void => {
+    if (!said.has(topic)) progress(text);
+    said.add(topic);
   };
   const provenance = async (run: PlannedRun): Promise<Provenance> => {
     if (run.target.system === undefined) return {};
@@ -79,6 +83,10 @@ export async function openClusters(
       ...options,
       engine,
       progress: sayOnce,
+      onTimed(what, { elapsed, describe }) {
+        const topic = `${options.target.name} ${what}`;
+        if (elapsed() >= slowStart) sayOnce(`${topic} in ${describe()}`, topic);
+      },
       keep,
       powerCuttable: schedule.some(({ nemesis }) =>
         dedicatedDiskFaults.some((need) => nemeses[nemesis]?.needs.includes(need)),

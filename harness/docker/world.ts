@@ -99,7 +99,6 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
         for (const node of containers) node.detach();
         await agent?.release();
       } else await agent?.finish();
-      stop.end('finish');
     } finally {
       if (!keep) await removeAll(engine, run);
       logs.close();
