@@ -1,0 +1,109 @@
+/** Prepares applications that were not written for pitchpole. No registry has their images, so a second Compose file replaces them. */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { afterAll, beforeAll } from 'vitest';
+import type { CrashResult } from '../../cli/crash/json.ts';
+import type { ImageRecipe } from '../../harness/core/model/target.ts';
+import { connectEngine } from '../../harness/docker/engine/engine.ts';
+import { targetImage } from '../../harness/docker/images/images.ts';
+import { provideOfficialImages } from '../examples/images.ts';
+import { mongodb } from '../protocols/servers.ts';
+import { examplesOf } from '../testing/page.ts';
+import { root, run } from '../testing/program.ts';
+
+const source = join(root, '../shared/data/field-3/applications');
+export const hasStacks = existsSync(source);
+
+/** The first example of "Flows and users". */
+export const [storefrontConfig = ''] = examplesOf('flows.md');
+
+/** Copies the stack and builds its image before the tests of a suite, and removes both afterwards. */
+export function useStack(name: keyof typeof stacks) {
+  let folder = '';
+  const tag = (): string => basename(folder).toLowerCase();
+  beforeAll(async () => {
+    folder = mkdtempSync(join(tmpdir(), `pitchpole-${name}-`));
+    cpSync(join(source, name), folder, { recursive: true });
+    for (const child of ['node_modules', 'app']) mkdirSync(join(folder, child), { recursive: true });
+    symlinkSync(root, join(folder, 'node_modules/pitchpole'));
+    await provideOfficialImages('shop');
+    const services = await stacks[name](join(folder, 'app'), tag());
+    writeFileSync(join(folder, 'images.yaml'), JSON.stringify({ services }));
+    const file = join(folder, 'pitchpole.config.ts');
+    const config = name === 'storefront' ? storefrontConfig : readFileSync(file, 'utf8');
+    writeFileSync(file, config.replace(/\.\.\.composeFile\(.*\)/, "...composeFile(['compose.yaml', 'images.yaml'])"));
+  }, 1_200_000);
+  afterAll(() => {
+    rmSync(folder, { recursive: true });
+    spawnSync('docker', ['rmi', tag()]);
+  });
+  const pitchpole = (words: readonly string[], bug = '') => run(words, folder, { BUG: bug, PITCHPOLE_OFFLINE: '1' });
+  const crash = async (words: readonly string[], bug = ''): Promise<CrashResult> => {
+    const { out, err } = await pitchpole(['crash', ...words, '--json'], bug);
+    if (out === '') throw new Error(err);
+    return JSON.parse(out) as CrashResult;
+  };
+  return { pitchpole, crash };
+}
+
+const imageOf = (recipe: ImageRecipe) => targetImage(recipe, { engine: connectEngine() });
+const imageWith = (name: string, packages: string[]) => imageOf({ name, packages });
+const build = (context: string, tag: string, input: string) =>
+  execFileSync('docker', ['build', '--tag', tag, '--file', '-', context], { input, stdio: 'pipe' });
+
+/** The start of a Dockerfile for Python with these packages, which are put into the build context. */
+async function pythonWith(context: string, packages: readonly string[]): Promise<string> {
+  const platform = ['--python-version', '3.11.2', '--only-binary', ':all:'];
+  execFileSync('python3', ['-m', 'pip', 'install', '-q', ...platform, '--target', join(context, 'site'), ...packages]);
+  return `FROM ${await imageWith('python', ['python3'])}
+COPY site /opt/site
+ENV PYTHONPATH=/opt/site PATH=/opt/site/bin:$PATH
+RUN sed -i '1s|^#!.*python.*|#!/usr/bin/python3|' /opt/site/bin/*`;
+}
+
+/** Each builds the application's image, and resolves to the services of the second Compose file. */
+const stacks = {
+  async storefront(context: string, image: string) {
+    const packages = ['django==5.2.*', 'celery==5.7.*', 'gunicorn', 'psycopg[binary]', 'requests', 'tzdata'];
+    const base = await pythonWith(context, packages);
+    build(
+      context,
+      image,
+      readFileSync(join(context, 'Dockerfile'), 'utf8').replace(/^FROM .*/m, () => base),
+    );
+    return {
+      web: { image },
+      worker: { image },
+      migrate: { image },
+      nginx: {
+        image: await imageWith('nginx', ['nginx']),
+        command: ['sh', '-c', 'mkdir -p /var/lib/nginx /var/log/nginx /run && exec nginx -g "daemon off;"'],
+      },
+      rabbitmq: {
+        image: await imageWith('rabbitmq', ['rabbitmq-server']),
+        command: ['/usr/lib/rabbitmq/bin/rabbitmq-server'],
+        environment: {
+          HOME: '/var/lib/rabbitmq',
+          RABBITMQ_LOGS: '-',
+          RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: '+S 1:1 +sbwt none -rabbit loopback_users []',
+        },
+        // An engine that itself runs in a container may not be able to raise the limit.
+        ulimits: { nofile: 4096 },
+      },
+    };
+  },
+  async synapse(context: string, image: string) {
+    const base = await pythonWith(context, ['matrix-synapse==1.163.2', 'psycopg2-binary']);
+    build(context, image, `${base}\nRUN python3 -m compileall -q /opt/site || true`);
+    return { synapse: { image } };
+  },
+  async ledger(context: string, image: string) {
+    const env = { ...process.env, CGO_ENABLED: '0', GOFLAGS: '-mod=mod' };
+    execFileSync('go', ['build', '-o', 'ledger', '.'], { cwd: context, env, stdio: 'pipe' });
+    build(context, image, 'FROM scratch\nCOPY ledger /ledger');
+    const command = '/opt/mongodb/conda/bin/mongod --bind_ip_all --dbpath /data --quiet --wiredTigerCacheSizeGB 0.25';
+    return { api: { image }, ledger: { image }, mongo: { image: await imageOf(mongodb.recipe), command } };
+  },
+};

@@ -1,0 +1,23 @@
+/** Crash points on Django with Celery, RabbitMQ, PostgreSQL and a payment provider. */
+import { describe, expect, test } from 'vitest';
+import { hasStacks, useStack } from './stacks.ts';
+
+describe.skipIf(!hasStacks)('the storefront (needs ../shared)', { timeout: 1_800_000 }, () => {
+  const { crash } = useStack('storefront');
+
+  test.each([
+    ['no-key', /Duplicate effect/],
+    ['no-lock', /Total not conserved/],
+    ['delay-in-txn', /Lost effect/],
+    ['early-ack', /^worker killed after `rabbitmq: basic\.ack celery`.*Lost effect/],
+  ])('with BUG=%s fails within its 25 likeliest points', async (bug, sentence) => {
+    const { runs } = await crash(['store', '--points', '25'], bug);
+    expect(runs[0]?.violations[0]?.because).toMatch(sentence);
+  });
+
+  test('passes every point, also those of the acknowledgement', async () => {
+    const { outcome, points } = await crash(['store']);
+    expect([outcome, points.filter((point) => point.outcome !== 'PASS')]).toEqual(['PASS', []]);
+    expect(points.map(({ id }) => id)).toContain('buy.pay/worker/kill-before/rabbitmq:basic.ack celery');
+  });
+});

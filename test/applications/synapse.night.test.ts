@@ -1,0 +1,17 @@
+/** Crash points on Synapse, whose requests make dozens of calls beside migrations and periodic jobs. */
+import { describe, expect, test } from 'vitest';
+import { hasStacks, useStack } from './stacks.ts';
+
+describe.skipIf(!hasStacks)('Synapse (needs ../shared)', { timeout: 3_600_000 }, () => {
+  const { crash } = useStack('synapse');
+
+  test('three starts list the same points, and each finds the duplicate `sendToDevice` within ten of them', async () => {
+    const lists: string[][] = [];
+    for (let start = 0; start < 3; start++) {
+      const { runs, points } = await crash(['chat', '--points', '10']);
+      expect(runs[0]?.violations[0]?.because).toMatch(/Duplicate effect: signal-\d+/);
+      lists.push(points.map(({ id }) => id).sort());
+    }
+    expect(lists.slice(1)).toEqual([lists[0], lists[0]]);
+  });
+});
