@@ -105,6 +105,12 @@ it('passes a sound service with periodic jobs and a login, and counts their call
   );
 });
 
+it('a heartbeat gets no points although it comes during every recorded request', async () => {
+  const order = "await new Promise((done) => setTimeout(done, 800)); await call('/log')";
+  const { points } = await crash(create({ start: "every(2000, () => call('/lease'))", order }), '--list');
+  expect([...new Set(points.map(({ call }) => call))]).toEqual(['api → bank: POST /audit', 'api → bank: POST /log']);
+});
+
 it('a shortened sweep keeps its exit code, and is partial in the terminal and in the report', async () => {
   const folder = create(hidden);
   const { code, out } = await run(['crash', 'app', '--points', '1'], folder);

@@ -3,15 +3,15 @@
 import { isWrite } from '../../core/calls/effects.ts';
 import { isControl } from '../../core/calls/transactions.ts';
 import { milliseconds, seconds } from '../../core/model/define.ts';
-import type { Call, Nanos, Operation } from '../../core/model/types.ts';
-import { groupsOf } from '../../core/util/groups.ts';
+import type { Nanos, Operation } from '../../core/model/types.ts';
 import { preview } from '../mistakes.ts';
 import { branchesOf, rareCallsOf, type SamplesOf } from './branches.ts';
+import { removeSlowJobs } from './jobs.ts';
 import { hasCall, narrowed, type Point, pointsOf, regularCalls, type Sample } from './points.ts';
 import { type Recording, record, sampleOf } from './sample.ts';
 import type { Session } from './session.ts';
 import { finish, sampleQuiet } from './steps.ts';
-import { kindOf, type NumberedCall, signatureOf, startOf } from './traffic.ts';
+import { type NumberedCall, startOf } from './traffic.ts';
 
 /** What an action does when nothing goes wrong. */
 export interface Profile {
@@ -93,7 +93,7 @@ export async function discover(
   // The calls of a slow job that fell into the samples are not the action's, but `--point` may name them.
   const withJobs = actions.flatMap((action) => pointsOf(action, samplesOf(action)));
   if (needsWatching) {
-    removeSlowJobs(session, await session.observeIdleAgain(periodic), recordings);
+    await removeSlowJobs(session, periodic, recordings);
     if (!(await session.settle())) return undefined;
   }
   for (const action of recordings.keys()) {
@@ -134,39 +134,6 @@ async function isClear(session: Session, action: string, samplesOf: SamplesOf): 
   const writes = samples.flatMap(({ calls }) => calls).filter((call) => isWrite(call) && !call.hasKey);
   if (writes.some(({ name, isLookalike }) => isLookalike || !samples.every((one) => hasCall(one, name)))) return false;
   return (await rareCallsOf(session, action, samplesOf)).every(({ hasKey }) => hasKey);
-}
-
-/** Moves the calls of slow jobs from the recordings to the background, except those that an action makes too. */
-function removeSlowJobs(session: Session, idle: readonly Call[], recordings: Map<string, readonly Recording[]>): void {
-  const slow = idle.filter((call) => !session.background.has(signatureOf(call)));
-  const outcomeOf = (call: Call): string => `${kindOf(call)} ${call.isEmpty}`;
-  const outcomes = new Set(slow.map(outcomeOf));
-  const isLikeJob = (call: Call, { request }: Recording): boolean =>
-    outcomes.has(outcomeOf(call)) && !`${call.request} ${call.reply}`.includes(request.key);
-  const kindsWhileBusy = (recording: Recording): readonly string[] => {
-    const { calls } = sampleOf(session, recording);
-    const ends = calls.filter((call) => !isLikeJob(call, recording)).map(({ answeredAt = 0 }) => answeredAt);
-    const end = Math.max(recording.settledAt, Math.max(...ends) + milliseconds(100));
-    return calls.filter(({ sentAt }) => sentAt <= end).map(kindOf);
-  };
-  const shared: string[] = [];
-  for (const [action, all] of recordings) {
-    const own = groupsOf(
-      all.flatMap((one) => [...new Set(kindsWhileBusy(one))]),
-      (kind) => kind,
-    )
-      .flatMap((same) => (same.length > all.length / 2 ? same[0] : []))
-      .filter((kind) => all.every(({ calls }) => calls.some((call) => kindOf(call) === kind)));
-    const withoutJobs = (one: Recording): Recording => ({
-      ...one,
-      calls: one.calls.filter((call) => !isLikeJob(call, one) || own.includes(kindOf(call))),
-    });
-    recordings.set(action, all.map(withoutJobs));
-    shared.push(...own);
-  }
-  session.addBackground(
-    idle.filter((call) => session.background.has(signatureOf(call)) || !shared.includes(kindOf(call))),
-  );
 }
 
 function profileOf(action: string, samples: readonly Sample[], branches: readonly Sample[]): Profile {
