@@ -1,7 +1,7 @@
 /** `pitchpole crash` gives each write of an action a point, or says that it has none. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import type { CrashResult } from '../cli/crash/json.ts';
 import { run } from './testing/program.ts';
@@ -115,7 +115,10 @@ it('a shortened sweep keeps its exit code, and is partial in the terminal and in
   const folder = create(hidden);
   const { code, out } = await run(['crash', 'app', '--points', '1'], folder);
   expect([code, out]).toEqual([0, expect.stringMatching(/PASS \(partial\) .* 3 not tried.*\s+Recorded \d+ calls/)]);
-  const report = readFileSync(join(folder, /report +(\S+)/.exec(out)?.[1] ?? ''), 'utf8');
+  const report = readFileSync(
+    resolve(folder, /report +(\S+)/.exec(out)?.[1] ?? '', '../app-crash-points.html'),
+    'utf8',
+  );
   expect([report.includes('(partial)'), /Recorded \d+ calls/.test(report)]).toEqual([true, true]);
 });
 
