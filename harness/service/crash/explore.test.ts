@@ -105,7 +105,7 @@ describe('a crash test', () => {
     expect([valid, [...tried.keys()].sort()]).toEqual(['valid', ids.sort()]);
   });
 
-  test.each(['migrations', 'endless-migrations'] as const)(
+  test.each(['migrations', 'long-migrations'] as const)(
     '%s change neither the points nor their order',
     async (work) => {
       const listOf = async (bug?: Bug): Promise<readonly string[]> => {

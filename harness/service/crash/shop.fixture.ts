@@ -15,9 +15,9 @@ export type Bug =
   | 'not-idempotent'
   /** Not a bug: the API stops making one of its calls after the first 20 orders. */
   | 'rare-call'
-  /** Not bugs: the API builds an index each second, in a transaction of its own, for a minute or for ever. */
+  /** Not bugs: the API builds an index each second, in a transaction of its own, for a minute or until after the samples. */
   | 'migrations'
-  | 'endless-migrations';
+  | 'long-migrations';
 
 type Sprung = Awaited<CallTrap['sprung']>;
 type Trap = { point: CallPoint; counter: CallCounter; isSprung: boolean; spring(hit: Sprung): void };
@@ -161,7 +161,7 @@ export function createShop(cluster: Cluster, bug?: Bug) {
   })();
 
   async function migrate(): Promise<void> {
-    for (let count = 0; count < 60 || bug === 'endless-migrations'; count++) {
+    for (let count = 0; count < (bug === 'migrations' ? 60 : 140); count++) {
       const call = connect('api');
       const name = String(count).replace(/\d/g, (digit) => 'abcdefghij'.charAt(Number(digit)));
       await call('db', 'BEGIN');
