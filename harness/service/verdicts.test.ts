@@ -231,4 +231,21 @@ describe('an action', () => {
     const { valid, anomalies } = actionsChecker(application).check(historyOf(times(40, answer).map(order), faults));
     expect(anomalies[0]?.name ?? valid).toBe(expected);
   });
+
+  test.each<[string, string, number[]]>([
+    ['is ready in time', 'no-recovery', [3e9]],
+    ['is never ready', 'no-recovery', []],
+    ['is ready late, and long before the last attempt', 'no-recovery', [7e9]],
+    ['is ready only after the last attempt', 'unknown', [11e9]],
+  ])('that fails from a kill on, while the restarted service %s: %s', (_, expected, responses) => {
+    const history = {
+      ...historyOf(times(40, fromTenth(500)).map(order), [kill]),
+      header: { load: { recoverWithin: 4e9 } },
+      events: [{ at: kill.until, node: 'queue', kind: 'started' }],
+      observations: [1e9, ...responses].map((at) => ({ at, node: 'queue' })),
+    } as unknown as History;
+    const application = { actions: resolveActions({ order: read }), invariants: [] };
+    const { valid, anomalies } = actionsChecker(application).check(history);
+    expect(anomalies[0]?.name ?? valid).toBe(expected);
+  });
 });

@@ -7,7 +7,7 @@ import { firstFaultAt, injectedFaults, lastHealAt } from '../../core/measure/pha
 import { commonestError } from '../../core/measure/serving.ts';
 import { seconds } from '../../core/model/define.ts';
 import { stepInputOf } from '../../core/model/flow-step.ts';
-import type { History, Nanos, Operation } from '../../core/model/types.ts';
+import type { History, Nanos, Observation, Operation } from '../../core/model/types.ts';
 import { type Anomaly, type Checker, invalid, measured, unknown, valid } from '../../core/model/verdict.ts';
 import { preview } from '../mistakes.ts';
 import { type Answer, answerOf, statusOf } from './answers.ts';
@@ -148,6 +148,11 @@ const stoppedAfterFault: Rule = ({ name, history, attempts }) => {
   if (outage.length < minStreak || exit?.of === 'fault' || exit?.of === 'unclear') return undefined;
   // The last attempt begins a little before the limit.
   if (waited <= (exit === undefined ? 0.95 * limit : 0)) return undefined;
+  const slow = exit === undefined ? readyAfter(history, healAt + limit) : undefined;
+  if (slow !== undefined && endOf(outage) - slow.at < limit / 2) {
+    const delay = `${slow.node} was ready only ${formatDuration(slow.at - healAt)} after the last heal (limit: ${formatDuration(limit)})`;
+    return `${delay}, too late to see whether \`${name}\` recovers: increase \`recoverWithin\`, or use a less busy machine`;
+  }
   const cause = exit
     ? `${exit.event.node} exited and has no restart policy (${exit.event.name ?? 'no output'})`
     : `All attempts failed for ${formatDuration(waited)} after the last heal (limit: ${formatDuration(limit)}, \`recoverWithin\`)`;
@@ -157,6 +162,15 @@ const stoppedAfterFault: Rule = ({ name, history, attempts }) => {
     `No recovery: \`${name}\` no longer succeeds (${commonestError(outage)}). ${cause}.`,
   );
 };
+
+/** The first response of a restarted node that came only after `deadline`. Such a node is slow, not broken. */
+const readyAfter = ({ events, observations }: History, deadline: Nanos): Observation | undefined =>
+  events
+    .filter(
+      (event) => event.kind === 'started' && event.at < deadline && lastChangeOf({ events }, event.node) === event,
+    )
+    .flatMap((start) => observations.find(({ node, at }) => node === start.node && at > start.at) ?? [])
+    .find(({ at }) => at > deadline);
 
 const steadyErrors: Rule = ({ name, attempts, baseline, acceptedStatuses }) => {
   const warm = baseline.filter(({ index }) => index > (attempts.find(isAccepted)?.index ?? -1));
