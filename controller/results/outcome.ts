@@ -50,7 +50,8 @@ export function acceptance(known: readonly KnownFailure[], patterns: readonly st
   const entriesFor = ({ pattern }: Finding) => known.filter((entry) => entry.pattern === pattern.id);
   return {
     accept(finding: Finding): Finding {
-      const entry = entriesFor(finding).find(({ until, anomaly }) => until >= today && isOnly(finding, anomaly));
+      const current = entriesFor(finding).filter(({ until }) => until >= today);
+      const entry = current.find(({ anomaly }) => anomaly === undefined) ?? covering(current, finding);
       if (entry === undefined || !isFailure(finding.outcome)) return finding;
       return {
         ...finding,
@@ -73,16 +74,19 @@ export function acceptance(known: readonly KnownFailure[], patterns: readonly st
   };
 }
 
-/** Whether this is the finding's only anomaly. A crash has none. */
-function isOnly({ tests }: Finding, anomaly: string | undefined): boolean {
-  if (anomaly === undefined) return true;
-  return tests
-    .filter(({ outcome }) => isFailure(outcome))
-    .every(
-      ({ failure, shown, sweep }) =>
-        failure === 'violation' &&
-        (sweep?.runs ?? [shown]).every((run) => run?.anomalies.every((name) => name === anomaly)),
-    );
+/** The entry that expires first, if the entries cover the anomalies of all failed runs. A crash has none. */
+function covering(entries: readonly KnownFailure[], { tests }: Finding): KnownFailure | undefined {
+  const failed = tests.filter(({ outcome }) => isFailure(outcome));
+  if (failed.some(({ failure }) => failure !== 'violation')) return undefined;
+  const found = failed
+    .flatMap(({ shown, sweep, otherAnomalies = [] }) => [
+      ...(sweep?.runs ?? [shown]).flatMap((run) => run?.anomalies ?? []),
+      ...otherAnomalies,
+    ])
+    .map((name) => entries.find(({ anomaly }) => anomaly === name));
+  return found.every((entry) => entry !== undefined)
+    ? found.toSorted((a, b) => a.until.localeCompare(b.until))[0]
+    : undefined;
 }
 
 const invalidEntry = (what: string, hint: string): HarnessError =>

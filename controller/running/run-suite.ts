@@ -103,6 +103,8 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
     const compact = isLarge ? createCompactStore(store, version) : undefined;
     const bail = new AbortController();
     const started = await configuration?.start(store.folder, results.signal);
+    // A known failure passes the suite, so it must not keep other points and seeds from being tried.
+    const hasKnownFailure = project.config.knownFailures?.some(({ pattern }) => wanted.patterns.includes(pattern));
     const tested = await runSuite({
       patterns: started?.serves === false ? [] : chosen,
       world,
@@ -112,10 +114,10 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
       store: compact?.store ?? store,
       version,
       overrides,
-      points: pointSelectionOf(settings),
+      points: pointSelectionOf(hasKnownFailure ? { ...settings, keepGoing: true } : settings),
       guided,
       repeat,
-      stopAtFailure: settings.seeds === undefined,
+      stopAtFailure: settings.seeds === undefined && !hasKnownFailure,
       shrinkFirst: settings.bail,
       registry: project.registry,
       registryUrl: project.url,

@@ -48,7 +48,7 @@ export interface FlawEvidence {
 
 type Unchanged = 'because' | 'decisiveRun' | 'claims' | 'leastServed' | 'marks' | 'faultPairs' | 'stability';
 
-export interface FlawFinding extends Pick<model.TestResult, Unchanged | 'operations' | 'faults'> {
+export interface FlawFinding extends Pick<model.TestResult, Unchanged | 'otherAnomalies' | 'operations' | 'faults'> {
   readonly flaw: Flaw;
   /** Absent before version 0.8.0. */
   readonly outcome?: Outcome;

@@ -185,6 +185,8 @@ export interface TestResult extends Pick<Verified, 'leastServed' | 'faultPairs' 
   /** The number of runs. */
   readonly tried: number;
   readonly failedSeeds: readonly number[];
+  /** The anomalies that failed runs have, but `shown` does not. */
+  readonly otherAnomalies?: readonly string[];
   /** The number of inconclusive runs. */
   readonly inconclusive: number;
   /** The first run that did not pass cleanly, or else a typical one. */

@@ -113,3 +113,19 @@ test('lists the image of each shard if they differ', async () => {
     'image api': 'shard 1: id 1; shard 2: id 2',
   });
 });
+
+test('a failure is known only if it is known in every shard that failed', async () => {
+  const shards: SuiteResult[] = [];
+  for (const index of [1, 2]) shards.push(await suite([named('reproduced')], { ...short, shard: { index, of: 2 } }));
+  const accepted = { until: '2999-01-01' };
+  const [passed, failed, known] = [{ outcome: 'PASS' }, { outcome: 'FAIL' }, { outcome: 'FAIL', accepted }] as const;
+  const acceptanceOf = (parts: readonly SuiteResult[], changes: readonly Partial<Finding>[]) => {
+    const changed = parts.map((part, index) => ({
+      ...part,
+      findings: part.findings.map((finding) => ({ ...finding, ...changes[index] })),
+    }));
+    return mergeShards(changed, { id: 'merged' }).findings[0]?.accepted;
+  };
+  expect(acceptanceOf(shards, [known, failed])).toBeUndefined();
+  expect(acceptanceOf(shards, [passed, known])).toEqual(accepted);
+});

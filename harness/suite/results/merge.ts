@@ -6,7 +6,7 @@
 import { mergeFaultCoverage } from '../../core/matrix/fault-coverage.ts';
 import { type Coverage, type Finding, type SuiteResult, shardText, type TestResult } from '../../core/model/finding.ts';
 import { worst } from '../../core/model/verdict.ts';
-import { worstOutcome } from '../../core/test/outcome.ts';
+import { isFailure, worstOutcome } from '../../core/test/outcome.ts';
 import { type Test, testsOf } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
 import { HarnessError } from '../../core/util/errors.ts';
@@ -99,7 +99,10 @@ function refuseMismatch(first: ShardResult, other: ShardResult): void {
 
 function mergeFinding(pattern: string, shards: readonly ShardResult[], missing: readonly string[]): Finding {
   const findings = shards.flatMap(({ findings }) => findings.filter((finding) => finding.pattern.id === pattern));
-  const first = (findings.find(({ skipped }) => skipped !== doneByOthers) ?? findings[0]) as Finding;
+  const failed = findings.filter(({ outcome }) => isFailure(outcome));
+  // The acceptance and the replay variables are those of the worst shard: a known failure in one does not cover a new one in another.
+  const worstShard = failed.find(({ accepted }) => accepted === undefined) ?? failed[0];
+  const first = (worstShard ?? findings.find(({ skipped }) => skipped !== doneByOthers) ?? findings[0]) as Finding;
   const tests = testsOf(first.pattern).flatMap((test): TestResult[] => {
     const parts = findings.flatMap(({ tests }) => tests.filter((part) => part.test.name === test.name));
     const isPlanned = shards.some(({ shard }) => shard.elsewhere.includes(progressKey(pattern, test.name)));

@@ -44,6 +44,9 @@ export function resultOf(runs: TestRuns, context: TestContext): TestResult {
   // A guided run can only be replayed from its stored history.
   const stored = run?.variant === 'flawed' ? buggy : shown;
   const canReplay = run !== undefined && (run.schedule === undefined || stored?.seed === run.seed);
+  const others = new Set(
+    all.failed.flatMap(({ anomalies }) => anomalies).filter((name) => !shown?.anomalies.includes(name)),
+  );
   return {
     test,
     ...conclusion,
@@ -52,6 +55,7 @@ export function resultOf(runs: TestRuns, context: TestContext): TestResult {
     ...defined({ shown, shrunk, claims, sweep }),
     tried: all.tried,
     failedSeeds: all.failed.map(({ seed }) => seed),
+    ...(others.size > 0 && { otherAnomalies: [...others] }),
     inconclusive: all.inconclusive.length,
     ...defined({ leastServed: verified.leastServed, faultPairs: verified.faultPairs }),
     operations: searched.operations + all.operations,
