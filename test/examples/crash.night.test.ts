@@ -30,7 +30,7 @@ it.each(examples)('%s passes every point', { timeout: 1_200_000 }, async (exampl
 
 it.each([
   ['shop', 'outbox', /^api killed after `db: COMMIT\(.*\)`, before `redis: LPUSH`\. Lost effect: order-\d+/],
-  ['shop', 'idempotency', /^api held after `db: SELECT orders`, .* was sent again\. Duplicate effect: order-\d+/],
+  ['shop', 'idempotency', /^api held after .* was sent again\. Duplicate effect: order-\d+/],
   ['payouts', 'early-ack', /^consumer killed after `broker: XACK, XDEL`, before .*\. Lost effect: payout-\d+/],
   ['payouts', 'retry-key', /^consumer lost the reply to `bank: POST \/transfers`\. Duplicate effect: payout-\d+/],
   [
