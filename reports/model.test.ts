@@ -32,7 +32,7 @@ describe('the report model', () => {
 
   it("shows a user's failing program as a violation, with a rerun command", () => {
     const finding: Finding = {
-      ...fixtureFinding({ status: 'regressed' }),
+      ...asOwnTest(fixtureFinding({ status: 'regressed' })),
       world: 'process',
       flags: ['--bin', "'node a.mjs'", '--workload', 'lin-kv'],
     };

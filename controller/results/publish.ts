@@ -81,11 +81,12 @@ export async function publish(
   const known = acceptanceOf(isFirstHand ? (project.config.knownFailures ?? []) : [], project);
   const complete = (finding: Finding): Finding =>
     purpose === 'merge' ? finding : known.accept(withReplayInfo(finding, request, context.folder));
-  const full = new AbortController();
+  const stop = new AbortController();
+  const interrupt = (): void => stop.abort();
   const suffix = shard === undefined ? '' : `-${shardText(shard).replace('/', 'of')}`;
   const store = openStore(context.folder, settings, resumes ?? `${createRunId(baseSeed, new Date())}${suffix}`, {
     patterns: [...patterns, ...alsoWrites],
-    full: () => full.abort(),
+    full: () => stop.abort('full'),
     resumes: resumes !== undefined,
   });
   const live = purpose === 'tests' ? createLiveFile(store.folder, store.write) : undefined;
@@ -93,7 +94,10 @@ export async function publish(
     ...(isFollowUp ? [] : createReporters(settings, context, request.json)),
     live?.reporter ?? [],
   ].flat();
-  const signal = AbortSignal.any([context.signal, full.signal]);
+  const { signal } = stop;
+  // A broken pipe stops only a command that listens.
+  context.signal.addEventListener('abort', interrupt);
+  if (context.signal.aborted) interrupt();
   const resume = request.resumeCommand?.(store.folder);
   const start = { version, world, baseSeed, seeds, patterns, ...defined({ shard, targets, resume }) };
   try {
@@ -133,7 +137,7 @@ export async function publish(
     const paths = await writeReportFiles(result, store.folder, settings, isFollowUp ? {} : context.variables);
     for (const reporter of reporters) reporter.end(result, paths);
     for (const remark of known.remarks(findings)) context.stderr.write(`${remark}\n`);
-    if (full.signal.aborted) throw diskFullError(store.folder);
+    if (signal.reason === 'full') throw diskFullError(store.folder);
     const exitCode = exitCodeOfSuite(result, settings);
     // A resumed run may be in a folder that was named with `--results`.
     if (isFirstHand && resumes === undefined) {
@@ -146,6 +150,7 @@ export async function publish(
     if (refused && resumes === undefined) discardRun(store, settings);
     throw error;
   } finally {
+    context.signal.removeEventListener('abort', interrupt);
     live?.remove();
     store.release();
   }
