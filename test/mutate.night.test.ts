@@ -213,7 +213,7 @@ it('--min-score with --changed applies to the changed lines only', async () => {
 
 it.each([
   [['mutate', 'mien'], 3, 'Did you mean `mine`?'],
-  [['mutate', 'etcd'], 3, 'requires the simulator'],
+  [['mutate', 'etcd'], 3, 'has none'],
   [['mutate', 'mine', '--min-score', '101'], 64, 'percentage'],
   [['mutate', 'mine', '--files', 'elsewhere'], 64, 'No such file or folder'],
   [['mutate', 'mine', '--changed', 'nowhere'], 64, '`nowhere`'],

@@ -19,6 +19,7 @@ import { overwrite } from '../../controller/screen.ts';
 import { encodeDiskPoints } from '../../harness/core/codec/commands.ts';
 import { formatCount } from '../../harness/core/measure/format.ts';
 import type { Finding } from '../../harness/core/model/finding.ts';
+import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import {
   inVariant,
   isPaired,
@@ -78,7 +79,7 @@ interface Plan {
 
 export async function crash(context: Context, id: string, flags: Flags): Promise<number> {
   const project = await openProject(context.folder, flags.config, [id]);
-  const services = (project.config.targets ?? []).filter(({ system }) => system !== undefined).map(({ name }) => name);
+  const services = (project.config.targets ?? []).filter(({ kind }) => kind === 'system').map(({ name }) => name);
   if (services.length > 0 && !/[/.]/.test(id) && !Object.hasOwn(project.registry.targets, id)) {
     const hint = read.suggestion(id, services, `Choose from ${services.join(', ')}.`);
     throw new HarnessError({ code: 'no-match', message: `There is no service \`${id}\`.`, hint });
@@ -91,7 +92,7 @@ export async function crash(context: Context, id: string, flags: Flags): Promise
   const { settings } = resolveSettings({ ...flags, seed: undefined }, context.variables, { ...project.config });
   const chosen = findPattern(project.registry, id);
   const test = testNamed(chosen, flags.flaw);
-  if (!chosen.pattern.worlds.includes('sim') || chosen.target.system !== undefined) {
+  if (!chosen.pattern.worlds.includes('sim') || isSystem(chosen.target)) {
     throw new HarnessError({
       code: 'no-match',
       message: `\`${id}\` does not run as a mechanism in the simulator, which a power cut at each disk operation requires.`,

@@ -14,6 +14,7 @@ import { refuseForeign } from '../../controller/results/own-files.ts';
 import { overwrite } from '../../controller/screen.ts';
 import { type MutantResult, type MutationResult, scoreOf } from '../../harness/core/model/mutants.ts';
 import type { Target } from '../../harness/core/model/target.ts';
+import { hasNodeCode } from '../../harness/core/model/target-kinds.ts';
 import { exitCodes, HarnessError, inconclusiveExitCode } from '../../harness/core/util/errors.ts';
 import { mutationFile, saveMutation } from '../../harness/histories/mutations.ts';
 import { type Entry, ownFolder } from '../../harness/mutate/build.ts';
@@ -115,10 +116,10 @@ const isChanged =
 function targetNamed({ registry }: Project, name: string): Target {
   const target = Object.hasOwn(registry.targets, name) ? registry.targets[name] : undefined;
   if (target === undefined) throw read.noSuch('target', name, Object.keys(registry.targets), 'no-match');
-  if (target.node !== undefined && target.patterns.some(({ worlds }) => worlds.includes('sim'))) return target;
+  if (hasNodeCode(target) && target.patterns.some(({ worlds }) => worlds.includes('sim'))) return target;
   throw new HarnessError({
     code: 'no-match',
-    message: `Mutation testing requires the simulator, which \`${name}\` does not support.`,
+    message: `Mutation testing changes the node code of a mechanism in the simulator, and \`${name}\` has none.`,
     hint: 'Choose a mechanism. `pitchpole list` shows the kind of each target.',
   });
 }

@@ -17,6 +17,7 @@ import { overwrite } from '../../controller/screen.ts';
 import { encodeVariant } from '../../harness/core/codec/commands.ts';
 import { seconds } from '../../harness/core/model/define.ts';
 import { type Finding, pointOfNoReturn, type ShrunkRun } from '../../harness/core/model/finding.ts';
+import { hasNodeCode, isSystem } from '../../harness/core/model/target-kinds.ts';
 import { expects, inVariant, mustPass, type Test, variantOf } from '../../harness/core/test/test.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
@@ -67,7 +68,7 @@ export async function shrink(context: Context, what: string, flags: Flags): Prom
     : fromPattern(context, project, what, flags));
   const { target, pattern, test } = config;
   const variant = variantOf(test);
-  const isService = target.system !== undefined;
+  const isService = isSystem(target);
   const anomaly = anomalyOf(run, test);
   const setup = { ...config, settings: run.variant, anomaly };
   const shrunk = await shrinkRun({
@@ -226,8 +227,8 @@ async function simulate(config: Original['config']): Promise<Original> {
       hint: 'Repeat one with the replay command of its report.',
     });
   }
-  const { node, system, worlds } = config.target;
-  if (node !== undefined || (system !== undefined && worlds.includes('sim')))
+  const { target } = config;
+  if (hasNodeCode(target) || (isSystem(target) && target.worlds.includes('sim')))
     return { config, run: await runOnce(config) };
   throw new HarnessError({
     code: 'no-match',

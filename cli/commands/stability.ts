@@ -14,6 +14,7 @@ import { overwrite } from '../../controller/screen.ts';
 import { formatCount } from '../../harness/core/measure/format.ts';
 import type { RunResult } from '../../harness/core/model/finding.ts';
 import type { StabilityField, StabilityMap } from '../../harness/core/model/stability.ts';
+import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import {
   inVariant,
   type Test,
@@ -51,7 +52,7 @@ export async function stability(context: Context, what: string, flags: Flags): P
   const { settings } = resolveSettings({ ...flags, seed: undefined }, context.variables, { ...project.config });
   refuseNemeses(settings, project);
   const { chosen, test } = choose(project, what, flags.flaw);
-  if (!chosen.pattern.worlds.includes('sim') || chosen.target.system !== undefined) {
+  if (!chosen.pattern.worlds.includes('sim') || isSystem(chosen.target)) {
     throw new HarnessError({
       code: 'no-match',
       message: `\`${chosen.pattern.id}\` does not run as a mechanism in the simulator, which a stability map requires.`,

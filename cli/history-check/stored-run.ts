@@ -3,6 +3,7 @@
 import { linearizable } from '../../checkers/consistency/linearizable.ts';
 import { lineageOf } from '../../harness/core/codec/header.ts';
 import type { Workload } from '../../harness/core/model/target.ts';
+import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import type { History } from '../../harness/core/model/types.ts';
 import { abstained, type Checker, unknown, type Verdict } from '../../harness/core/model/verdict.ts';
 import { testsOf } from '../../harness/core/test/test.ts';
@@ -34,7 +35,7 @@ export function checkStoredRun(history: History, registry: Registry): readonly V
   const because = `not checked completely: the config file does not define ${missing.join(', ')}. Pass the one that produced this history with --config, or check only a model with --model`;
   return [
     ...(missing.length === 0 ? [] : [unknown('checkers', because)]),
-    ...servingVerdicts(history, !isProgram && (target === undefined || target.system !== undefined), scenario),
+    ...servingVerdicts(history, !isProgram && (target === undefined || isSystem(target)), scenario),
     // Without its workload, nothing says that the system promised to be linearizable.
     ...(lacksTest && workload === undefined ? [] : checkers).map((checker) => checker.check(history)),
     ...(isProgram ? [abstained('traffic', 'a history does not record the limits of --expect and --availability')] : []),

@@ -1,5 +1,7 @@
 /** The output of `pitchpole shrink`. */
+
 import { Chalk } from 'chalk';
+import { lineageOf } from '../../harness/core/codec/header.ts';
 import { formatDuration } from '../../harness/core/measure/format.ts';
 import { type FutureMoment, pointOfNoReturn, type ShrunkRun } from '../../harness/core/model/finding.ts';
 import type { Json, Nanos, Operation, ScheduledFault } from '../../harness/core/model/types.ts';
@@ -32,7 +34,7 @@ export function shrinkText(
   const { bold, dim, red } = new Chalk({ level });
   const { before, after, anomaly, futures, report } = summary;
   const events = [
-    ...(history.header.story?.finalReads ? withoutPolling(history.operations) : history.operations).map(
+    ...(lineageOf(history.header).script?.finalReads ? withoutPolling(history.operations) : history.operations).map(
       (operation) => ({ at: operation.calledAt, text: operationText(operation) }),
     ),
     ...history.header.schedule.map((fault, index) => ({

@@ -1,8 +1,10 @@
 /** Stops a simulated run in Node's inspector. Simulated time does not advance meanwhile, so nothing times out. */
+
 import inspector from 'node:inspector';
 import * as read from '../../controller/options/values.ts';
 import { formatDuration } from '../../harness/core/measure/format.ts';
 import type { Target } from '../../harness/core/model/target.ts';
+import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import type { Nanos, WorldKind } from '../../harness/core/model/types.ts';
 import { parseDuration } from '../../harness/core/util/duration.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
@@ -58,7 +60,7 @@ export function openBreakpoint(flags: BreakFlags, target: Target, world: WorldKi
   };
   return {
     async createWorld(options) {
-      if (target.system === undefined) return createSimWorld({ ...options, trace: (_, now) => onTime(now) });
+      if (!isSystem(target)) return createSimWorld({ ...options, trace: (_, now) => onTime(now) });
       const { createServiceWorld } = await import('../../harness/sim/services/world.ts');
       return createServiceWorld(options, ({ now }) => onTime(now));
     },

@@ -2,6 +2,7 @@
 
 import { differences, recordedFindings } from '../../controller/results/provenance.ts';
 import type { Finding } from '../../harness/core/model/finding.ts';
+import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import type { History, HistoryHeader, Provenance } from '../../harness/core/model/types.ts';
 import { variantOf } from '../../harness/core/test/test.ts';
 import type { Origin } from '../../harness/run/replay.ts';
@@ -39,7 +40,7 @@ export function createReplayCheck(options: ReplayCheckOptions): ReplayCheck {
     found.push(...all);
     for (const difference of all) log(`This replay differs from the recorded run: ${difference}.`);
   };
-  const isReal = origin.target.system !== undefined;
+  const isReal = isSystem(origin.target);
   const findings = isReal && stored === undefined ? recordedFindings(root, origin.pattern.id, origin.seed) : [];
   let hasHeader = false;
   return {

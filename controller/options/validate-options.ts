@@ -4,6 +4,7 @@ import { nemesesOf, rulesOf } from '../../harness/core/faults/fault-plan.ts';
 import { validateFaults } from '../../harness/core/faults/topology.ts';
 import { upgradePlan } from '../../harness/core/faults/upgrade-plan.ts';
 import type { FaultPlan, Scenario, Target } from '../../harness/core/model/target.ts';
+import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import { testsOf } from '../../harness/core/test/test.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { withoutRotation } from '../../harness/run/sequence/rotation.ts';
@@ -106,7 +107,7 @@ function refuseUpgrades(faultPlan: readonly FaultPlan[], target: Target, nodes =
 
 /** A run checks the names too, but there a typo in the config file would count as an aborted run. */
 function refuseNames(target: Target, scenario: Scenario, { registry }: Project, settings: Settings): void {
-  if (target.system === undefined || settings.nemesis !== undefined || settings.faultPlan !== undefined) return;
+  if (!isSystem(target) || settings.nemesis !== undefined || settings.faultPlan !== undefined) return;
   const faults = scenario.faults
     .flatMap(rulesOf)
     .map(({ nemesis, options = {} }) => withoutRotation({ nemesis, options, at: 0, lasts: 0 }))

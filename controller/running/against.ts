@@ -2,9 +2,11 @@
  * `--image` replaces the images of a system's services. `--against` runs the same patterns, seeds and faults on other images, and
  * prints the differences. The comparison does not affect the exit code.
  */
+
 import { describeServiceLevel, serviceLevelsOf } from '../../checkers/availability/slo.ts';
 import type { Finding, SuiteResult } from '../../harness/core/model/finding.ts';
 import type { System, Target } from '../../harness/core/model/target.ts';
+import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import type { NodeId, VariantSettings } from '../../harness/core/model/types.ts';
 import { testsOf } from '../../harness/core/test/test.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
@@ -81,11 +83,11 @@ export function baselineImages(images: string | undefined, against: string): str
 export const imageFlags = (images: string | undefined): readonly string[] =>
   choicesOf(images).flatMap((choice) => ['--image', shellWord(imageText(choice))]);
 
-function systemOf({ system, name }: Target): System {
-  if (system !== undefined) return system;
+function systemOf(target: Target): System {
+  if (isSystem(target)) return target.system;
   throw new HarnessError({
     code: 'bad-usage',
-    message: `\`${name}\` does not run from a Docker image.`,
+    message: `\`${target.name}\` does not run from a Docker image.`,
     hint: 'Remove --image and --against, or choose a real system from `pitchpole list`.',
   });
 }

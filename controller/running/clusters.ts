@@ -2,11 +2,13 @@
  * Creates Docker worlds for the command line: bundles the config file's mechanisms, adds dedicated disks if the fault
  * schedule needs them, and keeps the containers on request.
  */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { seconds } from '../../harness/core/model/define.ts';
+import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import type { Provenance } from '../../harness/core/model/types.ts';
 import type { WorldOptions } from '../../harness/core/model/world.ts';
 import { defined } from '../../harness/core/util/defined.ts';
@@ -66,7 +68,7 @@ export async function openClusters(
     said.add(topic);
   };
   const provenance = async (run: PlannedRun): Promise<Provenance> => {
-    if (run.target.system === undefined) return {};
+    if (!isSystem(run.target)) return {};
     const fromFiles = Object.values(settingsOf(run)).map(({ resolvedWith = {} }) => resolvedWith);
     const variables = provenanceOf(run.target.name, project, mergeVariables(fromFiles));
     return { images: await usedImages(run, { engine, progress }, build), ...variables };

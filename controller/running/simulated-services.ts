@@ -1,5 +1,7 @@
 /** Decides which services run in the simulator, and prepares them. */
+
 import type { Target } from '../../harness/core/model/target.ts';
+import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import type { Provenance, WorldKind } from '../../harness/core/model/types.ts';
 import { HarnessError, messageWithHint } from '../../harness/core/util/errors.ts';
 import type { Context } from '../context.ts';
@@ -16,12 +18,12 @@ export interface Simulation {
 }
 
 export const isSimulatedService = ({ target, pattern }: SelectedPattern, world: WorldKind): boolean =>
-  world === 'sim' && target.system !== undefined && pattern.worlds.includes('sim');
+  world === 'sim' && isSystem(target) && pattern.worlds.includes('sim');
 
 /** `sim` is the default world, but a service with containers runs there only if the user has chosen it or has named programs. */
 export function inChosenWorld(selected: SelectedPattern, { origins }: ResolvedSettings): SelectedPattern {
   const { target, pattern } = selected;
-  const isOptedIn = target.system === undefined || target.system.programs !== undefined || origins.world !== 'default';
+  const isOptedIn = !isSystem(target) || target.system.programs !== undefined || origins.world !== 'default';
   return isOptedIn || !pattern.worlds.includes('sim')
     ? selected
     : { target, pattern: { ...pattern, worlds: ['docker'] } };
@@ -29,7 +31,7 @@ export function inChosenWorld(selected: SelectedPattern, { origins }: ResolvedSe
 
 /** Continues the hint of a selection that does not run in the simulator. */
 export function howToSimulate(chosen: readonly SelectedPattern[]): string {
-  if (chosen.some(({ target }) => target.worlds.includes('sim') && target.system !== undefined)) {
+  if (chosen.some(({ target }) => target.worlds.includes('sim') && isSystem(target))) {
     return ' To simulate a Node.js service instead, add `-w sim`.';
   }
   // Only the user's own services record calls.
@@ -55,8 +57,8 @@ export function refuseForSimulatedServices(
 }
 
 /** Replay commands leave out the default world, but such a service runs there only if it is named. */
-export const worldFlags = ({ system, worlds }: Target, world: WorldKind, { config }: Project): readonly string[] =>
-  world === 'sim' && system !== undefined && (worlds.includes('docker') || config.world !== undefined)
+export const worldFlags = (target: Target, world: WorldKind, { config }: Project): readonly string[] =>
+  world === 'sim' && isSystem(target) && (target.worlds.includes('docker') || config.world !== undefined)
     ? ['-w', 'sim']
     : [];
 

@@ -14,6 +14,7 @@ import { type FaultTable, injectFrom } from '../core/faults/faults.ts';
 import { createAdministration } from '../core/faults/membership.ts';
 import { countingTraffic } from '../core/faults/traffic.ts';
 import type { Reply, System } from '../core/model/target.ts';
+import { isSystem } from '../core/model/target-kinds.ts';
 import type { Evidence, Json, JsonObject, Nanos, NodeId } from '../core/model/types.ts';
 import { errorMessage } from '../core/util/errors.ts';
 import { impossible } from './agent/protocol.ts';
@@ -66,7 +67,7 @@ export function createCluster(parts: ClusterParts): Cluster {
       : requestNode({ agent: http, port, method: 'POST', path, body, timeoutMs });
   };
   const command = async (node: ContainerNode, body: JsonObject): Promise<Evidence> => {
-    const reply = await (target.system === undefined
+    const reply = await (!isSystem(target)
       ? post(node, '/control', body, 2000)
       : sendControl(target.system, injector.publishedPort(node), body));
     return reply.kind === 'answer'
@@ -115,9 +116,7 @@ export function createCluster(parts: ClusterParts): Cluster {
     world: 'docker',
     nodes: ids,
     roles,
-    ...(target.system === undefined
-      ? {}
-      : { images: Object.fromEntries(ids.map((id) => [id, nodeOf(id).setting.image])) }),
+    ...(!isSystem(target) ? {} : { images: Object.fromEntries(ids.map((id) => [id, nodeOf(id).setting.image])) }),
     helpers: parts.helpers.map(({ id }) => id),
     links,
     can,

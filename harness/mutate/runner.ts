@@ -9,6 +9,7 @@ import type { Definitions } from '../config.ts';
 import type { MutantRun } from '../core/model/mutants.ts';
 import type { Node } from '../core/model/node.ts';
 import type { Target } from '../core/model/target.ts';
+import { hasNodeCode } from '../core/model/target-kinds.ts';
 import { withoutSignal } from '../core/test/test.ts';
 import { defined } from '../core/util/defined.ts';
 import { messageWithHint } from '../core/util/errors.ts';
@@ -202,7 +203,7 @@ function reasonOf({ valid, verdicts, doubts }: FullRunResult): string {
 /** Wraps the target's nodes to report when `inspect` or `inspectChanged` is executing. */
 const trackInspection = (target: Target, setInspecting: (value: boolean) => void): Target => ({
   ...target,
-  ...(target.node === undefined
+  ...(!hasNodeCode(target)
     ? {}
     : {
         node: (environment, variant) => {

@@ -1,7 +1,9 @@
 /** Builds the header of a run's history, which includes its fault schedule. */
+
 import { encodeLineage } from '../core/codec/header.ts';
 import { validateFaults } from '../core/faults/topology.ts';
 import type { Workload, WorkloadPlan } from '../core/model/target.ts';
+import { isSystem } from '../core/model/target-kinds.ts';
 import type { HistoryHeader, Nanos } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';
 import { createRandom } from '../core/util/random.ts';
@@ -66,7 +68,7 @@ function headerOf(config: RunConfig, workload: Workload, plan: WorkloadPlan): Hi
       ...(failover ? { failover } : {}),
     },
     ...defined({ ...stored.script, changed, ...stored.sourceWorld, facts }),
-    ...(world !== 'sim' ? {} : target.system !== undefined ? { programs: true } : stalls ? { stalls } : {}),
+    ...(world !== 'sim' ? {} : isSystem(target) ? { programs: true } : stalls ? { stalls } : {}),
     ...(script === undefined && plan.needsUniqueValues === false ? { boundaries: true } : {}),
   };
 }

@@ -10,6 +10,7 @@ import { gapsOf } from '../core/measure/coverage.ts';
 import { successShare } from '../core/measure/serving.ts';
 import { type RunResult, validityOf } from '../core/model/finding.ts';
 import type { Client, Connection, Workload, WorkloadPlan } from '../core/model/target.ts';
+import { isSystem } from '../core/model/target-kinds.ts';
 import type { History, HistoryHeader, NodeId } from '../core/model/types.ts';
 import { type Checker, unknown, type Verdict } from '../core/model/verdict.ts';
 import type { World } from '../core/model/world.ts';
@@ -59,7 +60,7 @@ export type FullRunResult = RunResult & { readonly history: History; readonly in
 export async function runOnce(config: RunConfig): Promise<FullRunResult> {
   const drawn = config.script === undefined ? drawVaried(config) : config;
   // Only real programs are given secrets.
-  if (config.target.system === undefined && config.world !== 'process') return execute(drawn);
+  if (!isSystem(config.target) && config.world !== 'process') return execute(drawn);
   const secrets = createSecrets();
   return maskedRun(secrets, config, (sink) => execute({ ...drawn, ...defined({ sink }) }, secrets));
 }
@@ -160,7 +161,7 @@ async function execute(config: RunConfig, secrets?: Secrets): Promise<FullRunRes
       () => [],
       (error: unknown) => [`cleanup failed (${errorMessage(error)}); run \`pitchpole doctor --clean\``],
     );
-    if (target.system !== undefined) refuseUnreachable(history);
+    if (isSystem(target)) refuseUnreachable(history);
     if (script === undefined) refuseUnknownRoute(workload, history);
     const checked = checkHistory(history, checkers, config);
     const problems = [...doubts, ...crashesOf(history, scenario), ...cleanupErrors];
@@ -180,7 +181,7 @@ async function execute(config: RunConfig, secrets?: Secrets): Promise<FullRunRes
       doubts: warnings,
       ...defined({ vacuous, stoppedAt, hash, sabotaged: saboteur?.count(), served: successShare(history) }),
       ...(trail.length === 0 ? {} : { marks: [...new Set(trail)].sort() }),
-      ...(world.kind === 'sim' && target.system === undefined ? { faultPairs: faultPairsOf(history, roles) } : {}),
+      ...(world.kind === 'sim' && !isSystem(target) ? { faultPairs: faultPairsOf(history, roles) } : {}),
       milliseconds: performance.now() - startedAt,
       history,
       interrupted,
@@ -210,9 +211,9 @@ function untestedIn(history: History, config: RunConfig, clientNodes: readonly N
   const { target, scenario, script, schedule = scenario.faults } = config;
   // In a script, the load faults are already part of the operations.
   const expectsFaults = script === undefined && schedule.length > 0;
-  const isSystem = target.system !== undefined;
+  const isReal = isSystem(target);
   return {
-    noFault: expectsFaults ? (whyNoFault(history) ?? whyNoTraffic(history, { isSystem })) : undefined,
+    noFault: expectsFaults ? (whyNoFault(history) ?? whyNoTraffic(history, { isSystem: isReal })) : undefined,
     gaps: scenario.checkCoverage === true && script === undefined ? gapsOf(history, clientNodes) : [],
   };
 }
@@ -226,7 +227,7 @@ const shapeOf = ({ keys }: Workload, plan: WorkloadPlan): LoadShape => ({
 /** The worlds of real programs are imported on demand: they have many dependencies, which most runs do not need. */
 async function worldFactoryOf({ world, target, registries: { nemeses } }: RunConfig): Promise<WorldFactory> {
   if (world === 'sim') {
-    return target.system === undefined ? createSimWorld : (await import('../sim/services/world.ts')).createServiceWorld;
+    return !isSystem(target) ? createSimWorld : (await import('../sim/services/world.ts')).createServiceWorld;
   }
   const [{ createDockerWorld }, { dedicatedDiskFaults: ownDiskNeeded }] = await Promise.all([
     import('../docker/world.ts'),
@@ -249,7 +250,7 @@ function checkHistory(
 ): Pick<RunResult, 'verdicts' | 'anomalies' | 'signal'> {
   let mistake: HarnessError | undefined;
   const verdicts = [
-    ...servingVerdicts(history, target.system !== undefined, scenario),
+    ...servingVerdicts(history, isSystem(target), scenario),
     ...checkers.map((checker): Verdict => {
       try {
         return checker.check(history);

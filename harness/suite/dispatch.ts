@@ -1,6 +1,7 @@
 /** Gives each job of a suite the runner for its world, and decides how many run at once. */
 
 import type { Target } from '../core/model/target.ts';
+import { isSystem } from '../core/model/target-kinds.ts';
 import { inVariant, isPaired } from '../core/test/test.ts';
 import { defined } from '../core/util/defined.ts';
 import { examine, type SearchingRunner } from './examine.ts';
@@ -31,9 +32,7 @@ export async function inSimulator(
   // Runs without faults are the shortest, and their failures the easiest to understand.
   const hasFaults = ({ test }: Job): number => Math.sign(test.scenario.faults.length);
   const seeded = jobs.filter(({ test }) => test.explore === undefined);
-  const services = seeded
-    .filter(({ target }) => target.system !== undefined)
-    .sort((a, b) => hasFaults(a) - hasFaults(b));
+  const services = seeded.filter(({ target }) => isSystem(target)).sort((a, b) => hasFaults(a) - hasFaults(b));
   const others = seeded.filter((job) => !services.includes(job));
   const tested = others.filter(({ variants }) => variants !== 'flawed');
   const pool = sharingRuns(createPool({ workers, registryUrl, registry }), tested, options.overrides ?? {});

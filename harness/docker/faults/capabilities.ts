@@ -1,6 +1,8 @@
 /** Which faults a cluster supports and how, or why not, given the host, the run and the target. */
+
 import type { Capability } from '../../core/faults/cluster.ts';
 import { membershipMethod } from '../../core/faults/membership.ts';
+import { hasNodeCode, isSystem } from '../../core/model/target-kinds.ts';
 import { diskFaultKinds, diskFaults } from '../agent/disk/disk-faults.ts';
 import type { Ability } from '../agent/protocol.ts';
 import type { EngineResources } from '../engine/resources.ts';
@@ -39,10 +41,10 @@ export function capabilitiesOf(parts: ClusterParts) {
     else if ('means' in ability) can.set(name, ability.means);
     else cannot.set(name, ability.reason);
   }
-  if (target.node === undefined && target.system?.control === undefined) {
+  if (!hasNodeCode(target) && target.system?.control === undefined) {
     cannot.set('control', `${target.name} has no control handler`);
   } else can.set('control', 'a request to the node');
-  if (target.system === undefined) {
+  if (!isSystem(target)) {
     can.delete('upgrade');
     cannot.set('upgrade', `${target.name} has no image of its own to upgrade`);
   }
@@ -56,7 +58,7 @@ function whyUnsupported({ target, disks }: ClusterParts, name: Capability): stri
   const needsDisk = dedicatedDiskFaults.includes(name);
   if (needsDisk && !disks) return 'this run was started without dedicated disks';
   // The kernel refuses while a file is open for writing, and every real system keeps one open.
-  if (name === 'disk-read-only' && target.system !== undefined) {
+  if (name === 'disk-read-only' && isSystem(target)) {
     return `${target.name} keeps files open for writing, so its file system cannot be made read-only`;
   }
   return undefined;

@@ -1,7 +1,9 @@
 /** Clock jumps and drift, verified by asking the node for its time. */
+
 import { setTimeout as pause } from 'node:timers/promises';
 import type { FaultTable } from '../../core/faults/faults.ts';
 import { formatCount } from '../../core/measure/format.ts';
+import { isSystem } from '../../core/model/target-kinds.ts';
 import type { Evidence, Nanos } from '../../core/model/types.ts';
 import type { ContainerNode } from '../nodes/container-node.ts';
 import { type ClusterParts, type Injector, join } from './injector.ts';
@@ -10,14 +12,14 @@ export function clockFaults(
   { target }: ClusterParts,
   { nodeOf, activeFault, lease, report, trackClockChange }: Injector,
 ): Pick<FaultTable, 'clock' | 'drift'> {
-  const watched = target.system !== undefined;
+  const watched = isSystem(target);
 
   /**
    * Measures the node's clock offset in nanoseconds. The uncertainty is half the round trip, which can be long on a
    * busy host. Only the difference between two readings is meaningful.
    */
   const readClock = async (node: ContainerNode): Promise<Reading | undefined> => {
-    if (target.system !== undefined) return undefined;
+    if (isSystem(target)) return undefined;
     const before = performance.now();
     const response = await report(node, 1000);
     const after = performance.now();

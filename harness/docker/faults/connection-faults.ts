@@ -2,8 +2,10 @@
  * Connection exhaustion. The controller opens idle connections to a node's published port on loopback, and the fault
  * agent counts how many are established in the node's network namespace.
  */
+
 import { setTimeout as pause } from 'node:timers/promises';
 import type { FaultTable } from '../../core/faults/faults.ts';
+import { isSystem } from '../../core/model/target-kinds.ts';
 import type { Evidence, NodeId } from '../../core/model/types.ts';
 import type { ContainerNode } from '../nodes/container-node.ts';
 import { isServed, openIdleConnections } from './idle-connections.ts';
@@ -16,7 +18,7 @@ export function connectionFaults(
   /** The number of active connection faults on each node. */
   const activeCounts = new Map<NodeId, number>();
   // Built-in nodes speak HTTP. The protocol of a real system is unknown here.
-  const probeRequest = target.system === undefined ? 'GET /inspect HTTP/1.1\r\nhost: pitchpole\r\n\r\n' : undefined;
+  const probeRequest = !isSystem(target) ? 'GET /inspect HTTP/1.1\r\nhost: pitchpole\r\n\r\n' : undefined;
   const established = async (id: NodeId): Promise<number> => {
     const port = portOf(id);
     return port === undefined ? 0 : ((await agent.ask({ do: 'connections', node: id, port })).connections ?? 0);

@@ -1,6 +1,8 @@
 /** Finds the images and variables of a run before it starts, for the header of its history. */
+
 import { upgradePlan } from '../../core/faults/upgrade-plan.ts';
 import type { SystemContainer } from '../../core/model/container.ts';
+import { isSystem } from '../../core/model/target-kinds.ts';
 import type { HistoryHeader, NodeId, UsedImage } from '../../core/model/types.ts';
 import type { WorldOptions } from '../../core/model/world.ts';
 import { defined } from '../../core/util/defined.ts';
@@ -31,7 +33,7 @@ export function settingsOf({
  */
 export async function usedImages(run: PlannedRun, options: ImageOptions, rebuild = false): Promise<UsedImage[]> {
   const { target, roles, schedule } = run;
-  if (target.system === undefined) return [];
+  if (!isSystem(target)) return [];
   const settings = Object.entries(settingsOf(run));
   const nodes = Object.fromEntries(settings.filter(([id]) => id in roles).map(([id, { image }]) => [id, image]));
   const upgrades = schedule

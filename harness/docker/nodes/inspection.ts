@@ -1,7 +1,9 @@
 /** Reads a node's state. The result is undefined if the node does not respond in time. */
+
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Inspection } from '../../core/faults/cluster.ts';
 import type { System } from '../../core/model/target.ts';
+import { isSystem } from '../../core/model/target-kinds.ts';
 import type { Json, NodeId } from '../../core/model/types.ts';
 import { defined } from '../../core/util/defined.ts';
 import { isHealthy } from '../../system/start-up/readiness.ts';
@@ -14,7 +16,7 @@ export function createInspector({ target, isBehind }: ClusterParts, { nodeOf, pu
     const node = nodeOf(id);
     let state: Json;
     let metrics: Readonly<Record<string, number>> = {};
-    if (target.system === undefined) {
+    if (!isSystem(target)) {
       const result = await report(node, timeoutMs);
       if (result === undefined) return undefined;
       ({ state, metrics } = result);

@@ -4,8 +4,10 @@
  * Faults are reference-counted, as in the simulator: a node that two faults hold down starts when both are healed, and
  * a node that starts during other faults gets them immediately.
  */
+
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Inspection } from '../../core/faults/cluster.ts';
+import { isSystem } from '../../core/model/target-kinds.ts';
 import type { Evidence, NodeEvent, NodeId } from '../../core/model/types.ts';
 import { type ClusterParts, type Injector, join } from '../faults/injector.ts';
 import type { ContainerNode } from './container-node.ts';
@@ -23,7 +25,7 @@ export function createLifecycle(
 ) {
   const { target, agent, now } = parts;
   const { nodeOf, record, trackClockChange } = injector;
-  const responseTimeoutMs = target.system === undefined ? responseTimeouts.builtIn : responseTimeouts.system;
+  const responseTimeoutMs = !isSystem(target) ? responseTimeouts.builtIn : responseTimeouts.system;
   const downCounts = new Map<NodeId, number>();
   const pauseCounts = new Map<NodeId, number>();
   let starting: Promise<unknown> = Promise.resolve();
@@ -107,7 +109,7 @@ export function createLifecycle(
     if (!node.running()) return { took: true, how: `${id}: started and exited again: ${node.lastOutput()}` };
     // Another fault may cut a system off from the peers that it needs, so a running process counts as started.
     const how = `${id}: started, but did not respond within ${responseTimeoutMs / 1000} s`;
-    return { took: target.system !== undefined, how };
+    return { took: isSystem(target), how };
   };
 
   const takeDown = async (

@@ -3,6 +3,7 @@
 import type { Agent } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Connection } from '../../core/model/target.ts';
+import { isSystem } from '../../core/model/target-kinds.ts';
 import type { Json, NodeId } from '../../core/model/types.ts';
 import type { WorldOptions } from '../../core/model/world.ts';
 import { createSecrets } from '../../core/secrets/secrets.ts';
@@ -49,9 +50,9 @@ export function createLogCollector(
 ): LogCollector {
   const logs = new Map(logOf === undefined ? [] : all.map((id) => [id, createNodeLog(logOf(id))]));
   // The output of a built-in mechanism is already in the history, as notes.
-  const isTraced = prefix !== undefined && target.system !== undefined;
+  const isTraced = prefix !== undefined && isSystem(target);
   const trace = createTraceRecorder(isTraced ? traceName(prefix) : undefined, secrets, recorder, clock.now);
-  const mask = target.system === undefined ? String : secrets.mask;
+  const mask = !isSystem(target) ? String : secrets.mask;
   /** The number of notes received from each node. */
   const noteCounts = new Map<NodeId, number>();
   let failure: HarnessError | undefined;
@@ -62,7 +63,7 @@ export function createLogCollector(
       trace.output(node, text);
     },
     line(node, text) {
-      if (target.system !== undefined || clock.isOver()) return;
+      if (isSystem(target) || clock.isOver()) return;
       const { at, name, data } = JSON.parse(text) as { at: string; name: string; data: Json };
       noteCounts.set(node, (noteCounts.get(node) ?? 0) + 1);
       recorder.event({ at: clock.fromEngine(BigInt(at)), node, kind: 'note', name, data });
@@ -85,7 +86,7 @@ export function createLogCollector(
     listener,
     failure: () => failure,
     async flushNotes(nodes, http) {
-      if (target.system !== undefined) return;
+      if (isSystem(target)) return;
       const deadline = performance.now() + flushTimeoutMs;
       await Promise.all(
         nodes.map(async (node) => {

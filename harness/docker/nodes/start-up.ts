@@ -1,6 +1,8 @@
 /** Starts the fault agent, the network, the volumes and the containers of a run, and waits until all of them are ready. */
+
 import type { Agent } from 'node:http';
 import type { SystemContainer } from '../../core/model/container.ts';
+import { hasNodeCode, isSystem } from '../../core/model/target-kinds.ts';
 import type { NodeId } from '../../core/model/types.ts';
 import type { WorldOptions } from '../../core/model/world.ts';
 import { mayFinish } from '../../system/helpers.ts';
@@ -90,7 +92,7 @@ export async function startUp(options: StartUpOptions): Promise<Started> {
   await agent.ask({ do: 'adopt', nodes: Object.fromEntries(places) });
   phases.end('fault agent');
   const proof = await untilAssembled(procedure, containers);
-  if (target.system === undefined) await untilLinked(options, nodes, http);
+  if (!isSystem(target)) await untilLinked(options, nodes, http);
   phases.end('cluster');
   const mainPort = (node: NodeId): number | undefined => containers.find(({ id }) => id === node)?.mainPort;
   return { agent, abilities, nodes, helpers, tasks, proof, mainPort };
@@ -137,7 +139,7 @@ async function create(
     prepared.settings.get(self) ??
     mechanismContainer({ target: target.name, variant, self, addresses, roles, seed, wallEpoch, folder: nodeFolder });
   const settings = new Map(prepared.all.map((id) => [id, settingOf(id)]));
-  const program = target.node === undefined ? undefined : await nodeProgram(options.entry);
+  const program = !hasNodeCode(target) ? undefined : await nodeProgram(options.entry);
   const disks = options.disks ? disksOf(await examined, Object.keys(roles)) : undefined;
   const binds = await createVolumes({ ...options, image: prepared.base, settings, disks });
   options.phases.end('network and volumes');

@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { linesOf } from '../../core/history/history.ts';
 import type { RunResult, ShrunkRun } from '../../core/model/finding.ts';
+import { isSystem } from '../../core/model/target-kinds.ts';
 import { defined } from '../../core/util/defined.ts';
 import { assert, HarnessError, messageWithHint } from '../../core/util/errors.ts';
 import { seedText } from '../../core/util/random.ts';
@@ -115,7 +116,7 @@ export async function record(
 /** Only the programs of a service print anything. */
 function logsOf({ options }: Session, name: string): { readonly logs?: string } {
   const { target, pattern, test, store } = options;
-  return target.system === undefined ? {} : { logs: join(store.folder, logsName(historyName(pattern, test, name))) };
+  return !isSystem(target) ? {} : { logs: join(store.folder, logsName(historyName(pattern, test, name))) };
 }
 
 /** Without `lines`, the history is serialized only if the store reads it. */
@@ -125,7 +126,7 @@ export function save({ options }: Session, run: RunResult, name: string, lines?:
   assert(history !== undefined, 'a recorded run has a history');
   const file = historyName(pattern, test, name);
   store.saveHistory(file, lines ?? { [Symbol.iterator]: () => linesOf(history) });
-  const logs = target.system === undefined ? {} : listLogs(store.folder, file, history.header.nodes);
+  const logs = !isSystem(target) ? {} : listLogs(store.folder, file, history.header.nodes);
   return { ...run, file, ...logs, ...(schedule === undefined ? {} : { replayFile: join(store.folder, file) }) };
 }
 

@@ -9,6 +9,7 @@
 
 import { createHash } from 'node:crypto';
 import { lineageOf } from '../../core/codec/header.ts';
+import { isSystem } from '../../core/model/target-kinds.ts';
 import type { History, Nanos } from '../../core/model/types.ts';
 import type { Verdict } from '../../core/model/verdict.ts';
 import { inVariant, mustPass } from '../../core/test/test.ts';
@@ -162,7 +163,7 @@ async function search(config: ShrinkConfig, needsFlaw: boolean): Promise<Shrunk 
     }
   };
 
-  const isService = config.target.system !== undefined;
+  const isService = isSystem(config.target);
   for (const [script, otherSeeds] of isService ? serviceOpenings(config) : openingsOf(config)) {
     if (await fails(script, otherSeeds)) break;
   }

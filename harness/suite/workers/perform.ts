@@ -2,6 +2,7 @@
 
 import { encodeLineage } from '../../core/codec/header.ts';
 import type { RunResult, Verified } from '../../core/model/finding.ts';
+import { isSystem } from '../../core/model/target-kinds.ts';
 import { expects, mustPass } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
 import { assert, HarnessError, messageWithHint } from '../../core/util/errors.ts';
@@ -129,7 +130,7 @@ async function record(context: Context, task: TaskOf<'record'>): Promise<TaskRes
   const again = twice || (twice === false && run.valid === 'invalid') ? await runTest(context, task) : run;
   if ('kind' in again) return again;
   const differs = (hash ?? again.hash) === run.hash ? undefined : await describeDifference(context, task);
-  if (differs !== undefined && context.named.target.system !== undefined) {
+  if (differs !== undefined && isSystem(context.named.target)) {
     return unrepeatable(task, differs, task.summary ?? violationOf(run) ?? violationOf(again));
   }
   return { kind: 'record', run: result, ...(brief ? {} : { lines }), ...defined({ differs }) };
@@ -164,14 +165,14 @@ async function shrinkFailure(
   assert(history !== undefined, 'a run to shrink has a history');
   const setup = { ...runConfigOf(named, 'sim', overrides), registries: registry, settings: original.variant };
   const until = failedAt({ history, verdicts }, anomaly);
-  const progress = named.target.system === undefined ? undefined : listener;
+  const progress = !isSystem(named.target) ? undefined : listener;
   const optional = defined({ until, maxOperations, progress });
   const shrunk = await shrink({ ...setup, history, verdicts, anomaly, maxRuns, ...optional });
   if (shrunk === undefined) return { kind: 'shrink', lines: [] };
   const { seeded, runs, finished } = shrunk;
   const lines: string[] = [];
   const { interrupted: _, ...run } = await runScript(setup, seeded, (line) => lines.push(line), logs);
-  if (named.target.system !== undefined && run.hash !== shrunk.run.hash) return { kind: 'shrink', lines: [] };
+  if (isSystem(named.target) && run.hash !== shrunk.run.hash) return { kind: 'shrink', lines: [] };
   const of = { operations, faults, nodes: history.header.nodes.length };
   return { kind: 'shrink', shrunk: { run, of, nodes: seeded.nodes, runs, finished }, lines };
 }
@@ -190,7 +191,7 @@ async function runChecked(
   const again = await runTest(context, plan);
   if ('kind' in again || again.hash === run.hash) return run;
   const difference = await describeDifference(context, plan);
-  return context.named.target.system === undefined
+  return !isSystem(context.named.target)
     ? crashOf(plan, difference)
     : unrepeatable(plan, difference, violationOf(run) ?? violationOf(again));
 }
@@ -207,7 +208,7 @@ const unrepeatable = ({ seed }: Planned, difference: string, violation: string |
 });
 
 async function describeDifference(context: Context, plan: Planned): Promise<string> {
-  const find = context.named.target.system === undefined ? firstDifference : firstDifferenceOfService;
+  const find = !isSystem(context.named.target) ? firstDifference : firstDifferenceOfService;
   const difference = await find((createWorld) => runTest(context, plan, { createWorld }));
   return `the run is not deterministic; ${difference}`;
 }
@@ -237,7 +238,7 @@ async function runTest(
     return schedule === undefined ? run : { ...run, schedule };
   } catch (error) {
     const crash = crashOf(plan, messageWithHint(error));
-    const isMissing = error instanceof HarnessError && error.code === 'missing' && named.target.system !== undefined;
+    const isMissing = error instanceof HarnessError && error.code === 'missing' && isSystem(named.target);
     if (!isMissing && !isUsageError(error, overrides)) return crash;
     const { code, message, hint } = error as HarnessError;
     return { ...crash, refused: { code, message, hint } };
