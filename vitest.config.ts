@@ -20,7 +20,7 @@ export const expect = { poll: { timeout: 20_000 } };
 
 export const notSources = [...configDefaults.exclude, '**/dist/**', '**/.pitchpole/**'];
 
-const exclude = [...notSources, '**/*.{docker,e2e,night,platform}.test.ts'];
+const exclude = [...notSources, '**/*.{docker,e2e,night}.test.ts'];
 
 /**
  * The tests of code that only computes. They share worker processes, because loading the modules again for each file takes longer

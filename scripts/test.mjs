@@ -29,8 +29,6 @@ await runStages([
       e2e: (node) => vitest(node, '--config', 'vitest.e2e.config.ts', '--exclude', inChromium),
     },
     {
-      platform: async (node) =>
-        (await node('scripts/platform-needs.mjs')) || vitest(node, '--config', 'vitest.platform.config.ts'),
       containers: async (node) =>
         (await node('scripts/container-needs.mjs')) || vitest(node, '--config', 'vitest.docker.config.ts'),
     },
