@@ -26,4 +26,6 @@ export interface KnownFailure {
   readonly because?: string;
   /** Tolerate only this anomaly, such as `stale-read`. Default: any failure. */
   readonly anomaly?: string;
+  /** Tolerate only the finding with this ID, such as `race/buy.add`. It needs `because`. */
+  readonly finding?: string;
 }

@@ -8,20 +8,21 @@ import { pointReplay } from './replay-command.ts';
 import { outcomeColors, outcomeGlyphs } from './status.ts';
 import { visible } from './text.ts';
 
-const columnWidth = 13;
+const minColumnWidth = 13;
 
 /** A row for each call and a column for each fault, followed by what has no points. A listing has only the IDs. */
 export function pointTables({ points, notes, isListing }: Sweep, chalk: ChalkInstance): string[] {
   const remarks = [...notes.map((note) => chalk.dim(`   ${visible(note)}`)), ...(notes.length > 0 ? [''] : [])];
   if (isListing) return [...points.map(({ id }) => visible(id)).sort(), '', ...remarks];
   const width = Math.max(0, ...points.flatMap(({ action, call }) => [action.length, visible(call).length + 2]));
-  const used = points.map(({ fault }) => fault);
-  const faults = [...new Set([...callFaults.filter((fault) => used.includes(fault)), ...used])];
-  const cellOf = (found: readonly PointResult[]): string =>
-    found.map(({ outcome }) => chalk[outcomeColors[outcome]](outcomeGlyphs[outcome])).join('') +
-    ' '.repeat(Math.max(1, columnWidth - found.length));
   const tables = [...new Set(points.map(({ action }) => action))].flatMap((action) => {
     const own = points.filter((point) => point.action === action);
+    const used = own.map(({ fault }) => fault);
+    const faults = [...new Set([...callFaults.filter((fault) => used.includes(fault)), ...used])];
+    const columnWidth = Math.max(minColumnWidth, ...faults.map((fault) => fault.length + 2));
+    const cellOf = (found: readonly PointResult[]): string =>
+      found.map(({ outcome }) => chalk[outcomeColors[outcome]](outcomeGlyphs[outcome])).join('') +
+      ' '.repeat(Math.max(1, columnWidth - found.length));
     const rows = [...new Set(own.map(({ call }) => call))].map((call) => {
       const cells = faults.map((fault) => cellOf(own.filter((point) => point.call === call && point.fault === fault)));
       return ` ${`  ${visible(call)}`.padEnd(width)}  ${cells.join('')}`.trimEnd();
@@ -45,7 +46,9 @@ export function pointDetails(finding: Finding, { runs, points }: NonNullable<Tes
     if (valid !== 'invalid') return doubtsOf(run);
     const anomalies = distinctViolations(run).map(([first]) => first);
     return [...new Set(anomalies.map(({ point }) => point))].flatMap((point) => [
-      ...anomalies.filter((anomaly) => anomaly.point === point).map(({ because }) => because),
+      ...anomalies
+        .filter((anomaly) => anomaly.point === point)
+        .flatMap(({ because, id }) => [because, ...(id === undefined ? [] : [`finding ${id}`])]),
       ...(faults === 0 ? ['This happens without faults: the run injected none.'] : []),
       `replay  ${pointReplay(finding, seed, point)}`,
     ]);

@@ -25,8 +25,8 @@ export function crashService(
   if (pattern === undefined) {
     throw new HarnessError({
       code: 'no-match',
-      message: `\`${target.name}\` has no actions, so there are no calls to try faults at.`,
-      hint: 'Add `actions` and `invariants` to its `defineService`.',
+      message: `\`${target.name}\` has no actions with invariants, so nothing would check a fault at a call.`,
+      hint: 'Add `actions` and `invariants` to its `defineService`. A flow without invariants is tested by `pitchpole run`.',
     });
   }
   const resolved = withoutRunDefaults(resolveSettings(flags, context.variables, { ...project.config }));

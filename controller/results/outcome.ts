@@ -1,7 +1,9 @@
 /** The exit code of a suite, and the known failures that the config file accepts until a given date. */
+
 import type { KnownFailure } from '../../harness/config.ts';
 import { actionsWorkload } from '../../harness/core/measure/application.ts';
 import type { Finding, SuiteResult, TestResult } from '../../harness/core/model/finding.ts';
+import type { Anomaly } from '../../harness/core/model/verdict.ts';
 import { isFailure, worstOutcome } from '../../harness/core/test/outcome.ts';
 import { exitCodes, HarnessError, inconclusiveExitCode } from '../../harness/core/util/errors.ts';
 import type { Settings } from '../options/options.ts';
@@ -39,7 +41,10 @@ function isUndecided({ test, outcome, tried, inconclusive, buggy }: TestResult, 
  * @throws HarnessError for an invalid date or an unknown pattern
  */
 export function acceptance(known: readonly KnownFailure[], patterns: readonly string[], today: string) {
-  for (const { pattern, until } of known) {
+  for (const { pattern, until, finding, because } of known) {
+    if (finding !== undefined && !because) {
+      throw invalidEntry(`accepts \`${finding}\` without a reason`, 'Add `because`.');
+    }
     if (!/^\d{4}-\d\d-\d\d$/.test(until) || Number.isNaN(Date.parse(until))) {
       throw invalidEntry(`has the invalid date \`${until}\` for \`${pattern}\``, 'Use a date such as 2026-12-31.');
     }
@@ -50,13 +55,15 @@ export function acceptance(known: readonly KnownFailure[], patterns: readonly st
   const entriesFor = ({ pattern }: Finding) => known.filter((entry) => entry.pattern === pattern.id);
   return {
     accept(finding: Finding): Finding {
-      const current = entriesFor(finding).filter(({ until }) => until >= today);
-      const entry = current.find(({ anomaly }) => anomaly === undefined) ?? covering(current, finding);
-      if (entry === undefined || !isFailure(finding.outcome)) return finding;
-      return {
-        ...finding,
-        accepted: { until: entry.until, ...(entry.because === undefined ? {} : { because: entry.because }) },
-      };
+      const entries = isFailure(finding.outcome)
+        ? covering(
+            entriesFor(finding).filter(({ until }) => until >= today),
+            finding,
+          )
+        : [];
+      const [until] = entries.map((entry) => entry.until).sort();
+      const because = [...new Set(entries.flatMap((entry) => entry.because ?? []))].join('; ');
+      return until === undefined ? finding : { ...finding, accepted: { until, ...(because && { because }) } };
     },
     /** Messages about entries that should be updated. */
     remarks: (findings: readonly Finding[]): readonly string[] =>
@@ -74,19 +81,19 @@ export function acceptance(known: readonly KnownFailure[], patterns: readonly st
   };
 }
 
-/** The entry that expires first, if the entries cover the anomalies of all failed runs. A crash has none. */
-function covering(entries: readonly KnownFailure[], { tests }: Finding): KnownFailure | undefined {
+/** The entries that accept the failure. None unless they cover all of its anomalies. An error has no anomaly. */
+function covering(entries: readonly KnownFailure[], { tests }: Finding): readonly KnownFailure[] {
+  const general = entries.find(({ anomaly, finding }) => anomaly === undefined && finding === undefined);
+  if (general !== undefined) return [general];
   const failed = tests.filter(({ outcome }) => isFailure(outcome));
-  if (failed.some(({ failure }) => failure !== 'violation')) return undefined;
+  if (failed.some(({ failure }) => failure !== 'violation')) return [];
   const found = failed
-    .flatMap(({ shown, sweep, otherAnomalies = [] }) => [
-      ...(sweep?.runs ?? [shown]).flatMap((run) => run?.anomalies ?? []),
-      ...otherAnomalies,
+    .flatMap(({ shown, sweep, otherAnomalies = [] }): Pick<Anomaly, 'name' | 'id'>[] => [
+      ...(sweep?.runs ?? [shown]).flatMap((run) => run?.verdicts ?? []).flatMap(({ anomalies }) => anomalies),
+      ...otherAnomalies.map((name) => ({ name })),
     ])
-    .map((name) => entries.find(({ anomaly }) => anomaly === name));
-  return found.every((entry) => entry !== undefined)
-    ? found.toSorted((a, b) => a.until.localeCompare(b.until))[0]
-    : undefined;
+    .map(({ name, id }) => entries.find(({ anomaly = name, finding = id }) => anomaly === name && finding === id));
+  return found.every((entry) => entry !== undefined) ? found : [];
 }
 
 const invalidEntry = (what: string, hint: string): HarnessError =>

@@ -153,6 +153,7 @@ function openSession(
 ) {
   let pendingWrites = 0;
   let hasWritten = false;
+  let writes = 0;
   let uncertainty: Problem | undefined;
   const exchanges: Exchange[] = [];
   let endedNotFound = false;
@@ -204,6 +205,7 @@ function openSession(
       if (response.status === 207 && isWrite)
         uncertainty ??= { message: 'HTTP 207: parts of the request may have failed' };
       hasWritten ||= isWrite;
+      if (isWrite) writes++;
       return response;
     } catch (error) {
       const failure = classify(error, timeoutMs);
@@ -234,6 +236,7 @@ function openSession(
     /** The reason why the outcome is unknown even if the action returned normally, such as a timeout that it caught. */
     uncertainty: () => uncertainty ?? (pendingWrites > 0 ? { message: 'a request was still in flight' } : undefined),
     endedNotFound: () => endedNotFound,
+    writes: () => writes,
     notes: () => notesOf(exchanges),
     /** Whether anything that the operation did got another answer than 404. */
     hasReached: () => hasWritten || exchanges.some(({ status }) => status !== 404),

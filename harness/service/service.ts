@@ -4,6 +4,7 @@
  */
 
 import { actionsWorkload } from '../core/measure/application.ts';
+import type { SystemContainer } from '../core/model/container.ts';
 import type { ClientFactory, Connection, FaultPlan, Scenario, System, Target } from '../core/model/target.ts';
 import type { VariantSettings, WorldKind } from '../core/model/types.ts';
 import type { Checker } from '../core/model/verdict.ts';
@@ -11,8 +12,10 @@ import { defined } from '../core/util/defined.ts';
 import { type Accepted, validateAccepted } from './accept.ts';
 import { type Actions, resolveActions } from './actions/action.ts';
 import { clientOf, settingsOf } from './actions/client.ts';
+import { isFlow } from './actions/flow.ts';
 import { logInAll, setUp, tryOut } from './actions/trial.ts';
 import { type Application, assembled, workloadOf } from './actions/workload.ts';
+import { withLogicalDecoding } from './changes/postgres.ts';
 import type { HttpClient } from './http-client.ts';
 import type { HttpOptions } from './http-session.ts';
 import type { Invariant } from './invariants/invariant.ts';
@@ -162,6 +165,9 @@ export function defineService(definition: Service): Target {
     ...(application && workload && { [workload.name]: clientOf(application, http) }),
     ...Object.fromEntries(given.map(([workload, client]) => [workload, withShapeCheck(workload, client)])),
   };
+  // Under a load, nothing but availability would be checked.
+  const hasLoadTests =
+    application?.isChecked !== false || (service.faults ?? service.clients ?? service.scenario) !== undefined;
   const patterns = patternsOf({ ...service, worlds, clients }, services);
   return {
     name,
@@ -182,7 +188,7 @@ export function defineService(definition: Service): Target {
       if (client !== undefined) await tryRead(running, client, connection);
     },
     ...(application && workload
-      ? withPointTests({ name, worlds, patterns }, application, workload.name)
+      ? withPointTests({ name, worlds, patterns }, application, workload.name, hasLoadTests)
       : { patterns }),
   };
 }
@@ -197,7 +203,7 @@ function programsOf({ programs, container }: Service): System['programs'] {
 /** The simulator reads container settings too, so a service without containers gets them from its programs. */
 function withContainers(service: Service, programs: Programs | undefined): Service & Pick<System, 'container'> {
   const { name, container } = service;
-  if (container !== undefined) return { ...service, ...withStorePorts(container, service.helpers) };
+  if (container !== undefined) return { ...service, ...withStores(container, service.helpers) };
   if (programs === undefined) {
     const hint = "Add `...composeFile('compose.yaml')`, `container` or `programs`.";
     throw mistake(`The service \`${name}\` does not say what to run.`, hint);
@@ -210,19 +216,21 @@ function withContainers(service: Service, programs: Programs | undefined): Servi
       'For more nodes, set `replicas` there.',
     );
   }
-  return { ...service, ...layoutOfPrograms(programs) };
+  const layout = layoutOfPrograms(programs);
+  return { ...service, ...layout, ...withStores(layout.container, layout.helpers) };
 }
 
-const withStorePorts = (
-  container: System['container'],
-  helpers: System['helpers'],
-): Pick<System, 'container' | 'helpers'> => ({
-  container: (...node) => withStorePort(container(...node)),
-  ...(helpers && {
-    helpers: (...run) =>
-      Object.fromEntries(Object.entries(helpers(...run)).map(([id, one]) => [id, withStorePort(one)])),
-  }),
-});
+function withStores(container: System['container'], helpers: System['helpers']): Pick<System, 'container' | 'helpers'> {
+  const adapt = (one: SystemContainer, { observesChanges }: VariantSettings): SystemContainer =>
+    withStorePort(observesChanges === true ? withLogicalDecoding(one) : one);
+  return {
+    container: (id, ids, variant) => adapt(container(id, ids, variant), variant),
+    ...(helpers && {
+      helpers: (ids, variant) =>
+        Object.fromEntries(Object.entries(helpers(ids, variant)).map(([id, one]) => [id, adapt(one, variant)])),
+    }),
+  };
+}
 
 /** Whether a Compose project can be simulated is found out only when that is asked for. */
 function worldsOf({ container, programs, describe }: Service): readonly WorldKind[] {
@@ -244,11 +252,20 @@ function applicationOf({
   if (!Array.isArray(invariants))
     throw mistake(`\`invariants\` must be a list, not ${preview(invariants)}.`, 'Put them in brackets.');
   if (actions !== undefined) {
-    if (invariants.length + checkers.length > 0)
-      return assembled({ actions: resolveActions(actions), invariants, acceptedStatuses: accept?.statuses });
+    const isChecked = invariants.length + checkers.length > 0;
+    if (isChecked || Object.values(actions).some(isFlow)) {
+      const resolved = resolveActions(actions);
+      return assembled({
+        actions: resolved,
+        invariants,
+        acceptedStatuses: accept?.statuses,
+        users: users?.count,
+        isChecked,
+      });
+    }
     throw mistake(
       `The service \`${name}\` has actions, but nothing checks their results.`,
-      'Add at least one invariant.',
+      'Write them as a `flow`, or add an invariant.',
     );
   }
   if (invariants.length > 0 || clients === undefined) {

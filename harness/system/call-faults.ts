@@ -53,6 +53,7 @@ export async function injectAt(
     return { call, evidence: request, heal };
   }
   const heal = async (): Promise<Evidence> => ({ took: true, how: 'nothing to undo' });
+  if (fault === 'cut') return { call, evidence: join([request, await release(true)]), heal };
   if (fault === 'lose-reply') return { call, evidence: join([reply, await release(true)]), heal };
   if (fault.startsWith('answer')) {
     await release(false);

@@ -124,8 +124,9 @@ function pageTrace(history: History, { trace, problem }: Stored, page: RunPage, 
     logs: keptLogs.flatMap(({ kept }) => kept).sort((a, b) => a.at - b.at),
     omissions: [trace, keptRequests, keptCalls, ...keptLogs].flatMap(({ omissions }) => omissions),
     problems: [...(problem === undefined ? [] : [problem]), ...notes],
-    // A call that was not recorded would look like one that was not made.
-    missing: notes.length > 0 ? [] : missingCalls(subjects, history, attribute, trace.services),
+    // A call that was not recorded would look like one that was not made. A comparison says what is missing by itself.
+    missing:
+      notes.length > 0 || page.anomaly?.comparison ? [] : missingCalls(subjects, history, attribute, trace.services),
     ...defined({ race, start: page.anomaly === undefined ? undefined : startOf(subjects[0], page) }),
   };
 }

@@ -45,16 +45,21 @@ export function useStack(name: keyof typeof stacks) {
     if (out === '') throw new Error(err);
     return JSON.parse(out) as CrashResult;
   };
-  return { pitchpole, crash };
+  /** Writes a second config file, and returns the flags that choose it. */
+  function changed(change: (config: string) => string): readonly string[] {
+    writeFileSync(join(folder, 'changed.config.ts'), change(readFileSync(join(folder, 'pitchpole.config.ts'), 'utf8')));
+    return ['--config', 'changed.config.ts'];
+  }
+  return { pitchpole, crash, changed };
 }
 
 const imageOf = (recipe: ImageRecipe) => targetImage(recipe, { engine: connectEngine() });
 const imageWith = (name: string, packages: string[]) => imageOf({ name, packages });
-const build = (context: string, tag: string, input: string) =>
+export const build = (context: string, tag: string, input: string) =>
   execFileSync('docker', ['build', '--tag', tag, '--file', '-', context], { input, stdio: 'pipe' });
 
 /** The start of a Dockerfile for Python with these packages, which are put into the build context. */
-async function pythonWith(context: string, packages: readonly string[]): Promise<string> {
+export async function pythonWith(context: string, packages: readonly string[]): Promise<string> {
   const platform = ['--python-version', '3.11.2', '--only-binary', ':all:'];
   execFileSync('python3', ['-m', 'pip', 'install', '-q', ...platform, '--target', join(context, 'site'), ...packages]);
   return `FROM ${await imageWith('python', ['python3'])}

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { hasStacks, useStack } from './stacks.ts';
 
 describe.skipIf(!hasStacks)('the storefront (needs ../shared)', { timeout: 1_800_000 }, () => {
-  const { crash } = useStack('storefront');
+  const { crash, pitchpole, changed } = useStack('storefront');
 
   test.each([
     ['no-key', /Duplicate effect/],
@@ -13,6 +13,24 @@ describe.skipIf(!hasStacks)('the storefront (needs ../shared)', { timeout: 1_800
   ])('with BUG=%s fails within its 25 likeliest points', async (bug, sentence) => {
     const { runs } = await crash(['store', '--points', '25'], bug);
     expect(runs[0]?.violations[0]?.because).toMatch(sentence);
+  });
+
+  const withoutInvariants = (config: string): string =>
+    config
+      .replace(/ {2}invariants: \[.*\n {2}\],\n/s, '')
+      .replace(
+        '{ idempotent: true })',
+        "$&.read('stock', ({ sql }) => sql.value`SELECT sum(stock) FROM shop_product`)",
+      );
+
+  test.each([
+    ['no-lock', 'races', 'race/buy.pay'],
+    ['no-key', 'all-or-nothing', 'repeated-effect/buy.pay'],
+    ['delay-in-txn', 'all-or-nothing', 'lost-effect/buy.pay'],
+    ['early-ack', 'all-or-nothing', 'lost-effect/buy.pay'],
+  ])('without invariants, BUG=%s fails %s', async (bug, name, id) => {
+    const { code, out } = await pitchpole(['run', `store/${name}`, ...changed(withoutInvariants)], bug);
+    expect({ code, out }).toEqual({ code: 1, out: expect.stringContaining(`finding ${id}`) });
   });
 
   test('passes every point, also those of the acknowledgement', async () => {

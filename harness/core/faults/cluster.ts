@@ -61,10 +61,11 @@ export interface Trap {
 export const callFaults = ['kill-before', 'kill-after', 'lose-reply', 'hold'] as const;
 /** What else can happen to a call to a stub: it answers with that status, and the request takes no effect. */
 export const stubFaults = ['answer-503', 'answer-429'] as const;
-export type CallFault = (typeof callFaults)[number] | (typeof stubFaults)[number];
+/** With `cut`, the caller's connection is reset before the request arrives. */
+export type CallFault = (typeof callFaults)[number] | (typeof stubFaults)[number] | 'cut';
 
 /**
- * The call at which `Calls.trap` injects a fault. `kill-before`, `hold` and `answer-*` count requests. `kill-after` and `lose-reply`
+ * The call at which `Calls.trap` injects a fault. `kill-before`, `cut`, `hold` and `answer-*` count requests. `kill-after` and `lose-reply`
  * count replies, including the reply to a blocking request that was sent before the trap was set. A one-way call counts
  * as its own reply for `kill-after`, and never for `lose-reply`. A push has only a reply.
  */

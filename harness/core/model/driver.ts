@@ -1,7 +1,9 @@
 /** A driver decides a run's operations and faults step by step, in place of a generator and a fault schedule. */
+
 import type { Cluster } from '../faults/cluster.ts';
 import type { Recorder } from '../history/history.ts';
 import type { Random } from '../util/random.ts';
+import type { Connection } from './target.ts';
 import type { Invocation, Nanos, NodeId } from './types.ts';
 
 export interface Controls {
@@ -11,6 +13,8 @@ export interface Controls {
   readonly recorder: Pick<Recorder, 'event' | 'fault' | 'heal' | 'soFar'>;
   /** Starts an operation on a free client, and returns its index in the history. */
   invoke(invocation: Invocation, node: NodeId): number;
+  /** Reaches the stores and stubs directly. What is sent through it is no operation. */
+  connect(): Connection;
   /** Masks secrets in a text that is shown before the run has ended. */
   mask(text: string): string;
   /** Waits on the world's clock. Rejects once the run is interrupted, which ends the driver. */

@@ -66,6 +66,8 @@ export type CompletionNotes = {
   readonly paged?: true;
   /** Where the output has a BigInt or an infinite number, as text. */
   readonly numbers?: readonly JsonPath[];
+  /** How many requests of a probe may have written, if that is more than one. */
+  readonly writes?: number;
   /** The user's function threw. */
   readonly thrown?: 'assertion' | 'error';
   /** The read returned NaN, or a value of the wrong type. */

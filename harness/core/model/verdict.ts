@@ -35,9 +35,26 @@ export interface Anomaly {
   readonly fault?: number;
   /** The ID of that fault's point. */
   readonly point?: string;
+  /** Names its cause in the same way in every run, for `knownFailures`. */
+  readonly id?: string;
+  readonly comparison?: Comparison;
   readonly counterexample?: Counterexample;
   /** A dependency cycle: each transaction must precede the next, and the last must precede the first (Adya 1999). */
   readonly cycle?: readonly CycleStep[];
+}
+
+/** What requests did in one run, beside what they do without overlap or faults. */
+export interface Comparison {
+  /** The names of the requests. */
+  readonly requests: readonly string[];
+  /** Their calls, in the order in which they were answered. `request` is an index into `requests`. */
+  readonly statements: readonly { readonly request: number; readonly text: string; readonly fault?: string }[];
+  /** The name of this run, followed by those of the runs that it is compared with. */
+  readonly runs: readonly string[];
+  /** What differs, with one cell for each run. */
+  readonly rows: readonly { readonly subject: string; readonly cells: readonly string[] }[];
+  /** How this kind of anomaly is usually fixed. */
+  readonly remedy: string;
 }
 
 export interface CycleStep {

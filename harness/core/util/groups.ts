@@ -7,3 +7,14 @@ export function groupsOf<Item>(items: readonly Item[], keyOf: (item: Item) => st
   }
   return [...groups.values()];
 }
+
+/** Removes one item for each equal one among `others`. */
+export function without(items: readonly string[], others: readonly string[]): string[] {
+  const counts = new Map<string, number>();
+  for (const other of others) counts.set(other, (counts.get(other) ?? 0) + 1);
+  return items.filter((item) => {
+    const count = counts.get(item) ?? 0;
+    counts.set(item, count - 1);
+    return count <= 0;
+  });
+}

@@ -43,8 +43,10 @@ export async function drive(driver: Driver, mask: Controls['mask'], options: Int
     if (isFinished || failure !== undefined || signal?.aborted === true) throw new Stopped();
   };
 
+  const connect: Controls['connect'] = () => world.connection(-1, clientNodes[0] as NodeId);
+
   void sleep(0)
-    .then(() => driver({ cluster, clientNodes, random, recorder, invoke, mask, sleep }))
+    .then(() => driver({ cluster, clientNodes, random, recorder, invoke, connect, mask, sleep }))
     .then(
       (reasons) => {
         doubts = reasons;

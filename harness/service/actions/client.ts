@@ -41,10 +41,12 @@ export const clientOf =
     invoke(invocation, done) {
       const action = actions.get(invocation.action);
       const invariant = invariants.find(({ name }) => name === invocation.action);
-      const limitMs = timeoutsPerOperation * settings.timeoutMs;
+      // A probe may be held, or wait for one that is.
+      const own = stepInputOf(invocation)?.isProbe ? patient(settings) : settings;
+      const limitMs = timeoutsPerOperation * own.timeoutMs;
       return new Promise<Completion>((resolve, reject) => {
         let pending: Promise<Completion>;
-        if (action !== undefined) pending = perform(connection, action, invocation, settings);
+        if (action !== undefined) pending = perform(connection, action, invocation, own);
         else if (invariant !== undefined) pending = read(connection, invariant, settings);
         else return resolve({ type: 'fail', error: `the client has no \`${invocation.action}\``, kind: 'unsupported' });
         pending.then(resolve, reject);
@@ -70,6 +72,7 @@ async function perform(
   const { action: name, key = '', node } = invocation;
   const { step } = action;
   const isRead = step?.isRead === true;
+  const isProbe = stepInputOf(invocation)?.isProbe === true;
   const owner = `The ${step ? 'step' : 'action'} \`${name}\``;
   const { outputs, missing } = watchOutputs(name, stepInputOf(invocation)?.outputs ?? {});
   const input = structuredClone(step ? drawnInputOf(invocation) : invocation.input);
@@ -88,6 +91,7 @@ async function perform(
       const { notFound, ...others } = session.notes();
       return success(bounded(name, result), {
         ...others,
+        ...(isProbe && session.writes() > 1 && { writes: session.writes() }),
         ...(notFound && !session.hasReached() && { notFound }),
       });
     } catch (error) {
@@ -95,7 +99,17 @@ async function perform(
       refuseMissing(error);
       throw error;
     }
-  }).catch((error: unknown) => thrown(error, isRead ? 'fail' : 'info', owner));
+  }).catch((error: unknown): Completion => {
+    const isMistake = error instanceof HarnessError || isProgrammingError(error);
+    if (isProbe && isMistake)
+      return {
+        type: isRead ? 'fail' : 'info',
+        error: describeThrown(error),
+        kind: 'other',
+        notes: { thrown: 'error' },
+      };
+    return thrown(error, isRead ? 'fail' : 'info', owner);
+  });
   const lack = completion.type === 'ok' && completion.notes?.notFound === undefined ? undefined : missing();
   return lack === undefined ? completion : { ...completion, notes: { ...completion.notes, missing: lack } };
 }

@@ -20,6 +20,10 @@ export interface Application {
   readonly actions: ReadonlyMap<string, ResolvedAction>;
   readonly invariants: readonly Invariant[];
   readonly acceptedStatuses?: Accepted['statuses'];
+  /** How many `users` there are. Default: 1. */
+  readonly users?: number | undefined;
+  /** False if it has neither an invariant nor a checker. */
+  readonly isChecked?: boolean;
 }
 
 /** Tells each invariant about the rest of the application. @throws HarnessError if they do not fit together */

@@ -133,7 +133,7 @@ async function awaitLateEffects(session: Session): Promise<boolean> {
   return true;
 }
 
-function callsOf({ cluster, recorder }: Controls) {
+export function callsOf({ cluster, recorder }: Controls) {
   if (cluster.calls !== undefined) return cluster.calls;
   const reason = recorder.soFar().events.find(({ name }) => name === missingCallsNote)?.data;
   throw new HarnessError({

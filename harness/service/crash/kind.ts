@@ -16,6 +16,8 @@ export const crashPoints: TestKind = {
   name: 'crash-points',
   title: 'with a fault at each call',
   about: 'One request at a time, with a fault at one of its calls',
+  // Without an invariant, nothing would tell a good point from a bad one.
+  appliesTo: ({ isChecked }) => isChecked !== false,
   checkers: crashCheckers,
   driver(application, { named = [], actions = [...application.actions.keys()] }, tracker) {
     let remarks: readonly string[] = [];

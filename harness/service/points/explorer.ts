@@ -80,13 +80,15 @@ export function createExplorer(
       const position = point && `[${chosen.indexOf(point.id) + 1}/${chosen.length}] ${point.window}`;
       options.status([position, text].filter(Boolean).join(': '), !/^wa(it|tch)ing for/.test(text));
     },
-    tried({ id }, { holds, doubt, evidence }, duration) {
+    tried({ id }, { holds, failure, doubt, evidence }, duration) {
       if (!holds) run.stoppedAt = id;
+      const took = { evidence, milliseconds: Math.round(duration / 1e6) };
+      if (failure !== undefined) return update(id, { outcome: 'FAIL', because: failure, ...took });
       const because = holds ? doubt : 'an invariant did not hold, but the fault is not known to be the cause';
       if (because === undefined) run.passed.push(id);
       const ending =
         because === undefined ? ({ outcome: 'PASS' } as const) : ({ outcome: 'INCONCLUSIVE', because } as const);
-      update(id, { ...ending, evidence, milliseconds: Math.round(duration / 1e6) });
+      update(id, { ...ending, ...took });
     },
     counted(counted) {
       account = counted;

@@ -12,7 +12,11 @@ export interface TestKind {
   readonly title: string;
   readonly about: string;
   /** Whether `pitchpole run` includes the test without its name. Default: no. */
-  isDefault?(application: Application): boolean;
+  readonly isDefault?: boolean;
+  /** Default: to every application. */
+  appliesTo?(application: Application): boolean;
+  /** The service's databases are started so that their changes can be read. */
+  readonly observesChanges?: true;
   /** @param others the service's own `checkers` */
   checkers(application: Application, others: readonly Checker[]): readonly Checker[];
   /**
@@ -28,6 +32,8 @@ export interface TestKind {
 export interface Trial {
   /** False ends the run. */
   readonly holds: boolean;
+  /** Why the point failed, if the run can go on nevertheless. */
+  readonly failure?: string;
   /** Why the point proves nothing. */
   readonly doubt?: string | undefined;
   /** What each injection was seen to hit. */

@@ -1,5 +1,7 @@
 /** One connection to a database, through its usual driver. It never retries or reconnects. */
+
 import { connect as connectTcp } from 'node:net';
+import { assert } from '../../core/util/errors.ts';
 import { library } from '../library.ts';
 import type { Store, StoreKind } from './find.ts';
 
@@ -19,7 +21,9 @@ export interface StoreConnection {
 /** @param address the `host:port` on which the store's port is published */
 export function connect(store: Store, address: string): StoreConnection {
   const { hostname, port } = new URL(`tcp://${address}`);
-  return drivers[store.kind](store, { host: hostname, port: Number(port) });
+  const driver = drivers[store.kind];
+  assert(driver !== undefined, `${store.kind} takes no queries`);
+  return driver(store, { host: hostname, port: Number(port) });
 }
 
 type Driver = (store: Store, address: { readonly host: string; readonly port: number }) => StoreConnection;
@@ -115,4 +119,4 @@ const redis: Driver = ({ user: username = '', password = '', database = 0 }, add
   };
 };
 
-const drivers: Readonly<Record<StoreKind, Driver>> = { postgres, mysql, redis };
+const drivers: Partial<Record<StoreKind, Driver>> = { postgres, mysql, redis };

@@ -6,7 +6,7 @@ import type { SystemContainer } from '../../core/model/container.ts';
 import type { NodeId } from '../../core/model/types.ts';
 import { repositoryOf } from '../../core/util/image-choice.ts';
 
-export type StoreKind = 'postgres' | 'mysql' | 'redis';
+export type StoreKind = 'postgres' | 'mysql' | 'mongodb' | 'redis';
 
 /** How to log in to a database. By default, each comes from the settings of its container. */
 export interface StoreLogin {
@@ -26,6 +26,7 @@ export interface Store extends StoreLogin {
 const products: Readonly<Record<StoreKind, { port: number; image: RegExp; program: RegExp }>> = {
   postgres: { port: 5432, image: /^(postgres(ql)?|postgis|pgvector|timescaledb(-ha)?)$/, program: /^postgres$/ },
   mysql: { port: 3306, image: /^(mysql|mariadb|percona)(-server)?$/, program: /^(mysqld|mariadbd)$/ },
+  mongodb: { port: 27017, image: /^mongo(db)?(-community-server)?$/, program: /^mongod$/ },
   redis: { port: 6379, image: /^(redis|valkey|keydb)(-stack)?(-server)?$/, program: /^(redis|valkey|keydb)-server$/ },
 };
 const kinds = Object.keys(products) as readonly StoreKind[];
@@ -83,6 +84,10 @@ const logins: Readonly<Record<StoreKind, (settings: Settings, inUrl: string | un
     const isRoot = user === undefined || (root !== undefined && (rootHost ?? '%') === '%');
     return isRoot ? { user: 'root', password: root, database } : { user, password, database };
   },
+  mongodb: ({ variable }) => ({
+    user: variable('MONGO_INITDB_ROOT_USERNAME', 'MONGODB_INITDB_ROOT_USERNAME'),
+    password: variable('MONGO_INITDB_ROOT_PASSWORD', 'MONGODB_INITDB_ROOT_PASSWORD'),
+  }),
   redis: ({ option, variable, image }, inUrl) => ({
     password:
       option('requirepass') ?? (/bitnami/.test(image) ? variable('REDIS_PASSWORD', 'VALKEY_PASSWORD') : undefined),

@@ -97,10 +97,11 @@ export function queriesOf(
   };
 }
 
+const kinds = { sql: ['postgres', 'mysql'], redis: ['redis'] };
 const products = { sql: 'PostgreSQL, MySQL or MariaDB', redis: 'Redis or Valkey' };
 
 function choose({ stack }: Connection, use: keyof typeof products, name: string | undefined): Store {
-  const all = storesIn(stack?.containers ?? new Map()).filter(({ kind }) => (kind === 'redis') === (use === 'redis'));
+  const all = storesIn(stack?.containers ?? new Map()).filter(({ kind }) => kinds[use].includes(kind));
   const isNamed = ({ node }: Store): boolean =>
     node === name || stack?.containers.get(node)?.aliases?.includes(name ?? '') === true;
   const found = name === undefined ? (all.length === 1 ? all[0] : undefined) : all.find(isNamed);

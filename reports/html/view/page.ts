@@ -2,6 +2,7 @@
  * The interactive part of a finding's page: the timeline, the pattern's description and the evidence. It is rendered statically
  * first, then hydrated by the app with the same data and state.
  */
+
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useMemo } from 'preact/hooks';
@@ -9,6 +10,7 @@ import type { FlawPage } from '../../finding-page.ts';
 import { statusClass, statusGlyph, statusLabel } from '../../status.ts';
 import type { Shown } from '../../text.ts';
 import { hasDescription, PatternCard } from './card.ts';
+import { ComparisonSection } from './comparison.ts';
 import { EvidenceSections } from './evidence.ts';
 import { Goodput } from './goodput.ts';
 import { Stability } from './stability.ts';
@@ -27,7 +29,10 @@ export function Page(props: ViewProps): VNode {
   return html`${page.flaws.map((flaw, position) => {
     const goodput = html`<${Goodput} flaw=${flaw} position=${position} width=${state.width} />
         ${flaw.stability === undefined ? null : html`<${Stability} map=${flaw.stability} />`}`;
-    const excerpt = html`<${SummarySection} ...${props} flaw=${flaw} position=${position} />
+    const findings = flaw[flaw.primary]?.verdicts
+      .flatMap(({ anomalies }) => anomalies)
+      .map((anomaly) => html`<${ComparisonSection} anomaly=${anomaly} />`);
+    const excerpt = html`${findings}<${SummarySection} ...${props} flaw=${flaw} position=${position} />
         <${Counterexample} flaw=${flaw} variant=${position === state.flaw ? state.variant : firstRun(flaw)} />`;
     // Show the failure first.
     const isGoodputFailure = flaw[flaw.primary]?.verdicts.some(
@@ -55,7 +60,7 @@ export function Page(props: ViewProps): VNode {
 /** The counterexample of the shrunk run while that is displayed, otherwise that of the primary variant. */
 function Counterexample({ flaw, variant }: { flaw: FlawPage; variant: Shown }): VNode | null {
   const run = (variant === 'shrunk' ? flaw.shrunk : undefined) ?? flaw[flaw.primary];
-  return run === undefined ? null : (html`<${CounterexampleSection} run=${run} />` as VNode);
+  return run === undefined || run.anomaly?.comparison ? null : (html`<${CounterexampleSection} run=${run} />` as VNode);
 }
 
 const keys: readonly (readonly [key: string, what: string])[] = [

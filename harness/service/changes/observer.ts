@@ -1,0 +1,90 @@
+/** Observes all stores and stubs of a running service, and says what it cannot see. */
+import { serviceOf } from '../../core/faults/topology.ts';
+import type { Stubs } from '../../core/model/stub.ts';
+import type { Connection } from '../../core/model/target.ts';
+import { errorMessage } from '../../core/util/errors.ts';
+import { type StoreKind, storesIn } from '../stores/find.ts';
+import { observeMongodb } from './mongodb.ts';
+import { observeMysql } from './mysql.ts';
+import { observePostgres } from './postgres.ts';
+import { observeRedis } from './redis.ts';
+import { type Change, joined, type Observe, type Source } from './source.ts';
+
+const observers: Readonly<Record<StoreKind, Observe>> = {
+  postgres: observePostgres,
+  mysql: observeMysql,
+  mongodb: observeMongodb,
+  redis: observeRedis,
+};
+
+export interface Changes {
+  readonly stores: readonly Change[];
+  /** The requests that took effect at a stub. */
+  readonly providers: readonly Change[];
+}
+
+export interface Observer {
+  /** The services and hosts that are observed. */
+  readonly observed: ReadonlySet<string>;
+  /** Sentences about how, and about the settings that were changed. */
+  readonly account: readonly string[];
+  /** What could not be observed, and why. */
+  gaps(): readonly string[];
+  /** The changes since the last call. */
+  drain(): Promise<Changes>;
+  /** Whether a connection to a store is known to wait for a lock. */
+  isBlocked(): Promise<boolean>;
+  close(): void;
+}
+
+export async function observe(connection: Connection): Promise<Observer> {
+  const { stack, stubs } = connection;
+  const sources = new Map<string, Source>();
+  const failures: string[] = [];
+  const closers: (() => void)[] = [];
+  for (const store of storesIn(stack?.containers ?? new Map())) {
+    if (store.password) stack?.learnSecret(store.password);
+    try {
+      const opened = (close: () => void): void => void closers.push(close);
+      sources.set(store.node, await observers[store.kind](store, connection.address(store.node, store.port), opened));
+    } catch (error) {
+      failures.push(`${store.node} (${errorMessage(error)})`);
+    }
+  }
+  const all = [...sources.values()];
+  const stores = joined(all);
+  const providers = requestsTo(stubs);
+  providers();
+  return {
+    observed: new Set([...[...sources.keys()].map(serviceOf), ...(stubs?.hosts ?? [])]),
+    account: [...sources].map(([node, { method, altered = [] }]) => {
+      const changed = altered.length === 0 ? '' : `, with these changes to the run's copy: ${altered.join(', ')}`;
+      return `Observed ${node} by ${method || 'nothing, as it has no tables'}${changed}.`;
+    }),
+    gaps: () => [...failures, ...(stores.unseen ?? [])],
+    drain: async () => ({ stores: await stores.drain(), providers: providers() }),
+    isBlocked: async () => (await Promise.all(all.map((source) => source.isBlocked?.()))).includes(true),
+    close() {
+      for (const close of closers) close();
+    },
+  };
+}
+
+function requestsTo(stubs: Stubs | undefined): () => readonly Change[] {
+  const seen = new Set<string>();
+  return () => {
+    const effects = stubs?.hosts.flatMap((host) =>
+      stubs
+        .logOf(host)
+        .effects()
+        .map((effect) => ({ host, ...effect })),
+    );
+    const recent = effects?.filter(({ id, method }) => !seen.has(id) && !/^(GET|HEAD|OPTIONS)$/.test(method)) ?? [];
+    for (const { id } of recent) seen.add(id);
+    return recent.map(({ host, route, params, query, body }) => ({
+      table: `${host}: ${route}`,
+      row: { ...params, ...query, ...body },
+      isNew: true,
+    }));
+  };
+}

@@ -1,0 +1,49 @@
+/** Observes Redis or Valkey by snapshots. A key that expires is taken for a cache entry, a lock or a session, and is left out. */
+import type { Json } from '../../core/model/types.ts';
+import { connect } from '../stores/drivers.ts';
+import { maxRows, snapshots } from './snapshots.ts';
+import type { Observe } from './source.ts';
+
+/** Returns the name, type and content of each key in a database. A script sees no half-done command. */
+const dump = `
+redis.call('SELECT', ARGV[1])
+local readers = { string = {'GET'}, hash = {'HGETALL'}, set = {'SMEMBERS'}, list = {'LRANGE', 0, -1},
+  zset = {'ZRANGE', 0, -1, 'WITHSCORES'}, stream = {'XLEN'} }
+local found = {}
+for _, key in ipairs(redis.call('KEYS', '*')) do
+  local kind = redis.call('TYPE', key).ok
+  local reader = readers[kind]
+  if reader and redis.call('TTL', key) == -1 then
+    found[#found + 1] = {key, kind, redis.call(reader[1], key, unpack(reader, 2))}
+  end
+  if #found > ${maxRows} then break end
+end
+return found`;
+
+type Entry = readonly [key: string, type: string, content: string | number | readonly string[]];
+
+export const observeRedis: Observe = async (store, address, opened) => {
+  const { query, close } = connect(store, address);
+  opened(close);
+  const call = async (command: string, ...values: readonly string[]) => (await query(command, values)).rows[0]?.[0];
+  let drains = 0;
+  const nameOf = (database: string): string => `${store.node}${database === '0' ? '' : `/${database}`}`;
+  return snapshots({
+    async versions(skipped) {
+      const databases = String(await call('INFO', 'keyspace')).match(/(?<=^db)\d+/gm) ?? [];
+      drains++;
+      return new Map(databases.map(nameOf).flatMap((name) => (skipped.has(name) ? [] : [[name, String(drains)]])));
+    },
+    async rows(name) {
+      const entries = (await call('EVAL', dump, '0', name.split('/')[1] ?? '0')) as readonly Entry[];
+      return entries.map(([key, type, content]) => ({ [key]: contentOf(type, content) }));
+    },
+  });
+};
+
+function contentOf(type: string, content: Entry[2]): Json {
+  if (typeof content !== 'object' || type === 'list') return content;
+  if (type === 'set') return content.toSorted();
+  const pairs = content.flatMap((field, index) => (index % 2 === 0 ? [[field, content[index + 1] ?? null]] : []));
+  return Object.fromEntries(pairs.sort());
+}

@@ -1,0 +1,109 @@
+/** Tries a point, and decides what it showed. Only harm fails it: a difference that recurs, and that a client or provider can see. */
+import type { Anomaly } from '../../core/model/verdict.ts';
+import { keyOf } from './facts.ts';
+import { anomalyOf, sentenceOf } from './finding.ts';
+import { isError } from './lab.ts';
+import type { Depth, Point, Trial } from './point.ts';
+import { type Assessment, assess, isVisible } from './references.ts';
+
+export type Result = { readonly evidence: readonly string[] } & (
+  | { readonly kind: 'same' /** A request got a 5xx status or no answer. */; readonly hasError: boolean }
+  | { readonly kind: 'doubt'; readonly because: string }
+  | { readonly kind: 'suspicion'; readonly id: string; readonly because: string }
+  | { readonly kind: 'harm'; readonly anomaly: Anomaly }
+);
+
+/** How often a request may pass the trap before its point is given up. */
+const maxMisses = 3;
+
+const whyNoHarm = {
+  hidden: 'No read of the flow shows it.',
+  answers: '',
+  healed: 'A retry repairs it.',
+  same: 'It did not recur.',
+  visible: 'It did not recur.',
+};
+
+/** Returns a function that tries one point. Points that differ in the same way share one confirmation. */
+export function createConfirmer(): (point: Point, confirming: () => void) => Promise<Result> {
+  const bySignature = new Map<string, Result>();
+  const byId = new Map<string, Result>();
+  return async (point, confirming) => {
+    const first = await tryOnce(point, 'quick');
+    if (typeof first === 'string') return { kind: 'doubt', because: first, evidence: [] };
+    const { trial, assessment } = first;
+    const { evidence } = trial;
+    if (assessment.kind === 'same') return { kind: 'same', hasError: trial.operations.some(isError), evidence };
+    const { id } = point.diagnose(trial, assessment);
+    const signature = JSON.stringify([
+      id,
+      point.action,
+      point.fault,
+      trial.accepted,
+      assessment.differences.map(keyOf).sort(),
+    ]);
+    let result = bySignature.get(signature) ?? (assessment.kind === 'visible' ? byId.get(id) : undefined);
+    if (result === undefined) {
+      confirming();
+      result = await confirm(point, first);
+    }
+    // What did not recur says nothing about the next point.
+    if (result.kind === 'harm' || (result.kind === 'suspicion' && !result.because.endsWith(whyNoHarm.same)))
+      bySignature.set(signature, result);
+    if (result.kind === 'harm') byId.set(id, result);
+    return { ...result, evidence };
+  };
+}
+
+interface Tried {
+  readonly trial: Trial;
+  readonly assessment: Assessment;
+}
+
+/** Resolves to the reason if the trial proves nothing. */
+async function tryOnce(point: Point, depth: Depth): Promise<Tried | string> {
+  for (let misses = 0; misses < maxMisses; misses++) {
+    const trial = await point.attempt(depth);
+    if (trial !== undefined) return trial.doubt ?? { trial, assessment: await assess(trial, point.references(trial)) };
+  }
+  return `the fault was not injected: ${maxMisses} requests did not make this call`;
+}
+
+/** Each trial is assessed anew at the end, when the references have more runs and so show more of what varies. */
+async function confirm(point: Point, first: Tried): Promise<Result> {
+  const { evidence } = first.trial;
+  const suspicion = ({ trial, assessment }: Tried, why: string): Result => ({
+    kind: 'suspicion',
+    id: point.diagnose(trial, assessment).id,
+    because: `${sentenceOf(point, trial, assessment)} ${why}`.trim(),
+    evidence,
+  });
+  const again = async ({ trial }: Tried): Promise<Tried> => ({
+    trial,
+    assessment: await assess(trial, point.references(trial)),
+  });
+  const trials: Tried[] = [];
+  for (const depth of ['thorough', 'patient'] as const) {
+    const next = await tryOnce(point, depth);
+    if (typeof next === 'string') return { kind: 'doubt', because: next, evidence };
+    const { kind } = next.assessment;
+    if (kind !== 'visible' && kind !== 'same') return suspicion(next, whyNoHarm[kind]);
+    if (kind === 'same') {
+      const earlier = await again(trials[0] ?? first);
+      if (earlier.assessment.kind === 'same') return { kind: 'same', hasError: false, evidence };
+      return suspicion(
+        earlier,
+        depth === 'patient' ? 'The application repaired it, or it did not recur.' : whyNoHarm.same,
+      );
+    }
+    trials.push(next);
+  }
+  const [earlier, last] = [await again(trials[0] as Tried), trials[1] as Tried];
+  const seen = new Set(earlier.assessment.differences.filter(isVisible).map(keyOf));
+  const recurs =
+    earlier.assessment.kind === 'visible' &&
+    last.assessment.differences.some((difference) => seen.has(keyOf(difference)));
+  return recurs
+    ? { kind: 'harm', anomaly: anomalyOf(point, last.trial, last.assessment), evidence }
+    : suspicion(last, whyNoHarm.same);
+}

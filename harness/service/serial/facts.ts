@@ -1,0 +1,152 @@
+/**
+ * Reduces what a request changed to facts that can be compared between runs with different names: for each column or field, how
+ * many values there are, how their sum moved, and which values came and went. Rows and the answers of reads are treated alike.
+ */
+
+import type { Json } from '../../core/model/types.ts';
+import { groupsOf, without } from '../../core/util/groups.ts';
+import type { Change } from '../changes/source.ts';
+import { library } from '../library.ts';
+
+/** `retry` follows a request that seemed to fail. `later` is after the rest of the flow, and `again` is the flow once more. */
+export type Stage = 'at once' | 'retry' | 'later' | 'again';
+
+export interface Fact {
+  readonly stage: Stage;
+  /** Who can see it. Nobody but the application sees a store. */
+  readonly source: 'store' | 'provider' | 'client';
+  /** A table or a step. */
+  readonly subject: string;
+  /** Inside it, such as `.quantity` or `.lines[].price`. */
+  readonly path: string;
+  readonly aspect: 'answer' | 'count' | 'sum' | 'added' | 'removed';
+  readonly value: string;
+}
+
+export type Place = Pick<Fact, 'stage' | 'source' | 'subject'>;
+
+/** Replaces what differs between runs in a text. */
+export type Clean = (text: string) => string;
+
+export const keyOf = ({ stage, source, subject, path, aspect }: Fact): string =>
+  JSON.stringify([stage, source, subject, path, aspect]);
+
+const time =
+  /\d{4}-\d\d-\d\d[T ]\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-][\d:]+)?|\b[12]\d{9}(\d{3}){0,3}(\.\d+)?\b|\b\d\d:\d\d:\d\d\b/g;
+const randomId = /\b[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}\b|\b[\da-f]{24,}\b/gi;
+
+/** @param names what stands for each fresh name of this run. Any other that starts with `prefix` is an earlier run's. */
+export function cleaner(prefix: string, names: ReadonlyMap<string, string>): Clean {
+  const name = new RegExp(`${prefix.replace(/[^\w]/g, '\\$&')}\\d{6}`, 'gi');
+  return (text) =>
+    text
+      .replace(name, (found) => names.get(found.toLowerCase()) ?? '<earlier>')
+      .replace(randomId, '<id>')
+      .replace(time, '<time>');
+}
+
+/** A sum of IDs depends on which numbers a rollback has used up. */
+const isId = (path: string): boolean =>
+  /(^|[._-])(id|ID|pk|seq|number|offset)s?(\[\])?$|[a-z](Id|ID)s?(\[\])?$/.test(path);
+/** A hold or a restart changes such a number without any harm. */
+const isTiming = (path: string): boolean =>
+  /(^|[._-])(age|ttl|took|ms|at)$|[a-z](Ms|At)$/.test(path) ||
+  /(expir|elapsed|duration|time|latency)[^.]*$/i.test(path);
+
+type Field = { count: number; sum: number; readonly values: string[] };
+
+function fieldsOf(items: readonly Json[], clean: Clean): ReadonlyMap<string, Field> {
+  const fields = new Map<string, Field>();
+  const fieldAt = (path: string): Field =>
+    fields.get(path) ?? (fields.set(path, { count: 0, sum: 0, values: [] }).get(path) as Field);
+  function visit(given: Json, path: string): void {
+    const value = typeof given === 'string' ? parsed(given) : given;
+    if (Array.isArray(value)) {
+      fieldAt(path).count += value.length;
+      for (const item of value) visit(item, `${path}[]`);
+    } else if (typeof value === 'object' && value !== null) {
+      for (const [key, item] of Object.entries(value)) visit(item, `${path}.${clean(key).replace(/\d+/g, '#')}`);
+    } else {
+      const text = clean(String(value));
+      const isNumber = /^-?\d+(\.\d+)?$/.test(text);
+      if (isNumber && isTiming(path)) return;
+      fieldAt(path).values.push(text);
+      if (isNumber && !isId(path)) fieldAt(path).sum += Number(text);
+    }
+  }
+  for (const item of items) visit(item, '');
+  return fields;
+}
+
+/** A column often holds JSON, and a read may return a page. If one of their parts varies, the others can still be compared. */
+function parsed(text: string): Json {
+  if (/^\s*<(!doctype|html)/i.test(text)) return textsOf(text);
+  try {
+    return /^[[{]/.test(text) ? JSON.parse(text) : text;
+  } catch {
+    return text;
+  }
+}
+
+/** The texts of a page by their element and its first class, and the values of its fields by their names. */
+function textsOf(page: string): Json {
+  const { parseDocument, DomUtils } = library<typeof import('htmlparser2')>('htmlparser2');
+  const texts = new Map<string, string[]>();
+  for (const { name, attribs, children } of DomUtils.findAll(
+    ({ name }) => !/^(script|style)$/.test(name),
+    parseDocument(page).children,
+  )) {
+    const own = children
+      .filter((child) => child.type === 'text')
+      .map(DomUtils.textContent)
+      .join(' ')
+      .replace(/\s+/g, ' ')
+      .trim();
+    const [key, text] =
+      name === 'input'
+        ? [attribs.name ?? name, attribs.value]
+        : [`${name} ${attribs.class?.split(' ')[0] ?? ''}`.trim(), own];
+    if (text) texts.set(key, [...(texts.get(key) ?? []), text]);
+  }
+  return Object.fromEntries(texts);
+}
+
+/** How the values changed. What stayed the same gives no fact. */
+export function factsBetween(place: Place, before: readonly Json[], after: readonly Json[], clean: Clean): Fact[] {
+  const [earlier, later] = [fieldsOf(before, clean), fieldsOf(after, clean)];
+  const none: Field = { count: 0, sum: 0, values: [] };
+  return [...new Set([...earlier.keys(), ...later.keys()])].flatMap((path) => {
+    const [from, to] = [earlier.get(path) ?? none, later.get(path) ?? none];
+    const aspects = [
+      ['count', String(to.count - from.count || '')],
+      ['sum', String(Number((to.sum - from.sum).toFixed(6)) || '')],
+      ['added', listOf(without(to.values, from.values))],
+      ['removed', listOf(without(from.values, to.values))],
+    ] as const;
+    return aspects.flatMap(([aspect, value]) => (value === '' ? [] : { ...place, path, aspect, value }));
+  });
+}
+
+const listOf = (values: readonly string[]): string =>
+  values
+    .map((value) => value.replaceAll('\n', ' ') || '""')
+    .sort()
+    .join(', ');
+
+/** Versions of a row that came and went cancel each other, and so do an insert and the delete that undoes it. */
+export function factsOfChanges(stage: Stage, source: Fact['source'], changes: readonly Change[], clean: Clean): Fact[] {
+  return groupsOf(changes, ({ table }) => table).flatMap((all) => {
+    const rowsOf = (isNew: boolean): Json[] => all.filter((change) => change.isNew === isNew).map(({ row }) => row);
+    const place = { stage, source, subject: all[0].table };
+    const [before, after] = [rowsOf(false), rowsOf(true)];
+    const count: Fact = { ...place, path: '', aspect: 'count', value: String(after.length - before.length) };
+    return [...(count.value === '0' ? [] : [count]), ...factsBetween(place, before, after, clean)];
+  });
+}
+
+/** Joins the facts of several viewers. If they see different changes, the value has a line for each. */
+export const merged = (views: readonly (readonly Fact[])[]): Fact[] =>
+  groupsOf(views.flat(), keyOf).map((same) => {
+    const values = [...same.map(({ value }) => value), ...(same.length < views.length ? [''] : [])];
+    return { ...same[0], value: [...new Set(values)].sort().join('\n') };
+  });

@@ -1,0 +1,86 @@
+/** Compares what a trial showed with what the same requests do without overlap or faults, and decides whether that is harm. */
+import type { Operation } from '../../core/model/types.ts';
+import { type Fact, keyOf, type Stage } from './facts.ts';
+
+/** What one run of one or two requests showed. */
+export interface Observation {
+  /** For each request, whether the client saw it succeed. */
+  readonly accepted: readonly boolean[];
+  readonly stages: readonly Stage[];
+  readonly facts: readonly Fact[];
+  /** The requests, and their retries. */
+  readonly operations: readonly Operation[];
+}
+
+/** One way in which the requests may end, such as "`pay`, then `cancel`". */
+export interface Reference {
+  readonly name: string;
+  /** Runs that have shown it, each with a fresh name. */
+  readonly runs: Observation[];
+  /** @param isThorough also runs the later steps, and the flow again */
+  perform(isThorough: boolean): Promise<Observation>;
+}
+
+export interface Difference extends Fact {
+  /** The value in the reference. Like `value`, it is empty if nothing changed. */
+  readonly expected: string;
+}
+
+export interface Assessment {
+  /** `hidden`: only a store differs. `answers`: only who was told of success. `healed`: the retry repaired it. */
+  readonly kind: 'same' | 'hidden' | 'answers' | 'healed' | 'visible';
+  /** The nearest reference. */
+  readonly reference: Reference;
+  readonly differences: readonly Difference[];
+}
+
+export const isVisible = ({ source }: Fact): boolean => source !== 'store';
+
+export const valuesOf = ({ facts }: Observation): ReadonlyMap<string, string> =>
+  new Map(facts.map((fact) => [keyOf(fact), fact.value]));
+
+/** A fact that differs between the runs of a reference, such as an ID, says nothing. */
+export function differencesFrom({ runs }: Reference, trial: Observation): Difference[] {
+  const seen = valuesOf(trial);
+  const known = runs.map((run) => ({ stages: run.stages, values: valuesOf(run) }));
+  const facts = new Map([trial, ...runs].flatMap((run) => run.facts.map((fact) => [keyOf(fact), fact] as const)));
+  return [...facts].flatMap(([key, fact]) => {
+    const values = known.filter(({ stages }) => stages.includes(fact.stage)).map((run) => run.values.get(key) ?? '');
+    const [value, expected = ''] = [seen.get(key) ?? '', values[0]];
+    const isFixed = values.length > 1 && values.every((other) => other === expected);
+    return isFixed && trial.stages.includes(fact.stage) && value !== expected ? { ...fact, value, expected } : [];
+  });
+}
+
+/** Runs a reference until it has two runs of that kind. */
+export async function learn(reference: Reference, isThorough: boolean): Promise<void> {
+  const { runs } = reference;
+  while (runs.filter(({ stages }) => !isThorough || stages.includes('again')).length < 2) {
+    runs.push(await reference.perform(isThorough));
+  }
+}
+
+/** @param references the likeliest first. Each is learned only if those before it do not match. */
+export async function assess(trial: Observation, references: readonly Reference[]): Promise<Assessment> {
+  const isThorough = trial.stages.includes('again');
+  const fits = ({ runs }: Reference): boolean => runs.some(({ accepted }) => accepted.join() === trial.accepted.join());
+  const all: Omit<Assessment, 'kind'>[] = [];
+  for (const reference of references) {
+    await learn(reference, false);
+    if (isThorough && fits(reference)) await learn(reference, true);
+    const compared = { reference, differences: differencesFrom(reference, trial) };
+    if (fits(reference) && compared.differences.length === 0) return { kind: 'same', ...compared };
+    all.push(compared);
+  }
+  const fitting = all.filter(({ reference }) => fits(reference));
+  const visibleIn = ({ differences }: (typeof all)[number]): readonly Difference[] => differences.filter(isVisible);
+  const pool = (fitting.length > 0 ? fitting : all).toSorted(
+    (a, b) => visibleIn(a).length - visibleIn(b).length || a.differences.length - b.differences.length,
+  );
+  const nearest = pool[0] as (typeof all)[number];
+  if (visibleIn(nearest).length === 0)
+    return { kind: nearest.differences.length === 0 ? 'answers' : 'hidden', ...nearest };
+  const isRetried = trial.stages.includes('retry') && trial.operations.at(-1)?.completion.type === 'ok';
+  const healed = pool.find((compared) => visibleIn(compared).every(({ stage }) => stage === 'at once'));
+  return isRetried && healed !== undefined ? { kind: 'healed', ...healed } : { kind: 'visible', ...nearest };
+}

@@ -1,0 +1,20 @@
+x-site: &site
+  image: pitchpole-test/oscar
+  volumes: ["./shop.py:/srv/shop.py:ro"]
+  environment: { ATOMIC_REQUESTS: "${ATOMIC_REQUESTS:-1}" }
+services:
+  web:
+    <<: *site
+    command: python3 /srv/shop.py serve
+    ports: ["8000"]
+    depends_on:
+      prepare: { condition: service_completed_successfully }
+  prepare:
+    <<: *site
+    command: python3 /srv/shop.py prepare
+    depends_on:
+      db: { condition: service_healthy }
+  db:
+    image: postgres:15
+    environment: { POSTGRES_PASSWORD: example-password, LANG: C.UTF-8, TZ: UTC }
+    healthcheck: { test: [CMD-SHELL, pg_isready -U postgres], interval: 2s, retries: 40 }

@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest';
+import { tryPoints } from '../serial/try-points.ts';
+import { cartsOf, flowDesignOf } from './flows.ts';
+
+test('a race and a half-done request are found without an invariant, and a named point forces each', {
+  timeout: 120_000,
+}, async () => {
+  const target = cartsOf({ ...flowDesignOf(0), add: 'unguarded', pay: 'marked-first', pollMs: 4000 });
+  const race = await tryPoints(target, 'races', 'sim', { named: ['buy.add/api/hold/redis:HSET/with/buy.add'] });
+  expect(race.anomalies).toMatchObject([
+    {
+      id: 'race/buy.add',
+      name: 'lost-update',
+      because: expect.stringMatching(/^Two `add` requests .* rose by 2\. One after the other, it rose by 4\./),
+      comparison: { statements: expect.arrayContaining([expect.objectContaining({ request: 0, fault: 'held' })]) },
+    },
+  ]);
+  const named = ['buy.pay/api/cut/pay.example:POST /charges', 'buy.pay/api/cut/redis:HSETNX'];
+  const { ids, sweep } = await tryPoints(target, 'all-or-nothing', 'sim', { named });
+  expect([ids, sweep.points.map(({ outcome }) => outcome)]).toEqual([['partial-effect/buy.pay'], ['PASS', 'FAIL']]);
+});

@@ -1,0 +1,51 @@
+/** Runs the config and the commands of "Find races and half-done requests" on the shop. */
+import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { folderOf } from '../examples/images.ts';
+import { examplesOf, stepsOf } from '../testing/page.ts';
+import { root, run } from '../testing/program.ts';
+
+const [config = '', knownFailures] = examplesOf('races.md');
+const commands = stepsOf('races.md').map(({ text }) => text);
+let folder: string;
+
+beforeAll(() => {
+  folder = mkdtempSync(join(tmpdir(), 'pitchpole-races-'));
+  cpSync(folderOf('shop'), folder, { recursive: true });
+  mkdirSync(join(folder, 'node_modules'));
+  for (const name of ['pg', 'ioredis'])
+    symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name));
+  symlinkSync(root, join(folder, 'node_modules/pitchpole'));
+  writeFileSync(join(folder, 'pitchpole.config.ts'), config);
+});
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function execute(command: string, ...flags: readonly string[]) {
+  const [, bug = 'none', words = ''] = /^(?:BUG=(\S+) )?npx pitchpole (.*)/.exec(command) ?? [];
+  return run([...words.split(' '), '-w', 'sim', ...flags], folder, { BUG: bug });
+}
+
+test.each([...commands, 'BUG=local-lock npx pitchpole run shop/races'])(
+  '`%s` finds one bug',
+  { timeout: 600_000 },
+  async (command) => {
+    const { code, out, err } = await execute(command);
+    expect([code, out.match(/^ *finding \S+\/buy\.order$/gm)?.length], out + err).toEqual([1, 1]);
+  },
+);
+
+test('the sound shop passes', { timeout: 600_000 }, async () => {
+  const { code, out, err } = await execute('npx pitchpole run');
+  expect([code, out.match(/shop\/(races|all-or-nothing) +PASS/g)?.length], out + err).toEqual([0, 2]);
+});
+
+test('`knownFailures` accepts only the finding that it names', { timeout: 600_000 }, async () => {
+  const codes = [];
+  for (const entry of [knownFailures, knownFailures?.replace('buy.order', 'buy.other')]) {
+    writeFileSync(join(folder, 'known.config.ts'), config.replace('builtIn:', `${entry?.replace('2027', '2999')} $&`));
+    codes.push((await execute(commands[0] ?? '', '--config', 'known.config.ts')).code);
+  }
+  expect(codes).toEqual([0, 1]);
+});

@@ -1,0 +1,80 @@
+/** A planted race and its fix, on a real server of each store that can be observed. */
+import { join } from 'node:path';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { defineService, flow } from '../../api/index.ts';
+import type { SystemContainer } from '../../harness/core/model/container.ts';
+import { connectEngine } from '../../harness/docker/engine/engine.ts';
+import { targetImage } from '../../harness/docker/images/images.ts';
+import { provideOfficialImages } from '../examples/images.ts';
+import { mongodb } from '../protocols/servers.ts';
+import { root } from '../testing/program.ts';
+import { tryPoints } from './try-points.ts';
+
+const password = 'example-password';
+const postgres = { image: 'postgres:15', ports: [5432], environment: { POSTGRES_PASSWORD: password } };
+const servers: readonly [store: string, method: string, server: () => SystemContainer | Promise<SystemContainer>][] = [
+  ['postgres', 'logical decoding', () => postgres],
+  ['postgres', 'snapshots', () => ({ ...postgres, command: ['postgres', '-c', 'wal_level=replica'] })],
+  [
+    'mariadb',
+    'snapshots',
+    () => ({
+      image: 'mariadb:10.11',
+      ports: [3306],
+      environment: { MARIADB_ROOT_PASSWORD: password, MARIADB_DATABASE: 'app' },
+    }),
+  ],
+  [
+    'mongodb',
+    'snapshots',
+    async () => ({
+      image: await targetImage(mongodb.recipe, { engine: connectEngine() }),
+      command: ['/opt/mongodb/conda/bin/mongod', '--bind_ip_all', '--dbpath', '/tmp'],
+      ports: [27017],
+    }),
+  ],
+  ['redis', 'snapshots', () => ({ image: 'redis:7', ports: [6379] })],
+];
+
+beforeAll(async () => {
+  for (const example of ['shop', 'payouts'] as const) await provideOfficialImages(example);
+}, 1_200_000);
+
+describe.each(servers)('%s by %s', { timeout: 900_000 }, (store, method, server) => {
+  async function races(race: '0' | '1') {
+    const db = await server();
+    const target = defineService({
+      name: 'counter',
+      nodes: ['api'],
+      helpers: () => ({ db }),
+      container: () => ({
+        image: 'node:lts-slim',
+        command: ['node', '/app/counter.cjs'],
+        environment: { STORE: store, RACE: race },
+        mounts: [
+          { from: join(root, 'test/serial/counter.cjs'), to: '/app/counter.cjs' },
+          { from: join(root, 'node_modules'), to: '/node_modules' },
+        ],
+        ports: [8080],
+        after: ['db'],
+      }),
+      actions: {
+        count: flow()
+          .step('create', ({ key, post }) => post(`/${key}/create`))
+          .step('add', ({ key, post }) => post(`/${key}/add`))
+          .read('value', ({ key, get }) => get(`/${key}`)),
+      },
+    });
+    return tryPoints(target, 'races', 'docker');
+  }
+
+  test('the lost update is found in the store, and its fix passes', async () => {
+    const { ids, anomalies, sweep } = await races('1');
+    expect(sweep.account).toEqual([expect.stringContaining(`Observed db by ${method}`)]);
+    expect(ids).toEqual(['race/count.add']);
+    expect(anomalies[0]?.because).toMatch(
+      /but `.*(counters\.n|<name>)` rose by 2\. One after the other, it rose by 4\./,
+    );
+    expect(await races('0')).toMatchObject({ valid: 'valid', doubts: [], sweep: { partial: false } });
+  });
+});
