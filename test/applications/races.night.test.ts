@@ -11,7 +11,7 @@ import { build, pythonWith } from './stacks.ts';
 
 const packages = {
   kinto: ['kinto==26.5.0', 'sqlalchemy', 'zope.sqlalchemy', 'psycopg2-binary'],
-  oscar: ['django-oscar-api==3.3.0', 'django-oscar==4.2.1', 'psycopg2-binary', 'waitress', 'packaging'],
+  oscar: ['django-oscar-api==3.3.0', 'django-oscar==4.2.1', 'psycopg2-binary', 'waitress', 'packaging', 'tzdata'],
 };
 
 beforeAll(async () => {

@@ -3,6 +3,7 @@
  * operations succeeded, or no client reached the target.
  */
 
+import { stepInputOf } from '../../core/model/flow-step.ts';
 import { serviceOf } from '../../core/faults/topology.ts';
 import { coverageOf } from '../../core/measure/coverage.ts';
 import { formatCount, formatDuration } from '../../core/measure/format.ts';
@@ -25,7 +26,9 @@ export function servingVerdicts(
   scenario: Pick<Scenario, 'leastSuccess' | 'acceptedCrashes'> = {},
 ): readonly Verdict[] {
   const options = { ownSockets, ...defined({ least: scenario.leastSuccess }) };
-  return [...crashVerdicts(history, scenario), serving(options).check(history)].filter(
+  // Many probes are meant to be refused. Their test says by itself which steps did not work.
+  const isProbed = history.operations.some((operation) => stepInputOf(operation)?.isProbe);
+  return [...crashVerdicts(history, scenario), ...(isProbed ? [] : [serving(options).check(history)])].filter(
     ({ valid }) => valid !== 'valid',
   );
 }
