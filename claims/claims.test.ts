@@ -78,11 +78,11 @@ describe('a verdict', () => {
   });
 
   test('about real time needs containers, and a slow machine refutes nothing', async () => {
-    const { pattern, test: flaw } = flawed('consensus stale-read');
+    const { pattern, test: tested } = flawed('consensus stale-read');
     const id = 'consensus/decision-latency';
     const verdictWith = async (...statuses: readonly string[]) => {
       const claims = statuses.map((status) => ({ id, status }));
-      const findings = [{ pattern, flaws: [{ flaw, claims }] }] as unknown as Finding[];
+      const findings = [{ pattern, tests: [{ test: tested, claims }] }] as unknown as Finding[];
       return (await evaluate([rowOf(id)], findings).next()).value as EvaluatedClaim;
     };
     expect(await statusOf(onContainers('consensus stale-read', id))).toBe('not-tried');

@@ -62,6 +62,7 @@ test('Kinto loses a patch, and keeps a record of a deleted collection', { timeou
 test('Oscar opens two baskets, loses a quantity, and drops goods during checkout', { timeout }, async () => {
   expect(await findingsOf('oscar/races')).toEqual([
     'race/buy.add',
+    'race/buy.add+buy.addMore',
     'race/buy.addMore',
     'race/buy.addMore+buy.checkout',
   ]);

@@ -8,6 +8,8 @@ export type StepInput = {
   readonly outputs: JsonObject;
   /** The user who sends it, if not the one whose turn it is. */
   readonly user?: number;
+  /** It is sent with other cookies or a second login, as from another device. */
+  readonly inSecondSession?: true;
   /** It is sent out of the flow's order or after a fault, so an output may be missing and its function may throw. */
   readonly isProbe?: true;
 };

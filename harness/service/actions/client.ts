@@ -77,7 +77,8 @@ async function perform(
   const { outputs, missing } = watchOutputs(name, stepInputOf(invocation)?.outputs ?? {});
   const input = structuredClone(step ? drawnInputOf(invocation) : invocation.input);
   const turn = Number(/\d+$/.exec(key)?.[0] ?? 0) % (settings.users?.count ?? 1);
-  const who = { node, key, user: stepInputOf(invocation)?.user ?? turn };
+  const { user = turn, inSecondSession = false } = stepInputOf(invocation) ?? {};
+  const who = { node, key, user, inSecondSession };
   const options = { ...settings, isRead, follows: 'all' } as const;
   const completion = await visit(connection, options, who, async (context, session) => {
     const refuseMissing = (error?: unknown): void => {

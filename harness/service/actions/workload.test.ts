@@ -186,7 +186,7 @@ describe('custom invariants', () => {
 test('sabotage that drops an accepted request is detected', async () => {
   const result = await check(undefined, 1, invariants, {
     variant: 'flawed',
-    flaw: { sabotage: 'lost-write', expect: [] },
+    test: { sabotage: 'lost-write', expectation: { anomalies: [] } },
   });
   expect(result.anomalies).toContain('lost-effect');
 });

@@ -30,11 +30,17 @@ test('names, times, random IDs and the versions of a row in between leave no tra
     '.data.n removed 1',
   ]);
   expect(textOf('buy-100001', [first], [first])).toEqual([]);
-  expect(textOf('buy-100002', [], [{ a: 'buy-100002', b: 'buy-100001', c: 'f'.repeat(24), order_id: 7 }])).toEqual([
+  expect(
+    textOf(
+      'buy-100002',
+      [],
+      [{ a: 'buy-100002', b: 'buy-100001', c: `http://127.0.0.1:33083/${'f'.repeat(24)}`, order_id: 7 }],
+    ),
+  ).toEqual([
     ' count 1',
     '.a added <name>',
     '.b added <earlier>',
-    '.c added <id>',
+    '.c added http://<address>/<id>',
     '.order_id added 7',
   ]);
 });

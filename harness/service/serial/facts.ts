@@ -33,6 +33,8 @@ export const keyOf = ({ stage, source, subject, path, aspect }: Fact): string =>
 
 const time =
   /\d{4}-\d\d-\d\d[T ]\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-][\d:]+)?|\b[12]\d{9}(\d{3}){0,3}(\.\d+)?\b|\b\d\d:\d\d:\d\d\b/g;
+/** Links contain the published port, which differs between replicas and restarts. */
+const address = /\b(localhost|\d{1,3}(\.\d{1,3}){3})(:|%3A)\d+/gi;
 const randomId = /\b[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}\b|\b[\da-f]{24,}\b/gi;
 
 /** @param names what stands for each fresh name of this run. Any other that starts with `prefix` is an earlier run's. */
@@ -41,6 +43,7 @@ export function cleaner(prefix: string, names: ReadonlyMap<string, string>): Cle
   return (text) =>
     text
       .replace(name, (found) => names.get(found.toLowerCase()) ?? '<earlier>')
+      .replace(address, '<address>')
       .replace(randomId, '<id>')
       .replace(time, '<time>');
 }

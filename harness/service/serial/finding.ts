@@ -58,9 +58,13 @@ function phraseOf({ source, path, aspect }: Fact, value: string): string {
 function ranked(differences: readonly Difference[]): readonly Difference[] {
   const fieldOf = ({ path }: Fact): string | undefined => /\w+(?=\W*$)/.exec(path)?.[0];
   const seen = new Set(differences.filter(isVisible).map(fieldOf));
+  const tables = new Set(
+    differences.filter((fact) => fact.path !== '' && seen.has(fieldOf(fact))).map(({ subject }) => subject),
+  );
+  const isSeen = (fact: Fact): boolean => (fact.path === '' ? tables.has(fact.subject) : seen.has(fieldOf(fact)));
   const rankOf = (fact: Fact): number =>
     40 * Object.keys(stages).indexOf(fact.stage) +
-    { provider: 0, store: fact.path !== '' && seen.has(fieldOf(fact)) ? 10 : 30, client: 20 }[fact.source] +
+    { provider: 0, store: isSeen(fact) ? 10 : 30, client: 20 }[fact.source] +
     ['answer', 'count', 'sum', 'added', 'removed'].indexOf(fact.aspect);
   return differences.toSorted((a, b) => rankOf(a) - rankOf(b));
 }

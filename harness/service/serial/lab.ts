@@ -18,6 +18,7 @@ export interface Instance {
   readonly user: number;
   readonly input: Json;
   readonly outputs: JsonObject;
+  readonly inSecondSession?: true;
 }
 
 /** The work that a step leaves for after its answer. */

@@ -17,14 +17,13 @@ type Side = 0 | 1;
 interface Pair {
   /** In the order of the flow. Both are sent from the state before the first. */
   readonly steps: readonly [Learned, Learned];
-  /** The second request is another user's, with a name of its own and the same input. */
-  readonly isOfTwoUsers: boolean;
+  /** Who sends the second one, if it is not the same client. Another user has a name of their own, and the same input. */
+  readonly from?: 'another-user' | 'another-session';
 }
 
-const isTwice = ({ steps: [a, b], isOfTwoUsers }: Pair): boolean => a === b && !isOfTwoUsers;
+const isTwice = ({ steps: [a, b], from }: Pair): boolean => a === b && from === undefined;
 const otherOf = (side: Side): Side => (side === 0 ? 1 : 0);
-const partnerOf = ({ steps, isOfTwoUsers }: Pair, held: Side): string =>
-  isOfTwoUsers ? 'another-user' : steps[otherOf(held)].step;
+const partnerOf = ({ steps, from }: Pair, held: Side): string => from ?? steps[otherOf(held)].step;
 
 /** @param isWanted whether any point of this step with this partner is */
 export async function racePoints(
@@ -40,8 +39,12 @@ export async function racePoints(
     ...steps
       .slice(index)
       .filter((b) => a === b || touches(a, b) || touches(b, a))
-      .map((b): Pair => ({ steps: [a, b], isOfTwoUsers: false })),
-    { steps: [a, a], isOfTwoUsers: true },
+      .map((b): Pair => ({ steps: [a, b] })),
+    { steps: [a, a], from: 'another-user' },
+    // The lock on the row of their session would keep two requests apart.
+    ...([...a.tables].some((table) => /session/i.test(table))
+      ? [{ steps: [a, a], from: 'another-session' } as const]
+      : []),
   ]);
   const points: Point[] = [];
   for (const pair of pairs) {
@@ -52,7 +55,7 @@ export async function racePoints(
     if (sides.length === 0) continue;
     const secondCalls: (readonly NumberedCall[])[] = [];
     const references = referencesOf(lab, pair, secondCalls);
-    if (a !== b) {
+    if (a !== b || pair.from === 'another-session') {
       lab.session.status(`trying \`${b.step}\` before \`${a.step}\``);
       const { runs, perform } = references.get('1,0') as Reference;
       while (runs.length < 2 && runs.every(({ accepted }) => accepted[1])) runs.push(await perform(false));
@@ -99,11 +102,12 @@ function referencesOf(lab: Lab, pair: Pair, secondCalls: (readonly NumberedCall[
     const scene = await open(lab, pair);
     const operations: (Operation | undefined)[] = [undefined, undefined];
     for (const side of order) {
-      const operation = await lab.perform(instanceOf(scene, side), pair.steps[side].step, side);
+      const operation = await lab.perform(instanceOf(scene, pair, side), pair.steps[side].step, side);
       operations[side] = operation;
       if (order.join() !== '1,0' || side === 0) continue;
       secondCalls.push(await callsOf(lab.session, operation));
-      if (!isAccepted(operation) && pair.steps[0] !== pair.steps[1]) return scene.observation([false, false], []);
+      if (!isAccepted(operation) && (pair.steps[0] !== pair.steps[1] || pair.from === 'another-session'))
+        return scene.observation([false, false], []);
     }
     return conclude(scene, pair, operations, { isThorough });
   }
@@ -117,9 +121,13 @@ function referencesOf(lab: Lab, pair: Pair, secondCalls: (readonly NumberedCall[
   );
 }
 
-const open = (lab: Lab, { steps, isOfTwoUsers }: Pair): Promise<Scene> =>
-  Scene.open(lab, steps[0].step, isOfTwoUsers ? 2 : 1);
-const instanceOf = ({ instances }: Scene, side: Side): Instance => (instances[side] ?? instances[0]) as Instance;
+const open = (lab: Lab, { steps, from }: Pair): Promise<Scene> =>
+  Scene.open(lab, steps[0].step, from === 'another-user' ? 2 : 1);
+
+function instanceOf({ instances }: Scene, { from }: Pair, side: Side): Instance {
+  const instance = (instances[side] ?? instances[0]) as Instance;
+  return side === 1 && from === 'another-session' ? { ...instance, inSecondSession: true } : instance;
+}
 
 async function conclude(
   scene: Scene,
@@ -132,15 +140,16 @@ async function conclude(
     bySide
       .slice(side, side + 1)
       .filter((one) => one !== undefined)
-      .reduce(withOutput, instanceOf(scene, side));
-  const start = instanceOf(scene, 0);
+      .reduce(withOutput, instanceOf(scene, pair, side));
+  const start = instanceOf(scene, pair, 0);
   const accepted = bySide.map((operation) => operation !== undefined && isAccepted(operation));
   const twice = operations.filter(isAccepted).map((operation) => withOutput(start, operation));
-  const views = pair.isOfTwoUsers
-    ? [own(0), own(1)]
-    : isTwice(pair) && twice.length > 0
-      ? twice
-      : [operations.reduce(withOutput, start)];
+  const views =
+    pair.from === 'another-user'
+      ? [own(0), own(1)]
+      : isTwice(pair) && twice.length > 0
+        ? twice
+        : [operations.reduce(withOutput, start)];
   await scene.repeat(plan, () => scene.note('at once', views));
   // Which of two equal requests came first is unknown, so later steps get the output of neither.
   if (plan.isThorough)
@@ -160,9 +169,9 @@ function pointOf(lab: Lab, pair: Pair, held: Side, spot: Spot, references: Reado
     id: `${step}/${spot.id}/with/${partnerOf(pair, held)}`,
     action: step,
     call: `${spot.caller} → ${spot.text}`,
-    fault: isTwice(pair) ? 'itself' : pair.isOfTwoUsers ? 'another user' : names[other],
-    window: `\`${stepNameOf(step)}\` held before \`${spot.text}\`, while ${pair.isOfTwoUsers ? "another user's" : isTwice(pair) ? 'a second one' : `\`${names[other]}\``} ran`,
-    rank: (pair.isOfTwoUsers ? 2 : 0) + Number(isCommit),
+    fault: isTwice(pair) ? 'itself' : (pair.from?.replace('-', ' ') ?? names[other]),
+    window: `\`${stepNameOf(step)}\` held before \`${spot.text}\`, while ${pair.from !== undefined ? `${pair.from.replace('-', ' ')}'s` : isTwice(pair) ? 'a second one' : `\`${names[other]}\``} ran`,
+    rank: (pair.from === undefined ? 0 : 2) + Number(isCommit),
     attempt: (depth) => race(lab, pair, held, spot, point, depth),
     references({ accepted }) {
       const orders = [
@@ -188,8 +197,8 @@ async function race(
 ): Promise<Trial | undefined> {
   const { session } = lab;
   const scene = await open(lab, pair);
-  const send = (side: Side) => lab.send(instanceOf(scene, side), pair.steps[side].step, side);
-  const { operation: first, hit } = await intoTrap(lab, spot.trap(instanceOf(scene, held).key), () => send(held));
+  const send = (side: Side) => lab.send(instanceOf(scene, pair, side), pair.steps[side].step, side);
+  const { operation: first, hit } = await intoTrap(lab, spot.trap(instanceOf(scene, pair, held).key), () => send(held));
   if (hit === undefined) return lab.untilDone([first()]).then(() => undefined);
   const heal = record(
     lab,
@@ -235,9 +244,12 @@ async function untilEndedOrBlocked(lab: Lab, learned: Learned, operation: () => 
   await session.until(isOver, milliseconds(1000) + 4 * usual + pause, milliseconds(10));
 }
 
-function requestNames({ steps: [a, b], isOfTwoUsers }: Pair): readonly [string, string] {
+function requestNames({ steps: [a, b], from }: Pair): readonly [string, string] {
   const [first, second] = [stepNameOf(a.step), stepNameOf(b.step)];
-  return [first, isOfTwoUsers ? `another user's ${second}` : a === b ? `a second ${second}` : second];
+  return [
+    first,
+    from !== undefined ? `${from.replace('-', ' ')}'s ${second}` : a === b ? `a second ${second}` : second,
+  ];
 }
 
 const remedies = {
@@ -259,7 +271,7 @@ function diagnose(pair: Pair, held: Side, { accepted }: Observation, { differenc
   const anomaly = counts.length === 0 ? 'lost-update' : a === b && hasMore ? 'duplicate-effect' : 'write-skew';
   const subject =
     a === b
-      ? `${pair.isOfTwoUsers ? "Two users'" : 'Two'} \`${names[0]}\` requests`
+      ? `${pair.from === 'another-user' ? "Two users'" : 'Two'} \`${names[0]}\` requests`
       : `\`${names[0]}\` and \`${names[1]}\``;
   const result = ['both failed', 'one succeeded', 'both succeeded'][accepted.filter(Boolean).length];
   return {

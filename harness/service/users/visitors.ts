@@ -33,6 +33,7 @@ interface Who {
   readonly node?: NodeId | undefined;
   readonly user?: number;
   readonly key?: string;
+  readonly inSecondSession?: boolean;
 }
 
 interface Account {
@@ -48,7 +49,7 @@ const stateOf = perRun(() => ({ accounts: [] as Account[], anonymous: new Map<st
 export function visit(
   connection: Connection,
   options: VisitOptions,
-  { node = connection.node, user, key }: Who,
+  { node = connection.node, user, key, inSecondSession = false }: Who,
   perform: (context: UserContext, session: Session) => Promise<Completion>,
 ): Promise<Completion> {
   const { users } = options;
@@ -60,13 +61,19 @@ export function visit(
     });
     const isAnonymous = user === undefined || users === undefined;
     const context = isAnonymous
-      ? contextAs(anonymousOf(connection, users, key), 0)
-      : contextAs(memberOf(connection, node, options, user), user);
+      ? contextAs(anonymousOf(connection, users, inSecondSession ? `${key} again` : key), 0)
+      : contextAs(memberOf(connection, node, options, user, inSecondSession), user);
     return perform(context, session);
   });
 }
 
-export function memberOf(connection: Connection, node: NodeId, options: VisitOptions, index: number): Visitor {
+export function memberOf(
+  connection: Connection,
+  node: NodeId,
+  options: VisitOptions,
+  index: number,
+  inSecondSession = false,
+): Visitor {
   const { users } = options;
   const count = users === undefined ? 0 : (users.count ?? 1);
   if (users === undefined || !Number.isInteger(index) || index < 0 || index >= count) {
@@ -74,8 +81,9 @@ export function memberOf(connection: Connection, node: NodeId, options: VisitOpt
     throw mistake(`There is no user ${preview(index)}.`, hint);
   }
   const { accounts } = stateOf(connection);
-  const account = accounts[index] ?? {};
-  accounts[index] = account;
+  const place = inSecondSession ? count + index : index;
+  const account = accounts[place] ?? {};
+  accounts[place] = account;
   async function renew(given: Users): Promise<Login> {
     try {
       account.latest = await logIn(connection, node, options, given, index);
