@@ -55,7 +55,11 @@ export function pointDetails(finding: Finding, { runs, points }: NonNullable<Tes
   });
   const hasMore =
     finding.outcome === 'FAIL' && runs.length === 1 && points.some(({ outcome }) => outcome === 'SKIPPED');
-  return [...details, ...(hasMore ? ['Add --keep-going to try the remaining points after a failure.'] : [])].map(
-    visible,
-  );
+  // The doubts of a run that failed are not among its details.
+  const open = finding.outcome === 'FAIL' ? points.filter(({ outcome }) => outcome === 'INCONCLUSIVE') : [];
+  return [
+    ...details,
+    ...open.map(({ id, because }) => `${id} is inconclusive: ${because}`),
+    ...(hasMore ? ['Add --keep-going to try the remaining points after a failure.'] : []),
+  ].map(visible);
 }

@@ -52,7 +52,7 @@ it('keeps old and new passwords out of the result, and fails a refused configura
   const start = { outcome: 'refused', message: "'requirepass new-secret': no" } as const;
   const suite = withConfiguration({ findings: [] } as unknown as SuiteResult, result, { start, settings: [] });
   expect(JSON.stringify([suite, result.target.reference])).not.toContain('secret');
-  expect(suite.findings).toMatchObject([{ pattern: { id: 'redis/config-start' }, status: 'regressed' }]);
+  expect(suite.findings).toMatchObject([{ pattern: { id: 'redis/config-start' }, outcome: 'FAIL' }]);
 });
 
 it('gives PostgreSQL a standby for each synchronous name, and no address from the file', () => {

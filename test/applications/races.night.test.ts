@@ -73,5 +73,7 @@ test.each(['kinto', 'oscar'])('with a transaction per request, %s is atomic', { 
 });
 
 test('without ATOMIC_REQUESTS, Oscar leaves a checkout half done', { timeout }, async () => {
-  expect(await findingsOf('oscar/all-or-nothing', { ATOMIC_REQUESTS: '0' })).toContain('partial-effect/buy.checkout');
+  expect(await findingsOf('oscar/all-or-nothing', { ATOMIC_REQUESTS: '0' })).toContain(
+    'partial-effect/buy.checkout/web',
+  );
 });

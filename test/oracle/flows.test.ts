@@ -17,5 +17,5 @@ test('a race and a half-done request are found without an invariant, and a named
   ]);
   const named = ['buy.pay/api/cut/pay.example:POST /charges', 'buy.pay/api/cut/redis:HSETNX'];
   const { ids, sweep } = await tryPoints(target, 'all-or-nothing', 'sim', { named });
-  expect([ids, sweep.points.map(({ outcome }) => outcome)]).toEqual([['partial-effect/buy.pay'], ['PASS', 'FAIL']]);
+  expect([ids, sweep.points.map(({ outcome }) => outcome)]).toEqual([['partial-effect/buy.pay/api'], ['PASS', 'FAIL']]);
 });

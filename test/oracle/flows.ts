@@ -37,7 +37,7 @@ export const rightFindings = ({ add, pay, replicas }: FlowDesign) => ({
     ...(add === 'unguarded' || add === 'local-lock' ? ['race/buy.add+buy.open'] : []),
     ...(pay === 'without-key' ? ['race/buy.pay'] : []),
   ],
-  'all-or-nothing': pay === 'marked-first' || pay === 'without-key' ? ['partial-effect/buy.pay'] : [],
+  'all-or-nothing': pay === 'marked-first' || pay === 'without-key' ? ['partial-effect/buy.pay/api'] : [],
 });
 
 export const cartsOf = (design: FlowDesign) =>

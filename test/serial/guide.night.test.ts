@@ -32,7 +32,7 @@ test.each([...commands, 'BUG=local-lock npx pitchpole run shop/races'])(
   { timeout: 600_000 },
   async (command) => {
     const { code, out, err } = await execute(command);
-    expect([code, out.match(/^ *finding \S+\/buy\.order$/gm)?.length], out + err).toEqual([1, 1]);
+    expect([code, out.match(/^ *finding \S+\/buy\.order\S*$/gm)?.length], out + err).toEqual([1, 1]);
   },
 );
 

@@ -18,6 +18,7 @@ import { type Plan, Scene } from './scene.ts';
 import { statementsOf } from './statements.ts';
 
 const maxRetries = 6;
+const neverSent = 'never sent';
 
 const windows = {
   cut: (text: string) => `lost its connection before \`${text}\``,
@@ -73,7 +74,7 @@ function referencesOf(lab: Lab, step: string): References {
   });
   return {
     answered: reference('without a fault', true, true),
-    unanswered: [reference('never sent', false, false), reference('done, but not answered', true, false)],
+    unanswered: [reference(neverSent, false, false), reference('done, but not answered', true, false)],
   };
 }
 
@@ -122,7 +123,13 @@ function pointOf(lab: Lab, learned: Learned, fault: Fault, spot: Spot, reference
     attempt: (depth) => attempt(lab, learned, { point, spot, depth }),
     references: ({ accepted: [isAnswered] }) => (isAnswered ? [references.answered] : references.unanswered),
     diagnose: (trial, assessment) =>
-      diagnose(learned, `In \`${stepNameOf(step)}\`, ${point.window}`, trial, assessment),
+      diagnose(
+        learned,
+        `In \`${stepNameOf(step)}\`, ${point.window}`,
+        `${spot.caller}${fault === 'hold' ? '/slow-commit' : ''}`,
+        trial,
+        assessment,
+      ),
   };
   return point;
 }
@@ -214,8 +221,9 @@ const describe = (anomaly: keyof typeof remedies, { step, like }: Learned) => ({
 function diagnose(
   learned: Learned,
   window: string,
+  place: string,
   { accepted: [isAnswered] }: Observation,
-  { differences }: Assessment,
+  { differences, reference }: Assessment,
 ): Diagnosis {
   const counts = differences.filter(({ aspect }) => aspect === 'count');
   const isMore = ({ value, expected }: (typeof counts)[number]): boolean =>
@@ -223,7 +231,13 @@ function diagnose(
   const anomaly = !isAnswered ? 'partial-effect' : counts.some(isMore) ? 'repeated-effect' : 'lost-effect';
   return {
     ...describe(anomaly, learned),
-    happened: `${window}. The request ${isAnswered ? 'succeeded' : 'failed'}`,
-    otherwise: isAnswered ? 'Without the fault' : 'If it is done wholly or not at all',
+    id: `${anomaly}/${learned.like}/${place}`,
+    isOfNearest: true,
+    happened: `${window}. The request ${isAnswered ? 'succeeded' : 'failed after a part of its work'}`,
+    otherwise: isAnswered
+      ? 'Without the fault'
+      : reference.name === neverSent
+        ? 'Without the request'
+        : 'After the whole step',
   };
 }

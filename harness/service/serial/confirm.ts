@@ -1,10 +1,19 @@
 /** Tries a point, and decides what it showed. Only harm fails it: a difference that recurs, and that a client or provider can see. */
 import type { Anomaly } from '../../core/model/verdict.ts';
-import { keyOf } from './facts.ts';
+import { type Fact, keyOf } from './facts.ts';
 import { anomalyOf, sentenceOf } from './finding.ts';
 import { isError } from './lab.ts';
 import type { Depth, Point, Trial } from './point.ts';
-import { type Assessment, assess, isVisible } from './references.ts';
+import {
+  type Assessment,
+  assess,
+  type Difference,
+  isVisible,
+  learn,
+  type Reference,
+  valuesOf,
+  varyingIn,
+} from './references.ts';
 
 export type Result = { readonly evidence: readonly string[] } & (
   | { readonly kind: 'same' /** A request got a 5xx status or no answer. */; readonly hasError: boolean }
@@ -15,6 +24,8 @@ export type Result = { readonly evidence: readonly string[] } & (
 
 /** How often a request may pass the trap before its point is given up. */
 const maxMisses = 3;
+/** How often the nearest reference runs again before a finding is reported. */
+const moreRuns = 4;
 
 const whyNoHarm = {
   hidden: 'No read of the flow shows it.',
@@ -24,15 +35,25 @@ const whyNoHarm = {
   visible: 'It did not recur.',
 };
 
-/** Returns a function that tries one point. Points that differ in the same way share one confirmation. */
-export function createConfirmer(): (point: Point, confirming: () => void) => Promise<Result> {
+export interface Confirmer {
+  /** Points that differ in the same way share one confirmation. */
+  tryPoint(point: Point, confirming: () => void): Promise<Result>;
+  /** The tables and routes whose number of new rows or requests differed between runs without faults. */
+  unsteady(): readonly string[];
+}
+
+export function createConfirmer(): Confirmer {
   const bySignature = new Map<string, Result>();
   const byId = new Map<string, Result>();
-  return async (point, confirming) => {
+  const references = new Set<Reference>();
+  const varying = (): readonly Fact[] => [...references].flatMap(varyingIn);
+
+  async function tryPoint(point: Point, confirming: () => void): Promise<Result> {
     const first = await tryOnce(point, 'quick');
     if (typeof first === 'string') return { kind: 'doubt', because: first, evidence: [] };
     const { trial, assessment } = first;
     const { evidence } = trial;
+    for (const reference of point.references(trial)) references.add(reference);
     if (assessment.kind === 'same') return { kind: 'same', hasError: trial.operations.some(isError), evidence };
     const { id } = point.diagnose(trial, assessment);
     const signature = JSON.stringify([
@@ -45,13 +66,25 @@ export function createConfirmer(): (point: Point, confirming: () => void) => Pro
     let result = bySignature.get(signature) ?? (assessment.kind === 'visible' ? byId.get(id) : undefined);
     if (result === undefined) {
       confirming();
-      result = await confirm(point, first);
+      result = await confirm(point, first, varying);
     }
     // What did not recur says nothing about the next point.
     if (result.kind === 'harm' || (result.kind === 'suspicion' && !result.because.endsWith(whyNoHarm.same)))
       bySignature.set(signature, result);
     if (result.kind === 'harm') byId.set(id, result);
     return { ...result, evidence };
+  }
+  const isRowCount = ({ stage, source, path, aspect }: Fact): boolean =>
+    stage === 'at once' && source !== 'client' && path === '' && aspect === 'count';
+  return {
+    tryPoint,
+    unsteady: () => [
+      ...new Set(
+        varying()
+          .filter(isRowCount)
+          .map(({ subject }) => subject),
+      ),
+    ],
   };
 }
 
@@ -70,7 +103,7 @@ async function tryOnce(point: Point, depth: Depth): Promise<Tried | string> {
 }
 
 /** Each trial is assessed anew at the end, when the references have more runs and so show more of what varies. */
-async function confirm(point: Point, first: Tried): Promise<Result> {
+async function confirm(point: Point, first: Tried, varying: () => readonly Fact[]): Promise<Result> {
   const { evidence } = first.trial;
   const suspicion = ({ trial, assessment }: Tried, why: string): Result => ({
     kind: 'suspicion',
@@ -98,12 +131,21 @@ async function confirm(point: Point, first: Tried): Promise<Result> {
     }
     trials.push(next);
   }
-  const [earlier, last] = [await again(trials[0] as Tried), trials[1] as Tried];
-  const seen = new Set(earlier.assessment.differences.filter(isVisible).map(keyOf));
-  const recurs =
-    earlier.assessment.kind === 'visible' &&
-    last.assessment.differences.some((difference) => seen.has(keyOf(difference)));
-  return recurs
-    ? { kind: 'harm', anomaly: anomalyOf(point, last.trial, last.assessment), evidence }
-    : suspicion(last, whyNoHarm.same);
+  // A random value, such as the group in an A/B test, may have been the same in a few runs by chance.
+  const { reference } = (trials[1] as Tried).assessment;
+  await learn(reference, false, reference.runs.length + moreRuns);
+  const last = await again(trials[1] as Tried);
+  const random = varying().map(anyStage);
+  const isCertain = (difference: Difference): boolean =>
+    random.filter((key) => key === anyStage(difference)).length < 2 &&
+    [first, ...trials].every(
+      ({ trial }) =>
+        !trial.stages.includes(difference.stage) || (valuesOf(trial).get(keyOf(difference)) ?? '') === difference.value,
+    );
+  const differences = last.assessment.differences.filter(isCertain);
+  if (last.assessment.kind === 'same') return { kind: 'same', hasError: false, evidence };
+  if (last.assessment.kind !== 'visible' || !differences.some(isVisible)) return suspicion(last, whyNoHarm.same);
+  return { kind: 'harm', anomaly: anomalyOf(point, last.trial, { ...last.assessment, differences }), evidence };
 }
+
+const anyStage = (fact: Fact): string => keyOf({ ...fact, stage: 'at once' });

@@ -11,7 +11,7 @@ import { callsOf } from '../crash/explore.ts';
 import { Session } from '../crash/session.ts';
 import { toJson } from '../json.ts';
 import type { Tracker } from '../points/kind.ts';
-import { createConfirmer, type Result } from './confirm.ts';
+import { type Confirmer, createConfirmer, type Result } from './confirm.ts';
 import { notes } from './finding.ts';
 import { withCheckable } from './invariants.ts';
 import { Lab, Refusal } from './lab.ts';
@@ -33,7 +33,16 @@ export const explore =
   async (controls) => {
     const skipped = new Set<string>();
     const application = withCheckable(given, skipped);
-    const run: Run = { selection, tracker, skipped, steps: [], results: [], doubts: [], current: undefined };
+    const run: Run = {
+      selection,
+      tracker,
+      skipped,
+      steps: [],
+      results: [],
+      doubts: [],
+      confirmer: createConfirmer(),
+      current: undefined,
+    };
     const session = new Session(controls, callsOf(controls), application, (text) => tracker.status(text, run.current));
     session.status('watching the idle system');
     if (!(await session.observeIdle())) return ['the invariants did not hold before the first request'];
@@ -76,6 +85,7 @@ interface Run {
   readonly steps: Learned[];
   readonly results: (Result & { readonly point: string })[];
   readonly doubts: string[];
+  readonly confirmer: Confirmer;
   current: Point | undefined;
 }
 
@@ -90,7 +100,8 @@ function whyUnlearned({ step, calls, tables, operation: { completion } }: Learne
   if (writes !== undefined)
     return `\`${step}\` sends ${writes} requests that may write, so it cannot be atomic: make each a step`;
   if (!calls.some(isWrite)) return `\`${step}\` makes no call that writes: if it changes nothing, add it with \`read\``;
-  if (tables.size === 0) return `the effect of \`${step}\` could not be learned: it changed nothing that is observed`;
+  if (tables.size === 0)
+    return `the effect of \`${step}\` could not be learned: it changed no row, no Redis key without an expiry, and sent nothing to a stub. Test it with an invariant`;
   return undefined;
 }
 
@@ -104,14 +115,13 @@ async function tryAll(lab: Lab, run: Run, all: readonly Point[]): Promise<void> 
   const note = (name: string, data: Json): void =>
     recorder.event({ at: session.now(), node: clientNodes[0] as NodeId, kind: 'note', name, data });
   const wanted = named.length === 0 ? all.toSorted((a, b) => a.rank - b.rank) : named.map((id) => pointNamed(id, all));
-  const tryPoint = createConfirmer();
   const found = new Set<string | undefined>();
   if (!(await session.settle())) return void run.doubts.push('the invariants did not hold without faults');
   for (const point of tracker.choose(wanted, all)) {
     run.current = point;
     session.status('');
     const start = session.now();
-    const result = await tryPoint(point, () => session.status('confirming a difference'));
+    const result = await run.confirmer.tryPoint(point, () => session.status('confirming a difference'));
     run.results.push({ ...result, point: point.id });
     if (result.kind === 'doubt') run.doubts.push(`${point.id}: ${result.because}`);
     if (result.kind === 'harm' && !found.has(result.anomaly.id)) note(notes.finding, toJson(result.anomaly));
@@ -138,7 +148,7 @@ function pointNamed(id: string, points: readonly Point[]): Point {
 }
 
 /** Tells the tracker what was observed, what was not, and the suspicions. */
-function count({ observer, noise, session }: Lab, { tracker, steps, results, skipped }: Run): void {
+function count({ observer, noise, session }: Lab, { tracker, steps, results, skipped, confirmer }: Run): void {
   const suspicions = [
     ...new Map(
       results.flatMap((result) => (result.kind === 'suspicion' ? [[result.id, result] as const] : [])).toReversed(),
@@ -162,11 +172,15 @@ function count({ observer, noise, session }: Lab, { tracker, steps, results, ski
     (name) => ![...noise].some((other) => other !== name && name.startsWith(`${other}.`)),
   );
   tracker.counted({
-    partial: gaps.length > 0 || suspicions.length > 0,
+    partial: gaps.length > 0 || suspicions.length > 0 || confirmer.unsteady().length > 0,
     account: observer.account,
     notes: [
       ...suspicions.map(({ point, because }) => `Suspicion: ${because} Point ${point}`),
       ...listed('Not observed', gaps.map(session.controls.mask)),
+      ...listed(
+        'Not compared, because the same requests do not always change them in the same way',
+        confirmer.unsteady(),
+      ),
       ...listed('Not compared, because they change without a step', tables),
       ...listed('Not checked here, because these tests repeat and reorder requests', skipped),
       ...(errors === 0

@@ -19,7 +19,7 @@ export interface Fact {
   readonly subject: string;
   /** Inside it, such as `.quantity` or `.lines[].price`. */
   readonly path: string;
-  readonly aspect: 'answer' | 'count' | 'sum' | 'added' | 'removed';
+  readonly aspect: 'answer' | 'count' | 'sum' | 'repeated' | 'added' | 'removed';
   readonly value: string;
 }
 
@@ -120,10 +120,13 @@ export function factsBetween(place: Place, before: readonly Json[], after: reado
   const none: Field = { count: 0, sum: 0, values: [] };
   return [...new Set([...earlier.keys(), ...later.keys()])].flatMap((path) => {
     const [from, to] = [earlier.get(path) ?? none, later.get(path) ?? none];
+    const added = without(to.values, from.values);
     const aspects = [
       ['count', String(to.count - from.count || '')],
       ['sum', String(Number((to.sum - from.sum).toFixed(6)) || '')],
-      ['added', listOf(without(to.values, from.values))],
+      // Even if a number differs in every run, two requests must not get the same.
+      ['repeated', String(added.length - new Set(added).size || '')],
+      ['added', listOf(added)],
       ['removed', listOf(without(from.values, to.values))],
     ] as const;
     return aspects.flatMap(([aspect, value]) => (value === '' ? [] : { ...place, path, aspect, value }));

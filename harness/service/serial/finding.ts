@@ -32,14 +32,15 @@ const changeOf = (fact: Fact, value: string): string =>
 function phraseOf({ source, path, aspect }: Fact, value: string): string {
   const size = Math.abs(Number(value));
   const noun = source === 'provider' ? 'request' : source === 'store' && path === '' ? 'row' : 'item';
-  if (value === '')
-    return aspect === 'count'
-      ? `got no new ${noun}`
-      : aspect === 'answer'
-        ? 'is not sent'
-        : aspect === 'added'
-          ? 'got no new value'
-          : 'did not change';
+  const none = {
+    answer: 'is not sent',
+    count: `got no new ${noun}`,
+    sum: 'did not change',
+    repeated: 'got different values',
+    added: 'got no new value',
+    removed: 'did not change',
+  };
+  if (value === '') return none[aspect];
   switch (aspect) {
     case 'answer':
       return value;
@@ -47,6 +48,8 @@ function phraseOf({ source, path, aspect }: Fact, value: string): string {
       return `${Number(value) > 0 ? 'got' : 'lost'} ${size} ${noun}${size === 1 ? '' : 's'}`;
     case 'sum':
       return `${Number(value) > 0 ? 'rose' : 'fell'} by ${size}`;
+    case 'repeated':
+      return 'got the same value more than once';
     case 'added':
       return `${value.includes(', ') ? 'got the values' : 'became'} ${truncate(value, 60)}`;
     case 'removed':
@@ -65,7 +68,7 @@ function ranked(differences: readonly Difference[]): readonly Difference[] {
   const rankOf = (fact: Fact): number =>
     40 * Object.keys(stages).indexOf(fact.stage) +
     { provider: 0, store: isSeen(fact) ? 10 : 30, client: 20 }[fact.source] +
-    ['answer', 'count', 'sum', 'added', 'removed'].indexOf(fact.aspect);
+    ['answer', 'count', 'sum', 'repeated', 'added', 'removed'].indexOf(fact.aspect);
   return differences.toSorted((a, b) => rankOf(a) - rankOf(b));
 }
 
@@ -77,12 +80,12 @@ function valueIn({ runs }: Reference, fact: Fact): string | undefined {
 
 /** What happened, and what happens otherwise. */
 export function sentenceOf(point: Point, trial: Trial, assessment: Assessment): string {
-  const { happened, otherwise } = point.diagnose(trial, assessment);
+  const { happened, otherwise, isOfNearest } = point.diagnose(trial, assessment);
   const all = ranked(assessment.differences);
   const [first] = all;
   if (first === undefined) return `${happened}. ${otherwise}, they get other answers, but leave the same data.`;
   const usual = point.references(trial).flatMap((reference) => valueIn(reference, first) ?? []);
-  const expected = usual.includes(first.value) ? [first.expected] : [...new Set(usual)];
+  const expected = isOfNearest || usual.includes(first.value) ? [first.expected] : [...new Set(usual)];
   const visible = all.find(isVisible);
   const witness =
     visible === undefined || visible === first

@@ -33,6 +33,8 @@ export interface Diagnosis extends Pick<Comparison, 'requests' | 'remedy'> {
   readonly happened: string;
   /** Starts the second one: "One after the other". */
   readonly otherwise: string;
+  /** It speaks only of the nearest reference. */
+  readonly isOfNearest?: true;
 }
 
 export interface Point extends PointInfo {

@@ -52,10 +52,19 @@ export function differencesFrom({ runs }: Reference, trial: Observation): Differ
   });
 }
 
-/** Runs a reference until it has two runs of that kind. */
-export async function learn(reference: Reference, isThorough: boolean): Promise<void> {
+/** The facts that differ between its runs. */
+export function varyingIn({ runs }: Reference): readonly Fact[] {
+  const facts = new Map(runs.flatMap((run) => run.facts.map((fact) => [keyOf(fact), fact] as const)));
+  const known = runs.map((run) => ({ stages: run.stages, values: valuesOf(run) }));
+  const countOf = (key: string, { stage }: Fact): number =>
+    new Set(known.filter(({ stages }) => stages.includes(stage)).map(({ values }) => values.get(key))).size;
+  return [...facts].filter(([key, fact]) => countOf(key, fact) > 1).map(([, fact]) => fact);
+}
+
+/** Runs a reference until it has enough runs of that kind. */
+export async function learn(reference: Reference, isThorough: boolean, count = 2): Promise<void> {
   const { runs } = reference;
-  while (runs.filter(({ stages }) => !isThorough || stages.includes('again')).length < 2) {
+  while (runs.filter(({ stages }) => !isThorough || stages.includes('again')).length < count) {
     runs.push(await reference.perform(isThorough));
   }
 }

@@ -116,6 +116,7 @@ describe('an interrupted suite', () => {
       because: expected?.because,
       decisiveRun: expected?.decisiveRun,
       fixedConvicted: expected?.fixedConvicted,
+      outcome: 'FAIL',
       flawedTried: expected?.flawedTried,
       fixedTried: 45,
       fixedUnknown: 0,
