@@ -43,7 +43,7 @@ describe('JUnit', () => {
     const finding = fixtureFinding({ status: 'unknown' });
     const skipped = '\u001b[31mlast\u001b[0m output\u0000\ud800 ]]> \u{1f4a5}';
     expect(junitText(fixtureSuite([{ ...finding, outcome: 'SKIPPED', tests: [], skipped }]))).toContain(
-      '>SKIPPED (not run): Last output\\u0000 ]]&gt; \u{1f4a5}.\n',
+      '>SKIPPED (not run): Last output\\u0000 ]]&gt; \u{1f4a5}.<',
     );
   });
 

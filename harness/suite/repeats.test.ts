@@ -35,5 +35,5 @@ it('under custom faults, flaws that differ only in their faults share one test o
   expect(planned(plan(notebook, all))).toEqual(['one both', 'two flawed', 'faster both', 'stricter both']);
   const fixed = createPlanner('sim', { nemesis: 'kill' }, 'fixed');
   expect(planned(fixed(notebook, all))).toEqual(['one fixed', 'faster fixed', 'stricter fixed']);
-  expect(fixed(notebook, pattern('a/c', two))).toEqual({ flaws: [], instead: 'a/b, one' });
+  expect(fixed(notebook, pattern('a/c', two))).toEqual({ tests: [], instead: 'a/b, one' });
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { fixtureFinding, fixtureSuite, withTests } from '../fixtures.ts';
+import { asOwnTest, fixtureFinding, fixtureSuite, withTests } from '../fixtures.ts';
 import { renderIndex } from './render.ts';
 
 const marks = [
@@ -32,7 +32,7 @@ it("omits variants that were not run, and names none for a user's program", () =
     'stale-read: buggy variant failed in run 3; fixed variant failed on 1 seed',
   );
   expect(renderIndex(fixtureSuite([{ ...finding, tests }]))).toContain('stale-read: fixed variant failed on 1 seed');
-  expect(renderIndex(fixtureSuite([{ ...finding, tests, world: 'process' }]))).toContain('stale-read: failed on 1');
+  expect(renderIndex(fixtureSuite([asOwnTest(finding)]))).toContain('stale-read: failed on 1');
 });
 
 it('marks patterns as new, still failing or resolved, and shows the totals', () => {

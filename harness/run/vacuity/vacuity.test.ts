@@ -135,7 +135,8 @@ describe('an unresponsive target', () => {
   test('is inconclusive if it stops after a fault and the run has no recovery check, with or without final reads', async () => {
     const faults = [{ nemesis: 'dark', first: milliseconds(500), lasts: milliseconds(100) }];
     for (const workload of ['adds', 'idle']) {
-      const unchecked = { variant: 'flawed', test: testOf({ name: 'mute', about: '', scenario }) } as const;
+      const mute = { name: 'mute', about: '', switches: {}, expect: ['lost-write'], scenario };
+      const unchecked = { variant: 'flawed', test: testOf(mute, 'flawed') } as const;
       const { vacuous } = await run({ ...silentAfter(300), ...unchecked, scenario: { ...scenario, faults, workload } });
       expect(vacuous).toMatch(/but the last \d+ failed after all faults were healed \(timeout\)/);
     }

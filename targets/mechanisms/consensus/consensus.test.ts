@@ -9,6 +9,7 @@ import { splitBrain } from '../../../checkers/coordination/split-brain.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { FaultRule, Flaw, Scenario } from '../../../harness/core/model/target.ts';
 import type { History, JsonObject, VariantSettings } from '../../../harness/core/model/types.ts';
+import { testOf } from '../../../harness/core/test/test.ts';
 import { runOnce } from '../../../harness/run/run.ts';
 import { createSimWorld, type SimOptions } from '../../../harness/sim/world.ts';
 import { workloads } from '../../../workloads/index.ts';
@@ -28,7 +29,7 @@ const run = (scenario: Scenario, seed: number, switches: VariantSettings = {}, s
     world: 'sim',
     registries,
     createWorld: (options) => createSimWorld({ ...options, ...sim }),
-    ...(flaw === undefined ? {} : { flaw }),
+    ...(flaw === undefined ? {} : { test: testOf(flaw) }),
   });
 
 const often = (nemesis: string, options: JsonObject): FaultRule => ({
