@@ -91,6 +91,8 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/mechanisms/stream': 310,
 
   'containers/bench/soak/soak': 120,
+  'containers/controller/running/large-suite': 60,
+  'containers/harness/compose/resolve/differential': 60,
   'containers/harness/docker/busy-controller': 30,
   'containers/harness/docker/controller-death': 90,
   'containers/harness/docker/nodes/network': 30,

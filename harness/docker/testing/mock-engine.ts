@@ -23,11 +23,15 @@ export async function mockEngine(
   const folder = mkdtempSync(join(tmpdir(), 'pitchpole-engine-'));
   const socketPath = join(folder, 'engine.sock');
   const requests: RecordedRequest[] = [];
-  const server = createServer(({ url = '', headers }, response) => {
+  const server = createServer((request, response) => {
+    const { url = '', headers } = request;
     requests.push({ path: url, headers });
     const known = Object.keys(answers).find((path) => url.startsWith(path));
     const [status, body] = answers[known ?? ''] ?? [404, { message: `no answer for ${url}` }];
-    response.writeHead(status, { 'content-type': 'application/json' }).end(`${JSON.stringify(body)}\n`);
+    // An answer before the end of an upload would break the client's pipe.
+    request.resume().once('end', () => {
+      response.writeHead(status, { 'content-type': 'application/json' }).end(`${JSON.stringify(body)}\n`);
+    });
   });
   await new Promise<void>((resolve) => server.listen(socketPath, resolve));
   return {
