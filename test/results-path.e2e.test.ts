@@ -14,12 +14,12 @@ const rows = [];
 require('node:http').createServer(({ method, url }, response) => {
   const [, key] = url.split('/');
   if (method === 'POST' && (process.env.BUG === 'repeats' || !rows.includes(key))) rows.push(key);
+  if (method === 'POST' && process.env.BUG === 'twice') rows.push(key);
   response.end(JSON.stringify(rows));
 }).listen(80);`;
 
 const api = `
-const call = (path, method) => new Promise((resolve, reject) =>
-  require('node:http').request({ host: 'store', path, method }, (reply) => reply.on('data', resolve)).on('error', reject).end());
+const call = (path, method) => fetch('http://store' + path, { method }).then((reply) => reply.text());
 require('node:http').createServer(({ method, url }, response) => {
   call(url, method).catch(() => call(url, method))
     .then((body) => response.setHeader('content-type', 'application/json').end(body), () => response.writeHead(500).end());
@@ -52,9 +52,9 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-async function json(command: string, code: number) {
-  const ended = await run([...command.split(' '), '--json'], folder, bug);
-  expect(ended.code, ended.err).toBe(code);
+async function json(command: string, code: number, variables = bug) {
+  const ended = await run([...command.split(' '), '--json'], folder, variables);
+  expect(ended.code, ended.err + ended.out).toBe(code);
   return JSON.parse(ended.out);
 }
 
@@ -70,11 +70,12 @@ async function expectSameFailure(command: string | undefined): Promise<void> {
 }
 
 it('prints replay commands that fail in the same way in a clean environment', async () => {
-  const { findings } = await json('run app/links --seeds 1 --results load', 1);
+  const twice = { BUG: 'twice' };
+  const { findings } = await json('run app/none --seeds 1 --results load', 1, twice);
   await expectSameFailure(findings[0].replay);
-  const shrunk = await json(`shrink load/${findings[0].flaws[0].fixed.file} --limit 1s`, 0);
+  const shrunk = await json(`shrink load/${findings[0].flaws[0].fixed.file} --limit 1s`, 0, twice);
   await expectSameFailure(shrunk.replay);
-  const replayed = await json(`replay ${shrunk.file}`, 1);
+  const replayed = await json(`replay ${shrunk.file}`, 1, twice);
   await expectSameFailure(readSuite(dirname(replayed.file), 'findings').findings.map(findingReplay)[0]);
   const { runs }: CrashResult = await json('crash app', 1);
   await expectSameFailure(runs[0]?.violations[0]?.replay);
@@ -94,7 +95,7 @@ it('shards share the points, and their merged result replays the failure', async
   const idsOf = (name: string): string[] =>
     readSuite(join(folder, name), 'findings').findings[0]?.tests[0]?.sweep?.points.map(({ id }) => id) ?? [];
   for (const part of [1, 2]) {
-    await run(['run', 'app/crash-points', '--shard', `${part}/2`, '--results', `part${part}`], folder, bug);
+    await run(`run app/crash-points --seed 1 --shard ${part}/2 --results part${part}`.split(' '), folder, bug);
   }
   const { findings } = await json('merge part1 part2 --results merged', 1);
   const [first, second] = [idsOf('part1'), idsOf('part2')];

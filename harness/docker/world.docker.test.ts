@@ -133,7 +133,7 @@ test('a node that fails to start is reported with its last output and cleaned up
   const error = await broken.catch((reason: unknown) => reason);
   expect(error).toBeInstanceOf(HarnessError);
   expect((error as HarnessError).message).toMatch(
-    /^The containers of `toy` did not come up \(n1 exited with code 1 during startup; its last output: .*on purpose/,
+    /^The containers of `toy` did not come up \(n1 exited with code 3 during startup; its last output: .*on purpose/,
   );
   // Ignore runs of other processes on this host.
   const filters = { label: [`${ownerLabel}=${owner()}`] };

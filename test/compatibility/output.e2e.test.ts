@@ -31,7 +31,10 @@ it.each(Object.entries(recorded))('%s', async (_, { words, ...before }) => {
     .filter((file) => existsSync(file))
     .map((file): unknown => JSON.parse(readFileSync(file, 'utf8')));
   const now = new Set(factsOf({ code, printed: JSON.parse(printed), stored } satisfies Output));
-  expect([...new Set(factsOf(before))].filter((fact) => !now.has(fact))).toEqual([]);
+  // `crash --keep-going` stored the points after a failure as a second run, which wrongly said that the test had passed.
+  const expected =
+    words[0] === 'crash' && words.includes('--keep-going') ? { ...before, stored: before.stored.slice(0, 1) } : before;
+  expect([...new Set(factsOf(expected))].filter((fact) => !now.has(fact))).toEqual([]);
 });
 
 it('the stored failure of a service is still a failure when it is checked or replayed', async () => {
