@@ -72,9 +72,8 @@ describe.each(servers)('%s by %s', { timeout: 900_000 }, (store, method, server)
     const { ids, anomalies, sweep } = await races('1');
     expect(sweep.account).toEqual([expect.stringContaining(`Observed db by ${method}`)]);
     expect(ids).toEqual(['race/count.add']);
-    expect(anomalies[0]?.because).toMatch(
-      /but `.*(counters\.n|<name>)` rose by 2\. One after the other, it rose by 4\./,
-    );
+    expect(anomalies[0]?.because).toMatch(/but `.*\.n` rose by 2\. One after the other, it rose by 4\./);
+    expect(JSON.stringify(anomalies[0]?.comparison)).toMatch(store === 'redis' ? /db\.<name>/ : /counters\.n/);
     expect(await races('0')).toMatchObject({ valid: 'valid', doubts: [], sweep: { partial: false } });
   });
 });

@@ -6,6 +6,7 @@ if [ ! -d /var/lib/mysql/mysql ]; then
   cp -a /empty/. /var/lib/mysql
   {
     echo 'FLUSH PRIVILEGES;'
+    [ -z "${MARIADB_DATABASE:-}" ] || echo "CREATE DATABASE \`$MARIADB_DATABASE\`;"
     echo "GRANT ALL ON *.* TO root@'%' IDENTIFIED BY '$MARIADB_ROOT_PASSWORD';"
     cat /dev/null /docker-entrypoint-initdb.d/*.sql
   } | mariadbd --bootstrap
