@@ -1,5 +1,4 @@
 /** Tells periodic jobs that were too slow for the first idle time from the calls of the actions. */
-import { milliseconds } from '../../core/model/define.ts';
 import type { Call, Nanos } from '../../core/model/types.ts';
 import { groupsOf } from '../../core/util/groups.ts';
 import { type Recording, sampleOf } from './sample.ts';
@@ -33,11 +32,7 @@ export async function removeSlowJobs(
   const kindsNeededBy = (recording: Recording): readonly string[] => {
     const { calls } = sampleOf(session, recording);
     const alike = calls.filter((call) => isLikeJob(call, recording));
-    const ends = calls.filter((call) => !alike.includes(call)).map(({ answeredAt = 0 }) => answeredAt);
-    const end = Math.max(recording.operation.returnedAt ?? 0, ...ends) + milliseconds(100);
-    const needed = alike.filter(
-      (call) => call.sentAt <= recording.settledAt || (call.sentAt <= end && hasSurplus(call)),
-    );
+    const needed = alike.filter((call) => call.sentAt <= recording.settledAt || hasSurplus(call));
     return [...new Set([...needed, ...calls.filter((call) => !alike.includes(call))].map(kindOf))];
   };
   const shared: string[] = [];
