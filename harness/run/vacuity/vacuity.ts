@@ -3,7 +3,6 @@
  * operations succeeded, or no client reached the target.
  */
 
-import { stepInputOf } from '../../core/model/flow-step.ts';
 import { serviceOf } from '../../core/faults/topology.ts';
 import { coverageOf } from '../../core/measure/coverage.ts';
 import { formatCount, formatDuration } from '../../core/measure/format.ts';
@@ -11,6 +10,7 @@ import { routeOf } from '../../core/measure/no-recovery.ts';
 import { hasErrorKind } from '../../core/measure/outcomes.ts';
 import { firstFaultAt } from '../../core/measure/phases.ts';
 import { serving } from '../../core/measure/serving.ts';
+import { stepInputOf } from '../../core/model/flow-step.ts';
 import { unknownHostNote } from '../../core/model/stub.ts';
 import type { Scenario, Workload } from '../../core/model/target.ts';
 import { coreFault, type History } from '../../core/model/types.ts';

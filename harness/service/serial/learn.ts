@@ -146,9 +146,16 @@ export async function learnFlow(lab: Lab, first: string, pause: Nanos): Promise<
 
 /** A read that finds nothing at any stage of the flow has a wrong path, and would hide every difference. */
 function whyBlind(lab: Lab, first: string): string | undefined {
-  const attemptsOf = (read: string): readonly Operation[] => lab.session.requests().filter(({ action }) => action === read);
-  const finds = ({ completion }: Operation): boolean => completion.type === 'ok' && completion.notes?.notFound === undefined;
-  const last = lab.stepsAround(first).filter(lab.isRead).map(attemptsOf).find((attempts) => !attempts.some(finds))?.at(-1);
+  const attemptsOf = (read: string): readonly Operation[] =>
+    lab.session.requests().filter(({ action }) => action === read);
+  const finds = ({ completion }: Operation): boolean =>
+    completion.type === 'ok' && completion.notes?.notFound === undefined;
+  const last = lab
+    .stepsAround(first)
+    .filter(lab.isRead)
+    .map(attemptsOf)
+    .find((attempts) => !attempts.some(finds))
+    ?.at(-1);
   return last && `the read \`${last.action}\` never succeeded (${isAccepted(last) ? 'HTTP 404' : refusalOf(last)})`;
 }
 
