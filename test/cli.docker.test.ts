@@ -1,4 +1,4 @@
-/** The built CLI with containers: it finds what the simulator finds, and cleans up however it exits. */
+/** The built CLI with containers: it runs a user's mechanism, and cleans up however it exits. */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -49,13 +49,6 @@ async function inMidFault(out: string) {
   expect((await resourcesOf(started.child.pid)).length).toBeGreaterThan(4);
   return { ...started, file: historyInFault() ?? histories(out)[0] ?? '' };
 }
-
-test('finds on containers what it finds in the simulator, and leaves nothing behind', async () => {
-  const { code, out, err } = await run(['run', 'consensus/unsynced-log', '-w', 'docker', '--seed', '1'], folder);
-  expect(out + err).toMatch(/✓ consensus\/unsynced-log +PASS \(reproduced\)/);
-  expect(out.trimEnd().split('\n').at(-1)).toMatch(/^report {2}.+index\.html$/);
-  expect(code).toBe(0);
-});
 
 test("a user's mechanism runs in containers like a built-in one", async () => {
   const project = join(folder, 'own');

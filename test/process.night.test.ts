@@ -6,7 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, describe, expect, it } from 'vitest';
 import { root, run, start } from './testing/program.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pitchpole-process-e2e-'));
+const folder = mkdtempSync(join(tmpdir(), 'pitchpole-process-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const python = `python3 ${root}examples/process/node.py`;
