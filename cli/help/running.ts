@@ -98,6 +98,25 @@ export const testCommands: Commands = {
     ],
     load: async () => (await import('../commands/test.ts')).test,
   },
+  record: {
+    summary: 'Write a config file from the requests of a test or a browser',
+    details:
+      'Starts the Compose stack, serves it on a loopback address, and writes a flow from the requests that pass. Then it runs the flow twice on a new stack. It never overwrites a file.',
+    argument: [
+      '[command...]',
+      'After `--`: a command that sends requests to $BASE_URL (default: you use a browser, and press Enter)',
+    ],
+    options: [
+      repeatable('--compose <file>', 'Use this Compose file (default: the one in this folder)'),
+      option('--har <file>', 'Take the requests from this HAR file. Its hosts are never contacted'),
+      option('--port <port>', 'Send requests to this container port (default: the port in the Compose file)'),
+      option('--name <name>', 'Give the service this name (default: that of the folder)'),
+      option('--output <file>', 'Write this file (default: pitchpole.config.ts)'),
+      ...settings('offline'),
+    ],
+    examples: ['pitchpole record', 'pitchpole record -- npm run test:api', 'pitchpole record --har checkout.har'],
+    load: async () => (await import('../commands/record.ts')).record,
+  },
   new: {
     summary: 'Create a config file for your own service',
     details:

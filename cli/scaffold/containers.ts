@@ -1,10 +1,12 @@
 /** The part of a new config file that describes the containers. */
+
 import { relative, resolve } from 'node:path';
 import type { Context } from '../../controller/context.ts';
 import { noSuch } from '../../controller/options/values.ts';
 import { composeFile } from '../../harness/compose/compose-file.ts';
 import { HarnessError, messageWithHint } from '../../harness/core/util/errors.ts';
 import { completeMounts } from '../../harness/docker/storage/mounts.ts';
+import type { Service } from '../../harness/service/service.ts';
 import { type Candidate, defaultPort, entryPointOn, guessEntryPoint, healthUrlOf } from './entry-point.ts';
 import { type ContainerSection, quoted } from './templates.ts';
 
@@ -28,7 +30,7 @@ export function fromCompose(
   files: readonly string[],
   chosenNodes: readonly string[] | undefined,
   chosenPort: number | undefined,
-): ContainerSection {
+): ContainerSection & { readonly service: Omit<Service, 'name'> } {
   const paths = files.map((file) => resolve(folder, file));
   const project = composeFile(paths);
   const described = project.describe();
@@ -62,6 +64,11 @@ export function fromCompose(
   const ports = clients.map(({ name }) => `${/^[a-z]\w*$/i.test(name) ? name : quoted(name)}: [${port}]`).join(', ');
   return {
     imports: ['composeFile'],
+    service: {
+      ...composeFile(paths, { ports: Object.fromEntries(clients.map(({ name }) => [name, [port]])) }),
+      nodes,
+      clientNodes: clients.map(({ name }) => name),
+    },
     clientNode: clients[0]?.name ?? 'n1',
     path: health?.port === port ? health.path : '/',
     lines: [
