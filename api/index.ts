@@ -180,7 +180,7 @@ export type { StoreLogin } from '../harness/service/stores/find.ts';
 export type { Queries, Sql, SqlQuery } from '../harness/service/stores/queries.ts';
 export type { Stub, StubRoute } from '../harness/service/stubs.ts';
 export type { CsrfOptions } from '../harness/service/users/cookies.ts';
-export type { FormFields, Page } from '../harness/service/users/form.ts';
+export type { FormFields, FormOptions, Page } from '../harness/service/users/form.ts';
 export type { LoginContext, Users } from '../harness/service/users/login.ts';
 export type { User, UserContext } from '../harness/service/users/visitors.ts';
 export { nemeses, workloads } from '../targets/built-ins.ts';

@@ -2,8 +2,9 @@
 import type { Connection } from '../core/model/target.ts';
 import type { Json } from '../core/model/types.ts';
 import type { HttpRequests, Session } from './http-session.ts';
+import { refuseUnknownKeys } from './mistakes.ts';
 import { type Queries, queriesOf } from './stores/queries.ts';
-import { type FormFields, type Page, type Submission, submitForm } from './users/form.ts';
+import { type FormFields, type FormOptions, type Page, type Submission, submitForm } from './users/form.ts';
 
 /**
  * What `setup` returned. To give its fields their types, extend this interface.
@@ -17,7 +18,7 @@ export interface SetupData {
 /** Requests that keep cookies and follow redirects as a browser does. */
 export interface BrowserRequests extends HttpRequests {
   /** Loads the page, fills in its form, and submits it together with its hidden fields. */
-  form(path: string, fields?: FormFields): Promise<Page>;
+  form(path: string, fields?: FormFields, options?: FormOptions): Promise<Page>;
   /** Requests to another service or node: `at('bank').get('/transfers')`. Default for `port`: its first. */
   at(service: string, port?: number): BrowserRequests;
 }
@@ -49,8 +50,11 @@ export function contextOf(
   const withForms = (plain: HttpRequests): BrowserRequests => ({
     ...plain,
     at: (service, port) => withForms(plain.at(service, port)),
-    async form(path, fields = {}) {
-      const submission = await submitForm(plain.send, path, fields, (value) => connection.stack?.learnSecret(value));
+    async form(path, fields = {}, options = {}) {
+      refuseUnknownKeys('`form`', options, ['action']);
+      const submission = await submitForm(plain.send, path, fields, options, (value) =>
+        connection.stack?.learnSecret(value),
+      );
       submitted?.(submission);
       return submission.page;
     },

@@ -72,6 +72,15 @@ test('an action gets the results of `setup` and of its login, and can act as ano
   expect(completions[1]?.output).toEqual([7, { index: 1, data: { number: 11 } }, { user: 'user2' }]);
 });
 
+test('a form is chosen by its action, and its page says whether it was redirected', async () => {
+  const { output } = await once(byForm, async ({ form }) => [
+    (await form('/upload', { note: 'mine' }, { action: '/upload' })).redirected(),
+    (await form('/enter', { name: 'user0', pw })).redirected(),
+    await form('/upload', { note: 'mine' }, { action: '/other' }).catch(String),
+  ]);
+  expect(output).toEqual([false, true, expect.stringContaining('/upload has no form for /other')]);
+});
+
 test('a form is sent with its defaults, its first button and a file', async () => {
   const upload = async ({ form }: ActionContext) =>
     (await form('/upload', { photo: new File(['pixels'], 'cat.png'), note: 'mine' })).text();

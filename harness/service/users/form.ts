@@ -7,12 +7,20 @@ export type FormFields = Readonly<Record<string, FieldValue | readonly FieldValu
 
 type FieldValue = string | number | Blob;
 
+/** Options of `form`. */
+export interface FormOptions {
+  /** Chooses among the forms of a page: the path that it is sent to, such as `/cart/add/7`. Default: any. */
+  readonly action?: string;
+}
+
 /** The page that a form led to. As the output of a step, only its `path` is kept. */
 export interface Page {
   /** With the query, after all redirects. */
   readonly path: string;
   /** The body. */
   text(): string;
+  /** Whether the form was answered with a redirect. Most applications answer that way only if they accept it. */
+  redirected(): boolean;
 }
 
 export interface Form {
@@ -31,23 +39,39 @@ export interface Submission {
   readonly page: Page;
 }
 
-/** Of several forms, it takes the one that has most of the fields, and prefers POST. */
+const isPost = ({ attributes }: Form): boolean => attributes.method?.toLowerCase() === 'post';
+
+/** The path without its query. @param page the path of the page that has the form */
+export const actionOf = ({ attributes }: Form, page: string): string | undefined =>
+  URL.parse(attributes.action ?? '', `http://application${page}`)?.pathname;
+
+/** The form that has most of the fields. POST is preferred. */
+export function chooseForm(forms: readonly Form[], names: readonly string[]): Form | undefined {
+  const fitOf = (form: Form): number =>
+    2 * names.filter((name) => form.names.includes(name)).length + Number(isPost(form));
+  return forms.toSorted((a, b) => fitOf(b) - fitOf(a))[0];
+}
+
 export async function submitForm(
   send: HttpRequests['send'],
   path: string,
   fields: FormFields,
+  { action }: FormOptions,
   learnSecret: (value: string) => void,
 ): Promise<Submission> {
   const accept = 'text/html,*/*;q=0.8';
   const loaded = await send(path, { headers: { accept }, redirect: 'follow' });
-  const isPost = ({ attributes }: Form): boolean => attributes.method?.toLowerCase() === 'post';
-  const fitOf = (one: Form): number =>
-    2 * new Set(one.names.filter((name) => name in fields)).size + Number(isPost(one));
-  const [form] = formsIn(await loaded.text()).sort((a, b) => fitOf(b) - fitOf(a));
-  if (form === undefined || (fitOf(form) < 2 && Object.keys(fields).length > 0)) {
-    const problem = form === undefined ? 'no form' : `no form with any of the fields ${Object.keys(fields).join(', ')}`;
+  const loadedPath = new URL(loaded.url).pathname;
+  const names = Object.keys(fields);
+  const forms = formsIn(await loaded.text()).filter(
+    (one) => action === undefined || actionOf(one, loadedPath) === action,
+  );
+  const form = chooseForm(forms, names);
+  if (form === undefined || (names.length > 0 && !names.some((name) => form.names.includes(name)))) {
+    const sentTo = action === undefined ? '' : ` for ${action}`;
+    const having = form === undefined ? '' : ` with any of the fields ${names.join(', ')}`;
     throw new Error(
-      `${path} has ${problem}: to send fields without a page, use \`post(path, new URLSearchParams(fields))\``,
+      `${path} has no form${sentTo}${having}: to send fields without a page, use \`post(path, new URLSearchParams(fields))\``,
     );
   }
   const given = Object.entries(fields).flatMap(([name, value]) =>
@@ -69,8 +93,8 @@ export async function submitForm(
   const [text, end] = [await response.text(), new URL(response.url)];
   return {
     form,
-    paths: [new URL(loaded.url).pathname, pathname],
-    page: { path: end.pathname + end.search, text: () => text },
+    paths: [loadedPath, pathname],
+    page: { path: end.pathname + end.search, text: () => text, redirected: () => response.redirected },
   };
 }
 
@@ -87,7 +111,8 @@ export function formsIn(html: string): Form[] {
         const options = findAll((element) => element.name === 'option', field.children);
         const selected = options.filter(({ attribs }) => 'selected' in attribs);
         let values = [value ?? ''];
-        if (field.name === 'textarea') values = [textContent(field)];
+        // HTML ignores a line break right after the start tag.
+        if (field.name === 'textarea') values = [textContent(field).replace(/^\r?\n/, '')];
         else if (field.name === 'select') {
           const chosen = selected.length > 0 || multiple !== undefined ? selected : options.slice(0, 1);
           values = chosen.map((option) => option.attribs.value ?? textContent(option).trim());
