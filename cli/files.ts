@@ -17,11 +17,11 @@ export function historyAt(folder: string, path: string): string {
 }
 
 /** @throws HarnessError `bad-input`. */
-export function readBytes(folder: string, file: string): Uint8Array {
+export function readBytes(folder: string, file: string, hint = 'Give the path of a history.'): Uint8Array {
   try {
     return readFileSync(resolve(folder, file));
   } catch (cause) {
-    throw fileError(file, 'read', 'Give the path of a history.', cause);
+    throw fileError(file, 'read', hint, cause);
   }
 }
 

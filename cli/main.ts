@@ -66,7 +66,7 @@ function onSignal(signal: 'SIGINT' | 'SIGTERM' | 'SIGHUP'): void {
   signalExitCode = 128 + constants.signals[signal];
   if (!interruption.signal.aborted) {
     // These commands have no faults to heal.
-    if (command !== 'serve' && !readsFiles)
+    if (command !== 'serve' && command !== 'record' && !readsFiles)
       process.stderr.write('\nStopping: healing faults and writing the report. Press Ctrl-C again to stop at once.\n');
     interruption.abort();
     return;

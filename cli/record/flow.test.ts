@@ -1,14 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { runInNewContext } from 'node:vm';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { hostileStrings } from '../../reports/fixtures.ts';
 import { Code, joined, sourceOf } from './code.ts';
 import { recordedConfig } from './config.ts';
 import type { Exchange } from './exchange.ts';
 import { flowOf } from './flow.ts';
-import { readHar } from './har.ts';
 import { selectRequests } from './requests.ts';
 
 const textOf = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
@@ -30,7 +26,7 @@ function exchange(line: string, body: unknown, response: unknown, more: Partial<
 
 async function configOf(...recording: Exchange[]): Promise<string> {
   const recorded = flowOf('shop', (await selectRequests(recording)).requests);
-  const text = recordedConfig('shop', { imports: [], lines: [], clientNode: '', path: '' }, recorded);
+  const text = recordedConfig('shop', [], recorded).text;
   return text.replace(/^import.*\n\n|\nexport default.*\n$/g, '');
 }
 
@@ -58,25 +54,18 @@ test('a JSON API: the login becomes a user, IDs and ETags come from outputs, and
     "const { SHOP_EMAIL, SHOP_PASSWORD } = process.env;
     if (!SHOP_EMAIL || !SHOP_PASSWORD) throw new Error('set SHOP_EMAIL and SHOP_PASSWORD');
 
-    const withHeaders = async <Body>(response: Response) => ({
-      ...((await response.json().catch(() => ({}))) as Body),
-      etag: response.headers.get('etag') ?? '',
-      location: response.headers.get('location') ?? '',
-    });
-
     // Each run of the flow has a fresh name, \`key\`. A read shows what a client can see.
     const main = flow()
       .step('createProduct', ({ key, post }) => post<{ id: number }>('/api/products', { sku: key, price: 1 }))
-      .step('createCart', ({ key, send }) =>
-        send(
-          '/api/carts',
-          {
-            method: 'POST',
-            headers: { 'content-type': 'application/json' },
-            body: JSON.stringify({ name: \`\${key}-2\` }),
-          },
-        ).then(withHeaders<{ id: number }>),
-      )
+      .step('createCart', async ({ key, send }) => {
+        const response = await send('/api/carts', {
+          method: 'POST',
+          headers: { 'content-type': 'application/json' },
+          body: JSON.stringify({ name: \`\${key}-2\` }),
+        });
+        const answer = (await response.json()) as { id: number };
+        return { ...answer, etag: response.headers.get('etag') ?? '' };
+      })
       .step('updateCart', ({ outputs, patch }) =>
         patch(
           \`/api/carts/\${outputs.createCart.id}\`,
@@ -84,16 +73,20 @@ test('a JSON API: the login becomes a user, IDs and ETags come from outputs, and
           { 'if-match': outputs.createCart.etag },
         ),
       )
-      .step('pay', ({ key, outputs, post }) =>
-        post(\`/api/carts/\${outputs.createCart.id}/pay\`, {}, { 'idempotency-key': \`\${key}-3\` }), { idempotent: true },
+      .step(
+        'pay',
+        ({ key, outputs, post }) => post(\`/api/carts/\${outputs.createCart.id}/pay\`, {}, { 'idempotency-key': \`\${key}-3\` }),
+        { idempotent: true },
       )
       .read('cart', ({ outputs, get }) => get(\`/api/carts/\${outputs.createCart.id}\`));
 
     const service = defineService({
       name: 'shop',
       users: {
-        login: ({ post }) =>
-          post<{ token: string }>('/api/login', { email: SHOP_EMAIL, password: SHOP_PASSWORD }).then((answer) => ({ bearer: answer.token })),
+        login: async ({ post }) => {
+          const answer = await post<{ token: string }>('/api/login', { email: SHOP_EMAIL, password: SHOP_PASSWORD });
+          return { bearer: answer.token };
+        },
       },
       actions: { main },
     });
@@ -118,18 +111,26 @@ test('forms: hidden fields are left to the page, and an ID comes from a link', a
     "const { SHOP_USER, SHOP_PASSWORD } = process.env;
     if (!SHOP_USER || !SHOP_PASSWORD) throw new Error('set SHOP_USER and SHOP_PASSWORD');
 
-    /** Where the link with this text leads. */
-    const link = (page: string, text: string): string =>
-      /href="([^"]*)"/.exec(page.split('<a ').find((rest) => rest.split('</a>')[0]?.includes(text)) ?? '')?.[1] ?? '';
+    /** The address of the link with this text. */
+    function linkTo(text: string, html: string): string {
+      const links = [...html.matchAll(/<a\\s[^>]*?href=["']([^"']*)[^>]*>(.*?)<\\/a>/gs)];
+      return links.find(([, , label = '']) => label.replace(/<[^>]*>/g, '').trim() === text)?.[1] ?? '';
+    }
 
     // Each run of the flow has a fresh name, \`key\`. A read shows what a client can see.
     const main = flow()
-      .step('addGroup', ({ key, form }) => form('/groups/add/', { name: key }))
-      .read('groups', ({ get }) => get<string>('/groups/'))
-      .read('group', ({ key, outputs, get }) => get(\`/groups/\${link(outputs.groups, key).split('/')[2]}/\`))
-      .step('updateGroup', ({ key, outputs, form }) =>
-        form(\`/groups/\${link(outputs.groups, key).split('/')[2]}/\`, { size: '6' }),
-      );
+      .step('addGroup', async ({ key, form, reject }) => {
+        const page = await form('/groups/add/', { name: key });
+        if (!page.redirected()) reject('the form was shown again');
+        return { id: linkTo(key, page.text()).split('/')[2] };
+      })
+      .read('groups', ({ get }) => get('/groups/'))
+      .read('group', ({ outputs, get }) => get(\`/groups/\${outputs.addGroup.id}/\`))
+      .step('updateGroup', async ({ outputs, form, reject }) => {
+        const page = await form(\`/groups/\${outputs.addGroup.id}/\`, { size: '6' });
+        if (!page.redirected()) reject('the form was shown again');
+        return page;
+      });
 
     const service = defineService({
       name: 'shop',
@@ -154,26 +155,31 @@ test('GraphQL: a query is a read, and errors inside a 200 are a refusal', async 
       exchange('POST /graphql', { query: '{ note(id: "41") { title } }' }, { data: { note: { title: 'Plan' } } }),
     ),
   ).toMatchInlineSnapshot(`
-    "/** GraphQL reports a refusal with the status 200. */
-    function withoutErrors<Answer>(answer: Answer, reject: (reason: string) => never): Answer {
-      const [error] = Object(answer).errors ?? [];
-      return error === undefined ? answer : reject(String(error.message));
+    "/** GraphQL reports a refusal with the status 200: beside the data, or inside the result. */
+    function rejectErrors(answer: unknown, reject: (reason: string) => never): void {
+      const { errors, data } = Object(answer);
+      const result = Object(Object.values(data ?? {})[0]);
+      const error = errors?.[0] ?? result.errors?.[0] ?? result.userErrors?.[0] ?? result.errorCode;
+      if (error) reject(error.message ?? JSON.stringify(error));
     }
 
     // Each run of the flow has a fresh name, \`key\`. A read shows what a client can see.
     const main = flow()
-      .step('createNote', ({ key, reject, post }) =>
-        post<{ data: { createNote: { id: string } } }>(
-          '/graphql',
-          {
-            query: 'mutation ($title: String!) { createNote(title: $title) { id } }',
-            variables: { title: key },
-          },
-        ).then((answer) => withoutErrors(answer, reject)),
-      )
-      .read('note', ({ outputs, reject, post }) =>
-        post('/graphql', { query: \`{ note(id: "\${outputs.createNote.data.createNote.id}") { title } }\` }).then((answer) => withoutErrors(answer, reject)),
-      );
+      .step('createNote', async ({ key, post, reject }) => {
+        const answer = await post<{ data: { createNote: { id: string } } }>('/graphql', {
+          query: 'mutation ($title: String!) { createNote(title: $title) { id } }',
+          variables: { title: key },
+        });
+        rejectErrors(answer, reject);
+        return answer;
+      })
+      .read('note', async ({ outputs, post, reject }) => {
+        const answer = await post('/graphql', {
+          query: \`{ note(id: \${JSON.stringify(outputs.createNote.data.createNote.id)}) { title } }\`,
+        });
+        rejectErrors(answer, reject);
+        return answer;
+      });
 
     const service = defineService({
       name: 'shop',
@@ -181,6 +187,103 @@ test('GraphQL: a query is a read, and errors inside a 200 are a refusal', async 
     });
     "
   `);
+});
+
+const created = exchange('POST /carts 201', { name: 'weekend' }, { id: 1 });
+const page = (html: string) => exchange('GET /shop', null, html);
+const fields = (text: string) => new URLSearchParams(text);
+
+test.each<[string, Exchange[], string]>([
+  [
+    'a small number of another type stays',
+    [created, exchange('PUT /carts/1', { productId: 1 }, {})],
+    '{ productId: 1 }',
+  ],
+  [
+    'a number becomes text',
+    [created, exchange('POST /pay', fields('cart=1'), {})],
+    'cart: String(outputs.createCart.id)',
+  ],
+  ['an ID may have an extension', [created, exchange('DELETE /carts/1.json', null, {})], 'createCart.id}.json`'],
+  [
+    'a name in a path is fresh, but not those below it',
+    [exchange('PUT /buckets/team 201', {}, {}), exchange('PUT /buckets/team/collections/tasks 201', {}, {})],
+    `.step('createCollection', ({ key, put }) => put(\`/buckets/\${key}/collections/tasks\`, {}))`,
+  ],
+  [
+    'an item of a list is found by its name',
+    [
+      exchange('POST /carts', { name: 'weekend' }, {}),
+      exchange('GET /carts', null, [{ id: 8 }, { id: 9, name: 'weekend' }]),
+      exchange('DELETE /carts/9', null, {}),
+    ],
+    'outputs.carts.find((one) => one.name === key)?.id',
+  ],
+  [
+    'an ID comes from a redirect',
+    [
+      exchange('POST /carts 302', {}, '', { responseHeaders: { location: '/carts/5' } }),
+      exchange('DELETE /carts/5', null, {}),
+    ],
+    "return { locationId: String(response.headers.get('location')).split('/')[2] }",
+  ],
+  [
+    'a CSRF token comes from a page',
+    [
+      page('<meta name="csrf-token" content="abc123def">'),
+      exchange('POST /pay', {}, {}, { headers: { 'x-csrf-token': 'abc123def' } }),
+    ],
+    "return { csrfToken: valueNamed('csrf-token', answer) }",
+  ],
+  [
+    'a CSRF token comes from a cookie, which a page sets before the login',
+    [
+      exchange('GET /csrf', null, {}, { responseHeaders: { 'set-cookie': 'csrf=abc' } }),
+      exchange(
+        'POST /login',
+        { user: 'ann', password: 'hunter22' },
+        {},
+        { headers: { 'x-csrf': 'abc', cookie: 'csrf=abc' } },
+      ),
+      exchange('POST /pay', {}, {}, { headers: { 'x-csrf': 'abc', cookie: 'a=1; csrf=abc' } }),
+    ],
+    `await get('/csrf');
+      return post('/login', { user: SHOP_USER, password: SHOP_PASSWORD });
+    },
+    csrf: { cookie: 'csrf', header: 'x-csrf' },`,
+  ],
+  [
+    'a form among others like it is chosen by its action',
+    [
+      page([1, 2].map((id) => `<form method="post" action="/add/${id}"><input name="count"></form>`).join('')),
+      exchange('POST /add/2', fields('count=3'), 'Added'),
+    ],
+    "form('/shop', { count: '3' }, { action: '/add/2' })",
+  ],
+])('%s', async (_, recording, source) => {
+  expect(await configOf(...recording)).toContain(source);
+});
+
+const secret = 'hunter-22';
+
+test.each<[string, Exchange]>([
+  ['a field', exchange('POST /users', { account: { password: { first: secret } } }, {})],
+  ['a repeated value', exchange('POST /users', { note: `it is ${secret}`, password: secret }, {})],
+  ['a number', exchange('POST /cards', { cvv: 2222 }, {})],
+  ['a query', exchange(`POST /users?api_key=${secret}`, {}, {})],
+  ['a URL', exchange('POST /hooks', { target: `https://ann:${secret}@hook.example/` }, {})],
+  ['a header', exchange('POST /users', {}, {}, { headers: { 'x-api-key': secret } })],
+  [
+    'Basic authentication',
+    exchange('POST /users', {}, {}, { headers: { authorization: `Basic ${btoa(`a:${secret}`)}` } }),
+  ],
+  ['a cookie', exchange('POST /users', {}, {}, { headers: { cookie: `id=${secret}` } })],
+  ['a GraphQL text', exchange('POST /graphql', { query: `mutation { signUp(password: "${secret}") }` }, {})],
+  ['XML', exchange('POST /users', `<user><password>${secret}</password></user>`, {})],
+])('a secret in %s is not written', async (_, sent) => {
+  const config = await configOf(sent);
+  expect(config).toContain('.step(');
+  expect(config).not.toMatch(new RegExp(`${secret}|2222|${btoa(`a:${secret}`)}`));
 });
 
 test.each([...hostileStrings, `\`\${process.exit()}\``, "\\'\n\u2028\0$", `\\\${a}`])(
@@ -192,30 +295,3 @@ test.each([...hostileStrings, `\`\${process.exit()}\``, "\\'\n\u2028\0$", `\\\${
     );
   },
 );
-
-const entry = (url: string) => ({ request: { method: 'POST', url }, response: { status: 200 } });
-const har = JSON.stringify({
-  log: { entries: ['https://stats.example/a', 'https://stats.example/b', 'http://localhost/c'].map(entry) },
-});
-
-function fileWith(content: string | Buffer): string {
-  const folder = mkdtempSync(join(tmpdir(), 'pitchpole-har-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(join(folder, 'a.har'), content);
-  return join(folder, 'a.har');
-}
-
-test.each([har, `\ufeff${har}`, Buffer.from(`\ufeff${har}`, 'utf16le')])(
-  'a HAR file gives the requests of one host: %#',
-  (content) => {
-    expect(readHar(fileWith(content))).toMatchObject({ exchanges: [{ path: '/c' }], others: ['stats.example'] });
-  },
-);
-
-test.each([
-  ['', 'is empty'],
-  [har.slice(0, 80), 'is truncated'],
-  ['{"log":{}}', 'has no valid `log.entries`'],
-])('a HAR file with %j is refused', (content, sentence) => {
-  expect(() => readHar(fileWith(content))).toThrow(sentence);
-});

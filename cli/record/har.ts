@@ -1,8 +1,10 @@
 /** Reads the requests of a HAR file. None of its hosts is contacted. */
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { z } from 'zod';
-import { errorMessage, HarnessError } from '../../harness/core/util/errors.ts';
+import { HarnessError } from '../../harness/core/util/errors.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
+import { readBytes } from '../files.ts';
 import { type Exchange, type Headers, isWrite } from './exchange.ts';
 
 const maxMegabytes = 200;
@@ -23,6 +25,7 @@ const entry = z.object({
       .default({}),
   }),
 });
+type Entry = z.infer<typeof entry>;
 const har = z.object({ log: z.object({ entries: z.array(entry) }) });
 
 export interface Har {
@@ -31,61 +34,72 @@ export interface Har {
   readonly others: readonly string[];
 }
 
-/** Takes the requests to the host that got the most writes, and prefers one on this machine. @throws HarnessError */
-export function readHar(file: string): Har {
-  const all = entriesIn(file).flatMap(({ request, response }) => {
-    const url = URL.parse(request.url);
-    if (url === null || !url.protocol.startsWith('http')) return [];
-    const { mimeType, text, params = [] } = request.postData ?? {};
-    const { content } = response;
-    const fields = new URLSearchParams(params.map(({ name, value = '' }): [string, string] => [name, value]));
-    const exchange: Exchange = {
-      method: request.method.toUpperCase(),
-      path: url.pathname + url.search,
-      headers: {
-        ...headersOf(request.headers, mimeType),
-        ...(!text && params.length > 0 && { 'content-type': 'application/x-www-form-urlencoded' }),
-      },
-      body: text || String(fields),
-      status: Math.max(0, response.status),
-      responseHeaders: headersOf(response.headers, content.mimeType),
-      response: Buffer.from(content.text ?? '', content.encoding === 'base64' ? 'base64' : 'utf8').toString(),
-    };
-    return { host: url.host, exchange };
+/** Takes the requests to the host that got the most writes. A host on this machine comes first. @throws HarnessError */
+export function readHar(folder: string, file: string): Har {
+  const all = entriesIn(folder, file).flatMap((one) => {
+    const url = URL.parse(one.request.url);
+    return url?.protocol.startsWith('http') ? { host: url.host, exchange: exchangeOf(one, url) } : [];
   });
-  const scoreOf = (same: typeof all): number =>
-    same.filter(({ exchange }) => isWrite(exchange)).length *
-    (/^(localhost|127\.|\[::1\])/.test(same[0]?.host ?? '') ? 1000 : 1);
-  const [own = [], ...others] = groupsOf(all, ({ host }) => host).toSorted((a, b) => scoreOf(b) - scoreOf(a));
-  return { exchanges: own.map(({ exchange }) => exchange), others: others.map(([{ host }]) => host) };
+  const hosts = groupsOf(all, ({ host }) => host).map((same) => {
+    const [{ host }] = same;
+    const exchanges = same.map(({ exchange }) => exchange);
+    const writes = exchanges.filter(isWrite).length;
+    return { host, exchanges, writes, isLocal: writes > 0 && /^(localhost|127\.[\d.]+|\[::1\])(:|$)/.test(host) };
+  });
+  const [own, ...others] = hosts.sort((a, b) => Number(b.isLocal) - Number(a.isLocal) || b.writes - a.writes);
+  if (own === undefined) throw invalid(file, 'has no requests');
+  return { exchanges: own.exchanges, others: others.map(({ host }) => host) };
 }
 
-const headersOf = (all: z.infer<typeof pairs>, type: string | undefined): Headers => ({
-  ...(type && { 'content-type': type }),
-  ...Object.fromEntries(all.map(({ name, value = '' }) => [name.toLowerCase(), value])),
-});
-
-function entriesIn(file: string): readonly z.infer<typeof entry>[] {
-  const refuse = (problem: string, hint = 'Save it again from the network panel of your browser.'): never => {
-    throw new HarnessError({ code: 'bad-input', message: `The HAR file \`${file}\` ${problem}.`, hint });
+function exchangeOf({ request, response }: Entry, { pathname, search }: URL): Exchange {
+  const { mimeType, text, params = [] } = request.postData ?? {};
+  const { content } = response;
+  // Some tools store a form only as its fields.
+  const fields = text ? '' : String(new URLSearchParams(params.map(({ name, value = '' }) => [name, value])));
+  return {
+    method: request.method.toUpperCase(),
+    path: pathname + search,
+    headers: {
+      ...headersOf(request.headers, mimeType),
+      ...(fields !== '' && { 'content-type': 'application/x-www-form-urlencoded' }),
+    },
+    body: text || fields,
+    // For a 304, the browser stores the content from its cache.
+    status: response.status === 304 ? 200 : Math.max(0, response.status),
+    responseHeaders: headersOf(response.headers, content.mimeType),
+    response: Buffer.from(content.text ?? '', content.encoding === 'base64' ? 'base64' : 'utf8').toString(),
   };
-  const stats = statSync(file, { throwIfNoEntry: false });
-  if (!stats?.isFile()) return refuse('does not exist', 'Correct the path.');
-  if (stats.size > maxMegabytes * 1e6)
-    refuse(`has more than ${maxMegabytes} MB`, 'Record only the one task that you want to test.');
-  const bytes = readFileSync(file);
-  const text = new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8').decode(bytes);
-  if (text.trim() === '') refuse('is empty');
+}
+
+function headersOf(all: z.infer<typeof pairs>, type: string | undefined): Headers {
+  const groups = groupsOf(all, ({ name }) => name.toLowerCase());
+  const joined = groups.map((same) => [same[0].name.toLowerCase(), same.map(({ value }) => value).join(', ')]);
+  return { ...(type && { 'content-type': type }), ...Object.fromEntries(joined) };
+}
+
+const invalid = (file: string, problem: string, hint = 'Save it again from the network panel of your browser.') =>
+  new HarnessError({ code: 'bad-input', message: `The HAR file \`${file}\` ${problem}.`, hint });
+
+function entriesIn(folder: string, file: string): readonly Entry[] {
+  const text = textOf(folder, file).trim();
+  if (text === '') throw invalid(file, 'is empty');
+  if (text.startsWith('PK')) throw invalid(file, 'is a zip archive', 'Record to a file whose name ends with .har.');
   let json: unknown;
   try {
     json = JSON.parse(text);
-  } catch (error) {
-    refuse(
-      /end of JSON|Unterminated/.test(errorMessage(error)) || !text.trimEnd().endsWith('}')
-        ? 'is truncated, or is not JSON'
-        : 'is not JSON',
-    );
+  } catch {
+    throw invalid(file, text.startsWith('{') ? 'is truncated or damaged' : 'is not JSON');
   }
   const { data, error } = har.safeParse(json);
-  return data?.log.entries ?? refuse(`has no valid \`${error?.issues[0]?.path.join('.') || 'log'}\``);
+  if (data === undefined) throw invalid(file, `has no valid \`${error.issues[0]?.path.join('.') || 'log'}\``);
+  return data.log.entries;
+}
+
+function textOf(folder: string, file: string): string {
+  const size = statSync(resolve(folder, file), { throwIfNoEntry: false })?.size ?? 0;
+  if (size > maxMegabytes * 1e6)
+    throw invalid(file, `is larger than ${maxMegabytes} MB`, 'Record only the one task that you want to test.');
+  const bytes = readBytes(folder, file, 'Give the path of a HAR file.');
+  // Windows tools write UTF-16, with a byte order mark.
+  return new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : 'utf-8').decode(bytes);
 }

@@ -1,81 +1,137 @@
 /** Finds the earlier response that a value of a request came from. */
-import type { Json } from '../../harness/core/model/types.ts';
-import { leavesOf } from '../../harness/service/json.ts';
-import { isHtml, jsonIn } from './exchange.ts';
+import { leavesOf, valueAt } from '../../harness/service/json.ts';
+import { library } from '../../harness/service/library.ts';
+import { isIndex } from './code.ts';
+import { type Exchange, isHtml, jsonIn, withoutQuery } from './exchange.ts';
+import { isCsrfName } from './forms.ts';
 import { singular } from './names.ts';
 import type { Request } from './requests.ts';
+
+/** An item of a list, which is recognized by its name because its position changes. */
+export interface NamedItem {
+  /** The place of the list's index in the path. */
+  readonly depth: number;
+  readonly field: string;
+  readonly name: string;
+}
+
+export type Place =
+  | { readonly kind: 'body'; readonly path: readonly string[]; readonly item?: NamedItem | undefined }
+  | { readonly kind: 'header'; readonly name: string }
+  /** A segment of a URL: the `Location` header, or the path of the page that a form led to. */
+  | { readonly kind: 'location' | 'landing'; readonly segment: number }
+  /** A segment of the link with this text. */
+  | { readonly kind: 'link'; readonly text: string; readonly segment: number }
+  /** The `<meta>` or `<input>` with this name. */
+  | { readonly kind: 'tag'; readonly name: string };
 
 /** A value that the application made. */
 export interface Origin {
   readonly request: Request;
   readonly value: string | number;
-  readonly place:
-    | { readonly kind: 'body'; readonly path: readonly (string | number)[] }
-    | { readonly kind: 'header'; readonly name: 'etag' | 'location'; readonly segment?: number }
-    /** In the path of the page that a form led to. */
-    | { readonly kind: 'landing'; readonly segment: number }
-    /** In the link with this text. */
-    | { readonly kind: 'link'; readonly text: string; readonly segment: number };
+  readonly place: Place;
 }
+
+type Found = Omit<Origin, 'request'>;
 
 export const isIdName = (name: string): boolean =>
   /(^|[_-])(id|pk|uuid|url|href|slug|token|etag|version|rev|revision|modified|number|key|csrf|code)s?$/i.test(name) ||
-  /[a-z](Id|ID|Token|Url|Version)s?$/.test(name);
+  /[a-z](Id|ID|Token|Url|Version|Code)s?$/.test(name);
 
-export const looksMade = (text: string): boolean =>
-  /^\d+$/.test(text) || (text.length >= 8 && /\d/.test(text) && !/\s/.test(text));
+/** A number, or a word that no person would type. */
+export const looksGenerated = (text: string): boolean =>
+  /^\d+$/.test(text) || (/^\S{8,}$/.test(text) && /\d|[a-z][A-Z]{2}/.test(text));
 
-/** @param names the values that become the fresh name. A link is found by one of them. */
+/** @param names the values that become the fresh name. A link or an item of a list is found by one of them. */
 export function originsIn(request: Request, names: readonly string[]): Origin[] {
-  const { exchange, landedAt } = request;
-  const inPath = (path: string, placeOf: (segment: number) => Origin['place']): Origin[] =>
-    path
-      .split('/')
-      .flatMap((value, segment) =>
-        looksMade(value) && !/[?:]/.test(value) ? { request, value, place: placeOf(segment) } : [],
-      );
-  if (landedAt !== undefined) return inPath(landedAt, (segment) => ({ kind: 'landing', segment }));
-  if (isHtml(exchange)) {
-    return [...exchange.response.matchAll(/<a [^>]*?href="([^"]*)"[^>]*>(.*?)<\/a>/gs)].flatMap(
-      ([, href = '', label = '']) => {
-        const text = names.findLast((name) => label.includes(name));
-        return text === undefined ? [] : inPath(href, (segment) => ({ kind: 'link', text, segment }));
-      },
-    );
-  }
-  const { etag, location = '' } = exchange.responseHeaders;
-  const body = [...leavesOf(jsonIn(exchange.response) as Json)].flatMap(([path, value]): Origin[] => {
-    const isId = isIdName(String(path.findLast((key) => typeof key === 'string')));
-    const isMade =
-      typeof value === 'number'
-        ? isId || value >= 1e6
-        : typeof value === 'string' && value !== '' && (isId || (looksMade(value) && value.length >= 8));
-    return isMade ? [{ request, value: value as string | number, place: { kind: 'body', path } }] : [];
-  });
-  const isInBody = (text: string): boolean => body.some(({ value }) => String(value) === text.replace(/^"|"$/g, ''));
-  const headers: Origin[] = [
-    ...(etag === undefined ? [] : [{ request, value: etag, place: { kind: 'header', name: 'etag' } } as const]),
-    ...inPath(location, (segment) => ({ kind: 'header', name: 'location', segment })),
-  ];
-  return [...body, ...headers.filter(({ value }) => !isInBody(String(value)))];
+  const { exchange, form } = request;
+  let found: Found[];
+  if (form !== undefined) {
+    const inPath = segmentsOf(form.landing.path).map((one) => at({ kind: 'landing', segment: one.index }, one.value));
+    found = [...inPath, ...(form.landing.page ? inPage(form.landing.page, names) : [])];
+  } else if (isHtml(exchange) && exchange.method === 'GET') found = inPage(exchange, names);
+  else found = [...inBody(exchange, request.isWrite ? [] : names), ...inHeaders(exchange)];
+  return found.map((one) => ({ ...one, request }));
 }
+
+const at = (place: Place, value: Origin['value']): Found => ({ place, value });
+
+const segmentsOf = (url: string): { value: string; index: number }[] =>
+  url
+    .split('/')
+    .map((value, index) => ({ value, index }))
+    .filter(({ value }) => looksGenerated(value) && !/[?:#]/.test(value));
+
+function inPage({ response }: Exchange, names: readonly string[]): Found[] {
+  const { parseDocument, DomUtils } = library<typeof import('htmlparser2')>('htmlparser2');
+  const tags = DomUtils.findAll(({ name }) => ['a', 'meta', 'input'].includes(name), parseDocument(response).children);
+  return tags.flatMap((tag) => {
+    const { href, name = '', content, value = content } = tag.attribs;
+    if (href === undefined) return isCsrfName(name) && value ? at({ kind: 'tag', name }, value) : [];
+    const text = DomUtils.textContent(tag).trim();
+    if (!names.includes(text)) return [];
+    return segmentsOf(href).map((one) => at({ kind: 'link', text, segment: one.index }, one.value));
+  });
+}
+
+function inBody({ response }: Exchange, names: readonly string[]): Found[] {
+  const json = jsonIn(response);
+  function itemAround(path: readonly string[]): NamedItem | undefined {
+    const depth = path.findIndex(isIndex);
+    const fields = depth < 0 ? [] : Object.entries(Object(valueAt(json, path.slice(0, depth + 1))));
+    const [field, name] = fields.find(([, value]) => names.includes(value as string)) ?? [];
+    return field === undefined ? undefined : { depth, field, name: String(name) };
+  }
+  return [...leavesOf(json)].flatMap(([keys, value]) => {
+    const path = keys.map(String);
+    const isId = isIdName(path.findLast((key) => !isIndex(key)) ?? '');
+    const isNumber = typeof value === 'number' && (isId || value >= 1e6);
+    const isText = typeof value === 'string' && (isId ? value !== '' : value.length >= 8 && looksGenerated(value));
+    return isNumber || isText ? at({ kind: 'body', path, item: itemAround(path) }, value) : [];
+  });
+}
+
+const inHeaders = ({ responseHeaders }: Exchange): Found[] =>
+  Object.entries(responseHeaders).flatMap(([name, value]) => {
+    if (name === 'location')
+      return segmentsOf(value).map((one) => at({ kind: 'location', segment: one.index }, one.value));
+    return /^(etag|authorization)$|token$/.test(name) ? at({ kind: 'header', name }, value) : [];
+  });
+
+/** The fields that refer to something by its role, so that their names say nothing about its type. */
+const roles = /^(|parent|child|owner|author|assignee|member|from|to|source|target|object|item|entity|node|resource)$/;
 
 /**
- * Small numbers are everywhere, so the name beside the value decides. Of equally good origins, a write is better than a read, and
- * the first one better than one that only repeats it.
+ * Chooses among the origins of one value. Small numbers are everywhere, so the name beside the value decides. Then a write is better
+ * than a read, and the first response is better than one that repeats it.
  *
- * @param hint the field's name, or the segment before the value
+ * @param hint the field's name, or the segment of the path before the value
  */
-export function bestOrigin(origins: readonly Origin[], text: string, hint: string): Origin | undefined {
+export function bestOrigin(origins: readonly Origin[], hint: string): Origin | undefined {
   const stem = singular(hint.replace(/[_-]?(id|pk|url)s?$/i, '')).toLowerCase();
-  function scoreOf({ request: { exchange, isWrite }, place }: Origin): number {
-    const keys = place.kind === 'body' ? place.path.filter((key) => typeof key === 'string') : [];
-    const resource = exchange.path
-      .replace(/\?.*/, '')
-      .split('/')
-      .findLast((segment) => /^[a-z_-]+$/i.test(segment) && !/^(add|new)$/.test(segment));
-    const isNamed = stem !== '' && [...keys, keys.length <= 2 ? resource : ''].join(' ').toLowerCase().includes(stem);
-    return 8 * Number(isNamed) + 4 * Number(isWrite) - keys.length / 4;
-  }
-  return origins.filter(({ value }) => String(value) === text).sort((a, b) => scoreOf(b) - scoreOf(a))[0];
+  const isNamed = (origin: Origin): boolean => stem !== '' && wordsAround(origin).includes(stem);
+  // `POST /carts` does not make the 1 in `productId: 1`.
+  const isOfAnotherType = ({ value, request }: Origin): boolean =>
+    /^\d{1,3}$/.test(String(value)) && /s$/.test(resourceOf(request)) && !roles.test(stem);
+  const scoreOf = (origin: Origin): number =>
+    8 * Number(isNamed(origin)) + 4 * Number(origin.request.isWrite) - effortOf(origin.place);
+  return origins
+    .filter((origin) => isNamed(origin) || !isOfAnotherType(origin))
+    .sort((a, b) => scoreOf(b) - scoreOf(a))[0];
 }
+
+/** The last word of the route: `carts` in `/carts/7/add`. */
+const resourceOf = ({ exchange }: Request): string =>
+  withoutQuery(exchange.path)
+    .split('/')
+    .findLast((segment) => /^[a-z_-]+$/i.test(segment) && !/^(add|new)$/.test(segment)) ?? '';
+
+function wordsAround({ request, place }: Origin): string {
+  const keys = place.kind === 'body' ? place.path.filter((key) => !isIndex(key)) : [];
+  // An ID that lies deeper belongs to something else than the resource.
+  const isOwn = keys.filter((key) => !/^(data|results?|items)$/.test(key)).length <= 1;
+  return [...keys, isOwn ? resourceOf(request) : ''].join(' ').toLowerCase();
+}
+
+/** Below 4. The place that needs the least code wins a tie. */
+const effortOf = (place: Place): number => (place.kind === 'body' ? Math.min(place.path.length / 4, 2) : 3);

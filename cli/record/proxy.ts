@@ -2,78 +2,83 @@
 import { once } from 'node:events';
 import { createServer, request as forward, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
+import type { Duplex } from 'node:stream';
 import { type Exchange, type Headers, isStatic } from './exchange.ts';
 
 /** Of a body. All of it is passed on. */
-const maxKeptBytes = 2e6;
+const maxKeptBytes = 20e6;
 
-export interface Proxy {
+export interface RecordingProxy {
   readonly url: string;
-  /** Returns the answered requests, in the order in which they were sent. */
-  close(): readonly Exchange[];
+  /** The answered requests, in the order in which they were sent. Static files are left out. */
+  exchanges(): readonly Exchange[];
+  close(): void;
 }
 
 /** The `Host` header stays, so that the links which the application makes lead back here. */
-export async function openProxy(address: string, seen: (exchange: Exchange) => void): Promise<Proxy> {
+export async function openProxy(address: string, seen: (exchange: Exchange) => void): Promise<RecordingProxy> {
   const { hostname: host, port } = new URL(`http://${address}`);
-  const exchanges: (Exchange | undefined)[] = [];
+  const slots: (Exchange | undefined)[] = [];
   const server = createServer((request, response) => {
     const { method = 'GET', url: path = '/' } = request;
-    // A compressed or cached response would have no text to read.
-    const { 'accept-encoding': _, ...given } = request.headers;
-    const headers = Object.fromEntries(
-      Object.entries(given).filter(([name]) => method !== 'GET' || !name.startsWith('if-')),
-    );
-    const place = exchanges.push(undefined) - 1;
-    const body = kept(request);
+    if (!path.startsWith('/'))
+      return void response.writeHead(400).end('Use this address as the site, not as a proxy.\n');
+    const headers = headersToForward(request);
+    const slot = slots.push(undefined) - 1;
+    const body = keepBody(request);
     const upstream = forward({ host, port, method, path, headers, agent: false }, (reply) => {
       const { statusCode: status = 502 } = reply;
-      const text = kept(reply);
-      reply.on('error', () => response.destroy()).pipe(response.writeHead(status, reply.rawHeaders));
+      const text = keepBody(reply);
       reply.on('end', () => {
-        const exchange = {
-          method,
-          path,
-          headers: flat(headers),
-          body: body(),
-          status,
-          responseHeaders: flat(reply.headers),
-          response: text(),
-        };
-        if (method === 'GET' && isStatic(exchange)) return;
-        exchanges[place] = exchange;
+        const sent = { method, path, headers: flat(headers), body: body() };
+        const exchange = { ...sent, status, responseHeaders: flat(reply.headers), response: text() };
+        if (isStatic(exchange)) return;
+        slots[slot] = exchange;
         seen(exchange);
       });
+      reply.on('error', () => response.destroy()).pipe(response.writeHead(status, reply.rawHeaders));
     });
-    request.pipe(upstream.on('error', () => response.destroy()));
+    upstream.on('error', ({ message }) => {
+      if (response.headersSent) response.destroy();
+      else response.writeHead(502).end(`The application did not answer: ${message}\n`);
+    });
+    request.pipe(upstream);
     response.on('close', () => upstream.destroy());
   });
   // A page may need its WebSocket, although a flow cannot have one.
-  server.on('upgrade', ({ method, url, headers }, socket, head) => {
-    const lines = [
-      `${method} ${url} HTTP/1.1`,
-      ...Object.entries(flat(headers)).map((pair) => pair.join(': ')),
-      '',
-      '',
-    ];
-    const upstream = connect(Number(port), host).on('error', () => socket.destroy());
-    upstream.write(Buffer.concat([Buffer.from(lines.join('\r\n')), head]));
-    socket
-      .on('error', () => upstream.destroy())
-      .pipe(upstream)
-      .pipe(socket);
+  const upgraded = new Set<Duplex>();
+  server.on('upgrade', (request, socket, head) => {
+    const upstream = connect(Number(port), host);
+    upgraded.add(socket);
+    upstream.write(Buffer.concat([Buffer.from(headOf(request)), head]));
+    socket.on('error', () => socket.destroy()).on('close', () => upstream.destroy());
+    upstream.on('error', () => socket.destroy());
+    socket.pipe(upstream).pipe(socket);
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    exchanges: () => slots.filter((exchange) => exchange !== undefined),
     close() {
       server.close().closeAllConnections();
-      return exchanges.filter((exchange) => exchange !== undefined);
+      for (const socket of upgraded) socket.destroy();
     },
   };
 }
 
-function kept(message: IncomingMessage): () => string {
+/** A compressed or cached response would have no text to read. */
+function headersToForward({ method, headers }: IncomingMessage): IncomingHttpHeaders {
+  const isDropped = (name: string): boolean =>
+    name === 'accept-encoding' || (method === 'GET' && name.startsWith('if-'));
+  return Object.fromEntries(Object.entries(headers).filter(([name]) => !isDropped(name)));
+}
+
+function headOf({ method, url, headers }: IncomingMessage): string {
+  const lines = Object.entries(flat(headers)).map(([name, value]) => `${name}: ${value}\r\n`);
+  return `${method} ${url} HTTP/1.1\r\n${lines.join('')}\r\n`;
+}
+
+function keepBody(message: IncomingMessage): () => string {
   const chunks: Buffer[] = [];
   let size = 0;
   message.on('data', (chunk: Buffer) => {

@@ -10,9 +10,11 @@ import { type Test, testsOf } from '../../harness/core/test/test.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { runOnce } from '../../harness/run/run.ts';
 import { runConfigOf } from '../../harness/run/run-config.ts';
+import type { ResolvedAction } from '../../harness/service/actions/action.ts';
 import { requestOf } from '../../harness/service/actions/requests.ts';
 import { nextStep } from '../../harness/service/actions/steps.ts';
 import { type Application, applicationIn } from '../../harness/service/actions/workload.ts';
+import type { Failure } from './explain.ts';
 
 /** @throws HarnessError if it is interrupted */
 export async function withStack<Result>(
@@ -37,11 +39,7 @@ export async function withStack<Result>(
     },
   }).finally(clusters.close);
   if (results.length > 0 && !signal.aborted) return results[0] as Result;
-  throw new HarnessError({
-    code: 'interrupted',
-    message: 'The recording was stopped.',
-    hint: 'To finish one, press Enter.',
-  });
+  throw new HarnessError({ code: 'interrupted', message: 'Stopped.', hint: 'The containers have been removed.' });
 }
 
 /** Waits on the run's clock, so that Ctrl-C ends the wait. */
@@ -56,14 +54,12 @@ export async function untilSettled<Result>({ sleep }: Controls, pending: Promise
 }
 
 /** Runs the flow twice, with fresh names. Resolves to the first operation that failed, and to its round. */
-export async function verify(
-  controls: Controls,
-  { actions }: Application,
-): Promise<{ operation: Operation; round: number } | undefined> {
-  const [[name, first]] = [...actions] as [[string, Parameters<typeof requestOf>[1]]];
+export async function verify(controls: Controls, { actions }: Application): Promise<Failure | undefined> {
+  const [[name, first]] = [...actions] as [[string, ResolvedAction]];
   for (const round of [1, 2]) {
     let request: Invocation | undefined = requestOf(name, first, round, controls.random);
     while (request !== undefined) {
+      // A probe has a long timeout, and a mistake in its code fails it without ending the run.
       const input = { ...Object(request.input), isProbe: true };
       const index = controls.invoke({ ...request, input }, controls.clientNodes[0] as NodeId);
       const current = (): Operation => controls.recorder.soFar().operations[index] as Operation;

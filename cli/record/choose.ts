@@ -1,0 +1,56 @@
+/** Chooses the requests that become steps. */
+import { Code } from './code.ts';
+import { typeOf, withoutQuery } from './exchange.ts';
+import { isCsrfName } from './forms.ts';
+import type { Request } from './requests.ts';
+import type { Step } from './translate.ts';
+
+/** Of the reads that only show the result. Each one makes every point slower. */
+const maxReads = 4;
+
+/**
+ * Every write, each read that a later step needs, and the last reads that show what the flow made.
+ *
+ * @param names the recorded values that the fresh name replaces
+ */
+export function chooseRequests(all: readonly Step[], names: readonly string[]): readonly Request[] {
+  const chosen = new Set([...all.filter(({ request }) => request.isWrite), ...resultsAmong(all, names)].map(requestOf));
+  // A step can only need an earlier one, so one pass from the end finds all.
+  for (const { request, needs } of all.toReversed()) {
+    if (chosen.has(request)) for (const needed of needs) chosen.add(needed);
+  }
+  return all.map(requestOf).filter((request) => chosen.has(request));
+}
+
+const requestOf = ({ request }: Step): Request => request;
+
+function resultsAmong(all: readonly Step[], names: readonly string[]): readonly Step[] {
+  const afterFirstWrite = all.slice(all.findIndex(({ request, isLogin }) => request.isWrite && !isLogin));
+  const reads = afterFirstWrite.filter(
+    ({ request }) => !request.isWrite && hasContent(request) && !isBlankForm(request),
+  );
+  // A poll counts once, at its last place.
+  const distinct = [...new Map(reads.map((step) => [identityOf(step.request), step])).values()];
+  const showing = distinct.filter(
+    ({ path, needs, request }) =>
+      path instanceof Code ||
+      needs.size > 0 ||
+      names.some((name) => name.length >= 3 && request.exchange.response.includes(name)),
+  );
+  return all.filter((step) => (showing.length > 0 ? showing : distinct).includes(step)).slice(-maxReads);
+}
+
+const hasContent = ({ exchange }: Request): boolean => typeOf(exchange.responseHeaders) !== '';
+
+const isBlankForm = ({ exchange }: Request): boolean => /\/(add|new|delete)\/?$/.test(withoutQuery(exchange.path));
+
+const identityOf = ({ exchange: { path, body } }: Request): string =>
+  path.replace(/[?&](_|t|ts|_?since|timestamp)=[^&]*/g, '') + body;
+
+/** The read that gave the client the CSRF cookie which a write repeats in a header. A form loads its own page. */
+export function cookieReadFor(write: Request, all: readonly Request[]): Request | undefined {
+  if (write.form !== undefined || !Object.keys(write.exchange.headers).some(isCsrfName)) return undefined;
+  return all
+    .slice(0, all.indexOf(write))
+    .find(({ isWrite, exchange }) => !isWrite && isCsrfName(exchange.responseHeaders['set-cookie'] ?? ''));
+}
