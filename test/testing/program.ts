@@ -23,7 +23,12 @@ export interface Started {
 }
 
 /** Starts `pitchpole …words` in `folder`, without inheriting PITCHPOLE_, CI and colour variables. */
-export function start(words: readonly string[], folder: string, variables: Record<string, string> = {}): Started {
+export function start(
+  words: readonly string[],
+  folder: string,
+  variables: Record<string, string> = {},
+  input: 'ignore' | 'pipe' = 'ignore',
+): Started {
   if (!existsSync(program)) throw new Error('dist is missing. Run `npm run build` first.');
   const inherited = Object.entries(process.env).filter(
     ([name]) => !/^(PITCHPOLE_|GITHUB_|NO_COLOR|FORCE_COLOR|CI$)/.test(name),
@@ -31,7 +36,7 @@ export function start(words: readonly string[], folder: string, variables: Recor
   const child = spawn(process.execPath, [program, ...words], {
     cwd: folder,
     env: { ...Object.fromEntries(inherited), ...sameSeed, ...variables },
-    stdio: ['ignore', 'pipe', 'pipe'],
+    stdio: [input, 'pipe', 'pipe'],
   });
   let out = '';
   let err = '';
@@ -39,11 +44,11 @@ export function start(words: readonly string[], folder: string, variables: Recor
   const notify = (): void => {
     for (const listener of listeners) listener();
   };
-  child.stdout.setEncoding('utf8').on('data', (text: string) => {
+  child.stdout?.setEncoding('utf8').on('data', (text: string) => {
     out += text;
     notify();
   });
-  child.stderr.setEncoding('utf8').on('data', (text: string) => {
+  child.stderr?.setEncoding('utf8').on('data', (text: string) => {
     err += text;
     notify();
   });
