@@ -68,33 +68,39 @@ export function acceptance(known: readonly KnownFailure[], patterns: readonly st
     /** Messages about entries that should be updated. */
     remarks: (findings: readonly Finding[]): readonly string[] =>
       findings.flatMap((finding) =>
-        entriesFor(finding).flatMap(({ until }) => {
+        entriesFor(finding).flatMap(({ until, finding: named }) => {
           const { id } = finding.pattern;
           if (finding.accepted !== undefined || finding.skipped !== undefined) return [];
           const isPartial = finding.tests.some(({ sweep }) => sweep?.partial === true);
           if (finding.outcome === 'PASS' && !isPartial)
             return [`${id} passes again: remove it from \`knownFailures\`.`];
           if (until < today) return [`The failure of ${id} was accepted until ${until}, which has passed.`];
-          return [];
+          const reported = [...new Set(anomaliesOf(finding).flatMap((anomaly) => anomaly.id ?? []))];
+          if (named === undefined || reported.length === 0 || reported.includes(named)) return [];
+          return [`\`knownFailures\` names \`${named}\`, but the findings of ${id} are: ${reported.join(', ')}.`];
         }),
       ),
   };
 }
 
 /** The entries that accept the failure. None unless they cover all of its anomalies. An error has no anomaly. */
-function covering(entries: readonly KnownFailure[], { tests }: Finding): readonly KnownFailure[] {
+function covering(entries: readonly KnownFailure[], result: Finding): readonly KnownFailure[] {
   const general = entries.find(({ anomaly, finding }) => anomaly === undefined && finding === undefined);
   if (general !== undefined) return [general];
-  const failed = tests.filter(({ outcome }) => isFailure(outcome));
-  if (failed.some(({ failure }) => failure !== 'violation')) return [];
-  const found = failed
-    .flatMap(({ shown, sweep, otherAnomalies = [] }): Pick<Anomaly, 'name' | 'id'>[] => [
-      ...(sweep?.runs ?? [shown]).flatMap((run) => run?.verdicts ?? []).flatMap(({ anomalies }) => anomalies),
-      ...otherAnomalies.map((name) => ({ name })),
-    ])
-    .map(({ name, id }) => entries.find(({ anomaly = name, finding = id }) => anomaly === name && finding === id));
+  if (result.tests.some(({ outcome, failure }) => isFailure(outcome) && failure !== 'violation')) return [];
+  const found = anomaliesOf(result).map(({ name, id }) =>
+    entries.find(({ anomaly = name, finding = id }) => anomaly === name && finding === id),
+  );
   return found.every((entry) => entry !== undefined) ? found : [];
 }
+
+const anomaliesOf = ({ tests }: Finding): readonly Pick<Anomaly, 'name' | 'id'>[] =>
+  tests
+    .filter(({ outcome }) => isFailure(outcome))
+    .flatMap(({ shown, sweep, otherAnomalies = [] }) => [
+      ...(sweep?.runs ?? [shown]).flatMap((run) => run?.verdicts ?? []).flatMap(({ anomalies }) => anomalies),
+      ...otherAnomalies.map((name) => ({ name })),
+    ]);
 
 const invalidEntry = (what: string, hint: string): HarnessError =>
   new HarnessError({ code: 'bad-usage', message: `\`knownFailures\` in the config file ${what}.`, hint });

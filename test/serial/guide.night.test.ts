@@ -42,10 +42,11 @@ test('the sound shop passes', { timeout: 600_000 }, async () => {
 });
 
 test('`knownFailures` accepts only the finding that it names', { timeout: 600_000 }, async () => {
-  const codes = [];
+  const results = [];
   for (const entry of [knownFailures, knownFailures?.replace('buy.order', 'buy.other')]) {
     writeFileSync(join(folder, 'known.config.ts'), config.replace('builtIn:', `${entry?.replace('2027', '2999')} $&`));
-    codes.push((await execute(commands[0] ?? '', '--config', 'known.config.ts')).code);
+    results.push(await execute(commands[0] ?? '', '--config', 'known.config.ts'));
   }
-  expect(codes).toEqual([0, 1]);
+  expect(results.map(({ code }) => code)).toEqual([0, 1]);
+  expect(results[1]?.err).toContain('names `race/buy.other`, but the findings of shop/races are: race/buy.order.');
 });
