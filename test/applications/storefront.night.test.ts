@@ -33,6 +33,16 @@ describe.skipIf(!hasStacks)('the storefront (needs ../shared)', { timeout: 1_800
     expect({ code, out }).toEqual({ code: 1, out: expect.stringContaining(`finding ${id}`) });
   });
 
+  test('without invariants, the sound version passes', async () => {
+    const { code, out } = await pitchpole([
+      'run',
+      'store/races',
+      'store/all-or-nothing',
+      ...changed(withoutInvariants),
+    ]);
+    expect([code, out.match(/store\/(races|all-or-nothing) +PASS/g)?.length], out).toEqual([0, 2]);
+  });
+
   test('passes every point, also those of the acknowledgement', async () => {
     const { outcome, points } = await crash(['store']);
     expect([outcome, points.filter((point) => point.outcome !== 'PASS')]).toEqual(['PASS', []]);

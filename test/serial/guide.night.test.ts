@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { folderOf } from '../examples/images.ts';
+import { installShop } from '../examples/installed.ts';
 import { examplesOf, stepsOf } from '../testing/page.ts';
 import { root, run } from '../testing/program.ts';
 
@@ -13,10 +14,9 @@ let folder: string;
 
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'pitchpole-races-'));
+  installShop();
   cpSync(folderOf('shop'), folder, { recursive: true });
   mkdirSync(join(folder, 'node_modules'));
-  for (const name of ['pg', 'ioredis'])
-    symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name));
   symlinkSync(root, join(folder, 'node_modules/pitchpole'));
   writeFileSync(join(folder, 'pitchpole.config.ts'), config);
 });
