@@ -60,8 +60,9 @@ export async function warmUp(session: Session, firstSteps: readonly string[]): P
   const idle = await session.observeIdleAgain(periodic);
   session.addBackground(idle);
   const own = session.ownSince(since, session.prefixOf(firstSteps[0] ?? ''));
-  // Work that waits for a slow poll may take a whole period.
+  // Work that waits for a slow poll may take a whole period. A broker that pushes a message has none.
   const periods = own
+    .filter(({ isPush }) => !isPush)
     .filter((call) => call.isPoll || idle.some(({ request }) => request === call.request))
     .map(
       (poll) =>
