@@ -14,6 +14,7 @@ import { type Exchange, lineOf } from '../record/exchange.ts';
 import { explain } from '../record/explain.ts';
 import { flowOf, type RecordedFlow } from '../record/flow.ts';
 import { readHar } from '../record/har.ts';
+import { refuseLargeRecording } from '../record/limits.ts';
 import { recordLive } from '../record/live.ts';
 import { selectRequests } from '../record/requests.ts';
 import { verify, withStack } from '../record/stack.ts';
@@ -27,9 +28,6 @@ interface Flags {
   readonly port?: string;
 }
 
-/** `races` tries pairs of steps, so its time grows with the square of their number. */
-const maxWrites = 50;
-
 const badUsage = (message: string, hint: string) => new HarnessError({ code: 'bad-usage', message, hint });
 
 export async function record(context: Context, command: readonly string[], flags: Flags): Promise<number> {
@@ -41,7 +39,7 @@ export async function record(context: Context, command: readonly string[], flags
   const port = flags.port === undefined ? undefined : read.wholeNumber(1, 65_535)(flags.port, '--port');
   const har = flags.har === undefined ? undefined : readHar(folder, flags.har);
   const containers = fromCompose({ ...context, folder: dirname(file) }, composeFilesOf(folder, flags), undefined, port);
-  if (har?.others.length) stderr.write(`Left out the requests to ${visible(har.others.join(', '))}.\n`);
+  for (const warning of har?.warnings ?? []) stderr.write(`${warning}\n`);
 
   const exchanges = har?.exchanges ?? (await recordLive(context, { name, ...containers.service }, command));
   const flow = await flowFrom(context, name, exchanges);
@@ -65,12 +63,8 @@ export async function record(context: Context, command: readonly string[], flags
 }
 
 async function flowFrom({ stderr }: Context, name: string, exchanges: readonly Exchange[]): Promise<RecordedFlow> {
+  refuseLargeRecording(exchanges);
   const { requests, refused } = await selectRequests(exchanges);
-  const writes = requests.filter(({ isWrite }) => isWrite).length;
-  if (writes > maxWrites) {
-    const message = `The recording has ${writes.toLocaleString('en')} requests that write (limit: ${maxWrites}).`;
-    throw new HarnessError({ code: 'bad-input', message, hint: 'Record only one task or one test.' });
-  }
   for (const exchange of refused) stderr.write(`Left out, because it was refused: ${lineOf(exchange)}\n`);
   const flow = flowOf(name, requests);
   if (!flow.steps.some(({ request }) => request.isWrite)) {

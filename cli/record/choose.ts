@@ -1,6 +1,7 @@
 /** Chooses the requests that become steps. */
+import { preferring } from '../../harness/core/util/preferring.ts';
 import { Code } from './code.ts';
-import { typeOf, withoutQuery } from './exchange.ts';
+import { isHtml, typeOf, withoutQuery } from './exchange.ts';
 import { isCsrfName } from './forms.ts';
 import type { Request } from './requests.ts';
 import type { Step } from './translate.ts';
@@ -31,14 +32,22 @@ function resultsAmong(all: readonly Step[], names: readonly string[]): readonly 
   );
   // A poll counts once, at its last place.
   const distinct = [...new Map(reads.map((step) => [identityOf(step.request), step])).values()];
-  const showing = distinct.filter(
-    ({ path, needs, request }) =>
-      path instanceof Code ||
-      needs.size > 0 ||
-      names.some((name) => name.length >= 3 && request.exchange.response.includes(name)),
+  const isOwn = ({ path, needs }: Step): boolean => path instanceof Code || needs.size > 0;
+  const showsName = ({ request }: Step): boolean =>
+    names.some((name) => name.length >= 3 && request.exchange.response.includes(name));
+  const showing = preferring(
+    distinct,
+    (step) => isOwn(step) || showsName(step),
+    // The page of something that is gone often redirects to a dashboard, which shows the work of other runs.
+    (step) => !isHtml(step.request.exchange) || !isDeletedIn(all, step),
+    // A page that lists what all runs of the flow have made grows until it is cut off.
+    (step) => isOwn(step) || !isHtml(step.request.exchange),
   );
-  return all.filter((step) => (showing.length > 0 ? showing : distinct).includes(step)).slice(-maxReads);
+  return all.filter((step) => showing.includes(step)).slice(-maxReads);
 }
+
+const isDeletedIn = (all: readonly Step[], { needs }: Step): boolean =>
+  all.some((step) => /^(delete|remove)/.test(step.name) && [...needs].some((creation) => step.needs.has(creation)));
 
 const hasContent = ({ exchange }: Request): boolean => typeOf(exchange.responseHeaders) !== '';
 

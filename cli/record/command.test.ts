@@ -3,16 +3,19 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFile
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+// Loaded here, so that it does not count against the timeout of the first test.
+import '../commands/record.ts';
 import { runCli } from '../testing/run-cli.ts';
 
-const harOf = (method: string, count: number): string => {
-  const entry = { request: { method, url: 'http://app.example/orders' }, response: { status: 200 } };
+const harOf = (method: string, count: number, text = ''): string => {
+  const entry = { request: { method, url: 'http://app.example/orders' }, response: { status: 200, content: { text } } };
   return JSON.stringify({ log: { entries: Array(count).fill(entry) } });
 };
 const files = {
   'compose.yaml': 'services: { web: { image: app, ports: ["8000"] } }',
   'empty.har': '',
   'large.har': '',
+  'long.har': harOf('POST', 1, 'a'.repeat(31e6)),
   'many.har': harOf('POST', 51),
   'mine.ts': 'mine',
   'reads.har': harOf('GET', 1),
@@ -27,6 +30,7 @@ test.each([
   ['--har large.har', 'The HAR file `large.har` is larger than 200 MB.'],
   ['--har other.har', '`other.har` cannot be read: it does not exist.'],
   ['--har reads.har', 'The recording has no successful request that writes.'],
+  ['--har long.har', 'The recording has 31 MB of responses besides static files (limit: 30 MB).'],
   ['--har many.har', 'The recording has 51 requests that write (limit: 50).'],
   ['--har reads.har -- curl', '--har cannot be combined with a command.'],
   ['--har reads.har --output mine.ts', '`mine.ts` exists already.'],
@@ -34,14 +38,10 @@ test.each([
   ['--har reads.har --name Shop', '`Shop` is not a valid service name.'],
   ['--har reads.har --port 0', '--port'],
   ['--har reads.har --compose other.yaml', 'other.yaml'],
-])(
-  'record %s is refused, and writes nothing',
-  async (words, message) => {
-    const { code, err } = await runCli(folder, ['record', ...words.split(' ')]);
-    expect(err).toContain(message);
-    expect(code).toBe(64);
-    expect(readdirSync(folder).sort()).toEqual(Object.keys(files));
-    expect(readFileSync(join(folder, 'mine.ts'), 'utf8')).toBe('mine');
-  },
-  30_000,
-);
+])('record %s is refused, and writes nothing', async (words, message) => {
+  const { code, err } = await runCli(folder, ['record', ...words.split(' ')]);
+  expect(err).toContain(message);
+  expect(code).toBe(64);
+  expect(readdirSync(folder).sort()).toEqual(Object.keys(files));
+  expect(readFileSync(join(folder, 'mine.ts'), 'utf8')).toBe('mine');
+});

@@ -124,7 +124,6 @@ test('forms: hidden fields are left to the page, and an ID comes from a link', a
         if (!page.redirected()) reject('the form was shown again');
         return { id: linkTo(key, page.text()).split('/')[2] };
       })
-      .read('groups', ({ get }) => get('/groups/'))
       .read('group', ({ outputs, get }) => get(\`/groups/\${outputs.addGroup.id}/\`))
       .step('updateGroup', async ({ outputs, form, reject }) => {
         const page = await form(\`/groups/\${outputs.addGroup.id}/\`, { size: '6' });
@@ -262,6 +261,12 @@ test.each<[string, Exchange[], string]>([
   ],
 ])('%s', async (_, recording, source) => {
   expect(await configOf(...recording)).toContain(source);
+});
+
+test('the page of something that the flow deletes is not read', async () => {
+  const pageOf = (path: string) => exchange(`GET ${path}`, null, '<p>weekend</p>');
+  const recording = [created, pageOf('/carts/1'), exchange('DELETE /carts/1', null, {}), pageOf('/carts')];
+  expect((await configOf(...recording)).match(/\.read\('\w+/g)).toEqual([".read('carts"]);
 });
 
 const secret = 'hunter-22';

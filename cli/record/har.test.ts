@@ -20,7 +20,10 @@ test.each([
   ['UTF-8 with a byte order mark', `\ufeff${har}`],
   ['UTF-16', Buffer.from(`\ufeff${har}`, 'utf16le')],
 ])('a file in %s gives the requests of the host on this machine', (_, content) => {
-  expect(read(content)).toMatchObject({ exchanges: [{ path: '/c' }], others: ['stats.example'] });
+  expect(read(content)).toMatchObject({
+    exchanges: [{ path: '/c' }],
+    warnings: ['Left out the requests to stats.example.'],
+  });
 });
 
 test('fields without a text become a form, Base64 is decoded, and a cached response counts as sent', () => {
@@ -32,6 +35,13 @@ test('fields without a text become a form, Base64 is decoded, and a cached respo
   const response = { status: 304, content: { text: btoa('{}'), encoding: 'base64' } };
   expect(read(harOf({ request, response })).exchanges).toMatchObject([
     { method: 'POST', path: '/a?b', body: 'c=d+e', status: 200, response: '{}' },
+  ]);
+});
+
+test('an upload without its body gets a warning', () => {
+  const request = { method: 'POST', url: 'http://app.example/a', headers: [{ name: 'Content-Length', value: '9' }] };
+  expect(read(harOf({ request, response: { status: 201 } })).warnings).toEqual([
+    expect.stringContaining('lacks the body of POST /a'),
   ]);
 });
 

@@ -4,8 +4,9 @@ import { resolve } from 'node:path';
 import { z } from 'zod';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
+import { visible } from '../../reports/text.ts';
 import { readBytes } from '../files.ts';
-import { type Exchange, type Headers, isWrite } from './exchange.ts';
+import { type Exchange, type Headers, isWrite, lineOf } from './exchange.ts';
 
 const maxMegabytes = 200;
 
@@ -30,8 +31,8 @@ const har = z.object({ log: z.object({ entries: z.array(entry) }) });
 
 export interface Har {
   readonly exchanges: readonly Exchange[];
-  /** The hosts whose requests were left out. */
-  readonly others: readonly string[];
+  /** What was left out or is missing, in sentences. */
+  readonly warnings: readonly string[];
 }
 
 /** Takes the requests to the host that got the most writes. A host on this machine comes first. @throws HarnessError */
@@ -48,8 +49,16 @@ export function readHar(folder: string, file: string): Har {
   });
   const [own, ...others] = hosts.sort((a, b) => Number(b.isLocal) - Number(a.isLocal) || b.writes - a.writes);
   if (own === undefined) throw invalid(file, 'has no requests');
-  return { exchanges: own.exchanges, others: others.map(({ host }) => host) };
+  const warnings = own.exchanges
+    .filter(lacksBody)
+    .map((one) => `The HAR file lacks the body of ${lineOf(one)}. Add it to the step, or record without --har.`);
+  if (others.length > 0)
+    warnings.push(`Left out the requests to ${visible(others.map(({ host }) => host).join(', '))}.`);
+  return { exchanges: own.exchanges, warnings };
 }
+
+/** Chromium does not store a body that has a file in it. */
+const lacksBody = ({ body, headers }: Exchange): boolean => body === '' && Number(headers['content-length']) > 0;
 
 function exchangeOf({ request, response }: Entry, { pathname, search }: URL): Exchange {
   const { mimeType, text, params = [] } = request.postData ?? {};
