@@ -116,7 +116,7 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/test/applications/storefront': 1500,
   'containers/test/applications/synapse': 900,
   'containers/test/applications/races': 1500,
-  'containers/test/applications/record': 1200,
+  'containers/test/applications/record': 600,
   'containers/test/cli': 70,
   'containers/test/client-go': 40,
   'containers/test/configuration-claims': 240,
