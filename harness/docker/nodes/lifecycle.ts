@@ -9,6 +9,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Inspection } from '../../core/faults/cluster.ts';
 import { isSystem } from '../../core/model/target-kinds.ts';
 import type { Evidence, NodeEvent, NodeId } from '../../core/model/types.ts';
+import { readyTimeout } from '../../system/start-up/readiness.ts';
 import { type ClusterParts, type Injector, join } from '../faults/injector.ts';
 import type { ContainerNode } from './container-node.ts';
 import { runHooks } from './hooks.ts';
@@ -25,11 +26,18 @@ export function createLifecycle(
 ) {
   const { target, agent, now } = parts;
   const { nodeOf, record, trackClockChange } = injector;
-  const responseTimeoutMs = !isSystem(target) ? responseTimeouts.builtIn : responseTimeouts.system;
   const downCounts = new Map<NodeId, number>();
   const pauseCounts = new Map<NodeId, number>();
   let starting: Promise<unknown> = Promise.resolve();
   const queues = new Map<NodeId, Promise<unknown>>();
+
+  /** A user's application gets as long as at its first start, unless it may be waiting for another fault to end. */
+  const responseTimeoutMs = (): number => {
+    if (!isSystem(target)) return responseTimeouts.builtIn;
+    const isAlone =
+      active.cuts === 0 && [...downCounts.values(), ...pauseCounts.values()].every((count) => count === 0);
+    return isAlone && target.system.recordCalls !== undefined ? readyTimeout / 1e6 : responseTimeouts.system;
+  };
 
   /** Serializes the starts and stops of one node. */
   const serialized = <T>(id: NodeId, action: () => Promise<T>): Promise<T> => {
@@ -95,7 +103,7 @@ export function createLifecycle(
     const failure = await runHooks(node, 'post_start');
     if (failure !== undefined) return killedAgain() ? downAgain : { took: false, how: failure };
     const runsSince = performance.now();
-    while (performance.now() - runsSince < responseTimeoutMs && node.alive()) {
+    while (performance.now() - runsSince < responseTimeoutMs() && node.alive()) {
       if (killedAgain()) return downAgain;
       if ((await inspect(id, 500)) !== undefined) {
         const took = Math.round(performance.now() - began);
@@ -108,7 +116,7 @@ export function createLifecycle(
     // The start itself succeeded. The history records the crash and whether a fault explains it.
     if (!node.running()) return { took: true, how: `${id}: started and exited again: ${node.lastOutput()}` };
     // Another fault may cut a system off from the peers that it needs, so a running process counts as started.
-    const how = `${id}: started, but did not respond within ${responseTimeoutMs / 1000} s`;
+    const how = `${id}: started, but did not respond within ${responseTimeoutMs() / 1000} s`;
     return { took: isSystem(target), how };
   };
 
