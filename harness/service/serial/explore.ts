@@ -16,6 +16,7 @@ import { notes } from './finding.ts';
 import { withCheckable } from './invariants.ts';
 import { Lab, Refusal } from './lab.ts';
 import { addNoise, type Learned, learnFlow, warmUp } from './learn.ts';
+import { inOrder } from './order.ts';
 import type { Point } from './point.ts';
 
 /** @param isWanted whether the user's selection may have a point of this step whose ID ends like this */
@@ -114,7 +115,7 @@ async function tryAll(lab: Lab, run: Run, all: readonly Point[]): Promise<void> 
   } = run;
   const note = (name: string, data: Json): void =>
     recorder.event({ at: session.now(), node: clientNodes[0] as NodeId, kind: 'note', name, data });
-  const wanted = named.length === 0 ? all.toSorted((a, b) => a.rank - b.rank) : named.map((id) => pointNamed(id, all));
+  const wanted = named.length === 0 ? inOrder(all) : named.map((id) => pointNamed(id, all));
   const found = new Set<string | undefined>();
   if (!(await session.settle())) return void run.doubts.push('the invariants did not hold without faults');
   for (const point of tracker.choose(wanted, all)) {
