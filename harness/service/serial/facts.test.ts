@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Json } from '../../core/model/types.ts';
 import { cleaner, factsOfChanges } from './facts.ts';
-import { assess, type Observation, type Reference } from './references.ts';
+import { assess, differencesFrom, type Observation, type Reference } from './references.ts';
 
 const factsOf = (
   key: string,
@@ -72,4 +72,17 @@ test.each([
 ] as const)('the assessment is %s for %j at a %s', async (kind, amounts, source, accepted) => {
   const reference = referenceOf(() => charged([5], source));
   expect(await assess(charged(amounts, source, accepted), [reference])).toMatchObject({ kind });
+});
+
+test('the keys of a map by ID are not compared, but a new field beside the map is', () => {
+  const runWith = (row: Json): Observation => ({
+    accepted: [true],
+    stages: ['at once'],
+    facts: factsOf('buy-100001', [], [row]),
+    operations: [],
+  });
+  const runs = ['kUbdMOK', 'ThTBbGU'].map((id) => runWith({ acl: { [id]: { write: true } } }));
+  const reference: Reference = { name: 'alone', runs, perform: () => Promise.reject(new Error('not needed')) };
+  const trial = runWith({ acl: { FpJjklb: { write: true } }, locked: true });
+  expect(differencesFrom(reference, trial).map(({ path }) => path)).toEqual(['.locked']);
 });

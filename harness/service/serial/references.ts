@@ -48,7 +48,31 @@ export function differencesFrom({ runs }: Reference, trial: Observation): Differ
     const values = known.filter(({ stages }) => stages.includes(fact.stage)).map((run) => run.values.get(key) ?? '');
     const [value, expected = ''] = [seen.get(key) ?? '', values[0]];
     const isFixed = values.length > 1 && values.every((other) => other === expected);
-    return isFixed && trial.stages.includes(fact.stage) && value !== expected ? { ...fact, value, expected } : [];
+    const differs = isFixed && trial.stages.includes(fact.stage) && value !== expected;
+    return differs && !(expected === '' && hasGeneratedKey(fact, runs)) ? { ...fact, value, expected } : [];
+  });
+}
+
+/**
+ * Whether the path goes through a map whose keys are IDs, such as permissions by user. No run has this key, and each has one of its
+ * own in the same place.
+ */
+function hasGeneratedKey({ stage, source, subject, path }: Fact, runs: readonly Observation[]): boolean {
+  const keys = path.split('.');
+  const paths = runs
+    .filter(({ stages }) => stages.includes(stage))
+    .map(({ facts }) =>
+      facts.filter((fact) => fact.source === source && fact.subject === subject).map((fact) => fact.path.split('.')),
+    );
+  return keys.some((key, depth) => {
+    const parent = keys.slice(0, depth).join('.');
+    const siblings = paths.map((own) =>
+      own
+        .filter((other) => other.length > depth && other.slice(0, depth).join('.') === parent)
+        .map((other) => other[depth]),
+    );
+    const runsWith = (one: string | undefined): number => siblings.filter((own) => own.includes(one)).length;
+    return runsWith(key) === 0 && siblings.every((own) => own.some((one) => runsWith(one) === 1));
   });
 }
 
