@@ -12,6 +12,7 @@ test.each<[number, string, Guess[], string]>([
   [1, 'HTTP 422 unknown SKU', [id, sku], 'Probably "A-1" in `sku` must stay as it was recorded'],
   [1, 'HTTP 400', [{ kind: 'upload', field: 'photo', value: 'a.png' }], '"a.png" in `photo` needs real content.'],
   [1, 'HTTP 401', [id, sku], 'It probably needs a login'],
+  [1, 'no answer within 10000 ms', [sku], 'The application may only be slow.'],
   [1, 'HTTP 409', texts, 'It probably needs data that a new stack lacks.'],
   [2, 'HTTP 409 coupon used', texts, 'It worked the first time, so "red" in `coupon` probably must differ'],
 ])('in round %i, %s gets advice', (round, error, guesses, advice) => {

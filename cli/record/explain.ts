@@ -24,6 +24,8 @@ export function explain({ operation, round }: Failure, steps: readonly Step[]): 
 }
 
 function adviceFor(guesses: readonly Guess[], reason: string, round: number): string {
+  if (reason.startsWith('no answer within'))
+    return 'The application may only be slow. If it is, raise `http: { timeoutMs }`.';
   const isMentioned = ({ field, value }: Guess): boolean =>
     [field, value].some((word) => word.length >= 3 && reason.toLowerCase().includes(word.toLowerCase()));
   /** If the application names some of them, those. */

@@ -2,33 +2,8 @@ import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { hostileStrings } from '../../reports/fixtures.ts';
 import { Code, joined, sourceOf } from './code.ts';
-import { recordedConfig } from './config.ts';
 import type { Exchange } from './exchange.ts';
-import { flowOf } from './flow.ts';
-import { selectRequests } from './requests.ts';
-
-const textOf = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
-const typeOf = (value: unknown) => (typeof value === 'string' ? 'text/html' : 'application/json');
-
-function exchange(line: string, body: unknown, response: unknown, more: Partial<Exchange> = {}): Exchange {
-  const [method = '', path = '', status = '200'] = line.split(' ');
-  const type = body instanceof URLSearchParams ? 'application/x-www-form-urlencoded' : 'application/json';
-  return {
-    method,
-    path,
-    status: Number(status),
-    body: body === null ? '' : body instanceof URLSearchParams ? String(body) : textOf(body),
-    response: textOf(response),
-    headers: { 'content-type': type, ...more.headers },
-    responseHeaders: { 'content-type': typeOf(response), ...more.responseHeaders },
-  };
-}
-
-async function configOf(...recording: Exchange[]): Promise<string> {
-  const recorded = flowOf('shop', (await selectRequests(recording)).requests);
-  const text = recordedConfig('shop', [], recorded).text;
-  return text.replace(/^import.*\n\n|\nexport default.*\n$/g, '');
-}
+import { configOf, exchange } from './testing.ts';
 
 test('a JSON API: the login becomes a user, IDs and ETags come from outputs, and a poll counts once', async () => {
   const headers = { authorization: 'Bearer t0k3n-abcdef' };

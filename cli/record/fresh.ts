@@ -10,7 +10,8 @@ export function mustBeUnique(field: string, text: string): boolean {
   // `id` is the client's choice, but `ownerId` refers to something else.
   if (uuid.test(text))
     return !/[a-z](Id|_id)s?$/.test(field) || /request|client|transaction|event|message/i.test(field);
-  return uniqueFields.test(field) && !otherFields.test(field) && !/^\d+$|\//.test(text);
+  const one = field.replace(/(?<=name|email)s$/i, '');
+  return uniqueFields.test(one) && !otherFields.test(one) && !/^\d+$|\//.test(text);
 }
 
 /** What stands for a value. @param count the number of values that have a fresh name already */

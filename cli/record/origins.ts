@@ -108,7 +108,7 @@ const roles = /^(|parent|child|owner|author|assignee|member|from|to|source|targe
  * @param hint the field's name, or the segment of the path before the value
  */
 export function bestOrigin(origins: readonly Origin[], hint: string): Origin | undefined {
-  const stem = singular(hint.replace(/[_-]?(id|pk|url)s?$/i, '')).toLowerCase();
+  const stem = stemOf(hint);
   const isNamed = (origin: Origin): boolean => stem !== '' && wordsAround(origin).includes(stem);
   // `POST /carts` does not make the 1 in `productId: 1`.
   const isOfAnotherType = ({ value, request }: Origin): boolean =>
@@ -120,6 +120,8 @@ export function bestOrigin(origins: readonly Origin[], hint: string): Origin | u
     .sort((a, b) => scoreOf(b) - scoreOf(a))[0];
 }
 
+const stemOf = (name: string): string => singular(name.replace(/[_-]?(id|pk|url)s?$/i, '')).toLowerCase();
+
 /** The last word of the route: `carts` in `/carts/7/add`. */
 const resourceOf = ({ exchange }: Request): string =>
   withoutQuery(exchange.path)
@@ -128,9 +130,15 @@ const resourceOf = ({ exchange }: Request): string =>
 
 function wordsAround({ request, place }: Origin): string {
   const keys = place.kind === 'body' ? place.path.filter((key) => !isIndex(key)) : [];
+  // The `user_id` of an entry is that of a user.
+  const leaf = keys.at(-1) ?? '';
+  if (/(_id|[a-z]Id)$/.test(leaf) && !roles.test(stemOf(leaf))) return stemOf(leaf);
   // An ID that lies deeper belongs to something else than the resource.
   const isOwn = keys.filter((key) => !/^(data|results?|items)$/.test(key)).length <= 1;
-  return [...keys, isOwn ? resourceOf(request) : ''].join(' ').toLowerCase();
+  return [...keys, isOwn ? resourceOf(request) : '']
+    .flatMap((word) => [word, singular(word)])
+    .join(' ')
+    .toLowerCase();
 }
 
 /** Below 4. The place that needs the least code wins a tie. */

@@ -19,7 +19,9 @@ export interface Selection {
 }
 
 export async function selectRequests(recording: readonly Exchange[]): Promise<Selection> {
-  const all = recording.filter((one) => !['HEAD', 'OPTIONS'].includes(one.method) && !isStatic(one) && !isLogout(one));
+  const all = recording.filter(
+    (one) => !['HEAD', 'OPTIONS'].includes(one.method) && !isStatic(one) && !isLogout(one) && !isHeartbeat(one),
+  );
   const requests: Request[] = [];
   const refused: Exchange[] = [];
   for (const [index, exchange] of all.entries()) {
@@ -38,6 +40,13 @@ export async function selectRequests(recording: readonly Exchange[]): Promise<Se
 }
 
 const isLogout = ({ path }: Exchange): boolean => /\b(log|sign)[-_]?(out|off)\b/i.test(withoutQuery(path));
+
+/** A write that a page sends by itself, on a timer or with `sendBeacon`. Only a browser sets `sec-fetch-dest`. */
+const isHeartbeat = (exchange: Exchange): boolean =>
+  isWrite(exchange) &&
+  exchange.headers['sec-fetch-dest'] === 'empty' &&
+  (exchange.headers['sec-fetch-mode'] === 'no-cors' ||
+    /\/(ping|heartbeat|keep-?alive)(\/|$)/i.test(withoutQuery(exchange.path)));
 
 /** A redirect that only sends the request elsewhere. After a write, 302 and 303 say that it was carried out. */
 const isOnTheWay = (exchange: Exchange): boolean =>

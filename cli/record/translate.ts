@@ -1,9 +1,10 @@
 /** Decides what stands for each recorded value in the flow: an earlier output, the fresh name, a variable, or the value itself. */
 import { isSecretName, isSwitch } from '../../harness/core/secrets/classify.ts';
 import { converted } from '../../harness/core/secrets/escapes.ts';
-import { Call, Code, code, identifier, joined, type Part, type Value } from './code.ts';
+import { leavesOf } from '../../harness/service/json.ts';
+import { Call, Code, code, identifier, joined, type Part, usesOf, type Value } from './code.ts';
 import { Upload } from './content.ts';
-import { graphqlOf, withoutQuery } from './exchange.ts';
+import { graphqlOf, jsonIn, withoutQuery } from './exchange.ts';
 import { freshName, mustBeUnique } from './fresh.ts';
 import { nameOf, singular, unique } from './names.ts';
 import { isIdName, looksGenerated, originsIn } from './origins.ts';
@@ -86,7 +87,11 @@ export class Translator {
     const name = segments.at(-1) ?? '';
     const isVariable = (segment: string): boolean => this.freshNames.has(segment) || this.#outputs.has(segment);
     const isCreated = status === 201 || (response.includes(JSON.stringify(name)) && !/^\d+$/.test(name));
-    if (method !== 'PUT' || !isCreated || isVariable(name) || response.includes(`${JSON.stringify(name)}:`)) return;
+    // The answer to `POST /orders` may repeat `orders` too, but as a type.
+    const isOwnName = ([keys, value]: readonly [readonly unknown[], unknown]): boolean =>
+      value === name && mustBeUnique(String(keys.at(-1)), name);
+    const mayName = method === 'PUT' || (status === 201 && [...leavesOf(jsonIn(response))].some(isOwnName));
+    if (!mayName || !isCreated || isVariable(name) || response.includes(`${JSON.stringify(name)}:`)) return;
     this.#pathNames.add(name);
     this.#sent.add(name);
     // Below something that is new in each run, any name is unique.
@@ -113,6 +118,8 @@ export class Translator {
     const value = decoded(text.replaceAll('+', ' '));
     const known = this.#known(value, field, this.#isId(field));
     if (known !== undefined) return joined([`${field}=`, known]);
+    const filter = jsonIn(value) === undefined ? null : this.#value(jsonIn(value), field);
+    if (usesOf(filter).length > 0) return joined([`${field}=`, code`encodeURIComponent(JSON.stringify(${filter}))`]);
     const isLongKey = /^(key|code)$/i.test(field) && value.length >= 16;
     if (isSwitch(value) || !(isLongKey || isSecretName(decoded(field), 'parameter')))
       return this.#variables.withoutSecrets(pair);

@@ -1,0 +1,45 @@
+/** Values whose place in a request hides what they are. */
+import { expect, test } from 'vitest';
+import { configOf, exchange } from './testing.ts';
+
+test('names in a list, and a name that a POST creates in its path, become the fresh name', async () => {
+  const config = await configOf(
+    exchange('POST /users 201', { usernames: ['ann'] }, [{ name: 'ann', type: 'users' }]),
+    exchange('POST /groups/physics 201', null, { name: 'physics' }),
+    exchange('POST /groups/physics/users', { users: ['ann'] }, {}),
+  );
+  expect(config).toContain("post('/users', { usernames: [key] })");
+  expect(config).not.toMatch(/ann|physics/i);
+});
+
+test('an ID inside a JSON parameter comes from its output', async () => {
+  const where = (filter: object): string => `GET /teams?where=${encodeURIComponent(JSON.stringify(filter))}`;
+  const config = await configOf(
+    exchange('POST /players 201', {}, { objectId: 'LI0J54VqGG' }),
+    exchange(where({ member: { objectId: 'LI0J54VqGG' } }), null, []),
+  );
+  expect(config).toContain(
+    'encodeURIComponent(JSON.stringify({ member: { objectId: outputs.createPlayer.objectId } }))',
+  );
+});
+
+test('of several equal IDs, a field takes the one of its own type', async () => {
+  const config = await configOf(
+    exchange('POST /users 201', {}, { id: 2 }),
+    exchange('GET /entries', null, { entries: [{ user_id: 2, id: 2 }] }),
+    exchange('PUT /entries', { entry_ids: [2] }, {}),
+    exchange('PUT /entries/2/star', null, {}),
+  );
+  expect(config.match(/outputs\.[\w.[\]]+\w/g)).toEqual(Array(2).fill('outputs.entries.entries[0].id'));
+});
+
+test("a page's heartbeats and beacons are left out, but a script's ping is a step", async () => {
+  const fromPage = (mode: string) => ({ headers: { 'sec-fetch-dest': 'empty', 'sec-fetch-mode': mode } });
+  const config = await configOf(
+    exchange('POST /notes 201', {}, {}, fromPage('cors')),
+    exchange('POST /editing/ping/7', {}, {}, fromPage('cors')),
+    exchange('POST /editing/release', {}, {}, fromPage('no-cors')),
+    exchange('POST /hooks/ping', {}, {}),
+  );
+  expect(config.match(/(?<=post\(')[^']+/g)).toEqual(['/notes', '/hooks/ping']);
+});
