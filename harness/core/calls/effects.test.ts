@@ -8,6 +8,9 @@ const effectOf = (protocol: CallProtocol, label: string, more?: Partial<Call>): 
 };
 
 test.each([
+  ['postgres', 'DECLARE', 'none'],
+  ['postgres', 'FETCH', 'none'],
+  ['postgres', 'CLOSE', 'none'],
   ['amqp', 'basic.publish orders', 'write'],
   ['amqp', 'basic.ack orders', 'write'],
   ['amqp', 'tx.commit', 'commit'],

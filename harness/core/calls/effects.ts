@@ -3,7 +3,7 @@ import type { Call, CallProtocol } from '../model/types.ts';
 import { grpcRead } from './grpc.ts';
 
 const sql =
-  /^(SELECT|SHOW|EXPLAIN|BEGIN|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|(RE)?SET|USE|DISCARD|DEALLOCATE|(UN)?LISTEN)\b/;
+  /^(SELECT|SHOW|EXPLAIN|BEGIN|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|(RE)?SET|USE|DISCARD|DEALLOCATE|(UN)?LISTEN|DECLARE|FETCH|MOVE|CLOSE)\b/;
 const harmless: Partial<Record<CallProtocol, RegExp>> = {
   postgres: sql,
   mysql: sql,
