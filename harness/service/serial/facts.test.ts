@@ -74,15 +74,19 @@ test.each([
   expect(await assess(charged(amounts, source, accepted), [reference])).toMatchObject({ kind });
 });
 
+function differingPaths(serial: readonly Json[], trial: Json): string[] {
+  const runWith = (row: Json): Observation => ({ ...charged([]), facts: factsOf('', [], [row]) });
+  const reference = { ...referenceOf(() => charged([])), runs: serial.map(runWith) };
+  return differencesFrom(reference, runWith(trial)).map(({ path }) => path);
+}
+
 test('the keys of a map by ID are not compared, but a new field beside the map is', () => {
-  const runWith = (row: Json): Observation => ({
-    accepted: [true],
-    stages: ['at once'],
-    facts: factsOf('buy-100001', [], [row]),
-    operations: [],
-  });
-  const runs = ['kUbdMOK', 'ThTBbGU'].map((id) => runWith({ acl: { [id]: { write: true } } }));
-  const reference: Reference = { name: 'alone', runs, perform: () => Promise.reject(new Error('not needed')) };
-  const trial = runWith({ acl: { FpJjklb: { write: true } }, locked: true });
-  expect(differencesFrom(reference, trial).map(({ path }) => path)).toEqual(['.locked']);
+  const rowOf = (id: string) => ({ acl: { [id]: { write: true } } });
+  expect(differingPaths(['kUbdMOK', 'ThTBbGU'].map(rowOf), { ...rowOf('FpJjklb'), locked: true })).toEqual(['.locked']);
+});
+
+test('a text that happens to have only digits is not a sum, but a number in place of null is', () => {
+  expect(differingPaths([{ prefix: '4a1f' }, { prefix: 'c072' }], { prefix: '4139' })).toEqual([]);
+  expect(textOf('', [], [{ path: '00010009' }])).toEqual([' count 1', '.path added 00010009']);
+  expect(differingPaths([{ fee: null }, { fee: null }], { fee: 5 })).toEqual(['.fee', '.fee']);
 });

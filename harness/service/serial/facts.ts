@@ -71,7 +71,8 @@ function fieldsOf(items: readonly Json[], clean: Clean): ReadonlyMap<string, Fie
       for (const [key, item] of Object.entries(value)) visit(item, `${path}.${clean(key).replace(/\d+/g, '#')}`);
     } else {
       const text = clean(String(value));
-      const isNumber = /^-?\d+(\.\d+)?$/.test(text);
+      // With leading zeros it is a code, such as a path in a tree.
+      const isNumber = /^-?(0|[1-9]\d*)(\.\d+)?$/.test(text);
       if (isNumber && isTiming(path)) return;
       fieldAt(path).values.push(text);
       if (isNumber && !isId(path)) fieldAt(path).sum += Number(text);

@@ -44,12 +44,19 @@ export function differencesFrom({ runs }: Reference, trial: Observation): Differ
   const seen = valuesOf(trial);
   const known = runs.map((run) => ({ stages: run.stages, values: valuesOf(run) }));
   const facts = new Map([trial, ...runs].flatMap((run) => run.facts.map((fact) => [keyOf(fact), fact] as const)));
+  /** A random text, such as the prefix of a token, sometimes has only digits. */
+  function isRandomText(fact: Fact): boolean {
+    const key = keyOf({ ...fact, aspect: 'added' });
+    const added = known.filter(({ stages }) => stages.includes(fact.stage)).map(({ values }) => values.get(key) ?? '');
+    return new Set(added).size === added.length && added.every((text) => /[a-z]/i.test(text));
+  }
+  const isChance = (fact: Fact): boolean => hasGeneratedKey(fact, runs) || (fact.aspect === 'sum' && isRandomText(fact));
   return [...facts].flatMap(([key, fact]) => {
     const values = known.filter(({ stages }) => stages.includes(fact.stage)).map((run) => run.values.get(key) ?? '');
     const [value, expected = ''] = [seen.get(key) ?? '', values[0]];
     const isFixed = values.length > 1 && values.every((other) => other === expected);
     const differs = isFixed && trial.stages.includes(fact.stage) && value !== expected;
-    return differs && !(expected === '' && hasGeneratedKey(fact, runs)) ? { ...fact, value, expected } : [];
+    return differs && !(expected === '' && isChance(fact)) ? { ...fact, value, expected } : [];
   });
 }
 
