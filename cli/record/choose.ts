@@ -1,6 +1,6 @@
 /** Chooses the requests that become steps. */
 import { preferring } from '../../harness/core/util/preferring.ts';
-import { Code } from './code.ts';
+import { Code, usesOf } from './code.ts';
 import { isHtml, typeOf, withoutQuery } from './exchange.ts';
 import { isCsrfName } from './forms.ts';
 import type { Request } from './requests.ts';
@@ -32,7 +32,8 @@ function resultsAmong(all: readonly Step[], names: readonly string[]): readonly 
   );
   // A poll counts once, at its last place.
   const distinct = [...new Map(reads.map((step) => [identityOf(step.request), step])).values()];
-  const isOwn = ({ path, needs }: Step): boolean => path instanceof Code || needs.size > 0;
+  const isOwn = ({ path, needs, headers }: Step): boolean =>
+    path instanceof Code || needs.size > 0 || usesOf(headers).includes('key');
   const showsName = ({ request }: Step): boolean =>
     names.some((name) => name.length >= 3 && request.exchange.response.includes(name));
   const showing = preferring(

@@ -43,3 +43,13 @@ test("a page's heartbeats and beacons are left out, but a script's ping is a ste
   );
   expect(config.match(/(?<=post\(')[^']+/g)).toEqual(['/notes', '/hooks/ping']);
 });
+
+test('a read as the new account is kept, even if it shows no name', async () => {
+  const headers = { authorization: `Basic ${btoa('ann:hunter22')}` };
+  const config = await configOf(
+    exchange('POST /users 201', { username: 'ann', password: 'hunter22' }, {}),
+    exchange('GET /baskets', null, [], { headers }),
+    exchange('GET /profile', null, { name: 'ann' }, { headers }),
+  );
+  expect(config).toContain("'/baskets'");
+});
