@@ -4,13 +4,20 @@ import type { Origin } from './origins.ts';
 
 type Leaf = readonly [path: readonly string[], type: string];
 
+/** In a path, the place of an item that is found by its name. */
+const anyItem = '[]';
+
 /** Undefined if no origin is in the body. */
 export function bodyTypeOf(origins: readonly Origin[]): string | undefined {
   const leaves = origins.flatMap(({ place, value }): Leaf[] => {
     if (place.kind !== 'body') return [];
     const { path, item } = place;
-    const name: Leaf[] = item === undefined ? [] : [[[...path.slice(0, item.depth + 1), item.field], 'string']];
-    return [[path, typeof value], ...name];
+    if (item === undefined) return [[path, typeof value]];
+    const inList = path.with(item.depth, anyItem);
+    return [
+      [inList, typeof value],
+      [[...inList.slice(0, item.depth + 1), item.field], 'string'],
+    ];
   });
   return leaves.length === 0 ? undefined : typeOf(leaves);
 }
@@ -20,7 +27,9 @@ function typeOf(leaves: readonly Leaf[]): string {
   if (leaf !== undefined) return leaf[1];
   const below = (some: readonly Leaf[]): string => typeOf(some.map(([path, type]) => [path.slice(1), type]));
   const keys = [...new Set(leaves.map(([[key = '']]) => key))];
-  if (keys.every(isIndex)) return `${below(leaves)}[]`;
+  // With `noUncheckedIndexedAccess`, only a tuple has a first item.
+  if (keys.join() === '0') return `[${below(leaves)}]`;
+  if (keys.every((key) => key === anyItem || isIndex(key))) return `${below(leaves)}[]`;
   const fields = keys.map((key) => `${keyOf(key)}: ${below(leaves.filter(([[first]]) => first === key))}`);
   return `{ ${fields.join('; ')} }`;
 }

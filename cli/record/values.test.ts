@@ -31,6 +31,7 @@ test('of several equal IDs, a field takes the one of its own type', async () => 
     exchange('PUT /entries/2/star', null, {}),
   );
   expect(config.match(/outputs\.[\w.[\]]+\w/g)).toEqual(Array(2).fill('outputs.entries.entries[0].id'));
+  expect(config).toContain('get<{ entries: [{ id: number }] }>');
 });
 
 test("a page's heartbeats and beacons are left out, but a script's ping is a step", async () => {
