@@ -50,7 +50,8 @@ export function differencesFrom({ runs }: Reference, trial: Observation): Differ
     const added = known.filter(({ stages }) => stages.includes(fact.stage)).map(({ values }) => values.get(key) ?? '');
     return new Set(added).size === added.length && added.every((text) => /[a-z]/i.test(text));
   }
-  const isChance = (fact: Fact): boolean => hasGeneratedKey(fact, runs) || (fact.aspect === 'sum' && isRandomText(fact));
+  const isChance = (fact: Fact): boolean =>
+    hasGeneratedKey(fact, runs) || (fact.aspect === 'sum' && isRandomText(fact));
   return [...facts].flatMap(([key, fact]) => {
     const values = known.filter(({ stages }) => stages.includes(fact.stage)).map((run) => run.values.get(key) ?? '');
     const [value, expected = ''] = [seen.get(key) ?? '', values[0]];
