@@ -1,43 +1,15 @@
 /** Two unchanged open-source applications, each with a flow and no invariant. They are installed from PyPI on demand. */
-import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import type { SuiteResult } from '../../harness/core/codec/stored.ts';
-import { provideOfficialImages } from '../examples/images.ts';
 import { root, run } from '../testing/program.ts';
-import { build, pythonWith } from './stacks.ts';
-
-const packages = {
-  kinto: ['kinto==26.5.0', 'sqlalchemy', 'zope.sqlalchemy', 'psycopg2-binary'],
-  oscar: ['django-oscar-api==3.3.0', 'django-oscar==4.2.1', 'psycopg2-binary', 'waitress', 'packaging', 'tzdata'],
-};
+import { provideApplication } from './images.ts';
 
 beforeAll(async () => {
-  await provideOfficialImages('shop');
-  for (const [name, requirements] of Object.entries(packages)) {
-    const context = mkdtempSync(join(tmpdir(), 'pitchpole-application-'));
-    try {
-      const base = await pythonWith(context, requirements);
-      // Its recent releases have no wheel, so pip has chosen an old one.
-      if (name === 'oscar')
-        execFileSync('python3', [
-          '-m',
-          'pip',
-          'install',
-          '-q',
-          '--no-deps',
-          '--upgrade',
-          '--target',
-          join(context, 'site'),
-          'django-haystack==3.4.0',
-        ]);
-      build(context, `pitchpole-test/${name}`, `${base}\nRUN python3 -m compileall -q /opt/site || true`);
-    } finally {
-      rmSync(context, { recursive: true });
-    }
-  }
+  await provideApplication('kinto');
+  await provideApplication('oscar');
 }, 1_800_000);
 
 async function findingsOf(pattern: string, variables: Record<string, string> = {}): Promise<string[]> {

@@ -5,30 +5,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import type { SuiteResult } from '../../harness/core/codec/stored.ts';
-import { provideOfficialImages } from '../examples/images.ts';
 import { lacksChromium, launchChromium } from '../testing/chromium.ts';
 import { root, run, type Started, start } from '../testing/program.ts';
-import { build, pythonWith } from './stacks.ts';
+import { provideApplication } from './images.ts';
 
-const packages = {
-  kinto: ['kinto==26.5.0', 'sqlalchemy', 'zope.sqlalchemy', 'psycopg2-binary'],
-  django: ['django==5.2.*', 'psycopg2-binary', 'waitress', 'tzdata'],
-};
 const password = 'example-password';
 const timeout = 1_200_000;
 
 beforeAll(async () => {
-  await provideOfficialImages('shop');
-  for (const [name, requirements] of Object.entries(packages)) {
-    if (spawnSync('docker', ['image', 'inspect', `pitchpole-test/${name}`]).status === 0) continue;
-    const context = mkdtempSync(join(tmpdir(), 'pitchpole-application-'));
-    try {
-      const base = await pythonWith(context, requirements);
-      build(context, `pitchpole-test/${name}`, `${base}\nRUN python3 -m compileall -q /opt/site || true`);
-    } finally {
-      rmSync(context, { recursive: true });
-    }
-  }
+  await provideApplication('kinto');
+  await provideApplication('django');
 }, timeout);
 
 /** A project with the application's files, but without a config file. */

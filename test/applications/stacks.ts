@@ -5,13 +5,11 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll } from 'vitest';
 import type { CrashResult } from '../../cli/crash/json.ts';
-import type { ImageRecipe } from '../../harness/core/model/target.ts';
-import { connectEngine } from '../../harness/docker/engine/engine.ts';
-import { targetImage } from '../../harness/docker/images/images.ts';
 import { provideOfficialImages } from '../examples/images.ts';
 import { mongodb } from '../protocols/servers.ts';
 import { examplesOf } from '../testing/page.ts';
 import { root, run } from '../testing/program.ts';
+import { build, imageOf, provideApplication, pythonWith } from './images.ts';
 
 const source = join(root, '../shared/data/field-3/applications');
 export const hasStacks = existsSync(source);
@@ -53,21 +51,6 @@ export function useStack(name: keyof typeof stacks) {
   return { pitchpole, crash, changed };
 }
 
-const imageOf = (recipe: ImageRecipe) => targetImage(recipe, { engine: connectEngine() });
-const imageWith = (name: string, packages: string[]) => imageOf({ name, packages });
-export const build = (context: string, tag: string, input: string) =>
-  execFileSync('docker', ['build', '--tag', tag, '--file', '-', context], { input, stdio: 'pipe' });
-
-/** The start of a Dockerfile for Python with these packages, which are put into the build context. */
-export async function pythonWith(context: string, packages: readonly string[]): Promise<string> {
-  const platform = ['--python-version', '3.11.2', '--only-binary', ':all:'];
-  execFileSync('python3', ['-m', 'pip', 'install', '-q', ...platform, '--target', join(context, 'site'), ...packages]);
-  return `FROM ${await imageWith('python', ['python3'])}
-COPY site /opt/site
-ENV PYTHONPATH=/opt/site PATH=/opt/site/bin:$PATH
-RUN sed -i '1s|^#!.*python.*|#!/usr/bin/python3|' /opt/site/bin/*`;
-}
-
 /** Each builds the application's image, and resolves to the services of the second Compose file. */
 const stacks = {
   async storefront(context: string, image: string) {
@@ -83,11 +66,11 @@ const stacks = {
       worker: { image },
       migrate: { image },
       nginx: {
-        image: await imageWith('nginx', ['nginx']),
+        image: await imageOf({ name: 'nginx', packages: ['nginx'] }),
         command: ['sh', '-c', 'mkdir -p /var/lib/nginx /var/log/nginx /run && exec nginx -g "daemon off;"'],
       },
       rabbitmq: {
-        image: await imageWith('rabbitmq', ['rabbitmq-server']),
+        image: await imageOf({ name: 'rabbitmq', packages: ['rabbitmq-server'] }),
         command: ['/usr/lib/rabbitmq/bin/rabbitmq-server'],
         environment: {
           HOME: '/var/lib/rabbitmq',
@@ -99,10 +82,9 @@ const stacks = {
       },
     };
   },
-  async synapse(context: string, image: string) {
-    const base = await pythonWith(context, ['matrix-synapse==1.163.2', 'psycopg2-binary']);
-    build(context, image, `${base}\nRUN python3 -m compileall -q /opt/site || true`);
-    return { synapse: { image } };
+  async synapse() {
+    await provideApplication('synapse');
+    return { synapse: { image: 'pitchpole-test/synapse' } };
   },
   async ledger(context: string, image: string) {
     const env = { ...process.env, CGO_ENABLED: '0', GOFLAGS: '-mod=mod' };

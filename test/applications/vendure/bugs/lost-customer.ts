@@ -1,0 +1,9 @@
+// Adding an item saves the order as it was read, and so removes the customer that was set meanwhile.
+import { showRace } from '../../show.ts';
+import { newGuest } from '../guest.ts';
+
+await showRace('order_line', async (both) => {
+  const { add, setCustomer, activeOrder } = await newGuest();
+  await both(() => add(2), setCustomer);
+  return activeOrder('customer { firstName }');
+});
