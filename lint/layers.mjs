@@ -31,7 +31,7 @@ const layers = [
   {
     files: ['harness/sim/{programs,node,lockstep,services}'],
     folders: ['core', 'system', 'programs'],
-    packages: ['node:*', 'acorn', 'esbuild', 'get-tsconfig', 'resolve-pkg-maps', 'undici'],
+    packages: ['node:*', '@balena/dockerignore', 'acorn', 'esbuild', 'get-tsconfig', 'resolve-pkg-maps', 'undici'],
   },
   { files: ['harness/system'], folders: ['core'], packages: ['node:*'] },
   {

@@ -41,6 +41,11 @@ describe('with a restart policy', () => {
     expect(check([exit(1500), exit(2500)], killDb).valid).toBe('valid');
   });
 
+  test('a failed assertion is a crash even then', () => {
+    const assertion = { ...exit(1500), name: 'AssertionError [ERR_ASSERTION]: a job has two owners' };
+    expect(check([assertion], killDb).valid).toBe('invalid');
+  });
+
   test('a clean exit is not a crash', () => {
     expect(check([exit(500, 0)]).valid).toBe('valid');
   });

@@ -48,10 +48,14 @@ export const readSystemConfig: Reader<readonly string[]> = (text, source) => {
 };
 
 /** @throws HarnessError if the target has no such setting, or if the value has another type than the setting */
-export function refuseUnknownSettings({ name: target, reference }: Target, set: Changes['set'] = {}): void {
+export function refuseUnknownSettings(
+  { name: target, reference, passesSettingsOn }: Target,
+  set: Changes['set'] = {},
+): void {
   const names = Object.keys(reference);
   for (const [name, value] of Object.entries(set)) {
     if (!names.includes(name)) {
+      if (passesSettingsOn) continue;
       throw new HarnessError({
         code: 'bad-usage',
         message: `\`${target}\` has no setting \`${name}\`.`,

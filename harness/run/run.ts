@@ -43,6 +43,7 @@ import {
   vacuityOf,
   whyNoFault,
   withCoverage,
+  withSubstitutions,
   withUnknownHosts,
 } from './vacuity/vacuity.ts';
 import { drawVaried } from './varied.ts';
@@ -264,7 +265,11 @@ function checkHistory(
   if (mistake !== undefined && names.size === 0) throw mistake;
   const signal = test?.signal?.fires(history);
   const all = scenario.checkCoverage === true ? withCoverage(verdicts, history) : verdicts;
-  return { verdicts: withUnknownHosts(all, history), anomalies: [...names].sort(), ...defined({ signal }) };
+  return {
+    verdicts: withSubstitutions(withUnknownHosts(all, history), history),
+    anomalies: [...names].sort(),
+    ...defined({ signal }),
+  };
 }
 
 const notAFunction = (target: string, workload: string, client: unknown): HarnessError =>

@@ -38,6 +38,7 @@ const rules: Readonly<Record<keyof ServiceProgram, Rule>> = {
     accepts: (value) => isObject(value) && Object.values(value).every(isText),
   },
   workingFolder: path,
+  addons: texts,
   ignore: texts,
   ports: { expected: 'a list of port numbers', accepts: (value) => Array.isArray(value) && value.every(isPositive) },
   replicas: { expected: 'a whole number above 0', accepts: isPositive },
@@ -73,7 +74,7 @@ function validate(owner: string, program: ServiceProgram, hasContainers: boolean
       throw mistake(`${owner} has ${preview(value)} as \`${key}\`.`, `Give ${expected}.`);
     }
   }
-  const nodeKey = (['entry', 'workingFolder'] as const).find((key) => program[key] !== undefined);
+  const nodeKey = (['entry', 'workingFolder', 'addons'] as const).find((key) => program[key] !== undefined);
   if (program.server !== undefined && nodeKey !== undefined) {
     throw mistake(`${owner} has both \`server\` and \`${nodeKey}\`.`, 'Remove one of them.');
   }

@@ -40,13 +40,19 @@ export async function inSimulator(
   const stop = (): void => void pool.close();
   signal.addEventListener('abort', stop);
   if (signal.aborted) stop();
+  // After a refusal, the other tests end with the pool, and have no result.
+  let isOver = false;
+  const finishInTime: Finish = (job, runs) => {
+    if (!isOver) finish(job, runs);
+  };
   try {
     // One more lane than threads, so that no thread idles during the last batch of a test.
     await inLanes(others, pool.width + 1, targetOf, (job) => run(job, (own) => createSimRunner(pool, own), finish));
     // The tests of services take turns seed by seed, so they all begin at once.
     const createServiceRunner = createServiceRunners(pool, { stopAtFailure, shrinkFirst });
-    await Promise.all(services.map((job) => run(job, createServiceRunner, finish)));
+    await Promise.all(services.map((job) => run(job, createServiceRunner, finishInTime)));
   } finally {
+    isOver = true;
     signal.removeEventListener('abort', stop);
     await pool.close();
   }

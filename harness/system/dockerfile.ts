@@ -1,6 +1,6 @@
 /** Reads from a Dockerfile what an image would run, and where its files come from. Nothing is built. */
 import { readFileSync, statSync } from 'node:fs';
-import { join, posix, resolve } from 'node:path';
+import { posix, resolve } from 'node:path';
 import type { ImageBuild } from '../core/model/container.ts';
 import { splitWords } from '../core/util/shell.ts';
 
@@ -13,15 +13,26 @@ export interface Stage {
   command?: readonly string[];
   stopSignal?: string;
   readonly copies: Copy[];
+  /** The folders of `WORKDIR`, `VOLUME` and `RUN mkdir`. */
+  readonly folders: string[];
+  /** It may have files that no `COPY` shows. */
+  hasRun: boolean;
 }
 
-interface Copy {
+export interface Copy {
   /** An earlier stage, or the build context on this machine. */
   readonly origin: Stage | string;
   /** May contain wildcards. */
   readonly source: string;
   readonly destination: string;
+  /** The instruction itself says that the destination is a folder. */
+  readonly isIntoFolder: boolean;
 }
+
+/** That of Docker, and of the official Node.js images. */
+export const defaultPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+
+const emptyStage = { workingFolder: '/', environment: {}, copies: [], folders: [], hasRun: false };
 
 /** The stage that `build` asks for, or undefined if there is no such Dockerfile or stage. */
 export function readDockerfile(build: ImageBuild): Stage | undefined {
@@ -31,18 +42,29 @@ export function readDockerfile(build: ImageBuild): Stage | undefined {
   let stage: Stage | undefined;
   let count = 0;
   for (const [keyword, text] of instructionsOf(textOf(build))) {
-    const words = (): string[] => wordsOf(expand(text, { ...declared, ...stage?.environment }));
+    const words = (): string[] => wordsOf(expand(text, { PATH: defaultPath, ...declared, ...stage?.environment }));
     if (keyword === 'ARG') {
       for (const [name, value] of words().map(assignmentOf))
         declared[name] = args[name] ?? value ?? declared[name] ?? '';
     } else if (keyword === 'FROM') {
       const [base = '', , name] = words().filter((word) => !word.startsWith('--'));
-      const parent = stages.get(base.toLowerCase()) ?? { base, workingFolder: '/', environment: {}, copies: [] };
-      stage = { ...parent, environment: { ...parent.environment }, copies: [...parent.copies] };
+      const parent = stages.get(base.toLowerCase()) ?? { base, ...emptyStage };
+      stage = {
+        ...parent,
+        environment: { ...parent.environment },
+        copies: [...parent.copies],
+        folders: [...parent.folders],
+      };
       stages.set(String(count++), stage);
       if (name !== undefined) stages.set(name.toLowerCase(), stage);
     } else if (stage === undefined) return undefined;
-    else if (keyword === 'WORKDIR') stage.workingFolder = posix.resolve(stage.workingFolder, words().join(' '));
+    else if (keyword === 'WORKDIR') {
+      stage.workingFolder = posix.resolve(stage.workingFolder, words().join(' '));
+      stage.folders.push(stage.workingFolder);
+    } else if (keyword === 'RUN') {
+      stage.hasRun = true;
+      stage.folders.push(...foldersMadeBy(expand(text, { ...declared, ...stage.environment }), stage));
+    } else if (keyword === 'VOLUME') stage.folders.push(...words());
     else if (keyword === 'ENV') Object.assign(stage.environment, variablesOf(words()));
     else if (keyword === 'CMD') stage.command = commandOf(text);
     else if (keyword === 'ENTRYPOINT') stage.entrypoint = commandOf(text);
@@ -131,28 +153,19 @@ function copiesOf(words: readonly string[], stage: Stage, stages: ReadonlyMap<st
   const from = words.find((word) => word.startsWith('--from='))?.slice('--from='.length);
   const origin = from === undefined ? context : stages.get(from.toLowerCase());
   const sources = words.filter((word) => !word.startsWith('--'));
-  const destination = posix.resolve(stage.workingFolder, sources.pop() ?? '');
+  const written = sources.pop() ?? '';
+  const destination = posix.resolve(stage.workingFolder, written);
+  const isIntoFolder = sources.length > 1 || /(^|\/)\.{0,2}$/.test(written) || stage.folders.includes(destination);
   // The files of another image are not on this machine.
-  return origin === undefined || origin === stage ? [] : sources.map((source) => ({ origin, source, destination }));
+  if (origin === undefined || origin === stage) return [];
+  return sources.map((source) => ({ origin, source, destination, isIntoFolder }));
 }
 
-/** The file on this machine that the stage copies to `path`, if there is one. */
-export function sourceOf({ copies }: Stage, path: string): string | undefined {
-  for (const { origin, source, destination } of copies.toReversed()) {
-    const rest = posix.relative(destination, path);
-    if (rest.startsWith('..')) continue;
-    const isNamed = wildcard(posix.basename(source)).test(rest);
-    for (const candidate of [posix.join(source, rest), ...(isNamed ? [posix.join(posix.dirname(source), rest)] : [])]) {
-      const found =
-        typeof origin === 'string' ? join(origin, candidate) : sourceOf(origin, posix.resolve('/', candidate));
-      if (found !== undefined && isFile(found)) return found;
-    }
-  }
-  return undefined;
-}
-
-const wildcard = (pattern: string): RegExp =>
-  new RegExp(`^${pattern.replace(/[^\w*?]/g, '\\$&').replace(/[*?]/g, (sign) => (sign === '*' ? '[^/]*' : '[^/]'))}$`);
+const foldersMadeBy = (script: string, { workingFolder }: Stage): string[] =>
+  [...script.matchAll(/(?:^|[;&]\s*)mkdir ([^;&|]*)/g)]
+    .flatMap(([, operands = '']) => operands.trim().split(/\s+/))
+    .filter((word) => /^[\w./][\w./-]*$/.test(word) && !/^\d+$/.test(word))
+    .map((word) => posix.resolve(workingFolder, word));
 
 export function isFile(path: string): boolean {
   try {

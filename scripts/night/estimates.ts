@@ -139,6 +139,7 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/test/oracle/oracle': 800,
   'containers/test/packages': 270,
   'containers/test/process': 60,
+  'containers/test/simulator/packaging': 30,
   'containers/test/program-bugs': 360,
   'containers/test/programs': 40,
   'containers/test/protocols/decoders': 300,

@@ -3,8 +3,8 @@ import { promisify } from 'node:util';
 import type { FileAdapter } from './parts/adapter.ts';
 
 interface WriteFileAtomic {
-  (path: string, text: string, done: (error?: Error) => void): void;
-  sync(path: string, text: string): void;
+  (path: string, text: string, options: object, done: (error?: Error) => void): void;
+  sync(path: string, text: string, options: object): void;
 }
 
 export const writeFileAtomic: FileAdapter = {
@@ -22,8 +22,8 @@ export const writeFileAtomic: FileAdapter = {
       expect: ['torn-file'],
     },
   ],
-  open({ load, options }, path) {
+  open({ load, options: { sync, ...options } }, path) {
     const write = load<WriteFileAtomic>('write-file-atomic');
-    return async (text) => (options.sync ? write.sync(path, text) : promisify(write)(path, text));
+    return async (text) => (sync ? write.sync(path, text, options) : promisify(write)(path, text, options));
   },
 };

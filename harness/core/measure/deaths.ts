@@ -6,7 +6,7 @@
  * error, such as a TypeError, is a bug even during a fault. If the output names no cause, the cause is unclear.
  *
  * A container with a restart policy may be designed to exit on any error, such as the loss of its database. Its exits are
- * expected once any fault has been injected, unless it keeps crashing after the last heal.
+ * expected once any fault has been injected, unless it keeps crashing after the last heal, or an assertion fails.
  */
 
 import type { Capability } from '../faults/cluster.ts';
@@ -60,6 +60,9 @@ const causeOf = (need: string): Cause | undefined =>
 /** Programming errors, which no missing resource explains. */
 export const programmingError = /^(Type|Reference|Range)Error\b|^panic: runtime error\b|segmentation fault/i;
 
+/** The program itself says that this must never happen, whatever the faults. */
+const failedAssertion = /^AssertionError\b/;
+
 /** How long after a heal a process may still exit because of an earlier error, including the time to notice the exit. */
 export const exitGracePeriod: Nanos = 1_000_000_000;
 
@@ -84,6 +87,7 @@ export function deathsOf({ events, faults }: Pick<History, 'events' | 'faults'>)
   const lateCrashes = crashes.filter(({ at }) => at > healedAt + recoveryTime);
   return crashes.map((event) => {
     const { at, node, name: lastOutput = '' } = event;
+    if (failedAssertion.test(lastOutput)) return { event, of: 'bug' };
     if (isRestarted(event) && !lateCrashes.some((late) => late.node === node)) {
       const fault = injected.findLast(({ from }) => from <= at);
       if (fault !== undefined) return { event, of: 'fault', fault };

@@ -12,6 +12,8 @@ export interface ServiceProgram {
   readonly environment?: Readonly<Record<string, string>>;
   /** The working directory on this machine. Default: the nearest folder with a `package.json` above the entry file. */
   readonly workingFolder?: string | URL;
+  /** Packages whose native addons may run, besides `bcrypt` and `argon2`. An addon must only compute: no files, network, clock or randomness. */
+  readonly addons?: readonly string[];
   /** Compose keys that cannot be simulated and that the simulator may leave out, such as `mem_limit`. */
   readonly ignore?: readonly string[];
   /** Without containers: the TCP ports that it listens on. Clients use the first. Default: none, or the server's standard port. */

@@ -283,6 +283,8 @@ export interface Target {
   readonly clientRole?: string;
   /** All settings, with the values under which the target is correct. */
   readonly reference: VariantSettings;
+  /** `--set` may name settings that are not in `reference`. They go to the package under test as its options. */
+  readonly passesSettingsOn?: boolean;
   /** The node code of a mechanism or library. */
   readonly node?: NodeFactory;
   /** The containers of a real system. */

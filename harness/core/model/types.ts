@@ -239,6 +239,9 @@ export const assembledNote = 'assembled';
 /** The note that records that the simulator stalled a node in the middle of a handler. Data: `{ ms }`. */
 export const stallNote = 'stalled';
 
+/** The note that records what the simulator gave a program in place of the real thing. Data: the end of a sentence. */
+export const substitutionNote = 'substituted';
+
 /** The note that records a client result falsified by `--sabotage`. Data: `{ sabotage, action, key, input }`. */
 export const sabotageNote = 'sabotage';
 

@@ -42,6 +42,13 @@ export class HarnessError extends Error {
   }
 }
 
+/** A service or one of its programs needs something that the simulator lacks. */
+export class SimulationRefusal extends HarnessError {
+  constructor(message: string, hint: string) {
+    super({ code: 'bad-usage', message, hint });
+  }
+}
+
 /** True if the disk is full or the user's quota is exhausted. */
 export const isDiskFull = (error: unknown): boolean =>
   error instanceof Error && 'code' in error && (error.code === 'ENOSPC' || error.code === 'EDQUOT');

@@ -13,7 +13,7 @@ import { serving } from '../../core/measure/serving.ts';
 import { stepInputOf } from '../../core/model/flow-step.ts';
 import { unknownHostNote } from '../../core/model/stub.ts';
 import type { Scenario, Workload } from '../../core/model/target.ts';
-import { coreFault, type History } from '../../core/model/types.ts';
+import { coreFault, type History, substitutionNote } from '../../core/model/types.ts';
 import { measured, valid as passed, together, type Verdict } from '../../core/model/verdict.ts';
 import { defined } from '../../core/util/defined.ts';
 import { HarnessError } from '../../core/util/errors.ts';
@@ -47,6 +47,16 @@ export function withUnknownHosts(verdicts: readonly Verdict[], { events }: Histo
   if (hosts.length === 0 || verdicts.every(({ abstained }) => abstained)) return verdicts;
   const summary = `No stub answers for ${hosts.sort().join(', ')}. Nothing leaves the run: add to \`stubs\` what the application needs.`;
   return [...verdicts, measured(passed('unknown-hosts', summary))];
+}
+
+/** Adds what the simulator has replaced. The verdicts hold for the program with these changes. */
+export function withSubstitutions(verdicts: readonly Verdict[], { events }: History): readonly Verdict[] {
+  const texts = events
+    .filter(({ kind, name }) => kind === 'note' && name === substitutionNote)
+    .map(({ node, data }) => `in ${serviceOf(node)}, ${data}`);
+  if (texts.length === 0 || verdicts.every(({ abstained }) => abstained)) return verdicts;
+  const summary = `Not as on containers: ${[...new Set(texts)].sort().join('; ')}.`;
+  return [...verdicts, measured(passed('substitutions', summary))];
 }
 
 /**

@@ -2,6 +2,7 @@
 import { createRequire } from 'node:module';
 import { fileModules } from './fs/index.ts';
 import { dynamicImportName } from './loader/transform.ts';
+import { createChildProcess } from './modules/child-process.ts';
 import { createConsole } from './modules/console.ts';
 import { createCrypto } from './modules/crypto.ts';
 import { createAsyncHooks, createDiagnosticsChannel } from './modules/instrumentation.ts';
@@ -9,12 +10,14 @@ import { createOs, createV8 } from './modules/machine-facts.ts';
 import { createPerfHooks } from './modules/performance.ts';
 import { createTimers } from './modules/timers.ts';
 import { createTimersPromises } from './modules/timers-promises.ts';
-import { createChildProcess, createCluster, createInspector, createWorkerThreads } from './modules/unsupported.ts';
+import { createCluster, createInspector } from './modules/unsupported.ts';
 import { createUtil, createVm } from './modules/util.ts';
+import { createWorkerThreads } from './modules/worker-threads.ts';
 import { zlibPatch } from './modules/zlib.ts';
 import { networkGlobals, networkModules, networkPatches } from './net/index.ts';
 import type { Factory, Patch } from './process.ts';
 import { ambientPatch } from './realm/ambient.ts';
+import { atomicsPatch } from './realm/atomics.ts';
 import { clientImportsPatch } from './realm/client-imports.ts';
 import { datePatch } from './realm/date.ts';
 import { intlPatch } from './realm/intl.ts';
@@ -104,6 +107,7 @@ export const processGlobals: Readonly<Record<string, Factory>> = {
 export const patches: readonly Patch[] = [
   ...networkPatches,
   ambientPatch,
+  atomicsPatch,
   clientImportsPatch,
   datePatch,
   intlPatch,

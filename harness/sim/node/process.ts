@@ -6,8 +6,12 @@
  */
 import { AsyncResource } from 'node:async_hooks';
 import type { Nanos } from '../../core/model/types.ts';
-import type { Cancel, Machine } from '../programs/machine.ts';
+import type { HarnessError } from '../../core/util/errors.ts';
+import type { Cancel, Child, Machine } from '../programs/machine.ts';
 import type { ProcessClock } from './clock.ts';
+import type { Tree } from './fs/tree.ts';
+import type { LoadProblems } from './loader/problems.ts';
+import type { Launch } from './options.ts';
 
 export interface NodeProcess {
   readonly machine: Machine;
@@ -16,11 +20,12 @@ export interface NodeProcess {
   readonly clock: ProcessClock;
   /** The process's own global variables. They hide those of the real `globalThis`. */
   readonly globals: Record<PropertyKey, unknown>;
-  /** The real folder of the application, which is also the first working directory. Never write to it. */
-  readonly root: string;
-  /** See `NodeProgramOptions`. */
-  readonly folders: readonly string[];
-  readonly mounts: Readonly<Record<string, string>>;
+  readonly launch: Launch;
+  /** The main thread of the process. A worker thread is a `NodeProcess` of its own. */
+  readonly main: NodeProcess;
+  /** The node's files. */
+  readonly tree: Tree;
+  readonly problems: LoadProblems;
   /** True after an exit or a kill. Code can still run then, because a program can catch what `process.exit` throws. */
   readonly hasEnded: boolean;
   /** Creates an inactive handle. `type` is its name in `process.getActiveResourcesInfo()`. */
@@ -32,11 +37,17 @@ export interface NodeProcess {
   /** Registers a clean-up that runs once the process has ended. It must not run the program's code. */
   onDispose(cleanUp: () => void): Cancel;
   /**
-   * Ends the run with the message `<node> used <what>, which cannot be simulated. <advice>`, and throws.
+   * Ends the run with the message `<node> used <what>, which cannot be simulated.`, the caller and the advice, and throws.
    *
-   * @example owner.refuse('child_process.spawn', 'Run the other program as a service of its own.')
+   * @example owner.refuse('cluster.fork', 'Give the service replicas.')
    */
   refuse(what: string, advice: string): never;
+  /** The error of `refuse`, for a caller that decides later whether to end the run. */
+  refusal(what: string, advice: string): HarnessError;
+  /** The package, or else the line of the application, whose code is running. */
+  caller(): string | undefined;
+  /** Starts a worker thread. `exited` runs in this one. */
+  startThread(launch: Launch, exited: Machine['exit']): Child;
   /** The process's instance of a built-in module. `name` has no `node:` prefix. */
   builtin<T>(name: string): T;
   /** Loads one of pitchpole's own dependencies, such as `undici`, inside the process, on the simulated modules. */

@@ -96,15 +96,75 @@ describe('a Node.js program', () => {
   });
 
   it.each([
-    ["require('child_process').execSync('true')", 'child_process.execSync'],
-    ["new (require('worker_threads').Worker)('x')", 'worker_threads.Worker'],
+    ["require('child_process').spawn(process.execPath, ['main.js'])", 'child_process.spawn for `node`'],
+    ["require('child_process').fork('x')", 'child_process.fork'],
+    ["require('module').register('./rewrite.js')", 'module.register'],
     ["require('cluster').fork()", 'cluster.fork'],
     ["require('domain').create()", 'domain.create'],
-    ["require('crypto').generateKeyPairSync('ed25519')", 'crypto.generateKeyPairSync'],
+    ["require('crypto').generateKeyPairSync('dsa')", 'a new key pair of the type dsa'],
     ['for (const end = Date.now() + 5000; Date.now() < end; );', 'a busy wait of more than 100 ms'],
   ])('ends the run if it runs %s, even inside try', async (source, what) => {
     await expect(run(`try { ${source} } catch {}`)).rejects.toThrow(`api used ${what}, which cannot be simulated.`);
   });
+});
+
+describe('a refusal', () => {
+  it.each([
+    ["require('cluster').fork()", 'main.js:1:20'],
+    ["require('outer')()", 'the package `inner`, for `outer`'],
+  ])('of %s names the caller', async (source, caller) => {
+    const files = {
+      'main.js': source,
+      'node_modules/outer/index.js': "module.exports = () => { require('inner')() };",
+      'node_modules/inner/index.js': "module.exports = () => { require('cluster').fork() };",
+    };
+    await expect(runProject(files)).rejects.toThrow(`cannot be simulated. The call came from ${caller}.`);
+  });
+
+  it.each([
+    "require('child_process').execSync('git status')",
+    "require('child_process').spawn('git')",
+    "require('child_process').execFile('git', (error) => process.exit(1))",
+  ])('takes the place of the crash after %s', async (source) => {
+    await expect(run(source)).rejects.toThrow(/^api used child_process.\w+ for `git`, which cannot be simulated/);
+  });
+
+  it('follows a blocking wait for a thread, except in a listener for `exit`', async () => {
+    const start = `new (require('worker_threads').Worker)('setInterval(() => {}, 10)', { eval: true }).unref();
+      const wait = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1000);`;
+    await expect(run(`${start} wait();`)).rejects.toThrow('api used Atomics.wait for another thread');
+    expect(await run(`${start} process.on('exit', wait);`)).toMatchObject({
+      status: 0,
+      substitutions: [expect.stringContaining('last lines')],
+    });
+  });
+});
+
+describe('a substitution', () => {
+  it.each([
+    ["try { require('child_process').execSync('git status') } catch {}", 'the program `git` was missing'],
+    [
+      "require('module').register('import-in-the-middle/hook.mjs')",
+      'the import hooks of a tracing library were ignored',
+    ],
+  ])('is noted for %s', async (source, text) => {
+    expect(await run(source)).toEqual({ status: 0, lines: [], substitutions: [text] });
+  });
+});
+
+describe('a worker thread', () => {
+  it('is paused and killed with its process', () =>
+    withBed(async (bed) => {
+      bed.add(
+        'api',
+        programOf("new (require('worker_threads').Worker)('setInterval(() => console.log(1), 100)', { eval: true })"),
+      );
+      bed.at(250, () => bed.pause('api'));
+      bed.at(1000, () => bed.resume('api'));
+      bed.at(1080, () => bed.kill('api'));
+      await bed.run(2000);
+      expect(bed.lines.map(({ atMs }) => Math.round(atMs / 100))).toEqual([1, 2, 10]);
+    }));
 });
 
 describe('the flags of node', () => {

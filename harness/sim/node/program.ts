@@ -1,7 +1,9 @@
 /** Unmodified Node.js programs for the simulator. */
 import { relative } from 'node:path';
-import type { Program } from '../programs/machine.ts';
-import { type Launch, type NodeProgramOptions, prepareLaunch } from './options.ts';
+import type { Machine, Program } from '../programs/machine.ts';
+import { runScript, type Step } from '../programs/script.ts';
+import { type Launch, type NodeCommand, type NodeProgramOptions, type NodeSettings, prepareLaunch } from './options.ts';
+import { outsideProcess } from './process.ts';
 import { holdRealm } from './realm/realm.ts';
 import { SimulatedProcess } from './simulated-process.ts';
 
@@ -11,10 +13,28 @@ import { SimulatedProcess } from './simulated-process.ts';
  * @throws HarnessError if the entry file is missing or a flag is not supported
  * @example nodeProgram({ root: 'services/api', entry: 'server.js', env: { PORT: '8080' } })
  */
-export function nodeProgram(options: NodeProgramOptions): Program {
-  const launch = prepareLaunch(options);
-  return programOf(['node', relative(launch.root, launch.entry as string), ...launch.args].join(' '), launch);
+export const nodeProgram = (options: NodeProgramOptions): Program => scriptProgram([{ run: options }], options);
+
+/** Runs several commands in order, as a shell would. @param substitutions see `Machine.substitute` */
+export function scriptProgram(
+  commands: readonly Step<NodeCommand>[],
+  settings: NodeSettings,
+  substitutions: readonly string[] = [],
+): Program {
+  const descriptions: string[] = [];
+  const steps = commands.map((step): Step<Program['start']> => {
+    if (!('run' in step)) return step;
+    const launch = prepareLaunch({ ...settings, ...step.run });
+    descriptions.push(['node', relative(launch.cwd, launch.entry as string), ...launch.argv.slice(1)].join(' '));
+    return { ...step, run: starter(launch) };
+  });
+  return programOf(descriptions.join(' && '), (machine) => {
+    for (const text of substitutions) machine.substitute(text);
+    return runScript(machine, steps);
+  });
 }
+
+const starter = (launch: Launch) => (machine: Machine) => outsideProcess(() => new SimulatedProcess(machine, launch));
 
 /**
  * A process without an entry file, in which the harness runs its clients. Code that was loaded normally sees the
@@ -24,16 +44,16 @@ export function nodeProgram(options: NodeProgramOptions): Program {
 export function harnessProgram(): Program {
   // Actions read pitchpole's own variables, as they do on containers.
   const env = { ...process.env } as Record<string, string>;
-  return programOf('the clients', { ...prepareLaunch({}), env });
+  return programOf('the clients', starter({ ...prepareLaunch({}), env }));
 }
 
-function programOf(description: string, launch: Launch): Program {
+function programOf(description: string, start: Program['start']): Program {
   let release: (() => void) | undefined;
   return {
     description,
     start(machine) {
       release ??= holdRealm();
-      return new SimulatedProcess(machine, launch);
+      return start(machine);
     },
     close() {
       const held = release;

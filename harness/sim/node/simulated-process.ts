@@ -1,21 +1,25 @@
-/** One Node.js process: its start, its events, and its instances of the built-in modules. */
+/** One Node.js process or worker thread: its start, its events, and its instances of the built-in modules. */
 import { AsyncResource } from 'node:async_hooks';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Nanos } from '../../core/model/types.ts';
-import { HarnessError } from '../../core/util/errors.ts';
-import type { Cancel, Machine, RunningProgram } from '../programs/machine.ts';
+import { type HarnessError, SimulationRefusal } from '../../core/util/errors.ts';
+import type { Cancel, Child, Machine, RunningProgram } from '../programs/machine.ts';
 import { builtinModules } from './builtins.ts';
 import { ProcessClock } from './clock.ts';
+import { Tree } from './fs/tree.ts';
 import { ProcessHandle } from './handles.ts';
+import { ignoredHooks } from './loader/hooks.ts';
 import { Loader } from './loader/loader.ts';
-import { resolverFor } from './loader/resolve.ts';
+import { filesOfImage } from './loader/packages.ts';
+import type { LoadProblems } from './loader/problems.ts';
+import { sharedResolver } from './loader/resolve.ts';
 import { dynamicImportName } from './loader/transform.ts';
 import { createProcessObject } from './modules/process.ts';
 import { unknownModule } from './modules/unsupported.ts';
 import type { Launch } from './options.ts';
-import { bindToContext, type Handle, type NodeProcess, setCurrentProcess } from './process.ts';
-import { capturedFrames, useNeutralStacks } from './realm/stack-traces.ts';
+import { bindToContext, type Handle, type NodeProcess, outsideProcess, setCurrentProcess } from './process.ts';
+import { callerIn, capturedFrames, useNeutralStacks } from './realm/stack-traces.ts';
 import { type Origin, Termination } from './termination.ts';
 
 const thisFile = fileURLToPath(import.meta.url);
@@ -24,13 +28,13 @@ export class SimulatedProcess implements NodeProcess, RunningProgram {
   readonly usesMicrotasks = true;
   readonly bind = bindToContext;
   readonly machine: Machine;
-  readonly root: string;
-  readonly folders: Launch['folders'];
-  readonly mounts: Launch['mounts'];
+  readonly launch: Launch;
+  readonly main: NodeProcess;
+  readonly tree: Tree;
+  readonly problems: LoadProblems;
   readonly clock: ProcessClock;
   readonly process: NodeJS.Process;
   readonly globals: Record<PropertyKey, unknown> = Object.create(null);
-  readonly #launch: Launch;
   readonly #loader: Loader;
   readonly #termination: Termination;
   readonly #builtins = new Map<string, unknown>();
@@ -42,13 +46,13 @@ export class SimulatedProcess implements NodeProcess, RunningProgram {
 
   constructor(machine: Machine, launch: Launch) {
     this.machine = machine;
-    this.root = launch.root;
-    this.folders = launch.folders;
-    this.mounts = launch.mounts;
-    this.#launch = launch;
+    this.launch = launch;
+    this.main = launch.thread?.parent.main ?? this;
+    this.tree = launch.thread?.parent.tree ?? new Tree(machine.disk, launch.image);
     this.clock = new ProcessClock(this);
-    this.#loader = new Loader(this, launch.resolver, launch.entry);
-    this.#termination = new Termination(this, launch, this.#loader.problems);
+    this.#loader = new Loader(this, launch);
+    this.problems = this.#loader.problems;
+    this.#termination = new Termination(this);
     this.process = createProcessObject(this, launch, {
       exit: () => this.#termination.exit(),
       signal: (name) => this.signal(name),
@@ -58,7 +62,7 @@ export class SimulatedProcess implements NodeProcess, RunningProgram {
     const { entry } = launch;
     if (entry === undefined) return;
     useNeutralStacks(this);
-    machine.after(0, () => this.#main(entry));
+    machine.after(0, () => this.#start(entry));
   }
 
   get hasEnded(): boolean {
@@ -89,10 +93,23 @@ export class SimulatedProcess implements NodeProcess, RunningProgram {
   }
 
   refuse(what: string, advice: string): never {
-    const message = `${this.machine.id} used ${what}, which cannot be simulated.`;
-    const error = new HarnessError({ code: 'bad-usage', message, hint: advice });
+    const error = this.refusal(what, advice);
     this.machine.refuse(error);
     throw error;
+  }
+
+  refusal(what: string, advice: string): HarnessError {
+    const caller = this.caller();
+    const origin = caller === undefined ? '' : ` The call came from ${caller}.`;
+    return new SimulationRefusal(`${this.machine.id} used ${what}, which cannot be simulated.${origin}`, advice);
+  }
+
+  caller(): string | undefined {
+    return callerIn(this.tree.image.workingFolder);
+  }
+
+  startThread(launch: Launch, exited: Machine['exit']): Child {
+    return this.machine.spawn((machine) => outsideProcess(() => new SimulatedProcess(machine, launch)), exited);
   }
 
   builtin<T>(name: string): T {
@@ -101,7 +118,8 @@ export class SimulatedProcess implements NodeProcess, RunningProgram {
   }
 
   requireDependency<T>(name: string): T {
-    const path = resolverFor({ conditions: [], aliases: {}, searchPath: [] })(name, thisFile, 'require');
+    const resolver = sharedResolver(filesOfImage(this.tree.image), { conditions: [], aliases: {}, searchPath: [] });
+    const path = resolver(name, thisFile, 'require');
     if (path === undefined) throw new Error(`pitchpole's dependency ${name} is not installed`);
     return this.#loader.commonJs.load(path) as T;
   }
@@ -117,7 +135,7 @@ export class SimulatedProcess implements NodeProcess, RunningProgram {
   leave(): void {
     this.#swapStackLimit();
     setCurrentProcess(undefined);
-    this.#loader.problems.endEvent();
+    this.problems.endEvent();
     this.#termination.exitIfIdle(this.#isIdle);
   }
 
@@ -135,12 +153,19 @@ export class SimulatedProcess implements NodeProcess, RunningProgram {
     this.#cleanUps.clear();
   }
 
-  #main(entry: string): void {
+  #start(entry: string): void {
     const { commonJs, esm } = this.#loader;
-    const { requires, imports } = this.#launch.flags;
-    const from = join(this.root, 'noop.js');
+    const { cwd, flags, thread } = this.launch;
+    const { requires, imports } = flags;
+    const from = join(cwd, 'noop.js');
+    if (flags.hasTracingHooks) this.machine.substitute(ignoredHooks);
+    thread?.started(this);
     this.globals[dynamicImportName] = (specifier: unknown) => esm.import(String(specifier), entry);
     for (const specifier of requires) commonJs.Module.createRequire(from)(specifier);
+    if (thread?.source !== undefined) {
+      new commonJs.Module(entry)._compile(thread.source, entry);
+      return;
+    }
     if (imports.length === 0 && this.#loader.compile(entry)?.format !== 'module') {
       commonJs.load(entry);
       return;

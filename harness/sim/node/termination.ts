@@ -2,8 +2,6 @@
 import type { EventEmitter } from 'node:events';
 import { constants } from 'node:os';
 import { inspect, types } from 'node:util';
-import type { LoadProblems } from './loader/problems.ts';
-import type { Launch } from './options.ts';
 import type { NodeProcess } from './process.ts';
 
 export type Origin = 'uncaughtException' | 'unhandledRejection';
@@ -20,19 +18,15 @@ export class Termination {
   /** True while the entry module waits in a top-level `await`. */
   isEntryPending = false;
   readonly #owner: NodeProcess;
-  readonly #launch: Launch;
-  readonly #problems: LoadProblems;
   #state: 'running' | 'idle' | 'exiting' = 'running';
 
-  constructor(owner: NodeProcess, launch: Launch, problems: LoadProblems) {
+  constructor(owner: NodeProcess) {
     this.#owner = owner;
-    this.#launch = launch;
-    this.#problems = problems;
   }
 
   /** Called after each event. A process without work emits `beforeExit`, and exits unless a listener gives it more. */
   exitIfIdle(isIdle: () => boolean): void {
-    if (!isIdle() || this.#state !== 'running' || this.#launch.entry === undefined) return;
+    if (!isIdle() || this.#state !== 'running' || this.#owner.launch.entry === undefined) return;
     const { machine, process } = this.#owner;
     const ifStillIdle = (action: () => void): void => {
       machine.after(0, () => {
@@ -53,14 +47,18 @@ export class Termination {
   /** Emits `exit` and ends the process with `process.exitCode`. */
   exit(error?: unknown): void {
     const { process } = this.#owner;
-    if (this.#launch.entry === undefined) this.#owner.refuse('process.exit in a client', 'Throw an error instead.');
+    if (this.#owner.launch.entry === undefined)
+      this.#owner.refuse('process.exit in a client', 'Throw an error instead.');
     if (this.#state !== 'exiting') {
       this.#state = 'exiting';
       try {
         this.#emit('exit', Number(process.exitCode ?? 0));
       } catch (thrown) {
-        this.#report(thrown);
-        process.exitCode ||= 1;
+        // A logger that waits here for its thread would have finished in a real process.
+        if (this.#owner.problems.explain(thrown) === undefined) {
+          this.#report(thrown);
+          process.exitCode ||= 1;
+        }
       }
     }
     this.#end(Number(process.exitCode ?? 0) & 0xff, error);
@@ -73,7 +71,7 @@ export class Termination {
 
   uncaught(thrown: unknown, origin: Origin): void {
     // In the clients' process, it is an error of the harness or of the config file.
-    if (this.#launch.entry === undefined) throw thrown;
+    if (this.#owner.launch.entry === undefined) throw thrown;
     if (this.hasEnded || (origin === 'unhandledRejection' && this.#absorbsRejection(thrown))) return;
     const error = origin === 'unhandledRejection' ? asError(thrown) : thrown;
     this.#refuseBrokenSetup(error);
@@ -93,7 +91,7 @@ export class Termination {
   /** Applies `--unhandled-rejections`. Returns false if the rejection counts as an uncaught exception. */
   #absorbsRejection(reason: unknown): boolean {
     const { process } = this.#owner;
-    const mode = this.#launch.flags.unhandledRejections;
+    const mode = this.#owner.launch.flags.unhandledRejections;
     if (mode === 'strict') return false;
     try {
       // The real promise is not known here.
@@ -116,7 +114,7 @@ export class Termination {
   }
 
   #refuseBrokenSetup(error: unknown): void {
-    const problem = this.#problems.explain(error);
+    const problem = this.#owner.problems.explain(error);
     if (problem !== undefined) this.#owner.machine.refuse(problem);
   }
 
@@ -125,6 +123,8 @@ export class Termination {
   }
 
   #report(error: unknown): void {
+    // The parent of a thread gets it as an event.
+    if (this.#owner.launch.thread !== undefined) return;
     this.#owner.machine.print('stderr', `${typeof error === 'string' ? error : inspect(error)}\n`);
   }
 }

@@ -19,6 +19,7 @@ export interface HostObserver {
   printed(stream: OutputStream, line: string): void;
   /** The process ended by itself. `status` is an exit code or a signal's name. */
   exited(status: number | string, error: unknown): void;
+  substituted?(text: string): void;
   changed?(kind: Exclude<NodeEvent['kind'], 'crashed' | 'note'>): void;
 }
 
@@ -92,15 +93,18 @@ export class ProgramHost {
     if (this.up() || this.heldDown()) return false;
     this.hasPower = true;
     this.starts++;
-    this.process = new ProgramProcess(this);
+    this.process = new ProgramProcess(this, {
+      name: `process:${this.starts}`,
+      start: (machine) => this.program.start(machine),
+      exit: (status, error) => this.exit(status, error),
+    });
     this.record('started');
     if (this.paused()) this.record('paused');
     return true;
   }
 
   signal(name: string): void {
-    const { process } = this;
-    process?.post(() => process.running.signal(name));
+    this.process?.signal(name);
   }
 
   /** Like `holdDown`, but only asks the process to exit. */
@@ -112,13 +116,16 @@ export class ProgramHost {
 
   /** The open TCP connections. */
   sockets(): Socket[] {
-    return [...(this.process?.handles ?? [])]
+    return (this.process?.allHandles() ?? [])
       .filter((handle) => handle instanceof Socket)
       .filter((socket) => socket.isConnected());
   }
 
-  /** Called by the process itself. */
-  exit(status: number | string, error: unknown): void {
+  substitute(text: string): void {
+    this.observer.substituted?.(text);
+  }
+
+  private exit(status: number | string, error: unknown): void {
     this.terminate();
     this.kernel.journal.note(eventCode.life, this, `exited with ${status}`);
     this.lastStatus = status;

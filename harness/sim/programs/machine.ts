@@ -76,8 +76,22 @@ export interface Machine {
   print(stream: 'stdout' | 'stderr', text: string): void;
   /** Ends the process and closes its sockets. `status` is an exit code or a signal's name. The restart policy applies. */
   exit(status: number | string, error?: unknown): void;
+  /**
+   * Starts a thread or a child process, with events and sockets of its own. It ends with this process at the latest.
+   *
+   * @param exited runs as an event of this process, in place of the restart policy
+   */
+  spawn(start: Program['start'], exited: Machine['exit']): Child;
+  /** Notes for the result what the program got in place of the real thing, as in "`git` was missing". */
+  substitute(text: string): void;
   /** Ends the run with an error because the program needs something that cannot be simulated. The program cannot catch it. */
   refuse(error: Error): void;
+}
+
+export interface Child {
+  signal(name: string): void;
+  /** Ends it at once, without a call of `exited`. */
+  end(): void;
 }
 
 export type Cancel = () => void;

@@ -2,7 +2,7 @@
 import type { Nanos, NodeId } from '../../core/model/types.ts';
 import type { ProgramHost } from './host.ts';
 import type { Runnable } from './loop.ts';
-import type { Cancel, RunningProgram } from './machine.ts';
+import type { Cancel, Child, Machine, Program, RunningProgram } from './machine.ts';
 import { createMachine } from './system-calls.ts';
 
 /** A socket that the kernel closes when its process ends. */
@@ -19,20 +19,54 @@ interface ProcessEvent {
   readonly isTimer: boolean;
 }
 
+interface Origin {
+  /** Names its random stream. */
+  readonly name: string;
+  readonly start: Program['start'];
+  readonly exit: Machine['exit'];
+}
+
 export class ProgramProcess implements Runnable {
   readonly id: NodeId;
   readonly host: ProgramHost;
   readonly handles = new Set<Handle>();
   readonly running: RunningProgram;
+  readonly origin: Origin;
   isAlive = true;
+  private readonly children = new Set<ProgramProcess>();
+  private spawns = 0;
   private held: ProcessEvent[] = [];
   /** The events that wait for the end of a stall. Undefined if there is none. */
   private delayed: ProcessEvent[] | undefined;
 
-  constructor(host: ProgramHost) {
+  constructor(host: ProgramHost, origin: Origin) {
     this.id = host.id;
     this.host = host;
-    this.running = host.program.start(createMachine(this));
+    this.origin = origin;
+    this.running = origin.start(createMachine(this));
+  }
+
+  spawn(start: Program['start'], exited: Machine['exit']): Child {
+    const end = (): void => {
+      if (this.children.delete(child)) child.end(false);
+    };
+    const exit: Machine['exit'] = (status, error) => {
+      end();
+      this.post(() => exited(status, error));
+    };
+    const child = new ProgramProcess(this.host, { name: `${this.origin.name}.${++this.spawns}`, start, exit });
+    this.children.add(child);
+    if (!this.isAlive) end();
+    return { end, signal: (name) => child.signal(name) };
+  }
+
+  signal(name: string): void {
+    this.post(() => this.running.signal(name));
+  }
+
+  /** Its own, and those of its threads and child processes. */
+  allHandles(): Handle[] {
+    return [...this.handles, ...[...this.children].flatMap((child) => child.allHandles())];
   }
 
   /** Schedules an event for the current time. */
@@ -100,12 +134,15 @@ export class ProgramProcess implements Runnable {
     this.held = [];
     for (const event of held) if (event.isTimer) scheduler.at(scheduler.now, dispatch, event);
     for (const event of held) if (!event.isTimer) scheduler.at(scheduler.now, dispatch, event);
+    for (const child of this.children) child.resume();
   }
 
   /** @param isSilent whether the peers of its connections learn nothing, as in a power loss */
   end(isSilent: boolean): void {
     this.isAlive = false;
     this.held = [];
+    for (const child of this.children) child.end(isSilent);
+    this.children.clear();
     for (const handle of [...this.handles]) {
       if (isSilent && handle.vanish !== undefined) handle.vanish();
       else handle.close();

@@ -13,7 +13,7 @@ export function createMachine(process: ProgramProcess): Machine {
     address: host.address,
     incarnation: host.incarnation(),
     clock: host.clock,
-    random: host.random.split(`process:${host.incarnation()}`),
+    random: host.random.split(process.origin.name),
     disk: diskOf(process),
     after: (delay, action) => process.after(delay, action),
     event: (action) => (value) => process.post(() => action(value)),
@@ -30,8 +30,10 @@ export function createMachine(process: ProgramProcess): Machine {
       if (process.isAlive) host.output.write(stream, text);
     },
     exit(status, error) {
-      if (process.isAlive) host.exit(status, error);
+      if (process.isAlive) process.origin.exit(status, error);
     },
+    spawn: (start, exited) => process.spawn(start, exited),
+    substitute: (text) => host.substitute(text),
     refuse(error) {
       if (process.isAlive) kernel.loop.fail(error);
     },

@@ -1,108 +1,187 @@
-/** Finds the entry file, arguments and environment of a Node.js service on this machine. */
-import { readFileSync } from 'node:fs';
-import { dirname, join, posix, relative, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import type { Mount, SystemContainer } from '../../core/model/container.ts';
+/** Finds the files and the commands of a Node.js service on this machine. */
+import { dirname, join, relative, resolve } from 'node:path';
+import type { SystemContainer } from '../../core/model/container.ts';
 import type { ServiceProgram } from '../../core/model/service-program.ts';
+import { defined } from '../../core/util/defined.ts';
+import { HarnessError } from '../../core/util/errors.ts';
 import { repositoryOf } from '../../core/util/image-choice.ts';
-import { isFile, readDockerfile, type Stage, sourceOf } from '../../system/dockerfile.ts';
-import type { NodeProgramOptions } from '../node/options.ts';
-import { nodeCommandOf } from './node-command.ts';
+import { readDockerfile, type Stage } from '../../system/dockerfile.ts';
+import { isHostFile } from '../node/fs/host.ts';
+import { type ImageOptions, imageOf } from '../node/fs/image.ts';
+import { ancestorsOf, isWithin } from '../node/fs/paths.ts';
+import { filesOfImage } from '../node/loader/packages.ts';
+import { findModule } from '../node/loader/resolve.ts';
+import { type NodeCommand, type NodeSettings, prepareLaunch } from '../node/options.ts';
+import type { Place, Steps } from './command/place.ts';
+import { findExecutable, stepsOfCommand } from './command/programs.ts';
+import { UnknownProgram } from './command/shell.ts';
+import { mountsOf } from './mounts.ts';
 import { nameTheEntry, refusal } from './refusal.ts';
 
-export interface NodePlan extends NodeProgramOptions {
-  readonly root: string;
+export interface NodePlan {
+  readonly settings: NodeSettings & { readonly root: string };
+  readonly steps: Steps;
+  /** The last program, which usually is the service itself. */
+  readonly main: NodeCommand;
+  /** See `Machine.substitute`. */
+  readonly substitutions: readonly string[];
   readonly stopSignal: string | undefined;
 }
 
-/** @throws HarnessError if the container does not run a Node.js file that is on this machine, and `program` names none */
+/** What a container starts. */
+interface Start {
+  readonly words: readonly string[];
+  readonly place: Place;
+  readonly settings: ImageOptions & { readonly root: string; readonly workingFolder: string };
+  /** Or why they are not known. */
+  readonly steps: Steps | HarnessError;
+}
+
+/** @throws HarnessError if the container does not run Node.js files that are on this machine, and `program` names none */
 export function nodePlanOf(service: string, container: SystemContainer, program: ServiceProgram): NodePlan {
   const stage = container.build && readDockerfile(container.build);
-  const workingFolder = container.workingFolder ?? stage?.workingFolder ?? '/';
-  const locate = (path: string): string | undefined => hostFile(posix.resolve(workingFolder, path), container, stage);
-  const manifest = locate('package.json');
-  // As in Docker, another entry point cancels the image's command.
-  const imageCommand = container.entrypoint === undefined ? stage?.command : undefined;
-  const words = [...(container.entrypoint ?? stage?.entrypoint ?? []), ...(container.command ?? imageCommand ?? [])];
-  const variables = { ...stage?.environment, ...container.environment };
-  const command = nodeCommandOf(words, variables, () => scriptsOf(manifest));
-  const found = typeof command === 'string' ? undefined : command;
-
-  let entry = program.entry && hostPath(program.entry);
-  if (entry !== undefined && !isFile(entry)) {
-    throw refusal(`there is no file \`${entry}\``, 'Correct its `entry`, or build the application first.');
-  }
-  if (entry === undefined) {
-    if (found === undefined) throw refusal(whyNoProgram(container, words, String(command)), hintFor(service));
-    entry = ['', '.js', '/index.js'].map((ending) => locate(found.file + ending)).find((file) => file !== undefined);
-    if (entry === undefined) {
-      const hint = `Install and build the application on this machine. ${nameTheEntry(service)}`;
-      throw refusal(`its entry file \`${found.file}\` was not found outside its image`, hint);
-    }
-  }
-  if (found === undefined && program.args === undefined && container.command?.[0]?.startsWith('-') === true) {
-    throw refusal('its command has only the arguments of an unknown entry point', 'Give them as `args` in `programs`.');
-  }
-  const usualRoot = program.entry === undefined && manifest !== undefined ? dirname(manifest) : packageOf(entry);
+  const start = startOf(service, container, stage);
+  const plan = program.entry === undefined ? planOfCommand(service, start, program) : planOfEntry(start, program);
+  const settings = { ...plan.settings, ...defined({ addons: program.addons }) };
+  // This refuses a flag of Node.js that cannot be simulated.
+  for (const command of commandsOf(plan.steps)) prepareLaunch({ ...settings, ...command });
+  const isBaseKnown =
+    stage === undefined || program.entry !== undefined || isNodeImage(stage.base) || isPlainLinux(stage.base);
+  const unknownBase = isBaseKnown
+    ? []
+    : [`the variables and the entry point of the base image ${stage.base} were not applied`];
   return {
-    entry,
-    args: program.args ?? found?.args ?? [],
-    nodeOptions: found?.nodeOptions ?? [],
-    env: { ...(found?.environment ?? variables), ...program.environment },
-    root: program.workingFolder === undefined ? usualRoot : hostPath(program.workingFolder),
+    ...plan,
+    settings,
+    main: commandsOf(plan.steps).at(-1) as NodeCommand,
+    substitutions: [...plan.substitutions, ...unknownBase],
     stopSignal: container.stopSignal ?? stage?.stopSignal,
   };
 }
 
-const whyNoProgram = ({ build, image }: SystemContainer, words: readonly string[], reason: string): string =>
-  build === undefined && repositoryOf(image) !== 'node' && words[0] !== 'node'
-    ? `the image \`${image}\` is not known to be Node.js, PostgreSQL or Redis`
-    : reason;
+const isNodeImage = (image: string): boolean => /(?:^|\/)node(?:js[\w-]*)?$/.test(repositoryOf(image));
+const isPlainLinux = (image: string): boolean => /(?:^|\/)(?:alpine|debian|ubuntu|scratch)$/.test(repositoryOf(image));
 
-const hintFor = (service: string): string =>
-  `${nameTheEntry(service)} Any other program needs containers (\`-w docker\`), or a stand-in written in Node.js.`;
+const commandsOf = (steps: Steps): NodeCommand[] => steps.flatMap((step) => ('run' in step ? step.run : []));
 
-export const hostPath = (path: string | URL): string =>
-  typeof path === 'string' ? resolve(path) : fileURLToPath(path);
-
-/** The file or folder on this machine that a mount shows, if it shows one. */
-export function mountSource(mount: Mount): string | undefined {
-  if ('from' in mount) return hostPath(mount.from);
-  return 'copy' in mount ? hostPath(mount.copy) : undefined;
-}
-
-/**
- * The file on this machine that stands for a path in the container. A file that the image's build creates, such as `dist/main.js`,
- * is looked up beside the source of the nearest `package.json`.
- */
-function hostFile(path: string, { mounts = [] }: SystemContainer, stage: Stage | undefined): string | undefined {
-  const find = (wanted: string): string | undefined => {
-    const mounted = mounts
-      .toSorted((a, b) => b.to.length - a.to.length)
-      .flatMap((mount) => {
-        const [source, rest] = [mountSource(mount), posix.relative(mount.to, wanted)];
-        return source === undefined || rest.startsWith('..') ? [] : [join(source, rest)];
-      });
-    return mounted.find(isFile) ?? (stage && sourceOf(stage, wanted));
+function startOf(service: string, container: SystemContainer, stage: Stage | undefined): Start {
+  const { build, entrypoint, command, image: imageName } = container;
+  const workingFolder = container.workingFolder ?? stage?.workingFolder ?? '/';
+  const layout = { workingFolder, ...defined({ build }), ...mountsOf(container) };
+  const root = rootOf(layout);
+  const image = imageOf({ ...layout, root });
+  const env = { ...stage?.environment, ...container.environment };
+  const place = {
+    files: filesOfImage(image),
+    list: (path: string) => image.list(path),
+    cwd: workingFolder,
+    env,
+    folders: [],
+    depth: 0,
   };
-  const candidates = ancestorsOf(path).flatMap((folder) => {
-    const manifest = find(posix.join(folder, 'package.json'));
-    return manifest === undefined ? [] : [join(dirname(manifest), relative(folder, path))];
-  });
-  return find(path) ?? candidates.find(isFile);
-}
-
-/** The folders that contain `path`, innermost first. */
-const ancestorsOf = (path: string): string[] =>
-  path === dirname(path) ? [] : [dirname(path), ...ancestorsOf(dirname(path))];
-
-const packageOf = (entry: string): string =>
-  ancestorsOf(entry).find((folder) => isFile(join(folder, 'package.json'))) ?? dirname(entry);
-
-function scriptsOf(manifest: string | undefined): Readonly<Record<string, string>> {
+  // As in Docker, another entry point cancels the image's command.
+  const words = [...(entrypoint ?? stage?.entrypoint ?? []), ...(command ?? (entrypoint ? [] : stage?.command) ?? [])];
+  const isOfNode = isNodeImage(stage?.base ?? imageName);
+  const settings = { ...layout, root };
   try {
-    return manifest === undefined ? {} : (JSON.parse(readFileSync(manifest, 'utf8')).scripts ?? {});
-  } catch {
-    throw refusal(`\`${manifest}\` is not valid JSON`, 'Correct the file.');
+    const steps = stepsOfCommand(isOfNode ? afterOfficialEntryPoint(words, place) : words, place);
+    if (commandsOf(steps).length === 0) throw new UnknownProgram('does not start Node.js');
+    return { words, place, steps, settings };
+  } catch (error) {
+    if (error instanceof HarnessError) return { words, place, settings, steps: error };
+    if (!(error instanceof UnknownProgram)) throw error;
+    const reason =
+      build === undefined && !isOfNode && words[0] !== 'node'
+        ? `the image \`${imageName}\` is not known to be Node.js, PostgreSQL or Redis`
+        : words.length === 0
+          ? 'it has no command'
+          : `its command \`${words.join(' ')}\` ${error.message}`;
+    const hint = `${nameTheEntry(service)} Any other program needs containers (\`-w docker\`), or a stand-in written in Node.js.`;
+    return { words, place, settings, steps: refusal(reason, hint) };
   }
 }
+
+/** The official images start a command as it is, and a flag or a file with `node`. A project may have its own script of that name. */
+function afterOfficialEntryPoint(given: readonly string[], place: Place): readonly string[] {
+  const isOfficial =
+    /(?:^|\/)docker-entrypoint\.sh$/.test(given[0] ?? '') && findExecutable(given[0] ?? '', place) === undefined;
+  const words = isOfficial ? given.slice(1) : given;
+  return /^-|\.[cm]?js$/.test(words[0] ?? '') ? ['node', ...words] : words;
+}
+
+/** The folder on this machine that stands for the working directory. Its packages are installed there, or above. */
+function rootOf(layout: ImageOptions & { readonly workingFolder: string }): string {
+  const image = imageOf({ ...layout, root: '/' });
+  const manifest = image.sourceOf(join(layout.workingFolder, 'package.json'));
+  return (manifest && dirname(manifest)) ?? layout.mounts?.[layout.workingFolder] ?? layout.build?.context ?? '/';
+}
+
+type Plan = Pick<NodePlan, 'settings' | 'steps' | 'substitutions'>;
+
+function planOfCommand(service: string, { steps, settings, place }: Start, program: ServiceProgram): Plan {
+  if (steps instanceof HarnessError) throw steps;
+  const commands = commandsOf(steps);
+  const missing = commands.find(({ entry, cwd = '/' }) => findModule(place.files, resolve(cwd, entry)) === undefined);
+  if (missing !== undefined) {
+    const hint = `Install and build the application on this machine. ${nameTheEntry(service)}`;
+    throw refusal(`its entry file \`${missing.entry}\` was not found outside its image`, hint);
+  }
+  const changed = (run: NodeCommand): NodeCommand => ({
+    ...run,
+    ...(run === commands.at(-1) && defined({ args: program.args })),
+    env: { ...run.env, ...program.environment },
+  });
+  const root = program.workingFolder === undefined ? undefined : String(program.workingFolder);
+  return {
+    settings: {
+      ...settings,
+      folders: [...(settings.folders ?? []), ...place.folders],
+      ...(root !== undefined && { root, mounts: { [settings.workingFolder]: root, ...settings.mounts } }),
+    },
+    steps: steps.map((step) => ('run' in step ? { ...step, run: changed(step.run) } : step)),
+    substitutions: [],
+  };
+}
+
+/** The file runs in place of the whole command: in the image if that has it, and otherwise where it is on this machine. */
+function planOfEntry({ words, place, steps, settings }: Start, program: ServiceProgram): Plan {
+  const entry = String(program.entry);
+  if (!isHostFile(entry))
+    throw refusal(`there is no file \`${entry}\``, 'Correct its `entry`, or build the application first.');
+  const commands = steps instanceof HarnessError ? [] : commandsOf(steps);
+  const found = commands.at(-1);
+  if (found === undefined && program.args === undefined && words[0]?.startsWith('-') === true) {
+    throw refusal('its command has only the arguments of an unknown entry point', 'Give them as `args` in `programs`.');
+  }
+  const run = {
+    args: program.args ?? found?.args ?? [],
+    nodeOptions: found?.nodeOptions ?? [],
+    env: { ...(found?.env ?? place.env), ...program.environment },
+  };
+  const substitutions =
+    words.length === 0 || commands.length === 1
+      ? []
+      : [`its \`entry\` ran in place of the command \`${words.join(' ')}\``];
+  const inImage = resolve(settings.workingFolder, relative(settings.root, entry));
+  if (program.workingFolder === undefined && settings.root !== '/' && imageOf(settings).sourceOf(inImage) === entry) {
+    return { settings, substitutions, steps: [{ run: { ...run, entry: inImage } }] };
+  }
+  const root = program.workingFolder === undefined ? packageFolderOf(entry) : String(program.workingFolder);
+  return { settings: onHost(settings, root), substitutions, steps: [{ run: { ...run, entry } }] };
+}
+
+/** `root` takes the place of the working directory, so what is mounted inside that shows there too. */
+function onHost(
+  { workingFolder, mounts = {}, folders = [], readOnly = [] }: Start['settings'],
+  root: string,
+): Plan['settings'] {
+  const isInside = ([point]: readonly [string, string]): boolean =>
+    workingFolder !== '/' && point !== workingFolder && isWithin(point, workingFolder);
+  const moved = Object.entries(mounts)
+    .filter(isInside)
+    .map(([point, source]) => [join(root, relative(workingFolder, point)), source]);
+  return { root, mounts: { ...mounts, ...Object.fromEntries(moved) }, folders, readOnly };
+}
+
+const packageFolderOf = (entry: string): string =>
+  ancestorsOf(entry).find((folder) => isHostFile(join(folder, 'package.json'))) ?? dirname(entry);

@@ -14,11 +14,17 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const scripts = {
   start: 'npm run serve -- --port $PORT',
   serve: 'MODE=fast node dist/main',
-  both: 'node a.js && node b.js',
+  logged: 'node api.js | tee log',
   prewarm: 'node cache.js',
   warm: 'node api.js',
 };
-const files = { 'app/package.json': JSON.stringify({ scripts }), 'app/api.js': '', 'app/dist/main.js': '', key: '' };
+const files = {
+  'app/package.json': JSON.stringify({ scripts }),
+  'app/api.js': '',
+  'app/start.sh': '#!/bin/sh\nset -e\nif true; then\nfi',
+  'app/dist/main.js': '',
+  key: '',
+};
 for (const [name, text] of Object.entries(files)) {
   mkdirSync(dirname(join(folder, name)), { recursive: true });
   writeFileSync(join(folder, name), text);
@@ -48,7 +54,10 @@ function refusalOf(attempt: () => unknown): string {
 
 describe('a Node.js program is found', () => {
   test('from the command of its Dockerfile', () => {
-    expect(plan(built(simple)).options).toMatchObject({ entry: join(app, 'api.js'), root: app, args: [] });
+    expect(plan(built(simple)).options).toMatchObject({
+      main: { entry: 'api.js', cwd: '/srv', args: [] },
+      settings: { root: app, workingFolder: '/srv' },
+    });
   });
 
   test('through stages, scripts and variables, in files that the build creates', () => {
@@ -70,37 +79,24 @@ describe('a Node.js program is found', () => {
       ENTRYPOINT ["dumb-init", "--"]
       CMD npm start`;
     expect(plan(built(dockerfile, { environment: { PORT: '3000' } })).options).toMatchObject({
-      entry: join(app, 'dist/main.js'),
-      root: app,
-      args: ['--port', '3000'],
-      env: { PORT: '3000', NODE_ENV: 'production', MODE: 'fast' },
+      main: {
+        entry: 'dist/main',
+        args: ['--port', '3000'],
+        env: { PORT: '3000', NODE_ENV: 'production', MODE: 'fast' },
+      },
       stopSignal: 'SIGINT',
     });
   });
 
-  test('in a bind mount, with the flags of Node.js and its volumes', () => {
-    const mounts = [
-      { copy: app, to: '/app' },
-      { volume: 'modules', to: '/app/node_modules' },
-      { from: join(folder, 'key'), to: '/run/secrets/key' },
-    ];
-    const command = ['node', '-r', './dist/main.js', 'api.js', '-v'];
-    expect(plan({ image: 'node:22', workingFolder: '/app', command, mounts, dataFolder: '/state' }).options).toEqual(
-      expect.objectContaining({
-        entry: join(app, 'api.js'),
-        nodeOptions: ['-r', './dist/main.js'],
-        args: ['-v'],
-        mounts: { '/run/secrets/key': join(folder, 'key') },
-        folders: ['/state'],
-      }),
-    );
-  });
-
-  test('where `programs` says, whatever the image', () => {
+  test('where `programs` says, whatever the image, and the result says so', () => {
     const program = { entry: join(app, 'dist/main.js'), environment: { B: '2' } };
     expect(plan({ image: 'redis', command: ['redis-server'], environment: { A: '1' } }, program)).toMatchObject({
       kind: 'node',
-      options: { entry: program.entry, root: app, args: [], env: { A: '1', B: '2' } },
+      options: {
+        main: { entry: program.entry, args: [], env: { A: '1', B: '2' } },
+        settings: { root: app },
+        substitutions: ['its `entry` ran in place of the command `redis-server`'],
+      },
     });
   });
 });
@@ -126,9 +122,16 @@ describe('a refusal', () => {
   test.each<[string, Settings]>([
     ['the image `nginx:1` is not known', { image: 'nginx:1' }],
     ['the image `bitnami/redis` is not known', { image: 'bitnami/redis' }],
-    ['`python app.py` does not start Node.js', built('FROM python\nCMD ["python", "app.py"]')],
-    ['`node a.js && node b.js` needs a shell', built(simple, { command: ['npm', 'run', 'both'] })],
-    ['also runs the script `prewarm`', built(simple, { command: ['yarn', 'warm'] })],
+    ['`python app.py` starts `python`, which is no Node.js program', built('FROM python\nCMD ["python", "app.py"]')],
+    ['`node api.js | tee log` needs a real shell', built(simple, { command: ['npm', 'run', 'logged'] })],
+    [
+      'line 3 of `/srv/start.sh`, `if true; then`, needs a real shell',
+      built(`${simple}\nCOPY start.sh .`, { command: ['./start.sh'] }),
+    ],
+    ['`cache.js` was not found', built(simple, { command: ['yarn', 'warm'] })],
+    ['`npm ci && npm start` installs packages', built(simple, { command: ['sh', '-c', 'npm ci && npm start'] })],
+    ['has the flag `--workspaces`', built(simple, { command: ['npm', 'start', '--workspaces'] })],
+    ['requires the variable `KEY`', built(simple, { command: ['sh', '-c', 'set -u; node api.js $KEY'] })],
     ['`build/main.js` was not found', built(simple, { command: ['node', 'build/main.js'] })],
     ['`--cpu-prof` is not supported', built(simple, { command: ['node', '--cpu-prof', 'api.js'] })],
     ["programs: { api: { ignore: ['mem_limit', 'user'] } }", built(simple, { memory: 1e9, user: 'node' })],

@@ -2,8 +2,7 @@
  * Decides what the simulator runs in place of each container of a service. A container that is no known program, or that has a
  * setting that the simulator cannot apply, is refused by name.
  */
-import { existsSync } from 'node:fs';
-import { basename, relative } from 'node:path';
+import { basename, resolve } from 'node:path';
 import type { Mount, SystemContainer } from '../../core/model/container.ts';
 import { runtimeKeys } from '../../core/model/runtime-options.ts';
 import type { ServiceProgram } from '../../core/model/service-program.ts';
@@ -13,8 +12,9 @@ import { defined } from '../../core/util/defined.ts';
 import { assert, HarnessError } from '../../core/util/errors.ts';
 import { repositoryOf, servicesOf } from '../../core/util/image-choice.ts';
 import type { RedisOptions } from '../lockstep/redis.ts';
-import { prepareLaunch } from '../node/options.ts';
-import { mountSource, type NodePlan, nodePlanOf } from './node-plan.ts';
+import { isWithin } from '../node/fs/paths.ts';
+import { mountSource, mountsOf } from './mounts.ts';
+import { type NodePlan, nodePlanOf } from './node-plan.ts';
 import { keyOf, refusal } from './refusal.ts';
 
 export type ProgramPlan = { readonly container: SystemContainer } & (
@@ -81,7 +81,7 @@ const ownUrl = /\b(?:localhost|127\.0\.0\.1)(?::(\d+))?(\/[^\s'"`)$]*)?(?=[\s'"`
 
 function planOne(service: string, id: NodeId, containers: Containers, program: ServiceProgram): ProgramPlan {
   const container = containers[id] as SystemContainer;
-  const { build, image, entrypoint, mounts = [], dataFolder, healthCheck } = container;
+  const { build, image, entrypoint, mounts = [], healthCheck } = container;
   const repository = repositoryOf(image).replace(officialMirror, '');
   const implied = build === undefined ? serverImages[repository] : undefined;
   const server = program.server ?? (program.entry === undefined ? implied : undefined);
@@ -99,8 +99,6 @@ function planOne(service: string, id: NodeId, containers: Containers, program: S
     return { kind: server, container, options: serverOptionsOf(container, program, implied && repository) };
   }
   const node = nodePlanOf(service, container, program);
-  // This refuses a flag of Node.js that cannot be simulated.
-  prepareLaunch(node);
   const data = mounts.filter((mount) => !holdsProgram(mount, node));
   const [url, port = '80', path = '/'] = ownUrl.exec(check) ?? [];
   refuseKeys(service, program, {
@@ -108,10 +106,12 @@ function planOne(service: string, id: NodeId, containers: Containers, program: S
     healthcheck: check !== '' && url === undefined,
     ...mountKeys(data.filter(isUnsupported)),
   });
-  const sources = sourcesOf(data);
-  const empty = data.filter((mount) => !('content' in mount) && sources[mount.to] === undefined).map(({ to }) => to);
-  const options = { ...node, mounts: sources, folders: [...empty, ...(dataFolder === undefined ? [] : [dataFolder])] };
-  return { kind: 'node', container, options, ...(url !== undefined && { healthCheck: { port: Number(port), path } }) };
+  return {
+    kind: 'node',
+    container,
+    options: node,
+    ...(url !== undefined && { healthCheck: { port: Number(port), path } }),
+  };
 }
 
 /** Each simulated node has a disk of its own, so what one writes to a shared folder cannot reach another. */
@@ -119,21 +119,16 @@ const isShared = (a: Mount, b: Mount): boolean =>
   ('volume' in a && 'volume' in b && a.volume === b.volume) ||
   ('copy' in a && 'copy' in b && a.copy === b.copy && (a.writable !== false || b.writable !== false));
 
-/** The files and folders of this machine by their path in the container. As in Docker, a missing one is an empty folder. */
-const sourcesOf = (mounts: readonly Mount[]): Readonly<Record<string, string>> =>
-  Object.fromEntries(
-    mounts.flatMap((mount) => {
-      const source = mountSource(mount);
-      return source !== undefined && existsSync(source) ? [[mount.to, source]] : [];
-    }),
-  );
-
-/** The simulator runs the program where it is, with the packages that are installed there. */
-function holdsProgram(mount: Mount, { root, entry }: NodePlan): boolean {
+/** Containers often share their code and packages, but do not write there. */
+function holdsProgram(mount: Mount, { settings: { root }, main: { entry, cwd = root } }: NodePlan): boolean {
   const source = mountSource(mount);
   if (source === undefined) return basename(mount.to) === 'node_modules';
-  const isWithin = (folder: string, path: string): boolean => !relative(folder, path).startsWith('..');
-  return isWithin(source, entry) || (isWithin(root, source) && mount.to.endsWith(`/${relative(root, source)}`));
+  const path = resolve(cwd, entry);
+  return (
+    isWithin(path, mount.to) ||
+    isWithin(path, source) ||
+    (isWithin(source, root) && mount.to.endsWith(source.slice(root.length)))
+  );
 }
 
 /** Programs take no time and no memory in the simulator, and all run as the user who started it, without a container. */
@@ -196,7 +191,7 @@ function serverOptionsOf(
   return {
     args: program.args ?? container.command ?? [],
     env: { ...container.environment, ...program.environment },
-    mounts: sourcesOf(container.mounts ?? []),
+    mounts: mountsOf(container).mounts,
     ...defined({ version, flavor: repository === 'valkey/valkey' ? ('valkey' as const) : undefined }),
   };
 }

@@ -1,12 +1,11 @@
-import { HarnessError } from '../../core/util/errors.ts';
+import { type HarnessError, SimulationRefusal } from '../../core/util/errors.ts';
 
 /**
  * Why one service cannot be simulated. `planOf` adds the service's name.
  *
  * @param reason continues the sentence "`api` cannot be simulated: …"
  */
-export const refusal = (reason: string, hint: string): HarnessError =>
-  new HarnessError({ code: 'bad-usage', message: reason, hint });
+export const refusal = (reason: string, hint: string): HarnessError => new SimulationRefusal(reason, hint);
 
 export const nameTheEntry = (service: string): string =>
   `If it is a Node.js program, name its entry file in \`defineService\`: \`programs: { ${keyOf(service)}: './main.js' }\`.`;

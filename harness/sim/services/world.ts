@@ -1,5 +1,5 @@
 /** Runs a service in the simulator: each container's program on a simulated machine. */
-import { dirname } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import type { Connection, Target } from '../../core/model/target.ts';
 import type { NodeId, Provenance, VariantSettings } from '../../core/model/types.ts';
 import type { World, WorldOptions } from '../../core/model/world.ts';
@@ -8,7 +8,8 @@ import { mergeVariables } from '../../core/util/secrets.ts';
 import { postgresProgram } from '../lockstep/postgres.ts';
 import { redisProgram } from '../lockstep/redis.ts';
 import type { ServerProgram } from '../lockstep/types.ts';
-import { harnessProgram, nodeProgram } from '../node/program.ts';
+import { imageOf } from '../node/fs/image.ts';
+import { harnessProgram, scriptProgram } from '../node/program.ts';
 import type { DeployedProgram, Deployment } from '../programs/deployment.ts';
 import type { SimEvent } from '../programs/journal.ts';
 import { createProgramWorld } from '../programs/world.ts';
@@ -72,17 +73,18 @@ function plansOf({ target, variant, roles }: Run): Readonly<Record<NodeId, Progr
 }
 
 async function deploy(plan: ProgramPlan): Promise<DeployedProgram> {
-  const settings = { ...plan.container, environment: plan.options.env ?? {}, command: plan.options.args ?? [] };
+  const { env = {}, args = [] } = plan.kind === 'node' ? plan.options.main : plan.options;
+  const settings = { ...plan.container, environment: env, command: args };
   if (plan.kind !== 'node') {
     const program = await serverOf(plan);
     // The official image stops PostgreSQL with a fast shutdown.
     const stopSignal = settings.stopSignal ?? (plan.kind === 'postgres' ? 'SIGINT' : 'SIGTERM');
     return { program, settings: { ...settings, stopSignal }, isHealthy: () => program.isReady() };
   }
-  const { stopSignal, ...options } = plan.options;
+  const { stopSignal, steps, settings: files, substitutions, main } = plan.options;
   return {
-    program: nodeProgram(options),
-    folders: [options.root, dirname(options.entry)],
+    program: scriptProgram(steps, files, substitutions),
+    folders: [files.root, dirname(imageOf(files).moduleAt(resolve(main.cwd ?? files.root, main.entry)) ?? '.')],
     settings: { ...settings, ...defined({ stopSignal }) },
     ...defined({ isHealthy: plan.healthCheck && requesting(plan.healthCheck) }),
   };

@@ -40,7 +40,7 @@ export interface Context {
   load<Module>(name: string): Module;
   /** The server's host name. It listens on its standard port. PostgreSQL trusts the user `postgres`. */
   readonly host: string;
-  /** The values that this run drew from `Package.options`. */
+  /** The values that this run drew from `Package.options`, and any other that `--set` gives. All go to the package. */
   readonly options: Readonly<Record<string, string | number | boolean>>;
 }
 

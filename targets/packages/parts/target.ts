@@ -53,6 +53,7 @@ export function targetOf(adapter: Adapter): Target {
   };
   return {
     ...service,
+    passesSettingsOn: true,
     download: (variant, how) => install(versionsOf(adapter, variant), how),
     patterns: [anyVersion, ...bugs.map((bug) => patternOf(name, bug, scenario))],
   };
@@ -70,12 +71,19 @@ function programsOf(adapter: Adapter, variant: VariantSettings): Record<string, 
     PACKAGE: adapter.name,
     PACKAGE_FOLDER: folderOf(versionsOf(adapter, variant)),
     SETTINGS: JSON.stringify(variant),
+    OPTIONS: JSON.stringify(optionsOf(adapter, variant)),
   };
   const users = Object.entries(programs).map(([name, program]) => [
     name,
     { ...program, environment, after: Object.keys(supporting), restart: adapter.needsRestarts ? 'on-failure' : 'no' },
   ]);
   return { ...Object.fromEntries(users), ...supporting };
+}
+
+/** All settings but the versions and those of the workload. */
+function optionsOf({ workload, peers }: Adapter, variant: VariantSettings): VariantSettings {
+  const own = Object.keys({ version: '', ...peers, ...workloads[workload].varied });
+  return Object.fromEntries(Object.entries(variant).filter(([name]) => !own.includes(name)));
 }
 
 const variedOf = ({ workload, options }: Adapter) => ({ ...workloads[workload].varied, ...options });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { adapters } from '../index.ts';
 import type { Adapter, Context } from '../parts/adapter.ts';
 
-const { PACKAGE = '', PACKAGE_FOLDER = '', SETTINGS = '{}' } = process.env;
+const { PACKAGE = '', PACKAGE_FOLDER = '', SETTINGS = '{}', OPTIONS = '{}' } = process.env;
 const adapter = adapters.find(({ name }) => name === PACKAGE) as Adapter;
 
 export const adapterAs = <Kind extends Adapter>(): Kind => adapter as Kind;
@@ -15,5 +15,5 @@ export const settings: Context['options'] = JSON.parse(SETTINGS);
 export const context: Context = {
   load: createRequire(join(PACKAGE_FOLDER, 'package.json')),
   host: 'server',
-  options: Object.fromEntries(Object.entries(settings).filter(([name]) => name in (adapter.options ?? {}))),
+  options: JSON.parse(OPTIONS),
 };

@@ -1,14 +1,14 @@
 /** The file system as one process sees it: its working directory and its open files. */
 import { constants } from 'node:fs';
-import { resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import type { Random } from '../../../core/util/random.ts';
 import type { FileContent } from '../../disk/file-content.ts';
 import type { NodeProcess } from '../process.ts';
 import { pathText } from './arguments.ts';
 import { type Attributes, attributesOf, newAttributes, setAttributes } from './attributes.ts';
 import { fail, systemCall } from './errors.ts';
-import { isWithin } from './image.ts';
-import { type Entry, Tree } from './tree.ts';
+import { isWithin } from './paths.ts';
+import type { Entry, Tree } from './tree.ts';
 
 const { O_RDONLY, O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND, O_DIRECTORY } = constants;
 
@@ -32,7 +32,7 @@ export class FileSystem {
 
   constructor(owner: NodeProcess) {
     this.owner = owner;
-    this.tree = new Tree(owner.machine.disk, owner);
+    this.tree = owner.tree;
     this.random = owner.machine.random.split('files');
     for (const path of ['/dev/stdin', '/dev/stdout', '/dev/stderr']) this.open(path, O_RDWR, 0);
   }
@@ -58,6 +58,12 @@ export class FileSystem {
     const attributes = newAttributes(identity, mode & ~0o022, globalThis.Date.now());
     Object.assign(attributes, { uid: owner.process.getuid?.() ?? 0, gid: owner.process.getgid?.() ?? 0 });
     setAttributes(tree.create(path, kind), attributes);
+    this.#touchFolderOf(path);
+  }
+
+  remove(path: string, kind: 'file' | 'directory'): void {
+    this.tree.remove(path, kind);
+    this.#touchFolderOf(path);
   }
 
   /** Copies an entry of the image to the disk, with its attributes, and points its open files at the copy. */
@@ -79,6 +85,7 @@ export class FileSystem {
     for (const path of [from, ...moved.map((file) => file.path)]) if (this.tree.find(path)) this.copyUp(path);
     this.tree.rename(from, to);
     for (const file of moved) file.path = to + file.path.slice(from.length);
+    for (const path of [from, to]) this.#touchFolderOf(path);
   }
 
   open(path: string, flags: number, mode: number): number {
@@ -143,6 +150,12 @@ export class FileSystem {
   storedName({ path, entry }: OpenFile): string | undefined {
     const name = this.tree.nameOf(path);
     return entry.stored !== undefined && this.owner.machine.disk.find(name) === entry.stored ? name : undefined;
+  }
+
+  /** A folder of the image keeps its time. */
+  #touchFolderOf(path: string): void {
+    const stored = this.owner.machine.disk.find(`${this.tree.nameOf(dirname(path))}/`);
+    if (stored !== undefined) this.change({ kind: 'directory', stored }, { mtimeMs: globalThis.Date.now() });
   }
 
   #readDevice(path: string, length: number): Uint8Array {

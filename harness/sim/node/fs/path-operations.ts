@@ -47,7 +47,7 @@ function* remove(files: FileSystem, given: string, { force, recursive }: Options
     force ? files.tree.find(path, false) : files.tree.get(path, false);
   const entry = files.atPath('lstat', given, find);
   if (entry === undefined) return;
-  if (entry.kind !== 'directory') return files.atPath('unlink', given, (path) => files.tree.remove(path, 'file'));
+  if (entry.kind !== 'directory') return files.atPath('unlink', given, (path) => files.remove(path, 'file'));
   if (!recursive) {
     throw nodeError(Error, 'ERR_FS_EISDIR', `Path is a directory: rm returned EISDIR (is a directory) ${given}`);
   }
@@ -55,7 +55,7 @@ function* remove(files: FileSystem, given: string, { force, recursive }: Options
     yield* remove(files, join(given, name as string), { force: true, recursive });
     yield;
   }
-  files.atPath('rmdir', given, (path) => files.tree.remove(path, 'directory'));
+  files.atPath('rmdir', given, (path) => files.remove(path, 'directory'));
 }
 
 function realPath(files: FileSystem, path: string): string {
@@ -105,11 +105,11 @@ export function pathOperations(files: FileSystem) {
       files.atPath('mkdtemp', name, (path) => files.create(path, 'directory', 0o700));
       return encoded(name, optionsOf(options));
     },
-    unlink: (given: unknown) => files.atPath('unlink', given, (path) => tree.remove(path, 'file')),
+    unlink: (given: unknown) => files.atPath('unlink', given, (path) => files.remove(path, 'file')),
     rmdir: (given: unknown, options?: Options) =>
       options?.recursive
         ? remove(files, pathText(given), options)
-        : files.atPath('rmdir', given, (path) => tree.remove(path, 'directory')),
+        : files.atPath('rmdir', given, (path) => files.remove(path, 'directory')),
     rm: (given: unknown, options?: Options) => remove(files, pathText(given), options ?? {}),
     rename(source: unknown, target: unknown) {
       const [from, to] = [pathText(source), pathText(target)];

@@ -9,7 +9,8 @@ import { dirname, join } from 'node:path';
 import type { SimDisk } from '../../disk/disk.ts';
 import type { FileContent } from '../../disk/file-content.ts';
 import { fail } from './errors.ts';
-import { createImage, type ImageEntry, type ImageOptions, isWithin } from './image.ts';
+import type { Image, ImageEntry } from './image.ts';
+import { isWithin } from './paths.ts';
 
 export interface Entry {
   readonly kind: ImageEntry['kind'] | 'device';
@@ -26,19 +27,31 @@ const deleted = '//deleted';
 const nothing = new Uint8Array(0);
 
 export class Tree {
-  readonly image;
+  readonly image: Image;
   readonly #disk: SimDisk;
-  readonly #root: string;
+  #hasChanges = false;
+  #hasChangedPackages = false;
 
-  constructor(disk: SimDisk, image: ImageOptions) {
-    this.image = createImage(image);
+  constructor(disk: SimDisk, image: Image) {
+    this.image = image;
     this.#disk = disk;
-    this.#root = image.root;
+    for (const name of disk.list()) this.#beforeChange(name);
   }
 
   /** The name on the disk. It is relative inside the application, so that it does not depend on the checkout's location. */
   nameOf(path: string): string {
-    return isWithin(path, this.#root) ? `.${path.slice(this.#root.length)}` : path;
+    const root = this.image.workingFolder;
+    return root !== '/' && isWithin(path, root) ? `.${path.slice(root.length)}` : path;
+  }
+
+  /** Whether the disk hides nothing of the image at this path, nor in any package if it is in one. False may be wrong. */
+  isAsInImage(path: string): boolean {
+    return !this.#hasChanges || (!this.#hasChangedPackages && path.includes('/node_modules/'));
+  }
+
+  /** Whether a file has been written or deleted at this path. */
+  hides(path: string): boolean {
+    return this.#disk.find(this.nameOf(path)) !== undefined || this.#isDeleted(path);
   }
 
   find(path: string, followsLinks = true): Entry | undefined {
@@ -116,6 +129,7 @@ export class Tree {
     if (kind === 'directory') for (const name of this.list(from)) this.#move(join(from, name), join(to, name));
     this.copyUp(from);
     this.#hideOriginal(from);
+    this.#beforeChange(to);
     this.#disk.rename(this.#storedName(from, kind), this.#storedName(to, kind));
   }
 
@@ -125,19 +139,33 @@ export class Tree {
 
   #store(path: string, kind: 'file' | 'directory'): FileContent {
     const name = this.#storedName(path, kind);
+    this.#beforeChange(path);
     this.#disk.append(name, nothing);
     return this.#disk.find(name) as FileContent;
   }
 
   #findOriginal(path: string, followsLinks = true): ImageEntry | undefined {
+    return this.#isDeleted(path) ? undefined : this.image.find(path, followsLinks);
+  }
+
+  #isDeleted(path: string): boolean {
     for (let each = path; each !== '/'; each = dirname(each)) {
-      if (this.#disk.find(this.nameOf(each) + deleted) !== undefined) return undefined;
+      if (this.#disk.find(this.nameOf(each) + deleted) !== undefined) return true;
     }
-    return this.image.find(path, followsLinks);
+    return false;
   }
 
   #hideOriginal(path: string): void {
-    if (this.#findOriginal(path, false) !== undefined) this.#disk.append(this.nameOf(path) + deleted, nothing);
+    if (this.#findOriginal(path, false) === undefined) return;
+    this.#beforeChange(path);
+    this.#disk.append(this.nameOf(path) + deleted, nothing);
+  }
+
+  #beforeChange(path: string): void {
+    if (this.image.isReadOnly(path)) fail('EROFS');
+    this.#hasChanges = true;
+    // Tools keep their caches in `node_modules/.cache`.
+    this.#hasChangedPackages ||= /\/node_modules(?!\/\.cache|\/?$)/.test(path);
   }
 
   #checkParent(path: string): void {

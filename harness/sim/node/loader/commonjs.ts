@@ -5,12 +5,11 @@
 import { builtinModules, isBuiltin } from 'node:module';
 import { dirname, extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { memoize } from '../memoize.ts';
 import { outsideProcess } from '../process.ts';
-import { refusingFunction } from '../replace.ts';
 import { type CompiledFile, compileSource } from './compile.ts';
+import { createHookRegistry } from './hooks.ts';
 import type { Loader } from './loader.ts';
-import { moduleFolders, readText } from './packages.ts';
+import { moduleFolders } from './packages.ts';
 
 interface ModuleRecord {
   id: string;
@@ -22,8 +21,6 @@ interface ModuleRecord {
 interface ResolveOptions {
   readonly paths?: readonly string[];
 }
-
-const jsonText = memoize((path) => outsideProcess(() => readText(path)));
 
 export class CommonJsLoader {
   /** The process's `node:module`. */
@@ -46,9 +43,10 @@ export class CommonJsLoader {
     if (path === this.#loader.entry) this.main = Object.assign(module, { id: '.' });
     Module._cache[path] = module;
     try {
-      this.#loader.problems.evaluating(path, () => module.load(path));
+      this.#loader.addons.evaluating(path, true, () => module.load(path));
     } catch (error) {
       delete Module._cache[path];
+      if (this.#loader.addons.needsStandIns(path, parent?.filename)) return this.load(path, parent);
       throw error;
     }
     return module.exports;
@@ -81,8 +79,7 @@ export class CommonJsLoader {
 
 function createModuleClass(loader: Loader) {
   const { owner } = loader;
-  const hooksAdvice =
-    'Turn off the tool that hooks into imports, such as Sentry or OpenTelemetry. TypeScript needs no loader here.';
+  const hooks = createHookRegistry(owner);
 
   return class Module implements ModuleRecord {
     // Only declared, because V8 is slow to define the fields of a class that is new in each process.
@@ -118,7 +115,7 @@ function createModuleClass(loader: Loader) {
     }
 
     _compile(source: string, path: string): void {
-      const file = outsideProcess(() => compileSource(path, source));
+      const file = outsideProcess(() => compileSource(loader.files, path, source));
       loader.commonJs.run(this, path, file);
     }
 
@@ -126,8 +123,8 @@ function createModuleClass(loader: Loader) {
     static builtinModules = [...builtinModules];
     static globalPaths: string[] = [];
     static isBuiltin = isBuiltin;
-    static register = refusingFunction(owner, 'module.register', hooksAdvice);
-    static registerHooks = refusingFunction(owner, 'module.registerHooks', hooksAdvice);
+    static register = hooks.register;
+    static registerHooks = hooks.registerHooks;
     static findSourceMap = (): undefined => undefined;
     static syncBuiltinESMExports = (): void => {};
     static enableCompileCache = () => ({ status: 3 });
@@ -137,10 +134,10 @@ function createModuleClass(loader: Loader) {
     static _extensions: Record<string, (module: ModuleRecord, path: string) => void> = {
       '.js': (module, path) => loader.commonJs.run(module, path, loader.compile(path) as CompiledFile),
       '.json'(module, path) {
-        module.exports = JSON.parse(jsonText(path));
+        module.exports = JSON.parse(loader.files.readText(path));
       },
-      '.node'(_, path) {
-        throw loader.problems.addonDenied(path);
+      '.node'(module, path) {
+        module.exports = loader.addons.load(path);
       },
     };
 
@@ -163,7 +160,7 @@ function createModuleClass(loader: Loader) {
       if (isBuiltin(specifier)) return specifier;
       const [folder, ...others] = options?.paths ?? [];
       if (folder === undefined)
-        return loader.resolve(specifier, parent?.filename || join(owner.root, 'noop.js'), 'require');
+        return loader.resolve(specifier, parent?.filename || join(owner.process.cwd(), 'noop.js'), 'require');
       try {
         return loader.resolve(specifier, join(folder, 'noop.js'), 'require');
       } catch (error) {

@@ -134,7 +134,7 @@ export class EsmLoader {
     }
     // The names that a CommonJS module exports are known only now.
     if (starSources(record).some((source) => source.file === undefined)) defineExports(record);
-    const result = this.#loader.problems.evaluating(path, () => record.body?.next());
+    const result = this.#loader.addons.evaluating(path, false, () => record.body?.next());
     return file.hasTopLevelAwait ? (result as Promise<unknown>) : undefined;
   }
 }

@@ -114,6 +114,20 @@ const projects: Record<string, Files> = {
     'replaces.mjs': "const v = 2; export { v as 'module.exports' };",
     'async.mjs': 'export const v = await 3;',
   },
+  'files that the program has written or deleted': {
+    'main.cjs': `
+      const fs = require('fs'), attempt = (name) => { try { return require(name) } catch (e) { return e.code } };
+      fs.writeFileSync('db.json', '"new"'); fs.rmSync('gone.js'); console.log(attempt('./made'));
+      fs.writeFileSync('made.js', 'module.exports = require("dual")');
+      console.log(attempt('./db.json'), attempt('./gone'), attempt('./made'));
+      fs.mkdirSync('node_modules/plugin'); fs.writeFileSync('node_modules/plugin/index.js', 'module.exports = 1');
+      fs.writeFileSync('late.mjs', 'export default 2');
+      import('./late.mjs').then((late) => console.log(attempt('host')(), late.default));`,
+    'db.json': '"old"',
+    'gone.js': '',
+    'node_modules/host/index.js': "module.exports = () => require('plugin');",
+    ...dualPackage,
+  },
   'hooks into require': {
     'main.cjs': `
       const Module = require('node:module'), { _resolveFilename } = Module;
@@ -150,25 +164,51 @@ describe('the module loader', () => {
 
 describe('native addons', () => {
   const addon = { 'node_modules/fast/addon.node': '' };
+  const needed = {
+    'node_modules/fast/index.js': `let addon; try { addon = require('./addon') } catch { throw new Error('no binding') }
+      addon.formats().png.alias = ['apng'];
+      module.exports = () => addon.resize();`,
+    ...addon,
+  };
 
   it('let a package fall back to JavaScript, and are not blamed for a later crash', async () => {
-    const { status, lines } = await runProject({
+    const result = await runProject({
       'main.js': "console.log(require('fast')); throw new Error('unrelated');",
       'node_modules/fast/index.js': "try { require('./addon') } catch { module.exports = 'fallback' }",
       ...addon,
     });
-    expect([status, lines[0]]).toEqual([1, 'fallback']);
+    expect([result.status, result.lines[0], result.substitutions]).toEqual([
+      1,
+      'fallback',
+      ['`fast` ran without a native addon'],
+    ]);
   });
 
-  it('are refused by name if the process fails without them', async () => {
-    const run = runProject({
-      'main.js': "(async () => require('fast'))().catch(() => process.exit(1));",
-      'node_modules/fast/index.js': "try { require('./addon') } catch { throw new Error('no binding') }",
-      ...addon,
+  it('are missing for a package that lists them as optional', async () => {
+    const { lines } = await runProject({
+      'main.js': "console.log(require('codec'));",
+      'node_modules/codec/package.json': { optionalDependencies: { fast: '*' } },
+      'node_modules/codec/index.js': "try { module.exports = require('fast')() } catch { module.exports = 'fallback' }",
+      ...needed,
     });
-    await expect(run).rejects.toThrow(
-      'api used the native addon node_modules/fast/addon.node, which cannot be simulated.',
-    );
+    expect(lines).toEqual(['fallback']);
+  });
+
+  it.each([
+    ['main.js', "const fast = require('fast');"],
+    ['main.mjs', "import fast from 'fast';"],
+  ])('can be imported by %s, and are refused by name when they are called', async (name, source) => {
+    expect(await runProject({ [name]: source, ...needed })).toEqual({ status: 0, lines: [] });
+    await expect(runProject({ [name]: `${source} try { fast() } catch {}`, ...needed })).rejects.toMatchObject({
+      message: 'api used the native addon of `fast`, which cannot be simulated. The call came from the package `fast`.',
+      hint: expect.stringContaining("addons: ['fast']"),
+    });
+  });
+
+  it('are really loaded if they are on the allow list', async () => {
+    await expect(runProject({ 'main.js': "require('fast')", ...needed }, { addons: ['fast'] })).rejects.toMatchObject({
+      hint: expect.stringContaining('It does not load ('),
+    });
   });
 });
 

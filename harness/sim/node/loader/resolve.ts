@@ -2,26 +2,24 @@
  * Node's module resolution. The host's resolver cannot be used: it knows only the `require` conditions, and tsx and
  * vitest change it. Like a bundler, this one also lets ES modules omit extensions.
  */
-import { realpathSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
-import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { resolveExports, resolveImports } from 'resolve-pkg-maps';
 import { memoize } from '../memoize.ts';
 import { outsideProcess } from '../process.ts';
 import {
-  isFile,
   isTypeScript,
+  type ModuleFiles,
   moduleFolders,
   type Package,
-  packageAt,
   packageOf,
   typeScriptProjectOf,
 } from './packages.ts';
 
 export type ImportKind = 'require' | 'import';
 
-/** Returns a real path, `node:name` for a built-in module, or undefined if nothing is found. */
+/** Returns a path without links, `node:name` for a built-in module, or undefined if nothing is found. */
 export type Resolver = (specifier: string, importer: string, kind: ImportKind) => string | undefined;
 
 export interface ResolverOptions {
@@ -32,52 +30,67 @@ export interface ResolverOptions {
   readonly searchPath: readonly string[];
 }
 
-/** Programs with the same options share a resolver, and with it a cache that lasts for all runs of the thread. */
-export const resolverFor = (options: ResolverOptions): Resolver => sharedResolver(JSON.stringify(options));
-
-const sharedResolver = memoize((json): Resolver => {
-  const options = JSON.parse(json) as ResolverOptions;
-  const cacheFor = (kind: ImportKind) => {
-    const forKind = { ...options, conditions: [kind, 'node', 'module-sync', ...options.conditions] };
-    return memoize((importer) =>
-      memoize((specifier) => outsideProcess(() => resolveSpecifier(specifier, importer, forKind))),
-    );
+export const createResolver =
+  (files: ModuleFiles, options: ResolverOptions): Resolver =>
+  (specifier, importer, kind) => {
+    const conditions = [kind, 'node', 'module-sync', ...options.conditions];
+    return outsideProcess(() => resolveSpecifier(files, specifier, importer, { ...options, conditions }));
   };
+
+const sharedResolvers = new WeakMap<ModuleFiles, (options: string) => Resolver>();
+
+/** For files that never change. Its answers last for all runs of the thread. */
+export function sharedResolver(files: ModuleFiles, options: ResolverOptions): Resolver {
+  const byOptions = sharedResolvers.get(files) ?? memoize((json) => cached(createResolver(files, JSON.parse(json))));
+  sharedResolvers.set(files, byOptions);
+  return byOptions(JSON.stringify(options));
+}
+
+function cached(resolver: Resolver): Resolver {
+  const cacheFor = (kind: ImportKind) =>
+    memoize((importer) => memoize((specifier) => resolver(specifier, importer, kind)));
   const caches = { require: cacheFor('require'), import: cacheFor('import') };
   return (specifier, importer, kind) => caches[kind](importer)(specifier);
-});
+}
 
-function resolveSpecifier(specifier: string, importer: string, options: ResolverOptions): string | undefined {
+function resolveSpecifier(
+  files: ModuleFiles,
+  specifier: string,
+  importer: string,
+  options: ResolverOptions,
+): string | undefined {
   const { conditions, aliases, searchPath } = options;
   if (isBuiltin(specifier)) return specifier.startsWith('node:') ? specifier : `node:${specifier}`;
   const folder = dirname(importer);
-  if (specifier.startsWith('file:')) return findModule(fileURLToPath(specifier));
+  if (specifier.startsWith('file:')) return findModule(files, fileURLToPath(specifier));
   if (isPath(specifier)) {
     const path = resolve(folder, specifier);
-    return /(?:^|\/)\.{0,2}$/.test(specifier) ? findInFolder(path) : findModule(path);
+    return /(?:^|\/)\.{0,2}$/.test(specifier) ? findInFolder(files, path) : findModule(files, path);
   }
 
   if (isTypeScript(importer)) {
-    const mapped = firstFound(typeScriptProjectOf(folder).candidates(specifier), findModule);
+    const onHost = dirname(files.sourceOf(importer) ?? importer);
+    const candidates = typeScriptProjectOf(onHost).candidates(specifier);
+    const mapped = firstFound(candidates, (path) => findModule(files, resolve(folder, relative(onHost, path))));
     if (mapped !== undefined) return mapped;
   }
-  const scope = packageOf(folder);
+  const scope = packageOf(files, folder);
   if (specifier.startsWith('#') && scope?.imports !== undefined) {
     const from = join(scope.folder, 'package.json');
     const targets = resolveImports(scope.imports, specifier, conditions);
-    return firstFound(targets, (target) => resolveSpecifier(target, from, options));
+    return firstFound(targets, (target) => resolveSpecifier(files, target, from, options));
   }
 
   const written = packageNameOf(specifier);
   const subpath = specifier.slice(written.length + 1);
   const name = Object.hasOwn(aliases, written) ? (aliases[written] as string) : written;
-  if (scope?.name === written && scope.exports) return findExport(scope, subpath, conditions);
+  if (scope?.name === written && scope.exports) return findExport(files, scope, subpath, conditions);
   const homes = isAbsolute(name)
     ? [name]
     : [...moduleFolders(folder), ...searchPath].map((modules) => join(modules, name));
   return firstFound(homes, (home) => {
-    const found = packageAt(home);
-    return found?.exports ? findExport(found, subpath, conditions) : findModule(join(home, subpath));
+    const found = files.packageAt(home);
+    return found?.exports ? findExport(files, found, subpath, conditions) : findModule(files, join(home, subpath));
   });
 }
 
@@ -86,25 +99,33 @@ export const isPath = (specifier: string): boolean => /^\.\.?(?:\/|$)/.test(spec
 export const packageNameOf = (specifier: string): string =>
   specifier.split('/', specifier.startsWith('@') ? 2 : 1).join('/');
 
-function findExport({ folder, exports }: Package, subpath: string, conditions: readonly string[]): string | undefined {
-  return firstFound(resolveExports(exports ?? {}, subpath, conditions), (target) => findFile(join(folder, target)));
+function findExport(
+  files: ModuleFiles,
+  { folder, exports }: Package,
+  subpath: string,
+  conditions: readonly string[],
+): string | undefined {
+  return firstFound(resolveExports(exports ?? {}, subpath, conditions), (target) =>
+    findFile(files, join(folder, target)),
+  );
 }
 
-export const findModule = (path: string): string | undefined => findFile(path) ?? findInFolder(path);
+export const findModule = (files: ModuleFiles, path: string): string | undefined =>
+  findFile(files, path) ?? findInFolder(files, path);
 
 const extensions = ['', '.js', '.json', '.node', '.ts', '.tsx'];
 
-function findFile(path: string): string | undefined {
+function findFile(files: ModuleFiles, path: string): string | undefined {
   // TypeScript files import each other by the names of their compiled forms.
   const candidates = [...extensions.map((extension) => path + extension), path.replace(/\.([cm]?)js$/, '.$1ts')];
-  const file = candidates.find(isFile);
-  return file === undefined ? undefined : realpathSync.native(file);
+  const file = candidates.find(files.isFile);
+  return file === undefined ? undefined : files.realPath(file);
 }
 
-function findInFolder(folder: string): string | undefined {
-  const main = packageAt(folder)?.main;
+function findInFolder(files: ModuleFiles, folder: string): string | undefined {
+  const main = files.packageAt(folder)?.main;
   const entries = typeof main === 'string' && main !== '' ? [main, join(main, 'index'), 'index'] : ['index'];
-  return firstFound(entries, (entry) => findFile(join(folder, entry)));
+  return firstFound(entries, (entry) => findFile(files, join(folder, entry)));
 }
 
 function firstFound(

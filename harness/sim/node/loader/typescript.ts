@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { TransformFailure, TsconfigRaw } from 'esbuild';
-import { HarnessError } from '../../../core/util/errors.ts';
+import { SimulationRefusal } from '../../../core/util/errors.ts';
 import { typeScriptProjectOf } from './packages.ts';
 
 const requireHere = createRequire(import.meta.url);
@@ -38,11 +38,10 @@ export function compileTypeScript(path: string, source: string, isModule: boolea
     throw new SyntaxError(`${problem.text} (${path}:${problem.location?.line})`);
   }
   if (compilerOptions.emitDecoratorMetadata && result.code.includes('__decorateClass(')) {
-    throw new HarnessError({
-      code: 'bad-usage',
-      message: `${path} needs \`emitDecoratorMetadata\`, which only the TypeScript compiler can provide.`,
-      hint: 'Build the project with `tsc` or `nest build`, and use the compiled file, such as dist/main.js, as the entry.',
-    });
+    throw new SimulationRefusal(
+      `${path} needs \`emitDecoratorMetadata\`, which only the TypeScript compiler can provide.`,
+      'Build the project with `tsc` or `nest build`, and use the compiled file, such as dist/main.js, as the entry.',
+    );
   }
   return { code: result.code, map: result.map, isModule };
 }

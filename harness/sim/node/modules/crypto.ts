@@ -1,28 +1,19 @@
 /**
- * `node:crypto` and Web Crypto. Hashes and ciphers are real. OpenSSL's own randomness cannot be seeded, so generating
- * key pairs is refused. Randomized signatures and RSA encryption work, but their bytes differ from run to run.
+ * `node:crypto`. Hashes and ciphers are real, and random bytes, key pairs and ECDSA signatures come from the seed. RSA-PSS and RSA
+ * encryption work, but their bytes differ from run to run.
  */
-import crypto, { type webcrypto } from 'node:crypto';
+import crypto, { type KeyExportOptions, type KeyObject } from 'node:crypto';
+import { promisify } from 'node:util';
 import type { Factory, Runtime } from '../process.ts';
 import { copyModule, refusingFunction } from '../replace.ts';
-import { createRandomFunctions, threadPoolDelay, withCallback } from './random.ts';
+import { digestOf, generatePrivateKey, type KeyOptions, type RandomBytes, signWithEcdsa } from './key-pairs.ts';
+import { createRandomFunctions } from './random.ts';
+import { withCallback } from './thread-pool.ts';
+import { createSubtle, keyAdvice } from './web-crypto.ts';
 
-type Method = (...parameters: unknown[]) => Promise<unknown>;
-
-const subtlePrototype = Object.getPrototypeOf(crypto.subtle) as Record<string, Method>;
-
-/** Captured before `realm/client-imports.ts` makes them lead to the simulated ones. */
-export const subtleMethods: ReadonlyMap<string, Method> = new Map(
-  Object.getOwnPropertyNames(subtlePrototype)
-    .filter((name) => name !== 'constructor')
-    .map((name) => [name, subtlePrototype[name] as Method]),
-);
-
-const keyAdvice = 'Generate the key beforehand, and pass it in a file or an environment variable.';
+type Encoding = KeyExportOptions<'pem'> | undefined;
 
 const keyGenerators = [
-  'generateKeyPair',
-  'generateKeyPairSync',
   'generatePrime',
   'generatePrimeSync',
   'createDiffieHellman',
@@ -47,13 +38,10 @@ export const createCrypto: Factory<Runtime> = (owner) => {
     scrypt: withCallback(owner, crypto.scryptSync),
     hkdf: withCallback(owner, crypto.hkdfSync),
     checkPrime: withCallback(owner, crypto.checkPrimeSync),
-    sign: withCallback(owner, crypto.sign),
+    ...keyPairFunctions(owner, bytesOf),
+    ...signingFunctions(owner, bytesOf),
     verify: withCallback(owner, crypto.verify),
     diffieHellman: withCallback(owner, crypto.diffieHellman),
-    createECDH: (curve: string) =>
-      Object.assign(crypto.createECDH(curve), {
-        generateKeys: refusingFunction(owner, 'ECDH.generateKeys', keyAdvice),
-      }),
   };
   // Added in Node.js 24.
   const argon2Sync = Reflect.get(crypto, 'argon2Sync') as (() => unknown) | undefined;
@@ -62,30 +50,64 @@ export const createCrypto: Factory<Runtime> = (owner) => {
   return copyModule(crypto, replacements);
 };
 
-/** The real methods run in the thread pool. Simulated time waits for each result at a fixed point. */
-function createSubtle(owner: Runtime, bytesOf: (size: number) => Buffer): object {
-  const subtle: Record<string, Method> = {};
-  for (const [name, real] of subtleMethods)
-    subtle[name] = (...parameters) => adopt(owner, real.apply(crypto.subtle, parameters));
-  subtle.generateKey = async (given, ...rest) => {
-    const algorithm = given as Partial<webcrypto.HmacKeyGenParams>;
-    const name = String(algorithm.name ?? given).toUpperCase();
-    if (!/^(?:AES-|HMAC$)/.test(name)) owner.refuse(`crypto.subtle.generateKey for ${name}`, keyAdvice);
-    const hash = typeof algorithm.hash === 'object' ? algorithm.hash.name : algorithm.hash;
-    const bits = algorithm.length ?? (/384|512/.test(hash ?? '') ? 1024 : 512);
-    return subtle.importKey?.('raw', bytesOf(bits >> 3), algorithm, ...rest);
+function keyPairFunctions(owner: Runtime, random: RandomBytes): object {
+  const generate = (type: string, options: KeyOptions): KeyObject =>
+    generatePrivateKey(type, options, random) ??
+    owner.refuse(`a new key pair of the type ${options.namedCurve ?? type}`, keyAdvice);
+  function generateKeyPairSync(type: string, options: KeyOptions & Record<`${string}KeyEncoding`, Encoding> = {}) {
+    const key = generate(type, options);
+    const encoded = (each: KeyObject, encoding: Encoding): unknown => (encoding ? each.export(encoding) : each);
+    return {
+      publicKey: encoded(crypto.createPublicKey(key), options.publicKeyEncoding),
+      privateKey: encoded(key, options.privateKeyEncoding),
+    };
+  }
+  const whole = withCallback(owner, generateKeyPairSync);
+  return {
+    generateKeyPairSync,
+    generateKeyPair: Object.assign(withCallback(owner, generateKeyPairSync, Object.values), {
+      [promisify.custom]: promisify(whole),
+    }),
+    createECDH(namedCurve: string) {
+      const keys = crypto.createECDH(namedCurve);
+      const generateKeys = (...format: []): Buffer => {
+        keys.setPrivateKey(generate('ec', { namedCurve }).export({ format: 'jwk' }).d as string, 'base64url');
+        return keys.getPublicKey(...format);
+      };
+      return Object.assign(keys, { generateKeys });
+    },
   };
-  return subtle;
 }
 
-function adopt(owner: Runtime, work: Promise<unknown>): Promise<unknown> {
-  const handle = owner.createHandle('Request');
-  handle.setActive(true);
-  return new Promise((resolve, reject) => {
-    owner.machine.waitFor(work, threadPoolDelay, (result) => {
-      handle.setActive(false);
-      if (result.status === 'fulfilled') resolve(result.value);
-      else reject(result.reason);
+function signingFunctions(owner: Runtime, random: RandomBytes): object {
+  /** `real` is made first, so that it checks the arguments. */
+  function repeatable(real: Buffer, given: unknown, digest: () => Buffer): Buffer {
+    const { key = given, dsaEncoding } = Object(given) as { key?: unknown; dsaEncoding?: string };
+    const parsed =
+      key instanceof crypto.KeyObject
+        ? key
+        : Object.prototype.toString.call(key) === '[object CryptoKey]'
+          ? crypto.KeyObject.from(key as crypto.webcrypto.CryptoKey)
+          : crypto.createPrivateKey(given as string);
+    return (parsed.asymmetricKeyType === 'ec' && signWithEcdsa(parsed, digest(), dsaEncoding, random)) || real;
+  }
+  function createSign(algorithm: string, options?: object): crypto.Sign {
+    const signer = crypto.createSign(algorithm, options);
+    const hash = crypto.createHash(algorithm);
+    const [update, sign] = [signer.update.bind(signer), signer.sign.bind(signer)];
+    // Writing to it as a stream calls `update` too.
+    return Object.assign(signer, {
+      update(data: string, encoding: BufferEncoding) {
+        hash.update(data, encoding);
+        return update(data, encoding);
+      },
+      sign(key: string, encoding?: BufferEncoding | 'buffer') {
+        const signature = repeatable(sign(key), key, () => hash.digest());
+        return encoding && encoding !== 'buffer' ? signature.toString(encoding) : signature;
+      },
     });
-  });
+  }
+  const sign = (algorithm: string | null, data: Buffer, key: string): Buffer =>
+    repeatable(crypto.sign(algorithm, data, key), key, () => digestOf(algorithm, data));
+  return { createSign, sign: withCallback(owner, sign) };
 }

@@ -1,14 +1,45 @@
-/** Message channels within one process. The real ones deliver through the real event loop. */
+/** Message channels within one process, and between its threads. The real ones deliver through the real event loop. */
 import type { Handle, NodeProcess } from '../process.ts';
 
 type Listener = (value: unknown) => void;
 
+export type Transfer = readonly object[] | { readonly transfer?: readonly object[] } | undefined;
+
+interface Message {
+  readonly data: unknown;
+  readonly ports: readonly MessagePort[];
+}
+
+const portKey = '\0port';
+
+/** A copy of the value for another thread, in which the transferred ports remain themselves. */
+export function transferred(value: unknown, transfer: Transfer): Message {
+  const all: readonly object[] =
+    (transfer && 'transfer' in transfer ? transfer.transfer : Array.isArray(transfer) && transfer) || [];
+  const ports = all.filter((each) => each instanceof MessagePort);
+  const clone = (plain: unknown): unknown =>
+    structuredClone(plain, { transfer: all.filter((each) => each instanceof ArrayBuffer) });
+  if (ports.length === 0) return { data: clone(value), ports };
+  const marked = replaced(value, (each) =>
+    each instanceof MessagePort ? { [portKey]: ports.indexOf(each) } : undefined,
+  );
+  return { data: replaced(clone(marked), (each) => ports[Reflect.get(each, portKey)]), ports };
+}
+
+/** Looks into lists and plain objects. */
+function replaced(value: unknown, replacement: (each: object) => object | undefined): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) return value.map((each) => replaced(each, replacement));
+  const entries = () => Object.entries(value).map(([key, each]) => [key, replaced(each, replacement)]);
+  return replacement(value) ?? (value.constructor === Object ? Object.fromEntries(entries()) : value);
+}
+
 /** The part of `MessagePort` that `BroadcastChannel` shares. */
 class Receiver extends EventTarget {
-  protected readonly handle: Handle;
+  protected handle: Handle;
   protected isClosed = false;
-  readonly #owner: NodeProcess;
-  readonly #queue: unknown[] = [];
+  #owner: NodeProcess;
+  readonly #queue: Message[] = [];
   #isStarted = false;
   #onmessage: ((event: Event) => void) | null = null;
 
@@ -17,6 +48,14 @@ class Receiver extends EventTarget {
     this.#owner = owner;
     this.handle = owner.createHandle('MessagePort');
     super.addEventListener('message', (event) => this.#onmessage?.(event));
+  }
+
+  /** Hands it to another thread, where it waits for a listener. */
+  moveTo(owner: NodeProcess): void {
+    this.handle.setActive(false);
+    this.#owner = owner;
+    this.#isStarted = false;
+    this.handle = owner.createHandle('MessagePort');
   }
 
   get onmessage(): ((event: Event) => void) | null {
@@ -59,14 +98,16 @@ class Receiver extends EventTarget {
     return this.handle.hasRef();
   }
 
-  protected receive(data: unknown): void {
+  protected receive(message: Message): void {
     if (this.isClosed) return;
-    this.#queue.push(data);
+    this.#queue.push(message);
     if (this.#isStarted) this.#deliverLater();
   }
 
-  protected takeMessage(): { message: unknown } | undefined {
-    return this.#queue.length === 0 ? undefined : { message: this.#queue.shift() };
+  protected takeMessage(): Message | undefined {
+    const message = this.#queue.shift();
+    for (const port of message?.ports ?? []) port.moveTo(this.#owner);
+    return message;
   }
 
   /** Takes as long as an immediate, because schedulers use a channel in place of one. */
@@ -77,13 +118,12 @@ class Receiver extends EventTarget {
   #deliverLater(): void {
     this.later(() => {
       const next = this.takeMessage();
-      if (next !== undefined)
-        this.dispatchEvent(Object.assign(new Event('message'), { data: next.message, ports: [] }));
+      if (next !== undefined) this.dispatchEvent(Object.assign(new Event('message'), next));
     });
   }
 }
 
-class MessagePort extends Receiver {
+export class MessagePort extends Receiver {
   /** The bundler renames a class that refers to itself. */
   static override readonly name = 'MessagePort';
   #peer: MessagePort | undefined;
@@ -95,10 +135,13 @@ class MessagePort extends Receiver {
     return { port1, port2 };
   }
 
-  static receiveNow = (port: MessagePort): unknown => port.takeMessage();
+  static receiveNow(port: MessagePort): { message: unknown } | undefined {
+    const next = port.takeMessage();
+    return next && { message: next.data };
+  }
 
-  postMessage(value: unknown, transfer?: ArrayBuffer[] | { transfer: ArrayBuffer[] }): void {
-    this.#peer?.receive(structuredClone(value, Array.isArray(transfer) ? { transfer } : transfer));
+  postMessage(value: unknown, transfer?: Transfer): void {
+    this.#peer?.receive(transferred(value, transfer));
   }
 
   override close(): void {
@@ -106,10 +149,8 @@ class MessagePort extends Receiver {
     this.#peer = undefined;
     if (this.isClosed) return;
     super.close();
-    this.later(() => {
-      this.dispatchEvent(new Event('close'));
-      peer?.close();
-    });
+    this.later(() => this.dispatchEvent(new Event('close')));
+    peer?.later(() => peer.close());
   }
 
   on(type: string, listener: Listener, once = false): this {
@@ -120,6 +161,10 @@ class MessagePort extends Receiver {
     this.#listeners.set(listener, adapter);
     this.addEventListener(type, adapter);
     return this;
+  }
+
+  addListener(type: string, listener: Listener): this {
+    return this.on(type, listener);
   }
 
   once(type: string, listener: Listener): this {
@@ -139,8 +184,12 @@ class MessagePort extends Receiver {
   }
 }
 
+/** By main thread. */
+const openChannels = new WeakMap<NodeProcess, Set<Receiver>>();
+
 export function createMessaging(owner: NodeProcess): Record<string, unknown> {
-  const open = new Set<BroadcastChannel>();
+  const open = (openChannels.get(owner.main) ?? new Set()) as Set<BroadcastChannel>;
+  openChannels.set(owner.main, open);
 
   class BroadcastChannel extends Receiver {
     readonly name: string;
@@ -154,7 +203,7 @@ export function createMessaging(owner: NodeProcess): Record<string, unknown> {
 
     postMessage(value: unknown): void {
       if (this.isClosed) throw new DOMException('BroadcastChannel is closed.', 'InvalidStateError');
-      for (const other of open) if (other !== this && other.name === this.name) other.receive(structuredClone(value));
+      for (const other of open) if (other !== this && other.name === this.name) other.receive(transferred(value, []));
     }
 
     override close(): void {

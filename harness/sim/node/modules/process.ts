@@ -5,6 +5,7 @@ import { constants } from 'node:os';
 import { resolve } from 'node:path';
 import realProcess from 'node:process';
 import { parseEnv } from 'node:util';
+import { defaultPath } from '../../../system/dockerfile.ts';
 import { processClocks } from '../clock.ts';
 import type { Launch } from '../options.ts';
 import type { NodeProcess } from '../process.ts';
@@ -36,8 +37,8 @@ export function createProcessObject(owner: NodeProcess, launch: Launch, control:
   return Object.defineProperty(process, Symbol.toStringTag, { value: 'process' });
 }
 
-function facts({ machine }: NodeProcess, { entry, args, execArgv, env }: Launch): object {
-  const variables = { PATH: '/usr/local/bin:/usr/bin:/bin', HOME: homeFolder, HOSTNAME: machine.id, ...env };
+function facts({ machine }: NodeProcess, { argv, execArgv, env }: Launch): object {
+  const variables = { PATH: defaultPath, HOME: homeFolder, HOSTNAME: machine.id, ...env };
   return {
     version,
     versions,
@@ -52,7 +53,7 @@ function facts({ machine }: NodeProcess, { entry, args, execArgv, env }: Launch)
     ppid: 1,
     execPath,
     argv0: 'node',
-    argv: [execPath, ...(entry === undefined ? [] : [entry]), ...args],
+    argv: [execPath, ...argv],
     execArgv: [...execArgv],
     env: new Proxy(variables, { set: (target, name, value) => Reflect.set(target, name, String(value)) }),
     exitCode: undefined,
@@ -76,7 +77,7 @@ function facts({ machine }: NodeProcess, { entry, args, execArgv, env }: Launch)
 
 function state(owner: NodeProcess): object {
   const fs = () => owner.builtin<typeof import('node:fs')>('fs');
-  let cwd = owner.root;
+  let { cwd } = owner.launch;
   let umask = 0o22;
   return {
     cwd: () => cwd,

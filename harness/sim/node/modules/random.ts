@@ -1,31 +1,13 @@
 /** The random functions of `node:crypto`, on the process's seeded stream. */
 import crypto from 'node:crypto';
-import type { Nanos } from '../../../core/model/types.ts';
 import type { Runtime } from '../process.ts';
 import { nodeError } from '../replace.ts';
+import { withCallback } from './thread-pool.ts';
 
 type Bytes = ArrayBufferView | ArrayBuffer;
-type Done = (error: unknown, result?: unknown) => void;
 
 // Captured before `realm/client-imports.ts` makes it lead to the simulated one.
 const { randomFillSync: realRandomFill } = crypto;
-
-/** How long work in the thread pool takes. */
-export const threadPoolDelay: Nanos = 100_000;
-
-/**
- * Adds the callback form to a synchronous function. The work is done at once and the callback runs as an event, because
- * the real thread pool would finish at an arbitrary simulated time.
- */
-export const withCallback =
-  <A extends unknown[]>(owner: Runtime, compute: (...parameters: A) => unknown) =>
-  (...parameters: unknown[]): unknown => {
-    if (typeof parameters.at(-1) !== 'function') return compute(...(parameters as A));
-    const done = parameters.pop() as Done;
-    const result = compute(...(parameters as A));
-    owner.defer(threadPoolDelay, () => done(null, result));
-    return undefined;
-  };
 
 export function createRandomFunctions(owner: Runtime) {
   const { random } = owner.machine;

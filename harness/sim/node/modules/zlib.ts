@@ -5,7 +5,7 @@
 import zlib from 'node:zlib';
 import { currentProcess, type Patch } from '../process.ts';
 import { replaceInProcess, replaceMethod, undoAll } from '../replace.ts';
-import { threadPoolDelay } from './random.ts';
+import { threadPoolDelay } from './thread-pool.ts';
 
 interface NativeHandle {
   init(...parameters: unknown[]): unknown;

@@ -52,9 +52,9 @@ export const realNetworkGuard: Patch = () => {
   ]);
 };
 
-/** OpenSSL draws real random numbers and reads the real clock, and nghttp2 writes from the real event loop. */
+/** Refuses the uses of OpenSSL that `tls.ts` does not replace, and nghttp2, which writes from the real event loop. */
 export const encryptionGuard: Patch = () => {
-  const withoutTls = 'Turn TLS off, also for calls to stubs, for example with an http:// URL or `ssl: false`.';
+  const withoutTls = 'Open the connection with `tls.connect`, or run on containers.';
   return undoAll([
     replaceMethod(
       tls.TLSSocket.prototype as TlsSocket,
@@ -62,12 +62,11 @@ export const encryptionGuard: Patch = () => {
       (original) =>
         function (this: TlsSocket, ...parameters) {
           // Some libraries wrap a plain stream when they load, only to get at this internal class.
-          if (parameters[0]?.constructor.name !== 'JSStreamSocket') currentProcess()?.refuse('TLS', withoutTls);
+          if (parameters[0]?.constructor.name !== 'JSStreamSocket') currentProcess()?.refuse('a TLSSocket', withoutTls);
           return original.apply(this, parameters);
         },
     ),
-    refuseAll(tls.TLSSocket.prototype, ['_start'], 'TLS', withoutTls),
-    refuseAll(tls.Server.prototype, ['listen'], 'a TLS server', withoutTls),
+    refuseAll(tls.TLSSocket.prototype, ['_start'], 'a TLSSocket', withoutTls),
     refuseAll(
       http2,
       ['connect', 'createServer', 'createSecureServer', 'performServerHandshake'],

@@ -1,8 +1,9 @@
 /** The real `node:http` runs on the simulated sockets. This file replaces its uses of real time and of shared state. */
 import http from 'node:http';
+import https from 'node:https';
 import type net from 'node:net';
 import { currentProcess, type NodeProcess, type Patch } from '../process.ts';
-import { replaceMethod, replaceProperty } from '../replace.ts';
+import { replaceMethod, replaceProperty, undoAll } from '../replace.ts';
 import { fromUndici } from './fetch.ts';
 import { requireBuiltin, symbolOf } from './internals.ts';
 import { adoptNextTimers } from './timers.ts';
@@ -129,22 +130,24 @@ export function prepareHttpServer(owner: NodeProcess, server: net.Server): void 
   });
 }
 
-const agents = new WeakMap<NodeProcess, http.Agent>();
+const agentOptions = { keepAlive: true, scheduling: 'lifo', timeout: 5000 } as const;
 
-function globalAgentOf(owner: NodeProcess): http.Agent {
-  const agent = agents.get(owner) ?? new http.Agent({ keepAlive: true, scheduling: 'lifo', timeout: 5000 });
-  agents.set(owner, agent);
-  return agent;
-}
+/** Gives each process default connection pools of its own. */
+export const globalAgentPatch: Patch = () =>
+  undoAll([
+    agentPerProcess(requireBuiltin('node:_http_agent'), () => new http.Agent(agentOptions)),
+    agentPerProcess(https, () => new https.Agent(agentOptions)),
+  ]);
 
-/** Gives each process a default connection pool of its own. */
-export const globalAgentPatch: Patch = () => {
-  const holder = requireBuiltin<{ globalAgent: http.Agent }>('node:_http_agent');
+function agentPerProcess(holder: { globalAgent: http.Agent }, create: () => http.Agent): () => void {
+  const agents = new WeakMap<NodeProcess, http.Agent>();
   let shared = holder.globalAgent;
   const undo = replaceProperty(holder, 'globalAgent', {
     get() {
       const owner = currentProcess();
-      return owner === undefined ? shared : globalAgentOf(owner);
+      if (owner === undefined) return shared;
+      if (!agents.has(owner)) agents.set(owner, create());
+      return agents.get(owner);
     },
     set(agent: http.Agent) {
       const owner = currentProcess();
@@ -156,7 +159,9 @@ export const globalAgentPatch: Patch = () => {
     undo();
     holder.globalAgent = shared;
   };
-};
+}
+
+export const createHttps = (): object => Object.defineProperties({}, Object.getOwnPropertyDescriptors(https));
 
 export function createHttp(owner: NodeProcess): object {
   const descriptors = Object.getOwnPropertyDescriptors(http) as PropertyDescriptorMap;

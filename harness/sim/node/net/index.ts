@@ -1,7 +1,6 @@
 /** The network of a simulated process. Node's own modules run on simulated handles, and `fetch` runs on them. */
 import dgram from 'node:dgram';
 import http2 from 'node:http2';
-import https from 'node:https';
 import tls from 'node:tls';
 import type { Factory, Patch } from '../process.ts';
 import { copyModule } from '../replace.ts';
@@ -9,8 +8,9 @@ import { createNet } from './connect-defaults.ts';
 import { createDns, createDnsPromises, dnsPatch } from './dns.ts';
 import { blobStreamPatch } from './fetch.ts';
 import { encryptionGuard, realNetworkGuard } from './guard.ts';
-import { createHttp, dateHeaderPatch, globalAgentPatch, messagePrototypePatch } from './http.ts';
+import { createHttp, createHttps, dateHeaderPatch, globalAgentPatch, messagePrototypePatch } from './http.ts';
 import { connectPatch, idleTimeoutPatch, listenPatch } from './sockets.ts';
+import { tlsPatch } from './tls.ts';
 import { datagramPatch } from './udp-handle.ts';
 
 export { networkGlobals } from './fetch.ts';
@@ -21,16 +21,17 @@ export const networkModules: Readonly<Record<string, Factory>> = {
   dns: createDns,
   'dns/promises': createDnsPromises,
   http: createHttp,
+  https: createHttps,
   net: createNet,
-  // These load and their agents can be created, but the guard refuses connections.
-  http2: () => ({ ...http2 }),
-  https: () => ({ ...https, globalAgent: new https.Agent({ keepAlive: true }) }),
   tls: () => copyModule(tls),
+  // It loads, but the guard refuses connections.
+  http2: () => ({ ...http2 }),
 };
 
 export const networkPatches: readonly Patch[] = [
   connectPatch,
   listenPatch,
+  tlsPatch,
   idleTimeoutPatch,
   datagramPatch,
   dnsPatch,

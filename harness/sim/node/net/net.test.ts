@@ -8,6 +8,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Program } from '../../programs/machine.ts';
 import { outputOf, script, withBed } from '../conformance/testing/scripts.ts';
 import { harnessProgram } from '../program.ts';
+import { runProject } from '../testing/project.ts';
 
 const server = (): Program =>
   script(`require('http').createServer((_, response) => response.end(require('os').hostname())).listen(80)`);
@@ -129,11 +130,8 @@ describe('modules that were imported outside the simulator', () => {
 });
 
 it.each([
-  ['TLS', `require('tls').connect(443, 'app')`],
-  ['TLS', `require('tls').connect({ socket: require('net').connect(443, 'app') })`],
-  ['TLS', `require('https').get('https://app/')`],
-  ['TLS', `fetch('https://app/')`],
-  ['a TLS server', `require('https').createServer().listen(443)`],
+  ['TLS on an open connection', `require('tls').connect({ socket: require('net').connect(443, 'app') })`],
+  ['client certificates', `require('https').createServer({ requestCert: true }).listen(443)`],
   ['HTTP/2', `require('http2').connect('http://app')`],
   ['the Unix socket app.sock', `require('net').connect('app.sock')`],
   ['the Unix socket app.sock', `require('http').createServer().listen('app.sock')`],
@@ -142,4 +140,17 @@ it.each([
 ])('refuses %s in %s, even if the program catches the error', async (what, call) => {
   const source = `(async () => ${call})().catch(() => {})`;
   await expect(outputOf(script(source))).rejects.toThrow(`app used ${what}, which cannot be simulated.`);
+});
+
+it.each([
+  ['fetch', `fetch('https://localhost').then((response) => response.text()).then(done)`],
+  ['https.get', `https.get('https://localhost', (response) => response.on('data', (text) => done(String(text))))`],
+])('serves HTTPS to %s, and says that it is not the real thing', async (_, request) => {
+  const source = `const https = require('https'), done = (text) => { console.log(text); process.exit() };
+    https.createServer(({ socket }, response) => response.end('encrypted: ' + socket.encrypted)).listen(443, () => ${request});`;
+  expect(await runProject({ 'main.js': source })).toEqual({
+    status: 0,
+    lines: ['encrypted: true'],
+    substitutions: ['TLS was neither encrypted nor verified'],
+  });
 });

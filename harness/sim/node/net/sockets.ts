@@ -11,6 +11,7 @@ import { binding, symbolOf } from './internals.ts';
 import { ListenerHandle } from './listener-handle.ts';
 import { TcpHandle } from './tcp-handle.ts';
 import { type IdleTimer, startIdleTimer } from './timers.ts';
+import { prepareTlsServer } from './tls.ts';
 
 interface Socket extends net.Socket {
   _handle: { close(): void } | null;
@@ -128,6 +129,7 @@ export const listenPatch: Patch = () =>
         if (fd !== undefined || this._handle)
           owner.refuse('server.listen on an existing handle', 'Listen on a TCP port.');
         if (port === -1) refuseUnixSocket(owner, address);
+        prepareTlsServer(owner, this);
         prepareHttpServer(owner, this);
         // Without an address, Node.js listens on `::`, which also accepts IPv4.
         const at = { address: address ?? '::', port };

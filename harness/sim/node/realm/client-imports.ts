@@ -5,7 +5,7 @@
 import crypto from 'node:crypto';
 import { performance } from 'node:perf_hooks';
 import timersPromises from 'node:timers/promises';
-import { subtleMethods } from '../modules/crypto.ts';
+import { subtleMethods } from '../modules/web-crypto.ts';
 import type { NodeProcess, Patch } from '../process.ts';
 import { replaceInProcess, undoAll } from '../replace.ts';
 

@@ -4,7 +4,8 @@
  */
 import { isAbsolute, relative, sep } from 'node:path';
 import { isProgramFile, sourceMapOf } from '../loader/compile.ts';
-import { currentProcess, type NodeProcess, type Patch } from '../process.ts';
+import { dependencyOf } from '../loader/packages.ts';
+import { currentProcess, type NodeProcess, outsideProcess, type Patch } from '../process.ts';
 import { replaceProperty } from '../replace.ts';
 
 type Formatter = (error: Error, sites: NodeJS.CallSite[]) => unknown;
@@ -34,8 +35,25 @@ export const stackTracePatch: Patch = () => {
   });
 };
 
+/** See `NodeProcess.caller`. */
+export function callerIn(root: string): string | undefined {
+  const sites = outsideProcess(() => {
+    const { prepareStackTrace, stackTraceLimit } = Error;
+    Object.assign(Error, { prepareStackTrace: (_: Error, all: unknown) => all, stackTraceLimit: capturedFrames });
+    const { stack } = new Error();
+    Object.assign(Error, { prepareStackTrace, stackTraceLimit });
+    return stack as unknown as NodeJS.CallSite[];
+  }).filter((site) => isProgramFile(site.getFileName() ?? ''));
+  const names = sites.map((site) => dependencyOf(site.getFileName() ?? '')?.name);
+  const [inner] = names;
+  if (inner === undefined) return sites[0] && placeOf(sites[0], root);
+  // The outermost one is the package that the application knows.
+  const outer = names.slice(0, names.includes(undefined) ? names.indexOf(undefined) : undefined).at(-1);
+  return `the package \`${inner}\`${outer === inner ? '' : `, for \`${outer}\``}`;
+}
+
 function neutralStack(error: Error & { code?: unknown }, sites: NodeJS.CallSite[]): string {
-  const root = currentProcess()?.root ?? '';
+  const root = currentProcess()?.tree.image.workingFolder ?? '';
   // Node's own errors show their code.
   const isNodeError = typeof error.code === 'string' && error.code.startsWith('ERR_') && error instanceof Error;
   const heading = isNodeError ? String(error) : Error.prototype.toString.call(error);
@@ -43,13 +61,17 @@ function neutralStack(error: Error & { code?: unknown }, sites: NodeJS.CallSite[
   return [heading, ...frames.map((site) => describeFrame(site, root))].join('\n    at ');
 }
 
-function describeFrame(site: NodeJS.CallSite, root: string): string {
+function placeOf(site: NodeJS.CallSite, root: string): string {
   const path = site.getFileName() ?? '';
   let [line, column] = [site.getLineNumber() ?? 1, site.getColumnNumber() ?? 1];
-  const origin = sourceMapOf(path)?.findEntry(line - 1, column - 1);
+  const origin = sourceMapOf(site)?.findEntry(line - 1, column - 1);
   if (origin !== undefined && 'originalLine' in origin)
     [line, column] = [origin.originalLine + 1, origin.originalColumn + 1];
-  const place = `${neutralPath(path, root)}:${line}:${column}`;
+  return `${neutralPath(path, root)}:${line}:${column}`;
+}
+
+function describeFrame(site: NodeJS.CallSite, root: string): string {
+  const place = placeOf(site, root);
   const name = site.getFunctionName();
   const prefix = site.isAsync() ? 'async ' : site.isConstructor() ? 'new ' : '';
   return name ? `${prefix}${name} (${place})` : `${prefix}${place}`;

@@ -34,5 +34,9 @@ export const runProject = (files: Files, options: Partial<NodeProgramOptions> = 
   withBed(async (bed) => {
     bed.add('api', nodeProgram({ ...writeProject(files), ...options }));
     await bed.runUntil(() => bed.exits.length > 0);
-    return { status: bed.exits[0]?.status, lines: bed.printed() };
+    return {
+      status: bed.exits[0]?.status,
+      lines: bed.printed(),
+      ...(bed.substitutions.size > 0 && { substitutions: [...bed.substitutions] }),
+    };
   }, seed);

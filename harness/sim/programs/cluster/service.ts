@@ -1,6 +1,6 @@
 /** A program in place of a container: its restart policy, its readiness, and what the history records of its life. */
 import { constants } from 'node:os';
-import type { NodeId } from '../../../core/model/types.ts';
+import { type NodeId, substitutionNote } from '../../../core/model/types.ts';
 import type { WorldOptions } from '../../../core/model/world.ts';
 import { errorMessage } from '../../../core/util/errors.ts';
 import { helperExitError, mayFinish } from '../../../system/helpers.ts';
@@ -26,6 +26,9 @@ export interface ServiceParts extends Pick<WorldOptions, 'target' | 'roles' | 'r
   readonly tasks: Tasks;
 }
 
+/** A program may start another one under a new name each time. */
+const maxSubstitutions = 50;
+
 export function createService(id: NodeId, deployed: DeployedProgram, parts: ServiceParts): Service {
   const { program, settings } = deployed;
   const { target, roles, recorder, clients, logs, tasks } = parts;
@@ -33,6 +36,7 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
   const { scheduler } = kernel;
   const isHelper = !Object.hasOwn(roles, id);
   const restartDelayMs = createRestartPolicy(policyOf(settings));
+  const substitutions = new Set<string>();
   let recentLines: string[] = [];
   let lines = 0;
   let startedAt = 0;
@@ -78,6 +82,11 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
         if (recentLines.push(line) > recentLineCount) recentLines.shift();
         lines++;
         logs.write(id, line);
+      },
+      substituted(text) {
+        if (substitutions.has(text) || substitutions.size >= maxSubstitutions) return;
+        substitutions.add(text);
+        recorder.event({ at: clients.now(), node: id, kind: 'note', name: substitutionNote, data: logs.mask(text) });
       },
       changed(kind) {
         if (kind === 'started') [recentLines, startedAt] = [[], scheduler.now];

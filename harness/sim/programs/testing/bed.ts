@@ -41,6 +41,7 @@ export function createBed(options: Partial<KernelOptions> = {}) {
   const { scheduler, internet, loop } = kernel;
   const lines: PrintedLine[] = [];
   const exits: Exit[] = [];
+  const substitutions = new Set<string>();
   const nowMs = (): number => scheduler.now / 1e6;
   const host = (id: NodeId): ProgramHost => {
     const found = internet.hosts.find((each) => each.id === id);
@@ -64,6 +65,7 @@ export function createBed(options: Partial<KernelOptions> = {}) {
     kernel,
     lines: lines as readonly PrintedLine[],
     exits: exits as readonly Exit[],
+    substitutions: substitutions as ReadonlySet<string>,
     nowMs,
     /** For its `disk`, `clock` and `address`. */
     host,
@@ -74,6 +76,7 @@ export function createBed(options: Partial<KernelOptions> = {}) {
           kernel.journal.note(eventCode.note, host(id), `printed ${text}`);
           lines.push({ atMs: nowMs(), node: id, stream, text });
         },
+        substituted: (text: string) => void substitutions.add(text),
         exited(status: number | string, error: unknown) {
           exits.push({ atMs: nowMs(), node: id, status, ...(error === undefined ? {} : { error }) });
         },

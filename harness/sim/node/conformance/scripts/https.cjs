@@ -1,4 +1,4 @@
-// Connections are refused. This is what libraries do when they are loaded or configured without TLS.
+// What libraries do when they are loaded. A connection needs a certificate, so `net.test.ts` has those.
 const http = require('node:http');
 const https = require('node:https');
 const { run } = require('./cases.cjs');

@@ -1,4 +1,4 @@
-// Connections are refused. This is what libraries do when they are loaded or configured without TLS.
+// What libraries do when they are loaded.
 const net = require('node:net');
 const { PassThrough } = require('node:stream');
 const tls = require('node:tls');
