@@ -116,7 +116,7 @@ test('a host without a stub does not exist, and the result names it', async () =
 test.each([
   ['http://pay.example/refunds', 'The stub for `pay.example` has no route for `POST /refunds`, which api sent.'],
   ['http://pay.example/charges', /^The route `POST \/charges` of the stub .* threw SyntaxError.*stubs.test.ts:\d+/],
-  ['https://pay.example/charges', /TLS/],
+  ['https://pay.example/refunds', 'The stub for `pay.example` has no route for `POST /refunds`, which api sent.'],
 ])('a request to %s ends the run as a mistake in the test', async (url, message) => {
   const { world } = await start({ 'POST /charges': ({ text }) => JSON.parse(text) });
   await expect(during(world, () => callFrom(world, url))).rejects.toThrow(message);

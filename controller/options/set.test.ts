@@ -37,6 +37,11 @@ it('refuses an unknown setting and a value of another type', () => {
   expect(() => idsUnder('ioredis', 'version=5')).toThrow('The setting `version` does not take `5`.');
 });
 
+it('passes any other option on to a package, but not to a mechanism', () => {
+  expect(idsUnder('ioredis', 'commandTimeout=500')).toContain('ioredis/commands');
+  expect(() => idsUnder('lock', 'commandTimeout=500')).toThrow('`lock` has no setting `commandTimeout`.');
+});
+
 it('leaves out the patterns that compare two values of the setting', () => {
   expect(idsUnder('ioredis', 'version=5.0.0')).toEqual(['ioredis/commands']);
   expect(idsUnder('ioredis', 'enableReadyCheck=false')).toContain('ioredis/dropped-commands');

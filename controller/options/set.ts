@@ -55,7 +55,8 @@ export function refuseUnknownSettings(
   const names = Object.keys(reference);
   for (const [name, value] of Object.entries(set)) {
     if (!names.includes(name)) {
-      if (passesSettingsOn) continue;
+      // Another `version` than the user meant would go unnoticed.
+      if (passesSettingsOn && suggestion(name, ['version'], '') === '') continue;
       throw new HarnessError({
         code: 'bad-usage',
         message: `\`${target}\` has no setting \`${name}\`.`,
