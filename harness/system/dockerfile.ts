@@ -2,7 +2,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
 import type { ImageBuild } from '../core/model/container.ts';
-import { splitWords } from '../core/util/shell.ts';
 
 export interface Stage {
   /** The image that the chain of stages starts from. */
@@ -15,8 +14,9 @@ export interface Stage {
   readonly copies: Copy[];
   /** The folders of `WORKDIR`, `VOLUME` and `RUN mkdir`. */
   readonly folders: string[];
-  /** It may have files that no `COPY` shows. */
-  hasRun: boolean;
+  /** What its `RUN` instructions may have added. */
+  creates?: 'packages' | 'anything';
+  user?: string;
 }
 
 export interface Copy {
@@ -32,7 +32,7 @@ export interface Copy {
 /** That of Docker, and of the official Node.js images. */
 export const defaultPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
-const emptyStage = { workingFolder: '/', environment: {}, copies: [], folders: [], hasRun: false };
+const emptyStage = { workingFolder: '/', environment: {}, copies: [], folders: [] };
 
 /** The stage that `build` asks for, or undefined if there is no such Dockerfile or stage. */
 export function readDockerfile(build: ImageBuild): Stage | undefined {
@@ -42,7 +42,7 @@ export function readDockerfile(build: ImageBuild): Stage | undefined {
   let stage: Stage | undefined;
   let count = 0;
   for (const [keyword, text] of instructionsOf(textOf(build))) {
-    const words = (): string[] => wordsOf(expand(text, { PATH: defaultPath, ...declared, ...stage?.environment }));
+    const words = (): string[] => wordsOf(text, { PATH: defaultPath, ...declared, ...stage?.environment });
     if (keyword === 'ARG') {
       for (const [name, value] of words().map(assignmentOf))
         declared[name] = args[name] ?? value ?? declared[name] ?? '';
@@ -62,12 +62,14 @@ export function readDockerfile(build: ImageBuild): Stage | undefined {
       stage.workingFolder = posix.resolve(stage.workingFolder, words().join(' '));
       stage.folders.push(stage.workingFolder);
     } else if (keyword === 'RUN') {
-      stage.hasRun = true;
+      if (stage.creates !== 'anything')
+        stage.creates = text.split(/&&|;/).every(onlyInstalls) ? 'packages' : 'anything';
       stage.folders.push(...foldersMadeBy(expand(text, { ...declared, ...stage.environment }), stage));
     } else if (keyword === 'VOLUME') stage.folders.push(...words());
     else if (keyword === 'ENV') Object.assign(stage.environment, variablesOf(words()));
     else if (keyword === 'CMD') stage.command = commandOf(text);
     else if (keyword === 'ENTRYPOINT') stage.entrypoint = commandOf(text);
+    else if (keyword === 'USER') stage.user = words().join('');
     else if (keyword === 'STOPSIGNAL') stage.stopSignal = words().join('');
     else if (keyword === 'COPY' || keyword === 'ADD') stage.copies.push(...copiesOf(words(), stage, stages, context));
   }
@@ -114,17 +116,28 @@ function instructionsOf(dockerfile: string): (readonly [keyword: string, text: s
 }
 
 /** Replaces `$NAME`, `${NAME}` and `${NAME:-default}`. */
-export const expand = (text: string, variables: Readonly<Record<string, string>>): string =>
+const expand = (text: string, variables: Readonly<Record<string, string>>): string =>
   text.replace(/(?<!\\)\$(?:(\w+)|\{(\w+)(?::?-([^}]*))?\})/g, (_, bare?: string, braced?: string, fallback = '') => {
     return variables[bare ?? braced ?? ''] || fallback;
   });
 
-/** The words of an instruction, which may end in a JSON list. */
-function wordsOf(text: string): string[] {
+/** The words of an instruction, which may end in a JSON list. Unlike in a shell, the value of a variable stays one word. */
+function wordsOf(text: string, variables: Readonly<Record<string, string>>): string[] {
   const [, flags = '', rest = ''] = /^((?:--\S+\s+)*)(.*)$/.exec(text) ?? [];
-  const split = (part: string): string[] => splitWords(part, 'The Dockerfile instruction');
-  return [...split(flags), ...(listOf(rest) ?? split(rest))];
+  const unquoted = (part: string): string => {
+    if (part.startsWith("'")) return part.slice(1, -1);
+    const [inner, escaped] = part.startsWith('"') ? [part.slice(1, -1), /\\(["$\\])/] : [part, /\\(.)/];
+    return inner
+      .split(escaped)
+      .map((piece, index) => (index % 2 === 0 ? expand(piece, variables) : piece))
+      .join('');
+  };
+  const split = (words: string): string[] =>
+    (words.match(new RegExp(`(?:${wordPart.source})+`, 'g')) ?? []).map((word) => word.replace(wordPart, unquoted));
+  return [...split(flags), ...(listOf(rest)?.map((word) => expand(word, variables)) ?? split(rest))];
 }
+
+const wordPart = /'[^']*'|"(?:[^"\\]|\\.)*"|(?:\$\{[^}]*\}|[^\s'"\\]|\\.)+/g;
 
 function listOf(text: string): string[] | undefined {
   try {
@@ -160,6 +173,11 @@ function copiesOf(words: readonly string[], stage: Stage, stages: ReadonlyMap<st
   if (origin === undefined || origin === stage) return [];
   return sources.map((source) => ({ origin, source, destination, isIntoFolder }));
 }
+
+const onlyInstalls = (command: string): boolean =>
+  /^\s*(?:--\S+\s+)*(?:(?:npm|pnpm|yarn) (?:ci|i|install|prune|cache)|yarn\s*$|corepack|apk|apt-get|mkdir|chown|chmod|add(?:user|group))\b/.test(
+    command,
+  );
 
 const foldersMadeBy = (script: string, { workingFolder }: Stage): string[] =>
   [...script.matchAll(/(?:^|[;&]\s*)mkdir ([^;&|]*)/g)]

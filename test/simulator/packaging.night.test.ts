@@ -19,6 +19,7 @@ const probe = `const fs = require('fs'), attempt = (action) => { try { return ac
     files: walk(process.cwd()),
     required: attempt(() => require(process.cwd() + '/defaults.json')),
     read: attempt(() => fs.readFileSync('/app/defaults.json', 'utf8')),
+    moved: ['defaults.json', 'config/moved'].map((to) => attempt(() => { fs.writeFileSync('/tmp/new', '{}'); fs.renameSync('/tmp/new', to) })),
     written: attempt(() => fs.appendFileSync('defaults.json', ' ')),
   }));`;
 
@@ -57,6 +58,10 @@ beforeAll(() => provideOfficialImages('shop'));
 
 test.each<[string, Packaging]>([
   ['a plain image', { environment: { STORE: 'on' } }],
+  [
+    'variables with spaces and quotes',
+    { dockerfile: `${base}\nARG A="one two"\nENV STORE=$A MODE="\\$A \${NONE:-b c}"'$A'\\ x` },
+  ],
   ['a file mounted over the own', { mounts: { '/app/defaults.json': 'settings.json' } }],
   ['a folder mounted over the own', { mounts: { '/app/config': 'out' } }],
   [

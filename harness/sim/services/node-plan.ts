@@ -45,18 +45,27 @@ export function nodePlanOf(service: string, container: SystemContainer, program:
   const settings = { ...plan.settings, ...defined({ addons: program.addons }) };
   // This refuses a flag of Node.js that cannot be simulated.
   for (const command of commandsOf(plan.steps)) prepareLaunch({ ...settings, ...command });
-  const isBaseKnown =
-    stage === undefined || program.entry !== undefined || isNodeImage(stage.base) || isPlainLinux(stage.base);
-  const unknownBase = isBaseKnown
-    ? []
-    : [`the variables and the entry point of the base image ${stage.base} were not applied`];
   return {
     ...plan,
     settings,
     main: commandsOf(plan.steps).at(-1) as NodeCommand,
-    substitutions: [...plan.substitutions, ...unknownBase],
+    substitutions: [
+      ...plan.substitutions,
+      ...(stage === undefined || program.entry !== undefined ? [] : gapsOf(stage)),
+    ],
     stopSignal: container.stopSignal ?? stage?.stopSignal,
   };
+}
+
+/** The parts of an image that have no effect. */
+function gapsOf({ base, user = 'root' }: Stage): string[] {
+  const gaps = [
+    !isNodeImage(base) &&
+      !isPlainLinux(base) &&
+      `the variables and the entry point of the base image ${base} were not applied`,
+    !/^(?:root|0)\b/.test(user) && `the user ${user} could write everywhere`,
+  ];
+  return gaps.filter((gap) => gap !== false);
 }
 
 const isNodeImage = (image: string): boolean => /(?:^|\/)node(?:js[\w-]*)?$/.test(repositoryOf(image));
@@ -123,7 +132,7 @@ function planOfCommand(service: string, { steps, settings, place }: Start, progr
   const commands = commandsOf(steps);
   const missing = commands.find(({ entry, cwd = '/' }) => findModule(place.files, resolve(cwd, entry)) === undefined);
   if (missing !== undefined) {
-    const hint = `Install and build the application on this machine. ${nameTheEntry(service)}`;
+    const hint = `Install and build the application on this machine, beside its package.json. ${nameTheEntry(service)}`;
     throw refusal(`its entry file \`${missing.entry}\` was not found outside its image`, hint);
   }
   const changed = (run: NodeCommand): NodeCommand => ({
@@ -135,7 +144,7 @@ function planOfCommand(service: string, { steps, settings, place }: Start, progr
   return {
     settings: {
       ...settings,
-      folders: [...(settings.folders ?? []), ...place.folders],
+      made: place.folders,
       ...(root !== undefined && { root, mounts: { [settings.workingFolder]: root, ...settings.mounts } }),
     },
     steps: steps.map((step) => ('run' in step ? { ...step, run: changed(step.run) } : step)),

@@ -132,6 +132,7 @@ describe('a refusal', () => {
     ['`npm ci && npm start` installs packages', built(simple, { command: ['sh', '-c', 'npm ci && npm start'] })],
     ['has the flag `--workspaces`', built(simple, { command: ['npm', 'start', '--workspaces'] })],
     ['requires the variable `KEY`', built(simple, { command: ['sh', '-c', 'set -u; node api.js $KEY'] })],
+    ['`dist/main.js` was not found', built(`${simple}\nRUN npm ci --omit=dev`, { command: ['node', 'dist/main.js'] })],
     ['`build/main.js` was not found', built(simple, { command: ['node', 'build/main.js'] })],
     ['`--cpu-prof` is not supported', built(simple, { command: ['node', '--cpu-prof', 'api.js'] })],
     ["programs: { api: { ignore: ['mem_limit', 'user'] } }", built(simple, { memory: 1e9, user: 'node' })],

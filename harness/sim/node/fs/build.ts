@@ -25,9 +25,10 @@ interface Layer {
 
 const requireHere = createRequire(import.meta.url);
 
-export function filesOfBuild(build: ImageBuild): Files | undefined {
+/** @param borrowed receives each folder or file of this machine that is found in place of what a `RUN` would make */
+export function filesOfBuild(build: ImageBuild, borrowed: Set<string>): Files | undefined {
   const stage = readDockerfile(build);
-  return stage && filesOfStage(stage, filesOfContext(build));
+  return stage && filesOfStage(stage, filesOfContext(build), borrowed);
 }
 
 function filesOfContext({ context, dockerfile = 'Dockerfile' }: ImageBuild): Files {
@@ -46,8 +47,9 @@ function filesOfContext({ context, dockerfile = 'Dockerfile' }: ImageBuild): Fil
   };
 }
 
-function filesOfStage({ copies, folders, hasRun }: Stage, context: Files): Files {
-  const originOf = ({ origin }: Copy): Files => (typeof origin === 'string' ? context : filesOfStage(origin, context));
+function filesOfStage({ copies, folders, creates }: Stage, context: Files, borrowed: Set<string>): Files {
+  const originOf = ({ origin }: Copy): Files =>
+    typeof origin === 'string' ? context : filesOfStage(origin, context, borrowed);
   const layers = copies.flatMap((copy) => layersOf(copy, originOf(copy))).reverse();
   const made = [...folders, ...layers.map(({ to }) => to)];
   const inOrigin = ({ from, to }: Layer, path: string): string => join(from, relative(to, path));
@@ -64,11 +66,16 @@ function filesOfStage({ copies, folders, hasRun }: Stage, context: Files): Files
       ...namesToward(made, path),
     ],
   };
-  if (!hasRun) return copied;
+  if (creates === undefined) return copied;
+  function builtFile(path: string): string | undefined {
+    const [file, whole = ''] = findBuilt(copied, path, creates === 'anything') ?? [];
+    if (file !== undefined && basename(whole) !== 'node_modules') borrowed.add(whole);
+    return file;
+  }
   return {
-    find: (path) => copied.find(path) ?? builtFile(copied, path),
+    find: (path) => copied.find(path) ?? builtFile(path),
     list(path) {
-      const built = copied.find(path) === undefined ? builtFile(copied, path) : undefined;
+      const built = copied.find(path) === undefined ? builtFile(path) : undefined;
       return built === undefined ? copied.list(path) : hostNames(built);
     },
   };
@@ -96,8 +103,11 @@ const wildcard = (pattern: string): RegExp =>
 /**
  * What a `RUN` has probably made, such as `dist/main.js`, is looked up beside the source of the nearest `package.json`. Only code
  * counts, because a developer's `.env` or data folder must not take the place of what the image lacks.
+ *
+ * @param builds a `RUN` does more than install packages
+ * @returns the file on this machine, and the outermost folder around it that no `COPY` has
  */
-function builtFile(copied: Files, path: string): string | undefined {
+function findBuilt(copied: Files, path: string, builds: boolean): readonly [file: string, whole: string] | undefined {
   const ancestors = ancestorsOf(path);
   for (const home of ancestors) {
     const manifest = copied.find(join(home, 'package.json'));
@@ -105,7 +115,9 @@ function builtFile(copied: Files, path: string): string | undefined {
     const onHost = (each: string): string => join(dirname(manifest), relative(home, each));
     const missing = ancestors.findLast((each) => copied.find(each) === undefined) ?? path;
     const isCompiled = /\.[cm]?js$/.test(missing) && copied.find(missing.replace(/js$/, 'ts')) !== undefined;
-    if (isOnHost(onHost(path)) && (isCompiled || holdsCode(onHost(missing), maxDepth))) return onHost(path);
+    if (!isOnHost(onHost(path)) || !(isCompiled || holdsCode(onHost(missing), maxDepth))) continue;
+    const buildsOnInstall = (): boolean => /"(?:prepare|postinstall)"\s*:/.test(readFileSync(manifest, 'utf8'));
+    if (builds || basename(missing) === 'node_modules' || buildsOnInstall()) return [onHost(path), onHost(missing)];
   }
   return undefined;
 }

@@ -21,6 +21,8 @@ export interface ImageOptions {
   readonly mounts?: Readonly<Record<string, string>>;
   /** The mount points of volumes. They start with what the image has there. */
   readonly folders?: readonly string[];
+  /** Ordinary folders that exist from the start. */
+  readonly made?: readonly string[];
   /** The mount points that cannot be written to. */
   readonly readOnly?: readonly string[];
 }
@@ -37,8 +39,8 @@ const folder: ImageEntry = { kind: 'directory', size: 4096, isExecutable: true }
 const resultsFolder = '.pitchpole';
 
 /** Programs with the same files share an image, and with it the caches of the module loader. */
-export const imageOf = ({ root = '.', workingFolder, build, mounts, folders, readOnly }: ImageOptions): Image =>
-  sharedImage(JSON.stringify({ root: resolve(root), workingFolder, build, mounts, folders, readOnly }));
+export const imageOf = ({ root = '.', workingFolder, build, mounts, folders, made, readOnly }: ImageOptions): Image =>
+  sharedImage(JSON.stringify({ root: resolve(root), workingFolder, build, mounts, folders, made, readOnly }));
 
 const sharedImage = memoize((json) => new Image(JSON.parse(json)));
 
@@ -48,6 +50,7 @@ export class Image {
   readonly root: string;
   readonly #project: string;
   readonly #built: Files | undefined;
+  readonly #borrowed = new Set<string>();
   readonly #mounts: ReadonlyMap<string, string>;
   /** Of mounts and volumes, innermost first. */
   readonly #mountPoints: readonly string[];
@@ -55,16 +58,16 @@ export class Image {
   readonly #fixedFolders: readonly string[];
   readonly #isContainer: boolean;
 
-  constructor({ root = '.', workingFolder, build, mounts = {}, folders = [], readOnly = [] }: ImageOptions) {
+  constructor({ root = '.', workingFolder, build, mounts = {}, folders = [], made = [], readOnly = [] }: ImageOptions) {
     this.root = realPathOf(root);
     this.workingFolder = workingFolder ?? this.root;
     this.#isContainer = workingFolder !== undefined;
     this.#project = projectOf(this.root);
-    this.#built = build && filesOfBuild({ ...build, context: realPathOf(build.context) });
+    this.#built = build && filesOfBuild({ ...build, context: realPathOf(build.context) }, this.#borrowed);
     this.#mounts = new Map(Object.entries(mounts).map(([point, source]) => [point, realPathOf(source)]));
     this.#mountPoints = [...this.#mounts.keys(), ...folders].sort((a, b) => b.length - a.length);
     this.#readOnly = readOnly;
-    this.#fixedFolders = [...emptyFolders, ...this.#mountPoints, this.workingFolder];
+    this.#fixedFolders = [...emptyFolders, ...made, ...this.#mountPoints, this.workingFolder];
   }
 
   find(path: string, followsLinks = true): ImageEntry | undefined {
@@ -92,8 +95,16 @@ export class Image {
 
   readLink = (path: string): string => readlinkSync(this.sourceOf(path) as string);
 
+  mountPointOf = (path: string): string | undefined => this.#mountPoints.find((point) => isWithin(path, point));
+
+  /** The folder around a file of this machine that stands in for the output of a `RUN`, relative to `root`. */
+  borrowedFolderOf(source: string): string | undefined {
+    const found = [...this.#borrowed].find((folder) => isWithin(source, folder));
+    return found && relative(this.root, found);
+  }
+
   isReadOnly(path: string): boolean {
-    return this.#readOnly.length > 0 && this.#readOnly.includes(this.#mountPointOf(path) ?? '');
+    return this.#readOnly.length > 0 && this.#readOnly.includes(this.mountPointOf(path) ?? '');
   }
 
   /** The file or folder on this machine that shows at `path`, if any. */
@@ -128,17 +139,15 @@ export class Image {
     return own ?? this.#installed(path).find(isOnHost) ?? (this.#isOwn(path) ? undefined : this.#atHostPath(path));
   }
 
-  #mountPointOf = (path: string): string | undefined => this.#mountPoints.find((point) => isWithin(path, point));
-
   #mounted(path: string): string | undefined {
-    const point = this.#mountPointOf(path) ?? '';
+    const point = this.mountPointOf(path) ?? '';
     const source = this.#mounts.get(point);
     return source && join(source, relative(point, path));
   }
 
   /** Whether the container decides what is at this path, whatever this machine has there. */
   #isOwn(path: string): boolean {
-    if (this.#mountPointOf(path) !== undefined) return this.#isContainer || this.#mounted(path) !== undefined;
+    if (this.mountPointOf(path) !== undefined) return this.#isContainer || this.#mounted(path) !== undefined;
     return this.#isContainer && this.workingFolder !== '/' && isWithin(path, this.workingFolder);
   }
 

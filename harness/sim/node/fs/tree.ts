@@ -106,6 +106,7 @@ export class Tree {
     const entry = this.get(path, false);
     if ((entry.kind === 'directory') !== (kind === 'directory')) fail(kind === 'file' ? 'EISDIR' : 'ENOTDIR');
     if (entry.kind === 'device') fail('EPERM');
+    if (this.image.mountPointOf(path) === path) fail('EBUSY');
     if (kind === 'directory' && this.list(path).length > 0) fail('ENOTEMPTY');
     this.#hideOriginal(path);
     if (entry.stored !== undefined) this.#disk.remove(this.#storedName(path, kind));
@@ -114,7 +115,9 @@ export class Tree {
   rename(from: string, to: string): void {
     const isFolder = this.get(from).kind === 'directory';
     this.#checkParent(to);
+    if (this.image.mountPointOf(dirname(from)) !== this.image.mountPointOf(dirname(to))) fail('EXDEV');
     if (from === to) return;
+    if ([from, to].some((path) => this.image.mountPointOf(path) === path)) fail('EBUSY');
     if (isWithin(to, from)) fail('EINVAL');
     const target = this.find(to, false);
     if (target !== undefined && (target.kind === 'directory') !== isFolder) fail(isFolder ? 'ENOTDIR' : 'EISDIR');

@@ -7,7 +7,7 @@ import { Addons } from './addons.ts';
 import { CommonJsLoader } from './commonjs.ts';
 import { type CompiledFile, compileFile } from './compile.ts';
 import { EsmLoader } from './esm.ts';
-import { filesOfImage, filesOfTree, type ModuleFiles } from './packages.ts';
+import { filesOfImage, filesOfTree, isDependency, type ModuleFiles } from './packages.ts';
 import { LoadProblems } from './problems.ts';
 import { createResolver, type ImportKind, isPath, type Resolver, sharedResolver } from './resolve.ts';
 
@@ -52,6 +52,11 @@ export class Loader {
   /** Returns undefined for built-in modules, JSON files and addons. */
   compile(path: string): CompiledFile | undefined {
     if (path.startsWith('node:') || path.endsWith('.json') || path.endsWith('.node')) return undefined;
+    const borrowed = isDependency(path)
+      ? undefined
+      : this.owner.tree.image.borrowedFolderOf(this.files.sourceOf(path) ?? '');
+    if (borrowed !== undefined)
+      this.owner.machine.substitute(`\`${borrowed}\` came from this machine, because no \`COPY\` has it`);
     try {
       return compileFile(this.files, path);
     } catch (error) {

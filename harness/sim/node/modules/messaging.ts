@@ -98,6 +98,11 @@ class Receiver extends EventTarget {
     return this.handle.hasRef();
   }
 
+  /** A thread can catch what `process.exit` throws, and go on. */
+  protected hasOwnerEnded(): boolean {
+    return this.#owner.hasEnded;
+  }
+
   protected receive(message: Message): void {
     if (this.isClosed) return;
     this.#queue.push(message);
@@ -141,7 +146,7 @@ export class MessagePort extends Receiver {
   }
 
   postMessage(value: unknown, transfer?: Transfer): void {
-    this.#peer?.receive(transferred(value, transfer));
+    if (!this.hasOwnerEnded()) this.#peer?.receive(transferred(value, transfer));
   }
 
   override close(): void {

@@ -154,3 +154,17 @@ it.each([
     substitutions: ['TLS was neither encrypted nor verified'],
   });
 });
+
+it.each([
+  ['https', 'http', 'ECONNRESET'],
+  ['http', 'https', 'EPROTO'],
+])('an %s server fails for an %s client', async (server, client, code) => {
+  const source = `require('${server}').createServer((_, response) => response.end()).listen(8000, () =>
+    require('${client}').get('${client}://localhost:8000').on('error', (error) => { console.log(error.code); process.exit() }));`;
+  expect((await runProject({ 'main.js': source })).lines).toEqual([code]);
+});
+
+it('lets two servers start in one tick', async () => {
+  const source = `for (const port of [3000, 9090]) require('http').createServer().listen(port); setTimeout(process.exit, 40_000);`;
+  expect((await runProject({ 'main.js': source })).status).toBe(0);
+});

@@ -11,7 +11,7 @@ import { binding, symbolOf } from './internals.ts';
 import { ListenerHandle } from './listener-handle.ts';
 import { TcpHandle } from './tcp-handle.ts';
 import { type IdleTimer, startIdleTimer } from './timers.ts';
-import { prepareTlsServer } from './tls.ts';
+import { prepareClient, prepareTlsServer } from './tls.ts';
 
 interface Socket extends net.Socket {
   _handle: { close(): void } | null;
@@ -69,6 +69,7 @@ export const connectPatch: Patch = () => {
           if (owner === undefined) return connect();
           const { path } = connectOptions(parameters);
           if (path) refuseUnixSocket(owner, path);
+          prepareClient(owner, this);
           if (this.destroyed || !this._handle) {
             this._peername = null;
             methods[replaceHandle]?.call(this, null);

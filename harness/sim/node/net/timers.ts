@@ -67,7 +67,8 @@ export function adoptNextTimers(owner: NodeProcess): void {
 function adopt({ machine }: NodeProcess, timer: RealTimer): void {
   const { _idleTimeout: milliseconds, _repeat: repeat, _timerArgs: parameters = [] } = timer;
   const callback = timer._onTimeout as Callback | null;
-  if (callback === null) return;
+  // Two servers that start in one tick both report the timers of the second.
+  if (callback === null || milliseconds < 0) return;
   clearTimeout(timer);
   // `clearTimeout` resets this field, which shows below that Node.js has cancelled the timer.
   Object.assign(timer, { _onTimeout: callback });

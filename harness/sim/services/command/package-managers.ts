@@ -21,6 +21,7 @@ const maxWorkspaceDepth = 3;
 interface Manifest {
   readonly name?: string;
   readonly version?: string;
+  readonly config?: object;
   readonly scripts?: Readonly<Record<string, string>>;
 }
 
@@ -53,6 +54,10 @@ export function stepsOfPackageManager(
     if (script === undefined) return [];
     const text = [script, ...(each === name ? args.map(shellWord) : [])].join(' ');
     const variables = {
+      ...Object.fromEntries(
+        Object.entries(manifest.config ?? {}).map(([key, value]) => [`npm_package_config_${key}`, String(value)]),
+      ),
+      INIT_CWD: start.cwd,
       npm_lifecycle_event: each,
       ...(manifest.name !== undefined && { npm_package_name: manifest.name }),
       ...(manifest.version !== undefined && { npm_package_version: manifest.version }),

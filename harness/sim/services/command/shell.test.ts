@@ -17,7 +17,7 @@ test.each([
   'set -e\nnode show fail && node show never\nnode show after\nnode show fail\nnode show never',
   'node show 1 &&\n  echo done \\\n  twice && cd sub && node ../show 2>&1 && node ../show fail && node ../show never',
   `sh -c 'node show fail; node show "$1"' name first && env A=2 node show; sh -ec 'node show fail; echo never'; echo end`,
-])('%s', async (text) => {
+])('the script %j', async (text) => {
   const { root } = writeProject({ 'show.js': show, 'start.sh': text, 'sub/empty': '' });
   const command = ['sh', 'start.sh', 'x y', 'z'];
   const env = { PATH: `${dirname(process.execPath)}:/usr/bin:/bin` };

@@ -22,6 +22,12 @@ export class UnknownProgram extends Error {}
 
 /** @throws HarnessError that quotes the first line that cannot be simulated */
 export function stepsOfScript(script: Script, place: Place, interpret: Interpreter): Steps {
+  if (script.text.includes('\r\n')) {
+    throw refusal(
+      `\`${script.file ?? 'its command'}\` has Windows line ends, which a shell cannot read`,
+      'Save it with LF line ends.',
+    );
+  }
   const shell = new Shell(script, place, interpret);
   try {
     return shell.run(parseScript(script.text));
