@@ -28,7 +28,7 @@ async function regenerate(
     throw new HarnessError({
       code: 'bad-input',
       message: `pitchpole ${context.version} cannot regenerate \`${file}\`, a history that pitchpole ${version} omitted.`,
-      hint: `Use that version: \`npx pitchpole@${version}\`.`,
+      hint: `Run the command with pitchpole ${version}.`,
     });
   }
   const { run } = await replay({ ...originOf(header, registry), registries: registry, ...recording });

@@ -1,40 +1,27 @@
-// Creates docs/report.png, the README's screenshot of a report. The seed is fixed, so the image changes only with the report's
-// design. Requires `chromium`.
+// Creates docs/report.png, the README's screenshot of a finding. Requires `chromium`.
+// Usage: node scripts/picture.mjs <the page of `pitchpole run oscar/races` in test/applications/oscar>
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { chromium } from 'playwright-core';
 
-process.chdir(fileURLToPath(new URL('..', import.meta.url)));
+const [report] = process.argv.slice(2);
+if (report === undefined) throw new Error('Give the path of a report with a finding, such as oscar-races-docker.html.');
 
-const results = mkdtempSync(join(tmpdir(), 'pitchpole-picture-'));
+const browser = await chromium.launch({
+  executablePath: chromiumPath(),
+  args: ['--no-sandbox', '--disable-background-networking'],
+});
 try {
-  const run = [
-    'run',
-    'consensus/quorum-loss',
-    '--seed',
-    '0x5eed1a7e',
-    '--results',
-    join(results, 'run'),
-    '--out',
-    results,
-  ];
-  const { status } = spawnSync(process.execPath, ['--import', 'tsx', 'cli/main.ts', ...run], {
-    stdio: 'inherit',
-  });
-  if (status !== 0) throw new Error(`the run exited with code ${status}`);
-  const browser = await chromium.launch({ executablePath: chromiumPath(), args: ['--no-sandbox'] });
   const page = await browser.newPage({ viewport: { width: 1200, height: 900 }, colorScheme: 'light' });
-  await page.goto(pathToFileURL(join(results, 'run', 'consensus-quorum-loss.html')).href);
-  await page.waitForSelector('main.live');
-  const key = await page.locator('.what-happened .key').first().boundingBox();
-  const height = Math.ceil((key?.y ?? 0) + (key?.height ?? 0) + 2);
-  await page.screenshot({ path: 'docs/report.png', fullPage: true, clip: { x: 0, y: 0, width: 1200, height } });
-  await browser.close();
+  await page.goto(pathToFileURL(report).href);
+  const finding = page.locator('main.live .comparison').first();
+  const { y } = await finding.boundingBox();
+  // The first statements show that both requests read before either wrote.
+  const last = await finding.locator('table').last().locator('tbody tr').nth(4).boundingBox();
+  const clip = { x: 0, y: y - 12, width: 1200, height: last.y + last.height - y + 14 };
+  await page.screenshot({ path: fileURLToPath(new URL('../docs/report.png', import.meta.url)), fullPage: true, clip });
 } finally {
-  rmSync(results, { recursive: true, force: true });
+  await browser.close();
 }
 
 function chromiumPath() {

@@ -52,9 +52,10 @@ it.each(pages)('%s uses standard terms', (page) => {
   expect(withoutCode(read(page)).match(banned) ?? []).toEqual([]);
 });
 
-it('the README links to every page', () => {
-  const readme = read('README.md');
-  expect(pages.filter((page) => page !== 'README.md' && !readme.includes(`](${page}`))).toEqual([]);
+it('the index links to every page', () => {
+  const index = read('docs/README.md');
+  const others = pages.filter((page) => page.startsWith('docs/') && page !== 'docs/README.md');
+  expect(others.filter((page) => !index.includes(`](${page.slice('docs/'.length)})`))).toEqual([]);
 });
 
 it('the results page lists every outcome with its reason, and every exit code of an error', () => {

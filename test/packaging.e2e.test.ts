@@ -51,6 +51,18 @@ describe('from its own tarball, without any install script', () => {
     ]);
   });
 
+  it('has no link to a file that it lacks', () => {
+    const home = join(installed, 'node_modules/pitchpole');
+    const dead = packed.files.flatMap(({ path }) => {
+      const text = path.endsWith('.md')
+        ? readFileSync(join(home, path), 'utf8').replace(/^```.*?^```|`[^`]*`/gms, '')
+        : '';
+      const links = [...text.matchAll(/\]\((?![a-z]+:)([^)#\s]+)/g)].map(([, link = '']) => link);
+      return links.filter((link) => !existsSync(join(home, path, '..', link))).map((link) => `${path}: ${link}`);
+    });
+    expect(dead).toEqual([]);
+  });
+
   it('has at most 1,000 files and 10.5 MB', () => {
     expect(packed.files.length).toBeLessThanOrEqual(1000);
     expect(packed.unpackedSize).toBeLessThanOrEqual(10_500_000);

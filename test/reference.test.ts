@@ -1,5 +1,5 @@
 /** The generated pages in `docs/reference` match the code, and document exactly the options that the code reads. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -10,11 +10,22 @@ import type { JsonObject } from '../harness/core/model/types.ts';
 import { nemeses } from '../nemeses/index.ts';
 import { pages } from '../scripts/docs/pages.ts';
 import { fromRoot, membersOf } from '../scripts/docs/source.ts';
+import { systems } from '../targets/systems/index.ts';
+import { untestedSystems } from '../targets/systems/untested/index.ts';
 import { workloads } from '../workloads/index.ts';
 import { planOf } from '../workloads/lib/drive.fixture.ts';
 
 it.each(Object.entries(pages))('%s is up to date (if not, run `npm run docs`)', async (path, generate) => {
   expect(readFileSync(fromRoot(path), 'utf8')).toBe(await generate());
+});
+
+it('the README counts the catalogue correctly', () => {
+  const isMechanism = (name: string): boolean => existsSync(fromRoot(`targets/mechanisms/${name}/patterns.ts`));
+  const mechanisms = readdirSync(fromRoot('targets/mechanisms')).filter(isMechanism);
+  const readme = readFileSync(fromRoot('README.md'), 'utf8');
+  expect(readme).toContain(` ${mechanisms.length} [mechanisms]`);
+  const tested = Object.keys(systems).filter((name) => !(name in untestedSystems));
+  expect(readme).toContain(` ${tested.length} [real systems]`);
 });
 
 function documentedOptions(kind: Kind, name: string): string[] {

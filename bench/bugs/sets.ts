@@ -12,7 +12,7 @@ export interface Goal {
   readonly searchesLonger?: boolean;
 }
 
-/** `docs/guides/mutants.md` describes each set. */
+/** `docs/catalogue/hidden-bugs.md` describes each set. */
 export const goals: Readonly<Record<SetName, Goal>> = {
   published: { found: 0.9, perMechanism: true, searchesLonger: true },
   subtle: { found: 1, searchesLonger: true },
