@@ -11,7 +11,7 @@ import { shellWord } from '../../harness/core/util/shell.ts';
 import { plural, visible } from '../../reports/text.ts';
 import { recordedConfig } from '../record/config.ts';
 import { type Exchange, lineOf } from '../record/exchange.ts';
-import { explain } from '../record/explain.ts';
+import { explain, warningsAbout } from '../record/explain.ts';
 import { flowOf, type RecordedFlow } from '../record/flow.ts';
 import { readHar } from '../record/har.ts';
 import { refuseLargeRecording } from '../record/limits.ts';
@@ -73,6 +73,7 @@ async function flowFrom({ stderr }: Context, name: string, exchanges: readonly E
   }
   if (flow.steps.every(({ request }) => request.isWrite))
     stderr.write('The flow has no read, so most bugs cannot show. Add one with `.read`.\n');
+  for (const warning of warningsAbout(flow.steps)) stderr.write(`${visible(warning)}\n`);
   return flow;
 }
 

@@ -1,4 +1,5 @@
 /** Chooses the requests that become steps. */
+import { dirname } from 'node:path/posix';
 import { preferring } from '../../harness/core/util/preferring.ts';
 import { Code, usesOf } from './code.ts';
 import { isHtml, typeOf, withoutQuery } from './exchange.ts';
@@ -36,9 +37,17 @@ function resultsAmong(all: readonly Step[], names: readonly string[]): readonly 
     path instanceof Code || needs.size > 0 || usesOf(headers).includes('key');
   const showsName = ({ request }: Step): boolean =>
     names.some((name) => name.length >= 3 && request.exchange.response.includes(name));
+  // Only `/orders` shows a second order beside `/orders/7`.
+  const isOwnCollection = ({ request: { exchange } }: Step): boolean =>
+    !isHtml(exchange) &&
+    all.some(
+      (other) =>
+        isOwn(other) &&
+        dirname(withoutQuery(other.request.exchange.path)) === withoutQuery(exchange.path).replace(/\/$/, ''),
+    );
   const showing = preferring(
     distinct,
-    (step) => isOwn(step) || showsName(step),
+    (step) => isOwn(step) || showsName(step) || isOwnCollection(step),
     // The page of something that is gone often redirects to a dashboard, which shows the work of other runs.
     (step) => !isHtml(step.request.exchange) || !isDeletedIn(all, step),
     // A page that lists what all runs of the flow have made grows until it is cut off.

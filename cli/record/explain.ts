@@ -1,4 +1,4 @@
-/** Says which step of a recorded flow failed, and which value probably needs a change. */
+/** Says which values of a recorded flow probably need a change. */
 import { truncate } from '../../harness/core/measure/format.ts';
 import { stepNameOf } from '../../harness/core/model/flow-step.ts';
 import type { Operation } from '../../harness/core/model/types.ts';
@@ -10,6 +10,20 @@ export interface Failure {
   /** 1 or 2. */
   readonly round: number;
 }
+
+/** About values that pass the verification, but are not what the client meant. */
+export const warningsAbout = (steps: readonly Step[]): string[] =>
+  steps.flatMap(({ name, guesses, request }) =>
+    guesses.flatMap((guess) => {
+      const start = `The step \`${name}\` sends ${listOf([guess])}`;
+      if (/^\d{4}-\d\d-\d\dT/.test(guess.value))
+        return `${start} in every run. If that time must be recent, compute it.`;
+      const isLargeNumber = /^\d{16,}$/.test(guess.value) && !request.exchange.body.includes(`"${guess.value}"`);
+      return isLargeNumber && guess.field !== '' && request.content.kind === 'json'
+        ? `${start} as text, because it is too large for a number.`
+        : [];
+    }),
+  );
 
 /** Returns two lines: what happened, and what to do. */
 export function explain({ operation, round }: Failure, steps: readonly Step[]): string[] {

@@ -78,6 +78,14 @@ async function runCommand(
   }
   // Its output may not end with a line break.
   stderr.write('\n');
+  if (proxy.exchanges().length === 0 && proxy.failure() !== undefined) {
+    const message = `The application answered no request (${proxy.failure()}).`;
+    throw new HarnessError({
+      code: 'bad-input',
+      message,
+      hint: 'Give --port the container port on which it speaks HTTP.',
+    });
+  }
   if (proxy.exchanges().length === 0) {
     const hint = 'Let it send its requests to the address in the variable BASE_URL.';
     throw new HarnessError({ code: 'bad-input', message: `No request of \`${program}\` has arrived.`, hint });

@@ -99,7 +99,10 @@ const inHeaders = ({ responseHeaders }: Exchange): Found[] =>
   });
 
 /** The fields that refer to something by its role, so that their names say nothing about its type. */
-const roles = /^(|parent|child|owner|author|assignee|member|from|to|source|target|object|item|entity|node|resource)$/;
+const roles =
+  /^(|parent|child|owner|author|assignee|member|from|to|source|target|src|dst|destination|sender|receiver|recipient|payer|payee|object|item|entity|node|resource)$/;
+
+export const isRoleName = (name: string): boolean => name !== '' && roles.test(name);
 
 /**
  * Chooses among the origins of one value. Small numbers are everywhere, so the name beside the value decides. Then a write is better

@@ -12,6 +12,8 @@ export interface RecordingProxy {
   readonly url: string;
   /** The answered requests, in the order in which they were sent. Static files are left out. */
   exchanges(): readonly Exchange[];
+  /** Why the last request without an answer got none. */
+  failure(): string | undefined;
   close(): void;
 }
 
@@ -19,6 +21,7 @@ export interface RecordingProxy {
 export async function openProxy(address: string, seen: (exchange: Exchange) => void): Promise<RecordingProxy> {
   const { hostname: host, port } = new URL(`http://${address}`);
   const slots: (Exchange | undefined)[] = [];
+  let failure: string | undefined;
   const server = createServer((request, response) => {
     const { method = 'GET', url: path = '/' } = request;
     if (!path.startsWith('/'))
@@ -39,6 +42,7 @@ export async function openProxy(address: string, seen: (exchange: Exchange) => v
       reply.on('error', () => response.destroy()).pipe(response.writeHead(status, reply.rawHeaders));
     });
     upstream.on('error', ({ message }) => {
+      failure = message;
       if (response.headersSent) response.destroy();
       else response.writeHead(502).end(`The application did not answer: ${message}\n`);
     });
@@ -59,6 +63,7 @@ export async function openProxy(address: string, seen: (exchange: Exchange) => v
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     exchanges: () => slots.filter((exchange) => exchange !== undefined),
+    failure: () => failure,
     close() {
       server.close().closeAllConnections();
       for (const socket of upgraded) socket.destroy();

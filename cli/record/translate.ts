@@ -7,7 +7,7 @@ import { Upload } from './content.ts';
 import { graphqlOf, jsonIn, withoutQuery } from './exchange.ts';
 import { freshName, mustBeUnique } from './fresh.ts';
 import { nameOf, singular, unique } from './names.ts';
-import { isIdName, looksGenerated, originsIn } from './origins.ts';
+import { isIdName, isRoleName, looksGenerated, originsIn } from './origins.ts';
 import { Outputs, type Source } from './outputs.ts';
 import type { Request } from './requests.ts';
 import { isPasswordName, type Variables } from './variables.ts';
@@ -135,7 +135,11 @@ export class Translator {
     if (typeof value === 'object' && value !== null) {
       // In `password: { first, second }`, the outer name counts.
       const inner = (key: string): string => (isSecretName(field, 'field') && !accountField.test(key) ? field : key);
-      return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, this.#value(item, inner(key))]));
+      // In `{ key: 'DB_PASSWORD', value }`, the name beside the value counts.
+      const { key: label = Object(value).name } = value as { key?: unknown };
+      const fieldOf = (key: string): string =>
+        key === 'value' && typeof label === 'string' && isSecretName(label, 'variable') ? 'secret' : inner(key);
+      return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, this.#value(item, fieldOf(key))]));
     }
     if (typeof value === 'number') return this.#number(value, field);
     if (typeof value !== 'string') return value as boolean | null;
@@ -224,15 +228,17 @@ export class Translator {
     return this.#outputs.use(origin, type);
   }
 
-  /** Besides `productId`, also `product` after a write to `/products`. */
+  /** Besides `productId`, also `product` after a write to `/products`, and `from` in a write. */
   #isId(field: string): boolean {
     const isResource = ({ request: { isWrite, exchange } }: Step): boolean =>
       isWrite && withoutQuery(exchange.path).split('/').map(singular).includes(singular(field));
+    if (this.#current.request.isWrite && isRoleName(field)) return true;
     return isIdName(field) || (field !== '' && this.#steps.some(isResource));
   }
 
   #isSecret = (text: string, field: string): boolean =>
-    isSecretName(field, this.#current.isLogin ? 'variable' : 'field') && !isSwitch(text);
+    /^(pin|otp|cv[cv])$/i.test(field) ||
+    (isSecretName(field, this.#current.isLogin ? 'variable' : 'field') && !isSwitch(text));
 
   /** Whether the application had named the value before, as it does with the choices of a field. */
   #wasOffered(text: string): boolean {

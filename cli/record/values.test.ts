@@ -1,5 +1,8 @@
 /** Values whose place in a request hides what they are. */
 import { expect, test } from 'vitest';
+import { warningsAbout } from './explain.ts';
+import { flowOf } from './flow.ts';
+import { selectRequests } from './requests.ts';
 import { configOf, exchange } from './testing.ts';
 
 test('names in a list, and a name that a POST creates in its path, become the fresh name', async () => {
@@ -53,4 +56,38 @@ test('a read as the new account is kept, even if it shows no name', async () => 
     exchange('GET /profile', null, { name: 'ann' }, { headers }),
   );
   expect(config).toContain("'/baskets'");
+});
+
+test('the IDs in `from` and `to` come from their outputs, but an equal amount stays', async () => {
+  const config = await configOf(
+    exchange('POST /wallets 201', {}, { id: 1 }),
+    exchange('POST /wallets 201', {}, { id: 2 }),
+    exchange('POST /transfers 201', { from: 1, to: 2, amount: 1 }, {}),
+  );
+  expect(config).toContain('{ from: outputs.createWallet.id, to: outputs.createWallet2.id, amount: 1 }');
+});
+
+test('the list that a new thing belongs to is kept beside its page', async () => {
+  const config = await configOf(
+    exchange('POST /checkout 201', {}, { id: 7 }),
+    exchange('GET /orders/7', null, { id: 7 }),
+    exchange('GET /orders', null, [{ id: 7 }]),
+    exchange('GET /countries', null, ['NZ']),
+  );
+  expect(config).toContain("get('/orders')");
+  expect(config).not.toContain('countries');
+});
+
+test('a PIN, and a value beside the name of a secret, are variables', async () => {
+  const body = { pin: 918273, settings: [{ key: 'DB_PASSWORD', value: 'hunter22' }] };
+  expect(await configOf(exchange('POST /apps 201', body, {}))).not.toMatch(/918273|hunter22/);
+});
+
+test('a time and a very large number get a warning', async () => {
+  const body = '{"expiresAt":"2027-01-31T12:00:00Z","count":9007199254740993}';
+  const { requests } = await selectRequests([exchange('POST /offers 201', body, {})]);
+  expect(warningsAbout(flowOf('shop', requests).steps)).toEqual([
+    expect.stringContaining('in `expiresAt` in every run'),
+    expect.stringContaining('in `count` as text'),
+  ]);
 });

@@ -27,7 +27,7 @@ const changeOf = (fact: Fact, value: string): string =>
   value
     .split('\n')
     .map((one) => phraseOf(fact, one))
-    .join(' for one client and ');
+    .join(' for one client and ') + (value.includes('\n') ? ' for the other' : '');
 
 function phraseOf({ source, path, aspect }: Fact, value: string): string {
   const size = Math.abs(Number(value));
