@@ -112,7 +112,7 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/targets/systems/redis/configuration/configuration': 240,
   'containers/targets/systems/redis/redis': 40,
   'containers/test/add-guides': 200,
-  'containers/test/applications/bugs': 600,
+  'containers/test/applications/bugs': 900,
   'containers/test/applications/ledger': 300,
   'containers/test/applications/storefront': 1500,
   'containers/test/applications/synapse': 900,

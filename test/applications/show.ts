@@ -1,5 +1,6 @@
 /**
  * Shows a bug with plain requests and `psql`. A lock on a table, as a slow query or `CREATE INDEX` takes it, makes a write wait.
+ * In a race, that write's database process is then paused while the second request runs.
  * A script prints what its requests lead to with and without the disturbance, and exits with 1 if that is the same.
  */
 import { execFileSync, spawn } from 'node:child_process';
@@ -12,6 +13,9 @@ const psql = ['exec', '-i', DATABASE_CONTAINER, 'psql', '-U', 'postgres', '-qAt'
 export const sql = (statement: string): string =>
   execFileSync('docker', [...psql, '-c', statement], { encoding: 'utf8' });
 const waiting = "FROM pg_stat_activity WHERE wait_event_type = 'Lock'";
+
+const signal = (name: string, pids: string) =>
+  execFileSync('docker', ['exec', DATABASE_CONTAINER, 'sh', '-c', `kill -${name} ${pids}`]);
 
 export type Request = () => Promise<unknown>;
 
@@ -65,21 +69,24 @@ export async function showRace(
   table: string,
   scenario: (both: (first: Request, second: Request) => Promise<void>) => Promise<string>,
 ): Promise<void> {
-  let answers: readonly string[] = [];
-  const outcomeOf = async (send: (first: Request, second: Request) => Promise<string[]>): Promise<string> => {
-    const result = await scenario(async (first, second) => {
-      answers = await send(first, second);
-    });
-    return `A ${answers[0]}, B ${answers[1]}; ${result}`;
-  };
+  const outcomeOf = (send: (first: Request, second: Request) => Promise<unknown>): Promise<string> =>
+    scenario(async (first, second) => void (await send(first, second)));
   compare({
     'A, then B': await outcomeOf(async (a, b) => [await answerTo(a), await answerTo(b)]),
-    'B, then A': await outcomeOf(async (a, b) => [await answerTo(b), await answerTo(a)].reverse()),
+    'B, then A': await outcomeOf(async (a, b) => [await answerTo(b), await answerTo(a)]),
     overlapping: await outcomeOf(async (a, b) => {
       const release = await lock(table);
-      const sent = [await sendUntilWaiting(a, 1), await sendUntilWaiting(b, 2)];
+      const held = await sendUntilWaiting(a, 1);
+      // If both waited for the lock, their order after it would be random.
+      const backends = sql(`SELECT pid ${waiting}`).trim().replaceAll('\n', ' ');
+      signal('STOP', backends);
       release();
-      return Promise.all(sent.map(({ answer }) => answer));
+      const other = await sendUntilWaiting(b, 2);
+      signal('CONT', backends);
+      const [first, second] = await Promise.all([held.answer, other.answer]);
+      console.log(`When they overlap, A ${first} and B ${second}.`);
+      // After a refusal, the result may rightly differ from both orders.
+      if (first !== 'succeeds' || second !== 'succeeds') process.exitCode = 1;
     }),
   });
 }
@@ -115,7 +122,7 @@ export async function showCut(
 }
 
 /** The last outcome is the disturbed one. */
-function compare(outcomes: Record<string, string>): void {
+export function compare(outcomes: Record<string, string>): void {
   for (const [name, outcome] of Object.entries(outcomes)) console.log(`${name}: ${outcome}`);
   const all = Object.values(outcomes);
   if (all.slice(0, -1).includes(all.at(-1) ?? '')) process.exitCode = 1;

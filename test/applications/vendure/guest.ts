@@ -16,7 +16,7 @@ export async function newGuest() {
   const change = (mutation: string) =>
     shop(`mutation { ${mutation} { ... on Order { code } ... on ErrorResult { errorCode } } }`);
   const add = (quantity: number) => change(`addItemToOrder(productVariantId: 1, quantity: ${quantity})`);
-  const { code } = Object(await add(1));
+  await add(1);
   const customer = `firstName: "Ann", lastName: "Lee", emailAddress: "${freshName()}@example.com"`;
   return {
     add,
@@ -24,6 +24,5 @@ export async function newGuest() {
     setCustomer: () => change(`setCustomerForOrder(input: { ${customer} })`),
     setShipping: () => change('setOrderShippingMethod(shippingMethodId: [1])'),
     activeOrder: async (fields: string) => JSON.stringify(await shop(`{ activeOrder { ${fields} } }`)),
-    placedOrder: async (fields: string) => JSON.stringify(await shop(`{ orderByCode(code: "${code}") { ${fields} } }`)),
   };
 }
