@@ -1,4 +1,4 @@
-/** The guide's test covers a single server that loses writes: test/configuration-guide.night.test.ts. */
+/** The guide's test covers a single server that loses writes: test/guides/test-a-configuration.night.test.ts. */
 import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

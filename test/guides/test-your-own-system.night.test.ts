@@ -4,9 +4,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { stepsOf } from './testing/page.ts';
-import { root } from './testing/program.ts';
-import { pythonImage } from './testing/python-image.ts';
+import { stepsOf } from '../testing/page.ts';
+import { root } from '../testing/program.ts';
+import { pythonImage } from '../testing/python-image.ts';
 
 const parent = mkdtempSync(join(tmpdir(), 'pitchpole-tutorial-'));
 const folder = join(parent, 'empty');

@@ -6,9 +6,9 @@ import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { findCompose } from '../../harness/compose/resolve/docker-compose.ts';
 import { hasCompose, testEnvironment } from '../../harness/compose/resolve/testing/fixtures.ts';
+import { configWithExamples, exampleNames, guide, steps } from '../examples/guide.ts';
+import { provideOfficialImages } from '../examples/images.ts';
 import { root } from '../testing/program.ts';
-import { configWithExamples, exampleNames, guide, steps } from './guide.ts';
-import { provideOfficialImages } from './images.ts';
 
 describe.skipIf(!hasCompose('the application guide'))('the application guide', () => {
   const parent = mkdtempSync(join(tmpdir(), 'pitchpole-guide-'));
@@ -59,9 +59,9 @@ describe.skipIf(!hasCompose('the application guide'))('the application guide', (
     const failure = /shop\/actions-none +FAIL \(violation\).*Duplicate effect: order-\d+ is in `\w+` \d times/s;
     expect(guide).toMatch(failure);
     expect(outputs.get(findsTheBug)).toMatch(failure);
-    expect(outputs.get('BUG=idempotency npx pitchpole run')?.match(/shop\/\S+ +PASS \(no violation\)/g)).toHaveLength(
-      10,
-    );
+    expect(
+      outputs.get('BUG=idempotency npx pitchpole run --build')?.match(/shop\/\S+ +PASS \(no violation\)/g),
+    ).toHaveLength(10);
   });
 
   // The shop has no leader, so that example is only type-checked.

@@ -2,10 +2,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { runCli } from '../cli/testing/run-cli.ts';
-import { folderWith } from '../targets/systems/testing/run-configuration.ts';
-import { stepsOf } from './testing/page.ts';
-import { root } from './testing/program.ts';
+import { runCli } from '../../cli/testing/run-cli.ts';
+import { folderWith } from '../../targets/systems/testing/run-configuration.ts';
+import { stepsOf } from '../testing/page.ts';
+import { root } from '../testing/program.ts';
 
 const page = 'test-a-configuration.md';
 const shown = [...readFileSync(join(root, 'docs/guides', page), 'utf8').matchAll(/^```text\n(.*?)^```$/gms)];
