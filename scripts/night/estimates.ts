@@ -150,6 +150,7 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/test/start-up/containers': 480,
   'containers/test/stubs': 120,
   'containers/test/track-record': 1500,
+  'containers/test/tutorial': 240,
   'containers/test/guides/test-your-own-system': 240,
 
   'platforms/desktop': 480,
