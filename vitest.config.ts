@@ -22,17 +22,20 @@ export const notSources = [...configDefaults.exclude, '**/dist/**', '**/.pitchpo
 
 const exclude = [...notSources, '**/*.{docker,e2e,night}.test.ts'];
 
-/**
- * The tests of code that only computes. They share worker processes, because loading the modules again for each file takes longer
- * than most of these tests. They must not change globals, environment variables or module state.
- */
-const pure = [
-  '{checkers,nemeses,workloads}/**/*.test.ts',
-  'harness/{core,histories,run}/**/*.test.ts',
-  'targets/{mechanisms,compositions}/**/*.test.ts',
+const all = [
+  '{harness,controller,cli,api,checkers,nemeses,workloads,targets,reports,claims,scripts,test}/**/*.test.ts',
 ];
 
-const all = ['{harness,controller,cli,api,targets,reports,claims,scripts,test}/**/*.test.ts'];
+/**
+ * These tests may change globals, environment variables or module state, so each file gets a process of its own. The others share
+ * processes, because loading the modules again for each file takes longer than most tests.
+ */
+const isolated = [
+  'harness/{compose,docker,process,sim}/**/*.test.ts',
+  'controller/options/offline.test.ts',
+  'harness/service/points/explorer.test.ts',
+  '{scripts,targets/packages,test/compatibility}/**/*.test.ts',
+];
 
 /** Chromium drops its open requests when a network interface appears, so `npm test` does not run this beside containers. */
 const chromium = ['reports/server/server.test.ts'];
@@ -46,9 +49,12 @@ export default defineConfig({
     // By default, Vitest leaves one core idle, which is half of a two-core machine.
     maxWorkers: '100%',
     projects: [
-      { extends: true, test: { name: 'isolated', include: all, exclude: [...exclude, ...pure, ...chromium] } },
+      { extends: true, test: { name: 'isolated', include: isolated, exclude } },
       { extends: true, test: { name: 'chromium', include: chromium } },
-      { extends: true, test: { name: 'pure', include: pure, exclude, isolate: false } },
+      {
+        extends: true,
+        test: { name: 'shared', include: all, exclude: [...exclude, ...isolated, ...chromium], isolate: false },
+      },
     ],
   },
 });

@@ -219,8 +219,7 @@ describe('the command line', () => {
     );
     const { code, err } = await type(`run mine --config ${file}`);
     expect([code, err]).toEqual([64, expect.stringContaining('There is no nemesis `partitoin`. Did you mean')]);
-    // The first config file that imports `pitchpole` has all its sources compiled.
-  }, 120_000);
+  });
 
   it('refuses an option that a nemesis does not have', async () => {
     const plan = JSON.stringify([{ nemesis: 'partition', lasts: '1s', options: { shpe: 'bridge' } }]);
@@ -239,11 +238,12 @@ describe('the command line', () => {
   });
 });
 
+/** It imports only a type, because a value would have all sources compiled. The end-to-end tests import the built package. */
 const config = `
-import { defineConfig, defineTarget, type Target } from 'pitchpole';
-const mine: Target = defineTarget({
+import type { Target } from 'pitchpole';
+const mine: Target = {
   name: 'mine', kind: 'mechanism', worlds: ['sim'], roles: () => ({ n1: 'replica' }), defaultNodes: 1,
   reference: {}, clients: {}, patterns: [],
-});
-export default defineConfig({ seeds: 5, targets: [mine] });
+};
+export default { seeds: 5, targets: [mine] };
 `;

@@ -18,6 +18,7 @@ import * as catalogue from '../targets/catalogue.ts';
 import { extensions } from '../targets/extensions.ts';
 import {
   nemeses,
+  neverSimulated,
   oneFault,
   runVariant,
   short,
@@ -187,9 +188,7 @@ describe('every nemesis', () => {
     let injected = 0;
     let targetsAffected = 0;
     const skipped: string[] = [];
-    // Faults that the simulator does not support are skipped, with a reason.
-    const never = /^cannot (cpu|memory|files|upgrade|reach services|promote) here: /;
-    const isHopeless = (): boolean => skipped.some((reason) => never.test(reason));
+    const isHopeless = (): boolean => skipped.some((reason) => neverSimulated.test(reason));
     for (let tried = 0; tried < hosts.length && targetsAffected < 3 && !isHopeless(); tried++) {
       const variant = hosts[(turn + tried) % hosts.length] as VariantRun;
       const before = injected;
@@ -208,7 +207,7 @@ describe('every nemesis', () => {
       }
       if (injected > before) targetsAffected++;
     }
-    if (injected === 0) expect(skipped).toContainEqual(expect.stringMatching(never));
+    if (injected === 0) expect(skipped).toContainEqual(expect.stringMatching(neverSimulated));
   });
 });
 

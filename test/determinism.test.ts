@@ -3,7 +3,15 @@
  * variant of every target, and for every nemesis. The nightly suite checks every buggy variant.
  */
 import { describe, expect, it } from 'vitest';
-import { nemeses, oneFault, runVariant, short, type VariantRun, variantRuns } from './testing/registries.ts';
+import {
+  nemeses,
+  neverSimulated,
+  oneFault,
+  runVariant,
+  short,
+  type VariantRun,
+  variantRuns,
+} from './testing/registries.ts';
 import { expectRepeatable, seed } from './testing/repeatable.ts';
 
 describe('the same seed twice gives the same bytes', () => {
@@ -27,8 +35,10 @@ describe('the same seed twice gives the same bytes', () => {
         const subject = fixed.find((candidate) => candidate.target === target) as VariantRun;
         const scenario = short(subject.flaw.scenario, [oneFault(nemesis)]);
         const first = await runVariant(subject, seed, scenario);
-        const wasInjected = first.result.history.faults.some(({ skipped }) => skipped === undefined);
-        if (wasInjected || tried === targets.length) return expectRepeatable(subject, scenario, first);
+        const isSettled = first.result.history.faults.some(
+          ({ skipped }) => skipped === undefined || neverSimulated.test(skipped),
+        );
+        if (isSettled || tried === targets.length) return expectRepeatable(subject, scenario, first);
       }
     },
   );

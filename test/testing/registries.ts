@@ -76,3 +76,6 @@ export const short = (scenario: Scenario, faults: readonly FaultRule[]): Scenari
   duration: seconds(4),
   faults,
 });
+
+/** The reason with which a fault is skipped if the simulator supports it on no target. */
+export const neverSimulated = /^cannot (cpu|memory|files|upgrade|reach services|promote) here: /;
