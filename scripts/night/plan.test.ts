@@ -1,8 +1,10 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { systems } from '../../targets/systems/index.ts';
+import { untestedSystems } from '../../targets/systems/untested/index.ts';
 import { estimatedPieces } from './estimates.ts';
 import { readOptions } from './options.ts';
-import { planNight, selectPieces, totalEstimate } from './plan.ts';
+import { planNight, selectPieces, stageOf, totalEstimate } from './plan.ts';
 import { allPieces, firstSeedOf, type Piece } from './stages.ts';
 
 const pieces = allPieces(0);
@@ -12,8 +14,8 @@ const rotating = (some: readonly Piece[]): string[] => namesOf(some.filter(({ sc
 const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
 
 describe.each([
-  { count: 1, maxNights: 22 },
-  { count: 4, maxNights: 3 },
+  { count: 1, maxNights: 7 },
+  { count: 4, maxNights: 2 },
 ])('with the default budget and $count shards', ({ count, maxNights }) => {
   const shardsOn = (day: number) =>
     range(count).map((index) => planNight(pieces, { ...defaults, day, shard: { index: index + 1, count } }));
@@ -28,10 +30,12 @@ describe.each([
     }
   });
 
-  it('every night runs the real systems once, and fits into two hours', () => {
+  it('every night runs each guide once, a real system and a mechanism on containers, and fits into two hours', () => {
+    const guides = namesOf(pieces).filter((name) => name.startsWith('guides/'));
     for (const plans of range(nights).map(shardsOn)) {
-      const names = plans.flatMap(({ tonight }) => namesOf(tonight));
-      expect(names.filter((name) => name.startsWith('systems/'))).toEqual(['systems/images', 'systems/run']);
+      const all = plans.flatMap(({ tonight }) => tonight);
+      expect(namesOf(all).filter((name) => guides.includes(name))).toEqual(guides);
+      expect(all.map(stageOf)).toEqual(expect.arrayContaining(['guides', 'systems', 'mechanisms']));
       for (const { tonight } of plans) expect(totalEstimate(tonight)).toBeLessThan(7_200_000);
     }
   });
@@ -53,7 +57,7 @@ it('the pieces of a night take turns at being first, so that a night that runs l
 });
 
 it('each date has its own seeds', () => {
-  const commandsOn = (day: number) => allPieces(firstSeedOf(day)).find(({ name }) => name === 'systems/run')?.commands;
+  const commandsOn = (day: number) => allPieces(firstSeedOf(day)).find(({ name }) => name === 'systems/etcd')?.commands;
   expect(commandsOn(defaults.day)).not.toEqual(commandsOn(defaults.day + 1));
   expect(firstSeedOf(39_999)).toBeLessThan(2 ** 32);
 });
@@ -62,6 +66,12 @@ it('every estimate belongs to a piece, and no two pieces share a name', () => {
   const onEveryHost = estimatedPieces.filter((name) => !name.startsWith('platforms/'));
   expect(onEveryHost.filter((name) => !namesOf(pieces).includes(name))).toEqual([]);
   expect(new Set(namesOf(pieces)).size).toBe(pieces.length);
+});
+
+it('every real system has a piece', () => {
+  const tested = Object.keys(systems).filter((name) => !(name in untestedSystems));
+  const parts = namesOf(pieces).flatMap((name) => /^systems\/(.*)/.exec(name)?.[1] ?? []);
+  expect(parts.sort()).toEqual(tested.sort());
 });
 
 it('every benchmark runs in some piece', () => {
@@ -76,11 +86,11 @@ const planOf = (...args: string[]): string[] => {
 };
 
 it.each([
-  ['presets', ['build', 'presets/light', 'presets/moderate', 'presets/severe']],
-  ['systems', ['build', 'engine', 'systems/images', 'systems/run']],
+  ['presets', ['build', 'presets/consensus', 'presets/references']],
+  ['systems/etcd', ['build', 'engine', 'systems/etcd']],
   ['mutants/lock', ['build', 'mutants/lock']],
   ['compose', ['compose']],
-  ['tutorial', ['browser', 'build', 'compose', 'containers/test/tutorial', 'engine', 'lockstep']],
+  ['track-record', ['browser', 'build', 'compose', 'containers/test/track-record', 'engine', 'lockstep']],
 ])('naming %s runs all of it, with its setup', (filter, expected) => {
   expect(planOf(filter).sort()).toEqual(expected);
 });

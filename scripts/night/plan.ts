@@ -24,8 +24,11 @@ export interface Plan {
   readonly others: readonly { readonly piece: Piece; readonly inNights: number; readonly shard: number }[];
 }
 
-/** The share of the budget that is planned. The rest absorbs wrong estimates. */
-const plannedShare = 0.9;
+/** The share of the budget that is planned. Estimates assume empty caches, so a machine that has run before has more to spare. */
+const plannedShare = 0.95;
+
+/** Every night runs some pieces of each of these stages. */
+const sampledStages = ['systems', 'mechanisms'];
 
 export const totalEstimate = (pieces: readonly Piece[]): number =>
   pieces.reduce((sum, { estimate }) => sum + estimate, 0);
@@ -50,7 +53,7 @@ export function selectPieces(all: readonly Piece[], filters: readonly string[]):
 export function planNight(pieces: readonly Piece[], { day, budget, shard }: PlanOptions): Plan {
   const scheduled = (schedule: Piece['schedule']) => pieces.filter((piece) => piece.schedule === schedule);
   const [setup, always, rotating] = [scheduled('setup'), scheduled('always'), scheduled('rotating')];
-  // The first shard runs what is due every night, so that only one machine builds all the images.
+  // The first shard runs what is due every night, so that only one machine builds its images.
   const fixed = Array.from({ length: shard.count }, (_, index) =>
     totalEstimate(index === 0 ? [...setup, ...always] : setup),
   );
@@ -92,7 +95,10 @@ interface Slot {
   load: number;
 }
 
-/** Gives each piece, longest first, to the least loaded slot, and adds nights until no slot is over the capacity. */
+/**
+ * Gives each piece, longest first, to the least loaded slot, and adds nights until no slot is over the capacity. Before that, each
+ * slot gets one piece of each sampled stage.
+ */
 function pack(pieces: readonly Piece[], fixedLoads: readonly number[], capacity: number): Slot[] {
   const longestFirst = pieces.toSorted((a, b) => b.estimate - a.estimate);
   // With a night for each piece, everything fits. The bound also ends the loop if rounding says otherwise.
@@ -100,11 +106,25 @@ function pack(pieces: readonly Piece[], fixedLoads: readonly number[], capacity:
     const slots = Array.from({ length: nights }, (_, night) =>
       fixedLoads.map((load, index): Slot => ({ night, shard: index + 1, pieces: [], load })),
     ).flat();
-    for (const piece of longestFirst) {
-      const emptiest = slots.reduce((best, slot) => (slot.load < best.load ? slot : best));
-      emptiest.pieces.push(piece);
-      emptiest.load += piece.estimate;
+    const left = new Set(longestFirst);
+    const give = (slot: Slot, piece: Piece | undefined): void => {
+      if (piece === undefined) return;
+      left.delete(piece);
+      slot.pieces.push(piece);
+      slot.load += piece.estimate;
+    };
+    for (const stage of sampledStages) {
+      for (const slot of slots)
+        give(
+          slot,
+          [...left].findLast((piece) => stageOf(piece) === stage),
+        );
     }
+    for (const piece of left)
+      give(
+        slots.reduce((best, slot) => (slot.load < best.load ? slot : best)),
+        piece,
+      );
     if (nights >= pieces.length || slots.every(({ load }) => load <= capacity)) return slots;
   }
 }

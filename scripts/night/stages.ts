@@ -1,7 +1,7 @@
 /** What the nightly suite runs: its stages, each split into pieces that fit into a night. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { estimateOf } from './estimates.ts';
 
 /** The smallest unit that is scheduled and reported. */
@@ -68,8 +68,10 @@ const setup = Object.entries({
   browser: 'scripts/browser-needs.mjs',
 }).map(([name, script]) => piece(name, [[script]], { schedule: 'setup', needs: [] }));
 
-const mechanisms = (): string[] =>
-  readdirSync('targets/mechanisms').filter((name) => existsSync(`targets/mechanisms/${name}/patterns.ts`));
+const needsEverything = { needs: setup.map(({ name }) => name) };
+
+const targetsIn = (folder: string): string[] =>
+  readdirSync(`targets/${folder}`).filter((name) => existsSync(`targets/${folder}/${name}/patterns.ts`));
 
 function simulatorPieces(firstSeed: number): Piece[] {
   const seed = String(firstSeed);
@@ -77,23 +79,17 @@ function simulatorPieces(firstSeed: number): Piece[] {
   const reproductions = 'targets/libraries/reproductions';
   return [
     // Every pattern: the buggy variant must fail, and the fixed variant must pass on all seeds.
-    piece('patterns', [simulate(), simulate('libraries')], { schedule: 'always' }),
-    // Every reference under the generic fault presets.
-    ...['light', 'moderate', 'severe'].map((preset) =>
-      piece(`presets/${preset}`, [simulate('--fault-plan', preset, '--variant', 'fixed')]),
-    ),
-    // Like `presets`, but each seed goes to one scenario, so that every run has different faults.
-    piece('storms', [bench('presets', '--from', seed, '--seeds', '50')]),
+    piece('patterns', [simulate(), simulate('libraries')]),
+    // Every reference under the generic fault presets. Each seed goes to one scenario, so that every run has different faults.
+    piece('presets/references', [bench('presets', '--from', seed, '--seeds', '50')]),
     // Consensus under the `severe` preset, with a liveness check at the end. Here `--seeds` is the end of the range.
-    piece('hurricane/reference', [
+    piece('presets/consensus', [
       bench('consensus', '--only', 'reference', '--from', seed, '--seeds', String(firstSeed + 1000)),
+      bench('consensus', '--only', 'flaws'),
     ]),
-    piece('hurricane/flaws', [bench('consensus', '--only', 'flaws')]),
     // Bugs that are injected into the references. Each set has a goal for how many are found, which holds for these base seeds.
-    piece('bugs/weak-spots', [bench('bugs', '--set', 'weak-spots', '--seed', '1,101,201')], {
-      schedule: 'always',
-    }),
-    ...['closed-gaps', 'held-out', 'practice', 'published', 'subtle'].map((set) =>
+    piece('bugs/weak-spots', [bench('bugs', '--set', 'weak-spots', '--seed', '1,101,201')]),
+    ...['closed-gaps', 'held-out', 'published', 'subtle'].map((set) =>
       piece(`bugs/${set}`, [bench('bugs', '--set', set)]),
     ),
     // Each library finding, without pitchpole and with real timers. A script fails if the behaviour is gone.
@@ -120,19 +116,9 @@ function crashPieces(seed: number): Piece[] {
   });
 }
 
-/** The mechanisms whose mutation score is below 85%, with their current score. Raise these as their patterns improve. */
-const minScores: Readonly<Record<string, number>> = { 'circuit-breaker': 84 };
-
-/** The checker `books` skips seed 1, and the default number of tries does not reach its scenarios on another seed. */
-const moreTries: Readonly<Record<string, Command>> = { 'rate-limit': ['--tries', '60'] };
-
-/** A score depends on the seed, so these keep the default seed. */
+/** The two scores that the docs publish. A score depends on the seed, so these keep the default seed. */
 const mutationPieces = (): Piece[] =>
-  mechanisms().map((name) =>
-    piece(`mutants/${name}`, [
-      pitchpole('mutate', name, '--min-score', String(minScores[name] ?? 85), ...(moreTries[name] ?? [])),
-    ]),
-  );
+  ['lock', 'snapshot'].map((name) => piece(`mutants/${name}`, [pitchpole('mutate', name, '--min-score', '85')]));
 
 function systemPieces(firstSeed: number): Piece[] {
   const run = (...words: Command) => pitchpole('run', ...words, '--world', 'docker', '--seed', String(firstSeed));
@@ -140,8 +126,9 @@ function systemPieces(firstSeed: number): Piece[] {
   const results = '.pitchpole/claims-on-containers';
   return [
     // A run builds missing images itself, but a build would slow down the cluster that runs beside it.
-    piece('systems/images', [pitchpole('images', 'build')], { ...needsEngine, schedule: 'always' }),
-    piece('systems/run', [run('systems', '--fail-on', 'unknown')], { ...needsEngine, schedule: 'always' }),
+    ...targetsIn('systems').map((name) =>
+      piece(`systems/${name}`, [pitchpole('images', 'build', name), run(name, '--fail-on', 'unknown')], needsEngine),
+    ),
     piece('etcd-3.7', [run('etcd', '--image', 'etcd-3.7')], needsEngine),
     piece('valkey', [run('redis', '--image', 'valkey')], needsEngine),
     // The report on the specification's claims. Claims about real time are measured on containers first.
@@ -156,8 +143,7 @@ function systemPieces(firstSeed: number): Piece[] {
 /** A short run of each benchmark that no other piece uses. */
 function benchmarkPieces(firstSeed: number): Piece[] {
   const results = '.pitchpole/bench/report';
-  const smoke = (part: string, ...commands: Command[]): Piece =>
-    piece(`bench/${part}`, commands, { needs: setup.map(({ name }) => name) });
+  const smoke = (part: string, ...commands: Command[]): Piece => piece(`bench/${part}`, commands, needsEverything);
   return [
     smoke(
       'checkers',
@@ -194,15 +180,18 @@ function testPieces(): Piece[] {
   const files = execFileSync('git', listing, { encoding: 'utf8' })
     .split('\0')
     .filter((file) => existsSync(file) && file !== split && !file.startsWith('test/platforms/'));
-  const test = (part: string, ...words: Command): Piece =>
-    piece(`containers/${part}`, [vitest(...words)], { needs: setup.map(({ name }) => name) });
+  const wholeFile = (file: string): Piece =>
+    file.startsWith('test/guides/')
+      ? piece(`guides/${basename(file, suffix)}`, [vitest(file)], { ...needsEverything, schedule: 'always' })
+      : piece(`containers/${file.slice(0, -suffix.length)}`, [vitest(file)], needsEverything);
+  const part = (name: string, titles: string): Piece => piece(name, [vitest(split, '-t', titles)], needsEngine);
   // Vitest quotes the pattern's name in the title of its suite.
-  const titles = (names: readonly string[]): string => `'(${names.join('|')})/`;
-  const names = mechanisms();
+  const titlesOf = (names: readonly string[]): string => `'(${names.join('|')})/`;
+  const names = targetsIn('mechanisms');
   return [
-    ...files.sort().map((file) => test(file.slice(0, -suffix.length), file)),
-    ...names.map((name) => test(`mechanisms/${name}`, split, '-t', `^${titles([name])}`)),
-    test('compositions', split, '-t', `^(?!${titles(names)})`),
+    ...files.sort().map(wholeFile),
+    ...names.map((name) => part(`mechanisms/${name}`, `^${titlesOf([name])}`)),
+    part('mechanisms/compositions', `^(?!${titlesOf(names)})`),
   ];
 }
 

@@ -1,7 +1,4 @@
-/**
- * Runs every mechanism on containers: each buggy variant must fail within three runs, and the fixed variant must pass
- * all three.
- */
+/** Runs every mechanism on containers: each buggy variant must fail within three runs, and the fixed variant must pass. */
 
 import { describe, expect, test } from 'vitest';
 import type { Flaw, Target } from '../../harness/core/model/target.ts';
@@ -64,8 +61,9 @@ describe.each(flaws)('$name', (testCase) => {
   });
 
   if (isRepeat) return;
-  test.each(seeds)('the fixed variant passes on seed %i', async (seed) => {
-    const { valid, doubts, verdicts } = await run('fixed', seed);
+  // The simulator tries many seeds. One run here shows that real time and sockets do not change the verdict.
+  test('the fixed variant passes', async () => {
+    const { valid, doubts, verdicts } = await run('fixed', 1);
     // Compare the summaries, because a container run cannot be replayed to get the details.
     const others = verdicts.filter((verdict) => verdict.valid !== 'valid').map(({ summary }) => summary);
     expect({ valid, doubts, others }).toEqual({ valid: 'valid', doubts: [], others: [] });

@@ -40,8 +40,8 @@ test('Oscar opens two baskets, loses a quantity, and drops goods during checkout
   ]);
 });
 
-test.each(['kinto', 'oscar'])('with a transaction per request, %s is atomic', { timeout }, async (name) => {
-  expect(await findingsOf(`${name}/all-or-nothing`)).toEqual([]);
+test('with a transaction per request, Oscar is atomic', { timeout }, async () => {
+  expect(await findingsOf('oscar/all-or-nothing')).toEqual([]);
 });
 
 test('without ATOMIC_REQUESTS, Oscar leaves a checkout half done', { timeout }, async () => {

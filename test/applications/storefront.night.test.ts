@@ -1,6 +1,6 @@
 /** Crash points on Django with Celery, RabbitMQ, PostgreSQL and a payment provider. */
 import { describe, expect, test } from 'vitest';
-import { hasStacks, useStack } from './stacks.ts';
+import { hasStacks, storefrontConfig, useStack } from './stacks.ts';
 
 describe.skipIf(!hasStacks)('the storefront (needs ../shared)', { timeout: 1_800_000 }, () => {
   const { crash, pitchpole, changed } = useStack('storefront');
@@ -43,7 +43,8 @@ describe.skipIf(!hasStacks)('the storefront (needs ../shared)', { timeout: 1_800
     expect([code, out.match(/store\/(races|all-or-nothing) +PASS/g)?.length], out).toEqual([0, 2]);
   });
 
-  test('passes every point, also those of the acknowledgement', async () => {
+  test('a test of at most 45 lines passes every point, also those of the acknowledgement', async () => {
+    expect(storefrontConfig.trimEnd().split('\n').length).toBeLessThanOrEqual(45);
     const { outcome, points } = await crash(['store']);
     expect([outcome, points.filter((point) => point.outcome !== 'PASS')]).toEqual(['PASS', []]);
     expect(points.map(({ id }) => id)).toContain('buy.pay/worker/kill-before/rabbitmq:basic.ack celery');

@@ -1,4 +1,4 @@
-/** `pitchpole crash` names the window of each deliberate bug that needs one, and passes the sound examples. */
+/** `pitchpole crash` names the window of each deliberate bug that needs one, and passes a sound example. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -21,8 +21,9 @@ async function runWith(example: Example, bug: string, ...words: readonly string[
   return { code, ...result, violation: result.runs[0]?.violations[0] };
 }
 
-it.each(examples)('%s passes every point', { timeout: 1_200_000 }, async (example) => {
-  const { code, points } = await runWith(example, 'none', 'crash', example);
+// The simulator tries every point of the shop.
+it('payouts passes every point', { timeout: 1_200_000 }, async () => {
+  const { code, points } = await runWith('payouts', 'none', 'crash', 'payouts');
   expect(points.filter(({ outcome }) => outcome !== 'PASS')).toEqual([]);
   expect(points.length).toBeGreaterThan(20);
   expect(code).toBe(0);

@@ -20,8 +20,8 @@ const shortestIn = (output: string): number =>
   Math.min(...[...output.matchAll(/shrunk {2}to (\d+) of/g)].map(([, operations]) => Number(operations)));
 
 describe.skipIf(lacksServers('the shop in the simulator'))('the shop in the simulator', { timeout: 2_400_000 }, () => {
-  it.each(['none', 'crash-only'])('passes every default test with BUG=%s', async (bug) => {
-    const { code, out, err } = await simulate(bug, 'run', '--fail-on', 'unknown');
+  it('passes every default test', async () => {
+    const { code, out, err } = await simulate('none', 'run', '--fail-on', 'unknown');
     expect(code, out + err).toBe(0);
   });
 

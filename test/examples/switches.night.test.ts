@@ -1,4 +1,7 @@
-/** The examples pass the default tests, and fail with each of their deliberate bugs. */
+/**
+ * The examples pass the default tests, and fail with each of their deliberate bugs. The application guide runs the sound shop and
+ * `idempotency`, and `crash.night.test.ts` finds `outbox`.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,7 +20,6 @@ const runWith = (example: Example, bug: string, ...words: readonly string[]) =>
   run(['run', ...words, '--out', out, '--fail-on', 'unknown'], folderOf(example), { BUG: bug });
 
 it.each([
-  ['shop', 'none'],
   ['shop', 'crash-only'],
   ['payouts', 'none'],
 ] as const)('%s with BUG=%s passes every default test', { timeout: 1_200_000 }, async (example, bug) => {
@@ -26,12 +28,10 @@ it.each([
 });
 
 it.each([
-  ['shop', 'idempotency', 'actions-none', /Duplicate effect: order-\d+/],
   ['shop', 'local-lock', 'actions-none', /Duplicate effect: order-\d+/],
   ['shop', 'oversell', 'actions-none', /Out of bounds: `stock`/],
   // Without jitter, this race happens in only some runs.
   ['shop', 'cache', 'register-links', /Stale read/],
-  ['shop', 'outbox', 'actions-kill', /Lost effect: order-\d+/],
 ] as const)('%s with BUG=%s fails %s', async (example, bug, test, anomaly) => {
   const { code, out, err } = await runWith(example, bug, `${example}/${test}`);
   expect([code, out], err).toEqual([1, expect.stringMatching(anomaly)]);
