@@ -16,7 +16,11 @@ import { addToManifest } from '../harness/histories/retention.ts';
 import type { Registry } from '../harness/run/registry.ts';
 import { originOf, type ReplayOptions, replay } from '../harness/run/replay.ts';
 
-/** @throws HarnessError (`bad-input`) if another version stored the run, or if the test has changed since. */
+/**
+ * The digest shows whether the run is the same, so this also works for the runs of other versions.
+ *
+ * @throws HarnessError (`bad-input`) if the seed now gives a different run.
+ */
 async function regenerate(
   context: Context,
   file: string,
@@ -24,15 +28,15 @@ async function regenerate(
   recording: Pick<ReplayOptions, 'sink' | 'messages'>,
 ): Promise<History> {
   const { version, hash, header } = readOmitted(resolve(context.folder, file));
+  const { run } = await replay({ ...originOf(header, registry), registries: registry, ...recording });
+  if (digestOf(run) === hash) return run.history;
   if (version !== context.version) {
     throw new HarnessError({
       code: 'bad-input',
-      message: `pitchpole ${context.version} cannot regenerate \`${file}\`, a history that pitchpole ${version} omitted.`,
+      message: `pitchpole ${context.version} cannot regenerate \`${file}\`, a history that pitchpole ${version} omitted: its seed now gives a different run.`,
       hint: `Run the command with pitchpole ${version}.`,
     });
   }
-  const { run } = await replay({ ...originOf(header, registry), registries: registry, ...recording });
-  if (digestOf(run) === hash) return run.history;
   throw new HarnessError({
     code: 'bad-input',
     message: `pitchpole cannot regenerate \`${file}\`: its seed now gives a different run, so the code under test has changed.`,

@@ -77,17 +77,30 @@ it('writes the same pages again', async () => {
   expect(markup('again')).toBe(markup('large'));
 });
 
-it.each([
-  ['version', 'pitchpole 1.2.3 cannot regenerate'],
-  ['hash', 'the code under test has changed'],
-])('says that it cannot regenerate a history with another %s, and keeps its page', async (field, message) => {
-  copy(field);
-  const file = `${field}/a-p0.forgets.fixed.jsonl.omitted`;
-  writeFileSync(join(folder, file), JSON.stringify({ ...JSON.parse(read(file)), [field]: '0' }));
-  expect(await cli(`replay ${file}`)).toMatchObject({ code: 64, err: expect.stringContaining(message) });
-  expect(await cli(`report ${field}`)).toMatchObject({ code: 0, err: expect.stringContaining(message) });
-  expect(read(`${field}/a-p0.html`)).toBe(read('large/a-p0.html'));
+/** Copies the large suite, and changes the placeholder of one history. */
+function withPlaceholder(name: string, changes: object): string {
+  copy(name);
+  const file = `${name}/a-p0.forgets.fixed.jsonl.omitted`;
+  writeFileSync(join(folder, file), JSON.stringify({ ...JSON.parse(read(file)), ...changes }));
+  return file;
+}
+
+it('regenerates a history that an earlier version omitted, if its seed gives the same run', async () => {
+  expect(await cli(`check ${withPlaceholder('earlier', { version: '0' })}`)).toMatchObject({ code: 0 });
 });
+
+it.each([
+  ['version', { version: '0', hash: '0' }, 'Run the command with pitchpole 0.'],
+  ['hash', { hash: '0' }, 'the code under test has changed'],
+])(
+  'says that it cannot regenerate another run with another %s, and keeps its page',
+  async (field, changes, message) => {
+    const file = withPlaceholder(field, changes);
+    expect(await cli(`replay ${file}`)).toMatchObject({ code: 64, err: expect.stringContaining(message) });
+    expect(await cli(`report ${field}`)).toMatchObject({ code: 0, err: expect.stringContaining(message) });
+    expect(read(`${field}/a-p0.html`)).toBe(read('large/a-p0.html'));
+  },
+);
 
 it('does not regenerate a history if only the values of the replies have changed', async () => {
   writeFileSync(

@@ -93,7 +93,7 @@ export const digestOf = ({ hash, history }: RunResult): string =>
 
 /** What is left of an omitted history. */
 export interface Omitted {
-  /** The version of pitchpole that can regenerate it. */
+  /** The version of pitchpole that omitted it. */
   readonly version: string;
   /** The digest that the regenerated run must have. */
   readonly hash: string;

@@ -62,7 +62,7 @@ export interface RunResult {
   readonly file?: string;
   /** Set instead of `file` if the history is stored with gzip. */
   readonly compressedFile?: string;
-  /** Set instead of `file` if the history was omitted. It names a small file from which this version regenerates it. */
+  /** Set instead of `file` if the history was omitted. It names a small file from which it is regenerated. */
   readonly omittedFile?: string;
   /** The log file of each node, next to the history. */
   readonly logs?: Readonly<Record<NodeId, string>>;
