@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { MutationResult } from '../harness/core/model/mutants.ts';
-import { stepsOf } from './testing/page.ts';
 import { run } from './testing/program.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-mutate-'));
@@ -185,22 +184,6 @@ it('stops if a checker throws without any mutant', async () => {
   const source = switchedNode.replace('breaksChecker = false', 'breaksChecker = true');
   expect(await mutateSwitched(source)).toMatchObject({ code: 70, err: expect.stringContaining('`fragile` threw') });
 });
-
-it('the tutorial in docs/guides/mutants.md raises the score from 90% to 100%', async () => {
-  const elsewhere = mkdtempSync(join(tmpdir(), 'pitchpole-store-'));
-  const scores: number[] = [];
-  for (const step of stepsOf('mutants.md')) {
-    if (step.kind === 'create') writeFileSync(join(elsewhere, step.path), step.text);
-    else if (step.kind === 'change') execFileSync('git', ['apply'], { cwd: elsewhere, input: step.text });
-    else if (step.text.startsWith('npx pitchpole')) {
-      const { out, err } = await run(step.text.split(' ').slice(2), elsewhere);
-      scores.push(Number(/^store: (\d+) ?%/m.exec(out)?.[1] ?? Number.NaN));
-      expect(err).not.toContain('pitchpole:');
-    }
-  }
-  rmSync(elsewhere, { recursive: true });
-  expect(scores).toEqual([90, 100]);
-}, 900_000);
 
 it('--min-score with --changed applies to the changed lines only', async () => {
   const none = await run(['mutate', 'mine', '--changed', '--min-score', '100'], folder);

@@ -1,5 +1,5 @@
 /**
- * Tests a release candidate in containers, against another release and in a rolling upgrade.
+ * Tests a rolling upgrade in containers.
  *
  * The store keeps each value in a file. Release 1 writes numbers and release 2 writes objects. `2-bad` cannot read the numbers.
  */
@@ -50,7 +50,7 @@ const store = defineService({
   clients: {
     register: httpClient({ read: ({ key, get }) => get('/' + key), write: ({ key, input, put }) => put('/' + key, input) }),
   },
-  faults: { none: [], good: upgradeTo('pitchpole-test-store:2'), bad: upgradeTo('pitchpole-test-store:2-bad') },
+  faults: { good: upgradeTo('pitchpole-test-store:2'), bad: upgradeTo('pitchpole-test-store:2-bad') },
   scenario: { duration: '7s' },
   checkers: [checkers.slo({ baseline: { errors: 0.01 } })],
 });
@@ -76,11 +76,4 @@ test('an upgrade fails if the new release misreads old data, and passes otherwis
   expect(out).toMatch(/✓ store\/good +PASS \(no violation\)/);
   expect(out).toMatch(/✕ store\/bad +FAIL \(violation\)/);
   expect(code).toBe(1);
-});
-
-test('--against compares outcomes and service levels with another release', async () => {
-  const { out, code } = await run(['run', 'store/none', '--against', 'pitchpole-test-store:2'], folder);
-  expect(out).toMatch(/against pitchpole-test-store:2, .*\n {2}store\/none: both PASS \(no violation\)\n/);
-  expect(out).toMatch(/now: at baseline: 0% errors, p99 .+\n +pitchpole-test-store:2: at baseline/);
-  expect(code).toBe(0);
 });

@@ -1,4 +1,4 @@
-/** Replays a simulator failure in containers, where the same schedule must expose the same bug in real time. */
+/** Replays a shrunk simulator failure in containers. The test of docs/guides/search.md replays the original one. */
 
 import { expect, test } from 'vitest';
 import type { History } from '../harness/core/model/types.ts';
@@ -30,15 +30,6 @@ async function inContainers(history: History) {
   const { run } = await replay({ ...origin, world: 'docker', sourceWorld: 'sim', registries: registry });
   return checkReplayedFaults(run, history);
 }
-
-test('a flaw found in the simulator is detected in containers with the same schedule', async () => {
-  const { history } = await failInSimulator();
-  const run = await inContainers(history);
-  expect(run.history.header).toMatchObject({ world: 'docker', cameFrom: 'sim', schedule: history.header.schedule });
-  expect(injectedOf(run.history)).toEqual(['power']);
-  expect(run.doubts).toEqual([]);
-  expect(run.anomalies).toContain('lost-write');
-});
 
 // The shrunk run depends on millisecond timing, which containers cannot reproduce, so the verdict is not asserted.
 test('the shrunk run replays in containers with the same operations and faults', async () => {

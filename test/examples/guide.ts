@@ -1,11 +1,7 @@
 /** The parts of docs/guides/test-an-application.md that its tests use. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { examplesOf, stepsOf } from '../testing/page.ts';
-import { root } from '../testing/program.ts';
 
 const page = 'test-an-application.md';
-export const guide = readFileSync(join(root, 'docs/guides', page), 'utf8');
 export const steps = stepsOf(page);
 export const config = steps.find(({ kind }) => kind === 'create')?.text ?? '';
 

@@ -1,6 +1,6 @@
 /**
  * Extracts the steps of a tutorial in docs/guides: "Create `path`:" before a code block, "Change `path`:" before a diff,
- * "Add to `path`:" before an import and an index entry, and `sh` blocks with one command per line.
+ * "Add to `path`:" before an import and an index entry, and commands: the lines of `sh` blocks, and `$ ` lines in other blocks.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -22,15 +22,12 @@ export function examplesOf(page: string, language = 'ts'): string[] {
 
 export function stepsOf(page: string): Step[] {
   const text = readFileSync(join(root, 'docs/guides', page), 'utf8');
-  const blocks = text.matchAll(/(?:(Create|Change|Add to) `([^`]+)`:\n\n)?^```(\w+)\n(.*?)^```$/gms);
-  return [...blocks].flatMap(([, verb, path, language, body]): Step[] => {
-    if (verb !== undefined && path !== undefined) {
-      return [{ kind: kinds[verb as keyof typeof kinds], path, text: body as string }];
-    }
-    if (language !== 'sh') return [];
-    return (body as string)
-      .trim()
-      .split('\n')
-      .map((line) => ({ kind: 'command', text: line }));
+  const blocks = text.matchAll(/(?:(Create|Change|Add to) `([^`]+)`:\n\n)?^ *```(\w*)\n(.*?)^ *```$/gms);
+  return [...blocks].flatMap(([, verb, path, language, body = '']): Step[] => {
+    if (verb !== undefined && path !== undefined)
+      return [{ kind: kinds[verb as keyof typeof kinds], path, text: body }];
+    const lines = body.replace(/ *\\\n */g, ' ').replace(/(^| +)# .*/gm, '');
+    const commands = lines.match(language === 'sh' ? /\S.*/g : /(?<=^ *\$ ).+/gm) ?? [];
+    return commands.map((command) => ({ kind: 'command', text: command }));
   });
 }

@@ -1,0 +1,25 @@
+/** Runs the examples in the later sections of "Test an application". The page's commands are in test/guides. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { copyShop, linkPackage, useProject } from '../guides/project.ts';
+import { run } from '../testing/program.ts';
+import { configWithExamples, exampleNames } from './guide.ts';
+import { provideOfficialImages } from './images.ts';
+
+const project = useProject(async (folder) => {
+  await provideOfficialImages('shop');
+  linkPackage(folder);
+  copyShop(folder);
+  writeFileSync(join(folder, 'pitchpole.config.ts'), configWithExamples);
+});
+
+// The shop has no leader, so that example is only type-checked.
+it.each(exampleNames.filter((name) => !name.startsWith('inspect')))(
+  'the example %s passes on the shop',
+  async (name) => {
+    const filter = name.startsWith('faults') ? name : `${name}/kill`;
+    const { code, out, err } = await run(['run', filter, '--fail-on', 'unknown'], project());
+    expect([code, out], out + err).toEqual([0, expect.stringContaining('PASS (no violation)')]);
+  },
+);

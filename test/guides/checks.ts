@@ -1,0 +1,302 @@
+/** Every command of the README and the guides, in the order of its page, and what it must do. */
+import { once } from 'node:events';
+import { WebSocket } from 'undici';
+import { expect } from 'vitest';
+
+export interface Check {
+  /** As on the page, without its comment. */
+  readonly command: string;
+  /** Why it is not run. Only for the set-up of the machine. */
+  readonly exempt?: string;
+  /** Appended to a command that would take minutes. The last value of a flag wins. */
+  readonly narrow?: string;
+  /** Shell text for its `<placeholder>`. */
+  readonly fill?: string;
+  /** Its folder, relative to the project. */
+  readonly in?: string;
+  /** A shell command that makes what the page assumes the reader has. */
+  readonly before?: string;
+  /** What the reader does once the output matches. */
+  readonly meanwhile?: { readonly at: RegExp; act(match: string, pressCtrlC: () => void): void | Promise<void> };
+  /** Default: 0. */
+  readonly exit?: number | readonly number[];
+  readonly shows?: RegExp;
+  /** A shell command that must succeed afterwards. */
+  readonly after?: string;
+}
+
+const passes = (test: string) => ({ shows: new RegExp(`${test} +PASS \\(no violation\\)`) });
+const installs = { after: 'test -x node_modules/.bin/pitchpole' };
+const newest = (file: string): string => `$(ls -t .pitchpole/runs/*/${file} | head -1)`;
+const runWith = (file: string): string => `$(basename $(dirname ${newest(file)}))`;
+const nodeFor = (workload: string): string =>
+  `printf '#!/bin/sh\\nexec python3 %s/examples/process/node.py ${workload}\\n' "$PWD" > node && chmod +x node`;
+
+const interrupted = {
+  meanwhile: { at: /elapsed/, act: (_, pressCtrlC) => pressCtrlC() },
+  exit: 130,
+  shows: /resume +npx pitchpole run --resume/,
+} satisfies Partial<Check>;
+
+const debugged = {
+  in: 'examples/shop',
+  exit: 1,
+  fill: newest('shop-actions-none.*.fixed*.jsonl'),
+  meanwhile: {
+    at: /ws:\/\/127\.0\.0\.1:9229\/[\w-]+(?=,)/,
+    async act(url) {
+      const socket = new WebSocket(url);
+      await once(socket, 'open');
+      socket.send(JSON.stringify({ id: 1, method: 'Runtime.runIfWaitingForDebugger' }));
+      await once(socket, 'message');
+      socket.close();
+    },
+  },
+} satisfies Partial<Check>;
+
+const doubleCharge = {
+  exit: 1,
+  shows: /shop\/\S*none +FAIL \(violation\).*Duplicate effect: order-\d+ is in `\w+` \d times/s,
+};
+
+export const checks: Readonly<Record<string, readonly Check[]>> = {
+  '../../README.md': [
+    { command: 'npm ci && npx pitchpole run', in: '../pitchpole', shows: /^\d+ PASS\b.* runs/m },
+    { command: 'npm cit', exempt: 'It installs what the tests need on the machine, and CI runs it on every commit.' },
+    {
+      command: 'npm install --save-dev ../pitchpole/pitchpole-*.tgz',
+      before: 'cd ../pitchpole && npm pack --ignore-scripts',
+      ...installs,
+    },
+    { command: 'npx pitchpole record -- sh requests.sh', after: "grep -q 'setDone' pitchpole.config.ts" },
+    { command: 'npx pitchpole run', narrow: '--grep races --action setDone', exit: 1, shows: /race\/main\.setDone/ },
+    {
+      command: 'npx pitchpole run consensus/split-brain -w docker',
+      in: '../pitchpole',
+      shows: /consensus\/split-brain +PASS \(reproduced\)/,
+    },
+    {
+      command: 'npx pitchpole run redis --system-config redis.conf',
+      in: '../pitchpole',
+      before: "echo 'appendonly no' > redis.conf",
+      exit: [0, 1],
+      shows: /Writes lost on power loss +[1-9][\d,]* of /,
+    },
+  ],
+
+  'check-a-history.md': [
+    { command: 'npx pitchpole check history.edn', exit: 1, shows: /^invalid +history\.edn .*G2-item \(write-skew\)/ },
+    {
+      command: 'npx pitchpole check history.edn --consistency snapshot-isolation',
+      shows: /^valid +history\.edn .*snapshot-isolation, though not repeatable-read/,
+    },
+    { command: 'npx pitchpole check store', exit: 1, shows: /^invalid .*G2-item/m },
+    {
+      command: 'npx pitchpole check store/bank/20260102T030405.678Z/results.edn',
+      exit: 1,
+      shows: /^invalid .*G2-item/m,
+    },
+    {
+      command: 'npx pitchpole check --certificate good.log bad.log',
+      exit: 1,
+      shows: /in this order: 0 1\n.*these alone have no order: 1\n/s,
+    },
+    {
+      command: 'npx pitchpole convert history.jsonl --to edn --output history.edn',
+      before: 'npx pitchpole convert history.edn --to jsonl --output history.jsonl && rm history.edn',
+      after: 'npx pitchpole check history.edn | grep G2-item && rm history.jsonl',
+    },
+    {
+      command: 'npx pitchpole convert history.edn --to jsonl --output history.jsonl',
+      after: 'npx pitchpole check history.jsonl | grep G2-item',
+    },
+  ],
+
+  'continuous-integration.md': [
+    {
+      command: 'npx pitchpole run --reporter line --reporter junit --reporter html --results report',
+      narrow: 'shop/none',
+      exit: 1,
+      after: "grep -q '<failure' report/junit.xml && test -s report/index.html",
+    },
+    {
+      command: `MODE=strict DB_PASSWORD="\${DB_PASSWORD:?}" npx pitchpole replay shop/kill --config pitchpole.config.ts --seed 0x5eed1a7e -w docker --image api=shop:rc1`,
+      exit: 1,
+      shows: /Duplicate effect/,
+      after: `head -1 ${newest('shop-kill*.jsonl')} | grep shop:rc1`,
+    },
+    {
+      command: 'npx pitchpole run --last-failed',
+      before: 'npx pitchpole run shop/none; test $? = 1',
+      ...doubleCharge,
+    },
+    {
+      command: 'npx pitchpole run --last-failed --repeat 10',
+      narrow: '--repeat 2',
+      exit: 1,
+      shows: /duplicate-effect on [12] of 2 runs/,
+    },
+  ],
+
+  'maelstrom-programs.md': [
+    {
+      command:
+        'npx pitchpole test -w broadcast --bin ./node --node-count 5 --time-limit 20 --rate 10 --nemesis partition',
+      before: nodeFor('broadcast'),
+      ...passes('program/broadcast'),
+    },
+    {
+      command: 'npx pitchpole test -w kafka --bin "python3 examples/process/node.py kafka"',
+      ...passes('program/kafka'),
+    },
+    {
+      command: 'npx pitchpole test -w kafka --bin "python3 examples/process/node.py kafka flawed"',
+      exit: 1,
+      shows: /program\/kafka +FAIL \(violation\)/,
+    },
+    {
+      command:
+        'npx pitchpole test -w lin-kv --bin "python3 examples/process/raft.py two-logs" --nodes 5 --duration 20s --nemesis partition',
+      // As the page says, this bug escapes about half of the runs.
+      exit: [0, 1],
+      shows: /program\/lin-kv +(PASS \(no violation\)|FAIL \(violation\))/,
+    },
+    {
+      command: `npx pitchpole test -w lin-kv --bin ./node --nodes 5 --concurrency 30 --rate 300 --fault-plan '{"nemesis": "reorder", "lasts": "100%", "options": {"target": "all", "share": 0.5, "byMs": 100}}'`,
+      before: nodeFor('lin-kv'),
+      ...passes('program/lin-kv'),
+    },
+    {
+      command: 'npx pitchpole check .pitchpole/runs/<id>/program-kafka.jsonl',
+      fill: runWith('program-kafka.jsonl'),
+      exit: 1,
+      shows: /^invalid /m,
+    },
+  ],
+
+  'mutants.md': [
+    {
+      command: 'npm install --save-dev @stryker-mutator/instrumenter@9',
+      before: 'npm install ../pitchpole-*.tgz',
+      after: 'test -d node_modules/@stryker-mutator/instrumenter',
+    },
+    { command: 'npx pitchpole mutate store', shows: /^store: 90%/m },
+    { command: 'npx pitchpole mutate store', shows: /^store: 100%/m },
+  ],
+
+  // The page offers `-w sim` itself. The README's commands run `races` on containers.
+  'races.md': [
+    {
+      command: 'BUG=idempotency npx pitchpole run shop/races',
+      narrow: '-w sim',
+      exit: 1,
+      shows: /finding race\/buy\.order/,
+    },
+    {
+      command: 'BUG=outbox npx pitchpole run shop/all-or-nothing',
+      narrow: '-w sim',
+      exit: 1,
+      shows: /finding \S+\/buy\.order/,
+    },
+  ],
+
+  'release-candidate.md': [
+    {
+      command: 'npx pitchpole run --image api=shop:1.5-rc1 --image worker=shop:1.5-rc1 --seeds 10',
+      narrow: 'shop/none --seeds 1',
+      ...passes('shop/none'),
+      after: `head -1 ${newest('shop-none*.jsonl')} | grep shop:1.5-rc1`,
+    },
+    {
+      command: 'npx pitchpole run --image api=shop:1.5-rc1 --against api=shop:1.4',
+      narrow: 'shop/none',
+      shows: /shop\/none: both PASS \(no violation\)\n.*now: at baseline: 0% errors, p99 .+\n.*shop:1\.4: at baseline/,
+    },
+    {
+      command: 'npx pitchpole run shop/upgrade --image shop:1.4 --image migrate=shop:1.5-rc1',
+      ...passes('shop/upgrade'),
+    },
+  ],
+
+  'reports.md': [
+    {
+      command: 'npx pitchpole serve',
+      before: 'npx pitchpole run lock/starvation --seeds 1',
+      meanwhile: {
+        at: /http:\/\/\S+\/(?=\n)/,
+        async act(url, pressCtrlC) {
+          expect(await (await fetch(url)).text()).toContain('<title>');
+          pressCtrlC();
+        },
+      },
+      exit: 130,
+    },
+  ],
+
+  'search.md': [
+    { command: 'npx pitchpole run consensus/unsynced-log --fault-plan severe --seeds 100000', ...interrupted },
+    { command: 'npx pitchpole run --resume', ...interrupted },
+    { command: 'npx pitchpole run --resume <id>', fill: runWith('progress.json'), ...interrupted },
+    {
+      command: 'npx pitchpole run consensus --fault-plan moderate --guided --seeds 2000',
+      narrow: '--grep split-brain --variant fixed --seeds 20',
+      shows: /consensus\/split-brain +PASS/,
+    },
+    { command: 'npx pitchpole crash consensus/unsynced-log --seed 1', narrow: '--points 20', shows: /lost-write/ },
+    { command: 'npx pitchpole stability retry', shows: /buggy variant: goodput did not recover in [1-9]/ },
+    { command: 'npx pitchpole shrink consensus/split-brain', shows: /split-brain in \d+ of \d+ operations/ },
+    {
+      command: 'npx pitchpole replay .pitchpole/runs/<id>/consensus-unsynced-log.unsynced-ack.flawed.jsonl -w docker',
+      before: 'npx pitchpole run consensus/unsynced-log --seed 11 --seeds 1',
+      fill: runWith('consensus-unsynced-log.unsynced-ack.flawed.jsonl'),
+      shows: /invalid: lost-write.*same as in the original run: power.*PASS \(reproduced\)/s,
+    },
+  ],
+
+  'simulate-a-node-service.md': [
+    { command: 'sudo apt-get install gcc libc6-dev postgresql redis-server', exempt: 'It changes the machine.' },
+    { command: 'cd examples/shop' },
+    { command: '(cd app && npm ci)', in: 'examples/shop', after: 'test -d app/node_modules/pg' },
+    {
+      command: 'BUG=idempotency npx pitchpole run -w sim',
+      in: 'examples/shop',
+      narrow: 'shop/actions-none --seeds 1',
+      ...doubleCharge,
+    },
+    { command: 'npx pitchpole replay <history> --break-at op17', ...debugged, shows: /Stopped at operation 17\./ },
+    { command: 'npx pitchpole replay <history> --break-at 2.5s', ...debugged, shows: /Stopped at 2\.5 ?s\./ },
+  ],
+
+  // Its test file compares the outputs with those on the page.
+  'test-a-configuration.md': [
+    { command: 'npx pitchpole run redis --system-config redis.conf', exit: 1 },
+    { command: 'npx pitchpole run redis --system-config redis.conf', exit: 1 },
+    { command: 'npx pitchpole run redis --system-config redis.conf --set appendfsync=always' },
+  ],
+
+  'test-an-application.md': [
+    { command: 'npm install ../pitchpole-*.tgz', ...installs },
+    {
+      command: 'cp -r node_modules/pitchpole/examples/shop/app node_modules/pitchpole/examples/shop/compose.yaml .',
+      after: 'test -s app/package-lock.json',
+    },
+    { command: 'npx pitchpole new shop --compose compose.yaml', after: 'grep -q compose.yaml pitchpole.config.ts' },
+    { command: 'npx pitchpole run shop/none', ...passes('shop/none') },
+    { command: 'BUG=idempotency npx pitchpole run shop/actions-none', ...doubleCharge },
+    {
+      command: 'BUG=idempotency npx pitchpole run --build',
+      narrow: 'shop/actions-kill',
+      ...passes('shop/actions-kill'),
+    },
+  ],
+
+  'test-your-own-system.md': [
+    { command: 'npm install ../pitchpole-*.tgz', ...installs },
+    { command: 'npx pitchpole new store', after: 'test -s pitchpole.config.ts' },
+    { command: 'docker build -t store .' },
+    { command: 'npx pitchpole run store/kill', exit: 1, shows: /store\/kill +FAIL \(violation\)/ },
+    { command: 'docker build -t store .' },
+    { command: 'npx pitchpole run', narrow: 'store/kill', ...passes('store/kill') },
+    { command: 'npx pitchpole run store --sabotage', shows: /PASS \(sabotage caught\)/ },
+  ],
+};

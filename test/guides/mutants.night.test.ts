@@ -1,0 +1,4 @@
+import { follow } from './follow.ts';
+import { packPackage } from './project.ts';
+
+follow('mutants.md', packPackage);
