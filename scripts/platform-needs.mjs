@@ -1,8 +1,9 @@
-// Finds or installs the tools with which test/platforms starts other engines, and with the argument `guests`, virtual machines.
-// Exit codes: see container-needs.mjs.
+// Finds or installs the tools with which test/platforms starts other engines. The arguments `guests` and `kubernetes` select
+// the tools for those tests. Exit codes: see container-needs.mjs.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import { conclude, hasCommand, install, whyNotInstall } from './debian.mjs';
+import { fileURLToPath } from 'node:url';
+import { conclude, hasCommand, install, lastLine, whyNotInstall } from './debian.mjs';
 
 /** The package of each command. */
 const forEngines = { mmdebstrap: 'mmdebstrap', 'dpkg-scanpackages': 'dpkg-dev', ip: 'iproute2' };
@@ -13,7 +14,8 @@ const forGuests = {
   depmod: 'kmod',
 };
 
-conclude("the tests on today's engines", ensureTools(), process.env.PITCHPOLE_REQUIRE_CONTAINERS === '1');
+const problem = ensureTools() ?? (process.argv[2] === 'kubernetes' ? ensureKubernetes() : undefined);
+conclude("the tests on today's engines", problem, process.env.PITCHPOLE_REQUIRE_CONTAINERS === '1');
 
 function ensureTools() {
   if (spawnSync('unshare', ['--net', '--mount', 'true']).status !== 0) return 'they need root on Linux';
@@ -26,4 +28,19 @@ function ensureTools() {
   if (missing.length === 0) return undefined;
   const failure = whyNotInstall() ?? install(...missing);
   return failure === undefined ? undefined : `${missing.join(', ')} cannot be installed: ${failure}`;
+}
+
+/** Debian has no Kubernetes server. test/platforms/kubernetes/cluster.ts looks in the same folder. */
+function ensureKubernetes() {
+  const prefix = fileURLToPath(new URL('../node_modules/.cache/kubernetes', import.meta.url));
+  const isInstalled = () =>
+    ['kube-apiserver', 'kubelet', 'kubectl', 'etcd'].every((name) => existsSync(`${prefix}/bin/${name}`));
+  if (isInstalled()) return undefined;
+  if (process.env.PITCHPOLE_INSTALL === '0') return 'PITCHPOLE_INSTALL=0 forbids installing Kubernetes';
+  if (!hasCommand('micromamba')) return 'they need micromamba to install Kubernetes';
+  console.log('installing Kubernetes');
+  const packages = ['kubernetes-server=1.34', 'kubernetes-client=1.34', 'etcd'];
+  const args = ['create', '-y', '-p', prefix, '--override-channels', '-c', 'conda-forge', ...packages];
+  const { stderr, stdout } = spawnSync('micromamba', args, { encoding: 'utf8', timeout: 600_000 });
+  return isInstalled() ? undefined : `Kubernetes cannot be installed: ${lastLine(stderr || stdout)}`;
 }

@@ -1,6 +1,6 @@
 /**
  * Tests the CI examples in the docs without GitHub, GitLab or Kubernetes: it parses their YAML and runs their pitchpole commands,
- * first for each shard and then for the report.
+ * first for each shard and then for the report. platforms/kubernetes.night.test.ts runs the Kubernetes example on a real cluster.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -27,7 +27,9 @@ const [github, gitlab, kubernetes] = [...page.matchAll(/^```yaml\n(.*?)^```$/gms
   text,
   parsed: parse(text) as unknown,
 }));
-const mergeCommand = /`(npx pitchpole merge \/results [^`]+)`/.exec(page)?.[1] ?? '';
+const mergeCommand = /`(npx pitchpole merge \/results[^`]+)`/.exec(page)?.[1] ?? '';
+/** Kubernetes writes a variable as `$(NAME)`. */
+const podCommand = `npx pitchpole ${/args: \[(.*)\]/.exec(kubernetes?.text ?? '')?.[1]?.replace(/[,()]/g, '')}`;
 /** The pitchpole commands of an example: the one for each shard, then the one for the report. */
 const commandsOf = (text = ''): string[] => text.match(/npx pitchpole [^\n|]+/g) ?? [];
 
@@ -63,8 +65,12 @@ it.each([
   [
     'Kubernetes',
     kubernetes,
-    [...commandsOf(kubernetes?.text), mergeCommand],
-    (job: number) => ({ JOB_COMPLETION_INDEX: String(job - 1), HOSTNAME: `night-29000000-${job - 1}` }),
+    [podCommand, mergeCommand],
+    (job: number) => ({
+      JOB: 'night-29000000',
+      JOB_COMPLETION_INDEX: String(job - 1),
+      HOSTNAME: `night-29000000-${job - 1}`,
+    }),
   ],
 ])(
   'the %s example runs four shards and merges them',
@@ -74,7 +80,7 @@ it.each([
       const here = command
         .replaceAll('/results', 'results')
         .replace('$' + '{{ matrix.shard }}', '$JOB')
-        .replace('--seeds 20', '--seeds 4');
+        .replace(/--seeds.20/, '--seeds 4');
       const words = execFileSync('sh', ['-c', `printf '%s\\n' ${here}`], {
         cwd: folder,
         encoding: 'utf8',
@@ -90,7 +96,7 @@ it.each([
       renameSync(join(folder, 'shard'), join(folder, 'shards', `shard-${job}`));
     }
     const merged = await paste(report, variablesOf(1));
-    const where = /--results (\S+)/.exec(report)?.[1]?.replace('/results', 'results') ?? '';
+    const where = /--results (\S+)/.exec(report)?.[1]?.replace('/results/$JOB', 'results/night-29000000') ?? '';
     const { findings, missing } = readSuite(join(folder, where), 'findings');
     expect({ code: merged.code, missing }).toEqual({ code: 0, missing: undefined });
     expect(findings.find(({ skipped }) => skipped === undefined)?.tests[0]?.tried).toBeGreaterThanOrEqual(4);

@@ -77,7 +77,7 @@ async function startRegistry({ scratch, sandbox, node, packages }: EngineParts):
 }
 
 /** The words to put before a command so that its programs, settings and state are those in `root`. */
-function from(root: string): string[] {
+export function from(root: string): string[] {
   const script = `
     mount --make-rshared /
     for folder in /opt /var/cache /var/lib /etc /usr; do mkdir -p "$0$folder"; mount --bind "$0$folder" $folder; done
