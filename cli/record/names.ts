@@ -3,7 +3,7 @@ import { leavesOf } from '../../harness/service/json.ts';
 import { graphqlOf, withoutQuery } from './exchange.ts';
 import type { Request } from './requests.ts';
 
-export const singular = (word: string): string => word.replace(/ies$/, 'y').replace(/(?<!s)s$/, '');
+export const singular = (word: string): string => word.replace(/ies$/, 'y').replace(/(?<!s|alia|statu)s$/, '');
 
 export const camelCase = (text: string): string =>
   (text.match(/[a-z][a-z\d]*/gi) ?? [])
@@ -33,7 +33,7 @@ function wordsFor({ exchange, isWrite, content }: Request, isValue: (segment: st
   const [last = 'page', before] = segments.filter(isWord).toReversed();
   const endsWithValue = !isWord(segments.at(-1) ?? '');
   // As in `/groups/7/change`.
-  if (before !== undefined && /^(add|new|create|change|edit|update|delete|remove)$/.test(last))
+  if (before !== undefined && /^(add|new|create|change|edit|update|delete|remove|get)$/.test(last))
     return isWrite ? `${last} ${singular(before)}` : singular(before);
   const noun = singular(last);
   // As in `/admin/group/`, which would otherwise have the name of `/admin/group/7/`.

@@ -42,6 +42,9 @@ export const isIdName = (name: string): boolean =>
 export const looksGenerated = (text: string): boolean =>
   /^\d+$/.test(text) || (/^\S{8,}$/.test(text) && /\d|[a-z][A-Z]{2}/.test(text));
 
+/** A UUID, a hash or the like, which is not equal to another value by chance. */
+export const isLongId = (text: string): boolean => text.length >= 12 && /[a-z]/i.test(text) && looksGenerated(text);
+
 /** @param names the values that become the fresh name. A link or an item of a list is found by one of them. */
 export function originsIn(request: Request, names: readonly string[]): Origin[] {
   const { exchange, form } = request;
@@ -106,7 +109,8 @@ export const isRoleName = (name: string): boolean => name !== '' && roles.test(n
 
 /**
  * Chooses among the origins of one value. Small numbers are everywhere, so the name beside the value decides. Then a write is better
- * than a read, and the first response is better than one that repeats it.
+ * than a read, and the first response is better than one that repeats it. A long ID is unique, so it comes from the first write that
+ * returned it: a read that needed a later step could not show the steps in between.
  *
  * @param hint the field's name, or the segment of the path before the value
  */
@@ -118,7 +122,9 @@ export function bestOrigin(origins: readonly Origin[], hint: string): Origin | u
     /^\d{1,3}$/.test(String(value)) && /s$/.test(resourceOf(request)) && !roles.test(stem);
   const scoreOf = (origin: Origin): number =>
     8 * Number(isNamed(origin)) + 4 * Number(origin.request.isWrite) - effortOf(origin.place);
+  const maker = origins.find(({ value, request }) => request.isWrite && isLongId(String(value)))?.request;
   return origins
+    .filter(({ request }) => maker === undefined || request === maker)
     .filter((origin) => isNamed(origin) || !isOfAnotherType(origin))
     .sort((a, b) => scoreOf(b) - scoreOf(a))[0];
 }

@@ -1,4 +1,7 @@
 /** Starts a service's containers for as long as a function needs them. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import type { Context } from '../../controller/context.ts';
 import type { Project } from '../../controller/lookup.ts';
 import { openClusters } from '../../controller/running/clusters.ts';
@@ -14,6 +17,7 @@ import type { ResolvedAction } from '../../harness/service/actions/action.ts';
 import { requestOf } from '../../harness/service/actions/requests.ts';
 import { nextStep } from '../../harness/service/actions/steps.ts';
 import { type Application, applicationIn } from '../../harness/service/actions/workload.ts';
+import { StartUpError } from '../../harness/system/start-up/errors.ts';
 import type { Failure } from './explain.ts';
 
 /** @throws HarnessError if it is interrupted */
@@ -27,17 +31,29 @@ export async function withStack<Result>(
   const application = target.workloads?.map(applicationIn)[0] as Application;
   const clusters = await openClusters(project, false, (text) => stderr.write(`${text}\n`));
   const results: Result[] = [];
-  await runOnce({
-    ...runConfigOf({ target, pattern, test: testsOf(pattern)[0] as Test }, 'docker'),
-    seed: 1,
-    registries: project.registry,
-    createWorld: clusters.createWorld,
-    signal,
-    async driver(controls) {
-      results.push(await use(controls, application));
-      return [];
-    },
-  }).finally(clusters.close);
+  const logs = mkdtempSync(join(tmpdir(), 'pitchpole-logs-'));
+  let keepsLogs = false;
+  try {
+    await runOnce({
+      ...runConfigOf({ target, pattern, test: testsOf(pattern)[0] as Test }, 'docker'),
+      seed: 1,
+      registries: project.registry,
+      createWorld: clusters.createWorld,
+      logs: join(logs, target.name),
+      signal,
+      async driver(controls) {
+        results.push(await use(controls, application));
+        return [];
+      },
+    });
+  } catch (error) {
+    // Its hint names the log.
+    keepsLogs = error instanceof StartUpError;
+    throw error;
+  } finally {
+    await clusters.close();
+    if (!keepsLogs) rmSync(logs, { recursive: true, force: true });
+  }
   if (results.length > 0 && !signal.aborted) return results[0] as Result;
   throw new HarnessError({ code: 'interrupted', message: 'Stopped.', hint: 'The containers have been removed.' });
 }

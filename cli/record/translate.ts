@@ -7,7 +7,7 @@ import { Upload } from './content.ts';
 import { graphqlOf, jsonIn, withoutQuery } from './exchange.ts';
 import { freshName, mustBeUnique } from './fresh.ts';
 import { nameOf, singular, unique } from './names.ts';
-import { isIdName, isRoleName, looksGenerated, originsIn } from './origins.ts';
+import { isIdName, isLongId, isRoleName, looksGenerated, originsIn } from './origins.ts';
 import { Outputs, type Source } from './outputs.ts';
 import type { Request } from './requests.ts';
 import { isPasswordName, type Variables } from './variables.ts';
@@ -209,11 +209,12 @@ export class Translator {
     return joined(parts);
   }
 
-  /** Replaces the IDs in a URL, and the secrets in any text. */
+  /** Replaces the IDs in a URL, and the secrets and long IDs in any text. */
   #inside(text: string): Part {
-    return /^(https?:\/)?\/\S*$/.test(text) && !text.includes('@')
-      ? this.#path(text)
-      : this.#variables.withoutSecrets(text);
+    if (/^(https?:\/)?\/\S*$/.test(text) && !text.includes('@')) return this.#path(text);
+    const masked = this.#variables.withoutSecrets(text);
+    if (masked !== text) return masked;
+    return joined(text.split(/([\w-]+)/).map((word) => (isLongId(word) && this.#known(word, '', false)) || word));
   }
 
   /** @param isId the value is meant to identify something, even if it is short */

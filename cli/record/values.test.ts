@@ -91,3 +91,15 @@ test('a time and a very large number get a warning', async () => {
     expect.stringContaining('in `count` as text'),
   ]);
 });
+
+test('a long ID comes from the write that made it, also inside a text', async () => {
+  const id = '1140425509f142039b74cdc11bb176cf';
+  const config = await configOf(
+    exchange('POST /runs/create', {}, { run: { info: { uuid: id } } }),
+    exchange('POST /versions/create', { source: `runs:/${id}/model` }, { version: { run_id: id } }),
+    exchange(`GET /runs/get?run_id=${id}`, null, {}),
+  );
+  expect(config).not.toContain(id);
+  expect(config.match(/outputs\.[\w.]+/g)).toEqual(Array(2).fill('outputs.createRun.run.info.uuid'));
+  expect(config).toContain(".read('run',");
+});
