@@ -19,3 +19,10 @@ test('a race and a half-done request are found without an invariant, and a named
   const { ids, sweep } = await tryPoints(target, 'all-or-nothing', 'sim', { named });
   expect([ids, sweep.points.map(({ outcome }) => outcome)]).toEqual([['partial-effect/buy.pay/api'], ['PASS', 'FAIL']]);
 });
+
+test('a refusal that only an overlap causes passes, and is noted', { timeout: 120_000 }, async () => {
+  const target = cartsOf({ ...flowDesignOf(0), add: 'optimistic' });
+  const { ids, sweep } = await tryPoints(target, 'races', 'sim', { actions: ['buy.add'] });
+  expect(ids).toEqual([]);
+  expect(sweep.notes).toContainEqual(expect.stringMatching(/^`buy\.add` was refused without harm.*409/));
+});

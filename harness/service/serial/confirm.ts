@@ -1,5 +1,7 @@
 /** Tries a point, and decides what it showed. Only harm fails it: a difference that recurs, and that a client or provider can see. */
+import type { Operation } from '../../core/model/types.ts';
 import type { Anomaly } from '../../core/model/verdict.ts';
+import { answerOf } from '../actions/answers.ts';
 import { type Fact, keyOf } from './facts.ts';
 import { anomalyOf, sentenceOf } from './finding.ts';
 import { isError } from './lab.ts';
@@ -16,7 +18,13 @@ import {
 } from './references.ts';
 
 export type Result = { readonly evidence: readonly string[] } & (
-  | { readonly kind: 'same' /** A request got a 5xx status or no answer. */; readonly hasError: boolean }
+  | {
+      readonly kind: 'same';
+      /** A request got a 5xx status or no answer. */
+      readonly hasError: boolean;
+      /** A request that was refused, although no serial run refuses its step. */
+      readonly refused?: Operation | undefined;
+    }
   | { readonly kind: 'doubt'; readonly because: string }
   | { readonly kind: 'suspicion'; readonly id: string; readonly because: string }
   | { readonly kind: 'harm'; readonly anomaly: Anomaly }
@@ -54,7 +62,8 @@ export function createConfirmer(): Confirmer {
     const { trial, assessment } = first;
     const { evidence } = trial;
     for (const reference of point.references(trial)) references.add(reference);
-    if (assessment.kind === 'same') return { kind: 'same', hasError: trial.operations.some(isError), evidence };
+    if (assessment.kind === 'same')
+      return { kind: 'same', hasError: trial.operations.some(isError), refused: newRefusal(point, trial), evidence };
     const { id } = point.diagnose(trial, assessment);
     const signature = JSON.stringify([
       id,
@@ -86,6 +95,14 @@ export function createConfirmer(): Confirmer {
       ),
     ],
   };
+}
+
+function newRefusal(point: Point, trial: Trial): Operation | undefined {
+  const isRefused = (operation: Operation): boolean => answerOf(operation.completion) === 'refused';
+  const usual = point.references(trial).flatMap(({ runs }) => runs.flatMap(({ operations }) => operations));
+  return trial.operations
+    .filter(isRefused)
+    .find(({ action }) => !usual.some((other) => other.action === action && isRefused(other)));
 }
 
 interface Tried {

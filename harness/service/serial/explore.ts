@@ -7,6 +7,7 @@ import type { PointSelection } from '../../core/test/points.ts';
 import { HarnessError } from '../../core/util/errors.ts';
 import type { Application } from '../actions/workload.ts';
 import { observe } from '../changes/observer.ts';
+import { refusalOf } from '../crash/discover.ts';
 import { callsOf } from '../crash/explore.ts';
 import { Session } from '../crash/session.ts';
 import { toJson } from '../json.ts';
@@ -167,6 +168,11 @@ function count({ observer, noise, session }: Lab, { tracker, steps, results, ski
     ...others.filter((service) => !observer.gaps().some((gap) => gap.startsWith(`${service} (`))),
   ];
   const errors = results.filter((result) => result.kind === 'same' && result.hasError).length;
+  const refusals = new Map(
+    results.flatMap((result) =>
+      result.kind === 'same' && result.refused ? [[result.refused.action, result.refused] as const] : [],
+    ),
+  );
   const listed = (text: string, items: Iterable<string>): string[] =>
     [...items].length === 0 ? [] : [`${text}: ${[...items].join(', ')}`];
   const tables = [...noise].filter(
@@ -184,6 +190,10 @@ function count({ observer, noise, session }: Lab, { tracker, steps, results, ski
       ),
       ...listed('Not compared, because they change without a step', tables),
       ...listed('Not checked here, because these tests repeat and reorder requests', skipped),
+      ...[...refusals].map(
+        ([step, operation]) =>
+          `\`${step}\` was refused without harm, although no serial run refuses it: ${session.controls.mask(refusalOf(operation)).replace(/\s+/g, ' ')}`,
+      ),
       ...(errors === 0
         ? []
         : [

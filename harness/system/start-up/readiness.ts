@@ -103,9 +103,13 @@ export function createReadiness(node: StartingNode, parts: Parts): Readiness {
   async function timedOut(state: string, ready: Ready): Promise<StartupProblem> {
     const exitCode = await node.exitCode();
     const where = node.mainPort === undefined ? '' : ` on port ${node.mainPort}`;
+    const ifBusy = clock.isSimulated ? '' : ' On a busy machine, `run -j 1` starts one stack at a time.';
     const [why, hint] =
       exitCode === undefined
-        ? [state, `Check ${ready ? 'the `ready` hook' : 'its ports and its health check'}, and how far its log got.`]
+        ? [
+            state,
+            `Check ${ready ? 'the `ready` hook' : 'its ports and its health check'}, and how far its log got.${ifBusy}`,
+          ]
         : [
             `it keeps exiting and being restarted, last with code ${exitCode}`,
             'Check its command and its environment.',
