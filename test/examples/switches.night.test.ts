@@ -1,6 +1,6 @@
 /**
- * The examples pass the default tests, and fail with each of their deliberate bugs. The application guide runs the sound shop and
- * `idempotency`, and `crash.night.test.ts` finds `outbox`.
+ * The examples pass the default tests, and fail with each of their deliberate bugs. The application guide finds `idempotency`, and
+ * `crash.night.test.ts` finds `outbox`. `platforms/guide` runs the shop without a switch.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
