@@ -14,7 +14,7 @@ const seconds: Readonly<Record<string, number>> = {
   'guides/maelstrom-programs': 90,
   'guides/mutants': 50,
   'guides/races': 90,
-  'guides/readme': 260,
+  'guides/readme': 350,
   'guides/release-candidate': 120,
   'guides/reports': 5,
   'guides/search': 130,

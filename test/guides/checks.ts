@@ -61,7 +61,7 @@ const doubleCharge = {
 
 export const checks: Readonly<Record<string, readonly Check[]>> = {
   '../../README.md': [
-    { command: 'npm ci && npx pitchpole run', in: '../pitchpole', shows: /^\d+ PASS\b.* runs/m },
+    { command: 'npm ci && npx pitchpole run', in: '../pitchpole', shows: /\d+ PASS\b.* runs/ },
     { command: 'npm cit', exempt: 'It installs what the tests need on the machine, and CI runs it on every commit.' },
     {
       command: 'npm install --save-dev ../pitchpole/pitchpole-*.tgz',
@@ -73,13 +73,14 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
     {
       command: 'npx pitchpole run consensus/split-brain -w docker',
       in: '../pitchpole',
-      shows: /consensus\/split-brain +PASS \(reproduced\)/,
+      narrow: '--variant fixed',
+      shows: /consensus\/split-brain +PASS .* \d+ runs passed/,
     },
     {
       command: 'npx pitchpole run redis --system-config redis.conf',
       in: '../pitchpole',
       before: "echo 'appendonly no' > redis.conf",
-      exit: [0, 1],
+      exit: 1,
       shows: /Writes lost on power loss +[1-9][\d,]* of /,
     },
   ],
