@@ -69,7 +69,12 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
       ...installs,
     },
     { command: 'npx pitchpole record -- sh requests.sh', after: "grep -q 'setDone' pitchpole.config.ts" },
-    { command: 'npx pitchpole run', narrow: '--grep races --action main.setDone', exit: 1, shows: /race\/main\.setDone/ },
+    {
+      command: 'npx pitchpole run',
+      narrow: '--grep races --action main.setDone',
+      exit: 1,
+      shows: /race\/main\.setDone/,
+    },
     {
       command: 'npx pitchpole run consensus/split-brain -w docker',
       in: '../pitchpole',
