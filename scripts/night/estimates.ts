@@ -167,6 +167,7 @@ const seconds: Readonly<Record<string, number>> = {
   'platforms/first-run': 320,
   'platforms/guests': 900,
   'platforms/guide': 700,
+  'platforms/kubernetes': 300,
   'platforms/podman': 480,
 };
 
