@@ -2,7 +2,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import type { SuiteResult } from '../../harness/core/codec/stored.ts';
 import { lacksChromium, launchChromium } from '../testing/chromium.ts';
@@ -133,6 +133,17 @@ describe('with GraphQL', () => {
     expect(out).toContain('"Holidays" in `topic` probably must differ in each run');
     expect(code).toBe(1);
   });
+});
+
+test('the log that a failed start names is still there', async () => {
+  const folder = copyOf('notes');
+  writeFileSync(join(folder, 'server.mjs'), "console.log('no database'); process.exit(3);");
+  const { code, err } = await run(['record', '--', 'node', 'requests.mjs'], folder);
+  const log = /Its log is (\S+)/.exec(err)?.[1] ?? '';
+  expect(log, err).toContain('pitchpole-logs-');
+  onTestFinished(() => rmSync(dirname(log), { recursive: true }));
+  expect(readFileSync(log, 'utf8')).toContain('no database');
+  expect(code).not.toBe(0);
 });
 
 describe('no file and no container is left', () => {
