@@ -1,17 +1,17 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { vi } from 'vitest';
 import { provideApplication } from '../applications/images.ts';
 import { root } from '../testing/program.ts';
 import { follow } from './follow.ts';
 
-// `record` leaves the login of requests.sh out of the config file.
-vi.stubEnv('KINTO_USER', 'tester');
-vi.stubEnv('KINTO_PASSWORD', 'example-password');
-
 // The project has Kinto's Compose file, and a fresh copy of the repository is next to it.
 follow('../../README.md', async (folder) => {
+  // `record` turns the login of requests.sh into variables, which it names after the folder.
+  const prefix = basename(folder).toUpperCase().replaceAll('-', '_');
+  vi.stubEnv(`${prefix}_USER`, 'tester');
+  vi.stubEnv(`${prefix}_PASSWORD`, 'example-password');
   await provideApplication('kinto');
   cpSync(join(root, 'test/applications/kinto'), folder, { recursive: true, filter: (path) => !path.endsWith('.ts') });
   const files = execFileSync('git', ['ls-files'], { cwd: root, encoding: 'utf8' }).trim().split('\n');
