@@ -55,7 +55,8 @@ it.each([
   expect([code, out], err).toEqual([1, expect.stringMatching(anomaly)]);
 });
 
-it.each(['early-ack', 'retry-key', 'split-commit'])('payouts with BUG=%s passes without faults', async (bug) => {
+// `split-commit` can fail without a fault: a read of `money` may fall between its two commits.
+it.each(['early-ack', 'retry-key'])('payouts with BUG=%s passes without faults', async (bug) => {
   const { code, out, err } = await runWith('payouts', bug, 'payouts/none');
   expect(code, out + err).toBe(0);
 });
