@@ -17,7 +17,6 @@ import type { ResolvedAction } from '../../harness/service/actions/action.ts';
 import { requestOf } from '../../harness/service/actions/requests.ts';
 import { nextStep } from '../../harness/service/actions/steps.ts';
 import { type Application, applicationIn } from '../../harness/service/actions/workload.ts';
-import { StartUpError } from '../../harness/system/start-up/errors.ts';
 import type { Failure } from './explain.ts';
 
 /** @throws HarnessError if it is interrupted */
@@ -47,8 +46,8 @@ export async function withStack<Result>(
       },
     });
   } catch (error) {
-    // Its hint names the log.
-    keepsLogs = error instanceof StartUpError;
+    // A log that no message names would only be litter.
+    keepsLogs = error instanceof HarnessError && error.hint.includes(logs);
     throw error;
   } finally {
     await clusters.close();

@@ -1,6 +1,16 @@
 /** `pitchpole record` and then `pitchpole run`, with no line edited in between. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
@@ -144,6 +154,15 @@ test('the log that a failed start names is still there', async () => {
   onTestFinished(() => rmSync(dirname(log), { recursive: true }));
   expect(readFileSync(log, 'utf8')).toContain('no database');
   expect(code).not.toBe(0);
+});
+
+test('a failed start without output leaves no logs', async () => {
+  const folder = copyOf('notes');
+  writeFileSync(join(folder, 'server.mjs'), 'process.exit(3);');
+  const temporary = mkdtempSync(join(dirname(folder), 'tmp-'));
+  const { err } = await run(['record', '--', 'node', 'requests.mjs'], folder, { TMPDIR: temporary });
+  expect(err).toContain('did not come up');
+  expect(readdirSync(temporary).filter((name) => name.startsWith('pitchpole-logs-'))).toEqual([]);
 });
 
 describe('no file and no container is left', () => {
