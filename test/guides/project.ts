@@ -13,6 +13,9 @@ export type Prepare = (folder: string) => void | Promise<void>;
 export function useProject(prepare: Prepare, images: readonly string[] = []): () => string {
   let folder = '';
   beforeAll(async () => {
+    // The pages use ordinary names, which the developer's own images may have.
+    const taken = images.find((image) => spawnSync('docker', ['image', 'inspect', image]).status === 0);
+    if (taken !== undefined) throw new Error(`This test would replace the image ${taken}. Rename or remove it first.`);
     const parent = mkdtempSync(join(tmpdir(), 'pitchpole-guide-'));
     // Compose names the images after the folder.
     folder = join(parent, basename(parent).toLowerCase());
@@ -20,6 +23,7 @@ export function useProject(prepare: Prepare, images: readonly string[] = []): ()
     await prepare(folder);
   }, 1_200_000);
   afterAll(() => {
+    if (folder === '') return;
     rmSync(dirname(folder), { recursive: true });
     const built = ['api', 'worker', 'migrate'].map((service) => `${basename(folder)}-${service}`);
     spawnSync('docker', ['rmi', ...built, ...images]);
