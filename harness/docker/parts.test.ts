@@ -100,6 +100,7 @@ describe('the last output of a process', () => {
       ],
       "Error: EMFILE: too many open files, open '/node.mjs'",
     ],
+    ['is not a remark in parentheses', ['Error: refused', '(More on this error: /e3q8)'], 'Error: refused'],
     ['is the last line if none is an error', ['so long', 'and thanks', ''], 'and thanks'],
     ['may be empty', [''], ''],
   ])('%s', (_title, lines, message) => {
