@@ -46,11 +46,13 @@ export type ServiceInput = Replace<
 export function defineService(service: ServiceInput): Target {
   const { faults, scenario, ...rest } = service;
   const containers = service.container && resolveContainers(service as Containers);
-  return createService({
+  const resolved = {
     ...rest,
     ...defined({ container: containers?.container, helpers: containers?.helpers }),
     ...defined({ faults: faults && resolveFaults(faults), scenario: scenario && resolveScenario(scenario) }),
-  } as Service);
+  } as Service;
+  // A status endpoint may not read the role and the term atomically, so one sample proves nothing.
+  return createService(resolved, builtInCheckers['split-brain']({ signs: 2 }));
 }
 
 function resolveFaults(faults: NonNullable<ServiceInput['faults']>): Service['faults'] {

@@ -281,7 +281,8 @@ function leadership(history: History, node: NodeId): Span[] {
   const isSystem = history.events.some(({ name }) => name === assembledNote);
   const what =
     history.header.workload.startsWith('lock') && !isElected && !isSystem ? 'holds the lock, token' : 'leader, term';
-  return spans.map(({ term, ...span }) => ({ ...span, label: `${what} ${term}` }));
+  const isTermless = history.observations.some(({ leads }) => leads?.termless);
+  return spans.map(({ term, ...span }) => ({ ...span, label: isTermless ? 'leader' : `${what} ${term}` }));
 }
 
 export interface Axis {

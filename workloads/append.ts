@@ -15,11 +15,12 @@ import type { Skew } from '../harness/core/generators/skew.ts';
 import { defineWorkload } from '../harness/core/model/define.ts';
 import type { WorkloadPlan } from '../harness/core/model/target.ts';
 import type { JsonObject } from '../harness/core/model/types.ts';
+import { type AimedReadOptions, hasAimedReads, usesKey, withAimedReads } from './lib/aimed-reads.ts';
 import { type BoundaryDraw, boundariesOf } from './lib/boundaries.ts';
 import { drawKey, finalReadsOfUsedKeys, type KeyPlan, keyed, keyName, keysOf, skewOf } from './lib/keys.ts';
 import { booleanOption, type DistributionOptions, type FinalReadOptions, numberOption } from './lib/options.ts';
 
-export interface AppendOptions extends DistributionOptions, FinalReadOptions {
+export interface AppendOptions extends AimedReadOptions, DistributionOptions, FinalReadOptions {
   /** The number of keys in use at a time. Default: 2. */
   readonly keys?: number;
   /** A key is replaced by a new one after this many operations. Default: 100. */
@@ -59,12 +60,16 @@ export function growth(action: 'append' | 'add', plan: WorkloadPlan): Generator 
   const keys = growingKeys(plan);
   const readShare = numberOption(plan.options, 'readShare', 0.1);
   const live = Array.from({ length: keys.live }, (_, index) => ({ name: keyName(index), used: 0 }));
-  return growing(
-    { action, readShare, keys, skew: skewOf(plan.options), boundary: boundariesOf(plan, 0) },
-    live,
-    keys.live,
-    1,
-  );
+  const countsCompletions = hasAimedReads(plan.options);
+  const mix = {
+    action,
+    readShare,
+    keys,
+    skew: skewOf(plan.options),
+    boundary: boundariesOf(plan, 0),
+    countsCompletions,
+  };
+  return withAimedReads(plan.options, growing(mix, live, keys.live, 1));
 }
 
 interface Growth {
@@ -73,6 +78,8 @@ interface Growth {
   readonly keys: KeyPlan;
   readonly skew: Skew;
   readonly boundary: BoundaryDraw;
+  /** Operations count toward a key's retirement when they complete, instead of when they are sent. */
+  readonly countsCompletions: boolean;
 }
 
 function growing(
@@ -88,7 +95,9 @@ function growing(
       const { name, used } = live[place] as { name: string; used: number };
       const reads = random.chance(plan.readShare);
       const retire = !hot && used + 1 >= plan.keys.operationsPerKey && created < plan.keys.total;
-      const after = retire ? { name: keyName(created), used: 0 } : { name, used: used + 1 };
+      const after = retire
+        ? { name: keyName(created), used: 0 }
+        : { name, used: plan.countsCompletions ? used : used + 1 };
       return {
         kind: 'invoke',
         invocation: reads
@@ -101,6 +110,11 @@ function growing(
         thread: random.pick(free),
         next: growing(plan, live.with(place, after), retire ? created + 1 : created, reads ? value : value + 1),
       };
+    },
+    update(event) {
+      if (!plan.countsCompletions || !usesKey(event)) return this;
+      const after = live.map(({ name, used }) => ({ name, used: name === event.invocation.key ? used + 1 : used }));
+      return growing(plan, after, created, value);
     },
   };
 }

@@ -4,7 +4,8 @@
  *
  * Actions:
  * - `acquire`: Input: the lease duration in ms. Output: `{ token, ttlMs, waitedMs }`. `waitedMs` is a lower bound on the
- *   time spent in the queue, so the lease cannot have started earlier.
+ *   time spent in the queue, so the lease cannot have started earlier. Only `token` is required; without `ttlMs`, the
+ *   requested lease counts.
  * - `write`: Input: a number that is unique in the run. Output: defined by the target.
  * - `release`: Input: null. Output: ignored.
  * - `read`: final read of the resource. Input: null. Output: `[token, value]` of every accepted write, in order.

@@ -15,12 +15,13 @@ import type { Skew } from '../harness/core/generators/skew.ts';
 import { defineWorkload } from '../harness/core/model/define.ts';
 import type { WorkloadPlan } from '../harness/core/model/target.ts';
 import type { Invocation, Json } from '../harness/core/model/types.ts';
+import { type AimedReadOptions, hasAimedReads, usesKey, withAimedReads } from './lib/aimed-reads.ts';
 import { type BoundaryDraw, boundariesOf, boundaryShareOf } from './lib/boundaries.ts';
 import { type ConsistencyOptions, consistencyCheckers, hasCas } from './lib/consistency.ts';
 import { drawKey, finalReadsOfUsedKeys, type KeyPlan, keyed, keyName, keysOf, skewOf } from './lib/keys.ts';
 import { type DistributionOptions, type FinalReadOptions, numberOption } from './lib/options.ts';
 
-export interface RegisterOptions extends ConsistencyOptions, DistributionOptions, FinalReadOptions {
+export interface RegisterOptions extends AimedReadOptions, ConsistencyOptions, DistributionOptions, FinalReadOptions {
   /** The number of keys in use at a time. Default: 3. */
   readonly keys?: number;
   /** A key is replaced by a new one after this many operations. Default: 100. */
@@ -78,6 +79,8 @@ interface Mix {
   readonly startsAtZero: boolean;
   /** Whether the checkers accept a value that is written twice. */
   readonly mayRepeat: boolean;
+  /** Operations count toward a key's retirement when they complete, instead of when they are sent. */
+  readonly countsCompletions: boolean;
 }
 
 export interface RegisterDefaults {
@@ -103,9 +106,10 @@ function registerOperations(plan: WorkloadPlan, defaults: RegisterDefaults): Gen
     boundary: boundariesOf(plan, boundaryShare),
     startsAtZero: boundaryShare > 0,
     mayRepeat: hasCas(plan.options),
+    countsCompletions: hasAimedReads(plan.options),
   };
   const live = Array.from({ length: keys.live }, (_, index) => freshKey(index));
-  return operations(mix, live, keys.live);
+  return withAimedReads(plan.options, operations(mix, live, keys.live));
 }
 
 const freshKey = (index: number): LiveKey => ({
@@ -139,17 +143,27 @@ function operations(mix: Mix, live: readonly LiveKey[], created: number): Genera
       const { name, used, lastSeen, hasBoundaries } = key;
       const after = retire
         ? freshKey(created)
-        : { name, used: used + 1, value: key.value + (reads ? 0 : 1), lastSeen, hasBoundaries };
+        : {
+            name,
+            used: mix.countsCompletions ? used : used + 1,
+            value: key.value + (reads ? 0 : 1),
+            lastSeen,
+            hasBoundaries,
+          };
       const next = operations(mix, live.with(place, after), retire ? created + 1 : created);
       // A random free thread: threads are bound to nodes, and every node must get requests.
       return { kind: 'invoke', invocation, thread: random.pick(free), next };
     },
-    update({ invocation, completion }) {
-      if (completion.type !== 'ok') return this;
+    update(event) {
+      const { invocation, completion } = event;
+      const counts = mix.countsCompletions && usesKey(event);
+      if (completion.type !== 'ok' && !counts) return this;
       const place = live.findIndex(({ name }) => name === invocation.key);
       if (place < 0) return this;
-      const { name, used, value, hasBoundaries } = live[place] as LiveKey;
-      const lastSeen = valueAfter(invocation, completion.output);
+      const key = live[place] as LiveKey;
+      const { name, value, hasBoundaries } = key;
+      const used = counts ? key.used + 1 : key.used;
+      const lastSeen = completion.type === 'ok' ? valueAfter(invocation, completion.output) : key.lastSeen;
       return operations(mix, live.with(place, { name, used, value, lastSeen, hasBoundaries }), created);
     },
   };

@@ -40,7 +40,9 @@ export const progress = (): Checker => ({
 function diagnosis({ observations }: History, quorum: readonly NodeId[], from: Nanos, until: Nanos): string {
   const seen = observations.filter(({ at, node }) => at >= from && at <= until && quorum.includes(node));
   const leaders = new Set(
-    seen.flatMap(({ node, leads }) => (leads === undefined ? [] : [`${node} (term ${leads.term})`])),
+    seen.flatMap(({ node, leads }) =>
+      leads === undefined ? [] : [leads.termless ? node : `${node} (term ${leads.term})`],
+    ),
   );
   const states = quorum.map((node) => {
     const last = seen.findLast((observation) => observation.node === node);

@@ -3,7 +3,7 @@ import { milliseconds } from '../../harness/core/model/define.ts';
 import type { History, Nanos } from '../../harness/core/model/types.ts';
 import type { Anomaly, Checker, Verdict } from '../../harness/core/model/verdict.ts';
 import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
-import { type Reign, reignsOf } from './leadership.ts';
+import { type Reign, reignsOf, takeoversOf } from './leadership.ts';
 
 export interface ElectionStormOptions {
   /** The maximum number of elections within `windowMs`. Default: 10. */
@@ -22,7 +22,8 @@ const name = 'election-storm';
  *
  * The evidence is the nodes' `candidate` and `leader` notes, the metric `consensus_leader_elections_total`, and probes.
  * Elections are counted in the busiest window, because an average over a long run would hide a short storm. An election
- * without a winner counts too.
+ * without a winner counts too. A service has neither notes nor the metric, so the changes of leader that `leads` shows are
+ * counted instead. They are a lower bound.
  */
 export const electionStorm = (options: ElectionStormOptions = {}): Checker => ({
   name,
@@ -30,9 +31,11 @@ export const electionStorm = (options: ElectionStormOptions = {}): Checker => ({
 });
 
 function check(history: History, { elections = 10, windowMs = 5000, leaderlessMs }: ElectionStormOptions): Verdict {
-  const times = electionTimes(history);
+  const reported = electionTimes(history);
+  const [times, noun] = reported.length > 0 ? [reported, 'elections'] : [takeoversOf(history), 'changes of leader'];
   const reigns = reignsOf(history);
-  if (times.length === 0 && reigns.length === 0) return unknown(name, 'no election and no leader was seen');
+  if (times.length === 0 && reigns.length === 0)
+    return unknown(name, 'no election and no leader was seen: check `inspect` and `leads`');
   const worst = busiest(times, milliseconds(windowMs));
   const gap = longestLeaderless(history, reigns);
   const minutes = history.endedAt / 60e9;
@@ -46,12 +49,12 @@ function check(history: History, { elections = 10, windowMs = 5000, leaderlessMs
     changes: reigns.length,
   };
   const window = formatDuration(milliseconds(windowMs));
-  const text = `${formatCount(times.length)} elections (${formatCount(Math.round(perMinute))} per minute, at most ${worst.count} in ${window}), ${reigns.length} leaders, leaderless for at most ${formatDuration(gap.length)}`;
+  const text = `${formatCount(times.length)} ${noun} (${formatCount(Math.round(perMinute))} per minute, at most ${worst.count} in ${window}), ${reigns.length} leaders, leaderless for at most ${formatDuration(gap.length)}`;
   const anomalies: Anomaly[] = [];
   if (worst.count > elections) {
     anomalies.push({
       name: 'election-storm',
-      because: `Election storm: ${worst.count} elections within ${window}, starting at ${formatDuration(worst.from)} (limit: ${elections}).`,
+      because: `Election storm: ${worst.count} ${noun} within ${window}, starting at ${formatDuration(worst.from)} (limit: ${elections}).`,
       operations: [],
       at: worst.from,
     });
@@ -65,7 +68,19 @@ function check(history: History, { elections = 10, windowMs = 5000, leaderlessMs
     });
   }
   if (anomalies.length > 0) return invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`, details);
+  if (reported.length === 0 && isUndersampled(history, worst.count, milliseconds(windowMs))) {
+    return unknown(
+      name,
+      `${text}; most samples show a new leader, so there may be more: lower \`observeEvery\``,
+      details,
+    );
+  }
   return valid(name, text, details);
+}
+
+function isUndersampled({ header, observations }: History, changes: number, window: Nanos): boolean {
+  const timesOf = (node: string) => observations.filter((sample) => sample.node === node).map(({ at }) => at);
+  return changes > 1 && header.nodes.every((node) => busiest(timesOf(node), window).count < 2 * changes);
 }
 
 /** The start time of each election, from `candidate` notes or, if there are none, from increases of the metric. */

@@ -3,6 +3,7 @@
  *
  * No node wins the same term twice, so a node was leader throughout the time between its first and last sighting in a
  * term. Nothing is assumed about the time after that, so the overlap of two leaders is never overestimated.
+ * Without terms, only an unbroken run of samples counts.
  */
 import type { History, Nanos, NodeId } from '../../harness/core/model/types.ts';
 import { numberIn } from './fields.ts';
@@ -10,14 +11,15 @@ import { numberIn } from './fields.ts';
 /** The interval in which a node is known to have been the leader of a term. */
 export interface Reign {
   readonly node: NodeId;
-  readonly term: number;
+  /** Undefined if the system reports no terms. */
+  readonly term: number | undefined;
   readonly from: Nanos;
   readonly until: Nanos;
   /** The number of probes and notes that showed the node as leader. */
   readonly signs: number;
 }
 
-/** Returns one reign per node and term, in order of first sighting. */
+/** Returns one reign per node and term, or per run of samples without a term, in order of first sighting. */
 export function reignsOf(history: History): readonly Reign[] {
   const reigns = new Map<string, { node: NodeId; term: number; from: Nanos; until: Nanos; signs: number }>();
   const record = (node: NodeId, term: number, at: Nanos): void => {
@@ -31,13 +33,48 @@ export function reignsOf(history: History): readonly Reign[] {
     reign.until = Math.max(reign.until, at);
     reign.signs++;
   };
-  for (const { at, node, leads } of history.observations) if (leads !== undefined) record(node, leads.term, at);
+  for (const { at, node, leads } of history.observations) {
+    if (leads !== undefined && !leads.termless) record(node, leads.term, at);
+  }
   for (const { at, node, kind, name, data } of history.events) {
     if (kind !== 'note' || name !== 'leader') continue;
     const term = numberIn(data, 'term');
     if (term !== undefined) record(node, term, at);
   }
-  return [...reigns.values()].sort((a, b) => a.from - b.from);
+  return [...reigns.values(), ...termlessReigns(history)].sort((a, b) => a.from - b.from);
+}
+
+/** When each leader after the first was first seen. Samples may miss a leader, but never invent one. */
+export function takeoversOf(history: History): readonly Nanos[] {
+  // After a gap in its samples, a node may only be repeating its claim.
+  const isRepeated = ({ node, term, from }: Reign): boolean =>
+    term === undefined &&
+    history.observations.findLast((sample) => sample.node === node && sample.at < from)?.leads !== undefined;
+  return reignsOf(history)
+    .slice(1)
+    .filter((reign) => !isRepeated(reign))
+    .map(({ from }) => from);
+}
+
+/** The answers of one round arrive in any order, so another node may answer twice between two samples of a leader. */
+const maxSamplesBetween = 2;
+
+function termlessReigns({ observations }: History): readonly Reign[] {
+  const reigns: Reign[] = [];
+  const open = new Map<NodeId, { readonly index: number; readonly sampledSince: NodeId[] }>();
+  for (const { at, node, leads } of observations) {
+    const index = open.get(node)?.index ?? reigns.length;
+    open.delete(node);
+    for (const [leader, { sampledSince }] of open) {
+      sampledSince.push(node);
+      if (sampledSince.filter((other) => other === node).length > maxSamplesBetween) open.delete(leader);
+    }
+    if (!leads?.termless) continue;
+    const { from = at, signs = 0 } = reigns[index] ?? {};
+    reigns[index] = { node, term: undefined, from, until: at, signs: signs + 1 };
+    open.set(node, { index, sampledSince: [] });
+  }
+  return reigns;
 }
 
 /** The intervals in which a node was paused. A paused leader does not act, and cannot learn that it was deposed. */

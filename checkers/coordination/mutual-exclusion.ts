@@ -4,6 +4,13 @@ import type { Anomaly, Checker, Verdict } from '../../harness/core/model/verdict
 import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
 import { numberIn } from './fields.ts';
 
+export interface MutualExclusionOptions {
+  /** The lease of a grant that reports no `ttlMs`, in milliseconds, or `Infinity`. Default: the lease that was requested. */
+  readonly ttlMs?: number;
+  /** Grants have a fencing `token`. If false, every successful `acquire` is a grant, unless it returns false. Default: true. */
+  readonly tokens?: boolean;
+}
+
 const name = 'mutual-exclusion';
 /** The limit per kind of anomaly. Further ones are only counted. */
 const maxReported = 5;
@@ -22,15 +29,18 @@ const drift = 1e-3;
  * the request time plus the queueing time plus the lease duration. A client may be unaware that its lease has expired, as
  * long as the resource rejects its writes.
  */
-export const mutualExclusion = (): Checker => ({ name, check });
+export const mutualExclusion = (options: MutualExclusionOptions = {}): Checker => ({
+  name,
+  check: (history) => check(history, options),
+});
 
 interface Lease {
   readonly operation: Operation;
-  readonly token: number;
+  readonly token: number | undefined;
   /** The latest time at which the lease can have started. */
   readonly from: Nanos;
-  /** The earliest time at which it can have expired or been released. */
-  readonly until: Nanos;
+  /** The earliest time at which it can have expired or been released. Undefined if its duration is unknown. */
+  readonly until: Nanos | undefined;
   readonly released: boolean;
 }
 
@@ -40,7 +50,7 @@ interface StoredWrite {
   readonly value: Json;
 }
 
-function check(history: History): Verdict {
+function check(history: History, options: MutualExclusionOptions): Verdict {
   const keys = new Map<string, Operation[]>();
   for (const operation of history.operations) {
     const group = keys.get(operation.key ?? '');
@@ -56,12 +66,12 @@ function check(history: History): Verdict {
       if (count <= maxReported) anomalies.push(key === '' ? anomaly : { ...anomaly, keys: [key] });
     }
   };
-  let grants = 0;
+  const granted: Lease[] = [];
   let writes = 0;
   let unread = 0;
   for (const [key, operations] of keys) {
-    const leases = leasesIn(operations);
-    grants += leases.length;
+    const leases = leasesIn(operations, options);
+    granted.push(...leases);
     report(key, [...doubleGrants(key, leases), ...regressions(key, leases)]);
     const written = operations.filter(({ action, completion }) => action === 'write' && completion.type === 'ok');
     writes += written.length;
@@ -69,45 +79,70 @@ function check(history: History): Verdict {
     if (read === undefined) unread += written.length;
     else report(key, [...staleWrites(key, read, operations, leases), ...lostWrites(key, read, written)]);
   }
+  const grants = granted.length;
   const counts = [...countByName].map(([kind, count]) => `, ${formatCount(count)} × ${kind}`).join('');
   const text = `${formatCount(grants)} grants, ${formatCount(writes)} guarded writes${counts}`;
   const details = { grants, writes, ...Object.fromEntries(countByName) };
   if (anomalies.length > 0) return invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`, details);
-  if (grants === 0) return unknown(name, 'the lock was never granted', details);
+  const lack = lackOf(history, granted, options);
+  if (lack !== undefined) return unknown(name, lack, details);
   if (unread > 0) return unknown(name, `${text}; ${formatCount(unread)} writes were never read back`, details);
   return valid(name, `${text}, one holder at a time`, details);
 }
 
-function leasesIn(operations: readonly Operation[]): readonly Lease[] {
+/** Why no double grant could have shown. */
+function lackOf(
+  { operations }: History,
+  leases: readonly Lease[],
+  { tokens }: MutualExclusionOptions,
+): string | undefined {
+  if (leases.length === 0) {
+    const isAcquired = operations.some(({ action, completion }) => action === 'acquire' && completion.type === 'ok');
+    return isAcquired && tokens !== false ? 'no `acquire` returned a numeric `token`' : 'the lock was never granted';
+  }
+  if (leases.some(({ until }) => until === undefined)) return 'the lease is unknown: return `ttlMs` from `acquire`';
+  if (leases.some(({ from, until = from }) => from < until)) return undefined;
+  return 'every lease may have ended before its grant arrived: raise `ttlMs`, or return `waitedMs` from `acquire`';
+}
+
+function leasesIn(
+  operations: readonly Operation[],
+  { tokens = true, ...options }: MutualExclusionOptions,
+): readonly Lease[] {
   const found: Lease[] = [];
   for (const operation of operations) {
-    const { action, completion, process, calledAt, returnedAt } = operation;
+    const { action, input, completion, process, calledAt, returnedAt } = operation;
     if (action !== 'acquire' || completion.type !== 'ok' || returnedAt === undefined) continue;
-    const token = numberIn(completion.output, 'token');
-    if (token === undefined) continue;
-    const ttlMs = numberIn(completion.output, 'ttlMs') ?? 0;
+    const token = tokens ? numberIn(completion.output, 'token') : undefined;
+    if (tokens ? token === undefined : completion.output === false) continue;
+    const ttlMs = numberIn(completion.output, 'ttlMs') ?? options.ttlMs ?? input;
+    // A lower bound: the lease cannot have started before the request.
     const waitedMs = numberIn(completion.output, 'waitedMs') ?? 0;
-    const end = calledAt + Math.floor((ttlMs + waitedMs) * 1e6 * (1 - drift));
+    const end = typeof ttlMs === 'number' ? calledAt + Math.floor((ttlMs + waitedMs) * 1e6 * (1 - drift)) : undefined;
     const release = operations.find(
       (other) => other.action === 'release' && other.process === process && other.calledAt >= returnedAt,
     );
-    const released = release !== undefined && release.calledAt < end;
+    const released = release !== undefined && end !== undefined && release.calledAt < end;
     found.push({ operation, token, from: returnedAt, until: released ? release.calledAt : end, released });
   }
-  return found.sort((a, b) => a.token - b.token || a.from - b.from);
+  return found.sort((a, b) => (tokens ? Number(a.token) - Number(b.token) : 0) || a.from - b.from);
 }
 
 /** Tokens order the grants, so it is enough that the later grant arrived before the earlier lease can have ended. */
 function* doubleGrants(key: string, leases: readonly Lease[]): Iterable<Anomaly> {
   for (const [index, later] of leases.entries()) {
     for (const earlier of leases.slice(0, index)) {
+      if (earlier.until === undefined || later.until === undefined || isReentry(earlier, later)) continue;
       const same = earlier.token === later.token;
       if (!same && later.from >= earlier.until) continue;
-      // Equal tokens give no order, so the two leases themselves must overlap.
+      // Equal or missing tokens give no order, so the two leases themselves must overlap.
       if (same && Math.max(earlier.from, later.from) >= Math.min(earlier.until, later.until)) continue;
+      const end = Number.isFinite(earlier.until)
+        ? `${earlier.released ? 'was not released' : 'was valid'} until ${formatDuration(earlier.until)}`
+        : 'was never released';
       yield {
         name: 'double-grant',
-        because: `Double grant: ${holderOf(later)} was granted ${lockOf(key)} (token ${later.token}) at ${formatDuration(later.from)}, while ${holderOf(earlier)} held it (token ${earlier.token}). That lease ${earlier.released ? 'was not released' : 'was valid'} until ${formatDuration(earlier.until)}.`,
+        because: `Double grant: ${holderOf(later)} was granted ${lockOf(key)}${tokenOf(later)} at ${formatDuration(later.from)}, while ${holderOf(earlier)} held it${tokenOf(earlier)}. That lease ${end}.`,
         operations: [earlier.operation.index, later.operation.index],
         at: later.from,
       };
@@ -115,9 +150,15 @@ function* doubleGrants(key: string, leases: readonly Lease[]): Iterable<Anomaly>
   }
 }
 
+/** A lock may be granted again to the client that holds it. */
+const isReentry = (earlier: Lease, later: Lease): boolean =>
+  earlier.operation.process === later.operation.process && later.operation.calledAt < (earlier.until ?? earlier.from);
+
 function* regressions(key: string, leases: readonly Lease[]): Iterable<Anomaly> {
   for (const [index, larger] of leases.entries()) {
     for (const smaller of leases.slice(0, index)) {
+      if (smaller.token === undefined || larger.token === undefined) return;
+      if (smaller.token === larger.token && isReentry(smaller, larger)) continue;
       if (smaller.token < larger.token && smaller.operation.calledAt <= larger.from) continue;
       if (
         smaller.token === larger.token &&
@@ -188,4 +229,5 @@ const storedWritesIn = ({ completion }: Operation): readonly StoredWrite[] =>
     : [];
 
 const holderOf = ({ operation: { process, node } }: Lease): string => `client ${process} on ${node}`;
+const tokenOf = ({ token }: Lease): string => (token === undefined ? '' : ` (token ${token})`);
 const lockOf = (key: string): string => (key === '' ? 'the lock' : `lock ${key}`);

@@ -78,11 +78,11 @@ describe('overlapping primaries of different terms', () => {
     expect(check({ observations, faults: [fault('pause', ['n3'], 510, 2500)] }).valid).toBe('invalid');
   });
 
-  test('are not checked if the election timeout is unknown', () => {
+  test('are only measured without a limit', () => {
     const observations = [...reign('n1', 4, 0, 5000), ...reign('n2', 5, 800, 5000)];
     const verdict = check({ observations, header: {} });
     expect(verdict.valid).toBe('valid');
-    expect(verdict.summary).toContain('overlaps not checked');
+    expect(verdict.summary).toContain('no limit is set');
     expect(check({ observations, header: {} }, { electionTimeoutMs: 300 }).valid).toBe('invalid');
   });
 });

@@ -2,11 +2,13 @@ import { formatDuration } from '../../harness/core/measure/format.ts';
 import { milliseconds } from '../../harness/core/model/define.ts';
 import type { History, Nanos } from '../../harness/core/model/types.ts';
 import type { Anomaly, Checker, Verdict } from '../../harness/core/model/verdict.ts';
-import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
+import { abstained, invalid, measured, unknown, valid } from '../../harness/core/model/verdict.ts';
 import { numberIn } from './fields.ts';
 import { pausesOf, type Reign, reignsOf, timeOutside } from './leadership.ts';
 
 export interface SplitBrainOptions {
+  /** How long a deposed leader may go on leading beside its successor, in milliseconds. Default: `tolerance` election timeouts. */
+  readonly stepDownWithinMs?: number;
   /**
    * The system's election timeout, in milliseconds. Default: `electionTimeoutMs` in the target's facts. If neither is
    * set, leaders of different terms may overlap for any length of time.
@@ -32,38 +34,50 @@ const name = 'split-brain';
  * - `split-brain`: two nodes were leader in the same term.
  * - `two-primaries`: leaders of different terms overlapped for too long.
  *
- * A short overlap is legal, because an isolated leader with check-quorum needs about one election timeout to step down.
- * Time during which either leader was paused is not counted.
+ * An isolated leader need not know that it was deposed, so without a limit an overlap is only measured. If `leads` gives no
+ * terms, only the overlap can be checked. Time during which either leader was paused is not counted.
  */
 export const splitBrain = (options: SplitBrainOptions = {}): Checker => ({
   name,
   check: (history) => check(history, options),
 });
 
-function check(history: History, { electionTimeoutMs, tolerance = 1.5, signs = 1 }: SplitBrainOptions): Verdict {
-  const reigns = reignsOf(history).filter((reign) => reign.signs >= signs);
-  if (reigns.length === 0) return unknown(name, 'no leader was observed');
-  const timeoutMs = electionTimeoutMs ?? numberIn(history.header.facts, 'electionTimeoutMs');
+function check(history: History, options: SplitBrainOptions): Verdict {
+  const reigns = reignsOf(history).filter(({ signs }) => signs >= (options.signs ?? 1));
+  if (reigns.length === 0) return unknown(name, 'no leader was observed: check `inspect` and `leads`');
+  const limit = overlapLimit(history, options);
   const anomalies = [...sameTerm(history, reigns)];
   let longest: Nanos = 0;
-  if (timeoutMs !== undefined) {
-    const limit = milliseconds(timeoutMs * tolerance);
-    for (const [first, second] of pairs(reigns)) {
-      if (first.term === second.term || first.node === second.node) continue;
-      const overlap = overlapOf(history, first, second);
-      longest = Math.max(longest, overlap);
-      if (overlap > limit) anomalies.push(twoPrimaries(history, first, second, overlap, limit));
-    }
+  for (const [first, second] of pairs(reigns)) {
+    if (first.node === second.node || (first.term !== undefined && first.term === second.term)) continue;
+    const overlap = overlapOf(history, first, second);
+    longest = Math.max(longest, overlap);
+    if (limit !== undefined && overlap > limit) anomalies.push(twoPrimaries(history, first, second, overlap, limit));
   }
-  const terms = new Set(reigns.map(({ term }) => term)).size;
+  const terms = new Set(reigns.flatMap(({ term }) => term ?? [])).size;
   const details = { reigns: reigns.length, terms, longestOverlapMs: longest / 1e6 };
-  const text = `${reigns.length} ${reigns.length === 1 ? 'leader' : 'leaders'} in ${terms} ${terms === 1 ? 'term' : 'terms'}`;
+  const leaders = `${reigns.length} ${reigns.length === 1 ? 'leader' : 'leaders'}`;
+  const text = terms === 0 ? leaders : `${leaders} in ${terms} ${terms === 1 ? 'term' : 'terms'}`;
   if (anomalies.length > 0) return invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`, details);
-  const overlap =
-    timeoutMs === undefined
-      ? 'overlaps not checked because the election timeout is unknown'
-      : `longest overlap ${formatDuration(longest)}`;
-  return valid(name, `${text}, one per term; ${overlap}`, details);
+  const overlap = formatDuration(longest);
+  if (limit !== undefined || longest === 0) {
+    return valid(name, `${text}${terms === 0 ? '' : ', one per term'}; longest overlap ${overlap}`, details);
+  }
+  if (terms > 0) {
+    return measured(valid(name, `A deposed leader went on leading for ${overlap} (no limit is set).`, details));
+  }
+  const advice = 'return `{ term }` from `leads`, or set `stepDownWithinMs`';
+  return abstained(name, `two nodes led at once for ${overlap}, but one may have been deposed: ${advice}`);
+}
+
+function overlapLimit({ header }: History, options: SplitBrainOptions): Nanos | undefined {
+  const {
+    stepDownWithinMs,
+    electionTimeoutMs = numberIn(header.facts, 'electionTimeoutMs'),
+    tolerance = 1.5,
+  } = options;
+  if (stepDownWithinMs !== undefined) return milliseconds(stepDownWithinMs);
+  return electionTimeoutMs === undefined ? undefined : milliseconds(electionTimeoutMs * tolerance);
 }
 
 function* pairs(reigns: readonly Reign[]): Iterable<readonly [Reign, Reign]> {
@@ -73,10 +87,10 @@ function* pairs(reigns: readonly Reign[]): Iterable<readonly [Reign, Reign]> {
 }
 
 function* sameTerm(history: History, reigns: readonly Reign[]): Iterable<Anomaly> {
-  const byTerm = new Map<number, Reign[]>();
+  const byTerm = new Map<number | undefined, Reign[]>();
   for (const reign of reigns) byTerm.set(reign.term, [...(byTerm.get(reign.term) ?? []), reign]);
   for (const [term, rivals] of byTerm) {
-    if (rivals.length < 2) continue;
+    if (term === undefined || rivals.length < 2) continue;
     const leaders = rivals.map(({ node, from }) => `${node} (from ${formatDuration(from)})`).join(' and ');
     yield {
       name: 'split-brain',
@@ -95,9 +109,11 @@ function overlapOf(history: History, first: Reign, second: Reign): Nanos {
   return timeOutside(from, until, [...pausesOf(history, first.node), ...pausesOf(history, second.node)]);
 }
 
+const leaderOf = ({ node, term }: Reign): string => (term === undefined ? node : `${node} (term ${term})`);
+
 const twoPrimaries = (history: History, first: Reign, second: Reign, overlap: Nanos, limit: Nanos): Anomaly => ({
   name: 'two-primaries',
-  because: `Two primaries: ${first.node} (term ${first.term}) and ${second.node} (term ${second.term}) were both leader for ${formatDuration(overlap)} (limit: ${formatDuration(limit)}).`,
+  because: `Two primaries: ${leaderOf(first)} and ${leaderOf(second)} were both leader for ${formatDuration(overlap)} (limit: ${formatDuration(limit)}).`,
   operations: [...acknowledgedBy(history, first, second.from), ...acknowledgedBy(history, second)],
   at: Math.max(first.from, second.from),
 });

@@ -1,6 +1,6 @@
 /** With asynchronous replication, a failover may lose the old primary's most recent writes, but no older ones. */
 import type { History, Nanos, Operation } from '../../harness/core/model/types.ts';
-import { reignsOf } from '../coordination/leadership.ts';
+import { reignsOf, takeoversOf } from '../coordination/leadership.ts';
 
 /** Returns a test of whether a write was acknowledged at most `within` before the last acknowledgement that preceded a failover. */
 export function lossAtFailover(history: History, within: Nanos): (write: Operation) => boolean {
@@ -9,13 +9,7 @@ export function lossAtFailover(history: History, within: Nanos): (write: Operati
       action !== 'read' && completion.type === 'ok' && returnedAt !== undefined ? [returnedAt] : [],
     )
     .sort((a, b) => a - b);
-  /** The times at which a primary with a new highest term took over. */
-  const failovers: Nanos[] = [];
-  let term: number | undefined;
-  for (const reign of reignsOf(history)) {
-    if (term !== undefined && reign.term > term) failovers.push(reign.from);
-    term = Math.max(term ?? reign.term, reign.term);
-  }
+  const failovers = failoversOf(history);
   return ({ calledAt, returnedAt = calledAt }) => {
     // The reply may still be in transit when the next primary takes over.
     const failover = failovers.find((time) => time >= calledAt);
@@ -23,4 +17,16 @@ export function lossAtFailover(history: History, within: Nanos): (write: Operati
     const last = until === undefined ? undefined : acknowledged.findLast((time) => time <= until);
     return last !== undefined && last - returnedAt <= within;
   };
+}
+
+/** The times at which a primary with a new highest term took over. Without terms, every new primary counts. */
+function failoversOf(history: History): readonly Nanos[] {
+  const failovers: Nanos[] = [];
+  let highest: number | undefined;
+  for (const { term, from } of reignsOf(history)) {
+    if (term === undefined) return takeoversOf(history);
+    if (highest !== undefined && term > highest) failovers.push(from);
+    highest = Math.max(highest ?? term, term);
+  }
+  return failovers;
 }

@@ -188,7 +188,7 @@ const schemas: Readonly<Record<HistoryLine['t'], LineSchema>> = {
     node: string,
     state: json,
     metrics: recordOf(number),
-    leads: optional(object({ term: number })),
+    leads: optional(object({ term: number, termless: optional(boolean) })),
   }),
   event: object({
     at: time,

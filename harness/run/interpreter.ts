@@ -12,6 +12,7 @@ import type { Client, Connection } from '../core/model/target.ts';
 import type { History, Nanos, NodeId, ScheduledFault } from '../core/model/types.ts';
 import type { World } from '../core/model/world.ts';
 import { defined } from '../core/util/defined.ts';
+import { isBadUsage } from '../core/util/errors.ts';
 import type { Random } from '../core/util/random.ts';
 import { createClientPool } from './client-pool.ts';
 import { createFaultInjector, type FaultInjector } from './fault-injector.ts';
@@ -144,7 +145,7 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
   };
   if (options.violation !== undefined) at(start + pollInterval, stopOnViolation);
 
-  observe(options, at, () => finished);
+  observe(options, at, () => finished, failed);
   const endMainPhase = (): void => {
     if (phase === 'main' && liveness === undefined) endLoad();
     if (phase !== 'main' || liveness === undefined) return;
@@ -238,6 +239,7 @@ function observe(
   { world, recorder, observeEvery }: InterpreterOptions,
   at: Scheduler,
   isFinished: () => boolean,
+  failed: (error: unknown) => void,
 ): void {
   const { cluster } = world;
   const pending = new Set<NodeId>();
@@ -247,8 +249,9 @@ function observe(
     try {
       const state = await cluster.inspect(node);
       if (state !== undefined && !isFinished()) recorder.observe({ at: world.now(), node, ...state });
-    } catch {
+    } catch (error) {
       // An unreachable node leaves a gap in the observations. The checkers decide whether that matters.
+      if (isBadUsage(error)) at(world.now(), () => failed(error));
     } finally {
       pending.delete(node);
     }

@@ -203,7 +203,8 @@ function learnSecrets(secrets: Secrets, header: HistoryHeader): void {
 
 /** A scenario's own checkers may rely on unique values, unless its target has a fault model. */
 const allowsBoundaries = ({ target, scenario }: RunConfig): boolean =>
-  target.faultModel !== undefined || scenario.checkers.every(({ name }) => name === 'crashes');
+  target.faultModel !== undefined ||
+  scenario.checkers.every(({ name }) => name === 'crashes' || name === 'split-brain');
 
 const fingerprintOf = (world: World) => ({ hash: world.hash?.(), trail: world.marks?.().slice() ?? [] });
 

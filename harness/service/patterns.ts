@@ -29,6 +29,8 @@ interface Suite extends Pick<System, 'helpers'> {
   readonly accept?: Accepted;
   readonly inspect?: unknown;
   readonly leads?: unknown;
+  /** Added if the service has `leads`, unless it has a checker of the same name. */
+  readonly leaderCheck?: Checker | undefined;
 }
 
 interface Test {
@@ -50,13 +52,27 @@ export function patternsOf(suite: Suite, services: Readonly<Record<string, reado
   const workloads = Object.keys(suite.clients);
   const nodes = Object.values(services).flat();
   const tests = Object.entries(testsOf(suite, nodes));
-  // Every node that serves clients needs one of its own.
-  const concurrency = Math.max(6, nodes.length);
+  // Every node that serves clients needs one of its own, and one more for aimed reads.
+  const clientsOf = (workload: string): number =>
+    Math.max(6, nodes.length) + (aimsReads(suite, workload) ? nodes.length : 0);
   // The workload of a service's actions is called `<service>/actions`.
   const prefixOf = (workload: string): string => (workloads.length > 1 ? `${workload.split('/').at(-1)}-` : '');
   return workloads.flatMap((workload) =>
-    tests.map(([name, test]) => patternOf(suite, workload, `${prefixOf(workload)}${name}`, { concurrency, ...test })),
+    tests.map(([name, test]) =>
+      patternOf(suite, workload, `${prefixOf(workload)}${name}`, { concurrency: clientsOf(workload), ...test }),
+    ),
   );
+}
+
+function aimsReads({ scenario }: Suite, workload: string): boolean {
+  const { readShare, aimedReads = readShare !== 0 } = scenario?.workloadOptions ?? {};
+  return aimedReads === true && ['register', 'lin-kv', 'append', 'set'].includes(workload);
+}
+
+function checkersOf({ checkers = [], scenario, leads, leaderCheck }: Suite): readonly Checker[] {
+  const own = scenario?.checkers ?? checkers;
+  if (leads === undefined || leaderCheck === undefined || scenario?.observeEvery === 0) return own;
+  return own.some(({ name }) => name === leaderCheck.name) ? own : [...own, leaderCheck];
 }
 
 function testsOf(suite: Suite, nodes: readonly NodeId[]): Readonly<Record<string, Test>> {
@@ -157,14 +173,16 @@ function inRounds(steps: readonly Step[]): Test {
 }
 
 function patternOf(
-  { name, worlds, clients, checkers = [], inspect, scenario, accept }: Suite,
+  suite: Suite,
   workload: string,
   test: string,
   plan: Test & Pick<Scenario, 'concurrency'>,
 ): FailurePattern {
+  const { name, worlds, clients, inspect, scenario, accept } = suite;
   const client = clients[workload] as ClientFactory & Partial<HttpClient>;
   const workloadOptions = {
     ...(client.actions?.includes('cas') === false ? { casShare: 0 } : {}),
+    ...(aimsReads(suite, workload) ? { aimedReads: true } : {}),
     ...scenario?.workloadOptions,
   };
   // An action costs more than a read or a write, may be sent twice, and often leaves work for a queue.
@@ -191,9 +209,9 @@ function patternOf(
           rate,
           observeEvery,
           workload,
-          checkers,
           acceptedCrashes: accept?.crashes ?? [],
           ...scenario,
+          checkers: checkersOf(suite),
           workloadOptions,
         },
       },

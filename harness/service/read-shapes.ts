@@ -29,6 +29,13 @@ const balances: Shape = {
   accepts: (output) => isObject(output) && Object.values(output).every(isNumber),
 };
 
+const guardedWrites: Shape = {
+  expects: 'a list with `[token, value]` for each accepted write',
+  accepts: (output) =>
+    output === null ||
+    (Array.isArray(output) && output.every((entry) => Array.isArray(entry) && entry.length >= 2 && isNumber(entry[1]))),
+};
+
 const shapes = new Map(
   Object.entries({
     register: value,
@@ -40,6 +47,7 @@ const shapes = new Map(
     'g-counter': total,
     'pn-counter': total,
     bank: balances,
+    lock: guardedWrites,
   }),
 );
 

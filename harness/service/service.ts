@@ -127,8 +127,12 @@ const scenarioKeys: Readonly<Record<keyof Scenario, 0>> = {
   varied: 0,
 };
 
-/** Defines a target for a service that runs in containers, in the simulator, or in both. */
-export function defineService(definition: Service): Target {
+/**
+ * Defines a target for a service that runs in containers, in the simulator, or in both.
+ *
+ * @param leaderCheck the checker that `leads` turns on
+ */
+export function defineService(definition: Service, leaderCheck?: Checker): Target {
   refuseUnknownKeys('`defineService`', definition, Object.keys(serviceKeys));
   const programs = programsOf(definition);
   const service = withContainers(definition, programs?.(definition.reference ?? {}));
@@ -168,7 +172,7 @@ export function defineService(definition: Service): Target {
   // Under a load, nothing but availability would be checked.
   const hasLoadTests =
     application?.isChecked !== false || (service.faults ?? service.clients ?? service.scenario) !== undefined;
-  const patterns = patternsOf({ ...service, worlds, clients }, services);
+  const patterns = patternsOf({ ...service, worlds, clients, leaderCheck }, services);
   return {
     name,
     kind: 'system',

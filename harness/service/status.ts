@@ -1,9 +1,9 @@
 /** How a service tells that a node is ready, which node leads, and that the cluster has formed. */
 import type { System, Target } from '../core/model/target.ts';
-import type { Json, JsonObject, NodeId } from '../core/model/types.ts';
+import type { Json, JsonObject, NodeId, Observation } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';
 import { isObject } from './json.ts';
-import { mistake, preview } from './mistakes.ts';
+import { mistake, preview, requireFunction } from './mistakes.ts';
 
 /** The fields of a `Service` that report its status. */
 export interface ServiceStatus extends Pick<System, 'assemble' | 'ready'> {
@@ -11,7 +11,12 @@ export interface ServiceStatus extends Pick<System, 'assemble' | 'ready'> {
   readonly health?: string;
   /** An HTTP path that returns a client node's state as JSON, such as `/status`, or a function that fetches the state. */
   readonly inspect?: string | System['inspect'];
-  /** Whether a node with this state considers itself the leader, or its term if it does. Faults can then target the leader. */
+  /**
+   * Returns `{ term }` if a node with this state considers itself the leader, or `true` if the service has no terms. Faults can
+   * then target the leader, followers may refuse requests, and two leaders of one term fail the test.
+   *
+   * @example leads: (state) => state.role === 'leader' && { term: Number(state.term) }
+   */
   leads?(state: JsonObject): boolean | { readonly term: number } | undefined;
   /** Whether the cluster has formed, given the state of each client node. The load waits for it. Default: a node leads. */
   formed?(states: Readonly<Record<NodeId, JsonObject>>): boolean;
@@ -29,14 +34,8 @@ export function statusHooks(status: ServiceStatus, isClientNode: (node: NodeId) 
   if (formed !== undefined && status.assemble !== undefined) {
     throw mistake('`formed` and `assemble` both say when the cluster has formed.', 'Remove one of them.');
   }
-  const leads =
-    isLeader &&
-    ((state: Json) => {
-      // A node without client requests, such as a database, has an empty state.
-      if (isObject(state) && Object.keys(state).length === 0) return undefined;
-      const result = isLeader(state as JsonObject);
-      return result === true ? { term: 0 } : result || undefined;
-    });
+  if (isLeader !== undefined) requireFunction('`defineService`', 'leads', isLeader, leadsExample);
+  const leads = isLeader && ((state: Json) => leadershipIn(state, isLeader));
   const isFormed =
     formed ?? (leads && ((states: Readonly<Record<NodeId, JsonObject>>) => Object.values(states).some(leads)));
   const assemble = status.assemble ?? (isFormed && inspect && untilFormed(inspect, isFormed, isClientNode));
@@ -46,6 +45,26 @@ export function statusHooks(status: ServiceStatus, isClientNode: (node: NodeId) 
     assemble,
     ready: status.ready ?? (health === undefined ? undefined : isHealthyAt(health)),
   });
+}
+
+const leadsExample = "`leads: (state) => state.role === 'leader' && { term: state.term }`";
+
+function leadershipIn(state: Json, leads: NonNullable<ServiceStatus['leads']>): Observation['leads'] {
+  // A node without client requests, such as a database, has an empty state.
+  if (isObject(state) && Object.keys(state).length === 0) return undefined;
+  const result = leads(state as JsonObject);
+  if (!result) return undefined;
+  // Version 1 of the history format requires a number.
+  if (result === true) return { term: 0, termless: true };
+  const given: unknown = result.term;
+  // JSON APIs often quote 64-bit integers.
+  const term = typeof given === 'string' && /^\d{1,15}$/.test(given) ? Number(given) : given;
+  if (typeof term === 'number' && Number.isFinite(term)) return { term };
+  const what = Object.hasOwn(result, 'term') ? `the term ${preview(given)}` : preview(result);
+  throw mistake(
+    `\`leads\` returned ${what} for the state ${preview(state)}.`,
+    `Return true, false or a numeric term, for example ${leadsExample}.`,
+  );
 }
 
 const untilFormed =

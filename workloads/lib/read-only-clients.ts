@@ -2,7 +2,7 @@
  * Keeps some clients of each node for reads, like Jepsen's `gen/reserve`. A node that is cut off cannot complete writes, so
  * clients that also write soon all wait for a timeout, and none is left to see the node's stale reads.
  */
-import type { Generator } from '../../harness/core/generators/generator.ts';
+import type { Generator, GeneratorContext } from '../../harness/core/generators/generator.ts';
 import { applyUpdate } from '../../harness/core/generators/generators.ts';
 import type { Invocation, JsonObject } from '../../harness/core/model/types.ts';
 import { numberOption } from './options.ts';
@@ -24,9 +24,8 @@ export function withReadOnlyClients(options: JsonObject, readInstead: ReadInstea
       if (step.kind === 'done') return step;
       const next = reserving(step.next);
       if (step.kind === 'wait') return { ...step, next };
-      const { random, free, threads, nodes } = context;
-      // Threads are bound to nodes round-robin, so the first ones cover all nodes equally.
-      const readers = nodes.length * Math.min(perNode, Math.floor(threads / nodes.length) - 1);
+      const { random, free } = context;
+      const readers = readerCount(context, perNode);
       const thread = step.thread ?? random.pick(free);
       const read = thread < readers ? readInstead(step.invocation) : undefined;
       if (read === undefined) return { ...step, thread, next };
@@ -38,3 +37,7 @@ export function withReadOnlyClients(options: JsonObject, readInstead: ReadInstea
   });
   return perNode === 0 ? generator : reserving(generator);
 }
+
+/** The threads below this number only read. Threads are bound to nodes round-robin, so the first ones cover all nodes equally. */
+export const readerCount = ({ threads, nodes }: GeneratorContext, perNode: number): number =>
+  nodes.length * Math.min(perNode, Math.floor(threads / nodes.length) - 1);

@@ -130,7 +130,7 @@ export interface Inspection {
   /** Counters and gauges by name. */
   readonly metrics: Readonly<Record<string, number>>;
   /** Set if the node considers itself the leader. */
-  readonly leads?: { readonly term: number };
+  readonly leads?: { readonly term: number; readonly termless?: boolean };
 }
 
 /** Reads and changes cluster membership, as an operator would. */

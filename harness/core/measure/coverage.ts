@@ -1,6 +1,7 @@
 /** Finds what a run failed to test although it looks as if it had, and says what its faults did cover (`Scenario.checkCoverage`). */
 import type { Fault, History, NodeId } from '../model/types.ts';
 import { lastChangeOf } from './deaths.ts';
+import { refusingFollowers } from './followers.ts';
 import { formatCount, formatDuration } from './format.ts';
 import { succeeded } from './outcomes.ts';
 import { injectedFaults } from './phases.ts';
@@ -11,17 +12,19 @@ export function gapsOf(history: History, clientNodes: readonly NodeId[]): string
   return [...idleNodes(history, clientNodes), ...missedFaults(history), ...missedLeader(history)];
 }
 
-function idleNodes({ operations }: History, clientNodes: readonly NodeId[]): string[] {
+function idleNodes(history: History, clientNodes: readonly NodeId[]): string[] {
+  const { operations } = history;
   const served = new Set(operations.filter(succeeded).map(({ node }) => node));
   // The `serving` checker explains a run without any success.
   if (served.size === 0) return [];
+  const followers = refusingFollowers(history);
   return clientNodes
-    .filter((node) => !served.has(node))
+    .filter((node) => !served.has(node) && !followers.includes(node))
     .map((node) => {
       const attempts = operations.filter((operation) => operation.node === node);
       return attempts.length === 0
         ? `${node} never served, because no client used it: raise \`concurrency\` to ${clientNodes.length} or more, or remove it from \`clientNodes\``
-        : `${node} never served: all ${formatCount(attempts.length)} of its operations failed (${commonestError(attempts)}); check its log, or remove it from \`clientNodes\``;
+        : `${node} never served: all ${formatCount(attempts.length)} of its operations failed (${commonestError(attempts)}); check its log, set \`leads\` if it is a follower, or remove it from \`clientNodes\``;
     });
 }
 

@@ -296,7 +296,7 @@ export interface Target {
   /** Runs once when the containers are ready, before the load of `workload` and before the run's clock starts. */
   prepare?(connection: Connection, workload: string): Promise<void>;
   /** Returns the term if a node's state shows that it considers itself the leader. */
-  leads?(state: Json): { readonly term: number } | undefined;
+  leads?(state: Json): Observation['leads'];
   /**
    * Whether a node that lost its data has caught up with the others, given the state of each. Without it, a wiped node
    * counts as missing its data for the rest of the run.

@@ -216,8 +216,8 @@ export interface Observation {
   readonly state: Json;
   /** Counters and gauges by name. */
   readonly metrics: Readonly<Record<string, number>>;
-  /** Present if the node considered itself leader, with the term or epoch. */
-  readonly leads?: { readonly term: number };
+  /** Present if the node considered itself leader, with the term or epoch. With `termless`, it reported none: ignore `term`. */
+  readonly leads?: { readonly term: number; readonly termless?: boolean };
 }
 
 /** A lifecycle change of a node, a crash, or a note that the node recorded. */

@@ -29,7 +29,9 @@ export function withPointTests(
   const patternOf = (kind: TestKind): FailurePattern => {
     const { name, title, about, observesChanges } = kind;
     const settings = observesChanges && { settings: { ...load.scenario.settings, observesChanges } };
-    const checkers = kind.checkers(application, load.scenario.checkers);
+    // A test of points does not sample the nodes, so it sees no leaders.
+    const others = load.scenario.checkers.filter((checker) => checker.name !== 'split-brain');
+    const checkers = kind.checkers(application, others);
     const test: TestDefinition = {
       name,
       about,
