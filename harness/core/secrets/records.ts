@@ -20,7 +20,7 @@ export interface RecordMask {
 }
 
 const textFields = new Set(
-  'error request reply how skipped summary because why remark doubts vacuous notFound'.split(' '),
+  'error request reply how skipped summary because why remark doubts vacuous notFound statements'.split(' '),
 );
 const dataFields = new Set('input output key keys values state numbers'.split(' '));
 /** Data with fields of text among it. */
@@ -49,9 +49,9 @@ export function createRecordMask(secrets: Secrets): RecordMask {
       replacer,
     );
   // Equal strings stay equal, even if a secret is learned between them.
-  const maskData = memoized((text) => replace(text, placeholderOf));
-  const isSecretField = memoized((name) => isSecretName(name, 'field'));
-  const learnText = memoized((text) => secrets.learnText(text.slice(0, maxLearnedText)));
+  const maskData = memoizedText((text) => replace(text, placeholderOf));
+  const isSecretField = memoizedText((name) => isSecretName(name, 'field'));
+  const learnText = memoizedText((text) => secrets.learnText(text.slice(0, maxLearnedText)));
   const learnOutput = (text: string, field: string): string => {
     if (isOrdinary(text)) return text;
     if (isSecretField(field)) secrets.learn(text);
@@ -123,7 +123,7 @@ function mapChildren(
   return entries.every(([key, child]) => child === Reflect.get(value, key)) ? value : Object.fromEntries(entries);
 }
 
-function memoized<T>(compute: (text: string) => T): (text: string) => T {
+export function memoizedText<T>(compute: (text: string) => T): (text: string) => T {
   const results = new Map<string, T>();
   return (text) => {
     // V8 hashes a string of 16,384 characters or more by its length alone, which would make the map quadratic.

@@ -1,7 +1,9 @@
 /** Observes all stores and stubs of a running service, and says what it cannot see. */
+
 import { serviceOf } from '../../core/faults/topology.ts';
 import type { Stubs } from '../../core/model/stub.ts';
 import type { Connection } from '../../core/model/target.ts';
+import type { DataMask } from '../../core/secrets/data.ts';
 import { errorMessage } from '../../core/util/errors.ts';
 import { type StoreKind, storesIn } from '../stores/find.ts';
 import { observeMongodb } from './mongodb.ts';
@@ -9,6 +11,7 @@ import { observeMysql } from './mysql.ts';
 import { observePostgres } from './postgres.ts';
 import { observeRedis } from './redis.ts';
 import { type Change, joined, type Observe, type Source } from './source.ts';
+import { unpacked } from './unpack.ts';
 
 const observers: Readonly<Record<StoreKind, Observe>> = {
   postgres: observePostgres,
@@ -30,6 +33,8 @@ export interface Observer {
   readonly account: readonly string[];
   /** What could not be observed, and why. */
   gaps(): readonly string[];
+  /** Takes an answer apart and masks its secrets, as `drain` does with rows. */
+  readonly safe: DataMask;
   /** The changes since the last call. */
   drain(): Promise<Changes>;
   /** Whether a connection to a store is known to wait for a lock. */
@@ -37,7 +42,7 @@ export interface Observer {
   close(): void;
 }
 
-export async function observe(connection: Connection): Promise<Observer> {
+export async function observe(connection: Connection, mask: DataMask): Promise<Observer> {
   const { stack, stubs } = connection;
   const sources = new Map<string, Source>();
   const failures: string[] = [];
@@ -54,7 +59,11 @@ export async function observe(connection: Connection): Promise<Observer> {
   const all = [...sources.values()];
   const stores = joined(all);
   const providers = requestsTo(stubs);
-  providers();
+  const safe: DataMask = (value, table) => mask(unpacked(value), table);
+  const allSafe = (changes: readonly Change[]): readonly Change[] =>
+    changes.map((change) => ({ ...change, row: safe(change.row, change.table) }));
+  // The calls of earlier requests may quote the secrets that they have left behind.
+  allSafe([...providers(), ...(await stores.drain())]);
   return {
     observed: new Set([...[...sources.keys()].map(serviceOf), ...(stubs?.hosts ?? [])]),
     account: [...sources].map(([node, { method, altered = [] }]) => {
@@ -62,7 +71,8 @@ export async function observe(connection: Connection): Promise<Observer> {
       return `Observed ${node} by ${method || 'nothing, as it has no tables'}${changed}.`;
     }),
     gaps: () => [...failures, ...(stores.unseen ?? [])],
-    drain: async () => ({ stores: await stores.drain(), providers: providers() }),
+    drain: async () => ({ stores: allSafe(await stores.drain()), providers: allSafe(providers()) }),
+    safe,
     isBlocked: async () => (await Promise.all(all.map((source) => source.isBlocked?.()))).includes(true),
     close() {
       for (const close of closers) close();

@@ -7,7 +7,7 @@ import { connect, type StoreConnection } from '../stores/drivers.ts';
 import type { Store } from '../stores/find.ts';
 import { createPgoutputDecoder, tableName } from './pgoutput.ts';
 import { maxRows, snapshots } from './snapshots.ts';
-import { joined, type Observe, type Source } from './source.ts';
+import { type Change, joined, type Observe, type Source } from './source.ts';
 
 /** Adds `wal_level=logical` if the container is known to start the server with its command. A level of the user's stays. */
 export function withLogicalDecoding(container: SystemContainer): SystemContainer {
@@ -85,10 +85,12 @@ async function decoding(connection: StoreConnection, tables: readonly Table[], s
   await run(`CREATE PUBLICATION ${slot} FOR TABLE ${tables.map(({ quoted }) => `ONLY ${quoted}`).join(', ')}`);
   await run(`SELECT pg_create_logical_replication_slot('${slot}', 'pgoutput', true)`);
   const decode = createPgoutputDecoder();
+  const first = [await latestRows(connection, tables)];
   return {
     method: 'logical decoding',
     altered: ['wal_level=logical', 'REPLICA IDENTITY FULL and a publication for its tables'],
     async drain() {
+      if (first.length > 0) return first.splice(0).flat();
       // Decoding reads only what is on disk, and the application may commit without waiting for that.
       await run(
         `SELECT pg_logical_emit_message(true, 'pitchpole', '') WHERE pg_current_wal_flush_lsn() < pg_current_wal_insert_lsn()`,
@@ -98,6 +100,20 @@ async function decoding(connection: StoreConnection, tables: readonly Table[], s
       return rows.flatMap(([hex]) => decode(Buffer.from(String(hex), 'hex')));
     },
   };
+}
+
+/** The rows in the last two pages of each table, where new ones go. */
+async function latestRows(connection: StoreConnection, tables: readonly Table[]): Promise<readonly Change[]> {
+  const found: Change[][] = [];
+  for (const { name: table, quoted } of tables) {
+    const { rows } = await connection.query(
+      `SELECT to_jsonb(t.*) FROM ONLY ${quoted} t
+       WHERE ctid >= (SELECT format('(%s,0)', greatest(pg_relation_size($1::regclass) / 8192 - 2, 0))::tid)`,
+      [quoted],
+    );
+    found.push(rows.map(([row]) => ({ table, row: row as Json, isNew: true })));
+  }
+  return found.flat();
 }
 
 function snapshotsOf(connection: StoreConnection, tables: readonly Table[]): Promise<Source> {

@@ -31,13 +31,13 @@ export async function snapshots(tables: Tables): Promise<Source> {
     }
     return changes.flat();
   }
-  await drain();
+  const first = [await drain()];
   return {
     method: 'snapshots',
     get unseen() {
       return [...large].map((table) => `\`${table}\`, which has more than ${formatCount(maxRows)} rows`);
     },
-    drain,
+    drain: async () => first.pop() ?? drain(),
   };
 }
 

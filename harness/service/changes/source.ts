@@ -17,7 +17,7 @@ export interface Source {
   readonly altered?: readonly string[];
   /** What it cannot see, such as "the table `events`, which has more than 20,000 rows". */
   readonly unseen?: readonly string[];
-  /** The changes that were committed since the last call. */
+  /** The changes that were committed since the last call. The first call gives existing rows, as far as they are read. */
   drain(): Promise<readonly Change[]>;
   /** Whether a connection waits for a lock. */
   isBlocked?(): Promise<boolean>;

@@ -1,8 +1,10 @@
 /** The course of both tests: watch the idle system, learn the flows, and try each point. Fresh names let it go on after a finding. */
+
 import { isWrite } from '../../core/calls/effects.ts';
 import { serviceOf } from '../../core/faults/topology.ts';
 import type { Driver } from '../../core/model/driver.ts';
 import type { Json, NodeId } from '../../core/model/types.ts';
+import { createDataMask } from '../../core/secrets/data.ts';
 import type { PointSelection } from '../../core/test/points.ts';
 import { HarnessError } from '../../core/util/errors.ts';
 import type { Application } from '../actions/workload.ts';
@@ -50,7 +52,11 @@ export const explore =
     if (!(await session.observeIdle())) return ['the invariants did not hold before the first request'];
     session.status('running the flows without faults');
     const pause = await warmUp(session, firstStepsOf(application));
-    const lab = new Lab(session, await observe(controls.connect()));
+    const connection = controls.connect();
+    const secrets = { mask: controls.mask, learn: (value: string) => connection.stack?.learnSecret(value) };
+    const hasName = (text: string): boolean =>
+      firstStepsOf(application).some((step) => text.includes(session.prefixOf(step)));
+    const lab = new Lab(session, await observe(connection, createDataMask(secrets, hasName)));
     try {
       await session.wait(pause, 'changes that need no request');
       addNoise(lab, await lab.drain());

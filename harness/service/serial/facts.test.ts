@@ -18,7 +18,7 @@ const textOf = (...args: Parameters<typeof factsOf>) =>
   factsOf(...args).map(({ path, aspect, value }) => `${path} ${aspect} ${value}`);
 
 test('names, times, random IDs and the versions of a row in between leave no trace', () => {
-  const row = (n: number, at: string) => ({ owner: 'BUY-100001', data: JSON.stringify({ n, at }), ttl: 60 - n });
+  const row = (n: number, at: string) => ({ owner: 'BUY-100001', data: { n, at }, ttl: 60 - n });
   const [first, second, third] = [
     row(1, '2026-01-01 10:00:00+00'),
     row(3, '2026-01-01T10:00:01Z'),

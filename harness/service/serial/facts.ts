@@ -6,7 +6,6 @@
 import type { Json } from '../../core/model/types.ts';
 import { groupsOf, without } from '../../core/util/groups.ts';
 import type { Change } from '../changes/source.ts';
-import { library } from '../library.ts';
 
 /** `retry` follows a request that seemed to fail. `later` is after the rest of the flow, and `again` is the flow once more. */
 export type Stage = 'at once' | 'retry' | 'later' | 'again';
@@ -62,8 +61,7 @@ function fieldsOf(items: readonly Json[], clean: Clean): ReadonlyMap<string, Fie
   const fields = new Map<string, Field>();
   const fieldAt = (path: string): Field =>
     fields.get(path) ?? (fields.set(path, { count: 0, sum: 0, values: [] }).get(path) as Field);
-  function visit(given: Json, path: string): void {
-    const value = typeof given === 'string' ? parsed(given) : given;
+  function visit(value: Json, path: string): void {
     if (Array.isArray(value)) {
       fieldAt(path).count += value.length;
       for (const item of value) visit(item, `${path}[]`);
@@ -80,39 +78,6 @@ function fieldsOf(items: readonly Json[], clean: Clean): ReadonlyMap<string, Fie
   }
   for (const item of items) visit(item, '');
   return fields;
-}
-
-/** A column often holds JSON, and a read may return a page. If one of their parts varies, the others can still be compared. */
-function parsed(text: string): Json {
-  if (/^\s*<(!doctype|html)/i.test(text)) return textsOf(text);
-  try {
-    return /^[[{]/.test(text) ? JSON.parse(text) : text;
-  } catch {
-    return text;
-  }
-}
-
-/** The texts of a page by their element and its first class, and the values of its fields by their names. */
-function textsOf(page: string): Json {
-  const { parseDocument, DomUtils } = library<typeof import('htmlparser2')>('htmlparser2');
-  const texts = new Map<string, string[]>();
-  for (const { name, attribs, children } of DomUtils.findAll(
-    ({ name }) => !/^(script|style)$/.test(name),
-    parseDocument(page).children,
-  )) {
-    const own = children
-      .filter((child) => child.type === 'text')
-      .map(DomUtils.textContent)
-      .join(' ')
-      .replace(/\s+/g, ' ')
-      .trim();
-    const [key, text] =
-      name === 'input'
-        ? [attribs.name ?? name, attribs.value]
-        : [`${name} ${attribs.class?.split(' ')[0] ?? ''}`.trim(), own];
-    if (text) texts.set(key, [...(texts.get(key) ?? []), text]);
-  }
-  return Object.fromEntries(texts);
 }
 
 /** How the values changed. What stayed the same gives no fact. */

@@ -145,8 +145,8 @@ export class Scene {
           answerFact(stage, operation),
           ...factsBetween(
             { stage, source: 'client', subject },
-            outputOf(before?.get(subject)),
-            outputOf(operation),
+            outputOf(before?.get(subject)).map((output) => this.#lab.observer.safe(output, subject)),
+            outputOf(operation).map((output) => this.#lab.observer.safe(output, subject)),
             this.#clean,
           ),
         ]),
