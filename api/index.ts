@@ -142,6 +142,7 @@ export {
   type StepOptions,
 } from '../harness/service/actions/flow.ts';
 export type { BrowserRequests, ServiceContext, SetupData } from '../harness/service/context.ts';
+export type { Contract } from '../harness/service/contracts/contract.ts';
 export {
   type HttpActions,
   type HttpClient,
@@ -184,6 +185,8 @@ export type { FormFields, FormOptions, Page } from '../harness/service/users/for
 export type { LoginContext, Users } from '../harness/service/users/login.ts';
 export type { User, UserContext } from '../harness/service/users/visitors.ts';
 export { nemeses, workloads } from '../targets/built-ins.ts';
+export { type ConsensusOptions, consensus } from '../targets/contracts/consensus/contract.ts';
+export type { ContractCall } from '../targets/contracts/parts/client.ts';
 // Deprecated names.
 export {
   type Acquitted,

@@ -61,6 +61,12 @@ const layers = [
     seeded: true,
   },
   { files: ['targets/packages'], folders: ['core', 'service', 'checkers', 'workloads'], packages: ['node:*'] },
+  {
+    files: ['targets/contracts'],
+    folders: ['core', 'service', ...parts, 'mechanisms'],
+    packages: ['zod'],
+    seeded: true,
+  },
   { files: ['targets/programs'], folders: ['core', 'checkers'], packages: [] },
   { files: ['targets/systems'], folders: ['core', 'configuration', ...parts, 'mechanisms'] },
   { files: ['controller'], except: ['cli', 'api'] },

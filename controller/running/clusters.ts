@@ -16,7 +16,7 @@ import { HarnessError } from '../../harness/core/util/errors.ts';
 import { mergeVariables } from '../../harness/core/util/secrets.ts';
 import { connectEngine, requireEngine } from '../../harness/docker/engine/engine.ts';
 import { removeAll } from '../../harness/docker/engine/sweep.ts';
-import { dedicatedDiskFaults } from '../../harness/docker/faults/capabilities.ts';
+import { needsDedicatedDisks } from '../../harness/docker/faults/capabilities.ts';
 import { type PlannedRun, settingsOf, usedImages } from '../../harness/docker/images/provenance.ts';
 import { createDockerWorld } from '../../harness/docker/world.ts';
 import type { WorldFactory } from '../../harness/run/run.ts';
@@ -77,7 +77,6 @@ export async function openClusters(
     const { pattern, images, variables, secrets } = options.recorder.header;
     if (images !== undefined) provenances.set(pattern, { images, ...defined({ variables, secrets }) });
     await removeKept();
-    const { schedule } = options.recorder.header;
     const key = portKeyOf(options);
     const cached = configErrors.get(key);
     if (cached !== undefined) throw cached;
@@ -90,9 +89,7 @@ export async function openClusters(
         if (elapsed() >= slowStart) sayOnce(`${topic} in ${describe()}`, topic);
       },
       keep,
-      powerCuttable: schedule.some(({ nemesis }) =>
-        dedicatedDiskFaults.some((need) => nemeses[nemesis]?.needs.includes(need)),
-      ),
+      powerCuttable: needsDedicatedDisks(options, nemeses),
       ...(entry !== undefined && userTargets.some(({ name }) => name === options.target.name)
         ? { entry: entry.file }
         : {}),

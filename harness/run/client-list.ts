@@ -44,6 +44,8 @@ export interface ClientList {
   allow(max: number): { readonly dismissed: number; readonly busy: number };
   /** Frees all busy threads, each as a new process. Returns the operations that they leave open, by thread. */
   abandon(): ReadonlyMap<number, Invocation>;
+  /** A process number that no thread will use. */
+  newProcess(): number;
   closeAll(): void;
 }
 
@@ -141,6 +143,7 @@ export function createClientList(concurrency: number): ClientList {
       free = threads.flatMap((thread, number) => (thread.active ? [number] : []));
       return open;
     },
+    newProcess: () => nextProcess(nextOf.indexOf(Math.min(...nextOf))),
     closeAll() {
       for (const { client } of threads) client?.close();
     },

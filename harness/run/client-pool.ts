@@ -16,6 +16,7 @@ import { assert } from '../core/util/errors.ts';
 import type { Random } from '../core/util/random.ts';
 import { assertCompletion, assertNotReturned, clientError, guardedConnection } from './client-error.ts';
 import { type ClientList, createClientList, type Thread } from './client-list.ts';
+import { createDirectClients, type DirectClients } from './direct-clients.ts';
 import { createFailover, type Failover } from './failover.ts';
 import { createLoadClock, type LoadClock } from './load-clock.ts';
 import { evenlySpreadNode } from './recovery/spread.ts';
@@ -33,6 +34,8 @@ export interface ClientPool {
   close(): void;
   /** Describes how an open-loop load fell short of its rate for lack of clients, if it did. */
   saturation(): string | undefined;
+  /** For operations beside the generator's. They are closed with the pool. */
+  readonly direct: DirectClients;
   /** For load faults (`load.ts`), all of which are healed before the final reads. */
   readonly control: LoadControl;
 }
@@ -91,6 +94,7 @@ type InvokeStep = Extract<Step, { kind: 'invoke' }>;
 const maxClients = 1000;
 
 class Pool implements ClientPool {
+  readonly direct: DirectClients;
   readonly #options: ClientPoolOptions;
   readonly #clients: ClientList;
   readonly #failover: Failover | undefined;
@@ -114,6 +118,7 @@ class Pool implements ClientPool {
     this.#options = options;
     this.#threadChoice = options.random.split('threads');
     this.#clients = createClientList(options.concurrency);
+    this.direct = createDirectClients(options, this.#clients.newProcess);
     this.#failover = options.failover === true ? createFailover(options.clientNodes, options.world.now) : undefined;
   }
 
@@ -150,6 +155,7 @@ class Pool implements ClientPool {
     this.#closed = true;
     this.#session = undefined;
     this.#clients.closeAll();
+    this.direct.close();
   }
 
   saturation(): string | undefined {

@@ -20,7 +20,9 @@ export interface RunningFault {
   readonly injected: Promise<void>;
   /** Ends the fault and starts the healing. */
   end(): void;
+  readonly healed: Promise<void>;
   isHealed(): boolean;
+  whySkipped(): string | undefined;
   /** The nemesis and what it did, such as `kill (killed n1)`. */
   label(): string;
 }
@@ -102,7 +104,8 @@ export function createFaultInjector(options: FaultInjectorOptions): FaultInjecto
         void restartLate();
       });
       open.set(number, { name: fault.nemesis, healed, end });
-      return { injected, end, isHealed: () => !open.has(number), label: () => course.label() };
+      const [label, whySkipped] = [() => course.label(), () => course.skipped];
+      return { injected, end, healed, isHealed: () => !open.has(number), label, whySkipped };
     },
     endOthers(number) {
       for (const [other, { end }] of open) if (other !== number) end();
@@ -133,6 +136,7 @@ interface Course {
   over(): boolean;
   isLoadOver(): boolean;
   readonly ended: Promise<void>;
+  skipped?: string | undefined;
   onInjected(): void;
   label(): string;
 }
@@ -223,6 +227,7 @@ async function injectAndHeal(
     healOwn === undefined && injected.length > 0 && injected.every(({ nothingToDo }) => nothingToDo === true);
   if (idle) skipped = injected.map(({ how }) => how).join('; ');
   else if (targets.what.length > 0 || injected.length > 0) skipped = undefined;
+  course.skipped = skipped;
   const mayKill = fatalNeeds(nemesis.needs);
   id = recorder.fault({
     nemesis: name,

@@ -8,6 +8,7 @@
 import type { Nemesis } from '../core/faults/cluster.ts';
 import type { Generator } from '../core/generators/generator.ts';
 import type { Recorder } from '../core/history/history.ts';
+import type { Steps } from '../core/model/steps.ts';
 import type { Client, Connection } from '../core/model/target.ts';
 import type { History, Nanos, NodeId, ScheduledFault } from '../core/model/types.ts';
 import type { World } from '../core/model/world.ts';
@@ -21,6 +22,8 @@ import { createLoad, type LoadShape } from './load.ts';
 import { quorumCore } from './quorum-core.ts';
 import type { StoppedLoad } from './recovery/final-check.ts';
 import { playInSequence } from './sequence/sequencer.ts';
+import { createHookNemesis } from './steps/hooks.ts';
+import { playSteps } from './steps/play-steps.ts';
 
 export interface Interpreted {
   readonly history: History;
@@ -55,6 +58,8 @@ export interface InterpreterOptions {
   readonly finalTimeout?: Nanos;
   readonly observeEvery: Nanos;
   readonly schedule: readonly ScheduledFault[];
+  /** Replace the schedule, and decide when the load ends. */
+  readonly steps?: Steps;
   readonly nemeses: Readonly<Record<string, Nemesis>>;
   /** See `Scenario.liveness`. */
   readonly liveness?: { readonly within: Nanos };
@@ -96,9 +101,10 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
   };
   const at = createScheduler(world, () => finished, failed);
 
-  const { clientNodes = cluster.nodes, failover = false, recoverWithin, schedule, duration, liveness } = options;
+  const { clientNodes = cluster.nodes, failover = false, recoverWithin, schedule, duration, liveness, steps } = options;
   const pool = createClientPool({ world, recorder, concurrency, clientNodes, failover, random, open, failed });
-  const nemeses = { ...options.nemeses, [quorumCore.name]: quorumCore };
+  const hooks = createHookNemesis(world, pool.direct);
+  const nemeses = { [hooks.name]: hooks, ...options.nemeses, [quorumCore.name]: quorumCore };
   const load = createLoad({ cluster, control: pool.control, clients: concurrency, shape });
   const faultInjector = createFaultInjector({ cluster, load, recorder, random, nemeses, failed });
   const isOver = (): boolean => phase !== 'main';
@@ -155,25 +161,35 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
     );
     at(world.now() + liveness.within, endLoad);
   };
-  if (recoverWithin === undefined) {
+  const threw = (error: unknown): void => at(world.now(), () => failed(error));
+  if (steps !== undefined) {
+    const parts = {
+      world,
+      recorder,
+      random,
+      clientNodes,
+      hooks,
+      isOver,
+      injector: faultInjector,
+      clients: pool.direct,
+    };
+    playSteps(steps, parts).then(() => at(world.now(), endMainPhase), threw);
+  } else if (recoverWithin === undefined) {
     injectOnTime(schedule, faultInjector, (time, action) => at(start + time, action), isOver);
     at(start + duration, endMainPhase);
   } else {
     const sequence = { cluster, clientNodes, recoverWithin, schedule, duration, random, isOver, soFar: recorder.soFar };
-    playInSequence({ ...sequence, injector: faultInjector }).then(
-      (problem) => {
-        // In real time, a system that has just used up `recoverWithin` is not given it a second time.
-        hasGivenUp = problem !== undefined && world.kind !== 'sim';
-        if (problem !== undefined) doubts.push(problem);
-        at(world.now(), problem === undefined ? endMainPhase : endLoad);
-      },
-      (error: unknown) => at(world.now(), () => failed(error)),
-    );
+    playInSequence({ ...sequence, injector: faultInjector }).then((problem) => {
+      // In real time, a system that has just used up `recoverWithin` is not given it a second time.
+      hasGivenUp = problem !== undefined && world.kind !== 'sim';
+      if (problem !== undefined) doubts.push(problem);
+      at(world.now(), problem === undefined ? endMainPhase : endLoad);
+    }, threw);
   }
   // Faults without a load test little, so the load is extended only while its generator has operations.
   const onExhausted = (): void => {
     isExhausted = true;
-    if (recoverWithin !== undefined) at(Math.max(world.now(), start + duration), endMainPhase);
+    if (recoverWithin !== undefined && steps === undefined) at(Math.max(world.now(), start + duration), endMainPhase);
   };
   const startLoad = (): void => {
     if (isLoadRunning()) pool.play(options.generator, 'main', onExhausted);

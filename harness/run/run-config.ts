@@ -114,10 +114,12 @@ export function withSwarmDuration(test: Control, world: WorldKind, overrides: Ov
   return { ...overrides, duration: Math.max(minimum, scenarioOf(test, world).duration) };
 }
 
+/** Steps depend on their own load and faults, so they take only the user's settings. */
 export function scenarioOf(test: Control, world: WorldKind, overrides: Overrides = {}): Scenario {
   const { nemesis, faultPlan, ...changes } = overrides;
   const { stopEarly: _, otherFaults: __, set, ...fields } = changes;
   const planned = { ...test.scenario, ...(world === 'docker' ? test.inDocker : {}) };
+  if (planned.steps !== undefined) return { ...planned, ...defined({ settings: set }) };
   const scenario = { ...planned, ...fields };
   const faults = nemesis?.split(',').map((name) => repeatedFault(name, scenario.duration)) ?? faultPlan;
   return {

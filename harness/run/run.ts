@@ -9,6 +9,7 @@ import { isApplication } from '../core/measure/application.ts';
 import { gapsOf } from '../core/measure/coverage.ts';
 import { successShare } from '../core/measure/serving.ts';
 import { type RunResult, validityOf } from '../core/model/finding.ts';
+import { hookFault } from '../core/model/steps.ts';
 import type { Client, Connection, Workload, WorkloadPlan } from '../core/model/target.ts';
 import { isSystem } from '../core/model/target-kinds.ts';
 import type { History, HistoryHeader, NodeId } from '../core/model/types.ts';
@@ -73,7 +74,8 @@ async function execute(config: RunConfig, secrets?: Secrets): Promise<FullRunRes
   await target.download?.(settings, { signal: config.signal });
   const workload = lookUp(registries.workloads, scenario.workload, 'workload');
   const nemesisNames = config.schedule?.map(({ nemesis }) => nemesis) ?? scenario.faults.flatMap(nemesesOf);
-  for (const nemesis of nemesisNames) lookUp(registries.nemeses, nemesis, 'nemesis');
+  for (const nemesis of nemesisNames)
+    if (nemesis !== hookFault || !scenario.steps) lookUp(registries.nemeses, nemesis, 'nemesis');
   const client = lookUp(target.clients, scenario.workload, `client of ${target.name} for the workload`);
   if (typeof client !== 'function') throw notAFunction(target.name, scenario.workload, client);
   const roles = target.roles(scenario.nodes ?? target.defaultNodes);
@@ -107,7 +109,7 @@ async function execute(config: RunConfig, secrets?: Secrets): Promise<FullRunRes
     recorder,
     messages: config.messages ?? false,
     ...defined({ fork: config.fork, signal: config.signal, logs: config.logs, stalls: header.stalls }),
-    ...defined({ rules: scenario.rules, secrets }),
+    ...defined({ rules: scenario.rules, secrets, laterNemeses: scenario.steps?.nemeses }),
   });
   const sabotage = config.test?.sabotage;
   const saboteur = sabotage && createSaboteur(sabotage, workload, { random: random.split('sabotage'), recorder });
@@ -137,7 +139,7 @@ async function execute(config: RunConfig, secrets?: Secrets): Promise<FullRunRes
         random,
         concurrency: header.concurrency,
         clientNodes,
-        ...(script === undefined ? { shape: shapeOf(workload, plan) } : {}),
+        ...(script === undefined ? defined({ shape: shapeOf(workload, plan), steps: scenario.steps }) : {}),
         generator:
           script === undefined
             ? workload.generator({ ...plan, soFar: recorder.soFar })
@@ -231,17 +233,11 @@ async function worldFactoryOf({ world, target, registries: { nemeses } }: RunCon
   if (world === 'sim') {
     return !isSystem(target) ? createSimWorld : (await import('../sim/services/world.ts')).createServiceWorld;
   }
-  const [{ createDockerWorld }, { dedicatedDiskFaults: ownDiskNeeded }] = await Promise.all([
+  const [{ createDockerWorld }, { needsDedicatedDisks }] = await Promise.all([
     import('../docker/world.ts'),
     import('../docker/faults/capabilities.ts'),
   ]);
-  return (options) => {
-    const { schedule } = options.recorder.header;
-    const powerCuttable = schedule.some(({ nemesis }) =>
-      ownDiskNeeded.some((need) => nemeses[nemesis]?.needs.includes(need)),
-    );
-    return createDockerWorld({ ...options, powerCuttable });
-  };
+  return (options) => createDockerWorld({ ...options, powerCuttable: needsDedicatedDisks(options, nemeses) });
 }
 
 /** Runs the checkers and the signal. A checker that throws is inconclusive, but a mistake in an invariant is an error. */

@@ -14,7 +14,11 @@ export interface HttpOperation extends HttpRequests, Omit<Invocation, 'key'> {
 export type HttpActions = Readonly<Record<string, (operation: HttpOperation) => Promise<Json | undefined>>>;
 
 /** A client factory that lists its actions, so that a workload can leave out the others. */
-export type HttpClient = ClientFactory & { readonly actions: readonly string[] };
+export type HttpClient = ClientFactory & {
+  readonly actions: readonly string[];
+  /** The arguments of `httpClient`. A contract calls the functions itself. */
+  readonly given?: { readonly actions: HttpActions; readonly options: HttpOptions };
+};
 
 /**
  * Creates a client for an HTTP service from one function per action.
@@ -46,7 +50,7 @@ export function httpClient(actions: HttpActions, options: HttpOptions = {}): Htt
         return { type: 'ok', output: null };
       });
     });
-  return Object.assign(client, { actions: Object.keys(actions) });
+  return Object.assign(client, { actions: Object.keys(actions), given: { actions, options } });
 }
 
 /** The response to these actions says nothing about the data. */

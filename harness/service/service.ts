@@ -6,7 +6,7 @@
 import { actionsWorkload } from '../core/measure/application.ts';
 import type { SystemContainer } from '../core/model/container.ts';
 import type { ClientFactory, Connection, FaultPlan, Scenario, System, Target } from '../core/model/target.ts';
-import type { VariantSettings, WorldKind } from '../core/model/types.ts';
+import type { NodeId, VariantSettings, WorldKind } from '../core/model/types.ts';
 import type { Checker } from '../core/model/verdict.ts';
 import { defined } from '../core/util/defined.ts';
 import { type Accepted, validateAccepted } from './accept.ts';
@@ -16,6 +16,7 @@ import { isFlow } from './actions/flow.ts';
 import { logInAll, setUp, tryOut } from './actions/trial.ts';
 import { type Application, assembled, workloadOf } from './actions/workload.ts';
 import { withLogicalDecoding } from './changes/postgres.ts';
+import { type Contract, type ContractService, contractsOf, testsOfContracts } from './contracts/contract.ts';
 import type { HttpClient } from './http-client.ts';
 import type { HttpOptions } from './http-session.ts';
 import type { Invariant } from './invariants/invariant.ts';
@@ -39,6 +40,8 @@ export interface Service extends Partial<Pick<System, 'container' | 'helpers' | 
    * A function receives the run's settings. The nodes and their ports are those that it returns for `reference`.
    */
   readonly programs?: ServicePrograms | ((variant: VariantSettings) => ServicePrograms);
+  /** The mechanisms that the service implements, such as `consensus({ … })`. It gets a test for each of their failure patterns. */
+  readonly implements?: Contract | readonly Contract[];
   /** What the application's users do, by name. Together with `invariants`, they are one workload. */
   readonly actions?: Actions;
   /** What must be true whatever the actions and faults were. */
@@ -91,6 +94,7 @@ const serviceKeys: Readonly<Record<keyof Service | 'services', 0>> = {
   leads: 0,
   formed: 0,
   assemble: 0,
+  implements: 0,
   actions: 0,
   invariants: 0,
   stubs: 0,
@@ -105,7 +109,7 @@ const serviceKeys: Readonly<Record<keyof Service | 'services', 0>> = {
   scenario: 0,
   reference: 0,
 };
-const scenarioKeys: Readonly<Record<keyof Scenario, 0>> = {
+const scenarioKeys: Readonly<Record<Exclude<keyof Scenario, 'steps'>, 0>> = {
   nodes: 0,
   workload: 0,
   workloadOptions: 0,
@@ -150,10 +154,11 @@ export function defineService(definition: Service, leaderCheck?: Checker): Targe
   const stubs = resolveStubs(service.stubs ?? {});
   if (users !== undefined) validateUsers(users);
   const http = settingsOf(service.http, users);
+  const contracts = contractsOf(service.implements);
   const application = applicationOf(service);
   const workload = application && workloadOf(actionsWorkload(name), application);
+  const members = Object.values(services).flat();
   if (service.accept !== undefined) {
-    const members = Object.values(services).flat();
     validateAccepted(service.accept, {
       actions: [...(application?.actions.keys() ?? [])],
       invariants: application?.invariants.map((invariant) => invariant.name) ?? [],
@@ -173,14 +178,33 @@ export function defineService(definition: Service, leaderCheck?: Checker): Targe
   const hasLoadTests =
     application?.isChecked !== false || (service.faults ?? service.clients ?? service.scenario) !== undefined;
   const patterns = patternsOf({ ...service, worlds, clients, leaderCheck }, services);
+  const general =
+    application && workload
+      ? withPointTests({ name, worlds, patterns }, application, workload.name, hasLoadTests)
+      : { patterns };
+  const ofContracts = testsOfContracts(
+    {
+      name,
+      worlds,
+      stubs,
+      contracts,
+      nodes: members,
+      clientNodes: contracts.length === 0 ? [] : clientNodesOf(nodes),
+      hasLeads: leads !== undefined,
+      http: service.http ?? {},
+      scenario: sharedWithContracts(service),
+    },
+    general.patterns,
+  );
+  const workloads = [workload ?? [], ofContracts.workloads].flat();
   return {
     name,
     kind: 'system',
     worlds,
     ...nodes,
-    ...defined({ leads, workloads: workload && [workload] }),
+    ...defined({ leads, workloads: workloads.length === 0 ? undefined : workloads }),
     reference,
-    clients,
+    clients: { ...clients, ...ofContracts.clients },
     system: { container, recordCalls, stubs, ...defined({ helpers, image, programs }), ...status },
     async prepare(connection: Connection, running: string) {
       if (setup !== undefined) await setUp(connection, setup, http);
@@ -191,10 +215,26 @@ export function defineService(definition: Service, leaderCheck?: Checker): Targe
       const client = service.clients?.[running];
       if (client !== undefined) await tryRead(running, client, connection);
     },
-    ...(application && workload
-      ? withPointTests({ name, worlds, patterns }, application, workload.name, hasLoadTests)
-      : { patterns }),
+    ...general,
+    patterns: [...ofContracts.patterns, ...general.patterns],
   };
+}
+
+const clientNodesOf = ({ roles, defaultNodes }: Pick<Target, 'roles' | 'defaultNodes'>): readonly NodeId[] =>
+  Object.entries(roles(defaultNodes)).flatMap(([id, role]) => (role === 'node' ? [id] : []));
+
+/** @throws HarnessError for an option that no test would honour, because a contract brings its own load and faults */
+function sharedWithContracts(service: Service): ContractService['scenario'] {
+  const { faults, checkers = [], accept, actions, clients } = service;
+  const { recoverWithin, ...load } = service.scenario ?? {};
+  const [unused] = [...(faults === undefined ? [] : ['faults']), ...Object.keys(load).map((key) => `scenario.${key}`)];
+  if (unused !== undefined && (actions ?? clients) === undefined) {
+    throw mistake(
+      `\`${unused}\` does not apply to \`implements\`, which takes its load and faults from the promises.`,
+      'Remove it, or add `clients` or `actions` for tests of your own.',
+    );
+  }
+  return { checkers, ...defined({ recoverWithin, acceptedCrashes: accept?.crashes }) };
 }
 
 function programsOf({ programs, container }: Service): System['programs'] {
@@ -252,6 +292,7 @@ function applicationOf({
   setup,
   users,
   accept,
+  implements: contracts,
 }: Service): Application | undefined {
   if (!Array.isArray(invariants))
     throw mistake(`\`invariants\` must be a list, not ${preview(invariants)}.`, 'Put them in brackets.');
@@ -272,16 +313,16 @@ function applicationOf({
       'Write them as a `flow`, or add an invariant.',
     );
   }
-  if (invariants.length > 0 || clients === undefined) {
+  if (invariants.length > 0 || (clients ?? contracts) === undefined) {
     throw mistake(
       `The service \`${name}\` has no actions.`,
       "Add `actions`, such as `{ browse: ({ get }) => get('/') }`.",
     );
   }
   if (users !== undefined) throw mistake('`users` only applies to actions.', 'Add `actions`, or remove it.');
-  if (http !== undefined && setup === undefined) {
+  if (http !== undefined && (setup ?? contracts) === undefined) {
     throw mistake(
-      '`http` only applies to actions, invariants and `setup`.',
+      '`http` only applies to actions, invariants, `setup` and `implements`.',
       'Pass these options to `httpClient` instead.',
     );
   }

@@ -40,6 +40,8 @@ export async function runSuite(options: SuiteOptions): Promise<SuiteResult> {
     if (skipped === undefined) runnable.push(suitePattern);
     else findings.set(pattern, skippedFinding(suitePattern, world, skipped));
   }
+  // A contract lists every pattern of its mechanism.
+  for (const finding of findings.values()) if (finding.pattern.contract) options.finding?.(finding);
   const log = world === 'sim' ? createLog(options) : undefined;
   const all: Counts = { done: 0, planned: 0, before: 0 };
   const { shard, guided = false, overrides = {}, variants = 'both' } = options;
@@ -124,5 +126,7 @@ const skippedFinding = ({ target, pattern }: SuitePattern, world: WorldKind, ski
 function skipReason(world: WorldKind, target: Target, pattern: FailurePattern): string | undefined {
   const worlds = pattern.worlds.filter((kind) => target.worlds.includes(kind));
   if (!worlds.includes(world)) return `runs only in ${worlds.join(' and ')}`;
-  return testsOf(pattern).length === 0 ? 'has no flaws or controls' : undefined;
+  if (testsOf(pattern).length > 0) return undefined;
+  const { notCheckable, skipped = [] } = pattern.contract ?? {};
+  return notCheckable ?? skipped[0]?.because ?? 'has no flaws or controls';
 }

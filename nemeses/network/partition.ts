@@ -3,10 +3,11 @@
  * deposed primary dangerous.
  *
  * - `between`: Aims the fault at one link, such as `['api', 'db']`. Each name is a node, a service, a role or a helper. `'next'` takes each link that carries traffic in turn. Default: no single link.
+ * - `side`: Cuts these nodes off from the others, such as `['n1', 'n2']`. Default: `shape` decides.
  * - `shape`: `halves`, `isolate-primary`, `isolate-random`, `majorities-ring`, `bridge`, `one-way` or `random`. Default: `halves`.
  * - `companions`: For `isolate-*`, the number of other nodes on the isolated side. Default: 0.
  * - `spare`: For `isolate-random`, `primary` excludes the primary from the pick. Default: `nobody`.
- * - `node`: For `isolate-random`, the node to isolate, or a role or service whose nodes are the candidates. Default: a random node.
+ * - `node`: For `isolate-random`, the node to isolate, or a role or service whose nodes are the candidates. For `one-way`, the affected node. Default: a random node.
  * - `of`: For `one-way`, the affected node: `primary` or `random`. Default: `random`.
  * - `direction`: For `one-way`, `deaf` drops incoming packets and `mute` outgoing ones. With `between`, `requests` drops only the packets from the first name to the second, and `replies` only the others. Default: `either` for `one-way`, `both` with `between`.
  * - `role`: Only partition nodes with this role, or the replicas of this service. Default: any role.
@@ -19,7 +20,7 @@ import type { FaultContext, Grudge } from '../../harness/core/faults/cluster.ts'
 import { replicasOf } from '../../harness/core/faults/topology.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { JsonObject, NodeId } from '../../harness/core/model/types.ts';
-import { choiceOption, numberOption } from '../options.ts';
+import { choiceOption, numberOption, refuse } from '../options.ts';
 import { candidates, findPrimary, inOrder, validateNode } from '../select-nodes.ts';
 import { readBetween, selectLink, validateLink } from './between.ts';
 import { bridge, deaf, halves, majoritiesRing, mute, separate } from './grudge.ts';
@@ -37,8 +38,11 @@ export const partition = defineNemesis({
   name: 'partition',
   about: 'partitions the network: into halves, around one node, as a ring or bridge, one-way, or on one link',
   needs: ['cut'],
-  options: ['between', 'shape', 'companions', 'spare', 'node', 'of', 'direction', 'role', 'patienceMs'],
+  options: ['between', 'side', 'shape', 'companions', 'spare', 'node', 'of', 'direction', 'role', 'patienceMs'],
   validate(options, topology) {
+    const other = Object.keys(options).find((name) => name !== 'side' && name !== 'role');
+    if (options.side !== undefined && other !== undefined) refuse(other, options[other], 'Remove it, or `side`.');
+    for (const side of [options.side ?? []].flat()) choiceOption({ side }, 'side', Object.keys(topology.roles), '');
     if (readBetween(options, topology) !== undefined) return;
     if (!Object.values(topology.roles).some((role) => role === options.node)) validateNode(options, 'node', topology);
     if (options.direction === 'requests' || options.direction === 'replies') validateLink(options, topology);
@@ -57,7 +61,7 @@ export const partition = defineNemesis({
       return skipped(context, `a partition needs at least 2 nodes (found ${nodes.length})${hint}`);
     }
     const shape = wanted === 'random' ? context.random.pick(shapesFor(nodes.length)) : wanted;
-    const cut = await builders[shape](context, nodes, options);
+    const cut = await (options.side === undefined ? builders[shape] : givenSide)(context, nodes, options);
     if (cut === undefined) return undefined;
     context.record(cut.nodes, cut.what);
     await context.inflict(context.cluster.inject({ kind: 'cut', grudge: cut.grudge }));
@@ -106,7 +110,8 @@ const builders: Readonly<Record<(typeof shapes)[number], CutBuilder>> = {
   'one-way': async (context, nodes, options) => {
     const of = choiceOption(options, 'of', ['random', 'primary'], 'random');
     const direction = choiceOption(options, 'direction', ['either', 'deaf', 'mute'], 'either');
-    const node = of === 'primary' ? await findPrimary(context, options) : context.random.pick(nodes);
+    const named = nodes.find((node) => node === options.node);
+    const node = named ?? (of === 'primary' ? await findPrimary(context, options) : context.random.pick(nodes));
     if (node === undefined) return undefined;
     const isDeaf = direction === 'deaf' || (direction === 'either' && context.random.chance(0.5));
     return {
@@ -115,6 +120,13 @@ const builders: Readonly<Record<(typeof shapes)[number], CutBuilder>> = {
       grudge: isDeaf ? deaf(node, nodes) : mute(node, nodes),
     };
   },
+};
+
+const givenSide: CutBuilder = async (context, nodes, options) => {
+  const side = nodes.filter((node) => [options.side].flat().includes(node));
+  const rest = nodes.filter((node) => !side.includes(node));
+  if (side.length === 0 || rest.length === 0) return skipped(context, '`side` must leave nodes on both sides');
+  return { ...split(nodes, [side, rest]), nodes: side };
 };
 
 function skipped(context: FaultContext, reason: string): undefined {

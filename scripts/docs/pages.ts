@@ -1,3 +1,4 @@
+import { contractsPage } from './contracts.ts';
 import { definitionsPage } from './definitions.ts';
 import { apiPage, cliPage, configPage } from './interfaces.ts';
 
@@ -6,6 +7,7 @@ export const pages: Readonly<Record<string, () => string | Promise<string>>> = {
   'docs/reference/cli.md': cliPage,
   'docs/reference/config.md': configPage,
   'docs/reference/api.md': apiPage,
+  'docs/reference/contracts.md': contractsPage,
   'docs/reference/nemeses.md': () => definitionsPage('nemeses'),
   'docs/reference/workloads.md': () => definitionsPage('workloads'),
   'docs/reference/checkers.md': () => definitionsPage('checkers'),

@@ -1,5 +1,6 @@
 /** A failure pattern: a kind of failure, the flaws that cause it, and the scenario in which each flaw must show. */
 import type { Rules } from './rules.ts';
+import type { Steps } from './steps.ts';
 import type { History, Json, JsonObject, Nanos, VariantSettings, WorldKind } from './types.ts';
 import type { Checker } from './verdict.ts';
 
@@ -63,6 +64,8 @@ export interface Scenario {
   /** Checked at every step of every node in the simulator. Requires the `invariants` checker. */
   readonly rules?: Rules;
   readonly faults: readonly FaultPlan[];
+  /** Injects each fault when the system is ready for it, in place of `faults`. `duration` is then an estimate. Set by `implements`. */
+  readonly steps?: Steps;
   /**
    * Adds a liveness phase, as in TigerBeetle's VOPR. After `duration`, a majority of the nodes and the links between them are
    * healed, while the other nodes stay down or isolated. The load continues for `within`, and the `progress` checker requires
@@ -228,4 +231,17 @@ export interface FailurePattern {
   readonly controls?: readonly Control[];
   /** Set on the fault matrix, which pitchpole generates. Limits that are calibrated to a scenario's own faults are skipped. */
   readonly isGenerated?: boolean;
+  /** Set on the patterns that a service gets from `implements`. */
+  readonly contract?: PatternOfContract;
+}
+
+/** How much of a mechanism's pattern can be tested on a user's implementation. */
+export interface PatternOfContract {
+  readonly mechanism: string;
+  /** The anomalies that are symptoms of the pattern. */
+  readonly symptoms: readonly string[];
+  /** The scenarios that are left out, each with what it needs. */
+  readonly skipped: readonly { readonly name: string; readonly because: string }[];
+  /** Why the pattern cannot be seen from outside. */
+  readonly notCheckable?: string;
 }

@@ -40,6 +40,8 @@ export interface WorldOptions {
   readonly recorder: Recorder;
   /** Record every message between nodes. */
   readonly messages: boolean;
+  /** The nemeses that the run may inject besides those of its schedule. */
+  readonly laterNemeses?: readonly string[];
   /** Simulator only. */
   readonly fork?: Fork;
   /** Occasionally stall nodes in the middle of a handler. Simulator only. Default: false. */

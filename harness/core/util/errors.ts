@@ -42,12 +42,15 @@ export class HarnessError extends Error {
   }
 }
 
-/** A service or one of its programs needs something that the simulator lacks. */
-export class SimulationRefusal extends HarnessError {
+/** A mistake that only a run can find. Every other run would find it too, so it ends the whole suite. */
+export class Refusal extends HarnessError {
   constructor(message: string, hint: string) {
     super({ code: 'bad-usage', message, hint });
   }
 }
+
+/** A service or one of its programs needs something that the simulator lacks. */
+export class SimulationRefusal extends Refusal {}
 
 /** True if the disk is full or the user's quota is exhausted. */
 export const isDiskFull = (error: unknown): boolean =>

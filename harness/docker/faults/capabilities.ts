@@ -1,19 +1,29 @@
 /** Which faults a cluster supports and how, or why not, given the host, the run and the target. */
 
-import type { Capability } from '../../core/faults/cluster.ts';
+import type { Capability, Nemesis } from '../../core/faults/cluster.ts';
 import { membershipMethod } from '../../core/faults/membership.ts';
 import { hasNodeCode, isSystem } from '../../core/model/target-kinds.ts';
+import type { WorldOptions } from '../../core/model/world.ts';
 import { diskFaultKinds, diskFaults } from '../agent/disk/disk-faults.ts';
 import type { Ability } from '../agent/protocol.ts';
 import type { EngineResources } from '../engine/resources.ts';
 import type { ClusterParts } from './injector.ts';
 
 /** The faults that need dedicated disks. See `DockerOptions.powerCuttable`. */
-export const dedicatedDiskFaults: readonly Capability[] = [
+const dedicatedDiskFaults: readonly Capability[] = [
   'power',
   'torn-write',
   ...diskFaultKinds.filter((kind) => diskFaults[kind].needs === 'disk'),
 ];
+
+/** Whether the run may inject one of them. */
+export const needsDedicatedDisks = (
+  { recorder, laterNemeses = [] }: WorldOptions,
+  nemeses: Readonly<Record<string, Nemesis>>,
+): boolean =>
+  [...recorder.header.schedule.map(({ nemesis }) => nemesis), ...laterNemeses].some((name) =>
+    dedicatedDiskFaults.some((need) => nemeses[name]?.needs.includes(need)),
+  );
 
 /** The faults that do not need the fault agent. */
 export const engineAbilities = ({ canLimitCpu, canLimitMemory }: EngineResources) =>

@@ -14,10 +14,10 @@ export interface FinishedRun {
   readonly isExhausted: boolean;
 }
 
-/** Why the run tested too little, or undefined. A script or a driver does exactly what it was told, however little that is. */
+/** Why the run tested too little, or undefined. A script, a driver and steps do what they were told, however little that is. */
 export function whyTooLittle(config: RunConfig, { history, verdicts, isExhausted }: FinishedRun): string | undefined {
   const { test, scenario, world, sourceWorld = world } = config;
-  if (config.script !== undefined || config.driver !== undefined) return undefined;
+  if ((config.script ?? config.driver ?? scenario.steps) !== undefined) return undefined;
   const planned = plannedOperations(test === undefined ? scenario : scenarioOf(test, sourceWorld));
   const isShortened = plannedOperations(scenario) < planned;
   return (

@@ -10,6 +10,7 @@ import { routeOf } from '../../core/measure/no-recovery.ts';
 import { hasErrorKind } from '../../core/measure/outcomes.ts';
 import { firstFaultAt } from '../../core/measure/phases.ts';
 import { serving } from '../../core/measure/serving.ts';
+import { whyNoSituation } from '../../core/measure/situation.ts';
 import { stepInputOf } from '../../core/model/flow-step.ts';
 import { unknownHostNote } from '../../core/model/stub.ts';
 import type { Scenario, Workload } from '../../core/model/target.ts';
@@ -73,7 +74,11 @@ export function vacuityOf(
   if (together(verdicts) === 'invalid') return undefined;
   if (isApplication && verdicts.some(({ checker, valid }) => checker !== 'serving' && valid === 'unknown'))
     return undefined;
-  return idle ?? verdicts.find(({ checker, valid }) => checker === 'serving' && valid === 'unknown')?.summary;
+  return (
+    whyNoSituation(verdicts) ??
+    idle ??
+    verdicts.find(({ checker, valid }) => checker === 'serving' && valid === 'unknown')?.summary
+  );
 }
 
 /** Why none of the requested faults was injected, or undefined if one was. */

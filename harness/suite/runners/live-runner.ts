@@ -9,7 +9,7 @@ import type { RunResult } from '../../core/model/finding.ts';
 import type { WorldKind } from '../../core/model/types.ts';
 import { variantLabel, variantOf } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
-import { HarnessError, messageWithHint, SimulationRefusal } from '../../core/util/errors.ts';
+import { HarnessError, messageWithHint, Refusal } from '../../core/util/errors.ts';
 import { seedText } from '../../core/util/random.ts';
 import { historyName } from '../../histories/store.ts';
 import type { Registries } from '../../run/registry.ts';
@@ -82,7 +82,7 @@ export async function attemptLive(
     return result;
   } catch (error) {
     if (error instanceof HarnessError && error.code === 'interrupted') return undefined;
-    if (error instanceof SimulationRefusal) throw error;
+    if (error instanceof Refusal) throw error;
     if (error instanceof HarnessError && (error.code === 'missing' || isRefusal(error))) throw error;
     const message = `${runLabel(options, seed)}: ${messageWithHint(error)}`;
     errors.push({ message, ...(schedule === undefined && { run: { variant: variantOf(test), seed } }) });

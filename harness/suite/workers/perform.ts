@@ -5,7 +5,7 @@ import type { RunResult, Verified } from '../../core/model/finding.ts';
 import { isSystem } from '../../core/model/target-kinds.ts';
 import { expects, mustPass } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
-import { assert, HarnessError, messageWithHint, SimulationRefusal } from '../../core/util/errors.ts';
+import { assert, HarnessError, messageWithHint, Refusal } from '../../core/util/errors.ts';
 import { firstDifference, firstDifferenceOfService } from '../../run/first-difference.ts';
 import { findTest, type NamedTest, type Registry } from '../../run/registry.ts';
 import { type FullRunResult, type RunConfig, runOnce } from '../../run/run.ts';
@@ -239,7 +239,7 @@ async function runTest(
   } catch (error) {
     const crash = crashOf(plan, messageWithHint(error));
     const isMissing = error instanceof HarnessError && error.code === 'missing' && isSystem(named.target);
-    if (!isMissing && !(error instanceof SimulationRefusal) && !isUsageError(error, overrides)) return crash;
+    if (!isMissing && !(error instanceof Refusal) && !isUsageError(error, overrides)) return crash;
     const { code, message, hint } = error as HarnessError;
     return { ...crash, refused: { code, message, hint } };
   }

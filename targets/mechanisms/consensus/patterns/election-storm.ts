@@ -1,9 +1,11 @@
 /** `consensus/election-storm`: elections without a winner, and unnecessary elections. */
+
 import { electionStorm } from '../../../../checkers/coordination/election-storm.ts';
 import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
+import { cards } from './cards.ts';
 import { longerTimeouts, templateTimeouts } from './claims.ts';
-import { common, commonInDocker, dockerTimeouts, recoveryTimes, within } from './scenario.ts';
+import { common, commonInDocker, dockerTimeouts, within } from './scenario.ts';
 import { electionFrequency } from './signals.ts';
 
 /** Several times what a healthy cluster needs for one failover. An election storm causes dozens. */
@@ -21,20 +23,7 @@ const jitter = { nemesis: 'slow', options: { target: 'all', meanMs: 150, jitterM
 const slowNetwork = { nemesis: 'slow', options: { target: 'all', meanMs: 20, jitterMs: 5 } } as const;
 
 export const electionStormPattern = definePattern({
-  id: 'consensus/election-storm',
-  title: 'Leader Election Storms',
-  card: {
-    section: 'Mechanism Specifications, M5: Consensus (P5), Common Failure Patterns, 2',
-    symptoms:
-      'The term number climbs quickly, leadership keeps changing or no node wins, and requests stall during each election.',
-    causes:
-      "Identical election timeouts split the vote, a rejoining node deposes the leader with a higher term, or the timeout is shorter than the network's jitter.",
-    detection: 'Alert on the number of elections within a few seconds. A single failover needs only one or two.',
-    prevention:
-      'Randomize election timeouts, enable pre-vote, and set the timeout well above the slowest heartbeat round trip.',
-    resolution: 'Raise and randomize the election timeout on all nodes.',
-    ...recoveryTimes,
-  },
+  ...cards.electionStorm,
   resolution: longerTimeouts,
   claims: [templateTimeouts],
   worlds: ['sim', 'docker'],

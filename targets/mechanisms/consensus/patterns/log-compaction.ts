@@ -1,12 +1,14 @@
 /** `consensus/log-compaction`: logs that are never compacted, and incomplete snapshots. */
+
 import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { FaultPlan } from '../../../../harness/core/model/target.ts';
 import { often } from '../../parts/scenario.ts';
+import { cards } from './cards.ts';
 import { moreSnapshots } from './claims.ts';
 import { logGrowth } from './log-growth.ts';
 import { retryControls } from './retries.ts';
-import { common, commonInDocker, dockerTimeouts, lost, recoveryTimes, within } from './scenario.ts';
+import { common, commonInDocker, dockerTimeouts, lost, within } from './scenario.ts';
 import { diskUsage, gapAfterSnapshot, membershipReverted, sessionTables } from './signals.ts';
 import { changingMembersControl } from './step-by-step.ts';
 
@@ -53,22 +55,7 @@ const grownAndRestarted = (cutFor: number): FaultPlan => ({
 });
 
 export const logCompactionPattern = definePattern({
-  id: 'consensus/log-compaction',
-  title: 'Log Compaction Issues',
-  card: {
-    section: 'Mechanism Specifications, M5: Consensus (P5), Common Failure Patterns, 3',
-    symptoms:
-      'The Raft log grows until the disk fills, or after a restart nodes crash, apply a write twice or revert to an old membership.',
-    causes:
-      'Snapshots are never taken, the log is truncated before the snapshot is durable, or the snapshot omits client sessions or the membership.',
-    detection:
-      'Track log size and the index of the last snapshot. After a restart, check that the log starts right after the snapshot and that sessions and members are unchanged.',
-    prevention:
-      'Take snapshots at a log size threshold, include sessions and membership in them, and sync the snapshot before truncating the log.',
-    resolution:
-      'If the log is merely too large, enable snapshots or take them more often. That does not repair an incomplete snapshot.',
-    ...recoveryTimes,
-  },
+  ...cards.logCompaction,
   resolution: moreSnapshots,
   worlds: ['sim', 'docker'],
   flaws: [

@@ -1,27 +1,17 @@
 /** `consensus/overload`: an overloaded leader sends its heartbeats late. */
+
 import { electionStorm } from '../../../../checkers/coordination/election-storm.ts';
 import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
 import { above } from '../../parts/signals.ts';
-import { common, commonInDocker, dockerTimeouts, recoveryTimes, within } from './scenario.ts';
+import { cards } from './cards.ts';
+import { common, commonInDocker, dockerTimeouts, within } from './scenario.ts';
 
 /** No node fails, so only the first election is needed. */
 const tolerated = { elections: 4, windowMs: 5000, leaderlessMs: 1500 } as const;
 
 export const overloadPattern = definePattern({
-  id: 'consensus/overload',
-  title: 'Overload',
-  card: {
-    section: 'Mechanism Specifications, M5: Consensus (P5), Common Failure Patterns, 2',
-    symptoms:
-      'During a traffic surge the cluster holds repeated elections, although no node has failed and the network is healthy.',
-    causes:
-      "The leader's request queue is unbounded and heartbeats wait behind it, so followers time out and start elections.",
-    detection: "Watch the leader's queue length. It rises before the elections begin.",
-    prevention:
-      'Limit the request queue and reject the excess, so that the queueing delay stays far below the election timeout.',
-    ...recoveryTimes,
-  },
+  ...cards.overload,
   worlds: ['sim', 'docker'],
   flaws: [
     defineFlaw({

@@ -1,23 +1,11 @@
 import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
 import { availabilityControls } from './availability.ts';
-import { common, commonInDocker, dockerTimeouts, lost, recoveryTimes, within } from './scenario.ts';
+import { cards } from './cards.ts';
+import { common, commonInDocker, dockerTimeouts, lost, within } from './scenario.ts';
 import { commitsWithoutQuorum } from './signals.ts';
 
 export const quorumLossPattern = definePattern({
-  id: 'consensus/quorum-loss',
-  title: 'Loss of quorum',
-  card: {
-    section: 'Mechanism Specifications, M5: Consensus (P5), Core Specification and Daily Operations',
-    symptoms:
-      'The cluster keeps accepting writes while most nodes are down, and those writes are gone once the other nodes return.',
-    causes:
-      'The leader counts a majority of the nodes that it can reach instead of all members, so it commits entries that only it has.',
-    detection: 'Alert if the commit index advances while fewer than a majority of members respond.',
-    prevention: 'Always compute the quorum from the configured membership. Without a majority, writes must fail.',
-    resolution:
-      'Bring a majority of the members back. Forcing a smaller membership restores service but can discard committed writes.',
-    ...recoveryTimes,
-  },
+  ...cards.quorumLoss,
   worlds: ['sim', 'docker'],
   flaws: [
     defineFlaw({

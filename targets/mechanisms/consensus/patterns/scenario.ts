@@ -13,9 +13,6 @@ import type { VariantSettings } from '../../../../harness/core/model/types.ts';
 import { honestLeader, needsMajority } from '../checkers/needs.ts';
 import { health } from './health.ts';
 
-/** From the specification's table "Failure Recovery Times", row Consensus. */
-export const recoveryTimes = { detectionTime: '5-15s', recoveryTime: '10-30s' } as const;
-
 export const common = {
   concurrency: 10,
   rate: 45,

@@ -1,10 +1,12 @@
 /** `consensus/split-brain`: bugs that let two leaders act at once. */
+
 import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
 import type { FaultRule } from '../../../../harness/core/model/target.ts';
+import { cards } from './cards.ts';
 import { decisionLatency, healing } from './claims.ts';
 import { leaseControl, leaseFlaws } from './lease-reads.ts';
 import { racesControl } from './races.ts';
-import { common, commonInDocker, dockerTimeouts, recoveryTimes, within } from './scenario.ts';
+import { common, commonInDocker, dockerTimeouts, within } from './scenario.ts';
 import { committedTerms, leadersAtOnce, leadersOfOneTerm } from './signals.ts';
 import { lateMessagesControl } from './step-by-step.ts';
 
@@ -12,22 +14,7 @@ import { lateMessagesControl } from './step-by-step.ts';
 const wrongData = ['nonlinearizable', 'stale-read'] as const;
 
 export const splitBrainPattern = definePattern({
-  id: 'consensus/split-brain',
-  title: 'Split-Brain During Network Partitions',
-  card: {
-    section: 'Mechanism Specifications, M5: Consensus (P5), Common Failure Patterns, 1',
-    symptoms:
-      'Two nodes act as leader during a partition. Clients on one side read old values or see acknowledged writes disappear.',
-    causes:
-      'A Raft safety rule is missing: votes are not persisted, quorums do not overlap, old-term entries are committed by counting replicas, or a deposed leader still serves reads.',
-    detection:
-      "Collect each node's role and term. Alert on two leaders in one term, or on a former leader that does not step down within about an election timeout.",
-    prevention:
-      'Require a strict majority, persist the term and vote before replying, change one member at a time, and confirm leadership before each read.',
-    resolution:
-      'Heal the partition so that the older leader steps down. Writes that only it acknowledged are not recovered.',
-    ...recoveryTimes,
-  },
+  ...cards.splitBrain,
   resolution: healing,
   claims: [decisionLatency],
   worlds: ['sim', 'docker'],

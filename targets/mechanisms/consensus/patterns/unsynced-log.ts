@@ -1,7 +1,8 @@
 import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
 import type { FaultPlan } from '../../../../harness/core/model/target.ts';
 import { often } from '../../parts/scenario.ts';
-import { common, commonInDocker, dockerTimeouts, lost, recoveryTimes, within } from './scenario.ts';
+import { cards } from './cards.ts';
+import { common, commonInDocker, dockerTimeouts, lost, within } from './scenario.ts';
 import { leaderLacksCommitted } from './signals.ts';
 import { restartsControl } from './step-by-step.ts';
 
@@ -20,21 +21,7 @@ const crashesDuringWrites: FaultPlan = {
 };
 
 export const unsyncedLogPattern = definePattern({
-  id: 'consensus/unsynced-log',
-  title: 'Acknowledgement before sync',
-  card: {
-    section:
-      'Mechanism Specifications, M5: Consensus (P5), Core Specification, Monitoring Metrics, Disaster Recovery 2',
-    symptoms:
-      'After a power failure of the whole cluster, it elects a leader and looks healthy, but the latest committed writes are missing.',
-    causes:
-      'Replicas acknowledge log entries that are still in the page cache, so a majority can lose the same entries at once.',
-    detection: "Compare the new leader's last log index with the highest commit index recorded before the outage.",
-    prevention:
-      'Sync each entry to disk before acknowledging it. Test with power failures, because killing a process leaves the page cache intact.',
-    resolution: "The lost entries are on no replica's disk, so they must be written again from their source.",
-    ...recoveryTimes,
-  },
+  ...cards.unsyncedLog,
   worlds: ['sim', 'docker'],
   flaws: [
     defineFlaw({

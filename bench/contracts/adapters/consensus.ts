@@ -1,0 +1,61 @@
+import { type ContractCall, consensus, type Json } from '../../../api/index.ts';
+import type { Adapter } from '../serve.ts';
+
+type Answer<Value> = { readonly ok: boolean; readonly value: Value; readonly error: string };
+
+async function read<Value>({ key, post }: ContractCall): Promise<Value> {
+  const { ok, value, error } = await post<Answer<Value>>('/', { op: 'read', key });
+  if (ok) return value;
+  throw new Error(error);
+}
+
+async function change({ post }: ContractCall<Json>, request: Json): Promise<boolean> {
+  const { ok, error } = await post<Answer<Json>>('/', request);
+  if (error === 'lost-leadership') throw new Error(error);
+  return ok;
+}
+
+const update = (op: string) => (call: ContractCall<number>) =>
+  change(call, { op, key: call.key, value: call.input, session: `${call.key}-${call.input}`, seq: 1 });
+
+export const adapter: Adapter = {
+  shows: ['role', 'term'],
+  settings: ({ electionTimeoutMs, heartbeatMs }, stretch) => ({
+    electionTimeoutMs: stretch * Number(electionTimeoutMs),
+    heartbeatMs: stretch * Number(heartbeatMs),
+    // Every node is a member from the start.
+    members: 0,
+  }),
+  service({ electionTimeoutMs, checkQuorum, snapshotThreshold }, withHooks) {
+    const longest = 2 * Number(electionTimeoutMs);
+    return {
+      inspect: '/state',
+      leads: ({ role, term }) => role === 'leader' && { term: Number(term) },
+      implements: consensus({
+        electionTimeout: `${longest}ms`,
+        survives: 'power-loss',
+        failoverWithin: `${6 * longest}ms`,
+        ...(checkQuorum === true && { stepDownWithin: `${2 * longest}ms` }),
+        stableLeader: true,
+        toleratedDelay: `${longest / 5}ms`,
+        toleratesClockJumps: true,
+        deduplicates: true,
+        client: { read, list: read, write: update('write'), append: update('append') },
+        ...(withHooks && {
+          hooks: {
+            leave: (call) => change(call, { op: 'leave', node: call.input }),
+            join: (call) => change(call, { op: 'join', node: call.input }),
+            transfer: ({ post }) => post('/control', { handOver: true }),
+            // The reference has no such command, but takes a snapshot after this many entries.
+            async snapshot(call) {
+              const filler = (_: unknown, index: number) =>
+                update('write')({ ...call, key: `filler-${call.node}`, input: index });
+              await Promise.all(Array.from({ length: Number(snapshotThreshold) + 1 }, filler));
+            },
+          },
+        }),
+      }),
+    };
+  },
+  misses: {},
+};

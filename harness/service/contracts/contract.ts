@@ -1,0 +1,68 @@
+/** What `implements` takes, and how it becomes part of a service. The contracts themselves are in `targets/contracts`. */
+import type { ResolvedStub } from '../../core/model/stub.ts';
+import type { ClientFactory, FailurePattern, Scenario, Workload } from '../../core/model/target.ts';
+import type { NodeId, WorldKind } from '../../core/model/types.ts';
+import type { HttpOptions } from '../http-session.ts';
+import { mistake, preview } from '../mistakes.ts';
+
+/** A mechanism with a service's operations, promises and hooks. Create one with a function such as `consensus` or `lock`. */
+export interface Contract {
+  readonly mechanism: string;
+  /** The promises that were made, with durations in nanoseconds. */
+  readonly promises: Readonly<Record<string, unknown>>;
+  /** Adapts the mechanism's scenarios to a service. */
+  testsFor(service: ContractService): ContractTests;
+}
+
+/** What a contract knows about its service. */
+export interface ContractService {
+  readonly name: string;
+  readonly worlds: readonly WorldKind[];
+  readonly nodes: readonly NodeId[];
+  readonly clientNodes: readonly NodeId[];
+  readonly hasLeads: boolean;
+  readonly http: HttpOptions;
+  readonly stubs: readonly ResolvedStub[];
+  /** All of its contracts. One mechanism may change what another can be seen to do. */
+  readonly contracts: readonly Contract[];
+  /** What the service sets for each of its tests. */
+  readonly scenario: Pick<Scenario, 'checkers' | 'acceptedCrashes' | 'recoverWithin'>;
+}
+
+export interface ContractTests {
+  /** Their IDs lack the name of the service. */
+  readonly patterns: readonly FailurePattern[];
+  readonly workloads: readonly Workload[];
+  readonly clients: Readonly<Record<string, ClientFactory>>;
+}
+
+/** @throws HarnessError unless each is a contract for another mechanism */
+export function contractsOf(given: Contract | readonly Contract[] | undefined): readonly Contract[] {
+  const contracts = given === undefined ? [] : [given].flat();
+  if (given !== undefined && (contracts.length === 0 || contracts.some((one) => typeof one?.testsFor !== 'function'))) {
+    throw mistake(
+      `\`implements\` needs a contract, not ${typeof given === 'function' ? 'a function' : preview(given)}.`,
+      "Import the mechanism's function and call it: `implements: consensus({ … })`. `pitchpole new <name> --implements <mechanism>` writes an example.",
+    );
+  }
+  const repeated = contracts.map(({ mechanism }) => mechanism).find((name, index, all) => all.indexOf(name) < index);
+  if (repeated === undefined) return contracts;
+  throw mistake(`\`implements\` lists ${repeated} twice.`, 'Define a second service for the other one.');
+}
+
+/** A pattern is called `kv/split-brain`, or `kv/consensus-split-brain` if another test of the service has that name. */
+export function testsOfContracts(service: ContractService, others: readonly FailurePattern[]): ContractTests {
+  const all = service.contracts.map((contract) => contract.testsFor(service));
+  const patterns = all.flatMap((tests) => tests.patterns);
+  const isShared = (pattern: FailurePattern): boolean =>
+    patterns.some((other) => other !== pattern && other.id === pattern.id) ||
+    others.some(({ id }) => id === `${service.name}/${pattern.id}`);
+  return {
+    patterns: patterns.map((pattern) => ({
+      ...pattern,
+      id: `${service.name}/${isShared(pattern) ? `${pattern.contract?.mechanism}-` : ''}${pattern.id}`,
+    })),
+    workloads: all.flatMap(({ workloads }) => workloads),
+    clients: Object.fromEntries(all.flatMap(({ clients }) => Object.entries(clients))),
+  };
+}

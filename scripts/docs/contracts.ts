@@ -1,0 +1,57 @@
+/** The page of the contracts: what a user writes for each mechanism, and which scenarios that buys. */
+import { contracts } from '../../targets/contracts/index.ts';
+import { functionNameOf } from '../../targets/contracts/parts/contract.ts';
+import type { ContractDefinition } from '../../targets/contracts/parts/definition.ts';
+import { codeBlock, link, page, paragraphs, table } from './markdown.ts';
+import { capitalize, declarationOf, fail, fromRoot, type Member, membersOf, parseDoc } from './source.ts';
+
+const code = (text: string): string => `\`${text}\``;
+
+export const contractsPage = (): string =>
+  page(
+    'Contracts',
+    "A contract says which mechanism a service [implements](../guides/test-a-mechanism.md). Import its function from `pitchpole`. Durations are text, such as `'2s'`. Operations go into `client`, hooks into `hooks`, and each receives a [`ContractCall`](api.md#contractcall).",
+    `Mechanisms: ${[...contracts.keys()].map(link).join(', ')}.`,
+    ...[...contracts.values()].map(section),
+  );
+
+function section({ mechanism, patterns, promises, operations, hooks = {} }: ContractDefinition<unknown>): string {
+  const name = functionNameOf(mechanism);
+  const { text, example = '' } = parseDoc(declarationOf({ file: fromRoot('api/index.ts'), name }).comment);
+  const file = fromRoot(`targets/contracts/${mechanism}/options.ts`);
+  const fields = (head: string, suffix: string, accepted: object): string => {
+    const names = Object.keys(accepted);
+    const at = { file, name: `${capitalize(name)}${suffix}` };
+    if (names.length === 0) return '';
+    const members = membersOf(at).filter((member) => member.name !== 'client' && member.name !== 'hooks');
+    const declared = members.map((member) => member.name);
+    if (declared.sort().join() !== names.sort().join()) fail(at, `must have the fields ${names.join(', ')}`);
+    return table([head, 'Description'], members.map(row));
+  };
+  return paragraphs(
+    `## ${code(mechanism)}`,
+    text,
+    codeBlock('ts', example),
+    fields('Promise', 'Options', promises.shape),
+    fields('Operation', 'Client', operations),
+    fields('Hook', 'Hooks', hooks),
+    table(
+      ['Pattern', 'Scenario', 'Situation', 'Needs'],
+      patterns.flatMap((pattern) => {
+        const id = code(pattern.id.slice(mechanism.length + 1));
+        if ('notCheckable' in pattern) return [[id, '', `Not checkable: ${pattern.notCheckable}.`, '']];
+        return pattern.scenarios.map(({ name: scenario, about, needs = [] }, index) => [
+          index === 0 ? id : '',
+          code(scenario),
+          about,
+          needs.map((need) => need.text).join(', '),
+        ]);
+      }),
+    ),
+  );
+}
+
+const row = (member: Member): string[] => [
+  `${code(member.name)}${member.isRequired ? ' (required)' : ''}`,
+  `${member.type === 'boolean' ? 'If `true`: ' : ''}${member.text || fail(member, 'has no description')}`,
+];

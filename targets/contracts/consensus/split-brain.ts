@@ -1,0 +1,217 @@
+/** Situations in which two nodes may act as leader, or a new leader may lack what an old one acknowledged. */
+import { formatDuration } from '../../../harness/core/measure/format.ts';
+import type { Nanos, NodeId } from '../../../harness/core/model/types.ts';
+import { needsHook, needsPromise } from '../parts/definition.ts';
+import { limit, type Measurement, notesOf } from '../parts/limits.ts';
+import { survivesKill } from '../parts/promises.ts';
+import { type Group, names } from './group.ts';
+import { scenario } from './scenario.ts';
+
+const leaderInMinority = scenario({
+  name: 'leader-in-minority',
+  about: 'The leader is cut off with a minority, and is asked for what the majority writes.',
+  timeouts: 4,
+  nemeses: ['partition'],
+  limit: ({ stepDownWithin: atMost }) =>
+    limit({
+      promise: 'stepDownWithin',
+      atMost,
+      unit: 'time',
+      anomaly: 'late-step-down',
+      measure: (history) => notesOf<Measurement>(history, 'step-down'),
+    }),
+  async steps(group) {
+    const { leader, followers } = await group.roles();
+    const side = [leader, ...followers.slice(0, Math.floor(followers.length / 2) - 1)];
+    const cut = await group.cutOff(side);
+    const [proof] = await Promise.all([askDeposed(group, side), measureStepDown(group, leader, cut.since)]);
+    await cut.heal();
+    return proof;
+  },
+});
+
+const votersRestart = scenario({
+  name: 'voters-restart',
+  about: 'The leader is cut off, and the nodes that elected it restart and vote again.',
+  needs: [survivesKill],
+  timeouts: 4,
+  nemeses: ['partition', 'kill'],
+  async steps(group) {
+    const { leader, followers } = await group.roles();
+    // Killed first, so that they cannot move on to a new term while the cut is being made.
+    const killed = await group.onEach('kill', followers);
+    const cut = await group.cutOff([leader]);
+    await killed.heal();
+    const proof = await askDeposed(group, [leader]);
+    await cut.heal();
+    return `${names(followers)} restarted, and ${proof}`;
+  },
+});
+
+const slowTakeover = scenario({
+  name: 'slow-takeover',
+  about: 'All nodes restart on slow links, and the new leader is asked for old data from its first moment.',
+  needs: [survivesKill],
+  timeouts: 4,
+  nemeses: ['slow', 'kill'],
+  async steps(group) {
+    const slow = await group.slowLinks();
+    for (let round = 0; round < 2; round++) {
+      await group.commit();
+      await (await group.onEach('kill', group.clientNodes)).heal();
+    }
+    await group.commit();
+    await slow.heal();
+    return 'every node was asked for an older write throughout 2 elections';
+  },
+});
+
+const leaderPaused = scenario({
+  name: 'leader-paused',
+  about: 'The leader is paused until it has been replaced, and gets a read before it hears of that.',
+  timeouts: 3,
+  nemeses: ['pause', 'partition'],
+  async steps(group) {
+    const { leader, followers } = await group.roles();
+    const paused = await group.onEach('pause', [leader]);
+    const cut = await group.cutOff([leader]);
+    const written = await group.commit(followers);
+    await Promise.all([group.read(leader, written), paused.heal().then(() => group.read(leader, written))]);
+    await cut.heal();
+    return `${leader} resumed and was asked for a write that ${written.node} had acknowledged meanwhile`;
+  },
+});
+
+const followerBehind = scenario({
+  name: 'follower-behind',
+  about: 'Followers that have missed writes return just as the leader is lost, and may stand for election.',
+  timeouts: 10,
+  nemeses: ['partition'],
+  async steps(group) {
+    for (let round = 0; round < 3; round++) {
+      const { leader, followers, spare, needed } = await group.roles();
+      const behind = await group.cutOff(spare);
+      await group.commit([leader, ...needed]);
+      // Their timers then run out before those of the others.
+      await group.wait(0.25);
+      const cut = await group.cutOff([leader]);
+      await behind.heal();
+      await group.readBack(followers);
+      await cut.heal();
+    }
+    return '3 elections took place while some voters lacked acknowledged writes';
+  },
+});
+
+const clockSetBack = scenario({
+  name: 'clock-set-back',
+  about: 'The leader is cut off while its wall clock goes back, which would extend a lease.',
+  needs: [needsPromise('toleratesClockJumps')],
+  timeouts: 4,
+  nemeses: ['partition', 'clock'],
+  async steps(group) {
+    const { leader } = await group.roles();
+    const cut = await group.cutOff([leader]);
+    const clock = await group.inject('clock', {
+      target: leader,
+      direction: 'backwards',
+      offsetMs: group.patience / 0.5e6,
+    });
+    const proof = await askDeposed(group, [leader]);
+    await Promise.all([clock.heal(), cut.heal()]);
+    return `with its clock set back, ${proof}`;
+  },
+});
+
+const leaderHandsOver = scenario({
+  name: 'leader-hands-over',
+  about: 'The leader hands over on slow links, and is cut off before it can learn the outcome.',
+  needs: [needsHook('transfer')],
+  timeouts: 8,
+  nemeses: ['slow', 'partition'],
+  async steps(group) {
+    const first = await group.roles();
+    await askLeader(group, 'transfer', first.followers[0] as NodeId);
+    await group.until(group.patience, `\`transfer\` did not move the lead from ${first.leader}`, async () => {
+      return (await group.roles()).leader !== first.leader;
+    });
+    for (const delay of [0, 0.1]) {
+      const { leader, followers } = await group.roles();
+      const slow = await group.slowLinks();
+      const asked = group.hook({ action: 'transfer', input: followers[0] as NodeId, node: leader });
+      await group.wait(delay);
+      const deaf = await group.inject('partition', { shape: 'one-way', node: leader, direction: 'deaf' });
+      await slow.heal();
+      await askDeposed(group, [leader]);
+      await Promise.all([deaf.heal(), asked]);
+    }
+    return 'the lead was handed over, and 2 more transfers were interrupted';
+  },
+});
+
+const membersChange = scenario({
+  name: 'members-change',
+  about: 'A follower leaves and joins again. Then a leader in a minority is asked to remove all the others.',
+  needs: [needsHook('leave'), needsHook('join')],
+  timeouts: 8,
+  nemeses: ['partition'],
+  removesNodes: true,
+  async steps(group) {
+    const leaver = (await group.roles()).followers[0] as NodeId;
+    await askLeader(group, 'leave', leaver);
+    await group.commit(group.except([leaver]));
+    await group.cluster.restart([leaver]);
+    await askLeader(group, 'join', leaver);
+    await group.wait(1);
+    const { leader, followers } = await group.roles();
+    const cut = await group.cutOff([leader]);
+    const asked = followers.map((input) => group.hook({ action: 'leave', input, node: leader }));
+    const proof = await askDeposed(group, [leader]);
+    await Promise.all([cut.heal(), ...asked]);
+    return `${leaver} left and joined, and after requests to remove its peers, ${proof}`;
+  },
+});
+
+export const splitBrain = [
+  leaderInMinority,
+  votersRestart,
+  slowTakeover,
+  leaderPaused,
+  followerBehind,
+  clockSetBack,
+  leaderHandsOver,
+  membersChange,
+];
+
+/** Writes on both sides of a partition, and asks the minority for what the majority has acknowledged. */
+async function askDeposed(group: Group, side: readonly NodeId[]): Promise<string> {
+  for (const node of side) void group.write(node);
+  const written = await group.commit(group.except(side));
+  // The wait lets `leads` see the new leader more than once.
+  await Promise.all([group.sleep(300e6), ...side.flatMap((node) => [group.read(node, written), group.write(node)])]);
+  return `the old leader ${side[0]} was asked for a write that ${written.node} had acknowledged without it`;
+}
+
+async function measureStepDown(group: Group, leader: NodeId, from: Nanos): Promise<void> {
+  const { electionTimeout, stepDownWithin = 0 } = group.promises;
+  let to = from;
+  const hasSteppedDown = await group.within(2 * Math.max(stepDownWithin, electionTimeout), async () => {
+    const askedAt = group.now();
+    const state = await group.cluster.inspect(leader);
+    if (state?.leads !== undefined) to = askedAt;
+    return state !== undefined && state.leads === undefined;
+  });
+  const seen = `${leader} ${hasSteppedDown ? 'stepped down' : 'still led'} ${formatDuration(to - from)} after it was cut off`;
+  group.note('step-down', { value: to - from, from, to, seen });
+}
+
+/** A leader may refuse a change for a while, for example until its last one is committed. */
+async function askLeader(group: Group, action: string, input: NodeId): Promise<void> {
+  for (let attempt = 1; ; attempt++) {
+    const { leader } = await group.roles();
+    const outcome = await group.hook({ action, input, node: leader });
+    if (outcome.type === 'ok') return;
+    if (attempt === 3) group.giveUp(`the hook \`${action}\` failed 3 times (${outcome.error})`);
+    await group.wait(1);
+  }
+}

@@ -1,0 +1,128 @@
+/** Calls the user's operations and hooks, and checks the shape of what they return. */
+import { formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
+import type { ClientFactory, Connection } from '../../../harness/core/model/target.ts';
+import type { Completion, Invocation, Json, NodeId } from '../../../harness/core/model/types.ts';
+import { abstained, type Checker, unknown } from '../../../harness/core/model/verdict.ts';
+import { HarnessError, Refusal } from '../../../harness/core/util/errors.ts';
+import { contextOf, type ServiceContext } from '../../../harness/service/context.ts';
+import { overHttp, type SessionOptions } from '../../../harness/service/http-session.ts';
+import { placeOf, store, toJson } from '../../../harness/service/json.ts';
+import { preview } from '../../../harness/service/mistakes.ts';
+import { describeThrown, isProgrammingError } from '../../../harness/service/thrown.ts';
+import type { Call, FunctionRule, Plan } from './definition.ts';
+
+/** The argument of a contract's operation or hook: what to do, and the functions that send requests to `node`. */
+export interface ContractCall<Input = null> extends ServiceContext {
+  /** The node to ask. For a driver of your own, `address(node)` is its `host:port`. */
+  readonly node: NodeId;
+  /** The key, lock or user that the call is about. Empty if there is none. */
+  readonly key: string;
+  readonly input: Input;
+}
+
+/** An operation or a hook, as the user wrote it. */
+export interface UserFunction extends FunctionRule {
+  readonly isHook: boolean;
+  perform(call: ContractCall<Json>): unknown;
+}
+
+type Settings = Omit<SessionOptions, 'isRead'>;
+
+/** A driver may have no timeout, and an operation that never ends would block its client for good. */
+const requestsPerCall = 3;
+/** A snapshot or a change of members takes longer than a read. */
+const hookTimeoutMs = 10_000;
+
+/** Returns a function that creates the client of a scenario. */
+export function clientsOf(
+  functions: ReadonlyMap<string, UserFunction>,
+  settings: Settings,
+): (adapt: Plan['adapt']) => ClientFactory {
+  const shaped = createShapeCheck();
+  const callOver =
+    (connection: Connection): Call =>
+    async (invocation) => {
+      const user = functions.get(invocation.action);
+      if (user === undefined) return { type: 'fail', error: `the client has no \`${invocation.action}\`` };
+      const timeoutMs = Math.max(settings.timeoutMs, user.isHook ? hookTimeoutMs : 0);
+      const limit = requestsPerCall * timeoutMs * 1e6;
+      const tooLate = new Promise<Completion>((resolve) =>
+        connection.after(limit, () => resolve(undecided(user, `no answer within ${formatDuration(limit)}`))),
+      );
+      return Promise.race([perform(connection, user, invocation, { ...settings, timeoutMs }, shaped), tooLate]);
+    };
+  return (adapt = (call) => call) =>
+    (connection) => {
+      const call = adapt(callOver(connection), connection);
+      return { invoke: (invocation, done) => call(invocation).then(done), close() {} };
+    };
+}
+
+const undecided = ({ isRead }: FunctionRule, error: string): Completion => ({ type: isRead ? 'fail' : 'info', error });
+
+async function perform(
+  connection: Connection,
+  user: UserFunction,
+  { action, key = '', input, node = connection.node }: Invocation,
+  settings: Settings,
+  shaped: ShapeCheck,
+): Promise<Completion> {
+  try {
+    return await overHttp(
+      connection,
+      node,
+      { ...settings, isRead: user.isRead === true },
+      async (requests, session) => {
+        const value = await user.perform({ ...contextOf(connection, requests, session), node, key, input });
+        if (user.returns !== undefined) return shaped(action, user, value);
+        if (value === false) return { type: 'fail', error: `\`${action}\` returned false` };
+        // `get` hides a 404, which is no confirmation if the service takes writes as GET requests.
+        if (session.endedNotFound() && !session.mayHaveWritten()) return { type: 'info', error: 'HTTP 404' };
+        return { type: 'ok', output: null };
+      },
+    );
+  } catch (error) {
+    if (error instanceof HarnessError) throw error;
+    if (!isProgrammingError(error) || user.isHook) return undecided(user, describeThrown(error));
+    return shaped(action, user, error);
+  }
+}
+
+type ShapeCheck = (action: string, user: UserFunction, result: unknown) => Completion;
+
+/**
+ * A wrong shape is the user's mistake, until the function has returned real data in the right shape. After that it may be the
+ * service's doing, as after damage to a file, so it is recorded with its value.
+ */
+function createShapeCheck(): ShapeCheck {
+  const proven = new Set<string>();
+  return (action, user, result) => {
+    const { returns, isHook } = user;
+    const { json, nan } = store(result);
+    const parsed = result instanceof Error || nan !== undefined ? undefined : returns?.safeParse(json);
+    if (parsed?.success) {
+      if (json !== null && !(Array.isArray(json) && json.length === 0)) proven.add(action);
+      return { type: 'ok', output: toJson(parsed.data) };
+    }
+    const place = placeOf(nan ?? parsed?.error.issues[0]?.path.map(String) ?? []);
+    const problem =
+      result instanceof Error
+        ? `\`${action}\` threw ${describeThrown(result)}`
+        : `\`${action}\` returned ${preview(result)}${place && `, which is wrong${place}`}, but must return ${returns?.description}`;
+    if (proven.has(action)) return { ...undecided(user, problem), output: json, notes: { unusable: true } };
+    const hint = 'Fix it in the config file. `get` returns the parsed body, or null for a 404.';
+    throw new Refusal(`The ${isHook ? 'hook' : 'operation'} ${problem}.`, hint);
+  };
+}
+
+/** A result that no checker could read may have been the wrong one. */
+export const usableResults: Checker = {
+  name: 'results',
+  check({ operations }) {
+    const errors = operations.flatMap(({ completion }) =>
+      completion.type !== 'ok' && completion.notes?.unusable ? [completion.error] : [],
+    );
+    if (errors.length === 0) return abstained('results', 'every result had the right shape');
+    return unknown('results', `${formatCount(errors.length)} of the results could not be checked: ${errors[0]}`);
+  },
+};

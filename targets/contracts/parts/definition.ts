@@ -1,0 +1,121 @@
+/** How a contract is written. The tests, the reference page and the skeleton of `pitchpole new` all come from this one value. */
+import type { z } from 'zod';
+import type { StepControls } from '../../../harness/core/model/steps.ts';
+import type { Connection, DocumentCard, Scenario, Workload } from '../../../harness/core/model/target.ts';
+import type { Completion, Invocation, Nanos } from '../../../harness/core/model/types.ts';
+import type { ContractService } from '../../../harness/service/contracts/contract.ts';
+
+export interface ContractDefinition<Promises> {
+  /** As in the catalogue, such as `rate-limit`. */
+  readonly mechanism: string;
+  /** Each field's description completes "Give …". A promise has no default, because a guessed limit makes a false alarm. */
+  readonly promises: z.ZodType<Promises> & { readonly shape: Readonly<Record<string, z.ZodType>> };
+  readonly operations: Readonly<Record<string, FunctionRule>>;
+  readonly hooks?: Readonly<Record<string, FunctionRule>>;
+  /** The timeout of each request, unless the user sets one. */
+  timeout(promises: Promises): Nanos;
+  /** Throws a `mistake` if the promises, the functions and the service do not fit together. */
+  validate?(given: Given<Promises>): void;
+  /** Every pattern of the mechanism. */
+  readonly patterns: readonly PatternDefinition<Promises>[];
+  readonly skeleton: Skeleton;
+}
+
+/** What is expected of an operation or a hook. */
+export interface FunctionRule {
+  /** Checks and converts the result, with null for undefined. Its description completes "must return …". Default: it is ignored. */
+  readonly returns?: z.ZodType;
+  /** It changes nothing, so any error is a `fail`. */
+  readonly isRead?: true;
+  /** Hooks always are. */
+  readonly isOptional?: true;
+}
+
+/** What the user has said. */
+export interface Given<Promises> {
+  readonly promises: Promises;
+  readonly service: ContractService;
+  /** The timeout of each request. */
+  readonly timeout: Nanos;
+  /** Whether the user has written this operation or hook. */
+  has(name: string): boolean;
+}
+
+/** The name and the description that a pattern has in the catalogue. */
+export interface PatternCard {
+  readonly id: string;
+  readonly title: string;
+  readonly card: DocumentCard;
+}
+
+export type PatternDefinition<Promises> = PatternCard &
+  (
+    | {
+        /** The anomalies that are symptoms of this pattern. Any other fails under its own name. */
+        readonly symptoms: readonly string[];
+        readonly scenarios: readonly ScenarioDefinition<Promises>[];
+      }
+    | { /** Why it cannot be seen from outside. */ readonly notCheckable: string }
+  );
+
+export interface ScenarioDefinition<Promises> {
+  /** Names the situation. A cause cannot be seen from outside. */
+  readonly name: string;
+  readonly about: string;
+  /** Without one of them, the scenario is skipped. */
+  readonly needs?: readonly Need<Promises>[];
+  plan(given: Given<Promises>): Plan;
+}
+
+export interface Need<Promises> {
+  /** Completes "needs …", such as "the hook `snapshot`". */
+  readonly text: string;
+  isMet(given: Given<Promises>): boolean;
+}
+
+type Tuning = 'workloadOptions' | 'concurrency' | 'rate' | 'settle' | 'leastSuccess' | 'checkers' | 'acceptedCrashes';
+
+/** A scenario for one set of promises. */
+export interface Plan extends Partial<Pick<Scenario, Tuning>> {
+  /** Runs beside the steps. Default: none, so the steps send every operation. */
+  readonly workload?: Workload;
+  /** Turns an operation of the history into calls of the user's functions. Default: the one of its name. */
+  adapt?(call: Call, connection: Connection): Call;
+  /** How long the steps usually take. */
+  readonly duration: Nanos;
+  readonly nemeses?: readonly string[];
+  /** See `Steps.run`. Before their first fault, they must see each operation succeed (`try-out.ts`). */
+  steps(controls: StepControls): Promise<string>;
+}
+
+export type Call = (invocation: Invocation) => Promise<Completion>;
+
+/** What `pitchpole new --implements` writes. */
+export interface Skeleton {
+  /** Default: 1. */
+  readonly nodes?: number;
+  /** The scenarios cut the power or damage files, so the container needs a `dataFolder`. */
+  readonly hasData?: true;
+  /** Fields of `defineService`, as source text. */
+  readonly fields: string;
+}
+
+export const needsHook = (name: string): Need<unknown> => ({
+  text: `the hook \`${name}\``,
+  isMet: ({ has }) => has(name),
+});
+
+export const needsOperation = (name: string): Need<unknown> => ({
+  ...needsHook(name),
+  text: `the operation \`${name}\``,
+});
+
+/** @param values those that will do, weakest first. Default: any but false. */
+export const needsPromise = <Promises>(
+  name: keyof Promises & string,
+  ...values: readonly string[]
+): Need<Promises> => ({
+  text: `the promise \`${name}${values.length === 0 ? '' : `: '${values[0]}'`}\``,
+  isMet: ({ promises: { [name]: value } }) =>
+    values.length === 0 ? value !== undefined && value !== false : values.includes(String(value)),
+});

@@ -1,0 +1,70 @@
+/** Shows a measurement beside its promise. What was not promised cannot fail. */
+import { stallsOf } from '../../../checkers/lib/stalls.ts';
+import { formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
+import type { Interval } from '../../../harness/core/measure/phases.ts';
+import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import { hostStallNote } from '../../../harness/core/model/steps.ts';
+import type { History, Nanos } from '../../../harness/core/model/types.ts';
+import { abstained, type Checker, invalid, measured, unknown, valid } from '../../../harness/core/model/verdict.ts';
+
+export interface Limit {
+  /** The name of the promise, and of the checker. */
+  readonly promise: string;
+  /** Undefined if the promise was not made. */
+  readonly atMost: number | undefined;
+  /** `time` for nanoseconds, or the plural of what is counted. */
+  readonly unit: string;
+  readonly anomaly: string;
+  /** The largest one is shown. */
+  measure(history: History): readonly Measurement[];
+}
+
+export interface Measurement extends Interval {
+  /** What the history proves: the true value is at least this. */
+  readonly value: number;
+  /** A clause with the value: "no write succeeded for 3.1 s after the leader was lost". */
+  readonly seen: string;
+  /** The indices of the operations that show it. */
+  readonly operations?: readonly number[];
+  /** How much of the value a busy host could explain. Default: `noiseOf` for a time, and 0 for a count. */
+  readonly noise?: number;
+}
+
+export const limit = ({ promise, atMost, unit, anomaly, measure }: Limit): Checker => ({
+  name: promise,
+  check(history) {
+    const all = measure(history).toSorted((a, b) => b.value - a.value);
+    const [largest] = all;
+    if (largest === undefined) return abstained(promise, 'nothing to measure');
+    const details = { promised: atMost ?? null, measured: largest.value, unit };
+    if (atMost === undefined)
+      return measured(valid(promise, `${largest.seen} (\`${promise}\`: not promised).`, details));
+    const amount = unit === 'time' ? formatDuration(atMost) : `${formatCount(atMost)} ${unit}`;
+    const beside = ({ seen }: Measurement): string => `${seen} (\`${promise}\`: promised at most ${amount})`;
+    if (largest.value <= atMost) return measured(valid(promise, `${beside(largest)}.`, details));
+    const proof = all.find((one) => one.value - (one.noise ?? (unit === 'time' ? noiseOf(history, one) : 0)) > atMost);
+    if (proof === undefined) return unknown(promise, `${beside(largest)}, which a busy host could explain`, details);
+    const because = `${anomaly.charAt(0).toUpperCase()}${anomaly.slice(1).replaceAll('-', ' ')}: ${beside(proof)}.`;
+    const { operations = [], to: at } = proof;
+    return invalid(promise, [{ name: anomaly, because, operations, at }], because, details);
+  },
+});
+
+/** Shorter stalls of the controller are not recorded. */
+const leastNoise = milliseconds(50);
+/** The controller sees only its own stalls. A request also waits for the service and the engine's proxy, on the same host. */
+const stalledProcesses = 3;
+
+/** How much longer something may have taken in this interval because the host was busy, or the simulator stalled a node. */
+export function noiseOf(history: History, { from, to }: Interval): Nanos {
+  const isNear = (stall: Interval): boolean => stall.from <= to + seconds(1) && stall.to >= from - seconds(1);
+  const longest = (stalls: readonly Interval[]): Nanos =>
+    stalls.filter(isNear).reduce((most, stall) => Math.max(most, stall.to - stall.from), 0);
+  if (history.header.world === 'sim') return longest(stallsOf(history));
+  const notes = history.events.filter(({ kind, name }) => kind === 'note' && name === hostStallNote);
+  return leastNoise + stalledProcesses * longest(notes.map(({ at, data }) => ({ from: at - Number(data), to: at })));
+}
+
+/** The data of the notes that the steps recorded under this name. */
+export const notesOf = <Data>({ events }: History, name: string): Data[] =>
+  events.filter((event) => event.kind === 'note' && event.name === name).map(({ data }) => data as Data);
