@@ -185,7 +185,8 @@ export type { FormFields, FormOptions, Page } from '../harness/service/users/for
 export type { LoginContext, Users } from '../harness/service/users/login.ts';
 export type { User, UserContext } from '../harness/service/users/visitors.ts';
 export { nemeses, workloads } from '../targets/built-ins.ts';
-export { type ConsensusOptions, consensus } from '../targets/contracts/consensus/contract.ts';
+export { consensus } from '../targets/contracts/consensus/contract.ts';
+export type { ConsensusOptions } from '../targets/contracts/consensus/options.ts';
 export type { ContractCall } from '../targets/contracts/parts/client.ts';
 // Deprecated names.
 export {

@@ -5,14 +5,16 @@ import { targets } from '../../targets/catalogue.ts';
 import { contracts } from '../../targets/contracts/index.ts';
 
 describe.each([...contracts])('the contract %s', (mechanism, { patterns }) => {
-  const reference = targets[mechanism];
+  const reference = targets[mechanism as keyof typeof targets];
 
   it('lists every pattern of its mechanism', () => {
     expect(patterns.map(({ id }) => id).sort()).toEqual(reference.patterns.map(({ id }) => id).sort());
   });
 
   it('gives each scenario a name of its own, which is not that of a flaw', () => {
-    const names = patterns.flatMap((pattern) => pattern.scenarios ?? []).map(({ name }) => name);
+    const names = patterns
+      .flatMap((pattern) => ('scenarios' in pattern ? pattern.scenarios : []))
+      .map(({ name }) => name);
     const all = [...names, ...new Set(flawsOf(reference).map(({ flaw }) => flaw.name))];
     expect(all).toEqual([...new Set(all)]);
   });

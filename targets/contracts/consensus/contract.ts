@@ -12,8 +12,6 @@ import { logCompaction } from './log-compaction.ts';
 import { type ConsensusOptions, type Promises, promises } from './options.ts';
 import { splitBrain } from './split-brain.ts';
 
-export type { ConsensusOptions };
-
 /**
  * A key-value store on Raft, Multi-Paxos, Viewstamped Replication or the like. It needs at least three nodes that take requests,
  * and the service's `inspect` and `leads`. A follower may forward a request or refuse it.
