@@ -177,6 +177,7 @@ export type {
   /** The description of a service for `defineService`. */
   Service,
 } from '../harness/service/service.ts';
+export type { ServiceStatus } from '../harness/service/status.ts';
 export type { StoreLogin } from '../harness/service/stores/find.ts';
 export type { Queries, Sql, SqlQuery } from '../harness/service/stores/queries.ts';
 export type { Stub, StubRoute } from '../harness/service/stubs.ts';

@@ -18,6 +18,7 @@ import { type ClientProgramOptions, clientProgram as createClientProgram } from 
 import { runOnce as run } from '../harness/run/run.ts';
 import { defineService as createService, type Service } from '../harness/service/service.ts';
 import { checkers as builtInCheckers } from '../targets/built-ins.ts';
+import { createChecker } from '../targets/public-checkers.ts';
 import { type RunConfig, type RunOptions, withCurrentNames } from './run-options.ts';
 
 /** A `Service` whose durations may be text. */
@@ -94,7 +95,10 @@ type AcceptingText<Create> = Create extends (...args: infer Args) => infer Resul
 const acceptingText =
   (create: (...args: never[]) => Checker) =>
   (...args: unknown[]): Checker =>
-    create(...(args.map((options) => resolveMillis<object>(options as object)) as never[]));
+    createChecker(
+      create,
+      args.map((options) => resolveMillis<object>(options as object)),
+    );
 
 /**
  * The built-in checkers by name. Each is a function that takes options and returns a `Checker`. An option whose name ends

@@ -5,6 +5,7 @@
  * fault is skipped.
  */
 import type { Cluster, DefinedNemesis, FaultContext, Heal, Topology } from '../harness/core/faults/cluster.ts';
+import { notStaged } from '../harness/core/faults/evidence.ts';
 import { replicasOf, withServices } from '../harness/core/faults/topology.ts';
 import { defineNemesis } from '../harness/core/model/define.ts';
 import type { JsonObject, Nanos, NodeId } from '../harness/core/model/types.ts';
@@ -134,6 +135,13 @@ export function candidates(cluster: Cluster, options: JsonObject): readonly Node
   return withRole.length > 0 ? withRole : replicasOf(role, cluster.nodes);
 }
 
+/** Skips the fault if the `role` option matches no node. */
+export function skipUnknownRole({ cluster, skip }: FaultContext, options: JsonObject): boolean {
+  if (candidates(cluster, options).length > 0) return false;
+  skip(`no node has the role ${JSON.stringify(options.role)}`);
+  return true;
+}
+
 /** Waits for a primary (see `primaryOf`). Skips the fault if there is none within `patienceMs`. */
 export async function findPrimary(context: FaultContext, options: JsonObject): Promise<NodeId | undefined> {
   const { cluster } = context;
@@ -201,6 +209,12 @@ export function processNemesis(fault: {
 export function awaitOnHeal(loop: Promise<void>): Heal {
   loop.catch(() => undefined);
   return () => loop;
+}
+
+/** Records that a fault with several steps never got to its last. With `checkCoverage`, a run is inconclusive if none did. */
+export async function recordNotStaged({ inflict }: FaultContext, reason: string): Promise<void> {
+  const evidence = { took: false, nothingToDo: true, how: `${notStaged}${reason}` } as const;
+  await inflict(Promise.resolve({ evidence, heal: async () => ({ took: true, how: 'nothing to undo' }) }));
 }
 
 /** Sleeps in steps of at most `step`, and returns early if the fault ends. */

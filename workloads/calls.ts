@@ -54,5 +54,6 @@ function callOperations(plan: WorkloadPlan): Generator {
 /** The nodes that have the role, or all nodes if none has it, so that targets without roles work too. */
 export function nodesOf(plan: WorkloadPlan, role: string): readonly NodeId[] {
   const found = plan.nodes.filter((node) => plan.roles[node] === role);
-  return found.length > 0 ? found : plan.nodes;
+  // A service's nodes with the role `behind`, such as its database, take no requests.
+  return found.length > 0 ? found : plan.nodes.filter((node) => plan.roles[node] !== 'behind');
 }

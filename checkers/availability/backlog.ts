@@ -5,6 +5,7 @@
  * Anomaly: `piles-up`.
  */
 
+import { metricOf } from '../../harness/core/measure/series.ts';
 import type { Checker } from '../../harness/core/model/verdict.ts';
 import { type FaultFreeOptions, faultFreeChecker } from '../lib/fault-free.ts';
 
@@ -17,9 +18,10 @@ export const backlog = (limits: Readonly<Record<string, number>>, options: Fault
     anomaly: 'piles-up',
     tolerated: 0,
     samples: ({ observations }) =>
-      observations.flatMap(({ at, node, metrics }) =>
+      observations.flatMap((observation) =>
         Object.entries(limits).flatMap(([gauge, limit]) => {
-          const value = metrics[gauge];
+          const { at, node } = observation;
+          const value = metricOf(observation, gauge);
           if (value === undefined) return [];
           return [
             {

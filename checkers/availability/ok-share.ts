@@ -6,7 +6,7 @@
  */
 import { formatCount, percent } from '../../harness/core/measure/format.ts';
 import { countedOperations, succeeded } from '../../harness/core/measure/outcomes.ts';
-import { type Checker, invalid, valid } from '../../harness/core/model/verdict.ts';
+import { type Checker, invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
 
 export interface OkShareOptions {
   /** Minimum share of operations that must succeed, from 0 to 1. Default: 1 (total availability). */
@@ -19,9 +19,10 @@ export const okShare = ({ least = 1 }: OkShareOptions = {}): Checker => ({
   name,
   check(history) {
     const operations = countedOperations(history);
+    if (operations.length === 0) return unknown(name, 'no operation completed');
     const failures = operations.filter((operation) => !succeeded(operation));
     const successes = operations.length - failures.length;
-    const share = operations.length === 0 ? 1 : successes / operations.length;
+    const share = successes / operations.length;
     const text = `${formatCount(successes)} of ${formatCount(operations.length)} operations succeeded`;
     const details = { okShare: share, least };
     const [first] = failures;

@@ -36,6 +36,9 @@ export const recoveryChecker = (name: string, withinMs?: number, actions?: reado
   name,
   check(history) {
     const operations = history.operations.filter(({ action }) => actions === undefined || actions.includes(action));
+    if (actions !== undefined && operations.length === 0) {
+      return unknown(name, `no operation had one of the \`actions\`: ${actions.join(', ')}`);
+    }
     return check(name, { ...history, operations }, withinMs === undefined ? undefined : milliseconds(withinMs));
   },
 });

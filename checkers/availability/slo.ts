@@ -71,6 +71,10 @@ export function sloChecker<Key extends string>(
       const details = Object.fromEntries(levels.map(({ phase, ...figures }) => [keyOf(phase), figures]));
       const anomalies = levels.flatMap((level) => violationsOf(level, objectiveOf(level.phase) ?? {}));
       if (anomalies.length > 0) return measured(invalid(name, anomalies, text, details));
+      const untimed = levels.find(({ phase, p99Ms }) => p99Ms === undefined && objectiveOf(phase)?.p99Ms !== undefined);
+      if (untimed !== undefined) {
+        return measured(unknown(name, `\`p99Ms\` needs a success ${labels[untimed.phase]}; ${text}`, details));
+      }
       const missing = phases.find((phase) => objectiveOf(phase) && !levels.some((level) => level.phase === phase));
       if (missing === undefined) return measured(valid(name, text, details));
       return measured(unknown(name, `no operations ran ${labels[missing]}; ${text}`, details));
@@ -97,14 +101,14 @@ export function serviceLevelsOf(history: History, recoveryMs = 1000): readonly S
   });
 }
 
-function violationsOf({ phase, errors, p99Ms = 0 }: ServiceLevel, objective: Objective): Anomaly[] {
+function violationsOf({ phase, errors, p99Ms }: ServiceLevel, objective: Objective): Anomaly[] {
   const { errors: maxErrors = 1, p99Ms: maxP99Ms = Number.POSITIVE_INFINITY } = objective;
   const anomalies: Anomaly[] = [];
   if (errors > maxErrors) {
     const because = `Too many errors: ${percent(errors)} of operations failed ${labels[phase]} (limit: ${percent(maxErrors)}).`;
     anomalies.push({ name: 'too-many-errors', because, operations: [] });
   }
-  if (p99Ms > maxP99Ms) {
+  if (p99Ms !== undefined && p99Ms > maxP99Ms) {
     const because = `Too slow: p99 latency was ${formatDuration(p99Ms * 1e6)} ${labels[phase]} (limit: ${formatDuration(maxP99Ms * 1e6)}).`;
     anomalies.push({ name: 'too-slow', because, operations: [] });
   }

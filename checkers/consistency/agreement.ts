@@ -7,6 +7,7 @@
  */
 import type { History, Json, NodeId, Operation } from '../../harness/core/model/types.ts';
 import { type Anomaly, type Checker, invalid, unknown, type Verdict, valid } from '../../harness/core/model/verdict.ts';
+import { clientNodesOf } from '../lib/services.ts';
 import { append } from '../models/collections.ts';
 import { byKey } from './weak-consistency.ts';
 
@@ -14,12 +15,13 @@ const name = 'agreement';
 
 export const agreement = (): Checker => ({ name, check });
 
-function check({ operations, header }: History): Verdict {
+function check(history: History): Verdict {
+  const nodes = clientNodesOf(history);
   const anomalies: Anomaly[] = [];
   let [checked, unread, unsettled] = [0, 0, 0];
-  for (const group of byKey(operations)) {
+  for (const group of byKey(history.operations)) {
     const reads = finalReads(group);
-    if (reads.length < Math.min(2, header.nodes.length)) {
+    if (reads.length < Math.min(2, nodes.length)) {
       unread++;
       continue;
     }

@@ -10,6 +10,7 @@ import type { History, Json, NodeId, Operation } from '../../harness/core/model/
 import type { Anomaly, Checker, Verdict } from '../../harness/core/model/verdict.ts';
 import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
 import { defined } from '../../harness/core/util/defined.ts';
+import { clientNodesOf, withEmptyReads } from '../lib/services.ts';
 
 const name = 'convergence';
 /** Anomalies of one kind that are listed. The rest are only counted. */
@@ -17,7 +18,8 @@ const maxListed = 5;
 
 export const convergence = (): Checker => ({ name, check });
 
-function check({ header, operations }: History): Verdict {
+function check(history: History): Verdict {
+  const operations = withEmptyReads(history, []);
   const adds = new Map<string, Operation>();
   for (const operation of operations) if (operation.action !== 'read') adds.set(textOf(operation.input), operation);
   const reads = operations.flatMap((operation): Read[] => {
@@ -31,7 +33,7 @@ function check({ header, operations }: History): Verdict {
   const missing = missingValues(adds, [...finalReads.values()]);
   const unexpected = unexpectedValues(adds, reads);
   const acknowledged = [...adds.values()].filter(({ completion }) => completion.type === 'ok').length;
-  const silent = header.nodes.filter((node) => !finalReads.has(node));
+  const silent = clientNodesOf(history).filter((node) => !finalReads.has(node));
   const text = `${acknowledged} acknowledged, ${missing.length} missing from final reads, ${unexpected.length} unexpected`;
   const anomalies = [...missing.slice(0, maxListed), ...unexpected.slice(0, maxListed)];
   const details = { acknowledged, missing: missing.length, strange: unexpected.length, silent };

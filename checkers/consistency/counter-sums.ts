@@ -10,13 +10,15 @@ import type { History, NodeId, Operation } from '../../harness/core/model/types.
 import type { Anomaly, Checker, Verdict } from '../../harness/core/model/verdict.ts';
 import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
 import { defined } from '../../harness/core/util/defined.ts';
+import { clientNodesOf, withEmptyReads } from '../lib/services.ts';
 
 const name = 'counter-sums';
 const maxListed = 5;
 
 export const counterSums = (): Checker => ({ name, check });
 
-function check({ header, operations }: History): Verdict {
+function check(history: History): Verdict {
+  const operations = withEmptyReads(history, 0);
   const adds = operations.filter(({ action, completion }) => action === 'add' && completion.type !== 'fail');
   const reads = operations.filter(({ action, completion }) => action === 'read' && completion.type === 'ok');
   const finalReads = new Map<NodeId, Operation>();
@@ -35,7 +37,7 @@ function check({ header, operations }: History): Verdict {
     ...wrong.slice(0, maxListed),
     ...reads.flatMap((read) => outOfBounds(read, adds)).slice(0, maxListed),
   ];
-  const silent = header.nodes.filter((node) => !finalReads.has(node));
+  const silent = clientNodesOf(history).filter((node) => !finalReads.has(node));
   const text = `${adds.length} adds, ${indefinite.length} with unknown outcome; expected final value: ${expected}`;
   const details = { additions: adds.length, open: indefinite.length, certain, reads: reads.length, silent };
   if (anomalies.length > 0) return invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`, details);

@@ -9,7 +9,7 @@ import { formatDuration } from '../../harness/core/measure/format.ts';
 import { percentileOfSorted } from '../../harness/core/measure/latency.ts';
 import type { History, Json, Nanos } from '../../harness/core/model/types.ts';
 import type { Anomaly, Checker } from '../../harness/core/model/verdict.ts';
-import { invalid, measured, valid } from '../../harness/core/model/verdict.ts';
+import { invalid, measured, unknown, valid } from '../../harness/core/model/verdict.ts';
 
 const name = 'spread';
 
@@ -25,7 +25,8 @@ export const spread = (below: Readonly<Partial<Record<Quantile, Nanos>>> = {}): 
   name,
   check(history) {
     const latencies = latenciesOf(history).sort((a, b) => a - b);
-    if (latencies.length === 0) return measured(valid(name, 'no value reached every node'));
+    const hasLimit = quantileNames.some((quantile) => below[quantile] !== undefined);
+    if (latencies.length === 0) return measured((hasLimit ? unknown : valid)(name, 'no value reached every node'));
     const found = quantileNames.map((quantile) => ({
       quantile,
       latency: percentileOfSorted(latencies, quantiles[quantile]) as Nanos,

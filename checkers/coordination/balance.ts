@@ -1,4 +1,5 @@
 import { formatCount } from '../../harness/core/measure/format.ts';
+import { metricOf } from '../../harness/core/measure/series.ts';
 import type { NodeId } from '../../harness/core/model/types.ts';
 import { type Checker, invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
 
@@ -22,9 +23,9 @@ export const balance = ({ gauge, atMost }: BalanceOptions): Checker => ({
   name,
   check({ observations }) {
     const latest = new Map<NodeId, number>();
-    for (const { node, metrics } of observations) {
-      const value = metrics[gauge];
-      if (value !== undefined) latest.set(node, value);
+    for (const observation of observations) {
+      const value = metricOf(observation, gauge);
+      if (value !== undefined) latest.set(observation.node, value);
     }
     const shares = [...latest].filter(([, value]) => value > 0).sort(([, a], [, b]) => b - a);
     const [fullest] = shares;

@@ -65,12 +65,12 @@ export const deadlock = ({ withinMs = 250 }: DeadlockOptions = {}): Checker => (
 });
 
 function holdOf(operation: Operation, { operations, endedAt }: History): readonly Claim[] {
-  const { completion, process, key, calledAt, returnedAt: from } = operation;
+  const { input, completion, process, key, calledAt, returnedAt: from } = operation;
   if (completion.type !== 'ok' || from === undefined) return [];
   const release = operations.find(
     (other) => other.action === 'release' && other.process === process && other.key === key && other.calledAt >= from,
   );
-  const ttlMs = numberIn(completion.output, 'ttlMs') ?? Number.POSITIVE_INFINITY;
+  const ttlMs = numberIn(completion.output, 'ttlMs') ?? (typeof input === 'number' ? input : Number.POSITIVE_INFINITY);
   const leaseEnds = calledAt + milliseconds(ttlMs + (numberIn(completion.output, 'waitedMs') ?? 0));
   return [{ operation, from, until: Math.min(release?.calledAt ?? endedAt, leaseEnds) }];
 }

@@ -1,7 +1,8 @@
 import { formatCount, formatDuration } from '../../harness/core/measure/format.ts';
 import type { History, Nanos, Operation } from '../../harness/core/model/types.ts';
 import type { Anomaly, Checker } from '../../harness/core/model/verdict.ts';
-import { abstained, invalid, valid } from '../../harness/core/model/verdict.ts';
+import { abstained, invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
+import { isOfService } from '../lib/services.ts';
 
 const name = 'overtaking';
 /** Further anomalies are only counted. */
@@ -40,6 +41,12 @@ export const overtaking = ({ most = 5 }: OvertakingOptions = {}): Checker => ({
     }
     const text = `${formatCount(waits.length)} requests, overtaken at most ${worst} times (limit: ${most})`;
     const details = { requests: waits.length, worst, starved: starved.length };
+    const refused = requests.filter(
+      (request) => request.completion.type === 'fail' && !overlapsFault(history, request),
+    );
+    if (starved.length === 0 && isOfService(history) && refused.length > waits.length) {
+      return unknown(name, 'most requests were refused: fairness shows only if `acquire` waits for the lock', details);
+    }
     if (starved.length === 0) return valid(name, text, details);
     return invalid(name, starved.slice(0, maxReported), `${text}. ${starved[0]?.because}`, details);
   },

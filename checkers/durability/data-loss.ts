@@ -10,6 +10,7 @@ import type { History, Json, JsonObject, Operation } from '../../harness/core/mo
 import type { Anomaly, Checker, Verdict } from '../../harness/core/model/verdict.ts';
 import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
 import { defined } from '../../harness/core/util/defined.ts';
+import { withEmptyReads } from '../lib/services.ts';
 import { append } from '../models/collections.ts';
 import { lossAtFailover } from './loss-at-failover.ts';
 
@@ -46,7 +47,7 @@ interface Counts {
 function check(history: History, { lossWithinMs }: DataLossOptions): Verdict {
   const mayBeLost = lossWithinMs === undefined ? () => false : lossAtFailover(history, milliseconds(lossWithinMs));
   const byKey = new Map<string, Operation[]>();
-  for (const operation of history.operations) {
+  for (const operation of withEmptyReads(history, [])) {
     if (['append', 'add', 'read'].includes(operation.action)) append(byKey, operation.key ?? '', operation);
   }
   const counts: Counts = {

@@ -40,7 +40,10 @@ function effectsByNode(operations: readonly Operation[]): readonly (readonly Eff
   const reads = new Map<string, readonly Effect[] | undefined>();
   for (const { action, input, node, completion } of operations) {
     if (action !== 'effects' || input === 'partial') continue;
-    reads.set(node, completion.type === 'ok' ? (completion.output as unknown as readonly Effect[]) : reads.get(node));
+    reads.set(
+      node,
+      completion.type === 'ok' ? ((completion.output ?? []) as unknown as readonly Effect[]) : reads.get(node),
+    );
   }
   const lists = [...reads.values()];
   return lists.length === 0 || lists.includes(undefined) ? undefined : (lists as readonly (readonly Effect[])[]);

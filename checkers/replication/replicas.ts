@@ -11,6 +11,7 @@ import { formatCount } from '../../harness/core/measure/format.ts';
 import type { History, Json, NodeId, Operation } from '../../harness/core/model/types.ts';
 import { type Anomaly, type Checker, invalid, unknown, type Verdict, valid } from '../../harness/core/model/verdict.ts';
 import { unexpectedValues } from '../consistency/convergence.ts';
+import { clientNodesOf } from '../lib/services.ts';
 
 const name = 'replicas';
 /** Anomalies of one kind that are listed. The rest are only counted. */
@@ -30,7 +31,9 @@ const textOf = (value: Json): string => JSON.stringify(value);
 const isOk = ({ completion }: Operation): boolean => completion.type === 'ok';
 const nodesOf = (snapshots: readonly Snapshot[]): string => snapshots.map(({ read }) => read.node).join(', ');
 
-function check({ header, operations }: History): Verdict {
+function check(history: History): Verdict {
+  const { operations } = history;
+  const nodes = clientNodesOf(history);
   const writes = operations.filter(({ action }) => action === 'add');
   const markers = writes.filter((write) => write.phase === 'final' && isOk(write));
   const reads = operations.flatMap((operation) => {
@@ -42,13 +45,13 @@ function check({ header, operations }: History): Verdict {
     const marker = markers.findLast(({ input }) => values.includes(textOf(input)));
     return marker === undefined ? [] : [{ read, values: new Set(values), marker }];
   });
-  const latest = header.nodes.flatMap((node) => snapshots.findLast(({ read }) => read.node === node) ?? []);
+  const latest = nodes.flatMap((node) => snapshots.findLast(({ read }) => read.node === node) ?? []);
   const missing = writes.flatMap((write) => missingWrite(write, snapshots, latest));
   const unexpected = unexpectedValues(new Map(writes.map((write) => [textOf(write.input), write])), reads);
 
   const acknowledged = writes.filter(isOk).length - markers.length;
-  const behind = header.nodes.filter((node) => !latest.some(({ read }) => read.node === node));
-  const text = `${formatCount(acknowledged)} acknowledged, ${latest.length} of ${header.nodes.length} replicas compared, ${formatCount(missing.length)} missing`;
+  const behind = nodes.filter((node) => !latest.some(({ read }) => read.node === node));
+  const text = `${formatCount(acknowledged)} acknowledged, ${latest.length} of ${nodes.length} replicas compared, ${formatCount(missing.length)} missing`;
   const details = { acknowledged, missing: missing.length, unexpected: unexpected.length, behind };
   const anomalies = [...missing.slice(0, maxListed), ...unexpected.slice(0, maxListed)];
   if (anomalies.length > 0) return invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`, details);

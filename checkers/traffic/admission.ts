@@ -1,6 +1,6 @@
 /**
  * Checks a rate limiter, key by key. In any interval `t` it may admit at most `rate × t + burst` requests, and it must not
- * reject a client that stays below that. A rejection is a `fail` with the error `limited`.
+ * reject a client that stays below that. A rejection is a `fail` with the error `limited`, or HTTP 429.
  *
  * Operations take time, so both bounds are conservative: over-admission counts only requests that were certainly inside the
  * interval, and a rejection is justified by all that may have been. A limiter may grant its burst again after a restart.
@@ -30,6 +30,7 @@ export interface AdmissionOptions {
 }
 
 const name = 'admission';
+const defaultUncertainMs = 100;
 export const limitedError = 'limited';
 
 /** @example admission({ rate: 100, burst: 20 }) */
@@ -45,19 +46,25 @@ export const admission = (options: AdmissionOptions): Checker => ({
     ]);
     const text = `${formatCount(load.length)} requests for ${formatCount(groups.length)} keys, ${formatCount(rejected)} rejected`;
     if (anomalies.length > 0) return invalid(name, anomalies.slice(0, 20), `${text}. ${anomalies[0]?.because}`);
+    const { uncertainMs = defaultUncertainMs } = options;
+    const admitted = load.filter(({ completion }) => completion.type === 'ok');
+    const isSlow = ({ calledAt, returnedAt = history.endedAt }: Operation) => returnedAt - calledAt > uncertainMs * 1e6;
+    if (admitted.length > 0 && admitted.every(isSlow)) {
+      return unknown(name, `every admitted request took longer than ${uncertainMs} ms: raise \`uncertainMs\``);
+    }
     if (rejected > 0) return valid(name, text);
-    const reason = `the limit was never reached (${text})`;
+    const reason = `the limit was never reached (${text} with HTTP 429 or \`limited\`)`;
     // Under custom faults, too few requests may get through to reach the limit.
     return isAsPlanned(history.header.changed) ? unknown(name, reason) : abstained(name, `skipped: ${reason}`);
   },
 });
 
 const isRejected = ({ completion }: Operation): boolean =>
-  completion.type === 'fail' && completion.error === limitedError;
+  completion.type === 'fail' && (completion.error === limitedError || completion.error.startsWith('HTTP 429'));
 
 /** Finds the first interval without a restart in which too many requests were admitted. */
 function overAdmissions(requests: readonly Operation[], history: History, options: AdmissionOptions): Anomaly[] {
-  const { rate, burst, slack = 0, uncertainMs = 100, keepers } = options;
+  const { rate, burst, slack = 0, uncertainMs = defaultUncertainMs, keepers } = options;
   const stateful = keepers?.(history) ?? [];
   const restarts = history.events.filter(({ kind, node }) => kind === 'started' && stateful.includes(node));
   const epochOf = (at: Nanos): number => restarts.filter((restart) => restart.at <= at).length;

@@ -12,7 +12,8 @@ import { type Interval, isDisturbed, loadOperations } from '../../harness/core/m
 import { milliseconds } from '../../harness/core/model/define.ts';
 import type { History, Nanos, NodeId } from '../../harness/core/model/types.ts';
 import type { Checker } from '../../harness/core/model/verdict.ts';
-import { abstained, invalid, valid } from '../../harness/core/model/verdict.ts';
+import { abstained, invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
+import { isOfService } from '../lib/services.ts';
 import { stallsOf } from '../lib/stalls.ts';
 
 export interface DeadlineOptions {
@@ -60,6 +61,15 @@ export const deadline = ({ withinMs, slackMs = 200 }: DeadlineOptions): Checker 
     });
     const limit = formatDuration(withinMs * 1e6);
     const text = `${formatCount(late.length)} of ${formatCount(calls.length)} calls took longer than ${limit} plus ${formatDuration(slackMs * 1e6)} of slack`;
+    const abandoned = calls.filter(
+      ({ completion }) => completion.type !== 'ok' && completion.error.startsWith('no answer within'),
+    );
+    if (late.length === 0 && abandoned.length > 0 && isOfService(history)) {
+      return unknown(
+        name,
+        `the client gave up on ${formatCount(abandoned.length)} calls before the deadline: raise its \`timeoutMs\``,
+      );
+    }
     if (late.length === 0) return valid(name, text);
     const anomalies = late.slice(0, 20).map(({ index, action, node, calledAt, returnedAt = endedAt }) => ({
       name: 'late-answer',

@@ -27,8 +27,8 @@ export const conservation = ({
       const balances = reads.includes(operation.action) ? balancesIn(operation) : undefined;
       return balances === undefined ? [] : [{ operation, balances }];
     });
-    const expected = total ?? (seen[0] === undefined ? undefined : sum(seen[0].balances));
-    if (expected === undefined) return unknown(name, 'no read of the accounts succeeded');
+    if (seen[0] === undefined) return unknown(name, 'no read returned the balances of the accounts');
+    const expected = total ?? sum(seen[0].balances);
     const anomalies = seen.flatMap(({ operation: { index, node, returnedAt }, balances }): Anomaly[] => {
       const at = returnedAt === undefined ? {} : { at: returnedAt };
       const actual = sum(balances);

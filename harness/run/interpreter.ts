@@ -13,7 +13,7 @@ import type { Client, Connection } from '../core/model/target.ts';
 import type { History, Nanos, NodeId, ScheduledFault } from '../core/model/types.ts';
 import type { World } from '../core/model/world.ts';
 import { defined } from '../core/util/defined.ts';
-import { isBadUsage } from '../core/util/errors.ts';
+import { Refusal } from '../core/util/errors.ts';
 import type { Random } from '../core/util/random.ts';
 import { createClientPool } from './client-pool.ts';
 import { createFaultInjector, type FaultInjector } from './fault-injector.ts';
@@ -267,7 +267,7 @@ function observe(
       if (state !== undefined && !isFinished()) recorder.observe({ at: world.now(), node, ...state });
     } catch (error) {
       // An unreachable node leaves a gap in the observations. The checkers decide whether that matters.
-      if (isBadUsage(error)) at(world.now(), () => failed(error));
+      if (error instanceof Refusal) at(world.now(), () => failed(error));
     } finally {
       pending.delete(node);
     }

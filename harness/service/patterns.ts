@@ -18,7 +18,7 @@ import type { Accepted } from './accept.ts';
 import type { HttpClient } from './http-client.ts';
 
 /** The part of a `Service` that decides which tests it gets. */
-interface Suite extends Pick<System, 'helpers'> {
+interface Suite extends Pick<System, 'container' | 'helpers'> {
   readonly name: string;
   readonly worlds: readonly WorldKind[];
   readonly clients: Readonly<Record<string, ClientFactory | HttpClient>>;
@@ -77,10 +77,13 @@ function checkersOf({ checkers = [], scenario, leads, leaderCheck }: Suite): rea
 
 function testsOf(suite: Suite, nodes: readonly NodeId[]): Readonly<Record<string, Test>> {
   const hasLinks = nodes.length > 1 || hasHelpers(suite, nodes);
-  const { faults = ['none', 'kill', 'pause', ...(hasLinks ? ['partition', 'links'] : [])] } = suite;
+  const isStore = Object.keys(suite.clients).some((workload) => aimsReads(suite, workload));
+  const takeover = isStore && suite.leads !== undefined && nodes.length > 1 ? ['takeover'] : [];
+  const { faults = ['none', 'kill', 'pause', ...(hasLinks ? ['partition', 'links'] : []), ...takeover] } = suite;
   const rounds = roundsOf(suite, nodes.length);
   const testOf = (name: string): Test => {
     if (name === 'none' || name === 'calm') return { faults: [], duration: usualDuration };
+    if (name === 'takeover') return slowTakeovers(keepsData(suite, nodes));
     const round = Object.hasOwn(rounds, name) ? rounds[name] : undefined;
     return round === undefined ? { faults: [repeated(name)], duration: usualDuration } : inRounds(round);
   };
@@ -88,6 +91,7 @@ function testsOf(suite: Suite, nodes: readonly NodeId[]): Readonly<Record<string
   // Faults that run together keep longer gaps, or the system would never be free of them.
   const together = (plan: string | FaultPlan): FaultPlan => {
     if (typeof plan !== 'string') return plan;
+    if (plan === 'takeover') return testOf(plan).faults[0] as FaultPlan;
     const onLinks = plan === 'partition' || plan === 'links' ? rounds[plan] : undefined;
     return onLinks === undefined ? repeated(plan) : (inRounds(onLinks).faults[0] as FaultPlan);
   };
@@ -98,10 +102,17 @@ function testsOf(suite: Suite, nodes: readonly NodeId[]): Readonly<Record<string
 
 const isList = (faults: NonNullable<Suite['faults']>): faults is readonly string[] => Array.isArray(faults);
 
-/** Whether a helper keeps running, as a database does. An invalid Compose file is reported when a test of it runs. */
-function hasHelpers({ helpers, reference = {} }: Suite, nodes: readonly NodeId[]): boolean {
+/** Whether a helper keeps running, as a database does. */
+const hasHelpers = ({ helpers, reference = {} }: Suite, nodes: readonly NodeId[]): boolean =>
+  unlessInvalid(() => Object.values(helpers?.(nodes, reference) ?? {}).some(({ once }) => once !== true));
+
+const keepsData = ({ container, reference = {} }: Suite, nodes: readonly NodeId[]): boolean =>
+  unlessInvalid(() => nodes.every((node) => container(node, nodes, reference).dataFolder !== undefined));
+
+/** An invalid Compose file is reported when a test of it runs. */
+function unlessInvalid(holds: () => boolean): boolean {
   try {
-    return Object.values(helpers?.(nodes, reference) ?? {}).some(({ once }) => once !== true);
+    return holds();
   } catch (error) {
     if (error instanceof HarnessError) return false;
     throw error;
@@ -159,6 +170,21 @@ function roundsOf({ leads, scenario }: Suite, nodes: number): Readonly<Record<st
     ],
     links,
   };
+}
+
+/**
+ * A new leader is behind until it has heard from a majority, which on fast links is too short for a read to notice. It is
+ * furthest behind after a restart of all nodes, but a system that keeps its data in memory need not survive that.
+ */
+function slowTakeovers(mayRestartAll: boolean): Test {
+  const takeover = (target: string): FaultPlan => ({
+    parallel: [
+      { nemesis: 'slow', options: { target: 'all', meanMs: 100, jitterMs: 0 }, first: seconds(1), lasts: seconds(8) },
+      { nemesis: 'kill', options: { target, patienceMs: 10_000 }, first: seconds(2), lasts: milliseconds(200) },
+    ],
+  });
+  const targets = mayRestartAll ? ['all', 'primary', 'all'] : ['primary', 'primary', 'primary'];
+  return { faults: [{ sequence: targets.map(takeover) }], duration: seconds(28) };
 }
 
 /** Repeats the steps one at a time. The gaps can be short, because they begin only when the service has recovered. */

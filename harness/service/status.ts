@@ -2,6 +2,7 @@
 import type { System, Target } from '../core/model/target.ts';
 import type { Json, JsonObject, NodeId, Observation } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';
+import { Refusal } from '../core/util/errors.ts';
 import { isObject } from './json.ts';
 import { mistake, preview, requireFunction } from './mistakes.ts';
 
@@ -61,7 +62,7 @@ function leadershipIn(state: Json, leads: NonNullable<ServiceStatus['leads']>): 
   const term = typeof given === 'string' && /^\d{1,15}$/.test(given) ? Number(given) : given;
   if (typeof term === 'number' && Number.isFinite(term)) return { term };
   const what = Object.hasOwn(result, 'term') ? `the term ${preview(given)}` : preview(result);
-  throw mistake(
+  throw new Refusal(
     `\`leads\` returned ${what} for the state ${preview(state)}.`,
     `Return true, false or a numeric term, for example ${leadsExample}.`,
   );

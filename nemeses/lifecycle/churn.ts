@@ -11,7 +11,7 @@ import { formatDuration } from '../../harness/core/measure/format.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { Nanos, NodeId } from '../../harness/core/model/types.ts';
 import { durationOption } from '../options.ts';
-import { awaitOnHeal, candidates } from '../select-nodes.ts';
+import { awaitOnHeal, candidates, skipUnknownRole } from '../select-nodes.ts';
 
 export const churn = defineNemesis({
   name: 'churn',
@@ -19,6 +19,7 @@ export const churn = defineNemesis({
   needs: ['kill'],
   options: ['downMs', 'everyMs', 'role'],
   async inject(context, options) {
+    if (skipUnknownRole(context, options)) return undefined;
     const nodes = candidates(context.cluster, options);
     const down = durationOption(options, 'downMs', 200);
     const every = durationOption(options, 'everyMs', 500);

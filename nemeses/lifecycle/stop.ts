@@ -10,6 +10,7 @@ import {
   processNemesis,
   selectionOptions,
   selectNodes,
+  skipUnknownRole,
   validateTarget,
 } from '../select-nodes.ts';
 
@@ -67,6 +68,7 @@ export const rollingRestart = defineNemesis({
   needs: ['stop'],
   options: ['downMs', 'role'],
   async inject(context, options) {
+    if (skipUnknownRole(context, options)) return undefined;
     const nodes = candidates(context.cluster, options);
     context.record(nodes, `${nodes.join(' ')} restarted in turn`);
     return awaitOnHeal(roll(context, nodes, durationOption(options, 'downMs', 200)));

@@ -3,7 +3,14 @@ import type { ActiveFault, FaultContext } from '../../harness/core/faults/cluste
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { NodeId } from '../../harness/core/model/types.ts';
 import { durationOption } from '../options.ts';
-import { awaitOnHeal, candidates, selectionOptions, selectNodes, validateTarget } from '../select-nodes.ts';
+import {
+  awaitOnHeal,
+  candidates,
+  selectionOptions,
+  selectNodes,
+  skipUnknownRole,
+  validateTarget,
+} from '../select-nodes.ts';
 import { linkOptions, selectLink, validateLink } from './between.ts';
 import { mute } from './grudge.ts';
 
@@ -59,6 +66,7 @@ export const swizzle = defineNemesis({
   async inject(context, options) {
     if (skipSingleNode(context)) return undefined;
     const { random } = context;
+    if (skipUnknownRole(context, options)) return undefined;
     const all = candidates(context.cluster, options);
     const chosen = random.shuffle(all).slice(0, random.int(1, all.length));
     const order = random.shuffle(chosen);

@@ -21,7 +21,7 @@ import { replicasOf } from '../../harness/core/faults/topology.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { JsonObject, NodeId } from '../../harness/core/model/types.ts';
 import { choiceOption, numberOption, refuse } from '../options.ts';
-import { candidates, findPrimary, inOrder, validateNode } from '../select-nodes.ts';
+import { candidates, findPrimary, inOrder, skipUnknownRole, validateNode } from '../select-nodes.ts';
 import { readBetween, selectLink, validateLink } from './between.ts';
 import { bridge, deaf, halves, majoritiesRing, mute, separate } from './grudge.ts';
 
@@ -55,6 +55,7 @@ export const partition = defineNemesis({
       return undefined;
     }
     const wanted = choiceOption(options, 'shape', [...shapes, 'random'], 'halves');
+    if (skipUnknownRole(context, options)) return undefined;
     const nodes = candidates(context.cluster, options);
     if (nodes.length < 2) {
       const hint = context.cluster.helpers?.length ? '; to cut the link to a helper, name it in `between`' : '';

@@ -24,7 +24,7 @@ import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { JsonObject, Nanos, NodeId } from '../../harness/core/model/types.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { durationOption } from '../options.ts';
-import { awaitOnHeal, candidates, primaryOf, sleepUnlessOver } from '../select-nodes.ts';
+import { awaitOnHeal, candidates, primaryOf, skipUnknownRole, sleepUnlessOver } from '../select-nodes.ts';
 import { deaf, mute, separate } from './grudge.ts';
 import { partition } from './partition.ts';
 
@@ -41,6 +41,7 @@ export const partitions = defineNemesis({
   needs: ['cut', 'slow'],
   options: ['role', 'clientTimeoutMs'],
   async inject(context, options) {
+    if (skipUnknownRole(context, options)) return undefined;
     const nodes = candidates(context.cluster, options);
     const clientTimeout = durationOption(options, 'clientTimeoutMs', 2000);
     if (nodes.length < 2) {

@@ -40,7 +40,7 @@ const introductions: Readonly<Record<Kind, string>> = {
   workloads:
     "A workload generates the clients' operations and chooses the checkers for their history. A target supports a workload by providing a client that performs its actions. Set options in a scenario's `workloadOptions`.",
   checkers:
-    'A checker reads the history of a run and returns a verdict. Each workload brings its own checkers. To add others, import `checkers` from `pitchpole` and list them in the `checkers` of a service or a scenario.',
+    'A checker reads the history of a run and returns a verdict. Each workload brings its own checkers. To add others, import `checkers` from `pitchpole` and list them in the `checkers` of a service or a scenario. For a service, a numeric field of `inspect` serves as the gauge or counter of that name. A checker that needs something which the service does not give is inconclusive, and names it.',
 };
 
 export async function definitionsPage(kind: Kind): Promise<string> {

@@ -4,8 +4,9 @@
  * A real system may need seconds to recover after the last heal, for example to elect a leader. Retries therefore continue
  * until a deadline. In the simulator the scenario's `settle` time covers recovery, so by default there is no deadline.
  */
-import type { Generator, Step } from '../../harness/core/generators/generator.ts';
+import type { Completed, Generator, Step } from '../../harness/core/generators/generator.ts';
 import { nothing, transform } from '../../harness/core/generators/generators.ts';
+import { followersOf, isRefusal } from '../../harness/core/measure/followers.ts';
 import { failuresAtEnd } from '../../harness/core/measure/outages.ts';
 import { injectedFaults } from '../../harness/core/measure/phases.ts';
 import type { WorkloadPlan } from '../../harness/core/model/target.ts';
@@ -35,7 +36,9 @@ export function readKeys(plan: WorkloadPlan, keys: () => readonly string[], node
   return {
     next(context) {
       const reads = keys().flatMap((key) => nodes.map((node) => ({ key, node, attempt: 1, notBefore: 0 })));
-      return reading(context.now + recoveryTime, reads, []).next(context);
+      const deadline = context.now + recoveryTime;
+      const givesUp: GivesUp = (failure) => failure.at >= deadline || isLeftToLeader(plan, failure);
+      return reading(givesUp, reads, []).next(context);
     },
   };
 }
@@ -63,7 +66,20 @@ interface Read {
   readonly notBefore: Nanos;
 }
 
-function reading(deadline: Nanos, waiting: readonly Read[], running: readonly Read[]): Generator {
+type GivesUp = (failure: Completed) => boolean;
+
+/** If the run has already waited for recovery, a follower that refuses what another node has answered will keep refusing. */
+function isLeftToLeader({ soFar }: WorkloadPlan, failure: Completed): boolean {
+  const history = soFar?.();
+  if (history?.header.load?.recoverWithin === undefined || !isRefusal(failure)) return false;
+  const { node, key } = failure.invocation;
+  return (
+    followersOf(history).some((follower) => follower === node) &&
+    history.operations.some((read) => read.phase === 'final' && read.key === key && read.completion.type === 'ok')
+  );
+}
+
+function reading(givesUp: GivesUp, waiting: readonly Read[], running: readonly Read[]): Generator {
   return {
     next(context): Step {
       const index = waiting.findIndex(({ notBefore }) => notBefore <= context.now);
@@ -75,18 +91,19 @@ function reading(deadline: Nanos, waiting: readonly Read[], running: readonly Re
       return {
         kind: 'invoke',
         invocation: { action: 'read', input: null, key: read.key, node: read.node },
-        next: reading(deadline, waiting.toSpliced(index, 1), [...running, read]),
+        next: reading(givesUp, waiting.toSpliced(index, 1), [...running, read]),
       };
     },
-    update({ invocation, completion, at }) {
+    update(event) {
+      const { invocation, completion, at } = event;
       const index = running.findIndex(({ key, node }) => key === invocation.key && node === invocation.node);
       const read = running[index];
       if (read === undefined) return this;
       const rest = running.toSpliced(index, 1);
       const hasAttemptsLeft = read.attempt < minAttempts;
-      if (completion.type === 'ok' || (!hasAttemptsLeft && at >= deadline)) return reading(deadline, waiting, rest);
+      if (completion.type === 'ok' || (!hasAttemptsLeft && givesUp(event))) return reading(givesUp, waiting, rest);
       const retry = { ...read, attempt: read.attempt + 1, notBefore: at + (hasAttemptsLeft ? shortPause : longPause) };
-      return reading(deadline, [...waiting, retry], rest);
+      return reading(givesUp, [...waiting, retry], rest);
     },
   };
 }

@@ -7,3 +7,6 @@ export function allOf(parts: readonly Evidence[], separator: string): Evidence {
   if (acted.length === 0) return { took: false, how, nothingToDo: true };
   return { took: acted.every(({ took }) => took), how };
 }
+
+/** Starts the evidence of a fault with several steps that never got to its last. */
+export const notStaged = 'not staged: ';

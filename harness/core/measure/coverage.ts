@@ -1,4 +1,6 @@
 /** Finds what a run failed to test although it looks as if it had, and says what its faults did cover (`Scenario.checkCoverage`). */
+
+import { notStaged } from '../faults/evidence.ts';
 import type { Fault, History, NodeId } from '../model/types.ts';
 import { lastChangeOf } from './deaths.ts';
 import { refusingFollowers } from './followers.ts';
@@ -9,7 +11,12 @@ import { commonestError } from './serving.ts';
 
 /** The reasons why the run is inconclusive. */
 export function gapsOf(history: History, clientNodes: readonly NodeId[]): string[] {
-  return [...idleNodes(history, clientNodes), ...missedFaults(history), ...missedLeader(history)];
+  return [
+    ...idleNodes(history, clientNodes),
+    ...missedFaults(history),
+    ...missedLeader(history),
+    ...idleRules(history),
+  ];
 }
 
 function idleNodes(history: History, clientNodes: readonly NodeId[]): string[] {
@@ -50,11 +57,12 @@ export const isMiss = (history: History, fault: Fault): boolean =>
   fault.nodes.length > 0 &&
   fault.nodes.every((node) => holderOf(history, fault, node) !== undefined || hasExited(history, fault, node));
 
+const ruleOf = ({ nemesis, options }: Pick<Fault, 'nemesis' | 'options'>): string => JSON.stringify([nemesis, options]);
+
 function missedFaults(history: History): string[] {
   const faults = injectedFaults(history);
   const misses = faults.filter((fault) => isMiss(history, fault));
   const waits = history.header.load?.recoverWithin !== undefined;
-  const ruleOf = ({ nemesis, options }: Fault): string => JSON.stringify([nemesis, options]);
   const effective = new Set(faults.filter((fault) => !misses.includes(fault)).map(ruleOf));
   // If faults wait for recovery, only those that were planned to overlap can miss, and a random plan has some in most runs.
   const [miss] = misses.filter((fault) => !waits || !effective.has(ruleOf(fault)));
@@ -76,6 +84,32 @@ function missedLeader({ header, faults }: History): string[] {
   if (first === undefined || header.changed?.otherFaults === true) return [];
   if (aimed.some(({ skipped }) => skipped !== 'no leader found')) return [];
   return [`no fault reached the leader: ${first.nemesis} was skipped (${first.skipped}); check \`leads\``];
+}
+
+/** The rules of the plan that never did what they say, which the faults of other rules would hide. */
+function idleRules(history: History): string[] {
+  const { header, faults } = history;
+  // A run without any fault is reported as such.
+  if (injectedFaults(history).length === 0) return [];
+  // A rule that takes links in turn applies only to those that exist. Other rotating rules are recorded with their victim.
+  const rules = new Set(header.schedule.filter(({ options }) => options.between !== 'next').map(ruleOf));
+  const isLeaderMissed = missedLeader(history).length > 0;
+  const reasonOf = ({ nemesis, skipped, struck, healed }: Fault): string | undefined => {
+    const unstaged = healed.find(({ how }) => how.startsWith(notStaged));
+    if (skipped === undefined) return unstaged && `${nemesis} was ${unstaged.how}`;
+    if (skipped.startsWith('no node has the role')) {
+      return `${nemesis} was skipped (${skipped}); name a service, or select the leader with \`target: 'primary'\``;
+    }
+    // A preset names faults that not every system supports. A skip with evidence found its work done by another fault.
+    const isExplained =
+      header.changed?.otherFaults || struck.length > 0 || (isLeaderMissed && skipped === 'no leader found');
+    return isExplained ? undefined : `${nemesis} was skipped (${skipped})`;
+  };
+  const gaps = [...rules].flatMap((rule) => {
+    const reasons = faults.filter((fault) => ruleOf(fault) === rule).map(reasonOf);
+    return reasons.includes(undefined) ? [] : (reasons[0] ?? []);
+  });
+  return [...new Set(gaps)];
 }
 
 /** The note that records the end of a one-off task. */

@@ -1,6 +1,6 @@
 /** Time series of a run: throughput and latency per bin, recovery after each fault, and the nodes' own metrics. */
 
-import type { History, Nanos, NodeId, Operation } from '../model/types.ts';
+import type { History, JsonObject, Nanos, NodeId, Observation, Operation } from '../model/types.ts';
 import { defined } from '../util/defined.ts';
 import { percentileOfSorted } from './latency.ts';
 import { type CompletionSummary, succeeded } from './outcomes.ts';
@@ -94,6 +94,12 @@ function longestGap(times: readonly Nanos[], from: Nanos, horizon: Nanos, endedA
   return best === undefined ? undefined : { from: best.from, ...defined({ to: best.to }) };
 }
 
+/** A node without metrics, as those of a service are, can report the number as a field of its state. */
+export function metricOf({ metrics, state }: Observation, name: string): number | undefined {
+  const value = metrics[name] ?? (state as JsonObject | null)?.[name];
+  return typeof value === 'number' ? value : undefined;
+}
+
 /** The nodes' metrics as `[at, value]` points, by metric and then by node. */
 export function metricsOf(history: History): Map<string, Map<string, [Nanos, number][]>> {
   const metrics = new Map<string, Map<string, [Nanos, number][]>>();
@@ -142,8 +148,10 @@ export interface Increase extends Interval {
 /** How much a counter grew between consecutive observations of a node. A restart resets the counter to zero. */
 export function increasesOf({ observations }: Pick<History, 'observations'>, metric: string): readonly Increase[] {
   const last = new Map<NodeId, { readonly at: Nanos; readonly value: number }>();
-  return observations.flatMap(({ at, node, metrics }): Increase[] => {
-    const value = metrics[metric] ?? 0;
+  return observations.flatMap((observation): Increase[] => {
+    const { at, node } = observation;
+    // A counter does not exist until it is first incremented.
+    const value = metricOf(observation, metric) ?? 0;
     const before = last.get(node) ?? { at: 0, value: 0 };
     last.set(node, { at, value });
     return [{ node, from: before.at, to: at, by: value < before.value ? value : value - before.value }];

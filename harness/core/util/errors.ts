@@ -71,6 +71,3 @@ export const messageWithHint = (error: unknown): string =>
 export function assert(condition: unknown, message: string | (() => string)): asserts condition {
   if (!condition) throw new Error(`assertion failed: ${typeof message === 'string' ? message : message()}`);
 }
-
-/** Whether the error is a mistake in the user's config, which no retry can mend. */
-export const isBadUsage = (error: unknown): boolean => error instanceof HarnessError && error.code === 'bad-usage';

@@ -2,6 +2,7 @@
 import type { Cluster } from '../../core/faults/cluster.ts';
 import { isApplication, withoutInvariantReads } from '../../core/measure/application.ts';
 import { deathsOf, isRestarted, lastChangeOf } from '../../core/measure/deaths.ts';
+import { refusingFollowers } from '../../core/measure/followers.ts';
 import { isAnswered, succeeded } from '../../core/measure/outcomes.ts';
 import { commonestError } from '../../core/measure/serving.ts';
 import type { History, Nanos, NodeEvent, NodeId, Operation } from '../../core/model/types.ts';
@@ -50,7 +51,9 @@ export async function watchRecovery(options: RecoveryOptions): Promise<Recovery>
     neverReady = await silentAmong(neverReady);
     const served = new Set(soFar().operations.flatMap((operation) => (succeeded(operation) ? [operation.node] : [])));
     serving = clientNodes.filter((node) => served.has(node));
-    return neverReady.length > 0 || serving.length < clientNodes.length ? 'starting' : undefined;
+    const followers = serving.length === 0 ? [] : refusingFollowers(soFar());
+    const isIdle = (node: NodeId): boolean => !served.has(node) && !followers.includes(node);
+    return neverReady.length > 0 || clientNodes.some(isIdle) ? 'starting' : undefined;
   });
 
   const untilWorking = await watchWorkers(options);

@@ -1,7 +1,7 @@
 /** The start of a system, on containers and in the simulator: dependency order, readiness, and the forming of a cluster. */
 import { milliseconds, seconds } from '../../core/model/define.ts';
 import type { NodeId } from '../../core/model/types.ts';
-import { errorMessage, isBadUsage } from '../../core/util/errors.ts';
+import { errorMessage, Refusal } from '../../core/util/errors.ts';
 import { assemblyError, exitError, interruptedError } from './errors.ts';
 import type { StartingNode, StartUp } from './model.ts';
 import { createReadiness, hasFinished, type Readiness, readyTimeout, waitedFor } from './readiness.ts';
@@ -70,7 +70,7 @@ export async function untilAssembled(parts: StartUp, nodes: readonly StartingNod
       if (proof !== undefined) return proof;
       reason = '`assemble` has not confirmed it';
     } catch (error) {
-      if (isBadUsage(error)) throw error;
+      if (error instanceof Refusal) throw error;
       reason = errorMessage(error);
     }
     await checkAlive(parts, nodes);

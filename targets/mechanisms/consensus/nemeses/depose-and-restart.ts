@@ -15,7 +15,7 @@ import { defineNemesis } from '../../../../harness/core/model/define.ts';
 import type { JsonObject, NodeId } from '../../../../harness/core/model/types.ts';
 import { deaf } from '../../../../nemeses/network/grudge.ts';
 import { durationOption } from '../../../../nemeses/options.ts';
-import { awaitOnHeal, findPrimary } from '../../../../nemeses/select-nodes.ts';
+import { awaitOnHeal, findPrimary, recordNotStaged } from '../../../../nemeses/select-nodes.ts';
 
 export const deposeAndRestart = defineNemesis({
   name: 'depose-and-restart',
@@ -46,7 +46,9 @@ async function restartAfterElection(
       (inspection) => inspection?.leads !== undefined,
     );
   while (!(await hasNewPrimary())) {
-    if (context.over() || cluster.now() > limit) return;
+    if (context.over() || cluster.now() > limit) {
+      return recordNotStaged(context, 'no new leader was elected in time; raise `patienceMs` and `lasts`');
+    }
     await cluster.sleep(20_000_000);
   }
   await cluster.sleep(durationOption(options, 'dwellMs', 100));

@@ -7,9 +7,9 @@
  * (c) The first leader is re-elected by two other nodes and replicates its old entries to them.
  * (d) It is isolated again, and the second leader, whose last entry is newer than theirs, is re-elected.
  *
- * Each phase waits for the nodes' reported state (`commit`, `lastIndex`, `lastTerm`) rather than for a fixed time, so
+ * Each phase waits for the nodes' reported state (`term`, `commit`, `lastIndex`, `lastTerm`) rather than for a fixed time, so
  * the sequence is the same in the simulator and in containers. If the cluster deviates from it, the network is healed
- * and the sequence restarts.
+ * and the sequence restarts. The fault is skipped if `inspect` lacks one of these numbers.
  *
  * Options:
  * - `pollMs`: the polling interval. Default: 10.
@@ -18,9 +18,9 @@
  */
 import type { ActiveFault, Cluster, FaultContext, Grudge } from '../../../../harness/core/faults/cluster.ts';
 import { defineNemesis } from '../../../../harness/core/model/define.ts';
-import type { JsonObject, NodeId } from '../../../../harness/core/model/types.ts';
+import type { Json, JsonObject, NodeId } from '../../../../harness/core/model/types.ts';
 import { durationOption } from '../../../../nemeses/options.ts';
-import { awaitOnHeal, findPrimary } from '../../../../nemeses/select-nodes.ts';
+import { awaitOnHeal, findPrimary, recordNotStaged } from '../../../../nemeses/select-nodes.ts';
 
 export const figureEight = defineNemesis({
   name: 'figure-eight',
@@ -30,6 +30,12 @@ export const figureEight = defineNemesis({
   async inject(context, options) {
     const first = await findPrimary(context, options);
     if (first === undefined) return undefined;
+    const inspection = await context.cluster.inspect(first);
+    const missing = inspection === undefined ? [] : missingIn(inspection.state);
+    if (missing.length > 0) {
+      context.skip(`it needs ${missing.map((field) => `\`${field}\``).join(', ')} as numbers from \`inspect\``);
+      return undefined;
+    }
     context.record(context.cluster.nodes, `figure 8, ${first} leads first`);
     const driver = await createDriver(context, options, first);
     return awaitOnHeal(runUntilComplete(driver, first));
@@ -89,13 +95,18 @@ async function createDriver(context: FaultContext, options: JsonObject, first: N
 async function runUntilComplete(driver: Driver, first: NodeId): Promise<void> {
   const { context, options } = driver;
   let leader: NodeId | undefined = first;
-  while (leader !== undefined && !(await runPhases(driver, leader)) && !context.over()) {
+  let isComplete = false;
+  while (leader !== undefined) {
+    isComplete = await runPhases(driver, leader);
+    if (isComplete || context.over()) break;
     await driver.clear();
     leader = await findPrimary(context, options);
     const others = context.cluster.nodes.filter((node) => node !== leader);
     if (leader !== undefined) await driver.connect(among(others));
   }
   await driver.clear();
+  if (!isComplete)
+    await recordNotStaged(context, 'its last phase was not reached; use five nodes, or raise `patienceMs` and `lasts`');
 }
 
 /** Returns true if all phases completed, and false if the cluster deviated from the sequence. */
@@ -154,19 +165,14 @@ async function newLeader(driver: Driver, nodes: readonly NodeId[], after: number
 
 async function inspect(cluster: Cluster, node: NodeId): Promise<NodeState | undefined> {
   const inspection = await cluster.inspect(node);
-  if (inspection === undefined) return undefined;
-  const count = (field: string): number => {
-    const value = (inspection.state as JsonObject | null)?.[field];
-    return typeof value === 'number' ? value : 0;
-  };
-  return {
-    leads: inspection.leads !== undefined,
-    term: count('term'),
-    commit: count('commit'),
-    lastIndex: count('lastIndex'),
-    lastTerm: count('lastTerm'),
-  };
+  if (inspection === undefined || missingIn(inspection.state).length > 0) return undefined;
+  return { ...(inspection.state as Omit<NodeState, 'leads'>), leads: inspection.leads !== undefined };
 }
+
+const missingIn = (state: Json): string[] =>
+  ['term', 'commit', 'lastIndex', 'lastTerm'].filter(
+    (field) => typeof (state as JsonObject | null)?.[field] !== 'number',
+  );
 
 const among = (nodes: readonly NodeId[]): [NodeId, NodeId][] =>
   nodes.flatMap((a, index) => nodes.slice(index + 1).map((b): [NodeId, NodeId] => [a, b]));

@@ -3,8 +3,9 @@
  * requests for all other keys must complete in time. Requests that overlap a fault are ignored.
  */
 import { rates } from '../../../../checkers/traffic/rates.ts';
+import { succeeded } from '../../../../harness/core/measure/outcomes.ts';
 import { isDisturbed } from '../../../../harness/core/measure/phases.ts';
-import type { History, Operation } from '../../../../harness/core/model/types.ts';
+import type { History } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 
 export interface BystandersOptions {
@@ -38,7 +39,7 @@ export const bystanders = ({ withinMs, fromMs, atLeast }: BystandersOptions): Ch
       if (requests.length === 0) return [];
       const slow = requests.filter(
         ({ completion, calledAt, returnedAt = history.endedAt }) =>
-          hasFailed(completion) || returnedAt - calledAt > withinMs * 1e6,
+          !succeeded({ completion }) || returnedAt - calledAt > withinMs * 1e6,
       );
       return [
         {
@@ -51,9 +52,6 @@ export const bystanders = ({ withinMs, fromMs, atLeast }: BystandersOptions): Ch
       ];
     },
   });
-
-const hasFailed = (completion: Operation['completion']): boolean =>
-  completion.type !== 'ok' && completion.error !== 'precondition';
 
 /** Returns the most requested key. */
 export function hottestOf({ operations }: History): string | undefined {

@@ -4,6 +4,7 @@
  */
 
 import { rates, type Sample } from '../../../../checkers/traffic/rates.ts';
+import { succeeded } from '../../../../harness/core/measure/outcomes.ts';
 import { isDisturbed } from '../../../../harness/core/measure/phases.ts';
 import type { Fault, History } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
@@ -43,9 +44,7 @@ const samplesOf = (history: History): readonly Sample[] =>
         ({ calledAt, phase }) => calledAt >= from + warmUp && calledAt < until && phase !== 'final',
       );
       if (requests.length < minRequests) return [];
-      const failed = requests.filter(
-        ({ completion }) => completion.type !== 'ok' && completion.error !== 'precondition',
-      );
+      const failed = requests.filter((request) => !succeeded(request));
       return [
         {
           what: `While ${nodes.join(' ')} was down from ${Math.round(from / 1e6)} ms on`,

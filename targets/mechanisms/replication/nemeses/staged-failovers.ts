@@ -14,7 +14,7 @@ import { defineNemesis } from '../../../../harness/core/model/define.ts';
 import type { Nanos, NodeId } from '../../../../harness/core/model/types.ts';
 import { deaf, separate } from '../../../../nemeses/network/grudge.ts';
 import { durationOption } from '../../../../nemeses/options.ts';
-import { awaitOnHeal, primaryOf } from '../../../../nemeses/select-nodes.ts';
+import { awaitOnHeal, primaryOf, recordNotStaged } from '../../../../nemeses/select-nodes.ts';
 import { reference } from '../settings.ts';
 
 /** What a stage can do. Times are in leases, and faults that are still active are healed when the stage ends. */
@@ -189,6 +189,7 @@ async function runStages(context: FaultContext, lease: Nanos, go: (requests: num
     },
   } satisfies Partial<Stage>;
 
+  let hasStaged = false;
   for (let turn = random.int(0, stages.length - 1); !over(); turn++) {
     // Let the nodes catch up, and the clients complete their requests.
     await wait(1.5);
@@ -207,5 +208,7 @@ async function runStages(context: FaultContext, lease: Nanos, go: (requests: num
       minority: [primary, ...replicas],
     });
     await actions.heal();
+    hasStaged = true;
   }
+  if (!hasStaged) await recordNotStaged(context, 'no leader with up-to-date replicas was found; check `leads`');
 }
