@@ -87,8 +87,9 @@ export interface Scenario {
    */
   readonly failover?: boolean;
   /**
-   * Makes a run inconclusive if a client node never served a request, or if a node was not up when it was to be killed, stopped
-   * or paused. The result lists what the faults covered. Default: true for `defineService`, otherwise false.
+   * Makes a run inconclusive if a client node never served a request, if a node was not up when it was to be killed, stopped
+   * or paused, or if a fault was always skipped. The result lists what the faults covered.
+   * Default: true for `defineService`, otherwise false.
    */
   readonly checkCoverage?: boolean;
   /**
