@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { workloadsOfTemplates } from './scaffold/templates.ts';
+import { workloadTemplates } from './scaffold/templates.ts';
 import { runCli } from './testing/run-cli.ts';
 
 // The first test compiles the whole CLI.
@@ -22,7 +22,7 @@ async function patterns(): Promise<{ name: string; nodes: number; ids: string[] 
   return targets.map(({ name, nodes, patterns: all }) => ({ name, nodes, ids: all.map(({ id }) => id) }));
 }
 
-test.each(workloadsOfTemplates)('with a client for the workload `%s`', async (workload) => {
+test.each([...workloadTemplates.keys()])('with a client for the workload `%s`', async (workload) => {
   const { code, out } = await runCli(folder, ['new', 'store', '--workload', workload, '--nodes', '3']);
   expect([code, out]).toEqual([0, expect.stringContaining('npx pitchpole run')]);
   expect(await patterns()).toEqual([

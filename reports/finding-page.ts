@@ -17,6 +17,7 @@ import { defined } from '../harness/core/util/defined.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { earliestFirst } from './blame.ts';
 import { type Breakdown, breakdownOf } from './breakdown.ts';
+import { scenarioLines, symptomLines } from './contract.ts';
 import { type Divergence, divergenceOf } from './divergence.ts';
 import {
   decisiveVariant,
@@ -95,7 +96,7 @@ export interface FindingPage {
   readonly sentence: string;
   /** Whether the failure happens without faults, or else which fault coincided with it. */
   readonly blame?: string;
-  /** The other violations of the failing run. */
+  /** The other violations of the failing run. For a contract, also its advice, and the scenarios without a heading of their own. */
   readonly others: readonly string[];
   readonly replay?: string;
   readonly facts: readonly (readonly [name: string, value: string])[];
@@ -119,7 +120,14 @@ export function findingPage(finding: Finding, suite: SuiteResult): FindingPage {
     world: finding.world,
     status: displayStatus(finding),
     sentence: findingSentence(finding),
-    others: otherViolations(finding),
+    others: [
+      ...otherViolations(finding),
+      ...symptomLines(finding),
+      ...scenarioLines({
+        ...finding,
+        tests: finding.tests.length === 1 && finding.outcome === 'PASS' ? finding.tests : [],
+      }),
+    ],
     ...defined({ replay, blame: findingBlame(finding, suite) }),
     facts: [
       ['world', finding.world === 'sim' ? 'simulator (virtual time)' : finding.world],

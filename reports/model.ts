@@ -18,8 +18,13 @@ import { anomalyOf } from './run-page.ts';
 import { type DisplayStatus, displayStatuses } from './status.ts';
 import { plural, selectionOf, sentence, type VariantName } from './text.ts';
 
-export const displayStatus = (finding: Finding): DisplayStatus =>
-  finding.accepted === undefined ? worstStatus(finding) : 'known';
+export function displayStatus(finding: Finding): DisplayStatus {
+  if (finding.accepted !== undefined) return 'known';
+  const { notCheckable, skipped = [] } = finding.pattern.contract ?? {};
+  if (notCheckable !== undefined) return 'not-checkable';
+  const status = worstStatus(finding);
+  return status === 'held' && skipped.length > 0 ? 'partial' : status;
+}
 
 function worstStatus({ tests }: Finding): DisplayStatus {
   // A kind of sabotage that does not apply to the workload does not count, unless none applies.
@@ -55,7 +60,7 @@ export const ranBuggy = ({ buggy }: TestResult): boolean => (buggy?.tried ?? 0) 
 export const runsOf = ({ tried, buggy }: TestResult): number => tried + (buggy?.tried ?? 0);
 
 /** The test that decides the finding: the worst one. */
-function decisiveTest(finding: Finding): TestResult | undefined {
+export function decisiveTest(finding: Finding): TestResult | undefined {
   const status = worstStatus(finding);
   return finding.tests.find((result) => testStatus(result) === status);
 }
@@ -67,13 +72,15 @@ export const decisiveVariant = ({ failure, buggy, decisiveRun }: TestResult): Va
 export const runOf = (result: TestResult, variant = decisiveVariant(result)): RunResult | undefined =>
   variant === 'fixed' ? result.shown : result.buggy?.shown;
 
-const firstAnomaly = (run: RunResult | undefined, result: TestResult): Anomaly | undefined =>
+export const firstAnomaly = (run: RunResult | undefined, result: TestResult): Anomaly | undefined =>
   run && anomalyOf(earliestFirst(run), result);
 
 /** The anomaly that decided the outcome, or else the reason for the outcome. */
 export function testSentence(result: TestResult): string {
   const { outcome, failure, because, operations, faults, shrunk, sweep } = result;
   if (outcome === 'PASS' && sweep !== undefined) return sentence(`no violation at ${pointTotals(sweep)}`);
+  const proof = result.test.scenario?.steps && measuresOf(result.shown?.verdicts ?? []);
+  if (outcome === 'PASS' && proof?.length) return proof.map(sentence).join(' ');
   if (outcome === 'PASS' && !ranBuggy(result)) {
     const under = faults === 0 ? '' : ` under ${plural(faults, 'fault')}`;
     return sentence(`no violation in ${plural(operations, 'operation')}${under}: ${because}`);
@@ -122,6 +129,9 @@ export const findingExplanation = (finding: Finding, suite: Pick<SuiteResult, 'f
 export function findingSentence(finding: Finding): string {
   if (finding.skipped !== undefined) return sentence(finding.skipped);
   const result = decisiveTest(finding);
+  if (finding.pattern.contract !== undefined && finding.outcome === 'PASS') {
+    return `No symptom in ${plural(finding.tests.length, 'scenario')}.`;
+  }
   return result === undefined ? 'Nothing was run.' : testSentence(result);
 }
 

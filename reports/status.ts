@@ -15,6 +15,7 @@ export type DisplayStatus =
   | 'crashed'
   | 'unknown'
   | 'skipped'
+  | 'not-checkable'
   | 'held'
   | 'partial'
   | 'broken'
@@ -45,9 +46,10 @@ const statuses: Readonly<Record<DisplayStatus, readonly [outcome: Outcome, reaso
   known: ['KNOWN', 'accepted failure', 'The test failed, and `knownFailures` in the config file accepts that for now.'],
   reproduced: ['PASS', 'reproduced', 'The buggy variant failed as expected, so this test detects the flaw.'],
   noticed: ['PASS', 'sabotage caught', 'The checkers detected the wrong client results.'],
-  partial: ['PASS', 'partial', 'No violation was found, but some points or calls were not tried.'],
+  partial: ['PASS', 'partial', 'No violation was found, but some points, calls or scenarios were not tried.'],
   held: ['PASS', 'no violation', 'No violation was found.'],
   skipped: ['SKIPPED', 'not run', 'The pattern was not run.'],
+  'not-checkable': ['SKIPPED', 'not checkable', 'The pattern cannot be seen from outside the service.'],
 };
 
 /** From worst to best. */

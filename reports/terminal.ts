@@ -19,6 +19,7 @@ import {
 import { pointTotals } from '../harness/core/test/points.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { configurationLines } from './configuration.ts';
+import { proofLines, scenarioLines, symptomLines } from './contract.ts';
 import { untestedLine } from './fault-coverage.ts';
 import {
   displayStatus,
@@ -112,8 +113,10 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
     for (const { test, outcome, because } of sabotages) {
       print(`     ${outcomeGlyphs[outcome]} ${test.name}: ${visible(because)}`);
     }
+    const isOfContract = finding.pattern.contract !== undefined;
     const isExplained =
       brief ||
+      isOfContract ||
       sabotages.length > 0 ||
       finding.outcome === 'PASS' ||
       (sweep !== undefined && finding.accepted === undefined);
@@ -121,7 +124,8 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
     const shrunk = isExplained ? undefined : findingShrunk(finding);
     if (shrunk !== undefined) print(`     Shrunk to ${shrunk.size}.`);
     if (finding.accepted !== undefined) print(`     ${acceptedText(finding.accepted)}`);
-    for (const line of [...(verbose ? skippedChecks(finding) : []), ...measures(finding)]) print(`     ${line}`);
+    const details = isOfContract ? scenarioLines(finding) : measures(finding);
+    for (const line of [...(verbose ? skippedChecks(finding) : []), ...details]) print(`     ${line}`);
   };
 
   return {
@@ -257,7 +261,10 @@ function findingLine(finding: Finding, width: number, chalk: ChalkInstance): str
   const status = displayStatus(finding);
   const color = chalk[outcomeColors[outcomeOf(status)]];
   // A pass without a reproduced failure is only as strong as the share of operations that succeeded.
-  const least = status === 'held' && sweepOf(finding) === undefined ? minSuccessRateText(finding.tests) : undefined;
+  const least =
+    status === 'held' && (sweepOf(finding) ?? finding.pattern.contract) === undefined
+      ? minSuccessRateText(finding.tests)
+      : undefined;
   const succeeded = least === undefined ? '' : `${least} of operations succeeded`;
   const details =
     finding.skipped ??
@@ -345,8 +352,10 @@ function runDetails(finding: Finding, suite: SuiteResult): string[] {
         ...cycleLines(violationCycle(result)),
       ]),
     ...(blame === undefined && others.length === 0 ? [] : [findingSentence(finding)]),
+    ...proofLines(finding),
     ...(blame === undefined ? [] : [blame]),
     ...others,
+    ...symptomLines(finding),
     ...(replay === undefined ? [] : [`${finding.world === 'process' ? 'rerun ' : 'replay'}  ${replay}`]),
     ...(shrunk === undefined ? [] : [`shrunk  to ${shrunk.size}:`, `        ${shrunk.replay}`]),
   ];

@@ -92,7 +92,7 @@ function selfDescription({ nemeses, workloads }: Registry, kind: Kind, name: str
 
 function patternLines(chosen: SelectedPattern, config: string | undefined, style: Style): string[] {
   const { target, pattern } = chosen;
-  const { id, title, card, source = card?.section, worlds } = pattern;
+  const { id, title, card, source = card?.section, worlds, contract } = pattern;
   const { bold, dim } = style.chalk;
   // A pattern without a source may name its own target there.
   const origin = source === undefined || source === target.name ? '' : `; based on ${source}`;
@@ -108,6 +108,11 @@ function patternLines(chosen: SelectedPattern, config: string | undefined, style
     dim(`${target.kind} ${target.name}, in ${worlds.join(' and ')}${origin}`),
     ...(rows.length === 0 ? [] : ['', ...rows]),
     ...testsOf(pattern).flatMap((test) => ['', ...testLines(chosen, test, command, style)]),
+    ...(contract?.skipped ?? []).flatMap(({ name, because }) => [
+      '',
+      `${style.chalk.cyan(name)}  Skipped: it ${because}.`,
+    ]),
+    ...(contract?.notCheckable === undefined ? [] : ['', `Not checkable: ${contract.notCheckable}.`]),
   ];
 }
 
@@ -124,7 +129,7 @@ function testLines(
   const head = [
     `${chalk.cyan(name)}  ${about}`,
     ...row('workload', scenario.workload),
-    ...row('faults', [...new Set(scenario.faults.flatMap(nemesesOf))].join(', ') || 'none'),
+    ...row('faults', [...new Set(scenario.steps?.nemeses ?? scenario.faults.flatMap(nemesesOf))].join(', ') || 'none'),
   ];
   if (flaw === undefined || !isPaired(test)) {
     return [

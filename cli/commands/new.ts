@@ -8,7 +8,7 @@ import { refuseForeign } from '../../controller/results/own-files.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { shellWord } from '../../harness/core/util/shell.ts';
 import { fromCompose, fromImage } from '../scaffold/containers.ts';
-import { configText, workloadsOfTemplates } from '../scaffold/templates.ts';
+import { configText, type Template, workloadTemplates } from '../scaffold/templates.ts';
 
 interface Flags {
   readonly image?: string;
@@ -17,10 +17,17 @@ interface Flags {
   readonly port?: string;
   readonly nodes?: string;
   readonly workload?: string;
+  readonly implements?: string;
 }
 
 export async function create(context: Context, name: string, flags: Flags): Promise<number> {
-  const { image, compose, nodes, workload = compose === undefined ? 'register' : 'actions' } = flags;
+  const {
+    image,
+    compose,
+    nodes,
+    implements: mechanism,
+    workload = compose === undefined ? 'register' : 'actions',
+  } = flags;
   if (!/^[a-z][a-z0-9-]*$/.test(name)) {
     throw usageError(
       `\`${name}\` is not a valid service name.`,
@@ -37,17 +44,14 @@ export async function create(context: Context, name: string, flags: Flags): Prom
   if (image !== undefined && compose !== undefined) {
     throw usageError('--image cannot be combined with --compose.', 'Set the image in the Compose file.');
   }
-  const template = workloadsOfTemplates.find((known) => known === workload);
-  if (template === undefined) {
-    throw usageError(
-      `There is no template for the workload \`${workload}\`.`,
-      `Use one of ${workloadsOfTemplates.join(', ')}. With \`actions\`, you write your own requests and invariants. For another built-in workload, start from \`register\` and implement the actions that docs/reference/workloads.md lists.`,
-    );
+  if (mechanism !== undefined && flags.workload !== undefined) {
+    throw usageError('--workload cannot be combined with --implements, which brings its own.', 'Remove one of them.');
   }
+  const template = mechanism === undefined ? workloadTemplate(workload) : await contractTemplate(mechanism);
   const port = flags.port === undefined ? undefined : read.wholeNumber(1, 65_535)(flags.port, '--port');
   const containers =
     compose === undefined
-      ? fromImage(image ?? name, read.wholeNumber(1, 99)(nodes ?? '1', '--nodes'), port)
+      ? fromImage(image ?? name, read.wholeNumber(1, 99)(nodes ?? `${template.nodes ?? 1}`, '--nodes'), port)
       : fromCompose(context, [compose].flat(), nodes?.split(','), port);
   const file = join(context.folder, 'pitchpole.config.ts');
   // A link to a missing file does not count as a config file.
@@ -55,13 +59,37 @@ export async function create(context: Context, name: string, flags: Flags): Prom
   writeFileSync(file, configText(name, template, containers));
 
   const advice =
-    template === 'actions'
+    (mechanism ?? workload) === 'actions'
       ? `So far it only checks that ${containers.clientNode} recovers. Add your own actions and invariants, then run:`
-      : `Adapt its requests to ${name}, then run:`;
+      : `Adapt its requests${mechanism === undefined ? '' : ' and promises'} to ${name}, then run:`;
   const next = [`npx pitchpole doctor ${shellWord(name)}`, 'npx pitchpole run'];
   context.stdout.write(`Created ${relative(context.folder, file)}. ${advice}\n`);
   context.stdout.write(next.map((line) => `  ${line}\n`).join(''));
   return 0;
+}
+
+function workloadTemplate(workload: string): Template {
+  const template = workloadTemplates.get(workload);
+  if (template === undefined) {
+    throw usageError(
+      `There is no template for the workload \`${workload}\`.`,
+      `Use one of ${[...workloadTemplates.keys()].join(', ')}. With \`actions\`, you write your own requests and invariants. For another built-in workload, start from \`register\` and implement the actions that docs/reference/workloads.md lists.`,
+    );
+  }
+  return template;
+}
+
+async function contractTemplate(mechanism: string): Promise<Template> {
+  const { contracts } = await import('../../targets/contracts/index.ts');
+  const { functionNameOf } = await import('../../targets/contracts/parts/contract.ts');
+  const skeleton = contracts.get(mechanism)?.skeleton;
+  if (skeleton === undefined) throw read.noSuch('contract for the mechanism', mechanism, [...contracts.keys()]);
+  const reference = `// All promises and hooks: node_modules/pitchpole/docs/reference/contracts.md#${mechanism}`;
+  return {
+    imports: [functionNameOf(mechanism)],
+    nodes: skeleton.nodes,
+    fields: () => `${reference}\n${skeleton.fields}`,
+  };
 }
 
 const usageError = (message: string, hint: string): HarnessError =>

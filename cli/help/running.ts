@@ -128,7 +128,11 @@ export const testCommands: Commands = {
       option('--port <port>', 'Send requests to this container port (default: the port in the Compose file, or 8080)'),
       option(
         '--nodes <nodes>',
-        'Start this many nodes (default: 1). With --compose, name the services that receive faults, separated by commas (default: all long-running ones)',
+        'Start this many nodes (default: 1, or as many as the mechanism needs). With --compose, name the services that receive faults, separated by commas (default: all long-running ones)',
+      ),
+      option(
+        '--implements <mechanism>',
+        "Test the service against this mechanism's failure patterns, such as consensus, lock or rate-limit",
       ),
       option(
         '--workload <name>',
@@ -136,6 +140,7 @@ export const testCommands: Commands = {
       ),
     ],
     examples: [
+      'pitchpole new kv --implements consensus',
       'pitchpole new shop --compose compose.yaml',
       'pitchpole new store --image registry.example/store:1.4 --nodes 3',
       'pitchpole new shop --compose compose.yaml --compose compose.test.yaml --nodes api,db',

@@ -10,7 +10,9 @@ export interface ContainerSection {
   readonly path: string;
 }
 
-interface Template {
+export interface Template {
+  /** How many nodes take requests. Default: 1. */
+  readonly nodes?: number | undefined;
   readonly imports: readonly string[];
   /** The fields of `defineService`, without their common indentation. */
   fields(containers: ContainerSection): string;
@@ -90,10 +92,9 @@ const templates = {
   ),
 } as const;
 
-export const workloadsOfTemplates = Object.keys(templates) as readonly (keyof typeof templates)[];
+export const workloadTemplates: ReadonlyMap<string, Template> = new Map(Object.entries(templates));
 
-export function configText(name: string, workload: keyof typeof templates, containers: ContainerSection): string {
-  const { imports, fields } = templates[workload];
+export function configText(name: string, { imports, fields }: Template, containers: ContainerSection): string {
   const body = [
     `name: ${quoted(name)},`,
     '',

@@ -5,6 +5,7 @@ import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { shellWord } from '../../harness/core/util/shell.ts';
 import type { SelectedPattern } from '../lookup.ts';
+import { isOfContract } from './contracts.ts';
 import { longFlagOf, type ResolvedSettings, type SettingName, type Settings, table } from './options.ts';
 
 export const pointSettings = (Object.keys(table) as SettingName[]).filter((name) => table[name].group === 'Points');
@@ -36,7 +37,9 @@ export function refuseForPoints(chosen: readonly SelectedPattern[], { settings, 
   const refuse = (message: string, hint: string): never => {
     throw new HarnessError({ code: 'bad-usage', message, hint });
   };
-  const [forPoints, forLoad] = [given(pointSettings), given(loadSettings)];
+  const isForContracts = (name: SettingName): boolean =>
+    (name === 'budget' && chosen.some(isOfContract)) || (name === 'list' && chosen.every(isOfContract));
+  const [forPoints, forLoad] = [given(pointSettings.filter((name) => !isForContracts(name))), given(loadSettings)];
   const example = `\`${withPoints[0]?.pattern.id ?? '<service>/crash-points'}\``;
   if (forPoints !== undefined && withPoints.length === 0) {
     refuse(`${forPoints} does not apply: none of the chosen tests has points.`, `Remove it, or run ${example}.`);
@@ -47,6 +50,7 @@ export function refuseForPoints(chosen: readonly SelectedPattern[], { settings, 
   if (settings.point !== undefined && settings.action !== undefined) {
     refuse('--action cannot be combined with --point, whose ID names its action.', 'Remove one of them.');
   }
+  if (chosen.every(isOfContract)) return;
   const forTrying = given(['budget', 'keepGoing']);
   if (settings.list && forTrying !== undefined) {
     refuse(`${forTrying} does not apply with --list, which tries no point.`, 'Remove one of them.');

@@ -125,11 +125,15 @@ const points = inGroup('Points', {
   }),
   budget: optional({
     flags: '--budget <time>',
-    about: 'Begin no further point once a test has taken this long, such as 5m. Start-up and discovery count',
+    about:
+      'Begin no further point once a test has taken this long, such as 5m. Start-up and discovery count. With `implements`, skip each scenario that would take longer',
     read: read.duration,
-    fallbackText: 'no limit',
+    fallbackText: 'no limit; 10m for a scenario on containers',
   }),
-  list: toggle('--list', 'Start the service and print the IDs of its points, without trying them'),
+  list: toggle(
+    '--list',
+    'Start the service and print the IDs of its points, without trying them. With `implements`, print the scenarios and their lengths',
+  ),
   keepGoing: toggle('--keep-going', 'Restart the service after a point has failed, and try the remaining ones'),
 });
 

@@ -13,7 +13,7 @@ export const isAcceptable = ({ outcome, accepted }: Finding): boolean => accepte
 
 /** In order of precedence: interrupted, error, failure, inconclusive, pass. A suite with a missing shard does not pass. */
 export function exitCodeOfSuite(
-  { findings, interrupted, missing }: SuiteResult,
+  { findings, interrupted, missing, shard }: SuiteResult,
   { failOn }: Pick<Settings, 'failOn'>,
 ): number {
   if (interrupted) return exitCodes.interrupted;
@@ -22,6 +22,9 @@ export function exitCodeOfSuite(
   if (outcome === 'ERROR') return exitCodes.broken;
   if (outcome === 'FAIL') return 1;
   if (missing !== undefined) return inconclusiveExitCode;
+  // Every scenario lacked a hook or a promise.
+  if (findings.every((one) => one.outcome === 'SKIPPED') && shard === undefined && findings[0]?.pattern.contract)
+    return inconclusiveExitCode;
   if (outcome !== 'INCONCLUSIVE') return 0;
   const isOpen = done.some(({ target, tests }) => tests.some((result) => isUndecided(result, target)));
   return failOn === 'unknown' || isOpen ? inconclusiveExitCode : 0;

@@ -88,7 +88,10 @@ function systemOf(target: Target): System {
   throw new HarnessError({
     code: 'bad-usage',
     message: `\`${target.name}\` does not run from a Docker image.`,
-    hint: 'Remove --image and --against, or choose a real system from `pitchpole list`.',
+    hint:
+      /^P\d+$/.test(target.label ?? '') && target.kind === 'mechanism'
+        ? `To run its patterns on your own image: \`npx pitchpole new <name> --implements ${target.name} --image <image>\`.`
+        : 'Remove --image and --against, or choose a real system from `pitchpole list`.',
   });
 }
 

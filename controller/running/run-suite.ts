@@ -170,8 +170,8 @@ function summarized({ chosen, filters, project, settings, configuration }: Suite
   const areNamed = chosen.every(({ pattern }) => filters.includes(pattern.id));
   const areFewOwn = chosen.length <= fewTests && chosen.every(({ target }) => own.includes(target.name));
   if (chosen.length === 1 || areNamed || areFewOwn || settings.sabotage || configuration) return undefined;
-  // A line per target would hide the points that were not tried or gave no verdict.
-  if (chosen.some(({ pattern }) => hasPoints(pattern))) return undefined;
+  // A line per target would hide the points and scenarios that were not tried or gave no verdict.
+  if (chosen.some(({ pattern }) => hasPoints(pattern) || pattern.contract)) return undefined;
   return targetsOf(chosen.map(({ target, pattern }) => ({ target: target.name, pattern })));
 }
 

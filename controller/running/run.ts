@@ -10,6 +10,7 @@ import type { Context } from '../context.ts';
 import { openProject, type Project, type SelectedPattern, selectPatterns } from '../lookup.ts';
 import { settleWithNames } from '../maelstrom/node-names.ts';
 import { asProgram } from '../maelstrom/options.ts';
+import { isOfContract, refuseForContracts, scenarioList, withinBudget } from '../options/contracts.ts';
 import { overridesOf, type ResolvedSettings, type Settings } from '../options/options.ts';
 import { refuseForPoints } from '../options/points.ts';
 import { underSet } from '../options/set.ts';
@@ -82,10 +83,16 @@ interface Request extends Selection, Pick<ResolvedSettings, 'origins'> {
 
 /** Checks the selection, prepares its world and runs it. Returns the exit code. */
 export async function runSelection(context: Context, request: Request): Promise<number> {
-  const { project, chosen, settings, filters, shortcut } = request;
+  const { project, settings, filters, shortcut } = request;
+  const chosen = withinBudget(request.chosen, settings);
   const { image, against, nodes } = settings;
   refuseForSimulatedServices(chosen, request);
   refuseForPoints(chosen, request);
+  refuseForContracts(chosen, request);
+  if (settings.list && chosen.every(isOfContract)) {
+    context.stdout.write(scenarioList(chosen, settings));
+    return 0;
+  }
   const wanted = onImage(chosen, image, { nodes });
   const baseline = against === undefined ? undefined : baselineImages(image, against);
   const others = onImage(chosen, baseline, { nodes, flag: '--against' });

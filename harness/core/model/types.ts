@@ -11,7 +11,7 @@ export type Nanos = number;
 /** The name of a node, such as `n1`. */
 export type NodeId = string;
 
-/** The node of an operation in an imported history that does not record nodes. */
+/** The node of an operation in an imported history that does not record nodes, and of a note about the whole run. */
 export const unknownNode: NodeId = '?';
 
 /** Any JSON value. */

@@ -1,7 +1,7 @@
 /** Plays a scenario's steps beside the load, and records whether their situation arose. */
 import { formatDuration } from '../../core/measure/format.ts';
 import { hookFault, hostStallNote, type StepControls, type Steps, situationNote } from '../../core/model/steps.ts';
-import type { JsonObject, Nanos, NodeId, Operation } from '../../core/model/types.ts';
+import { type JsonObject, type Nanos, type NodeId, type Operation, unknownNode } from '../../core/model/types.ts';
 import { assert } from '../../core/util/errors.ts';
 import type { ClientPoolOptions } from '../client-pool.ts';
 import type { DirectClients } from '../direct-clients.ts';
@@ -112,7 +112,7 @@ function controlsOf({ nemeses }: Steps, options: StepsOptions): StepControls {
       return hooks.outcomes.get(call) ?? { type: 'info', error: 'no answer' };
     },
     note(name, data) {
-      if (!isOver()) recorder.event({ at: now(), node: firstNode, kind: 'note', name, data });
+      if (!isOver()) recorder.event({ at: now(), node: unknownNode, kind: 'note', name, data });
     },
   };
 }

@@ -5,8 +5,10 @@
  * A seed fixes the operations and the fault schedule here, but not the execution.
  */
 
+import { whyNoSituation } from '../../core/measure/situation.ts';
 import type { RunResult } from '../../core/model/finding.ts';
 import type { WorldKind } from '../../core/model/types.ts';
+import { measured, type Verdict, valid } from '../../core/model/verdict.ts';
 import { variantLabel, variantOf } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
 import { HarnessError, messageWithHint, Refusal } from '../../core/util/errors.ts';
@@ -35,7 +37,7 @@ export function createLiveRunner(options: LiveOptions): SearchingRunner {
     attemptLive(
       options,
       plan,
-      () => runLive(options, plan, repetition),
+      () => untilSituation(() => runLive(options, plan, repetition), options.signal),
       (error) => isUsageError(error, overrides),
     );
 
@@ -87,6 +89,20 @@ export async function attemptLive(
     const message = `${runLabel(options, seed)}: ${messageWithHint(error)}`;
     errors.push({ message, ...(schedule === undefined && { run: { variant: variantOf(test), seed } }) });
     return undefined;
+  }
+}
+
+const maxAttempts = 3;
+
+/** Repeats a run whose steps missed their situation, and says so. A run with a violation or any other doubt is never repeated. */
+async function untilSituation(run: () => Promise<RunResult>, signal: AbortSignal): Promise<RunResult> {
+  const earlier: Verdict[] = [];
+  for (let attempt = 1; ; attempt++) {
+    const result = await run();
+    const why = result.vacuous && whyNoSituation(result.verdicts);
+    if (!why || attempt === maxAttempts || signal.aborted)
+      return { ...result, verdicts: [...result.verdicts, ...earlier] };
+    earlier.push(measured(valid(`attempt-${attempt}`, `In attempt ${attempt}, ${why}.`)));
   }
 }
 

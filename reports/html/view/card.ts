@@ -18,7 +18,7 @@ export function PatternCard({ page, flaw }: { page: FindingPage; flaw: FlawPage 
   const { card, source } = page;
   const rows: readonly (readonly [string, string | undefined])[] = [
     ['Symptoms', card?.symptoms],
-    ['Causes', card?.causes],
+    ['Usual causes', card?.causes],
     ['Detection', card?.detection],
     ['Prevention', card?.prevention],
     ['Resolution', card?.resolution],

@@ -8,6 +8,7 @@ import type { MutationResult } from '../../../harness/core/model/mutants.ts';
 import { isFailure, type Outcome } from '../../../harness/core/test/outcome.ts';
 import { pointTotals } from '../../../harness/core/test/points.ts';
 import { seedText } from '../../../harness/core/util/random.ts';
+import { scenarioLines } from '../../contract.ts';
 import { groupPairs, testedText } from '../../fault-coverage.ts';
 import {
   displayStatus,
@@ -159,7 +160,7 @@ function tile(finding: Finding, suite: SuiteResult, previous: PreviousStatuses |
       const status = testStatus(result);
       return html`<li><span class=${`status ${statusClass(status)}`}><span aria-hidden="true">${statusGlyph(status)}</span><span class="sr"> ${statusLabel(status)}</span></span>
       ${` ${result.test.name}: ${runsText(result)}`}</li>`;
-    })}</ul>
+    })}${scenarioLines({ ...finding, tests: [] }).map((line) => html`<li>${line}</li>`)}</ul>
     ${replay === undefined ? null : html`<code class="command">${replay}</code>`}
   </li>` as VNode;
 }

@@ -58,7 +58,6 @@ export const definition: ContractDefinition<Promises> = {
   ],
   skeleton: {
     nodes: 3,
-    hasData: true,
     fields: `// Which node leads, from a path that returns a node's state as JSON.
 inspect: '/status',
 leads: (state) => state.role === 'leader' && { term: Number(state.term) },

@@ -94,8 +94,6 @@ export type Call = (invocation: Invocation) => Promise<Completion>;
 export interface Skeleton {
   /** Default: 1. */
   readonly nodes?: number;
-  /** The scenarios cut the power or damage files, so the container needs a `dataFolder`. */
-  readonly hasData?: true;
   /** Fields of `defineService`, as source text. */
   readonly fields: string;
 }

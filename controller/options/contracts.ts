@@ -1,0 +1,72 @@
+/** The settings for the patterns of `implements`, whose load, faults and length come from the promises. */
+import { formatDuration } from '../../harness/core/measure/format.ts';
+import type { Control } from '../../harness/core/model/target.ts';
+import type { Nanos } from '../../harness/core/model/types.ts';
+import { HarnessError } from '../../harness/core/util/errors.ts';
+import type { SelectedPattern } from '../lookup.ts';
+import { longFlagOf, type ResolvedSettings, type SettingName, type Settings } from './options.ts';
+
+export const isOfContract = ({ pattern }: SelectedPattern): boolean => pattern.contract !== undefined;
+
+const fixedSettings: readonly SettingName[] = [
+  ...(['duration', 'rate', 'concurrency', 'nodes', 'workload', 'nemesis', 'faultPlan'] as const),
+  'sabotage',
+];
+
+/** @throws HarnessError for a flag that a contract cannot honour, or for a config key that no chosen test would */
+export function refuseForContracts(chosen: readonly SelectedPattern[], { origins }: ResolvedSettings): void {
+  const example = chosen.find(isOfContract)?.pattern.id;
+  const given = fixedSettings.find((name) =>
+    chosen.every(isOfContract) ? origins[name] !== 'default' : origins[name] === 'flag',
+  );
+  if (example === undefined || given === undefined) return;
+  throw new HarnessError({
+    code: 'bad-usage',
+    message: `${origins[given] === 'flag' ? longFlagOf(given) : `The setting \`${given}\``} does not apply to \`${example}\`, which takes its load and faults from the service and its promises.`,
+    hint: 'Remove it. To search longer, use --seeds.',
+  });
+}
+
+/** In real time, a promise such as a lease of an hour would otherwise occupy the machine for a day. */
+const defaultBudget: Nanos = 600_000_000_000;
+
+/** Skips each scenario that would outlast `--budget`. Cut short, it would prove nothing. */
+export function withinBudget(chosen: readonly SelectedPattern[], settings: Settings): readonly SelectedPattern[] {
+  const { budget = settings.world === 'sim' ? Number.POSITIVE_INFINITY : defaultBudget } = settings;
+  return chosen.map((selected) => {
+    const { contract, controls = [] } = selected.pattern;
+    const long = controls.filter(({ scenario }) => scenario.duration > budget);
+    if (contract === undefined || long.length === 0) return selected;
+    const skipped = long.map(({ name, scenario }) => ({
+      name,
+      because: `needs about ${formatDuration(scenario.duration)}: shorten the service's timeouts, or raise --budget from ${formatDuration(budget)}`,
+    }));
+    const rest = controls.filter((control) => !long.includes(control));
+    const pattern = {
+      ...selected.pattern,
+      controls: rest,
+      contract: { ...contract, skipped: [...skipped, ...contract.skipped] },
+    };
+    return { ...selected, pattern };
+  });
+}
+
+/** What `--list` prints. It starts nothing. */
+export function scenarioList(chosen: readonly SelectedPattern[], { json }: Settings): string {
+  const secondsOf = ({ scenario }: Control): number => Math.ceil(scenario.duration / 1e9);
+  const patterns = chosen.map(({ pattern: { id, controls = [], contract } }) => ({
+    id,
+    scenarios: controls.map((control) => ({ name: control.name, about: control.about, seconds: secondsOf(control) })),
+    skipped: contract?.skipped ?? [],
+    notCheckable: contract?.notCheckable,
+  }));
+  if (json) return `${JSON.stringify({ patterns })}\n`;
+  const all = patterns.flatMap(({ scenarios }) => scenarios);
+  const lines = patterns.flatMap(({ id, scenarios, skipped, notCheckable }) => [
+    notCheckable === undefined ? id : `${id}  not checkable: ${notCheckable}`,
+    ...scenarios.map(({ name, about, seconds }) => `  ${name.padEnd(24)} ${`${seconds} s`.padStart(7)}  ${about}`),
+    ...skipped.map(({ name, because }) => `  ${name.padEnd(24)} skipped  It ${because}.`),
+  ]);
+  const total = all.reduce((sum, { seconds }) => sum + seconds, 0);
+  return `${lines.join('\n')}\n\nAbout ${total} s in all, plus a start of the service for each scenario (${all.length}).\n`;
+}

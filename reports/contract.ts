@@ -1,0 +1,58 @@
+/** What the reporters say about a pattern that a service has from `implements`. */
+import type { Finding, TestResult } from '../harness/core/model/finding.ts';
+import type { History } from '../harness/core/model/types.ts';
+import type { Anomaly } from '../harness/core/model/verdict.ts';
+import { decisiveTest, firstAnomaly, testSentence } from './model.ts';
+import { outcomeGlyphs } from './status.ts';
+import { requestText, resultText, timestampText, visible } from './text.ts';
+
+/** One line for each scenario, including those that were skipped. Empty for any other pattern. */
+export function scenarioLines({ pattern: { contract }, tests }: Finding): readonly string[] {
+  if (contract === undefined) return [];
+  return [
+    ...tests.map((result) => `${outcomeGlyphs[result.outcome]} ${result.test.name}: ${testSentence(result)}`),
+    ...contract.skipped.map(({ name, because }) => `${outcomeGlyphs.SKIPPED} ${name}: skipped, ${because}.`),
+  ];
+}
+
+/** For a violation: whether it is a symptom of the pattern, and if so the advice for that pattern. */
+export function symptomLines(finding: Finding): readonly string[] {
+  const { contract, title, card } = finding.pattern;
+  const result = violationOf(finding);
+  if (contract === undefined || result === undefined) return [];
+  const situation = `Scenario \`${result.test.name}\`: ${result.test.about}`;
+  const symptom = finding.tests
+    .flatMap(({ shown }) => shown?.anomalies ?? [])
+    .find((name) => contract.symptoms.includes(name));
+  if (symptom === undefined) return [situation, `This is no usual symptom of “${title}”. The cause is not known.`];
+  return [
+    situation,
+    `\`${symptom}\` is a symptom of “${title}”. The cause is not known.`,
+    ...(card?.prevention === undefined ? [] : [`Usual prevention: ${card.prevention} (${card.section})`]),
+  ];
+}
+
+/** The operations that show a violation, for reporters without a timeline. */
+export function proofLines(finding: Finding): readonly string[] {
+  const result = finding.pattern.contract && violationOf(finding);
+  const history = result?.shown?.history;
+  const anomaly = result && firstAnomaly(result.shown, result);
+  return history === undefined || anomaly === undefined ? [] : operationLines(anomaly, history);
+}
+
+function violationOf(finding: Finding): TestResult | undefined {
+  const result = decisiveTest(finding);
+  return result?.failure === 'violation' ? result : undefined;
+}
+
+const maxOperations = 6;
+
+function operationLines(anomaly: Anomaly, { operations }: History): readonly string[] {
+  const proof = operations.filter(({ index }) => anomaly.operations.includes(index));
+  const lines = proof.slice(-maxOperations).map((operation) => {
+    const { index, node, calledAt, returnedAt } = operation;
+    const time = `${timestampText(calledAt)} to ${returnedAt === undefined ? 'the end' : timestampText(returnedAt)}`;
+    return visible(`  #${index}  ${time}  ${node}  ${requestText(operation)} ${resultText(operation)}`);
+  });
+  return proof.length > lines.length ? [`  … ${proof.length - lines.length} earlier operations`, ...lines] : lines;
+}
