@@ -4,8 +4,10 @@
  *
  * The text appears twice because GitLab shows only an element's content, while Azure and some GitHub actions show its `message`.
  */
+
 import { stripVTControlCharacters } from 'node:util';
 import type { SuiteResult } from '../harness/core/model/finding.ts';
+import { proofLines, scenarioLines, symptomLines } from './contract.ts';
 import { displayStatus, findingExplanation, findingReplay } from './model.ts';
 import { type Outcome, outcomeOf, statusLabel } from './status.ts';
 
@@ -23,13 +25,20 @@ export function junitText(suite: SuiteResult): string {
   const cases = suite.findings.map((finding) => {
     const status = displayStatus(finding);
     const until = finding.accepted && `Accepted until ${finding.accepted.until}.`;
-    const lines = [until, `${statusLabel(status)}: ${findingExplanation(finding, suite)}`, findingReplay(finding)];
+    const lines = [
+      until,
+      `${statusLabel(status)}: ${findingExplanation(finding, suite)}`,
+      ...proofLines(finding),
+      ...symptomLines(finding),
+      findingReplay(finding),
+    ];
     return {
       target: finding.target,
       name: finding.pattern.id,
       seconds: finding.milliseconds / 1000,
       tag: tags[outcomeOf(status)],
       type: outcomeOf(status),
+      output: scenarioLines(finding).join('\n'),
       text: lines.filter((line) => line !== undefined).join('\n'),
     };
   });
@@ -45,9 +54,13 @@ export function junitText(suite: SuiteResult): string {
   };
   const suites = [...new Set(cases.map(({ target }) => target))].map((target) => {
     const own = cases.filter((testCase) => testCase.target === target);
-    const children = own.map(({ name, seconds, tag, type, text }) => {
+    const children = own.map(({ name, seconds, tag, type, text, output }) => {
       const result = tag === undefined ? '' : element(tag, { message: text, type }, escaped(text));
-      return element('testcase', { classname: target, name, time: seconds }, result);
+      return element(
+        'testcase',
+        { classname: target, name, time: seconds },
+        result + (output && element('system-out', {}, escaped(output))),
+      );
     });
     return element('testsuite', { name: `${target} (${suite.world})`, ...totalsOf(own) }, children.join('\n'));
   });

@@ -5,7 +5,8 @@
  * term. Nothing is assumed about the time after that, so the overlap of two leaders is never overestimated.
  * Without terms, only an unbroken run of samples counts.
  */
-import type { History, Nanos, NodeId } from '../../harness/core/model/types.ts';
+import type { History, Nanos, NodeId, Observation } from '../../harness/core/model/types.ts';
+import { isOfService } from '../lib/services.ts';
 import { numberIn } from './fields.ts';
 
 /** The interval in which a node is known to have been the leader of a term. */
@@ -33,7 +34,7 @@ export function reignsOf(history: History): readonly Reign[] {
     reign.until = Math.max(reign.until, at);
     reign.signs++;
   };
-  for (const { at, node, leads } of history.observations) {
+  for (const { at, node, leads } of withoutLaggingTerms(history)) {
     if (leads !== undefined && !leads.termless) record(node, leads.term, at);
   }
   for (const { at, node, kind, name, data } of history.events) {
@@ -42,6 +43,29 @@ export function reignsOf(history: History): readonly Reign[] {
     if (term !== undefined) record(node, term, at);
   }
   return [...reigns.values(), ...termlessReigns(history)].sort((a, b) => a.from - b.from);
+}
+
+/** Samples that are further apart leave time to step down and to win again. */
+const longestSampleGap: Nanos = 1_500_000_000;
+
+/**
+ * Some status pages, such as etcd's, give the term of the last applied entry, so a new leader briefly shows its predecessor's.
+ * Drops the samples of a term that another node led first, if their node went on leading without a break in a later term.
+ */
+function withoutLaggingTerms({ header, observations }: History): readonly Observation[] {
+  if (!isOfService({ header })) return observations;
+  const firstLeaders = new Map(observations.toReversed().map(({ leads, node }) => [leads?.term, node]));
+  const following = new Map<NodeId, Observation>();
+  const lagging = new Set<Observation>();
+  for (const sample of observations.toReversed()) {
+    const { at, node, leads } = sample;
+    const next = following.get(node);
+    following.set(node, sample);
+    if (leads === undefined || next?.leads === undefined || next.at - at > longestSampleGap) continue;
+    if (firstLeaders.get(leads.term) !== node && (next.leads.term > leads.term || lagging.has(next)))
+      lagging.add(sample);
+  }
+  return observations.filter((sample) => !lagging.has(sample));
 }
 
 /** When each leader after the first was first seen. Samples may miss a leader, but never invent one. */

@@ -20,6 +20,7 @@ const seconds: Readonly<Record<string, number>> = {
   'guides/search': 130,
   'guides/simulate-a-node-service': 35,
   'guides/test-a-configuration': 60,
+  'guides/test-a-mechanism': 200,
   'guides/test-an-application': 120,
   'guides/test-your-own-system': 110,
 
@@ -41,6 +42,7 @@ const seconds: Readonly<Record<string, number>> = {
   'crash/stream': 250,
 
   'bugs/closed-gaps': 600,
+  'bugs/contracts': 600,
   'bugs/held-out': 300,
   'bugs/published': 450,
   'bugs/subtle': 450,
@@ -136,6 +138,7 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/test/client-go': 40,
   'containers/test/configuration-claims': 240,
   'containers/test/configuration-errors': 480,
+  'containers/test/contracts/outside/consensus': 900,
   'containers/test/determinism': 60,
   'containers/test/examples/crash': 800,
   'containers/test/examples/guide': 350,

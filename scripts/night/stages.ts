@@ -92,6 +92,8 @@ function simulatorPieces(firstSeed: number): Piece[] {
     ...['closed-gaps', 'held-out', 'published', 'subtle'].map((set) =>
       piece(`bugs/${set}`, [bench('bugs', '--set', set)]),
     ),
+    // The references through the public contracts. No fixed variant may fail.
+    piece('bugs/contracts', [bench('contracts'), bench('contracts', '--stretch', '3', '--seeds', '1')]),
     // Each library finding, without pitchpole and with real timers. A script fails if the behaviour is gone.
     piece(
       'libraries',

@@ -280,6 +280,19 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
     { command: 'npx pitchpole run redis --system-config redis.conf --set appendfsync=always' },
   ],
 
+  'test-a-mechanism.md': [
+    { command: 'npm install ../pitchpole-*.tgz', ...installs },
+    { command: 'cp node_modules/pitchpole/examples/raft/app/* .' },
+    { command: 'docker build -t kv .' },
+    { command: 'npx pitchpole new kv --implements consensus', after: 'test -s pitchpole.config.ts' },
+    { command: 'npx pitchpole run kv --list', shows: /leader-in-minority +4 s/ },
+    { command: 'npx pitchpole run kv/split-brain', exit: 1, shows: /✕ leader-in-minority: Stale read/ },
+    { command: 'docker build -t kv .' },
+    { command: 'npx pitchpole run kv', shows: /^4 PASS, 2 SKIPPED/m },
+    { command: 'cp -r node_modules/pitchpole/examples/raft .' },
+    { command: 'cd raft && npx pitchpole run kv/split-brain -w sim', exit: 1, shows: /shrunk +to \d+ of/ },
+  ],
+
   'test-an-application.md': [
     { command: 'npm install ../pitchpole-*.tgz', ...installs },
     {

@@ -18,6 +18,8 @@ async function change({ post }: ContractCall<Json>, request: Json): Promise<bool
 const update = (op: string) => (call: ContractCall<number>) =>
   change(call, { op, key: call.key, value: call.input, session: `${call.key}-${call.input}`, seq: 1 });
 
+export const client = { read: read<number>, list: read<number[]>, write: update('write'), append: update('append') };
+
 export const adapter: Adapter = {
   shows: ['role', 'term'],
   settings: ({ electionTimeoutMs, heartbeatMs }, stretch) => ({
@@ -29,6 +31,7 @@ export const adapter: Adapter = {
   service({ electionTimeoutMs, checkQuorum, snapshotThreshold }, withHooks) {
     const longest = 2 * Number(electionTimeoutMs);
     return {
+      nodes: 3,
       inspect: '/state',
       leads: ({ role, term }) => role === 'leader' && { term: Number(term) },
       implements: consensus({
@@ -40,7 +43,7 @@ export const adapter: Adapter = {
         toleratedDelay: `${longest / 5}ms`,
         toleratesClockJumps: true,
         deduplicates: true,
-        client: { read, list: read, write: update('write'), append: update('append') },
+        client,
         ...(withHooks && {
           hooks: {
             leave: (call) => change(call, { op: 'leave', node: call.input }),
@@ -57,5 +60,12 @@ export const adapter: Adapter = {
       }),
     };
   },
-  misses: {},
+  misses: {
+    'fixed-timeouts': 'tied candidates drift apart, and one wins within the promised time',
+    'template-1': 'the shorter timeout still tolerates the promised delay',
+    'never-compacts': 'the size of the log is not visible to clients',
+    'cut-before-snapshot': 'the kill must land between two writes to the disk, which it does only in some runs',
+    'members-forgotten': 'it takes a cluster that has grown beyond its first members',
+    'no-admission-control': 'overload is not checkable',
+  },
 };

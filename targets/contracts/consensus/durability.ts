@@ -73,7 +73,7 @@ async function crashAll(group: Group, nemesis: string): Promise<string> {
     const away: readonly NodeId[] = absent === 'leader' ? [leader] : needed.slice(0, spare.length);
     const behind = await group.cutOff(spare);
     await group.commit([leader, ...needed]);
-    const crashed = await group.onEach(nemesis, group.clientNodes);
+    const crashed = await group.whileWriting(leader, () => group.onEach(nemesis, group.clientNodes));
     const cut = await group.cutOff(away);
     await behind.heal();
     await crashed.heal();

@@ -29,19 +29,21 @@ const candidatesTie = scenario({
   name: 'candidates-tie',
   about: 'The followers lose the leader while they are paused, and so stand for election at the same moment.',
   timeouts: 5,
-  nemeses: ['slow', 'pause', 'partition'],
+  nemeses: ['slow', 'pause'],
   limit: failoverTime,
   async steps(group) {
     const slow = await group.slowLinks();
     const { leader, followers } = await group.roles();
-    const cut = await group.cutOff([leader]);
-    const paused = await group.onEach('pause', group.clientNodes);
+    // A pause is in place sooner than a partition. The wait lets the last heartbeat arrive.
+    const silent = await group.onEach('pause', [leader]);
+    await group.wait(0.1);
+    const paused = await group.onEach('pause', followers);
     await group.wait(1.1);
     await paused.heal();
     // The tie costs any design one election, which the promise need not cover.
     await measureFailover(group, followers, group.now() + group.promises.electionTimeout);
-    await group.readBack(followers);
-    await Promise.all([cut.heal(), slow.heal()]);
+    await group.roles(followers);
+    await Promise.all([silent.heal(), slow.heal()]);
     return `${names(followers)} resumed together, after more than an election timeout`;
   },
 });

@@ -33,6 +33,8 @@ export interface Group extends StepControls {
   tryCommit(among: readonly NodeId[]): Promise<Operation | undefined>;
   /** The same, but gives up. Default: all nodes. */
   commit(among?: readonly NodeId[]): Promise<Operation>;
+  /** Keeps several writes in flight until the fault is in place, so that it follows an acknowledgement by moments. */
+  whileWriting(node: NodeId, fault: () => Promise<InjectedFault>): Promise<InjectedFault>;
   /** Reads every key that has an acknowledged write. Returns a clause that says so. Default: at all nodes. */
   readBack(among?: readonly NodeId[]): Promise<string>;
   cutOff(nodes: readonly NodeId[]): Promise<InjectedFault>;
@@ -45,6 +47,9 @@ export interface Group extends StepControls {
 }
 
 export const isOk = ({ completion }: Operation): boolean => completion.type === 'ok';
+
+/** Each of these writes must be read back. */
+const maxBurst = 150;
 
 /** @param action `write` or `append` */
 export function groupOf(controls: StepControls, promises: Promises, action: string): Group {
@@ -64,10 +69,16 @@ export function groupOf(controls: StepControls, promises: Promises, action: stri
     wait: (timeouts) => sleep(timeouts * electionTimeout),
     except: (nodes) => clientNodes.filter((node) => !nodes.includes(node)),
     async roles(among = clientNodes) {
-      await group.commit(among);
-      const leader = await until(patience, '`leads` did not show exactly one leader', async () => {
-        const states = await Promise.all(among.map((node) => cluster.inspect(node)));
-        const leaders = among.filter((_, index) => states[index]?.leads !== undefined);
+      const { returnedAt = 0 } = await group.commit(among);
+      const leader = await until(patience, '`leads` did not show exactly one leader', () => {
+        // The split-brain check believes a leader only after two samples.
+        const samples = controls.soFar().observations.filter(({ at }) => at >= returnedAt);
+        const leads = (node: NodeId): boolean =>
+          samples
+            .filter((sample) => sample.node === node)
+            .slice(-2)
+            .filter((sample) => sample.leads).length === 2;
+        const leaders = among.filter(leads);
         return leaders.length === 1 && leaders[0];
       });
       const followers = random.shuffle(group.except([leader]));
@@ -89,6 +100,17 @@ export function groupOf(controls: StepControls, promises: Promises, action: stri
       return answered.find(isOk);
     },
     commit: async (among = clientNodes) => (await group.tryCommit(among)) ?? noCommit(group, among),
+    async whileWriting(node, fault) {
+      let left = maxBurst;
+      const writer = async (): Promise<void> => {
+        while (left-- > 0 && isOk(await group.write(node)));
+      };
+      void Promise.all([writer(), writer()]);
+      await group.write(node);
+      return fault().finally(() => {
+        left = 0;
+      });
+    },
     async readBack(among = clientNodes) {
       await group.commit(among);
       const writes = controls.soFar().operations.filter((one) => one.action === action && isOk(one));

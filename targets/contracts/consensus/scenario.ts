@@ -59,6 +59,8 @@ function planOf(definition: ConsensusScenario, { promises, service, has }: Given
     async steps(controls) {
       const group = groupOf(controls, promises, action);
       await tryOut(group, action);
+      // Gives the log some length.
+      await group.wait(0.25);
       const situation = await steps(group);
       return `${situation}; ${await group.readBack()}`;
     },

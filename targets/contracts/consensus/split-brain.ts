@@ -1,5 +1,6 @@
 /** Situations in which two nodes may act as leader, or a new leader may lack what an old one acknowledged. */
 import { formatDuration } from '../../../harness/core/measure/format.ts';
+import { hasErrorKind } from '../../../harness/core/measure/outcomes.ts';
 import type { Nanos, NodeId } from '../../../harness/core/model/types.ts';
 import { needsHook, needsPromise } from '../parts/definition.ts';
 import { limit, type Measurement, notesOf } from '../parts/limits.ts';
@@ -34,7 +35,7 @@ const votersRestart = scenario({
   name: 'voters-restart',
   about: 'The leader is cut off, and the nodes that elected it restart and vote again.',
   needs: [survivesKill],
-  timeouts: 4,
+  timeouts: 7,
   nemeses: ['partition', 'kill'],
   async steps(group) {
     const { leader, followers } = await group.roles();
@@ -43,8 +44,13 @@ const votersRestart = scenario({
     const cut = await group.cutOff([leader]);
     await killed.heal();
     const proof = await askDeposed(group, [leader]);
+    // After a split vote, voters that forget skip the term that they have already voted in.
+    for (let round = 0; round < 2; round++) {
+      await (await group.onEach('kill', followers)).heal();
+      await group.roles(followers);
+    }
     await cut.heal();
-    return `${names(followers)} restarted, and ${proof}`;
+    return `${names(followers)} restarted 3 times, and ${proof}`;
   },
 });
 
@@ -186,9 +192,9 @@ export const splitBrain = [
 /** Writes on both sides of a partition, and asks the minority for what the majority has acknowledged. */
 async function askDeposed(group: Group, side: readonly NodeId[]): Promise<string> {
   for (const node of side) void group.write(node);
-  const written = await group.commit(group.except(side));
-  // The wait lets `leads` see the new leader more than once.
-  await Promise.all([group.sleep(300e6), ...side.flatMap((node) => [group.read(node, written), group.write(node)])]);
+  const majority = group.except(side);
+  const written = await group.commit(majority);
+  await Promise.all([group.roles(majority), ...side.flatMap((node) => [group.read(node, written), group.write(node)])]);
   return `the old leader ${side[0]} was asked for a write that ${written.node} had acknowledged without it`;
 }
 
@@ -201,7 +207,7 @@ async function measureStepDown(group: Group, leader: NodeId, from: Nanos): Promi
     if (state?.leads !== undefined) to = askedAt;
     return state !== undefined && state.leads === undefined;
   });
-  const seen = `${leader} ${hasSteppedDown ? 'stepped down' : 'still led'} ${formatDuration(to - from)} after it was cut off`;
+  const seen = `${leader} ${hasSteppedDown ? `had stepped down ${formatDuration(group.now() - from)}` : `still led ${formatDuration(to - from)}`} after the partition was in place`;
   group.note('step-down', { value: to - from, from, to, seen });
 }
 
@@ -211,7 +217,8 @@ async function askLeader(group: Group, action: string, input: NodeId): Promise<v
     const { leader } = await group.roles();
     const outcome = await group.hook({ action, input, node: leader });
     if (outcome.type === 'ok') return;
-    if (attempt === 3) group.giveUp(`the hook \`${action}\` failed 3 times (${outcome.error})`);
+    if (attempt === 3 || hasErrorKind(outcome, 'timeout'))
+      group.giveUp(`the hook \`${action}\` failed (${outcome.error})`);
     await group.wait(1);
   }
 }

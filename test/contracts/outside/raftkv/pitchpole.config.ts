@@ -1,4 +1,5 @@
 import { consensus, defineConfig, defineService } from 'pitchpole';
+import { hooks } from './hooks.ts';
 
 const flags = (process.env.FLAGS ?? '-verified-reads').split(' ');
 
@@ -22,6 +23,7 @@ const kv = defineService({
       read: ({ key, get }) => get(`/kv/${key}`),
       write: ({ key, input, put }) => put(`/kv/${key}`, input),
     },
+    hooks: process.env.HOOKS ? hooks : {},
   }),
 });
 

@@ -1,0 +1,66 @@
+/** The Raft example through the built command line, in the simulator. */
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { runCli } from '../../cli/testing/run-cli.ts';
+import { contracts } from '../../targets/contracts/index.ts';
+import { linkPackage, useProject } from '../guides/project.ts';
+import { program, root } from '../testing/program.ts';
+
+const project = useProject((folder) => {
+  linkPackage(folder);
+  cpSync(join(root, 'examples/raft'), join(folder, 'raft'), { recursive: true });
+});
+
+function node(folder: string, ...args: string[]) {
+  const options = { cwd: join(project(), folder), env: { ...process.env, NO_COLOR: '1' }, encoding: 'utf8' } as const;
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, options);
+  return { status, text: stdout + stderr };
+}
+const pitchpole = (line: string) => node('raft', program, ...line.split(' '));
+
+test('every reporter lists every pattern, and a failure shrinks and replays', () => {
+  const reporters = '--reporter list --reporter html --reporter junit';
+  const { status, text } = pitchpole(`run kv -w sim --seed 1 --seeds 1 --budget 3s --results out ${reporters}`);
+  expect(status, text).toBe(1);
+  const out = join(project(), 'raft/out');
+  const [html = '', junit = '', json = ''] = ['index.html', 'junit.xml', 'result.json'].map((name) =>
+    readFileSync(join(out, name), 'utf8'),
+  );
+  for (const output of [text, html, junit, json]) {
+    for (const part of ['Stale read', 'the hook `snapshot`', 'the hook `transfer`', 'busy host', 'raise --budget'])
+      expect(output).toContain(part);
+  }
+  for (const output of [text, html, junit]) expect(output).toContain('SKIPPED (not checkable)');
+  for (const output of [text, junit])
+    expect(output).toMatch(/#\d+ .* read .*The cause is not known.*Usual prevention/s);
+  for (const file of readdirSync(out).filter((name) => /leader-paused\.(shrunk|fixed\.0x\w+)\.jsonl$/.test(name))) {
+    expect(pitchpole(`replay out/${file}`)).toEqual({ status: 1, text: expect.stringContaining('stale-read') });
+  }
+  expect(text).toMatch(/shrunk +to \d of/);
+});
+
+test.each([
+  ['run kv --list', 0, /leader-in-minority +4 s/],
+  ['run kv/log-compaction -w sim', 2, /needs the hook `snapshot`/],
+  ['run kv --rate 5', 64, /--rate does not apply/],
+])('%s exits with %i', (line, status, text) => {
+  expect(pitchpole(line)).toEqual({ status, text: expect.stringMatching(text) });
+});
+
+test("--image with a mechanism's name points to `new`", () => {
+  expect(node('', program, 'run', 'lock', '--image', 'mine').text).toContain('--implements lock');
+});
+
+test('each skeleton loads, and type-checks against the package', async () => {
+  for (const mechanism of contracts.keys()) {
+    mkdirSync(join(project(), mechanism));
+    await runCli(join(project(), mechanism), ['new', 'mine', '--implements', mechanism]);
+    const { code, out, err } = await runCli(join(project(), mechanism), ['run', '--list']);
+    expect([code, out + err], mechanism).toEqual([0, expect.stringMatching(/About [1-9]/)]);
+  }
+  const files = [...contracts.keys()].map((mechanism) => `${mechanism}/pitchpole.config.ts`);
+  const flags = ['--noEmit', '--strict', '--skipLibCheck', '--module', 'nodenext'];
+  expect(node('', join(root, 'node_modules/typescript/bin/tsc'), ...flags, ...files)).toEqual({ status: 0, text: '' });
+});

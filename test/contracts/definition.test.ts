@@ -1,0 +1,56 @@
+import { describe, expect, it } from 'vitest';
+import { consensus, defineService, httpClient } from '../../api/index.ts';
+
+const client = { read: async () => null, write: async () => null };
+const contract = (more = {}) => consensus({ electionTimeout: '2s', survives: 'kill', client, ...more });
+const service = (more = {}) =>
+  defineService({
+    name: 'kv',
+    nodes: 3,
+    container: () => ({ image: 'kv', ports: [80] }),
+    inspect: '/status',
+    leads: () => true,
+    implements: contract(),
+    ...more,
+  });
+
+describe('a mistake is refused by name', () => {
+  it.each([
+    [{ electionTimeout: undefined }, 'needs the promise `electionTimeout`'],
+    [{ electionTimeout: 2000 }, 'has 2000 as `electionTimeout`'],
+    [{ electionTimeout: '0s' }, 'has "0s" as `electionTimeout`'],
+    [{ survives: 'crash' }, 'has "crash" as `survives`'],
+    [{ stableleader: true }, 'no option `stableleader`'],
+    [{ client: undefined }, '`client.read`'],
+    [{ client: httpClient({ read: client.read }) }, '`client.write`'],
+    [{ client: { ...client, cas: client.read } }, 'no option `cas`'],
+    [{ hooks: { snapshot: '/snapshot' } }, '`hooks.snapshot`'],
+    [{ hooks: { leave: client.read } }, 'no `join`'],
+  ])('in the contract: %j', (options, message) => {
+    expect(() => service({ implements: contract(options) })).toThrow(message);
+  });
+
+  it.each([
+    [{ implements: 'consensus' }, 'needs a contract'],
+    [{ implements: [contract(), contract()] }, 'consensus twice'],
+    [{ leads: undefined }, 'needs `leads`'],
+    [{ nodes: 2 }, 'at least 3 nodes'],
+    [{ faults: ['kill'] }, '`faults` does not apply'],
+    [{ scenario: { rate: 5 } }, '`scenario.rate` does not apply'],
+  ])('in the service: %j', (options, message) => {
+    expect(() => service(options)).toThrow(message);
+  });
+});
+
+it('skips a scenario whose promise was not made', () => {
+  const pattern = service().patterns.find(({ id }) => id === 'kv/unsynced-log');
+  expect(pattern?.controls?.map(({ name }) => name)).toEqual(['all-killed']);
+  expect(pattern?.contract?.skipped).toEqual([
+    { name: 'power-loss', because: "needs the promise `survives: 'power-loss'`" },
+  ]);
+});
+
+it('leaves the tests of `clients` their names', () => {
+  const { patterns } = service({ clients: { register: httpClient(client) }, faults: ['overload'] });
+  expect(patterns.map(({ id }) => id).slice(-2)).toEqual(['kv/consensus-overload', 'kv/overload']);
+});
