@@ -188,7 +188,11 @@ export type { User, UserContext } from '../harness/service/users/visitors.ts';
 export { nemeses, workloads } from '../targets/built-ins.ts';
 export { consensus } from '../targets/contracts/consensus/contract.ts';
 export type { ConsensusOptions } from '../targets/contracts/consensus/options.ts';
+export { log } from '../targets/contracts/log/contract.ts';
+export type { LogOptions } from '../targets/contracts/log/options.ts';
 export type { ContractCall } from '../targets/contracts/parts/client.ts';
+export { rateLimit } from '../targets/contracts/rate-limit/contract.ts';
+export type { RateLimitOptions } from '../targets/contracts/rate-limit/options.ts';
 // Deprecated names.
 export {
   type Acquitted,

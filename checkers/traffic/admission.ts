@@ -59,7 +59,7 @@ export const admission = (options: AdmissionOptions): Checker => ({
   },
 });
 
-const isRejected = ({ completion }: Operation): boolean =>
+export const isRejected = ({ completion }: Operation): boolean =>
   completion.type === 'fail' && (completion.error === limitedError || completion.error.startsWith('HTTP 429'));
 
 /** Finds the first interval without a restart in which too many requests were admitted. */

@@ -139,6 +139,8 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/test/configuration-claims': 240,
   'containers/test/configuration-errors': 480,
   'containers/test/contracts/outside/consensus': 900,
+  'containers/test/contracts/outside/log': 240,
+  'containers/test/contracts/outside/rate-limit': 150,
   'containers/test/determinism': 60,
   'containers/test/examples/crash': 800,
   'containers/test/examples/guide': 350,

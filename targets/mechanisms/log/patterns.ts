@@ -15,6 +15,7 @@ import { polls } from './checkers/polls.ts';
 import { retention } from './checkers/retention.ts';
 import { idempotentProducer } from './client.ts';
 import { logNode, reference } from './log.ts';
+import { cards } from './patterns/cards.ts';
 
 /** Measured on the log at the end of the run. */
 const configurableRetention: Claim = {
@@ -49,19 +50,7 @@ const bitFlip = often('bit-flip', { unbounded: 'yes', bits: 3 });
 const cutShort = often('cut-short', { unbounded: 'yes', bytes: 200, file: '-\\d+$' });
 
 const corruption = definePattern({
-  id: 'log/corruption',
-  title: 'Log Corruption',
-  card: {
-    section: 'Mechanism Specifications, M3: Durable Log (P3)',
-    symptoms:
-      'After a power failure or disk damage, consumers miss acknowledged records, read garbage, or find a different record at a known offset.',
-    causes:
-      'Records are acknowledged before they are synced or served without a checksum. Recovery may also discard intact records after a damaged one, or reuse their offsets.',
-    detection: 'Alert on checksum errors, and check after each restart that the end offset has not moved backwards.',
-    prevention:
-      'Sync before acknowledging, verify a checksum on every record, skip only the damaged records during recovery, and never reuse an offset.',
-    resolution: 'Restore the damaged range from another copy, and let consumers replay from their last checkpoint.',
-  },
+  ...cards.corruption,
   worlds: ['sim', 'docker'],
   flaws: [
     defineFlaw({
@@ -101,17 +90,7 @@ const corruption = definePattern({
 });
 
 const duplicates = definePattern({
-  id: 'log/duplicates',
-  title: 'Duplicate messages',
-  card: {
-    section: 'Mechanism Specifications, M3: Durable Log (P3)',
-    symptoms: 'The same message appears in the log at two offsets, typically after the log was slow or paused.',
-    causes:
-      'The producer timed out and retried a message that had already been appended, and the log treated the retry as new.',
-    detection: 'Search the log for repeated message IDs, and correlate them with producer timeouts.',
-    prevention:
-      'Give each message a producer ID and sequence number, and answer a retry with the offset of the first copy. This state must survive restarts and retention.',
-  },
+  ...cards.duplicates,
   worlds: ['sim', 'docker'],
   flaws: [
     defineFlaw({
@@ -177,18 +156,7 @@ const shortRetention: Scenario = {
 };
 
 const expiry = definePattern({
-  id: 'log/retention',
-  title: 'Messages that expire unread',
-  card: {
-    section: 'Mechanism Specifications, M3: Durable Log (P3)',
-    symptoms: 'A slow consumer misses a range of messages without seeing any error.',
-    causes:
-      "Retention deleted the consumer's next message, and the log silently continued with the oldest one that it still had.",
-    detection:
-      "Alert when a consumer's offset approaches the oldest retained offset, and on gaps in the offsets that it receives.",
-    prevention:
-      'Return an error for an expired offset, and retain messages for longer than the longest expected consumer outage.',
-  },
+  ...cards.retention,
   claims: [configurableRetention],
   worlds: ['sim', 'docker'],
   flaws: [

@@ -1,0 +1,52 @@
+/** What a user says about an append-only log. */
+import { z } from 'zod';
+import type { HttpClient } from '../../../harness/service/http-client.ts';
+import type { ContractCall } from '../parts/client.ts';
+import { count, flag, oneOf, type Survives, survives } from '../parts/promises.ts';
+
+/** The promises, operations and hooks of `log`. */
+export interface LogOptions {
+  /** What an acknowledged record survives on all nodes at once: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
+  readonly survives: Survives;
+  /** The log starts without help after a power loss in the middle of a write. */
+  readonly repairsTornWrites?: boolean;
+  /** A record that was damaged on disk is never served. The log may drop records, answer with an error, or refuse to start. */
+  readonly detectsDamage?: boolean;
+  /** A flipped bit makes the log drop at most this many records without an error. */
+  readonly lossPerBitFlip?: number;
+  /** The offset of a record that was lost to damage is not given to another. */
+  readonly keepsOffsets?: boolean;
+  /** A repeated `append` is stored once. Only a repeat has the same `input`, so use that as the message ID or producer ID. */
+  readonly deduplicates?: 'until-restart' | 'across-restarts';
+  /** The log removes old records by itself, but keeps at least this many. Without it, only `trim` may remove any. */
+  readonly retains?: number;
+  /** A poll for a removed record says so or fails, instead of continuing with a later one. */
+  readonly reportsExpiry?: boolean;
+  readonly client: LogClient | HttpClient;
+  readonly hooks?: LogHooks;
+}
+
+interface LogClient {
+  /** Appends the text `input`, and returns its offset. */
+  append(call: ContractCall<string>): Promise<number>;
+  /** Returns one page of records, from the offset `input` inclusive. If that record has been removed, it may return `'expired'` or get HTTP 410. */
+  poll(call: ContractCall<number>): Promise<readonly { offset: number; value: string }[] | 'expired' | null>;
+}
+
+interface LogHooks {
+  /** Lets the log remove the records before the offset `input`. */
+  trim?(call: ContractCall<number>): Promise<unknown>;
+}
+
+export const promises = z.object({
+  survives,
+  repairsTornWrites: flag.optional(),
+  detectsDamage: flag.optional(),
+  lossPerBitFlip: count.optional(),
+  keepsOffsets: flag.optional(),
+  deduplicates: oneOf('until-restart', 'across-restarts').optional(),
+  retains: count.optional(),
+  reportsExpiry: flag.optional(),
+});
+
+export type Promises = z.output<typeof promises>;

@@ -1,0 +1,106 @@
+/**
+ * Checks each decision of a limiter against its algorithm. A request is decided at some time between its call and its return, so
+ * `over-admission` counts only those that were certainly inside an interval, and `false-limiting` all that may have been.
+ */
+import { isRejected } from '../../../checkers/traffic/admission.ts';
+import { formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
+import type { History, Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
+import { type Anomaly, type Checker, invalid, unknown, valid } from '../../../harness/core/model/verdict.ts';
+import { groupBy } from '../../../harness/core/util/group-by.ts';
+import { noiseOf } from '../parts/limits.ts';
+import { boundsOf } from './bounds.ts';
+import type { Promises } from './options.ts';
+
+const name = 'limit';
+
+export const keepsLimit = (promises: Promises, clientNodes: readonly NodeId[]): Checker => ({
+  name,
+  check(history) {
+    const { operations, events, endedAt } = history;
+    const resets = events.filter(
+      ({ kind, node }) => kind === 'started' && !(promises.survivesRestart && clientNodes.includes(node)),
+    );
+    const anomaliesWith = (noise: Nanos): Anomaly[] =>
+      [...groupBy(operations, (request) => ownerOf(request, promises))].flatMap(([owner, requests]) => {
+        const counter = { owner, requests, promises: { ...promises, tick: (promises.tick ?? 0) + noise } };
+        return [...overAdmission(counter, resets), ...falseLimiting(counter, history)];
+      });
+    const [suspected] = anomaliesWith(0);
+    if (suspected !== undefined) {
+      // A timer that refills the limit is late on a busy host.
+      const proven = anomaliesWith(noiseOf(history, { from: 0, to: endedAt }));
+      if (proven[0] !== undefined) return invalid(name, proven, proven[0].because);
+      return unknown(name, `${suspected.because} A busy host could explain that`);
+    }
+    const rejected = operations.filter(isRejected).length;
+    const text = `${formatCount(operations.filter(isAdmitted).length)} requests were admitted and ${formatCount(rejected)} rejected`;
+    return rejected > 0 ? valid(name, text) : unknown(name, `the limit was never reached: ${text}`);
+  },
+});
+
+export const isAdmitted = ({ completion }: Operation): boolean => completion.type === 'ok';
+
+/** The requests that count towards one limit. */
+interface Counter {
+  readonly owner: string;
+  readonly requests: readonly Operation[];
+  readonly promises: Promises;
+}
+
+const ownerOf = ({ key, node }: Operation, { scope, shared }: Promises): string =>
+  `${scope === 'user' ? ` of ${key}` : ''}${shared === false ? ` at ${node}` : ''}`;
+
+const decidedBy = ({ completion, returnedAt }: Operation): Nanos =>
+  completion.type === 'info' || returnedAt === undefined ? Number.POSITIVE_INFINITY : returnedAt;
+
+/** Finds the interval without a reset that exceeds the limit the most. */
+function overAdmission({ owner, requests, promises }: Counter, resets: History['events']): Anomaly[] {
+  const { mostWithin } = boundsOf(promises);
+  const admitted = requests.filter(isAdmitted).sort((a, b) => decidedBy(a) - decidedBy(b));
+  let worst = { excess: 0, from: 0, to: 0 };
+  for (const { calledAt: from } of admitted) {
+    const end = resets.find(({ at }) => at > from)?.at ?? Number.POSITIVE_INFINITY;
+    const later = admitted.filter((request) => request.calledAt >= from && decidedBy(request) < end);
+    for (const [position, to] of later.map(decidedBy).entries()) {
+      const excess = position + 1 - mostWithin(to - from);
+      if (excess > worst.excess) worst = { excess, from, to };
+    }
+  }
+  const { excess, from, to } = worst;
+  if (excess === 0) return [];
+  const inside = admitted.filter((request) => request.calledAt >= from && decidedBy(request) <= to);
+  const because = `Over-admission: ${formatCount(inside.length)} requests${owner} were admitted in ${formatDuration(to - from)} (limit for that time: ${formatCount(mostWithin(to - from))}).`;
+  return [{ name: 'over-admission', because, operations: inside.map(({ index }) => index), at: to }];
+}
+
+/** Finds the first rejection that no interval before it justifies. */
+function falseLimiting({ owner, requests, promises }: Counter, { faults }: History): Anomaly[] {
+  const { algorithm, ignoresRejected, limit, per } = promises;
+  const { capacity, recovery, leastWithin } = boundsOf(promises);
+  const countsRejected = algorithm.startsWith('sliding') && !ignoresRejected;
+  const counted = requests
+    .filter((one) => countsRejected || !isRejected(one))
+    .sort((a, b) => decidedBy(b) - decidedBy(a));
+  const before = (request: Operation): Operation[] =>
+    counted.filter((other) => other !== request && other.calledAt <= decidedBy(request));
+  const createdBy = Math.min(...requests.filter((one) => isAdmitted(one) || isRejected(one)).map(decidedBy));
+  const isJustified = (request: Operation): boolean => {
+    // A limiter that has lost its state or its store may reject everything.
+    if (faults.some(({ nemesis, from }) => nemesis !== 'clock' && from <= decidedBy(request))) return true;
+    const leastSince = (time: Nanos): number => leastWithin(Math.max(0, request.calledAt - time));
+    const others = before(request);
+    // A new bucket may start empty, but it never holds less than nothing.
+    const mayStillBeEmpty = [...others.map(decidedBy), createdBy].every(
+      (time, later) => capacity + later >= leastSince(Math.max(time, createdBy)),
+    );
+    if (algorithm === 'token-bucket' && mayStillBeEmpty) return true;
+    return leastWithin(0) <= 0 || others.some((other, position) => position + 1 >= leastSince(decidedBy(other)));
+  };
+  const wrong = requests.find((request) => isRejected(request) && !isJustified(request));
+  if (wrong === undefined) return [];
+  const recent = before(wrong).filter((other) => decidedBy(other) >= wrong.calledAt - recovery);
+  const because = `False limiting: a request${owner} was rejected at ${formatDuration(wrong.calledAt)}, although at most ${formatCount(recent.length)} had counted in the last ${formatDuration(recovery)} (limit: ${formatCount(limit)} per ${formatDuration(per)}, and ${formatCount(capacity)} at once).`;
+  return [
+    { name: 'false-limiting', because, operations: [wrong, ...recent].map(({ index }) => index), at: wrong.calledAt },
+  ];
+}

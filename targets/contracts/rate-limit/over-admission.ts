@@ -1,0 +1,77 @@
+/** Situations in which a limiter may admit more than its limit. */
+import { formatDuration } from '../../../harness/core/measure/format.ts';
+import { needsPromise } from '../parts/definition.ts';
+import { isAdmitted } from './keeps-limit.ts';
+import { scenario } from './scenario.ts';
+
+const concurrentBursts = scenario({
+  name: 'concurrent-bursts',
+  about: 'New users send many requests at once. One does so again after a long pause, and then keeps up the pressure.',
+  periods: 7,
+  async steps({ exhaust, sleep, period }) {
+    for (const user of ['user1', 'user2', 'user3', 'user4', 'user1']) await exhaust(user);
+    await sleep(2.5 * period);
+    for (let round = 0; round < 8; round++) {
+      await sleep(period / 2);
+      await exhaust('user1');
+    }
+    return '13 bursts each went on until a request was rejected';
+  },
+});
+
+const windowEdge = scenario({
+  name: 'window-edge',
+  about: 'Two bursts come close together, around each moment at which a counter might be reset.',
+  periods: 6,
+  async steps({ volley, exhaust, sleep, period, promises }) {
+    // A window starts with a user's first request, or by the clock. So each pair covers another third of a period.
+    const spacing = (promises.scope === 'user' ? 1 / 3 : 7 / 3) * period;
+    const pair = async (user: string, position: number): Promise<void> => {
+      await sleep(position * spacing);
+      await volley(user, 1);
+      await Promise.all([0.7, 1.1].map((share) => sleep(share * period).then(() => exhaust(user))));
+    };
+    await Promise.all(['user1', 'user2', 'user3'].map(pair));
+    return '3 pairs of bursts reached the limit';
+  },
+});
+
+const limitersRestart = scenario({
+  name: 'limiters-restart',
+  about: 'The nodes that take requests are killed while a user is over the limit.',
+  needs: [needsPromise('survivesRestart')],
+  periods: 1,
+  nemeses: ['kill'],
+  async steps({ exhaust, inject, now, giveUp, clientNodes, capacity, mostWithin }) {
+    const from = now();
+    await exhaust('user1');
+    for (let restarts = 1; restarts <= 4; restarts++) {
+      const kills = await Promise.all(clientNodes.map((target) => inject('kill', { target })));
+      await Promise.all(kills.map((kill) => kill.heal()));
+      await exhaust('user1');
+      if (mostWithin(now() - from) < (restarts + 0.75) * capacity)
+        return 'the nodes restarted before the limit had refilled';
+    }
+    return giveUp(
+      `4 restarts took ${formatDuration(now() - from)}, in which the limit refills anyway: use a longer \`per\``,
+    );
+  },
+});
+
+const storeDown = scenario({
+  name: 'store-down',
+  about: 'The nodes that take no requests are killed, and a user who is over the limit keeps sending.',
+  needs: [needsPromise('failsClosed')],
+  periods: 1,
+  nemeses: ['kill'],
+  async steps({ exhaust, volley, inject, giveUp, cluster, clientNodes, mostWithin }) {
+    await exhaust('user1');
+    const stores = cluster.nodes.filter((node) => !clientNodes.includes(node));
+    await Promise.all(stores.map((target) => inject('kill', { target })));
+    const sent = await volley('user1', 4 * mostWithin(0) + 20);
+    if (sent.every(isAdmitted)) giveUp('the requests were too slow to exceed the limit: lower it for the test');
+    return `${sent.filter(isAdmitted).length} of ${sent.length} requests were admitted without ${stores.join(' and ')}`;
+  },
+});
+
+export const overAdmission = [concurrentBursts, windowEdge, limitersRestart, storeDown];
