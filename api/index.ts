@@ -188,6 +188,8 @@ export type { User, UserContext } from '../harness/service/users/visitors.ts';
 export { nemeses, workloads } from '../targets/built-ins.ts';
 export { consensus } from '../targets/contracts/consensus/contract.ts';
 export type { ConsensusOptions } from '../targets/contracts/consensus/options.ts';
+export { lock } from '../targets/contracts/lock/contract.ts';
+export type { LockOptions } from '../targets/contracts/lock/options.ts';
 export { log } from '../targets/contracts/log/contract.ts';
 export type { LogOptions } from '../targets/contracts/log/options.ts';
 export type { ContractCall } from '../targets/contracts/parts/client.ts';

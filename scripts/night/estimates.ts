@@ -52,6 +52,8 @@ const seconds: Readonly<Record<string, number>> = {
   'bench/containers': 400,
   'bench/simulator': 120,
 
+  'containers/test/contracts/outside/lock': 240,
+
   'mutants/lock': 240,
   'mutants/snapshot': 300,
 

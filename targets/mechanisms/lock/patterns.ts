@@ -15,25 +15,14 @@ import { leases } from './checkers/leases.ts';
 import { waiting } from './checkers/waiting.ts';
 import { lockClient } from './client.ts';
 import { lockNode } from './lock.ts';
+import { cards } from './patterns/cards.ts';
 import { leaseControls } from './patterns/controls.ts';
 import { jumps, pairs, pauses, redeliveries, scenario } from './patterns/scenarios.ts';
 import { staleRequests } from './patterns/stale-requests.ts';
 import { reference, settingsOf } from './settings.ts';
 
 const doubleGrant = definePattern({
-  id: 'lock/double-grant',
-  title: 'Two holders at once',
-  card: {
-    section: 'Mechanism Specifications, M13: Lock (P13)',
-    symptoms:
-      "Two clients work in the same critical section, and a former holder overwrites the current holder's data.",
-    causes:
-      "A lease expires while its holder still relies on it, because the lock service's wall clock jumped forward or the holder was paused.",
-    detection:
-      'Log the fencing token of every write at the resource, and alert when a token is lower than an earlier one.',
-    prevention:
-      'Time leases with a monotonic clock, and make the resource reject writes whose fencing token is below the highest that it has seen.',
-  },
+  ...cards.doubleGrant,
   worlds: ['sim', 'docker'],
   flaws: [
     defineFlaw({
@@ -57,16 +46,7 @@ const doubleGrant = definePattern({
 });
 
 const starvation = definePattern({
-  id: 'lock/starvation',
-  title: 'Starvation',
-  card: {
-    section: 'Mechanism Specifications, M13: Lock (P13)',
-    symptoms: 'Under contention, a few clients wait until they time out, while clients that asked later get the lock.',
-    causes:
-      'The lock is granted to the most recent request, so an old request is passed over as long as new ones arrive.',
-    detection: 'Track the age of the oldest waiting request and the maximum waiting time. The median looks healthy.',
-    prevention: 'Grant the lock in the order of arrival.',
-  },
+  ...cards.starvation,
   worlds: ['sim', 'docker'],
   flaws: [
     defineFlaw({
@@ -87,17 +67,7 @@ const starvation = definePattern({
 });
 
 const deadlock = definePattern({
-  id: 'lock/deadlock',
-  title: 'Deadlock',
-  card: {
-    section: 'Mechanism Specifications, M13: Lock (P13)',
-    symptoms: 'Clients that need several locks stall until a lease expires, then continue and soon stall again.',
-    causes:
-      'Two clients each hold a lock that the other is waiting for, and the lock service does not detect the cycle.',
-    detection: 'Look for cycles in the wait-for graph, and for waiting times that cluster around the lease duration.',
-    prevention: 'Acquire locks in one global order, or detect cycles and reject one of the requests.',
-    resolution: 'Release one of the locks in the cycle, or wait for its lease to expire.',
-  },
+  ...cards.deadlock,
   worlds: ['sim', 'docker'],
   flaws: [
     defineFlaw({

@@ -3,6 +3,7 @@ import { fault } from '../../../../harness/core/faults/fault-plan.ts';
 import { definePattern, milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { FaultRule } from '../../../../harness/core/model/target.ts';
 import { within } from '../../parts/scenario.ts';
+import { cards } from './cards.ts';
 import { redeliveries, scenario } from './scenarios.ts';
 
 /** The lock service gets every request, but some of its replies are lost. */
@@ -21,15 +22,7 @@ const slowSync = {
 };
 
 export const staleRequests = definePattern({
-  id: 'lock/stale-requests',
-  title: 'Stale requests take effect',
-  card: {
-    section: 'Mechanism Specifications, M13: Lock (P13)',
-    symptoms: 'A lock is held for a client that has stopped waiting, or a write that was rejected appears in the data.',
-    causes: 'A cancellation does not free the lock, or a late copy of a request is treated as a new request.',
-    detection: 'Look for leases that expire unused, and compare the stored writes with the responses that clients got.',
-    prevention: 'Remember cancelled and completed requests, and reject a write only once the newer token is durable.',
-  },
+  ...cards.staleRequests,
   worlds: ['sim'],
   flaws: [],
   controls: [

@@ -1,0 +1,167 @@
+/** Situations in which a lock may get a second holder, or a token may go back. */
+import { formatCount } from '../../../harness/core/measure/format.ts';
+import { hasErrorKind } from '../../../harness/core/measure/outcomes.ts';
+import { milliseconds } from '../../../harness/core/model/define.ts';
+import type { Operation } from '../../../harness/core/model/types.ts';
+import { type Need, needsOperation, needsPromise } from '../parts/definition.ts';
+import { survivesKill, survivesPowerLoss } from '../parts/promises.ts';
+import { earliestExpiry, isGrant, isRefusal } from './holds.ts';
+import type { Promises } from './options.ts';
+import { type Locks, mustUse, needsLease, scenario, timeToExpire } from './scenario.ts';
+
+const rivals = 6;
+const rounds = 8;
+
+async function race({ visit, giveUp }: Locks, keys: readonly string[]): Promise<string> {
+  const answers: Operation[] = [];
+  for (const key of keys) answers.push(...(await Promise.all(Array.from({ length: rivals }, () => visit(key)))));
+  const grants = answers.filter(isGrant).length;
+  if (grants === 0) giveUp('none of the owners who asked at once got the lock');
+  return `${rivals} owners asked at once, ${keys.length} times, and ${formatCount(grants)} got the lock`;
+}
+
+/** A request that times out was waiting for its turn. Any other error says nothing about the lock. */
+const wasConsidered = (request: Operation): boolean =>
+  isGrant(request) || isRefusal(request) || hasErrorKind(request.completion, 'timeout');
+
+/** Asks each node for a lock that is held. */
+async function challenge({ clientNodes, ask, mustStillHold, giveUp }: Locks, grant: Operation): Promise<void> {
+  mustStillHold(grant);
+  const answers = await Promise.all(clientNodes.map((node) => ask(grant.key ?? '', node)));
+  if (!answers.some(wasConsidered))
+    giveUp('each request for a held lock ended in an error: `acquire` must wait or return false');
+}
+
+const contention = scenario({
+  name: 'contention',
+  about: 'Several owners ask at once for a new lock, and again when it has been released.',
+  steps: (locks) =>
+    race(
+      locks,
+      Array.from({ length: rounds }, locks.newKey).flatMap((key) => [key, key]),
+    ),
+});
+
+const repeatedRelease = scenario({
+  name: 'repeated-release',
+  about: 'An owner repeats its release when the lock has a new holder.',
+  async steps(locks) {
+    const former = await locks.take();
+    await mustUse(locks, 'release', former);
+    const holder = await locks.take(former.key);
+    await locks.use('release', former);
+    await challenge(locks, holder);
+    return `each node was asked for ${holder.key} after a former holder had released it again`;
+  },
+});
+
+const leaseEnds = scenario({
+  name: 'lease-ends',
+  about: 'Others ask throughout a lease. A former holder releases too late, and several owners race for expired locks.',
+  needs: [needsLease],
+  leases: 3,
+  async steps(locks) {
+    const { take, sleep, lease, promises } = locks;
+    const abandoned = await Promise.all(Array.from({ length: rounds }, () => take()));
+    const former = await take();
+    // A lock for each moment, because a request that waits would take it when the lease ends.
+    await Promise.all(
+      [0.25, 0.5, 0.75, 0.9].map(async (share) => {
+        const { key, calledAt } = await take();
+        await sleep(Math.max(0, calledAt + share * lease - locks.now()));
+        await locks.ask(key);
+      }),
+    );
+    await sleep(timeToExpire(promises) - 0.9 * lease);
+    const holder = await take(former.key);
+    await locks.use('release', former);
+    await challenge(locks, holder);
+    return `a former holder released too late, and ${await race(
+      locks,
+      abandoned.map(({ key }) => key),
+    )}`;
+  },
+});
+
+const lateWrite = scenario({
+  name: 'late-write',
+  about: 'A former holder writes with its token, after the new holder has written.',
+  needs: [needsOperation('write')],
+  leases: 1,
+  async steps(locks) {
+    const former = await locks.take();
+    await mustUse(locks, 'write', former);
+    if (locks.promises.lease === 'none') await mustUse(locks, 'release', former);
+    await locks.sleep(timeToExpire(locks.promises));
+    await mustUse(locks, 'write', await locks.take(former.key));
+    const { completion } = await locks.use('write', former);
+    if (completion.type === 'info') locks.giveUp(`the late write has no known outcome (${completion.error})`);
+    return `a former holder of ${former.key} wrote after the new one`;
+  },
+});
+
+const nodeCutOff = scenario({
+  name: 'node-cut-off',
+  about: 'A node is cut off from all others. Each node is then asked for the same lock.',
+  // Without a lease, a lock may rightly end with its connection.
+  needs: [needsLease, { text: 'a second node', isMet: ({ service }) => service.nodes.length > 1 }],
+  nemeses: ['partition'],
+  async steps({ random, clientNodes, inject, newKey, ask, take }) {
+    const side = random.shuffle(clientNodes).slice(0, 1);
+    const cut = await inject('partition', { side });
+    const key = newKey();
+    await Promise.all([...clientNodes, ...side].map((node) => ask(key, node)));
+    await cut.heal();
+    await take();
+    return `each node was asked for ${key} while ${side[0]} was cut off`;
+  },
+});
+
+const clockJump = scenario({
+  name: 'clock-jump',
+  about: 'The wall clocks are set forward while a lock is held.',
+  needs: [needsLease, needsPromise('toleratesClockJumps')],
+  nemeses: ['clock'],
+  async steps(locks) {
+    const holder = await locks.take();
+    const offsetMs = (10 * locks.lease) / milliseconds(1);
+    await locks.inject('clock', { target: 'all', direction: 'forwards', offsetMs });
+    await challenge(locks, holder);
+    return `each node was asked for ${holder.key} after the clocks had jumped past its lease`;
+  },
+});
+
+const restart = (name: string, nemesis: string, happens: string, need: Need<Promises>) =>
+  scenario({
+    name,
+    about: `All nodes ${happens} right after a grant. Others ask for the lock when they are back.`,
+    needs: [need],
+    nemeses: [nemesis],
+    leases: 1,
+    async steps(locks) {
+      const released = await locks.take();
+      await mustUse(locks, 'release', released);
+      const holder = await locks.take();
+      await (await locks.inject(nemesis, { target: 'all' })).heal();
+      // A design may grant nothing until all earlier leases are over, so this cannot wait for the other lock.
+      const early = locks.ask(holder.key);
+      await locks.take(released.key);
+      const answers = await Promise.all([early, ...locks.clientNodes.map((node) => locks.ask(holder.key, node))]);
+      const end = earliestExpiry(holder, locks.lease);
+      if (!answers.some((one) => one.calledAt < end && wasConsidered(one))) {
+        locks.giveUp('no request was served between the restart and the end of the lease: test with a longer one');
+      }
+      return `${holder.key} was asked for after the restart, and ${answers.filter(isRefusal).length} of ${answers.length} requests were refused`;
+    },
+  });
+
+export const doubleGrant = [
+  contention,
+  repeatedRelease,
+  leaseEnds,
+  lateWrite,
+  nodeCutOff,
+  clockJump,
+  restart('all-killed', 'kill', 'are killed', survivesKill),
+  restart('power-loss', 'power', 'lose power', survivesPowerLoss),
+];

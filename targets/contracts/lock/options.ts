@@ -1,0 +1,54 @@
+/** What a user says about a lock. */
+import { z } from 'zod';
+import type { DurationText } from '../../../harness/core/util/duration.ts';
+import type { HttpClient } from '../../../harness/service/http-client.ts';
+import type { ContractCall } from '../parts/client.ts';
+import { duration, flag, type Survives, survives } from '../parts/promises.ts';
+
+/** The promises and operations of `lock`. */
+export interface LockOptions {
+  /** The shortest time for which a grant lasts, or `'none'` if it lasts until it is released. */
+  readonly lease: DurationText | 'none';
+  /** What grants and the order of tokens survive on all nodes at once: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
+  readonly survives: Survives;
+  /** A lock that is never released is free again within this time after its grant. */
+  readonly freedWithin?: DurationText;
+  /** Each grant of a lock has a greater `token` than the one before. */
+  readonly tokens?: boolean;
+  /** `acquire` waits, and those who wait at one node get the lock in the order in which they asked. */
+  readonly fair?: boolean;
+  /** If two owners wait for each other's lock, one gets an answer within this time. At most half of the lease. */
+  readonly breaksDeadlockWithin?: DurationText;
+  /** A lease does not end early when the wall clocks are set forward. */
+  readonly toleratesClockJumps?: boolean;
+  readonly client: LockClient | HttpClient;
+}
+
+/** `token` is a fencing token. `id` is anything else that `release` needs. */
+export type Grant = { readonly token?: number; readonly id?: string };
+
+/** The name of a client, and what `acquire` has returned to it. */
+export type Holder = Grant & { readonly owner: string };
+
+interface LockClient {
+  /** Asks for the lock `key` for `input.owner`, and may wait. Returns true, `{ token }` or `{ id }` for a grant. False, HTTP 409 and 423 mean that it is taken. */
+  acquire(call: ContractCall<Holder>): Promise<boolean | Grant>;
+  /** Releases the lock `key`, at the node that granted it. `input` has the `owner`, and the `token` or `id` of its grant. */
+  release(call: ContractCall<Holder>): Promise<unknown>;
+  /** Writes to what the lock `key` guards, with `input.token`. Returns false or throws if that is refused. */
+  write?(call: ContractCall<Holder>): Promise<unknown>;
+}
+
+export const promises = z.object({
+  lease: z.union([z.literal('none'), duration]).describe("a duration with a unit, such as '2s', or 'none'"),
+  survives,
+  freedWithin: duration.optional(),
+  tokens: flag.optional(),
+  fair: flag.optional(),
+  breaksDeadlockWithin: duration.optional(),
+  toleratesClockJumps: flag.optional(),
+});
+
+export type Promises = z.output<typeof promises>;
+
+export const leaseOf = ({ lease }: Promises): number => (lease === 'none' ? Number.POSITIVE_INFINITY : lease);

@@ -1,0 +1,64 @@
+/** Situations in which an owner may wait too long. */
+import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { Operation } from '../../../harness/core/model/types.ts';
+import { needsPromise } from '../parts/definition.ts';
+import { deadlocks, expiry, fairness, oneHolder } from './checkers.ts';
+import { earliestExpiry, holderOf, isGrant } from './holds.ts';
+import { needsLease, scenario, timeToExpire } from './scenario.ts';
+
+const waiters = 3;
+const queues = 4;
+
+const queue = scenario({
+  name: 'queue',
+  about: 'Owners ask for a held lock one after another. Then it is released.',
+  needs: [needsPromise('fair')],
+  checkers: [oneHolder, fairness],
+  async steps({ take, visit, use, sleep, lease, giveUp }) {
+    for (let round = 0; round < queues; round++) {
+      const holder = await take();
+      const visits: Promise<Operation>[] = [];
+      while (visits.length < waiters) {
+        visits.push(visit(holder.key, holder.node));
+        await sleep(Math.min(milliseconds(300), lease / (2 * waiters)));
+      }
+      await use('release', holder);
+      const served = (await Promise.all(visits)).filter(isGrant);
+      if (served.length < 2) giveUp('fewer than two owners waited for their turn: `acquire` must wait for 2 s');
+    }
+    return `owners waited for their turn in ${queues} queues`;
+  },
+});
+
+export const starvation = [queue];
+
+const holderVanishes = scenario({
+  name: 'holder-vanishes',
+  about:
+    'Two holders never release their locks. Others keep asking for one, and ask for the other when it must be free.',
+  needs: [needsLease],
+  leases: 1,
+  checkers: [oneHolder, expiry],
+  async steps({ take, sleep, promises }) {
+    const [wanted, quiet] = [await take(), await take()];
+    await Promise.all([take(wanted.key), sleep(timeToExpire(promises) + seconds(1)).then(() => take(quiet.key))]);
+    return 'two locks that were never released were granted again';
+  },
+});
+
+const oppositeOrder = scenario({
+  name: 'opposite-order',
+  about: "Two owners each hold a lock, and ask for the other's.",
+  needs: [needsPromise('breaksDeadlockWithin')],
+  // A design may break the cycle by taking a lock from its holder.
+  checkers: [deadlocks],
+  async steps({ take, ask, now, lease, promises, giveUp }) {
+    const [one, other] = await Promise.all([take(), take()]);
+    const left = Math.min(earliestExpiry(one, lease), earliestExpiry(other, lease)) - now();
+    if (left <= Number(promises.breaksDeadlockWithin)) giveUp('too little of the leases was left to show a deadlock');
+    await Promise.all([ask(other.key, one.node, holderOf(one).owner), ask(one.key, other.node, holderOf(other).owner)]);
+    return `the holders of ${one.key} and ${other.key} asked for each other's lock`;
+  },
+});
+
+export const deadlock = [holderVanishes, oppositeOrder];
