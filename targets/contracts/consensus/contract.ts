@@ -53,7 +53,7 @@ export const definition: ContractDefinition<Promises> = {
     { ...cards.electionStorm, symptoms: ['election-storm', 'slow-failover'], scenarios: electionStorm },
     { ...cards.logCompaction, symptoms: [...wrongData, 'node-crashed'], scenarios: logCompaction },
     { ...cards.quorumLoss, symptoms: wrongData, scenarios: quorumLoss },
-    { ...cards.unsyncedLog, symptoms: wrongData, scenarios: unsyncedLog },
+    { ...cards.unsyncedLog, symptoms: [...wrongData, 'node-crashed'], scenarios: unsyncedLog },
     { ...cards.overload, notCheckable: 'elections under a surge cannot be told from those on a busy host' },
   ],
   skeleton: {
