@@ -111,7 +111,7 @@ export interface FindingPage {
 
 export function findingPage(finding: Finding, suite: SuiteResult): FindingPage {
   const replay = findingReplay(finding);
-  const { card, source = card?.section } = finding.pattern;
+  const { card, contract, source = card?.section } = finding.pattern;
   const sample = finding.tests.map((result) => runOf(result)?.history).find((history) => history !== undefined);
   return {
     id: finding.pattern.id,
@@ -123,16 +123,16 @@ export function findingPage(finding: Finding, suite: SuiteResult): FindingPage {
     others: [
       ...otherViolations(finding),
       ...symptomLines(finding),
-      ...scenarioLines({
-        ...finding,
-        tests: finding.tests.length === 1 && finding.outcome === 'PASS' ? finding.tests : [],
-      }),
+      ...(finding.outcome === 'FAIL'
+        ? []
+        : scenarioLines({ ...finding, tests: finding.tests.length === 1 ? finding.tests : [] })),
     ],
     ...defined({ replay, blame: findingBlame(finding, suite) }),
     facts: [
       ['world', finding.world === 'sim' ? 'simulator (virtual time)' : finding.world],
       ...(sample === undefined ? [] : [['nodes', sample.header.nodes.join(' ')] as const]),
-      ...(sample === undefined
+      ...(contract === undefined ? [] : [['implements', contract.mechanism] as const]),
+      ...(sample === undefined || contract !== undefined
         ? []
         : [['workload', `${sample.header.workload}, ${sample.header.concurrency} clients`] as const]),
       ['base seed', seedText(suite.baseSeed)],

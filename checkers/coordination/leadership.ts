@@ -50,11 +50,19 @@ const longestSampleGap: Nanos = 1_500_000_000;
 
 /**
  * Some status pages, such as etcd's, give the term of the last applied entry, so a new leader briefly shows its predecessor's.
- * Drops the samples of a term that another node led first, if their node went on leading without a break in a later term.
+ * Drops the samples of a term that was already taken or over, if their node went on leading without a break in a later term.
  */
 function withoutLaggingTerms({ header, observations }: History): readonly Observation[] {
   if (!isOfService({ header })) return observations;
-  const firstLeaders = new Map(observations.toReversed().map(({ leads, node }) => [leads?.term, node]));
+  const highest = new Map<NodeId, number>();
+  const outdated = new Set<Observation>();
+  for (const sample of observations) {
+    const { node, leads } = sample;
+    if (leads === undefined) continue;
+    if ([...highest].some(([other, term]) => term > leads.term || (term === leads.term && other !== node)))
+      outdated.add(sample);
+    highest.set(node, Math.max(leads.term, highest.get(node) ?? leads.term));
+  }
   const following = new Map<NodeId, Observation>();
   const lagging = new Set<Observation>();
   for (const sample of observations.toReversed()) {
@@ -62,8 +70,7 @@ function withoutLaggingTerms({ header, observations }: History): readonly Observ
     const next = following.get(node);
     following.set(node, sample);
     if (leads === undefined || next?.leads === undefined || next.at - at > longestSampleGap) continue;
-    if (firstLeaders.get(leads.term) !== node && (next.leads.term > leads.term || lagging.has(next)))
-      lagging.add(sample);
+    if (outdated.has(sample) && (next.leads.term > leads.term || lagging.has(next))) lagging.add(sample);
   }
   return observations.filter((sample) => !lagging.has(sample));
 }

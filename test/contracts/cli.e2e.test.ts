@@ -30,7 +30,7 @@ test('every reporter lists every pattern, and a failure shrinks and replays', ()
   );
   for (const output of [text, html, junit, json]) {
     for (const part of ['Stale read', 'the hook `snapshot`', 'the hook `transfer`', 'busy host', 'raise --budget'])
-      expect(output).toContain(part);
+      expect(output.replace(/<\/?code>/g, '`')).toContain(part);
   }
   for (const output of [text, html, junit]) expect(output).toContain('SKIPPED (not checkable)');
   for (const output of [text, junit])

@@ -1,14 +1,10 @@
 /** A finding that needed no invariant: the statements of its requests side by side, and their effect beside the usual one. */
+
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import type { Anomaly } from '../../../harness/core/model/verdict.ts';
 import { visible } from '../../text.ts';
-
-/** Shows what stands between backquotes as code. */
-const withCode = (text: string): readonly (string | VNode)[] =>
-  visible(text)
-    .split('`')
-    .map((part, index) => (index % 2 === 0 ? part : (html`<code>${part}</code>` as VNode)));
+import { withCode } from './code.ts';
 
 export function ComparisonSection({ anomaly }: { anomaly: Anomaly }): VNode | null {
   if (anomaly.comparison === undefined) return null;

@@ -2,12 +2,14 @@
  * The header and footer of a finding's page: the verdict, the replay command and the environment. They are rendered statically.
  * The app only handles the copy button.
  */
+
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import type { Cell, FindingPage, FlawPage } from '../../finding-page.ts';
 import { operationsByIndex } from '../../run-page.ts';
 import { statusClass, statusGlyph, statusLabel, statusMeaning } from '../../status.ts';
 import { variantLabel, visible } from '../../text.ts';
+import { withCode } from './code.ts';
 import { CompetingWrite } from './race.ts';
 import { anchorOf, firstState, runSlug } from './state.ts';
 
@@ -37,10 +39,6 @@ export function Head({ page }: { page: FindingPage }): VNode {
     </div>
   </header>` as VNode;
 }
-
-/** Sets the names in backticks as code. */
-const withCode = (text: string): unknown[] =>
-  text.split(/`([^`]+)`/).map((part, position) => (position % 2 === 0 ? part : html`<code>${part}</code>`));
 
 /** For a violation, how often it happened says more than what a violation is. */
 const meaningOf = ({ status, flaws }: FindingPage): string =>

@@ -31,6 +31,7 @@ import {
   statusMeaning,
 } from '../../status.ts';
 import { durationText, plural } from '../../text.ts';
+import { withCode } from './code.ts';
 import { ConfigurationSections } from './configuration.ts';
 
 /** The previous outcome of each pattern, by `resultKey`. */
@@ -155,12 +156,12 @@ function tile(finding: Finding, suite: SuiteResult, previous: PreviousStatuses |
       ${change === undefined ? null : html`<span class="change">${change}</span>`}</p>
     <h3><a href=${`./${pageName(finding)}`}>${finding.pattern.title}</a></h3>
     <p class="id">${finding.pattern.id}${finding.world === 'sim' ? '' : ` · ${finding.world}`}</p>
-    <p>${findingExplanation(finding, suite)}</p>
+    <p>${withCode(findingExplanation(finding, suite))}</p>
     <ul class="plain flaws">${finding.tests.map((result) => {
       const status = testStatus(result);
       return html`<li><span class=${`status ${statusClass(status)}`}><span aria-hidden="true">${statusGlyph(status)}</span><span class="sr"> ${statusLabel(status)}</span></span>
       ${` ${result.test.name}: ${runsText(result)}`}</li>`;
-    })}${scenarioLines({ ...finding, tests: [] }).map((line) => html`<li>${line}</li>`)}</ul>
+    })}${scenarioLines({ ...finding, tests: [] }).map((line) => html`<li>${withCode(line)}</li>`)}</ul>
     ${replay === undefined ? null : html`<code class="command">${replay}</code>`}
   </li>` as VNode;
 }

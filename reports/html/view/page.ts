@@ -10,6 +10,7 @@ import type { FlawPage } from '../../finding-page.ts';
 import { statusClass, statusGlyph, statusLabel } from '../../status.ts';
 import type { Shown } from '../../text.ts';
 import { hasDescription, PatternCard } from './card.ts';
+import { withCode } from './code.ts';
 import { ComparisonSection } from './comparison.ts';
 import { EvidenceSections } from './evidence.ts';
 import { Goodput } from './goodput.ts';
@@ -48,7 +49,7 @@ export function Page(props: ViewProps): VNode {
     };
     return html`<details class="flaw" open=${isOpen} onToggle=${toggle}>
         <summary><h2><span class=${`status ${statusClass(flaw.status)}`}><span aria-hidden="true">${statusGlyph(flaw.status)}</span> ${statusLabel(flaw.status)}</span>
-          <span class="name">${flaw.name}</span></h2><span class="about">${flaw.sentence}</span></summary>
+          <span class="name">${flaw.name}</span></h2><span class="about">${withCode(flaw.sentence)}</span></summary>
         ${sections}
       </details>`;
   })}

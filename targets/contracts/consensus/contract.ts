@@ -16,7 +16,7 @@ import { splitBrain } from './split-brain.ts';
  * A key-value store on Raft, Multi-Paxos, Viewstamped Replication or the like. It needs at least three nodes that take requests,
  * and the service's `inspect` and `leads`. A follower may forward a request or refuse it.
  *
- * Always checked: reads and writes are linearizable, no term has two leaders, and the cluster serves again after the faults.
+ * Always checked: reads and writes are linearizable, terms only grow and have one leader each, and the cluster serves again after the faults.
  *
  * @example
  * consensus({
@@ -49,7 +49,11 @@ export const definition: ContractDefinition<Promises> = {
   timeout: ({ electionTimeout }) => Math.max(seconds(1), electionTimeout),
   validate,
   patterns: [
-    { ...cards.splitBrain, symptoms: [...wrongData, 'split-brain', 'late-step-down'], scenarios: splitBrain },
+    {
+      ...cards.splitBrain,
+      symptoms: [...wrongData, 'split-brain', 'term-regression', 'late-step-down'],
+      scenarios: splitBrain,
+    },
     { ...cards.electionStorm, symptoms: ['election-storm', 'slow-failover'], scenarios: electionStorm },
     { ...cards.logCompaction, symptoms: [...wrongData, 'node-crashed'], scenarios: logCompaction },
     { ...cards.quorumLoss, symptoms: wrongData, scenarios: quorumLoss },

@@ -13,6 +13,7 @@ import type { Call, Given, Plan, ScenarioDefinition } from '../parts/definition.
 import { untilWorks } from '../parts/try-out.ts';
 import { type Group, groupOf } from './group.ts';
 import type { Promises } from './options.ts';
+import { growingTerms } from './terms.ts';
 
 interface ConsensusScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
   /** Its usual length, in election timeouts. */
@@ -55,7 +56,7 @@ function planOf(definition: ConsensusScenario, { promises, service, has }: Given
     // Followers may refuse everything, and the steps prove what had to succeed. Only 0 turns the recovery check off.
     leastSuccess: removesNodes ? 0 : 0.001,
     acceptedCrashes: removesNodes ? service.clientNodes : [],
-    checkers: [splitBrain({ signs: 2 }), mayCrash ? [] : crashes(), limit?.(promises) ?? []].flat(),
+    checkers: [splitBrain({ signs: 2 }), growingTerms, mayCrash ? [] : crashes(), limit?.(promises) ?? []].flat(),
     async steps(controls) {
       const group = groupOf(controls, promises, action);
       await tryOut(group, action);

@@ -49,6 +49,8 @@ const votersRestart = scenario({
       await (await group.onEach('kill', followers)).heal();
       await group.roles(followers);
     }
+    await group.readBack(followers);
+    await group.wait(0.25);
     await cut.heal();
     return `${names(followers)} restarted 3 times, and ${proof}`;
   },
