@@ -41,6 +41,8 @@ export interface SuiteProgress {
   readonly isStep?: boolean;
   /** A failure that has just been found, if its finding will take a while. */
   readonly failure?: string;
+  /** The command that repeats it. */
+  readonly replay?: string;
   /** Progress of the whole suite. `before` counts the runs that finished before it was resumed. */
   readonly all?: { readonly done: number; readonly planned: number; readonly before: number };
 }

@@ -150,6 +150,7 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
         failed.add(progress.pattern);
         erase();
         progressScreen.write(` … ${progress.pattern} ${visible(progress.failure)}\n`);
+        if (progress.replay !== undefined) progressScreen.write(`     replay  ${visible(progress.replay)}\n`);
       }
       const now = progressScreen.now();
       if (!progress.isStep && now - lastDrawnAt < (progressScreen.live ? redrawMs : heartbeatMs)) return;

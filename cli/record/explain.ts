@@ -2,7 +2,7 @@
 import { truncate } from '../../harness/core/measure/format.ts';
 import { stepNameOf } from '../../harness/core/model/flow-step.ts';
 import type { Operation } from '../../harness/core/model/types.ts';
-import { refusalOf } from '../../harness/service/crash/discover.ts';
+import { refusalOf } from '../../harness/service/actions/answers.ts';
 import type { Guess, Step } from './translate.ts';
 
 export interface Failure {

@@ -2,6 +2,7 @@
  * The one path from runs to results. A command only produces findings. This file stores them, adds what a replay needs, applies
  * `knownFailures`, notifies the reporters, deletes old runs and decides the exit code.
  */
+
 import type { KnownFailure } from '../../harness/config.ts';
 import { configPatternIds } from '../../harness/configuration/probes.ts';
 import { type Finding, type SuiteResult, shardText } from '../../harness/core/model/finding.ts';
@@ -13,6 +14,7 @@ import type { RunGroup } from '../../harness/histories/retention.ts';
 import { createRunId, type RunStore } from '../../harness/histories/store.ts';
 import type { SuiteProgress } from '../../harness/suite/options.ts';
 import { appName } from '../../reports/html/assets.ts';
+import { pointReplay } from '../../reports/replay-command.ts';
 import type { SuiteStart } from '../../reports/reporter.ts';
 import { createLiveFile } from '../../reports/server/live.ts';
 import type { Context } from '../context.ts';
@@ -105,8 +107,9 @@ export async function publish(
     const produced = await produce({
       store,
       signal,
-      progress(progress) {
-        for (const reporter of reporters) reporter.progress(progress);
+      progress({ at, ...progress }) {
+        const replay = at && pointReplay(withReplayInfo(at.finding, request, context.folder), baseSeed, at.point);
+        for (const reporter of reporters) reporter.progress({ ...progress, ...defined({ replay }) });
       },
       finding(finding) {
         const completed = complete(finding);

@@ -23,7 +23,7 @@ import type { Invariant } from './invariants/invariant.ts';
 import { mistake, preview, refuseUnknownKeys } from './mistakes.ts';
 import { layoutOf, type ServiceNodes } from './nodes.ts';
 import { patternsOf } from './patterns.ts';
-import { withPointTests } from './points/kinds.ts';
+import { withPointTests } from './points/tests.ts';
 import { layoutOfPrograms, type Programs, resolvePrograms, type ServicePrograms } from './programs.ts';
 import { tryRead, withShapeCheck } from './read-shapes.ts';
 import { type ServiceStatus, statusHooks } from './status.ts';

@@ -80,7 +80,7 @@ export function jobsOf(
   let planned = searchedBefore + sumOf(plan.map(({ share }) => (share.to - share.from) * repeat));
   all.done += done;
   all.planned += planned;
-  const notify = (news: Pick<SuiteProgress, 'doing' | 'isStep' | 'failure'>): void =>
+  const notify = (news: Pick<SuiteProgress, 'doing' | 'isStep' | 'failure' | 'at'>): void =>
     options.progress?.({ pattern: pattern.id, done, planned, all: { ...all }, ...news });
   return plan.map(({ test, variants, share }, index) => ({
     target,
@@ -110,7 +110,7 @@ export function jobsOf(
       log.save();
     },
     doing: (doing, isStep) => notify({ doing, ...defined({ isStep }) }),
-    announce: (failure) => notify({ doing: 'failed', failure }),
+    announce: (failure, at) => notify({ doing: 'failed', failure, ...defined({ at }) }),
     tick(ran, runs) {
       const unplanned = mustPass(ran) ? Math.max(0, done + runs - planned) : runs;
       done += runs;

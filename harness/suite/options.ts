@@ -26,8 +26,10 @@ export interface SuiteProgress {
   readonly doing?: string;
   /** `doing` is a new step, which is worth a line in a log. */
   readonly isStep?: boolean;
-  /** A failure that has just been found in a simulated service. Its finding follows once it is shrunk. */
+  /** A failure that has just been found. Its finding follows when the test has ended. */
   readonly failure?: string;
+  /** For a failure at a point: the test's finding so far, and the point. */
+  readonly at?: { readonly finding: Finding; readonly point: string | undefined };
   /** The whole suite, including patterns that have not started. */
   readonly all: {
     readonly done: number;

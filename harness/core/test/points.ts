@@ -4,7 +4,7 @@
  */
 import type { Driver } from '../model/driver.ts';
 import type { History, JsonObject, Nanos } from '../model/types.ts';
-import type { Verdict } from '../model/verdict.ts';
+import type { Anomaly, Verdict } from '../model/verdict.ts';
 import type { Outcome } from './outcome.ts';
 
 /** The user's choice of points. */
@@ -28,6 +28,8 @@ export interface ExploreOptions extends PointSelection {
   isOwn(id: string): boolean;
   /** @param isStep a new step has begun, which is worth a line in a log */
   status(text: string, isStep: boolean): void;
+  /** Called as soon as a finding is confirmed, if the test goes on after it. */
+  found?(anomaly: Anomaly): void;
 }
 
 /** @throws HarnessError if the selection cannot apply. No container has started by then. */

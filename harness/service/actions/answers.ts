@@ -1,6 +1,7 @@
 /** How the service answered one attempt of an action. The status decides, never the words of the body. */
 import { hasErrorKind } from '../../core/measure/outcomes.ts';
-import type { Completion } from '../../core/model/types.ts';
+import type { Completion, Operation } from '../../core/model/types.ts';
+import { preview } from '../mistakes.ts';
 
 /**
  * - `refused`: an ordinary refusal, such as "sold out".
@@ -28,3 +29,13 @@ export function answerOf(completion: Completion, accepted: readonly number[] = [
   if (status >= 500) return 'error';
   return hasErrorKind(completion, 'precondition') || hasErrorKind(completion, 'bad-request') ? 'refused' : 'unknown';
 }
+
+/** @param action the one that was to run, if `operation` may be an earlier step's */
+export function refusalOf({ completion, action: step }: Operation, action = step): string {
+  if (completion.type === 'ok') return 'accepted';
+  const reason = completion.output === undefined ? completion.error : preview(completion.output);
+  return step === action ? reason : `${reason} in the earlier step \`${step}\``;
+}
+
+export const isAccepted = ({ completion }: Operation): boolean => completion.type === 'ok';
+export const isError = ({ completion }: Operation): boolean => ['error', 'unknown'].includes(answerOf(completion));

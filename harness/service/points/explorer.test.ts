@@ -5,7 +5,7 @@ import type { PointSelection } from '../../core/test/points.ts';
 import { action, resolveActions } from '../actions/action.ts';
 import { flow } from '../actions/flow.ts';
 import { createExplorer } from './explorer.ts';
-import type { TestKind } from './kind.ts';
+import type { PointTest } from './run.ts';
 
 const clock = vi.hoisted(() => {
   const state = { now: 0 };
@@ -13,25 +13,32 @@ const clock = vi.hoisted(() => {
   return state;
 });
 
+vi.mock('./learn/idle.ts', () => ({ observeIdle: async () => true }));
+
 const run = async (): Promise<null> => null;
 const actions = resolveActions({ order: action({ run }), buy: flow().step('cart', run).step('pay', run) });
 const points = [...actions.keys()].map((name) => ({ id: name, action: name, call: '', fault: '', window: '' }));
 
 /** Discovery and each point take 10 s. */
-const kind: TestKind = {
+const kind: PointTest = {
   name: 'any',
   title: '',
   about: '',
   checkers: () => [],
-  driver: (_, __, tracker) => async () => {
-    clock.now += 10_000;
-    for (const point of tracker.choose(points, points)) {
-      clock.now += 10_000;
-      tracker.tried(point, { holds: true, evidence: [] }, 0);
-    }
-    return [];
-  },
+  stages: () => ({
+    learn: () => after10s(true),
+    plan: async () => ({ all: points, ordered: points }),
+    named: () => [],
+    tryPoint: () => after10s({ holds: true, outcome: 'PASS' } as const),
+    finish: async () => true,
+    close: () => undefined,
+  }),
 };
+
+async function after10s<Value>(value: Value): Promise<Value> {
+  clock.now += 10_000;
+  return value;
+}
 
 async function explore(selection: PointSelection) {
   const explorer = createExplorer(kind, { actions, invariants: [] }, [], {
@@ -39,7 +46,10 @@ async function explore(selection: PointSelection) {
     isOwn: () => true,
     status() {},
   });
-  const doubts = await explorer.begin()({} as Controls);
+  const doubts = await explorer.begin()({
+    cluster: { now: () => 0, calls: { watch() {} } },
+    mask: String,
+  } as unknown as Controls);
   const { partial, notes, points: found } = explorer.sweep();
   return { outcomes: found.map(({ id, outcome }) => `${id} ${outcome}`).join(), partial, notes, doubts };
 }
@@ -57,7 +67,7 @@ test('a search that the budget cuts short says so, and is inconclusive only if n
   expect(await explore({ budget: seconds(15) })).toEqual({
     outcomes: 'order PASS,buy.cart SKIPPED,buy.pay SKIPPED',
     partial: true,
-    notes: [expect.stringContaining('budget of 15 s ran out')],
+    notes: [expect.stringMatching(/15 s ran out.* 2 points would take about 20 s.*--budget 1m.*--shard 1\/3/)],
     doubts: [],
   });
   expect((await explore({ budget: seconds(5) })).doubts).toHaveLength(1);

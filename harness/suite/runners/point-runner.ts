@@ -5,7 +5,7 @@
 
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import type { Overrides, RunResult, Shard } from '../../core/model/finding.ts';
+import type { Finding, Overrides, RunResult, Shard } from '../../core/model/finding.ts';
 import type { Explore, Explorer, PointSelection } from '../../core/test/points.ts';
 import { defined } from '../../core/util/defined.ts';
 import { HarnessError } from '../../core/util/errors.ts';
@@ -17,9 +17,10 @@ import { runConfigOf } from '../../run/run-config.ts';
 import type { Runner } from '../examine.ts';
 import { sumVerified, verifiedOf, violationOf } from '../results/runs.ts';
 import { attemptLive, type LiveOptions } from './live-runner.ts';
+import type { SimOptions } from './session.ts';
 import { storedRun } from './stored-run.ts';
 
-export interface PointOptions extends LiveOptions {
+export interface PointOptions extends LiveOptions, Pick<SimOptions, 'announce'> {
   readonly selection: PointSelection;
   readonly shard: Shard;
   /** The suite has no other test, so a mistake in this one refuses it. */
@@ -30,10 +31,16 @@ export interface PointOptions extends LiveOptions {
 export const overridesOfPoints = ({ nodes, set }: Overrides): Overrides => defined({ nodes, set });
 
 export function createPointRunner(explore: Explore, options: PointOptions): Runner {
-  const { selection, shard, baseSeed: seed, isAlone } = options;
+  const { selection, shard, baseSeed: seed, isAlone, pattern, target, world } = options;
   const isOwn = (id: string): boolean =>
     createHash('sha256').update(id).digest().readUInt32BE() % shard.of === shard.index - 1;
-  const explorer = explore({ ...selection, isOwn, status: options.doing });
+  const finding: Finding = { pattern, target: target.name, world, outcome: 'FAIL', tests: [], milliseconds: 0 };
+  const explorer = explore({
+    ...selection,
+    isOwn,
+    status: options.doing,
+    found: ({ name, id = name, because, point }) => options.announce(`found ${id}: ${because}`, { finding, point }),
+  });
   const runs: RunResult[] = [];
   return {
     async verify() {

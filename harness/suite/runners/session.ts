@@ -10,6 +10,7 @@ import { seedText } from '../../core/util/random.ts';
 import { historyName, listLogs, logsName } from '../../histories/store.ts';
 import { namesOf } from '../../run/registry.ts';
 import type { ExamineOptions } from '../examine.ts';
+import type { SuiteProgress } from '../options.ts';
 import type { TestProgress } from '../results/progress.ts';
 import type { Mutator } from '../search/corpus.ts';
 import type { Pool } from '../workers/pool.ts';
@@ -34,7 +35,7 @@ export interface SimOptions extends ExamineOptions {
   /** Called after each batch. */
   save(update: Partial<TestProgress>): void;
   /** Reports a failure before its finding is complete. */
-  announce(failure: string): void;
+  announce(failure: string, at?: SuiteProgress['at']): void;
 }
 
 /** The state that the steps of one test share. */

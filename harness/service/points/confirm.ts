@@ -1,0 +1,98 @@
+/** Decides what a point of a flow showed. A finding is a difference that recurs, and that a client or provider can see. */
+
+import type { Operation } from '../../core/model/types.ts';
+import { answerOf, isError } from '../actions/answers.ts';
+import { type Assessment, baselinesFor } from './check/assess.ts';
+import { keyOf } from './check/facts.ts';
+import { isVisible, valuesIn } from './check/rules.ts';
+import { execute } from './execute/schedule.ts';
+import type { Baselines } from './learn/baselines.ts';
+import type { Execution, FlowPoint } from './model.ts';
+import type { NoFinding, Result } from './report/account.ts';
+import { diagnose, isRace } from './report/diagnosis.ts';
+import { anomalyOf, sentenceOf } from './report/finding.ts';
+
+/** How often a request may pass the trap before its point is given up. */
+const maxMisses = 3;
+/** How often the nearest baseline runs again before a finding is reported. */
+const moreRuns = 4;
+
+/** Executes the point's schedule, and compares it with the baselines. Resolves to the reason if that proves nothing. */
+export async function tryOnce(
+  baselines: Baselines,
+  point: FlowPoint,
+  { isThorough = false, isPatient = false } = {},
+): Promise<Assessment | string> {
+  const isRepaired = (soFar: Execution): boolean =>
+    baselinesFor(point, soFar)
+      .map((baseline) => baselines.compare(soFar, baseline))
+      .some(({ runs, differences }) => runs.length > 0 && differences.length === 0);
+  for (let misses = 0; misses < maxMisses; misses++) {
+    const tried = await execute(baselines.flows, point.schedule, {
+      point,
+      isThorough,
+      ...(isPatient && { isRepaired }),
+    });
+    if (tried.snapshots.length > 0) return tried.injected?.inconclusive ?? baselines.assess(point, tried);
+  }
+  return `the fault was not injected: ${maxMisses} requests did not make this call`;
+}
+
+/** Points that differ in the same way share one confirmation. */
+export function createConfirmer(baselines: Baselines): (point: FlowPoint, first: Assessment) => Promise<Result> {
+  const known = new Map<string, Result>();
+  return async (point, first) => {
+    const { kind, tried, differences } = first;
+    if (kind === 'same') {
+      const usual = baselinesFor(point, tried).flatMap(baselines.runsOf).flatMap(refusalsIn);
+      const newRefusal = refusalsIn(tried).find(({ action }) => !usual.some((other) => other.action === action));
+      return { kind, hasError: tried.operations.some(isError), newRefusal };
+    }
+    const { id } = diagnose(point, first);
+    const signature = JSON.stringify([id, point.action, point.fault, tried.accepted, differences.map(keyOf).sort()]);
+    const shared = known.get(signature) ?? (kind === 'visible' ? known.get(id) : undefined);
+    const result = shared ?? (await confirm(baselines, point, first));
+    if (result.kind === 'finding') known.set(id, result).set(signature, result);
+    // What did not recur says nothing about the next point.
+    if (result.kind === 'suspicion' && result.reason !== 'once') known.set(signature, result);
+    return result;
+  };
+}
+
+const refusalsIn = ({ operations }: Execution): readonly Operation[] =>
+  operations.filter(({ completion }) => answerOf(completion) === 'refused');
+
+/** Each try is assessed anew at the end, when the baselines have more runs and so show more of what varies. */
+async function confirm(baselines: Baselines, point: FlowPoint, first: Assessment): Promise<Result> {
+  const { executor, tails } = baselines.flows;
+  executor.progress(['step', 'confirming a difference']);
+  function suspicion(assessment: Assessment, reason: NoFinding): Result {
+    if (assessment.kind === 'same') return { kind: 'same' };
+    return { kind: 'suspicion', id: diagnose(point, assessment).id, sentence: sentenceOf(point, assessment), reason };
+  }
+  // The later steps may bring a hidden difference to light, or show that a retry has not repaired it.
+  const isThorough = !isRace(point) || first.kind !== 'visible';
+  const mayRepair = isRace(point)
+    ? point.schedule.requests.some(({ step }) => tails.has(step))
+    : first.tried.injected !== undefined;
+  const tries = [first.tried];
+  let last = first;
+  for (const isPatient of [false, mayRepair]) {
+    const next = await tryOnce(baselines, point, { isThorough, isPatient });
+    if (typeof next === 'string') return { kind: 'inconclusive', because: next };
+    if (next.kind === 'same')
+      return suspicion(await baselines.assess(point, last.tried), isPatient ? 'repaired' : 'once');
+    if (next.kind !== 'visible') return suspicion(next, next.kind);
+    tries.push(next.tried);
+    last = next;
+  }
+  // A random value, such as the group in an A/B test, may have been the same in a few runs by chance.
+  await baselines.run(last.baseline, last.runs.length + moreRuns);
+  last = await baselines.assess(point, last.tried);
+  const differences = last.differences.filter(
+    (difference) => baselines.countVarying(difference) < 2 && new Set(valuesIn(tries, difference)).size === 1,
+  );
+  if (last.kind !== 'visible' || !differences.some(isVisible)) return suspicion(last, 'once');
+  const anomaly = anomalyOf(point, { ...last, differences });
+  return { kind: 'finding', id: anomaly.id as string, anomaly };
+}

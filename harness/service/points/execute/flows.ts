@@ -1,0 +1,225 @@
+/** Runs the steps of flows under fresh names, one at a time, and waits for their work. */
+
+import { isWrite } from '../../../core/calls/effects.ts';
+import { milliseconds, seconds } from '../../../core/model/define.ts';
+import { type StepInput, stepNameOf } from '../../../core/model/flow-step.ts';
+import type { Json, JsonObject, Nanos, Operation } from '../../../core/model/types.ts';
+import { without } from '../../../core/util/groups.ts';
+import type { ResolvedAction } from '../../actions/action.ts';
+import { isAccepted, isError, refusalOf } from '../../actions/answers.ts';
+import { requestOf } from '../../actions/requests.ts';
+import type { Observer } from '../../changes/observer.ts';
+import { familyOf, signatureOf, startOf } from '../calls/traffic.ts';
+import type { Profile, View } from '../model.ts';
+import type { Executor } from './executor.ts';
+
+/** One run of a flow. */
+export interface Instance {
+  readonly key: string;
+  readonly user: number;
+  readonly input: Json;
+  readonly outputs: JsonObject;
+  readonly inSecondSession?: true;
+}
+
+/** Flows that have come as far as a step, and what their reads show there. */
+export interface Start {
+  readonly step: string;
+  readonly instances: readonly Instance[];
+  readonly views: ReadonlyMap<string, View>;
+}
+
+/** The work that a step leaves for after its answer. */
+interface Tail {
+  /** Its writes, by `familyOf`, with those before the answer. */
+  readonly writes: readonly string[];
+  /** How long it may pause. */
+  readonly pause: Nanos;
+}
+
+/** The flow cannot go on, so that nothing can be learned about the step. */
+export class Refusal extends Error {}
+
+/** How long an application without background work may take to clean up after its answer. */
+const moment = milliseconds(25);
+const maxAttempts = 6;
+const maxReadAttempts = 8;
+/** With this step, an input such as `index % 3` is the same in every run, and one such as `index / 7` never is. */
+const indexStep = 12;
+/** Names have the same length, so that none is part of another. */
+const firstName = 100_001;
+
+export class FlowRunner {
+  readonly executor: Executor;
+  readonly observer: Observer;
+  /** By step. A step without one has done all its work when it answers. */
+  readonly tails = new Map<string, Tail>();
+  /** By step: how long its answer usually takes. */
+  readonly latencies = new Map<string, Nanos>();
+  readonly profile: Profile = { ignored: new Map(), varying: new Map() };
+  /** A start that a refused request has left as it was. Only the next schedule may use it. */
+  unused: Start | undefined;
+  #names = 0;
+
+  constructor(executor: Executor, observer: Observer) {
+    this.executor = executor;
+    this.observer = observer;
+  }
+
+  actionOf = (step: string): ResolvedAction => this.executor.application.actions.get(step) as ResolvedAction;
+
+  isRead = (step: string): boolean => this.actionOf(step).step?.isRead === true;
+
+  /** All steps of the flow that this one belongs to. */
+  stepsAround(step: string): readonly string[] {
+    const flow = this.actionOf(step).step?.flow;
+    return [...this.executor.application.actions]
+      .filter(([, other]) => other.step?.flow === flow)
+      .map(([name]) => name);
+  }
+
+  /** One instance for each user. They get neighbouring indexes and the same random numbers, so they compete for the same things. */
+  fresh(step: string, users: number): Instance[] {
+    const index = this.#names * indexStep;
+    return Array.from({ length: users }, (_, user) => {
+      const { input } = requestOf(
+        step,
+        this.actionOf(step),
+        index + user,
+        this.executor.controls.random.split('input'),
+      );
+      const key = `${this.executor.prefixOf(step)}${firstName + this.#names++}`;
+      return {
+        key,
+        user: user % (this.executor.application.users ?? 1),
+        input: (input as StepInput).input,
+        outputs: {},
+      };
+    });
+  }
+
+  /** @param side requests of different sides go to different replicas */
+  send({ key, ...carried }: Instance, action: string, side = 0): () => Operation {
+    const { clientNodes } = this.executor.controls;
+    return this.executor.send(
+      { action, key, input: { ...carried, isProbe: true } },
+      clientNodes[side % clientNodes.length],
+    );
+  }
+
+  /** Sends a step and waits for its work. */
+  async perform(instance: Instance, step: string, side = 0): Promise<Operation> {
+    const operation = await this.executor.ended(this.send(instance, step, side));
+    if (!this.isRead(step)) await this.untilDone([operation]);
+    return operation;
+  }
+
+  /** Fresh instances that have come as far as this step. @throws Refusal */
+  async before(step: string, users: number): Promise<Instance[]> {
+    // After a fault, the first requests may meet dead connections.
+    for (let attempt = 1; ; attempt++) {
+      const instances = this.fresh(step, users);
+      let refused: Operation | undefined;
+      for (const [index, instance] of instances.entries()) {
+        for (const earlier of refused ? [] : (this.actionOf(step).step?.earlier ?? [])) {
+          const operation = await this.executor.ended(this.send(instances[index] ?? instance, earlier));
+          if (this.tails.has(earlier)) await this.untilDone([operation]);
+          instances[index] = withOutput(instances[index] ?? instance, operation);
+          if (!isAccepted(operation) && !this.isRead(earlier)) refused = operation;
+          if (refused) break;
+        }
+      }
+      if (refused === undefined) return instances;
+      if (attempt === maxAttempts)
+        throw new Refusal(`\`${refused.action}\` is no longer accepted (${refusalOf(refused)})`);
+      await this.executor.controls.sleep(milliseconds(100 * 2 ** attempt));
+    }
+  }
+
+  /** @throws Refusal */
+  async start(step: string, users: number): Promise<Start> {
+    const { unused } = this;
+    this.unused = undefined;
+    if (unused?.step === step && unused.instances.length === users) return unused;
+    const views = new Map<string, View>();
+    const instances: Instance[] = [];
+    for (const instance of await this.before(step, users)) {
+      const view = await this.view(instance, step);
+      views.set(instance.key, view);
+      // A step may need the output of a read, although the flow has not come so far.
+      const { outputs } = [...view.values()].map(({ operation }) => operation).reduce(withOutput, instance);
+      instances.push({ ...instance, outputs: { ...outputs, ...instance.outputs } });
+    }
+    await this.executor.controls.sleep(milliseconds(10));
+    await this.observer.drain();
+    return { step, instances, views };
+  }
+
+  /**
+   * Runs all reads of the step's flow. A read that newly fails is repeated, because a fault may have left a dead connection.
+   *
+   * @param known a view of the same state by the same client, with another output of the step
+   */
+  async view(start: Instance, step: string, before?: View, known?: View): Promise<View> {
+    const view = new Map(known);
+    let instance = start;
+    for (const read of this.stepsAround(step).filter(this.isRead)) {
+      const earlier = before?.get(read)?.operation;
+      // A read that succeeded before the step does not need its output.
+      const shared = earlier && isAccepted(earlier) ? known?.get(read)?.operation : undefined;
+      let operation = shared ?? (await this.perform(instance, read));
+      for (
+        let attempt = 1;
+        attempt < maxReadAttempts && isError(operation) && earlier && !isError(earlier);
+        attempt++
+      ) {
+        await this.executor.controls.sleep(milliseconds(100 * attempt));
+        operation = await this.perform(instance, read);
+      }
+      const { completion } = operation;
+      view.set(read, {
+        operation,
+        outputs: completion.type === 'ok' ? [this.observer.safe(completion.output, read)] : [],
+      });
+      instance = withOutput(instance, operation);
+    }
+    return view;
+  }
+
+  /** Waits until the requests cause no more calls. */
+  async untilDone(operations: readonly Operation[]): Promise<void> {
+    const [{ calledAt: since, key = '' }] = operations as [Operation];
+    const { executor } = this;
+    const tails = operations.flatMap(({ action }) => this.tails.get(action) ?? []);
+    const [writes, pause] = [
+      tails.flatMap((tail) => tail.writes),
+      Math.max(moment, ...tails.map((tail) => tail.pause)),
+    ];
+    const answeredAt = Math.max(...operations.map(({ returnedAt = since }) => returnedAt));
+    const isDone = async (): Promise<boolean> => {
+      const open = await executor.calls.flush();
+      if (open.some((call) => call.sentAt >= since && !executor.background.has(signatureOf(call)) && isWrite(call)))
+        return false;
+      const own = executor.ownSince(since, key);
+      const last = Math.max(answeredAt, ...own.map((call) => call.answeredAt ?? startOf(call)));
+      const isComplete = tails.length > 0 && without(writes, own.map(familyOf)).length === 0;
+      return executor.now() - last >= (isComplete ? 4 * moment : pause);
+    };
+    await executor.controls.sleep(Math.max(0, answeredAt + moment - executor.now()));
+    await executor.until(isDone, milliseconds(2000) + 3 * pause, moment);
+  }
+
+  /** Waits until calls of these families have been made since the request, or until the time is up. */
+  async untilMade({ calledAt, key = '' }: Operation, families: readonly string[], limit: Nanos): Promise<boolean> {
+    const made = (): string[] => this.executor.ownSince(calledAt, key).map(familyOf);
+    return this.executor.until(() => without(families, made()).length === 0, limit, 2 * moment);
+  }
+
+  /** How long an application may take to repair itself, to redeliver a job, or to start again. */
+  patience = (): Nanos => seconds(this.executor.isSimulated() ? 65 : 15);
+}
+
+export const withOutput = (instance: Instance, { action, completion }: Operation): Instance =>
+  completion.type === 'ok'
+    ? { ...instance, outputs: { ...instance.outputs, [stepNameOf(action)]: completion.output } }
+    : instance;

@@ -1,0 +1,198 @@
+/** Runs each flow without faults, to learn the calls of its steps, how long their work takes, and what changes by itself. */
+
+import { isWrite } from '../../../core/calls/effects.ts';
+import { isControl } from '../../../core/calls/transactions.ts';
+import { serviceOf } from '../../../core/faults/topology.ts';
+import { milliseconds, seconds } from '../../../core/model/define.ts';
+import type { Nanos, Operation } from '../../../core/model/types.ts';
+import { groupsOf } from '../../../core/util/groups.ts';
+import { memoized } from '../../../core/util/memoized.ts';
+import { isAccepted, refusalOf } from '../../actions/answers.ts';
+import { nextStep } from '../../actions/steps.ts';
+import { commonCalls } from '../calls/samples.ts';
+import { familyOf, startOf, statementOf } from '../calls/traffic.ts';
+import { factsOfRows } from '../check/facts.ts';
+import { atAnyStage, varyingIn } from '../check/rules.ts';
+import type { Executor } from '../execute/executor.ts';
+import { type FlowRunner, type Instance, withOutput } from '../execute/flows.ts';
+import { sampleQuiet } from '../execute/steps.ts';
+import type { Execution, Fact, Profile, Snapshot, StepProfile } from '../model.ts';
+
+const waits = {
+  simulated: { delayed: seconds(65), periodic: seconds(65) },
+  real: { delayed: seconds(5), periodic: seconds(12) },
+};
+
+/**
+ * Fills caches, lets the application create what it creates on first use, and reports the mistakes in the flows as a load would.
+ * Resolves to how long the work of a step may pause.
+ */
+export async function warmUpFlows(executor: Executor, firstSteps: readonly string[]): Promise<Nanos> {
+  const since = executor.now();
+  for (const first of firstSteps) {
+    let request = executor.fresh(first);
+    for (let step = executor.application.actions.get(first)?.step; step !== undefined; ) {
+      const { completion } = await executor.ended(executor.send(request));
+      const next = nextStep(executor.application.actions, request, completion.type === 'ok' ? completion.output : null);
+      if (next === undefined || (completion.type !== 'ok' && !step.isRead)) break;
+      request = { ...request, ...next };
+      step = executor.application.actions.get(next.action)?.step;
+    }
+  }
+  const { delayed, periodic } = executor.isSimulated() ? waits.simulated : waits.real;
+  const end = executor.now();
+  const late = () =>
+    executor
+      .ownSince(since, executor.prefixOf(firstSteps[0] ?? ''))
+      .filter((call) => startOf(call) > end + sampleQuiet);
+  await executor.wait(delayed, 'delayed work');
+  await executor.calls.flush();
+  if (late().length === 0) return sampleQuiet;
+  const idle = await executor.observeIdleAgain(periodic);
+  executor.addBackground(idle);
+  const own = executor.ownSince(since, executor.prefixOf(firstSteps[0] ?? ''));
+  // Work that waits for a slow poll may take a whole period. A broker that pushes a message has none.
+  const periods = own
+    .filter(({ isPush }) => !isPush)
+    .filter((call) => call.isPoll || idle.some(({ request }) => request === call.request))
+    .map(
+      (poll) =>
+        periodic /
+        Math.max(1, idle.filter((call) => call.from === poll.from && statementOf(call) === statementOf(poll)).length),
+    );
+  return Math.round(
+    Math.max(
+      sampleQuiet,
+      ...late()
+        .filter(isWrite)
+        .map((call) => startOf(call) - end + seconds(1)),
+      ...periods.map((period) => 1.5 * period),
+    ),
+  );
+}
+
+type Sample = Execution & { readonly operation: Operation };
+
+/**
+ * Resolves to the steps that can be tested, up to the first one that is not accepted.
+ *
+ * @param inconclusive receives the reason for each other step
+ */
+export async function learnFlow(flows: FlowRunner, first: string, pause: Nanos, inconclusive: Set<string>) {
+  const earlier = await sampleFlow(flows, first, () => pause, inconclusive);
+  const slow = earlier.filter(hasTail).map(({ operation }) => operation.action);
+  const later = await sampleFlow(
+    flows,
+    first,
+    (step) => (slow.includes(step) ? pause : milliseconds(200)),
+    inconclusive,
+  );
+  const learned = groupsOf([...earlier, ...later], ({ operation }) => operation.action).filter(
+    (both) => both.length === 2,
+  );
+  const callsOf = memoized((both: readonly Sample[]) => commonCalls(both.map(({ calls }) => calls)));
+  const codeOf = (both: readonly Sample[]): string => callsOf(both).map(statementOf).join();
+  const blind = whyBlind(flows, first);
+  if (blind !== undefined && inconclusive.size === 0) inconclusive.add(blind);
+  return learned.flatMap((both): StepProfile[] => {
+    const { operation, snapshots } = both[1] as Sample;
+    const [step, calls] = [operation.action, callsOf(both)];
+    const gaps = both.flatMap((one) =>
+      one.calls.slice(1).map((call, index) => startOf(call) - startOf(one.calls[index] ?? call)),
+    );
+    const writes = calls.filter(isWrite).map(familyOf);
+    if (both.some(hasTail)) flows.tails.set(step, { writes, pause: Math.max(pause, ...gaps.map((gap) => 1.5 * gap)) });
+    flows.latencies.set(step, (operation.returnedAt ?? 0) - operation.calledAt);
+    noteVarying(flows.profile, step, both);
+    const like = learned.find((other) => codeOf(other) === codeOf(both))?.[0].operation.action ?? step;
+    const changed = snapshots.flatMap(({ stores, providers }) => [...stores, ...providers]).map(({ table }) => table);
+    const tables = new Set(changed.filter((table) => !flows.profile.ignored.has(table)));
+    const profile = { step, calls, operation, tables, like };
+    const reason = whyUnlearned(profile);
+    if (reason !== undefined) inconclusive.add(reason);
+    return reason === undefined ? [profile] : [];
+  });
+}
+
+/** Runs the flow once, with all of its reads between any two steps. */
+async function sampleFlow(
+  flows: FlowRunner,
+  first: string,
+  pauseOf: (step: string) => Nanos,
+  inconclusive: Set<string>,
+) {
+  const { executor } = flows;
+  const samples: Sample[] = [];
+  let [instance] = flows.fresh(first, 1) as [Instance];
+  let view = await flows.view(instance, first);
+  for (const step of flows.stepsAround(first)) {
+    const read = view.get(step);
+    if (read !== undefined) {
+      instance = withOutput(instance, read.operation);
+      continue;
+    }
+    executor.progress(['step', `learning what \`${step}\` does`]);
+    await executor.controls.sleep(milliseconds(50));
+    await ignoreChanges(flows);
+    const operation = await executor.ended(flows.send(instance, step));
+    if (!isAccepted(operation)) {
+      inconclusive.add(`\`${step}\` was not accepted without any fault (${refusalOf(operation)})`);
+      break;
+    }
+    instance = withOutput(instance, operation);
+    await executor.controls.sleep(pauseOf(step));
+    await executor.untilQuiet(operation.calledAt, instance.key, pauseOf(step));
+    const [before, changes, calls] = [view, await flows.observer.drain(), await executor.callsOf(operation)];
+    view = await flows.view(instance, step);
+    const snapshots: Snapshot[] = [{ stage: 'at once', ...changes, views: [[before, view]], answered: [] }];
+    samples.push({ operation, operations: [operation], keys: [instance.key], accepted: [true], calls, snapshots });
+  }
+  return samples;
+}
+
+/** A read that finds nothing at any stage of the flow has a wrong path, and would hide every difference. */
+function whyBlind(flows: FlowRunner, first: string): string | undefined {
+  const attemptsOf = (read: string): readonly Operation[] =>
+    flows.executor.requests().filter(({ action }) => action === read);
+  const finds = ({ completion }: Operation): boolean =>
+    completion.type === 'ok' && completion.notes?.notFound === undefined;
+  const last = flows
+    .stepsAround(first)
+    .filter(flows.isRead)
+    .map(attemptsOf)
+    .find((attempts) => !attempts.some(finds))
+    ?.at(-1);
+  return last && `the read \`${last.action}\` never succeeded (${isAccepted(last) ? 'HTTP 404' : refusalOf(last)})`;
+}
+
+/** Whether it went on after its answer, or handed work to a service that may be slower another time. */
+function hasTail({ operation: { returnedAt = 0 }, calls }: Sample): boolean {
+  const served = new Set([calls[0]?.from ?? '', ...calls.map(({ to }) => to)].map(serviceOf));
+  return calls.some(
+    (call) =>
+      !isControl(call) &&
+      (call.isPoll || !served.has(serviceOf(call.from)) || (isWrite(call) && call.sentAt > returnedAt)),
+  );
+}
+
+/** A table that grows by itself is ignored as a whole. Of any other, only the columns that changed are. */
+export async function ignoreChanges({ observer, profile }: FlowRunner): Promise<void> {
+  for (const { subject, path } of factsOfRows((await observer.drain()).stores))
+    profile.ignored.set(subject + path, 'background');
+}
+
+export function noteVarying({ varying }: Profile, step: string, runs: readonly Execution[]): void {
+  const known = varying.get(step) ?? new Map<string, Fact>();
+  for (const fact of varyingIn(runs)) if (!known.has(atAnyStage(fact))) known.set(atAnyStage(fact), fact);
+  varying.set(step, known);
+}
+
+function whyUnlearned({ step, calls, tables, operation: { completion } }: StepProfile): string | undefined {
+  const writes = completion.notes?.writes;
+  if (writes !== undefined)
+    return `\`${step}\` sends ${writes} requests that may write, so it cannot be atomic: make each a step`;
+  if (!calls.some(isWrite)) return `\`${step}\` makes no call that writes: if it changes nothing, add it with \`read\``;
+  if (tables.size === 0)
+    return `the effect of \`${step}\` could not be learned: it changed no row, no Redis key without an expiry, and sent nothing to a stub. Test it with an invariant`;
+  return undefined;
+}

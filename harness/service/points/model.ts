@@ -1,0 +1,124 @@
+/** The data that passes between the stages of `races` and `all-or-nothing`. */
+import type { Call, Json, Nanos, Operation } from '../../core/model/types.ts';
+import type { PointInfo } from '../../core/test/points.ts';
+import type { Changes } from '../changes/observer.ts';
+import type { NumberedCall } from './calls/traffic.ts';
+import type { CallSite } from './calls/trap.ts';
+
+/** What a step that writes does when nothing goes wrong. */
+export interface StepProfile {
+  readonly step: string;
+  /** The calls that it made both times. */
+  readonly calls: readonly NumberedCall[];
+  readonly operation: Operation;
+  /** The tables that it changed. */
+  readonly tables: ReadonlySet<string>;
+  /** The first step of the flow that makes the same calls, and so probably runs the same code. */
+  readonly like: string;
+}
+
+/** What the runs without faults have shown so far. */
+export interface Profile {
+  /** The tables and fields that are not compared, and why. */
+  readonly ignored: Map<string, 'background'>;
+  /** By step: the facts that differed between equal runs of it, such as a new row's ID. */
+  readonly varying: Map<string, Map<string, Fact>>;
+}
+
+export interface FlowRequest {
+  readonly step: string;
+  /** Who sends it, if not the flow's own client. Another user has a name of their own, and the same input. */
+  readonly from?: 'another-user' | 'another-session' | undefined;
+}
+
+/** `request` and `meanwhile` are indexes into the schedule's requests. Different requests go to different replicas. */
+export type Move =
+  /** Sends a request and waits for its work. The client never sees a `lost` answer. Without a `required` success, the run ends. */
+  | { readonly do: 'send'; readonly request: number; readonly answer?: 'lost' | 'required' | undefined }
+  /** Sends a request into a fault, perhaps sends another one meanwhile, and heals the fault. */
+  | { readonly do: 'inject'; readonly request: number; readonly site: CallSite; readonly meanwhile?: number }
+  /** Takes a snapshot of the stores, the stubs and the flow's reads. */
+  | { readonly do: 'read' }
+  /** Unless the client has seen success, sends the request again and takes another snapshot. */
+  | { readonly do: 'retry'; readonly request: number };
+
+export interface Schedule {
+  /** The flow runs under a fresh name up to this step, and then the moves begin. */
+  readonly before: string;
+  readonly requests: readonly FlowRequest[];
+  readonly moves: readonly Move[];
+}
+
+/** Whether one client sends the same request twice, so that it makes no difference which came first. */
+export const isTwice = ([a, b]: readonly FlowRequest[]): boolean => a?.step === b?.step && a?.from === b?.from;
+
+/** A schedule without faults, and so one way in which the requests may end, such as "pay, then cancel". */
+export interface Baseline {
+  readonly name: string;
+  readonly schedule: Schedule;
+  /** It applies only to a try in which the clients saw exactly these requests succeed. */
+  readonly ifAccepted?: readonly boolean[] | undefined;
+}
+
+export interface FlowPoint extends PointInfo {
+  /** The points of a group, such as those of one pair of steps, mostly show the same finding. */
+  readonly group: string;
+  /** Lower ranks are tried first. */
+  readonly rank: number;
+  /** The ID of its finding, without the kind of anomaly: `buy.add+buy.pay`, or `buy.pay/api`. */
+  readonly place: string;
+  readonly schedule: Schedule;
+  /** The likeliest first. */
+  readonly baselines: readonly Baseline[];
+}
+
+/** The answer of each read of the flow. `outputs` has its masked output, if it succeeded. */
+export type View = ReadonlyMap<string, { readonly operation: Operation; readonly outputs: readonly Json[] }>;
+
+/** All that has changed since the moves began. */
+export interface Snapshot extends Changes {
+  readonly stage: Stage;
+  /** For each client. */
+  readonly views: readonly (readonly [before: View, after: View])[];
+  /** The requests whose answers belong to the stage. */
+  readonly answered: readonly Operation[];
+}
+
+/** A fault that has been injected and healed. */
+export interface Injected {
+  /** Its ID in the history. */
+  readonly fault: number;
+  readonly call: Call;
+  readonly evidence: string;
+  readonly healedAt: Nanos;
+  readonly inconclusive: string | undefined;
+}
+
+/** One run of a schedule. */
+export interface Execution {
+  /** The fresh name of each user. */
+  readonly keys: readonly string[];
+  /** For each request, whether its client saw it succeed. */
+  readonly accepted: readonly boolean[];
+  /** The requests, followed by their repeats. */
+  readonly operations: readonly Operation[];
+  /** The calls of the first move. */
+  readonly calls: readonly NumberedCall[];
+  readonly snapshots: readonly Snapshot[];
+  readonly injected?: Injected | undefined;
+}
+
+/** `retry` follows a request that seemed to fail. `later` is after the rest of the flow, and `again` is the flow once more. */
+export type Stage = 'at once' | 'retry' | 'later' | 'again';
+
+export interface Fact {
+  readonly stage: Stage;
+  /** Who can see it. Nobody but the application sees a store. */
+  readonly source: 'store' | 'provider' | 'client';
+  /** A table or a step. */
+  readonly subject: string;
+  /** Inside it, such as `.quantity` or `.lines[].price`. */
+  readonly path: string;
+  readonly aspect: 'answer' | 'count' | 'sum' | 'repeated' | 'added' | 'removed';
+  readonly value: string;
+}

@@ -1,0 +1,117 @@
+/** Says what a test has observed, and what it has left out. */
+
+import { isWrite } from '../../../core/calls/effects.ts';
+import { serviceOf } from '../../../core/faults/topology.ts';
+import { formatCount, formatDuration } from '../../../core/measure/format.ts';
+import type { JsonObject, Nanos, Operation } from '../../../core/model/types.ts';
+import type { Anomaly } from '../../../core/model/verdict.ts';
+import type { Sweep } from '../../../core/test/points.ts';
+import { groupsOf } from '../../../core/util/groups.ts';
+import { refusalOf } from '../../actions/answers.ts';
+import type { Observer } from '../../changes/observer.ts';
+import { isIgnored, isRowCount } from '../check/rules.ts';
+import type { FlowRunner } from '../execute/flows.ts';
+import { type Coverage, describeOmissions, effectOf } from '../learn/coverage.ts';
+import type { FlowPoint, StepProfile } from '../model.ts';
+
+export type Account = Omit<Sweep, 'points'>;
+
+/** What a point of a flow showed. Only a `finding` fails it. */
+export type Result =
+  | { readonly kind: 'same'; readonly hasError?: boolean; readonly newRefusal?: Operation | undefined }
+  | { readonly kind: 'inconclusive'; readonly because: string }
+  | { readonly kind: 'suspicion'; readonly id: string; readonly sentence: string; readonly reason: NoFinding }
+  | { readonly kind: 'finding'; readonly id: string; readonly anomaly: Anomaly };
+
+const whyNoFinding = {
+  hidden: ' No read of the flow shows it.',
+  answers: '',
+  healed: ' A retry repairs it.',
+  repaired: ' The application repaired it, or it did not recur.',
+  once: ' It did not recur.',
+};
+export type NoFinding = keyof typeof whyNoFinding;
+
+const listed = (text: string, items: Iterable<string> = []): string[] =>
+  [...items].length === 0 ? [] : [`${text}: ${[...new Set(items)].join(', ')}`];
+
+export function accountOfFlows(
+  flows: FlowRunner,
+  steps: readonly StepProfile[],
+  byPoint: ReadonlyMap<FlowPoint, Result>,
+): Account {
+  const { observer, profile, executor } = flows;
+  const mask = (text: string): string => executor.controls.mask(text).replace(/\s+/g, ' ');
+  const results = [...byPoint].map(([{ id }, result]) => ({ ...result, point: id }));
+  const suspicions = groupsOf(
+    results.filter((result) => result.kind === 'suspicion'),
+    ({ id }) => id,
+  )
+    .filter(([{ id }]) => !results.some((other) => other.kind === 'finding' && other.id === id))
+    .map(([{ id, point, sentence, reason }]) => ({ id, point, because: mask(sentence) + whyNoFinding[reason] }));
+  const same = results.filter((result) => result.kind === 'same');
+  const errors = same.filter(({ hasError }) => hasError).length;
+  const refusals = groupsOf(
+    same.flatMap(({ newRefusal }) => newRefusal ?? []),
+    ({ action }) => action,
+  );
+  const varying = [...profile.varying.values()]
+    .flatMap((facts) => [...facts.values()])
+    .filter((fact) => !isIgnored(fact, profile));
+  const unsteady = varying.filter((fact) => fact.stage === 'at once' && isRowCount(fact)).map(({ subject }) => subject);
+  const ignored = [...profile.ignored.keys()].filter(
+    (name) => ![...name.matchAll(/\./g)].some(({ index }) => profile.ignored.has(name.slice(0, index))),
+  );
+  const unobserved = gapsOf(observer, steps).map(mask);
+  const notes = [
+    ...listed('Not observed', unobserved),
+    ...listed('Not compared, because the same requests do not always change them in the same way', unsteady),
+    ...listed('Not compared, because they change without a step', ignored),
+    ...listed('Not checked here, because these tests repeat and reorder requests', executor.application.skipped),
+    ...refusals.map(
+      ([one]) => `\`${one.action}\` was refused without harm, although no serial run refuses it: ${refusalOf(one)}`,
+    ),
+    ...(errors === 0
+      ? []
+      : [
+          `At ${errors} ${errors === 1 ? 'point' : 'points'}, a request got a server error or no answer, and left the data right`,
+        ]),
+  ];
+  return {
+    partial: unobserved.length + suspicions.length + unsteady.length > 0,
+    account: observer.account,
+    notes: [...suspicions.map(({ point, because }) => `Suspicion: ${because} Point ${point}`), ...notes.map(mask)],
+    details: { suspicions, unobserved },
+  };
+}
+
+function gapsOf(observer: Observer, steps: readonly StepProfile[]): readonly string[] {
+  const calls = steps.flatMap((step) => step.calls);
+  // What a service does with a request shows in the stores behind it, and a message shows in the work that it causes.
+  const relays = new Set(calls.flatMap(({ from, to, isPoll }) => (isPoll ? [from, to] : [from])).map(serviceOf));
+  const written = calls.filter(isWrite).map(({ to, isToStub }) => (isToStub ? to : serviceOf(to)));
+  const others = [...new Set(written)].filter((service) => !observer.observed.has(service) && !relays.has(service));
+  return [
+    ...observer.gaps(),
+    ...others.filter((service) => !observer.gaps().some((gap) => gap.startsWith(`${service} (`))),
+  ];
+}
+
+export function accountOfCalls(calls: Coverage, watched: Nanos, remarks: readonly string[]): Account {
+  const { recorded, withPoints, background, reads, leftOut, omissions } = calls;
+  const counts = [
+    `${formatCount(withPoints)} with points`,
+    `${formatCount(background)} in the background`,
+    `${formatCount(reads)} for the invariants`,
+    `${formatCount(leftOut)} left out`,
+  ];
+  return {
+    partial: omissions.some((omission) => effectOf(omission) !== 'none'),
+    account: [
+      `Recorded ${formatCount(recorded)} ${recorded === 1 ? 'call' : 'calls'}: ${counts.join(', ')}.`,
+      ...(watched === 0 ? [] : [`Watched ${formatDuration(watched)} for late effects.`]),
+    ],
+    notes: [...describeOmissions(omissions), ...remarks],
+    details: { calls: calls as unknown as JsonObject, watchedMilliseconds: Math.round(watched / 1e6) },
+  };
+}

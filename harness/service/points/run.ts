@@ -1,0 +1,122 @@
+/** One run of any test of points: start, learn, plan, and then try one point at a time. */
+
+import type { Driver } from '../../core/model/driver.ts';
+import type { Nanos } from '../../core/model/types.ts';
+import type { Anomaly, Checker } from '../../core/model/verdict.ts';
+import { mapStrings } from '../../core/secrets/records.ts';
+import type { PointInfo, PointResult, PointSelection } from '../../core/test/points.ts';
+import type { Application } from '../actions/workload.ts';
+import { Executor, type Progress } from './execute/executor.ts';
+import { Refusal } from './execute/flows.ts';
+import { observeIdle } from './learn/idle.ts';
+import { noSuchPoint } from './plan/selection.ts';
+import type { Account } from './report/account.ts';
+
+export interface PointTest {
+  /** The test of a service `shop` is `shop/<name>`. */
+  readonly name: string;
+  /** Follows the service's name: "with a fault at each call". */
+  readonly title: string;
+  readonly about: string;
+  /** Whether `pitchpole run` includes the test without its name. Default: no. */
+  readonly isDefault?: boolean;
+  /** Default: to every application. */
+  appliesTo?(application: Application): boolean;
+  /** The service's databases are started so that their changes can be read. */
+  readonly observesChanges?: true;
+  /** @param others the service's own `checkers` */
+  checkers(application: Application, others: readonly Checker[]): readonly Checker[];
+  /** Leaves out the invariants that the test's own requests would break. */
+  narrow?(application: Application): Application;
+  stages(run: Run): Stages<PointInfo>;
+}
+
+export interface Run {
+  readonly executor: Executor;
+  /** Its `actions` are names in the application. */
+  readonly selection: PointSelection;
+  /** Receives the reasons why the run is inconclusive. */
+  readonly inconclusive: Set<string>;
+}
+
+/** What differs between the tests. `learn` and `finish` resolve to whether the invariants still hold. */
+export interface Stages<Point extends PointInfo> {
+  learn(): Promise<boolean>;
+  /** `all` are in the order in which to show them, and `ordered` are those to try. */
+  plan(): Promise<{ readonly all: readonly Point[]; readonly ordered: readonly Point[] }>;
+  /** The points that an ID stands for. */
+  named(id: string, all: readonly Point[]): readonly Point[];
+  tryPoint(point: Point): Promise<Tried>;
+  /** @param isShortened the user has left out points */
+  finish(isShortened: boolean): Promise<boolean>;
+  /** Ends the run, also after an interruption. */
+  close(): Account | undefined;
+}
+
+/** How a point ended, before the checkers have seen the history. */
+export interface Tried extends Pick<PointResult, 'outcome' | 'because' | 'evidence'> {
+  /** Whether the invariants hold afterwards. False ends the run. */
+  readonly holds: boolean;
+  readonly finding?: Anomaly;
+}
+
+export type RunEvent =
+  | { readonly type: 'progress'; readonly progress: Progress }
+  | { readonly type: 'tried'; readonly point: PointInfo; readonly tried: Tried; readonly duration: Nanos }
+  | { readonly type: 'closed'; readonly account: Account };
+
+/** Decides which points a run tries, and receives its events. */
+export interface Supervisor {
+  choose(wanted: readonly PointInfo[], all: readonly PointInfo[]): readonly PointInfo[];
+  /** Begins the point, unless the budget is used up. */
+  admit(point: PointInfo): boolean;
+  emit(event: RunEvent): void;
+  isShortened(): boolean;
+}
+
+export const runPoints =
+  (test: PointTest, application: Application, selection: PointSelection, supervisor: Supervisor): Driver =>
+  async (controls) => {
+    const { emit } = supervisor;
+    const executor = new Executor(controls, test.narrow?.(application) ?? application, (progress) =>
+      emit({ type: 'progress', progress }),
+    );
+    const inconclusive = new Set<string>();
+    const stages = test.stages({ executor, selection, inconclusive });
+    const reasons = (...last: string[]) =>
+      [...inconclusive, ...last].map((text) => controls.mask(text).replace(/\s+/g, ' '));
+    const stopped = (when: string) => reasons(`the invariants did not hold ${when}`);
+    try {
+      if (!(await observeIdle(executor))) return stopped('before the first request');
+      if (!(await stages.learn())) return stopped('without faults');
+      const { all, ordered } = await stages.plan();
+      if (all.length === 0 && inconclusive.size > 0) return reasons();
+      const named = (selection.named ?? []).flatMap((id) => {
+        if (stages.named(id, all).length === 0) throw noSuchPoint(id, all);
+        return stages.named(id, all);
+      });
+      for (const point of supervisor.choose(named.length > 0 ? [...new Set(named)] : ordered, all)) {
+        if (!supervisor.admit(point)) break;
+        const start = executor.now();
+        const tried = await stages.tryPoint(point);
+        emit({
+          type: 'tried',
+          point,
+          tried: mapStrings(tried, (text, field) => (shownFields.has(field) ? controls.mask(text) : text)),
+          duration: executor.now() - start,
+        });
+        if (!tried.holds) return stopped(`at the point ${point.id}`);
+        if (tried.outcome === 'INCONCLUSIVE') inconclusive.add(`${point.id}: ${tried.because}`);
+      }
+      return (await stages.finish(supervisor.isShortened())) ? reasons() : stopped('after the last point');
+    } catch (error) {
+      if (!(error instanceof Refusal)) throw error;
+      return reasons(`${error.message}: use inputs that do not run out, or look for a lock that was left behind`);
+    } finally {
+      const account = stages.close();
+      if (account !== undefined) emit({ type: 'closed', account });
+    }
+  };
+
+/** These leave the run before it ends, which is when all else is masked. */
+const shownFields = new Set(['because', 'evidence']);
