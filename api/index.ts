@@ -65,7 +65,7 @@ export type {
   TargetInput,
 } from '../harness/core/model/inputs.ts';
 export type { ServiceProgram } from '../harness/core/model/service-program.ts';
-export type { AnsweredRequest, StubLog, StubRequest } from '../harness/core/model/stub.ts';
+export type { AnsweredRequest, StubEffect, StubLog, StubRequest } from '../harness/core/model/stub.ts';
 export type {
   BackgroundWork,
   Client,

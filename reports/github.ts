@@ -1,7 +1,9 @@
 /** GitHub Actions output: an annotation per failure and a Markdown job summary. Only failures are described in full. */
+
 import type { Finding, SuiteResult } from '../harness/core/model/finding.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { displayStatus, findingExplanation, findingReplay, totalsOf } from './model.ts';
+import { pointSummary } from './points.ts';
 import { type Outcome, outcomeOf, outcomesText, statusGlyph, statusLabel } from './status.ts';
 import { durationText, plural } from './text.ts';
 
@@ -66,6 +68,9 @@ export function markdownSummary(suite: SuiteResult, workspace?: string): string 
         ...(replay === undefined ? [] : [`\`\`\`sh\n${replay}\n\`\`\``]),
       ].join('\n\n');
     }),
+    ...suite.findings
+      .filter((finding) => pointSummary(finding).length > 0)
+      .map((finding) => `**${escaped(finding.pattern.id)}**: ${pointSummary(finding).map(escaped).join('\n- ')}`),
     `<details><summary>${plural(rows.length, 'pattern')}</summary>\n\n| result | pattern | title | duration |\n| --- | --- | --- | --- |\n${rows.join('\n')}\n\n</details>`,
     '',
   ].join('\n\n');

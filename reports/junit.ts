@@ -9,6 +9,7 @@ import { stripVTControlCharacters } from 'node:util';
 import type { SuiteResult } from '../harness/core/model/finding.ts';
 import { proofLines, scenarioLines, symptomLines } from './contract.ts';
 import { displayStatus, findingExplanation, findingReplay } from './model.ts';
+import { pointSummary } from './points.ts';
 import { type Outcome, outcomeOf, statusLabel } from './status.ts';
 
 type Tag = 'failure' | 'error' | 'skipped';
@@ -38,7 +39,7 @@ export function junitText(suite: SuiteResult): string {
       seconds: finding.milliseconds / 1000,
       tag: tags[outcomeOf(status)],
       type: outcomeOf(status),
-      output: scenarioLines(finding).join('\n'),
+      output: [...scenarioLines(finding), ...pointSummary(finding)].join('\n'),
       text: lines.filter((line) => line !== undefined).join('\n'),
     };
   });

@@ -2,7 +2,7 @@
 import type { ChalkInstance } from 'chalk';
 import { callFaults } from '../harness/core/faults/cluster.ts';
 import type { Finding, RunResult, TestResult } from '../harness/core/model/finding.ts';
-import type { PointResult, Sweep } from '../harness/core/test/points.ts';
+import { type PointResult, pointTotals, type Sweep } from '../harness/core/test/points.ts';
 import { distinctViolations } from './blame.ts';
 import { pointReplay } from './replay-command.ts';
 import { outcomeColors, outcomeGlyphs } from './status.ts';
@@ -11,9 +11,10 @@ import { visible } from './text.ts';
 const minColumnWidth = 13;
 
 /** A row for each call and a column for each fault, followed by what has no points. A listing has only the IDs. */
-export function pointTables({ points, notes, isListing }: Sweep, chalk: ChalkInstance): string[] {
+export function pointTables({ points, notes, isListing }: Sweep, chalk: ChalkInstance, isBrief = false): string[] {
   const remarks = [...notes.map((note) => chalk.dim(`   ${visible(note)}`)), ...(notes.length > 0 ? [''] : [])];
   if (isListing) return [...points.map(({ id }) => visible(id)).sort(), '', ...remarks];
+  if (isBrief) return remarks;
   const width = Math.max(0, ...points.flatMap(({ action, call }) => [action.length, visible(call).length + 2]));
   const tables = [...new Set(points.map(({ action }) => action))].flatMap((action) => {
     const own = points.filter((point) => point.action === action);
@@ -32,6 +33,12 @@ export function pointTables({ points, notes, isListing }: Sweep, chalk: ChalkIns
   });
   return [...tables, ...remarks];
 }
+
+/** How many points were tried, and the notes. Empty for a test without points. */
+export const pointSummary = ({ tests }: Finding): readonly string[] =>
+  tests.flatMap(({ sweep }) =>
+    sweep ? [`${pointTotals(sweep)}${sweep.partial ? ' (partial)' : ''}`, ...sweep.notes] : [],
+  );
 
 /** Why a run without a violation is inconclusive. */
 export function doubtsOf({ valid, verdicts, doubts }: RunResult): string[] {

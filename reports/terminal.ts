@@ -107,7 +107,7 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
   };
   const printPattern = (finding: Finding): void => {
     const sweep = sweepOf(finding);
-    if (sweep !== undefined && !brief) for (const line of pointTables(sweep, chalk)) print(line);
+    if (sweep !== undefined) for (const line of pointTables(sweep, chalk, brief)) print(line);
     print(findingLine(finding, nameWidth, chalk));
     const sabotages = finding.tests.filter(isSabotage);
     for (const { test, outcome, because } of sabotages) {

@@ -1,4 +1,5 @@
 /** Chooses the results folder of a run, deletes old runs, and finds the previous run's result. */
+
 import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { SuiteResult } from '../../harness/core/model/finding.ts';
@@ -6,6 +7,7 @@ import { HarnessError } from '../../harness/core/util/errors.ts';
 import { prune, type RunGroup, writeManifest } from '../../harness/histories/retention.ts';
 import { createStore, latestRun, type RunStore, readSuite, type StoreOptions } from '../../harness/histories/store.ts';
 import type { Settings } from '../options/options.ts';
+import { isLock } from './lock.ts';
 import { isReserved, ownFiles, recordRun, refuseForeign, reservedIn } from './own-files.ts';
 
 type Folders = Pick<Settings, 'out' | 'results'>;
@@ -44,7 +46,7 @@ export function discardRun({ folder }: RunStore, { results }: Folders): void {
   }
   for (const name of ownFiles(folder)) rmSync(join(folder, name));
   // The folder remains a results folder, whatever else the user keeps in it.
-  if (readdirSync(folder).length > 0) recordRun(folder, [], 'finished');
+  if (!readdirSync(folder).every(isLock)) recordRun(folder, [], 'finished');
 }
 
 interface FinishedRun {
@@ -84,7 +86,7 @@ export function lastResult(folder: string, { out, results }: Folders): SuiteResu
 function removeEarlierRun(folder: string, patterns: readonly string[]): void {
   if (!existsSync(folder) || !statSync(folder).isDirectory()) return;
   const own = new Set(ownFiles(folder));
-  const foreign = readdirSync(folder).filter((name) => !own.has(name));
+  const foreign = readdirSync(folder).filter((name) => !own.has(name) && !isLock(name));
   const obstacle = foreign.find((name) => isReserved(name, patterns)) ?? (own.size === 0 ? foreign[0] : undefined);
   if (obstacle !== undefined) {
     throw new HarnessError({

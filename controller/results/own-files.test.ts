@@ -1,10 +1,11 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { runCli } from '../../cli/testing/run-cli.ts';
 import { tinyConfig } from '../../cli/testing/tiny-config.ts';
 import { openStore } from './folder.ts';
+import { isLock, lockFolder } from './lock.ts';
 
 let folder = '';
 const at = (name: string): string => join(folder, 'r', name);
@@ -36,6 +37,16 @@ test.each(['this', 'an earlier'])('a run of %s release is replaced, and other fi
   for (const name of foreign) writeFileSync(at(name), readFileSync(at('mine-bad.harmless.fixed.jsonl')));
   expect(await run('mine/good')).toBe(0);
   expect(names().filter((name) => name.startsWith('mine-bad'))).toEqual(foreign);
+});
+
+test('a second run is refused while the first is writing, but not by the lock of a killed one', async () => {
+  await run('mine/bad');
+  const [before, unlock] = [names(), lockFolder(at(''))];
+  expect(await run('mine/good')).toBe(64);
+  unlock();
+  expect(names()).toEqual(before);
+  writeFileSync(at(`.pitchpole-${hostname()}+${2 ** 30}+1.${'0'.repeat(36)}.lock`), '');
+  expect([await run('mine/good'), names().filter(isLock)]).toEqual([0, []]);
 });
 
 test('the files of a killed run are replaced', async () => {

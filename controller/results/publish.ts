@@ -3,6 +3,9 @@
  * `knownFailures`, notifies the reporters, deletes old runs and decides the exit code.
  */
 
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
 import type { KnownFailure } from '../../harness/config.ts';
 import { configPatternIds } from '../../harness/configuration/probes.ts';
 import { type Finding, type SuiteResult, shardText } from '../../harness/core/model/finding.ts';
@@ -21,6 +24,7 @@ import type { Context } from '../context.ts';
 import { allPatterns, type Project } from '../lookup.ts';
 import type { Settings } from '../options/options.ts';
 import { applyRetention, discardRun, openStore } from './folder.ts';
+import { lockFolder } from './lock.ts';
 import { describeMachine } from './machine.ts';
 import { acceptance, exitCodeOfSuite } from './outcome.ts';
 import { describeProvenance, provenanceOf } from './provenance.ts';
@@ -29,9 +33,10 @@ import { createReporters, type JsonOf, writeReportFiles } from './reporting.ts';
 export interface Request extends Omit<SuiteStart, 'version' | 'resume'> {
   /**
    * `tests` get everything. A `merge` has findings that their shards completed. A `follow-up`, such as a replay, looks into an
-   * earlier result: it writes only pages, prints its own text, and neither replaces nor deletes a run.
+   * earlier result: it writes only pages, prints its own text, and neither replaces nor deletes a run. A `listing` only
+   * prints.
    */
-  readonly purpose: 'tests' | 'merge' | 'follow-up';
+  readonly purpose: 'tests' | 'merge' | 'follow-up' | 'listing';
   readonly project: Project;
   readonly settings: Pick<Settings, 'out' | 'results' | 'keep' | 'reporter' | 'json' | 'verbose' | 'failOn'>;
   /** The arguments of the command, for the report. */
@@ -70,11 +75,23 @@ export interface Published {
   readonly exitCode: number;
 }
 
-export async function publish(
-  context: Context,
-  request: Request,
-  produce: (results: Results) => Promise<Produced>,
-): Promise<Published> {
+type Produce = (results: Results) => Promise<Produced>;
+
+export async function publish(context: Context, request: Request, produce: Produce): Promise<Published> {
+  const { purpose, settings, resumes } = request;
+  if (purpose === 'listing') {
+    const out = mkdtempSync(join(tmpdir(), 'pitchpole-listing-'));
+    const elsewhere = { ...request, settings: { ...settings, out, results: undefined } };
+    return runAndStore(context, elsewhere, produce).finally(() => rmSync(out, { recursive: true }));
+  }
+  // Any other run gets a new folder.
+  const shared = settings.results ?? (resumes && join(settings.out, resumes));
+  const isLocked = shared !== undefined && purpose !== 'follow-up' && context.isFollowUp !== true;
+  const unlock = isLocked ? lockFolder(resolve(context.folder, shared)) : undefined;
+  return runAndStore(context, request, produce).finally(unlock);
+}
+
+async function runAndStore(context: Context, request: Request, produce: Produce): Promise<Published> {
   const { purpose, project, world, baseSeed, seeds, patterns, shard, targets, resumes, alsoWrites = [] } = request;
   const { version } = context;
   const isFollowUp = purpose === 'follow-up';
@@ -137,7 +154,10 @@ export async function publish(
     };
     store.release();
     store.saveResult(result);
-    const paths = await writeReportFiles(result, store.folder, settings, isFollowUp ? {} : context.variables);
+    const paths =
+      purpose === 'listing'
+        ? []
+        : await writeReportFiles(result, store.folder, settings, isFollowUp ? {} : context.variables);
     for (const reporter of reporters) reporter.end(result, paths);
     for (const remark of known.remarks(findings)) context.stderr.write(`${remark}\n`);
     if (signal.reason === 'full') throw diskFullError(store.folder);

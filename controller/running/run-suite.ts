@@ -81,7 +81,7 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
   const resumeCommand = (folder: string): string =>
     ['npx pitchpole run --resume', shellWord(folder), ...configFlags(project.configFile)].join(' ');
   const wanted: Request = {
-    purpose: 'tests',
+    purpose: settings.list ? 'listing' : 'tests',
     project,
     settings,
     world,

@@ -1,6 +1,6 @@
 /** The `stubs` of a service: validates them, matches their routes, and turns what a route returns into a response. */
 import { writeBigInts } from '../core/history/exact-json.ts';
-import type { ResolvedStub, StubLog, StubRequest, StubResponse } from '../core/model/stub.ts';
+import type { ResolvedStub, StubEffect, StubLog, StubRequest, StubResponse } from '../core/model/stub.ts';
 import type { Connection } from '../core/model/target.ts';
 import { isObject } from './json.ts';
 import { mistake, preview, requireFunction } from './mistakes.ts';
@@ -24,6 +24,11 @@ export interface Stub {
    * route does not run again. Default: every request takes effect.
    */
   readonly idempotencyKey?: string | ((request: StubRequest) => unknown);
+  /**
+   * What routes leave behind, for `races` and `all-or-nothing`: `{ 'POST /quote': 'none', 'POST /cancel': { undoes: 'POST /book' } }`.
+   * Default: `GET` leaves nothing, `PUT` replaces, `DELETE` removes what it names, and any other request is `'lasting'`.
+   */
+  readonly effects?: Readonly<Record<string, StubEffect>>;
   /** A port to answer on, besides 80 and 443. */
   readonly port?: number;
   /** Routes, such as `GET /v1/charges/:id`. `*` stands for any method, or for the rest of the path. The first match answers. */
@@ -44,7 +49,7 @@ export function stubLogOf({ stubs }: Connection, host: string): StubLog {
   throw mistake(`There is no stub for \`${host}\`.`, 'Add it to the `stubs` of `defineService`.');
 }
 
-function resolveStub(host: string, { idempotencyKey, port = 80, ...routes }: Stub): ResolvedStub {
+function resolveStub(host: string, { idempotencyKey, effects = {}, port = 80, ...routes }: Stub): ResolvedStub {
   const owner = `The stub for \`${host}\``;
   if (!/^([a-z\d_-]{1,63}\.)*[a-z][a-z\d_-]{0,62}$/.test(host) || /(^|\.)localhost$/.test(host)) {
     throw mistake(
@@ -66,6 +71,13 @@ function resolveStub(host: string, { idempotencyKey, port = 80, ...routes }: Stu
     requireFunction(owner, route, handler, '`({ id }) => ({ id })`');
     return { route, pattern };
   });
+  const isEffect = ([route, effect]: [string, StubEffect]): boolean =>
+    handlers.has(route) &&
+    (effect === 'none' || effect === 'lasting' || (handlers.has(effect?.undoes) && effect.undoes !== route));
+  if (!isObject(effects) || !Object.entries(effects).every(isEffect)) {
+    const hint = `Map a route to \`'none'\`, \`'lasting'\` or \`{ undoes: anotherRoute }\`. Its routes are ${[...handlers.keys()].join(', ')}.`;
+    throw mistake(`${owner} has the \`effects\` ${preview(effects)}.`, hint);
+  }
   const blame = (part: string, error: unknown): never => {
     const hint = 'Fix the function. To answer with an error, return `Response.json(body, { status: 402 })`.';
     throw mistake(`${part} of the stub for \`${host}\` threw ${describeThrown(error)}.`, hint);
@@ -74,6 +86,7 @@ function resolveStub(host: string, { idempotencyKey, port = 80, ...routes }: Stu
     host,
     ports: [...new Set([80, 443, port])],
     routes: [...handlers.keys()],
+    effects,
     match(method, path) {
       for (const { route, pattern } of patterns) {
         const found = pattern.exec(`${method} ${path}`);
@@ -114,7 +127,7 @@ function patternOf(owner: string, route: string): RegExp {
   if (method === undefined || path === undefined || new Set(names).size < names.length) {
     throw mistake(
       `${owner} has the key \`${route}\`, which is neither a route nor an option.`,
-      'A route looks like `GET /v1/charges/:id`, without a query. The options are `idempotencyKey` and `port`.',
+      'A route looks like `GET /v1/charges/:id`, without a query. The options are `idempotencyKey`, `effects` and `port`.',
     );
   }
   const source = path

@@ -90,7 +90,8 @@ export function deathsOf({ events, faults }: Pick<History, 'events' | 'faults'>)
     if (failedAssertion.test(lastOutput)) return { event, of: 'bug' };
     if (isRestarted(event) && !lateCrashes.some((late) => late.node === node)) {
       const fault = injected.findLast(({ from }) => from <= at);
-      if (fault !== undefined) return { event, of: 'fault', fault };
+      // A call that is held is only slow.
+      if (fault !== undefined && fault.options.fault !== 'hold') return { event, of: 'fault', fault };
     }
     if (programmingError.test(lastOutput)) return { event, of: 'bug' };
     let suspect: Fault | undefined;

@@ -28,6 +28,8 @@ export interface AnsweredRequest<Body = JsonObject> extends StubRequest<Body> {
   /** When it arrived, in nanoseconds since the run started. 0 during start-up. */
   readonly at: Nanos;
   readonly status: number;
+  /** The body of the response. */
+  readonly answer?: string;
   /** Its route ran and answered with a status below 400. False for the repeat of an idempotency key, and for a fault. */
   readonly tookEffect: boolean;
 }
@@ -40,11 +42,16 @@ export interface StubLog {
   effects<Body = JsonObject>(route?: string): AnsweredRequest<Body>[];
 }
 
+/** What a route leaves behind at the provider: nothing, something for each request, or the end of what another route has left. */
+export type StubEffect = 'none' | 'lasting' | { readonly undoes: string };
+
 /** The stubs of a run. */
 export interface Stubs {
   readonly hosts: readonly string[];
   /** Throws a `HarnessError` if the host has no stub. */
   logOf(host: string): StubLog;
+  /** What the user has declared about the route. */
+  effectOf?(host: string, route: string): StubEffect | undefined;
 }
 
 export interface StubResponse {
@@ -58,6 +65,7 @@ export interface ResolvedStub {
   readonly host: string;
   readonly ports: readonly number[];
   readonly routes: readonly string[];
+  readonly effects?: Readonly<Record<string, StubEffect>>;
   match(method: string, path: string): Pick<StubRequest, 'route' | 'params'> | undefined;
   /** The request's idempotency key, if it has one and the stub honors it. */
   keyOf(request: StubRequest): string | undefined;

@@ -1,24 +1,29 @@
 /** Observes MySQL or MariaDB by snapshots of the tables whose checksum has changed. */
 import { toJson } from '../json.ts';
-import { connect } from '../stores/drivers.ts';
 import { maxRows, snapshots } from './snapshots.ts';
-import type { Observe } from './source.ts';
+import { type Observe, reconnecting } from './source.ts';
 
-const tablesQuery = `SELECT table_schema, table_name FROM information_schema.tables WHERE table_type = 'BASE TABLE'
-  AND table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema') ORDER BY 1, 2`;
+const isUsers = "table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')";
+const tablesQuery = `SELECT table_schema, table_name FROM information_schema.tables
+  WHERE table_type NOT IN ('VIEW', 'SEQUENCE', 'TEMPORARY') AND ${isUsers} ORDER BY 1, 2`;
+const sequencesQuery = `SELECT table_schema, table_name, column_name FROM information_schema.columns
+  WHERE (extra LIKE '%auto_increment%' OR column_default LIKE 'nextval(%') AND ${isUsers}`;
 
 export const observeMysql: Observe = async (store, address, opened) => {
-  const { query, close } = connect(store, address);
+  const { query, close } = reconnecting(store, address);
   opened(close);
   const quote = (name: unknown): string => `\`${String(name).replaceAll('`', '``')}\``;
-  const tables = new Map(
-    (await query(tablesQuery, [])).rows.map(([schema, table]) => [
-      schema === store.database ? String(table) : `${schema}.${table}`,
-      `${quote(schema)}.${quote(table)}`,
-    ]),
+  const nameOf = (schema: unknown, table: unknown): string =>
+    schema === store.database ? String(table) : `${schema}.${table}`;
+  const sequences = (await query(sequencesQuery, [])).rows.map(
+    ([schema, table, column]) => `${nameOf(schema, table)}.${column}`,
   );
-  return snapshots({
+  const tables = new Map<string, string>();
+  const source = await snapshots({
     async versions(skipped) {
+      tables.clear();
+      for (const [schema, table] of (await query(tablesQuery, [])).rows)
+        tables.set(nameOf(schema, table), `${quote(schema)}.${quote(table)}`);
       const names = [...tables.keys()].filter((name) => !skipped.has(name));
       if (names.length === 0) return new Map();
       const { rows } = await query(`CHECKSUM TABLE ${names.map((name) => tables.get(name)).join(', ')}`, []);
@@ -29,4 +34,5 @@ export const observeMysql: Observe = async (store, address, opened) => {
       return rows.map((row) => toJson(Object.fromEntries(columns.map((column, index) => [column, row[index]]))));
     },
   });
+  return Object.assign(source, { sequences });
 };

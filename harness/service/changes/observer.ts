@@ -1,7 +1,6 @@
 /** Observes all stores and stubs of a running service, and says what it cannot see. */
 
 import { serviceOf } from '../../core/faults/topology.ts';
-import type { Stubs } from '../../core/model/stub.ts';
 import type { Connection } from '../../core/model/target.ts';
 import type { DataMask } from '../../core/secrets/data.ts';
 import { errorMessage } from '../../core/util/errors.ts';
@@ -9,8 +8,9 @@ import { type StoreKind, storesIn } from '../stores/find.ts';
 import { observeMongodb } from './mongodb.ts';
 import { observeMysql } from './mysql.ts';
 import { observePostgres } from './postgres.ts';
+import { observeProvider, type Provider } from './providers.ts';
 import { observeRedis } from './redis.ts';
-import { type Change, joined, type Observe, type Source } from './source.ts';
+import { type Change, joined, type Observe, type Source, unobservable } from './source.ts';
 import { unpacked } from './unpack.ts';
 
 const observers: Readonly<Record<StoreKind, Observe>> = {
@@ -22,11 +22,13 @@ const observers: Readonly<Record<StoreKind, Observe>> = {
 
 export interface Changes {
   readonly stores: readonly Change[];
-  /** The requests that took effect at a stub. */
+  /** What requests have left at a stub, or removed. */
   readonly providers: readonly Change[];
 }
 
-export interface Observer {
+export interface Observer extends Pick<Provider, 'mayOnlyRead'> {
+  /** The columns that are filled from a sequence, such as `orders.id`. */
+  readonly sequences: ReadonlySet<string>;
   /** The services and hosts that are observed. */
   readonly observed: ReadonlySet<string>;
   /** Sentences about how, and about the settings that were changed. */
@@ -58,7 +60,8 @@ export async function observe(connection: Connection, mask: DataMask): Promise<O
   }
   const all = [...sources.values()];
   const stores = joined(all);
-  const providers = requestsTo(stubs);
+  const stubbed = stubs?.hosts.map((host) => observeProvider(stubs, host)) ?? [];
+  const providers = (): readonly Change[] => stubbed.flatMap(({ drain }) => drain());
   const safe: DataMask = (value, table) => mask(unpacked(value), table);
   const allSafe = (changes: readonly Change[]): readonly Change[] =>
     changes.map((change) => ({ ...change, row: safe(change.row, change.table) }));
@@ -71,30 +74,14 @@ export async function observe(connection: Connection, mask: DataMask): Promise<O
       return `Observed ${node} by ${method || 'nothing, as it has no tables'}${changed}.`;
     }),
     gaps: () => [...failures, ...(stores.unseen ?? [])],
-    drain: async () => ({ stores: allSafe(await stores.drain()), providers: allSafe(providers()) }),
+    drain: async () => ({ stores: allSafe(await stores.drain().catch(unobservable)), providers: allSafe(providers()) }),
     safe,
-    isBlocked: async () => (await Promise.all(all.map((source) => source.isBlocked?.()))).includes(true),
+    sequences: new Set(stores.sequences),
+    mayOnlyRead: (table) => stubbed.some(({ mayOnlyRead }) => mayOnlyRead(table)),
+    isBlocked: async () =>
+      (await Promise.all(all.map((source) => source.isBlocked?.().catch(unobservable)))).includes(true),
     close() {
       for (const close of closers) close();
     },
-  };
-}
-
-function requestsTo(stubs: Stubs | undefined): () => readonly Change[] {
-  const seen = new Set<string>();
-  return () => {
-    const effects = stubs?.hosts.flatMap((host) =>
-      stubs
-        .logOf(host)
-        .effects()
-        .map((effect) => ({ host, ...effect })),
-    );
-    const recent = effects?.filter(({ id, method }) => !seen.has(id) && !/^(GET|HEAD|OPTIONS)$/.test(method)) ?? [];
-    for (const { id } of recent) seen.add(id);
-    return recent.map(({ host, route, params, query, body }) => ({
-      table: `${host}: ${route}`,
-      row: { ...params, ...query, ...body },
-      isNew: true,
-    }));
   };
 }

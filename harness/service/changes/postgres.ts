@@ -3,11 +3,11 @@ import { posix } from 'node:path';
 import type { SystemContainer } from '../../core/model/container.ts';
 import type { Json } from '../../core/model/types.ts';
 import { repositoryOf } from '../../core/util/image-choice.ts';
-import { connect, type StoreConnection } from '../stores/drivers.ts';
+import type { StoreConnection } from '../stores/drivers.ts';
 import type { Store } from '../stores/find.ts';
 import { createPgoutputDecoder, tableName } from './pgoutput.ts';
 import { maxRows, snapshots } from './snapshots.ts';
-import { type Change, joined, type Observe, type Source } from './source.ts';
+import { type Change, joined, type Observe, reconnecting, type Source } from './source.ts';
 
 /** Adds `wal_level=logical` if the container is known to start the server with its command. A level of the user's stays. */
 export function withLogicalDecoding(container: SystemContainer): SystemContainer {
@@ -27,50 +27,68 @@ interface Table {
   readonly name: string;
   /** As SQL. */
   readonly quoted: string;
-  readonly isLogged: boolean;
+  readonly oid: number;
+  /**
+   * Its rows are logged, and can be published whole. Otherwise `REPLICA IDENTITY FULL` would make the server refuse its updates:
+   * with a generated column from version 18, or if a publication of the user's lists its columns.
+   */
+  readonly canPublish: boolean;
 }
 
 export const observePostgres: Observe = async (store, address, opened) => {
   const open = (database: Store['database']): StoreConnection => {
-    const connection = connect({ ...store, database }, address);
+    const connection = reconnecting({ ...store, database }, address);
     opened(connection.close);
     return connection;
   };
   const first = open(store.database);
   const { rows } = await first.query(databasesQuery, []);
   const sources: Source[] = [];
+  const sequences: string[] = [];
   for (const [index, [database]] of rows.entries()) {
     const connection = database === store.database ? first : open(String(database));
     const tables = await tablesOf(connection);
-    const logged = tables.filter(({ isLogged }) => isLogged);
+    const published = tables.filter(({ canPublish }) => canPublish);
     // Another `wal_level`, a missing right or a lock that is held for long leaves only snapshots.
     const decoded =
-      logged.length === 0 ? undefined : await decoding(connection, logged, `pitchpole_${index}`).catch(() => undefined);
-    const rest = tables.filter(({ isLogged }) => decoded === undefined || !isLogged);
+      published.length === 0
+        ? undefined
+        : await decoding(connection, published, `pitchpole_${index}`).catch(() => undefined);
     if (decoded !== undefined) sources.push(decoded);
-    if (rest.length > 0) sources.push(await snapshotsOf(connection, rest));
+    if (tables.length > 0 || connection === first)
+      sources.push(await snapshotsOf(connection, decoded === undefined ? [] : published));
+    for (const [schema, table, column] of (await connection.query(sequencesQuery, [])).rows)
+      sequences.push(`${tableName(String(schema), String(table))}.${column}`);
   }
   const isBlocked = async (): Promise<boolean> =>
     (await first.query('SELECT FROM pg_locks WHERE NOT granted LIMIT 1', [])).rows.length > 0;
-  return Object.assign(joined(sources), { isBlocked });
+  return Object.assign(joined(sources), { isBlocked, sequences });
 };
 
 const databasesQuery = `SELECT datname FROM pg_database
   WHERE datallowconn AND NOT datistemplate AND has_database_privilege(oid, 'CONNECT') ORDER BY 1`;
 
-async function tablesOf(connection: StoreConnection): Promise<readonly Table[]> {
+const sequencesQuery = `SELECT table_schema, table_name, column_name FROM information_schema.columns
+  WHERE is_identity = 'YES' OR column_default LIKE 'nextval(%'`;
+
+async function tablesOf(connection: StoreConnection, except: readonly Table[] = []): Promise<readonly Table[]> {
   const { rows } = await connection.query(
-    `SELECT nspname, relname, format('%I.%I', nspname, relname), relpersistence = 'p'
+    `SELECT nspname, relname, format('%I.%I', nspname, relname), c.oid, relpersistence = 'p'
+       AND NOT EXISTS (SELECT FROM pg_publication_rel r WHERE prrelid = c.oid AND to_jsonb(r) ->> 'prattrs' <> '')
+       AND (current_setting('server_version_num')::int < 180000
+         OR NOT EXISTS (SELECT FROM pg_attribute a WHERE attrelid = c.oid AND to_jsonb(a) ->> 'attgenerated' <> ''))
      FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
      WHERE relkind = 'r' AND relpersistence <> 't' AND nspname NOT IN ('pg_catalog', 'information_schema')
        AND NOT EXISTS (SELECT FROM pg_depend WHERE objid = c.oid AND classid = 'pg_class'::regclass AND deptype = 'e')
+       AND c.oid <> ALL ($1::oid[])
      ORDER BY 1, 2`,
-    [],
+    [except.map(({ oid }) => oid)],
   );
-  return rows.map(([schema, table, quoted, isLogged]) => ({
+  return rows.map(([schema, table, quoted, oid, canPublish]) => ({
     name: tableName(String(schema), String(table)),
     quoted: String(quoted),
-    isLogged: isLogged === true,
+    oid: Number(oid),
+    canPublish: canPublish === true,
   }));
 }
 
@@ -78,6 +96,10 @@ async function decoding(connection: StoreConnection, tables: readonly Table[], s
   const run = async (text: string) => (await connection.query(text, [])).rows;
   if ((await run('SHOW wal_level'))[0]?.[0] !== 'logical') throw new Error('the server does not log rows');
   await run("SET lock_timeout = '5s'; SET synchronous_commit = local");
+  // The slot ends with its connection.
+  await run(
+    "SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN ('idle_session_timeout', 'statement_timeout')",
+  );
   // One at a time, because holding several such locks could deadlock with a background job.
   for (const { quoted } of tables)
     await run(`SET LOCAL synchronous_commit = off; ALTER TABLE ${quoted} REPLICA IDENTITY FULL`);
@@ -116,13 +138,17 @@ async function latestRows(connection: StoreConnection, tables: readonly Table[])
   return found.flat();
 }
 
-function snapshotsOf(connection: StoreConnection, tables: readonly Table[]): Promise<Source> {
+/** Also covers the tables that are created later. */
+async function snapshotsOf(connection: StoreConnection, except: readonly Table[]): Promise<Source> {
+  let tables: readonly Table[] = [];
   // Every write gives its row a new place or a new transaction.
   const versionOf = ({ quoted }: Table, index: number): string =>
     `SELECT ${index}, concat(count(*), ' ', sum(hashtext(concat(ctid, xmin)))) FROM ONLY ${quoted}`;
-  return snapshots({
+  const source = await snapshots({
     async versions(skipped) {
+      tables = await tablesOf(connection, except);
       const wanted = tables.filter(({ name }) => !skipped.has(name));
+      if (wanted.length === 0) return new Map();
       const { rows } = await connection.query(wanted.map(versionOf).join(' UNION ALL '), []);
       return new Map(rows.map(([index, version]) => [wanted[Number(index)]?.name ?? '', String(version)]));
     },
@@ -132,4 +158,5 @@ function snapshotsOf(connection: StoreConnection, tables: readonly Table[]): Pro
       return rows.map(([row]) => row as Json);
     },
   });
+  return Object.assign(source, tables.length === 0 && { method: '' });
 }

@@ -1,8 +1,7 @@
 /** Observes Redis or Valkey by snapshots. A key that expires is taken for a cache entry, a lock or a session, and is left out. */
 import type { Json } from '../../core/model/types.ts';
-import { connect } from '../stores/drivers.ts';
 import { maxRows, snapshots } from './snapshots.ts';
-import type { Observe } from './source.ts';
+import { type Observe, reconnecting } from './source.ts';
 
 /** Returns the name, type and content of each key in a database. A script sees no half-done command. */
 const dump = `
@@ -23,7 +22,7 @@ return found`;
 type Entry = readonly [key: string, type: string, content: string | number | readonly string[]];
 
 export const observeRedis: Observe = async (store, address, opened) => {
-  const { query, close } = connect(store, address);
+  const { query, close } = reconnecting(store, address);
   opened(close);
   const call = async (command: string, ...values: readonly string[]) => (await query(command, values)).rows[0]?.[0];
   let drains = 0;

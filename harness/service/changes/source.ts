@@ -1,6 +1,8 @@
 /** Where the effects of requests can be seen: a database or a stub. */
 
 import type { Json } from '../../core/model/types.ts';
+import { errorMessage } from '../../core/util/errors.ts';
+import { connect, type StoreConnection } from '../stores/drivers.ts';
 import type { Store } from '../stores/find.ts';
 
 /** A row, document, key or request that has appeared or gone. An update is one of each. */
@@ -17,6 +19,8 @@ export interface Source {
   readonly altered?: readonly string[];
   /** What it cannot see, such as "the table `events`, which has more than 20,000 rows". */
   readonly unseen?: readonly string[];
+  /** The columns that its catalog fills from a sequence. */
+  readonly sequences?: readonly string[];
   /** The changes that were committed since the last call. The first call gives existing rows, as far as they are read. */
   drain(): Promise<readonly Change[]>;
   /** Whether a connection waits for a lock. */
@@ -28,10 +32,43 @@ export type Observe = (store: Store, address: string, opened: (close: () => void
 
 /** Presents several sources of one server as one. */
 export const joined = (sources: readonly Source[]): Source => ({
-  method: [...new Set(sources.map(({ method }) => method))].join(' and '),
+  method: [...new Set(sources.map(({ method }) => method))].filter(Boolean).join(' and '),
   altered: [...new Set(sources.flatMap(({ altered = [] }) => altered))],
+  sequences: sources.flatMap(({ sequences = [] }) => sequences),
   get unseen() {
     return sources.flatMap(({ unseen = [] }) => unseen);
   },
-  drain: async () => (await Promise.all(sources.map((source) => source.drain()))).flat(),
+  drain: async () => {
+    // One after the other, because two sources may share a connection.
+    const changes: (readonly Change[])[] = [];
+    for (const source of sources) changes.push(await source.drain());
+    return changes.flat();
+  },
 });
+
+/** A store does not answer its observer, so nothing more can be compared. */
+export class Unobservable extends Error {}
+
+/** A server may close a connection that is idle. A query that fails is sent once more, on a new one. */
+export function reconnecting(store: Store, address: string): StoreConnection {
+  let current = connect(store, address);
+  let isClosed = false;
+  return {
+    query: (text, values) =>
+      current.query(text, values).catch((error: unknown) => {
+        // PostgreSQL has refused only the statement. A new connection would lose the slot.
+        if (isClosed || Object(error).severity === 'ERROR') throw error;
+        current.close();
+        current = connect(store, address);
+        return current.query(text, values);
+      }),
+    close() {
+      isClosed = true;
+      current.close();
+    },
+  };
+}
+
+export function unobservable(error: unknown): never {
+  throw new Unobservable(`a store could no longer be observed (${errorMessage(error)}): see its log in the report`);
+}

@@ -7,9 +7,9 @@ import { keyOf } from './check/facts.ts';
 import { isVisible, valuesIn } from './check/rules.ts';
 import { execute } from './execute/schedule.ts';
 import type { Baselines } from './learn/baselines.ts';
-import type { Execution, FlowPoint } from './model.ts';
+import { type Execution, type FlowPoint, isRace } from './model.ts';
 import type { NoFinding, Result } from './report/account.ts';
-import { diagnose, isRace } from './report/diagnosis.ts';
+import { diagnose } from './report/diagnosis.ts';
 import { anomalyOf, sentenceOf } from './report/finding.ts';
 
 /** How often a request may pass the trap before its point is given up. */
@@ -64,7 +64,7 @@ const refusalsIn = ({ operations }: Execution): readonly Operation[] =>
 
 /** Each try is assessed anew at the end, when the baselines have more runs and so show more of what varies. */
 async function confirm(baselines: Baselines, point: FlowPoint, first: Assessment): Promise<Result> {
-  const { executor, tails } = baselines.flows;
+  const { executor, tails, observer } = baselines.flows;
   executor.progress(['step', 'confirming a difference']);
   function suspicion(assessment: Assessment, reason: NoFinding): Result {
     if (assessment.kind === 'same') return { kind: 'same' };
@@ -78,8 +78,9 @@ async function confirm(baselines: Baselines, point: FlowPoint, first: Assessment
   const tries = [first.tried];
   let last = first;
   for (const isPatient of [false, mayRepair]) {
-    const next = await tryOnce(baselines, point, { isThorough, isPatient });
-    if (typeof next === 'string') return { kind: 'inconclusive', because: next };
+    const again = await tryOnce(baselines, point, { isThorough, isPatient });
+    if (typeof again === 'string') return { kind: 'inconclusive', because: again };
+    const next = tries.length === 1 ? await baselines.withoutTimes(point, again) : again;
     if (next.kind === 'same')
       return suspicion(await baselines.assess(point, last.tried), isPatient ? 'repaired' : 'once');
     if (next.kind !== 'visible') return suspicion(next, next.kind);
@@ -94,5 +95,9 @@ async function confirm(baselines: Baselines, point: FlowPoint, first: Assessment
   );
   if (last.kind !== 'visible' || !differences.some(isVisible)) return suspicion(last, 'once');
   const anomaly = anomalyOf(point, { ...last, differences });
+  if (differences.filter(isVisible).every(({ subject }) => observer.mayOnlyRead(subject))) {
+    const because = `${anomaly.because} Its answers look like those of a lookup. If it does change something, declare it as \`'lasting'\``;
+    return { kind: 'inconclusive', because };
+  }
   return { kind: 'finding', id: anomaly.id as string, anomaly };
 }

@@ -48,6 +48,7 @@ async function explore(selection: PointSelection) {
   });
   const doubts = await explorer.begin()({
     cluster: { now: () => 0, calls: { watch() {} } },
+    recorder: { soFar: () => ({ events: [] }) },
     mask: String,
   } as unknown as Controls);
   const { partial, notes, points: found } = explorer.sweep();

@@ -29,6 +29,7 @@ export function createExplorer(
       runPoints(test, application, selection, {
         choose: (wanted) => ledger.run.points.flatMap((id) => wanted.find((point) => point.id === id) ?? []),
         admit: ({ id }) => ledger.run.points.includes(id),
+        extend: () => true,
         emit() {},
         isShortened: ledger.isShortened,
       }),

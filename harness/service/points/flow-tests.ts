@@ -17,12 +17,11 @@ import type { Executor } from './execute/executor.ts';
 import { FlowRunner } from './execute/flows.ts';
 import { Baselines } from './learn/baselines.ts';
 import { ignoreChanges, learnFlow, warmUpFlows } from './learn/flows.ts';
-import type { FlowPoint, StepProfile } from './model.ts';
-import { faultPoints, repeatPoint } from './plan/all-or-nothing.ts';
+import { type FlowPoint, injectionOf, isRace, type StepProfile } from './model.ts';
+import { faultPoints, repeatPoint, wentOn } from './plan/all-or-nothing.ts';
 import { byGroup } from './plan/order.ts';
 import { endingOf, pairsOf, racePoints, sidesOf } from './plan/races.ts';
 import { accountOfFlows, type Result } from './report/account.ts';
-import { isRace } from './report/diagnosis.ts';
 import { covering } from './report/finding.ts';
 import type { PointTest, Run, Stages } from './run.ts';
 
@@ -95,6 +94,7 @@ function stagesOf({ executor, selection, inconclusive }: Run, planner: Planner):
   const isWanted = (step: string, ending = ''): boolean =>
     actions?.includes(step) !== false &&
     (named.length === 0 || named.some((id) => id.startsWith(`${step}/`) && id.endsWith(ending)));
+  const all: FlowPoint[] = [];
   const byFlow: (readonly StepProfile[])[] = [];
   const results = new Map<FlowPoint, Result>();
   const findings = () =>
@@ -127,11 +127,17 @@ function stagesOf({ executor, selection, inconclusive }: Run, planner: Planner):
       return executor.settle();
     },
     async plan() {
-      const all: FlowPoint[] = [];
       for (const steps of byFlow) all.push(...(await planner(steps, baselines, isWanted)));
-      return { all, ordered: byGroup(all) };
+      for (const { step, tables } of byFlow.flat()) {
+        if (named.length > 0 || !isWanted(step) || all.some((point) => point.action === step && injectionOf(point)))
+          continue;
+        inconclusive.add(
+          `\`${step}\` changes \`${[...tables].join('`, `')}\`, but has no point, because no commit of its writes was seen. Test it with an invariant`,
+        );
+      }
+      return { all, ordered: byGroup(all.filter(({ unless }) => unless === undefined)) };
     },
-    named: (id, all) => all.filter((point) => point.id === id),
+    named: (id) => all.filter((point) => point.id === id),
     async tryPoint(point) {
       const failed = findings().find((other) => other.point.group === point.group);
       if (failed !== undefined && isRace(point) && named.length === 0 && !keepGoing)
@@ -149,7 +155,8 @@ function stagesOf({ executor, selection, inconclusive }: Run, planner: Planner):
       };
       if (finding !== undefined) return { ...tried, outcome: 'FAIL', because: `the finding ${finding.id}`, finding };
       if (result.kind === 'inconclusive') return { ...tried, outcome: 'INCONCLUSIVE', because: result.because };
-      return { ...tried, outcome: 'PASS' };
+      const more = named.length === 0 && wentOn(first.tried) ? all.filter(({ unless }) => unless === point.id) : [];
+      return { ...tried, outcome: 'PASS', more };
     },
     async finish() {
       note(findingNotes.compared, { points: results.size });

@@ -27,6 +27,8 @@ export class Ledger implements Supervisor {
   /** The points of the earlier runs and of this one. */
   #chosen: string[] = [];
   #isShortened: boolean;
+  /** On any shard. */
+  #hasPoints = false;
   /** Set when the budget has run out. */
   #budgetNote: string | undefined;
 
@@ -42,7 +44,9 @@ export class Ledger implements Supervisor {
 
   choose(wanted: readonly PointInfo[], all: readonly PointInfo[]): readonly PointInfo[] {
     const { isOwn, actions, list, most = Number.POSITIVE_INFINITY } = this.#options;
-    const own = wanted.filter(({ id, action }) => isOwn(id) && actions?.includes(action) !== false);
+    const selected = wanted.filter(({ action }) => actions?.includes(action) !== false);
+    const own = selected.filter(({ id }) => isOwn(id));
+    this.#hasPoints ||= selected.length > 0;
     const shown = new Set(list ? own.slice(0, most) : own);
     for (const point of all) if (shown.has(point)) this.#add(point);
     if (list) return [];
@@ -52,6 +56,13 @@ export class Ledger implements Supervisor {
     this.#isShortened ||= own.some(({ id }) => !this.#chosen.includes(id));
     return left;
   }
+
+  extend = (point: PointInfo): boolean => {
+    this.#add(point);
+    const hasRoom = this.#chosen.length < (this.#options.most ?? Number.POSITIVE_INFINITY);
+    if (hasRoom) this.#chosen.push(point.id);
+    return hasRoom;
+  };
 
   admit(point: PointInfo): boolean {
     if (!this.#hasTime()) return false;
@@ -83,6 +94,8 @@ export class Ledger implements Supervisor {
 
   /** Without a single point, there is no evidence for a pass. */
   withEvidence(reasons: readonly string[]): readonly string[] {
+    if (reasons.length === 0 && !this.#hasPoints && !this.#options.list)
+      return ['no point was tried, because the chosen actions have none: choose one that writes'];
     const isTooLate = this.#budgetNote !== undefined && this.#chosen.every(this.#isOpen);
     return isTooLate ? [...reasons, 'the time budget left no time for a point'] : reasons;
   }

@@ -20,7 +20,11 @@ export interface StepProfile {
 /** What the runs without faults have shown so far. */
 export interface Profile {
   /** The tables and fields that are not compared, and why. */
-  readonly ignored: Map<string, 'background'>;
+  readonly ignored: Map<string, 'background' | 'time'>;
+  /** The fields whose values were replaced by `<time>` or `<id>`. */
+  readonly replaced: Map<string, 'time' | 'id'>;
+  /** The columns that a store's catalog fills from a sequence. */
+  readonly sequences: ReadonlySet<string>;
   /** By step: the facts that differed between equal runs of it, such as a new row's ID. */
   readonly varying: Map<string, Map<string, Fact>>;
 }
@@ -47,6 +51,8 @@ export interface Schedule {
   readonly before: string;
   readonly requests: readonly FlowRequest[];
   readonly moves: readonly Move[];
+  /** Waits this long before each move, and holds a request at a call. What changes with that is a time. */
+  readonly slow?: { readonly by: Nanos; readonly request?: number; readonly site?: CallSite };
 }
 
 /** Whether one client sends the same request twice, so that it makes no difference which came first. */
@@ -70,6 +76,8 @@ export interface FlowPoint extends PointInfo {
   readonly schedule: Schedule;
   /** The likeliest first. */
   readonly baselines: readonly Baseline[];
+  /** The ID of a point that stands for this one, unless its caller goes on writing after the fault. */
+  readonly unless?: string;
 }
 
 /** The answer of each read of the flow. `outputs` has its masked output, if it succeeded. */
@@ -94,10 +102,18 @@ export interface Injected {
   readonly inconclusive: string | undefined;
 }
 
-/** One run of a schedule. */
-export interface Execution {
+/** What is needed to compare the values of a run with those of another. */
+export interface Origin {
   /** The fresh name of each user. */
   readonly keys: readonly string[];
+  /** The Unix time in milliseconds. */
+  readonly clock: number;
+  /** A name for each long ID that is the same in every run, and so is not generated. */
+  readonly constants: ReadonlyMap<string, string>;
+}
+
+/** One run of a schedule. */
+export interface Execution extends Origin {
   /** For each request, whether its client saw it succeed. */
   readonly accepted: readonly boolean[];
   /** The requests, followed by their repeats. */
@@ -119,6 +135,9 @@ export interface Fact {
   readonly subject: string;
   /** Inside it, such as `.quantity` or `.lines[].price`. */
   readonly path: string;
-  readonly aspect: 'answer' | 'count' | 'sum' | 'repeated' | 'added' | 'removed';
+  readonly aspect: 'answer' | 'count' | 'sum' | 'which' | 'each' | 'repeated' | 'added' | 'removed';
   readonly value: string;
 }
+
+export const injectionOf = ({ schedule }: FlowPoint) => schedule.moves.find((move) => move.do === 'inject');
+export const isRace = (point: FlowPoint): boolean => injectionOf(point)?.meanwhile !== undefined;

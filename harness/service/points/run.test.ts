@@ -47,6 +47,7 @@ async function explore(bug?: Bug, choose: typeof byLikelihood = byLikelihood, si
       {
         choose: (_, all) => choose(all as CrashPoint[]),
         admit: () => true,
+        extend: () => true,
         isShortened: () => false,
         emit: (event) => event.type === 'tried' && tried.set(event.point.id, event.tried),
       },

@@ -6,11 +6,12 @@ import type { Anomaly, Checker } from '../../core/model/verdict.ts';
 import { mapStrings } from '../../core/secrets/records.ts';
 import type { PointInfo, PointResult, PointSelection } from '../../core/test/points.ts';
 import type { Application } from '../actions/workload.ts';
+import { Unobservable } from '../changes/source.ts';
 import { Executor, type Progress } from './execute/executor.ts';
 import { Refusal } from './execute/flows.ts';
 import { observeIdle } from './learn/idle.ts';
 import { noSuchPoint } from './plan/selection.ts';
-import type { Account } from './report/account.ts';
+import { type Account, exitsIn } from './report/account.ts';
 
 export interface PointTest {
   /** The test of a service `shop` is `shop/<name>`. */
@@ -46,7 +47,8 @@ export interface Stages<Point extends PointInfo> {
   plan(): Promise<{ readonly all: readonly Point[]; readonly ordered: readonly Point[] }>;
   /** The points that an ID stands for. */
   named(id: string, all: readonly Point[]): readonly Point[];
-  tryPoint(point: Point): Promise<Tried>;
+  /** `more` are points that have turned out to be needed. */
+  tryPoint(point: Point): Promise<Tried & { readonly more?: readonly Point[] }>;
   /** @param isShortened the user has left out points */
   finish(isShortened: boolean): Promise<boolean>;
   /** Ends the run, also after an interruption. */
@@ -68,6 +70,8 @@ export type RunEvent =
 /** Decides which points a run tries, and receives its events. */
 export interface Supervisor {
   choose(wanted: readonly PointInfo[], all: readonly PointInfo[]): readonly PointInfo[];
+  /** Adds a point to the chosen ones, unless the user has limited their number. */
+  extend(point: PointInfo): boolean;
   /** Begins the point, unless the budget is used up. */
   admit(point: PointInfo): boolean;
   emit(event: RunEvent): void;
@@ -95,10 +99,12 @@ export const runPoints =
         if (stages.named(id, all).length === 0) throw noSuchPoint(id, all);
         return stages.named(id, all);
       });
-      for (const point of supervisor.choose(named.length > 0 ? [...new Set(named)] : ordered, all)) {
+      const queue = [...supervisor.choose(named.length > 0 ? [...new Set(named)] : ordered, all)];
+      for (const point of queue) {
         if (!supervisor.admit(point)) break;
         const start = executor.now();
-        const tried = await stages.tryPoint(point);
+        const { more = [], ...tried } = await stages.tryPoint(point);
+        queue.push(...more.filter(supervisor.extend));
         emit({
           type: 'tried',
           point,
@@ -110,11 +116,13 @@ export const runPoints =
       }
       return (await stages.finish(supervisor.isShortened())) ? reasons() : stopped('after the last point');
     } catch (error) {
+      if (error instanceof Unobservable) return reasons(error.message);
       if (!(error instanceof Refusal)) throw error;
       return reasons(`${error.message}: use inputs that do not run out, or look for a lock that was left behind`);
     } finally {
       const account = stages.close();
-      if (account !== undefined) emit({ type: 'closed', account });
+      const exits = exitsIn(controls.recorder.soFar()).map(controls.mask);
+      if (account !== undefined) emit({ type: 'closed', account: { ...account, notes: [...exits, ...account.notes] } });
     }
   };
 

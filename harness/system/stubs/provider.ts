@@ -28,7 +28,13 @@ export function createProvider(stub: ResolvedStub): Provider {
 
   const answer: Provider['answer'] = async (request, at, fault) => {
     const record = (response: StubResponse, hasRun: boolean): StubResponse => {
-      answered.push({ ...request, at, status: response.status, tookEffect: hasRun && response.status < 400 });
+      answered.push({
+        ...request,
+        at,
+        status: response.status,
+        answer: Buffer.from(response.body).toString(),
+        tookEffect: hasRun && response.status < 400,
+      });
       return response;
     };
     if (fault !== undefined) return record(fault, false);

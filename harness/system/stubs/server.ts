@@ -108,7 +108,11 @@ export function createStubServer(options: StubServerOptions): StubServer {
   // Closing an idle connection could cross a request, which would be a fault that nobody asked for.
   server.keepAliveTimeout = 0;
 
-  const view: Stubs = { hosts, logOf: (host) => providerOf(host).log };
+  const view: Stubs = {
+    hosts,
+    logOf: (host) => providerOf(host).log,
+    effectOf: (host, route) => providerOf(host).stub.effects?.[route],
+  };
   return {
     ...view,
     ports: [...new Set(stubs.flatMap(({ ports }) => ports))],

@@ -45,6 +45,9 @@ export const isEffect = (batch: Batch): boolean =>
   batch.some((call) => {
     const { transaction, isPoll } = call;
     if (isPoll || transaction === undefined || !isSql(call)) return isPoll || isWrite(call);
+    // Without a BEGIN each write commits by itself, whatever a pool sends afterwards. Only MySQL can turn that off.
+    const isImplicit = call.protocol === 'mysql' && transaction.calls.some(isCommit);
+    if (!transaction.isAtomic && !isImplicit && isWrite(call)) return true;
     return /COMMIT$/.test(call.label) && transaction.calls.some(isWrite);
   });
 

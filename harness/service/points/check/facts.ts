@@ -1,6 +1,7 @@
 /**
  * Reduces what a request changed to facts that can be compared between runs with different names: for each column or field, how
- * many values there are, how their sum moved, and which values came and went. Rows and the answers of reads are treated alike.
+ * many values there are, how their sum and each row moved, and which values came and went.
+ * Rows and the answers of reads are treated alike.
  */
 
 import type { Json, Operation } from '../../../core/model/types.ts';
@@ -8,45 +9,37 @@ import { groupsOf, without } from '../../../core/util/groups.ts';
 import { memoized } from '../../../core/util/memoized.ts';
 import { answerOf } from '../../actions/answers.ts';
 import type { Change } from '../../changes/source.ts';
-import type { Execution, Fact, Snapshot, Stage } from '../model.ts';
+import { isObject } from '../../json.ts';
+import type { Execution, Fact, Origin, Snapshot, Stage } from '../model.ts';
+import { versionsOf } from './pairs.ts';
+import { type Clean, cleaner, riseOf } from './values.ts';
 
 type Place = Pick<Fact, 'stage' | 'source' | 'subject'>;
-
-/** Replaces what differs between runs in a text. */
-type Clean = (text: string) => string;
 
 export const keyOf = ({ stage, source, subject, path, aspect }: Fact): string =>
   JSON.stringify([stage, source, subject, path, aspect]);
 
-const time =
-  /\d{4}-\d\d-\d\d[T ]\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-][\d:]+)?|\b[12]\d{9}(\d{3}){0,3}(\.\d+)?\b|\b\d\d:\d\d:\d\d\b/g;
-/** Links contain the published port, which differs between replicas and restarts. */
-const address = /\b(localhost|\d{1,3}(\.\d{1,3}){3})(:|%3A)\d+/gi;
-const randomId = /\b[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}\b|\b[\da-f]{24,}\b/gi;
-
 /** The facts of a run by `keyOf`. */
-export const factsOf = memoized(
-  ({ keys, snapshots }: Pick<Execution, 'keys' | 'snapshots'>): ReadonlyMap<string, Fact> => {
-    const clean = cleaner(keys);
-    const facts = snapshots.flatMap(({ stage, stores, providers, views, answered }) => {
-      const seenBy = ([before, after]: Snapshot['views'][number]): readonly Fact[] =>
-        [...after].flatMap(([subject, { operation, outputs }]) => [
-          answerFact(stage, operation),
-          ...factsBetween({ stage, source: 'client', subject }, before.get(subject)?.outputs ?? [], outputs, clean),
-        ]);
-      return [
-        ...factsOfChanges(stage, 'store', stores, clean),
-        ...factsOfChanges(stage, 'provider', providers, clean),
-        ...merged(views.map(seenBy)),
-        ...answered.map((operation) => answerFact(stage, operation)),
-      ];
-    });
-    return new Map(facts.map((fact) => [keyOf(fact), fact]));
-  },
-);
+export const factsOf = memoized((run: Execution): ReadonlyMap<string, Fact> => {
+  const clean = cleaner(run);
+  const facts = run.snapshots.flatMap(({ stage, stores, providers, views, answered }) => {
+    const seenBy = ([before, after]: Snapshot['views'][number]): readonly Fact[] =>
+      [...after].flatMap(([subject, { operation, outputs }]) => [
+        answerFact(stage, operation),
+        ...factsBetween({ stage, source: 'client', subject }, before.get(subject)?.outputs ?? [], outputs, clean),
+      ]);
+    return [
+      ...factsOfChanges(stage, 'store', stores, clean),
+      ...factsOfChanges(stage, 'provider', providers, clean),
+      ...merged(views.map(seenBy)),
+      ...answered.map((operation) => answerFact(stage, operation)),
+    ];
+  });
+  return new Map(facts.map((fact) => [keyOf(fact), fact]));
+});
 
-export const factsOfRows = (stores: readonly Change[], keys: readonly string[] = []): readonly Fact[] =>
-  factsOfChanges('at once', 'store', stores, cleaner(keys));
+export const factsOfRows = (stores: readonly Change[], run: Origin): readonly Fact[] =>
+  factsOfChanges('at once', 'store', stores, cleaner(run));
 
 /** Which refusal it was does not count, because one that comes from a constraint may have another status. */
 function answerFact(stage: Stage, { action: subject, completion }: Operation): Fact {
@@ -62,66 +55,79 @@ function answerFact(stage: Stage, { action: subject, completion }: Operation): F
   return { stage, source: 'client', subject, path: '', aspect: 'answer', value };
 }
 
-/** @param keys the fresh names of this run. Any other that starts like them is an earlier run's. */
-function cleaner(keys: readonly string[]): Clean {
-  const prefix = keys[0]?.replace(/\d{6}$/, '') ?? '\0';
-  const names = new Map(keys.map((key, index) => [key.toLowerCase(), index === 0 ? '<name>' : '<other name>']));
-  const name = new RegExp(`${prefix.replace(/[^\w]/g, '\\$&')}\\d{6}`, 'gi');
-  return (text) =>
-    text
-      .replace(name, (found) => names.get(found.toLowerCase()) ?? '<earlier>')
-      .replace(address, '<address>')
-      .replace(randomId, '<id>')
-      .replace(time, '<time>');
+/** Calls `visit` with every list and every plain value. */
+function walk(value: Json, path: string, clean: Clean, visit: (path: string, value: Json) => void): void {
+  if (isObject(value)) {
+    for (const [key, item] of Object.entries(value)) walk(item as Json, pathTo(path, key, clean), clean, visit);
+    return;
+  }
+  visit(path, value);
+  if (Array.isArray(value)) for (const item of value) walk(item, `${path}[]`, clean, visit);
 }
 
-/** A sum of IDs depends on which numbers a rollback has used up. */
-const isId = (path: string): boolean =>
-  /(^|[._-])(id|ID|pk|seq|number|offset)s?(\[\])?$|[a-z](Id|ID)s?(\[\])?$/.test(path);
-/** A hold or a restart changes such a number without any harm. */
-const isTiming = (path: string): boolean =>
-  /(^|[._-])(age|ttl|took|ms|at)$|[a-z](Ms|At)$/.test(path) ||
-  /(expir|elapsed|duration|time|latency)[^.]*$/i.test(path);
+const pathTo = (path: string, key: string, clean: Clean): string => `${path}.${clean(key).replace(/\d+/g, '#')}`;
 
-type Field = { count: number; sum: number; readonly values: string[] };
-
-function fieldsOf(items: readonly Json[], clean: Clean): ReadonlyMap<string, Field> {
-  const fields = new Map<string, Field>();
-  const fieldAt = (path: string): Field =>
-    fields.get(path) ?? (fields.set(path, { count: 0, sum: 0, values: [] }).get(path) as Field);
-  function visit(value: Json, path: string): void {
-    if (Array.isArray(value)) {
-      fieldAt(path).count += value.length;
-      for (const item of value) visit(item, `${path}[]`);
-    } else if (typeof value === 'object' && value !== null) {
-      for (const [key, item] of Object.entries(value)) visit(item, `${path}.${clean(key).replace(/\d+/g, '#')}`);
-    } else {
-      const text = clean(String(value));
-      // With leading zeros it is a code, such as a path in a tree.
-      const isNumber = /^-?(0|[1-9]\d*)(\.\d+)?$/.test(text);
-      if (isNumber && isTiming(path)) return;
-      fieldAt(path).values.push(text);
-      if (isNumber && !isId(path)) fieldAt(path).sum += Number(text);
-    }
+/** The fields in which the run stored a time or a generated ID, which `cleaner` replaces. */
+export function replacedIn(run: Execution): ReadonlyMap<string, 'time' | 'id'> {
+  const [found, clean] = [new Map<string, 'time' | 'id'>(), cleaner(run)];
+  for (const { table, row } of run.snapshots.flatMap(({ stores, providers }) => [...stores, ...providers])) {
+    walk(row, table, clean, (path, value) => {
+      const kind = /^<(time|id)>$/.exec(clean(String(value)))?.[1];
+      if (kind === 'time' || kind === 'id') found.set(path, kind);
+    });
   }
-  for (const item of items) visit(item, '');
-  return fields;
+  return found;
+}
+
+interface Field {
+  count: number;
+  readonly before: string[];
+  readonly after: string[];
+  /** How it changed in each row that has an earlier version. */
+  readonly edits: (readonly [identity: string, change: string])[];
 }
 
 /** How the values changed. What stayed the same gives no fact. */
 function factsBetween(place: Place, before: readonly Json[], after: readonly Json[], clean: Clean): Fact[] {
-  const [earlier, later] = [fieldsOf(before, clean), fieldsOf(after, clean)];
-  const none: Field = { count: 0, sum: 0, values: [] };
-  return [...new Set([...earlier.keys(), ...later.keys()])].flatMap((path) => {
-    const [from, to] = [earlier.get(path) ?? none, later.get(path) ?? none];
-    const added = without(to.values, from.values);
+  const fields = new Map<string, Field>();
+  const fieldAt = (path: string): Field =>
+    fields.get(path) ?? (fields.set(path, { count: 0, before: [], after: [], edits: [] }).get(path) as Field);
+  const collect =
+    (side: 'before' | 'after') =>
+    (path: string, value: Json): void => {
+      if (Array.isArray(value)) fieldAt(path).count += side === 'after' ? value.length : -value.length;
+      else fieldAt(path)[side].push(clean(String(value)));
+    };
+  function follow(old: unknown, current: unknown, path: string, identity: string): void {
+    if (old === current || old === undefined) return;
+    if (Array.isArray(old) && Array.isArray(current)) {
+      for (const [from, to, inner] of versionsOf(old, current)) follow(from, to, `${path}[]`, inner);
+    } else if (isObject(old) && isObject(current)) {
+      for (const [key, item] of Object.entries(current)) follow(old[key], item, pathTo(path, key, clean), identity);
+    } else {
+      const [from, to] = [clean(String(old)), clean(String(current))];
+      // Texts in a list of no fixed order would seem to change places.
+      const change = riseOf([from], [to]).replace(/^\d/, '+$&') || (path.endsWith('[]') ? '' : `${from} → ${to}`);
+      if (from !== to && change !== '') fieldAt(path).edits.push([clean(identity), change]);
+    }
+  }
+  for (const item of before) walk(item, '', clean, collect('before'));
+  for (const item of after) walk(item, '', clean, collect('after'));
+  for (const [from, to, identity] of versionsOf(before, after)) follow(from, to, '', identity);
+  return [...fields].flatMap(([path, field]) => {
+    const [added, removed] = [without(field.after, field.before), without(field.before, field.after)];
+    // A transfer leaves the sum as it was, whether it happens once or twice. With one row, the other aspects say it all.
+    const edits = field.edits.length > 1 ? field.edits : [];
     const aspects = [
-      ['count', String(to.count - from.count || '')],
-      ['sum', String(Number((to.sum - from.sum).toFixed(6)) || '')],
+      ['count', String(field.count || '')],
+      ['sum', riseOf(removed, added)],
+      ['which', listOf(edits.map((edit) => edit.join(' ').trim()))],
+      // The identities may differ in every run.
+      ['each', listOf(edits.map(([, change]) => change))],
       // Even if a number differs in every run, two requests must not get the same.
       ['repeated', String(added.length - new Set(added).size || '')],
       ['added', listOf(added)],
-      ['removed', listOf(without(from.values, to.values))],
+      ['removed', listOf(removed)],
     ] as const;
     return aspects.flatMap(([aspect, value]) => (value === '' ? [] : { ...place, path, aspect, value }));
   });

@@ -1,5 +1,6 @@
 /** The rules that say how a try differs from the runs of one baseline. They are pure functions. */
 
+import { groupsOf } from '../../../core/util/groups.ts';
 import { memoized } from '../../../core/util/memoized.ts';
 import type { Execution, Fact, Profile, Stage } from '../model.ts';
 import { factsOf, keyOf } from './facts.ts';
@@ -42,7 +43,7 @@ const sameFacts: Rule = (tried, runs, profile) => {
   function isKnownToVary(fact: Fact): boolean {
     const isInserted = fact.aspect === 'sum' && !valuesIn(runs, { ...fact, aspect: 'removed' }).some(Boolean);
     const varies = tried.operations.some(({ action }) => profile.varying.get(action)?.has(atAnyStage(fact)));
-    return varies && (isInserted || fact.aspect === 'added' || fact.aspect === 'removed');
+    return varies && (isInserted || ['added', 'removed', 'which'].includes(fact.aspect));
   }
   return factsIn([tried, ...runs]).flatMap((fact) => {
     const [[value], [expected, ...others]] = [valuesIn([tried], fact), valuesIn(runs, fact)];
@@ -52,9 +53,42 @@ const sameFacts: Rule = (tried, runs, profile) => {
       others.length === 0
         ? value !== '' && expected !== '' && isKnownToVary(fact)
         : expected === '' && (hasGeneratedKey(fact, runs) || isRandomText(fact));
-    return isChance ? [] : { ...fact, value, expected };
+    const difference = { ...fact, value, expected };
+    return isChance || isGap(difference, tried, runs, profile) ? [] : difference;
   });
 };
+
+/**
+ * A rollback uses up an ID, so "the newest ID" rises by more than usual. A field is such an ID if, in every run, it got the highest
+ * value of one column of the new rows. That column has a sequence, or else it counts the rows one by one.
+ */
+function isGap(difference: Difference, tried: Execution, runs: readonly Execution[], { sequences }: Profile): boolean {
+  const { aspect, stage, value, expected } = difference;
+  if (aspect !== 'sum' && aspect !== 'each' && aspect !== 'which') return false;
+  const addedTo = (fact: Fact): readonly string[] => valuesIn([tried, ...runs], { ...fact, aspect: 'added' });
+  const highest = addedTo(difference).map(highestOf);
+  return (columnsByHighest(tried).get(`${stage} ${highest[0]}`) ?? []).some((column) => {
+    const [size, ...usual] = addedTo(column).map((values) => new Set(values.split(', ')).size);
+    const isInserted = !valuesIn([tried, ...runs], { ...column, aspect: 'removed' }).some(Boolean);
+    const isCounted =
+      isInserted && Number(expected) === size && Number(value) > size && new Set(highest).size === highest.length;
+    const isCopy = addedTo(column).every((values, index) => highestOf(values) === highest[index]);
+    return (
+      isCopy && usual.every((other) => other === size) && (isCounted || sequences.has(column.subject + column.path))
+    );
+  });
+}
+
+const highestOf = (values: string): number =>
+  values.split(/, |\n/).reduce((most, one) => Math.max(most, Number(one)), 0);
+
+const columnsByHighest = memoized((run: Execution): ReadonlyMap<string, readonly Fact[]> => {
+  const labelOf = ({ stage, value }: Fact): string => `${stage} ${highestOf(value)}`;
+  const columns = factsIn([run]).filter(
+    (fact) => fact.source === 'store' && fact.aspect === 'added' && highestOf(fact.value) > 0,
+  );
+  return new Map(groupsOf(columns, labelOf).map((same) => [labelOf(same[0]), same]));
+});
 
 const rules: readonly Rule[] = [sameFacts];
 

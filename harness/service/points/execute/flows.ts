@@ -10,7 +10,7 @@ import { isAccepted, isError, refusalOf } from '../../actions/answers.ts';
 import { requestOf } from '../../actions/requests.ts';
 import type { Observer } from '../../changes/observer.ts';
 import { familyOf, signatureOf, startOf } from '../calls/traffic.ts';
-import type { Profile, View } from '../model.ts';
+import type { Origin, Profile, View } from '../model.ts';
 import type { Executor } from './executor.ts';
 
 /** One run of a flow. */
@@ -56,7 +56,8 @@ export class FlowRunner {
   readonly tails = new Map<string, Tail>();
   /** By step: how long its answer usually takes. */
   readonly latencies = new Map<string, Nanos>();
-  readonly profile: Profile = { ignored: new Map(), varying: new Map() };
+  readonly profile: Profile;
+  readonly constants = new Map<string, string>();
   /** A start that a refused request has left as it was. Only the next schedule may use it. */
   unused: Start | undefined;
   #names = 0;
@@ -64,7 +65,14 @@ export class FlowRunner {
   constructor(executor: Executor, observer: Observer) {
     this.executor = executor;
     this.observer = observer;
+    this.profile = { ignored: new Map(), replaced: new Map(), varying: new Map(), sequences: observer.sequences };
   }
+
+  originOf = (instances: readonly Instance[]): Origin => ({
+    keys: instances.map(({ key }) => key),
+    clock: Date.now(),
+    constants: this.constants,
+  });
 
   actionOf = (step: string): ResolvedAction => this.executor.application.actions.get(step) as ResolvedAction;
 
@@ -190,7 +198,10 @@ export class FlowRunner {
   async untilDone(operations: readonly Operation[]): Promise<void> {
     const [{ calledAt: since, key = '' }] = operations as [Operation];
     const { executor } = this;
-    const tails = operations.flatMap(({ action }) => this.tails.get(action) ?? []);
+    // A request that was refused before any write has left no work behind.
+    const isRefused = (operation: Operation): boolean => !isAccepted(operation) && !isError(operation);
+    const isIdle = operations.every(isRefused) && !(await executor.callsOf(operations[0] as Operation)).some(isWrite);
+    const tails = (isIdle ? [] : operations).flatMap(({ action }) => this.tails.get(action) ?? []);
     const [writes, pause] = [
       tails.flatMap((tail) => tail.writes),
       Math.max(moment, ...tails.map((tail) => tail.pause)),

@@ -6,6 +6,7 @@ import type { PointInfo } from '../../../core/test/points.ts';
 import { isAccepted, isError } from '../../actions/answers.ts';
 import type { Changes } from '../../changes/observer.ts';
 import { familyOf, type NumberedCall } from '../calls/traffic.ts';
+import type { CallSite } from '../calls/trap.ts';
 import { factsOfRows } from '../check/facts.ts';
 import { isIgnored } from '../check/rules.ts';
 import {
@@ -46,6 +47,8 @@ interface State extends Options, Schedule {
 }
 
 const maxRetries = 6;
+/** Below the usual timeouts of a call. */
+const maxHold = seconds(1.8);
 
 /** The execution has no snapshot if its fault was not injected, or a required request was refused. @throws Refusal */
 export async function execute(flows: FlowRunner, schedule: Schedule, options: Options = {}): Promise<Execution> {
@@ -54,6 +57,7 @@ export async function execute(flows: FlowRunner, schedule: Schedule, options: Op
   const answers = requests.map(() => undefined);
   const state: State = { ...schedule, ...options, flows, start, answers, changes: [], snapshots: new Map() };
   for (const move of moves) {
+    if (schedule.slow !== undefined) await flows.executor.controls.sleep(schedule.slow.by);
     if (move.do === 'read') await untilRepaired(state, () => takeSnapshot(state, 'at once', viewersOf(state)));
     else if (move.do === 'retry') await retry(state, move.request);
     else if (!(await (move.do === 'send' ? send(state, move) : inject(state, move)))) return executionOf(state);
@@ -63,10 +67,10 @@ export async function execute(flows: FlowRunner, schedule: Schedule, options: Op
   return executionOf(state);
 }
 
-function executionOf({ start, requests, answers, repeat, calls = [], snapshots, injected }: State): Execution {
+function executionOf({ flows, start, requests, answers, repeat, calls = [], snapshots, injected }: State): Execution {
   const accepted = answers.map((operation) => operation !== undefined && isAccepted(operation));
   return {
-    keys: start.instances.map(({ key }) => key),
+    ...flows.originOf(start.instances),
     accepted: isTwice(requests) ? accepted.toSorted().toReversed() : accepted,
     operations: [...answers, repeat].filter((operation) => operation !== undefined),
     calls,
@@ -83,8 +87,10 @@ function sending({ start, requests }: State, request: number): [Instance, step: 
 }
 
 async function send(state: State, { request, answer }: Move & { do: 'send' }): Promise<boolean> {
-  const { flows } = state;
-  const operation = await flows.perform(...sending(state, request));
+  const { flows, slow } = state;
+  const operation = await (slow?.site && slow.request === request
+    ? sendSlowly(state, request, slow.site, slow.by)
+    : flows.perform(...sending(state, request)));
   state.calls ??= await flows.executor.callsOf(operation);
   if (state.answers[request] !== undefined) state.repeat = operation;
   else if (answer !== 'lost') state.answers[request] = operation;
@@ -93,7 +99,7 @@ async function send(state: State, { request, answer }: Move & { do: 'send' }): P
   return false;
 }
 
-async function inject(state: State, { request, site, meanwhile }: Move & { do: 'inject' }): Promise<boolean> {
+async function intoTrap(state: State, request: number, site: CallSite) {
   const { flows } = state;
   const { executor } = flows;
   const [instance, step] = sending(state, request);
@@ -103,7 +109,23 @@ async function inject(state: State, { request, site, meanwhile }: Move & { do: '
   const isOver = (): boolean => trap.hasSprung() || first().returnedAt !== undefined;
   await executor.until(isOver, Number.POSITIVE_INFINITY, milliseconds(2));
   await executor.until(trap.hasSprung, tail?.pause ?? 0);
-  const hit = await trap.disarm();
+  return { first, tail, hit: await trap.disarm() };
+}
+
+async function sendSlowly(state: State, request: number, site: CallSite, by: Nanos): Promise<Operation> {
+  const { executor } = state.flows;
+  const { first, hit } = await intoTrap(state, request, { ...site, fault: 'hold' });
+  await executor.controls.sleep(Math.min(by, maxHold));
+  await hit?.heal();
+  const operation = await executor.ended(first);
+  await state.flows.untilDone([{ ...operation, returnedAt: executor.now() }]);
+  return operation;
+}
+
+async function inject(state: State, { request, site, meanwhile }: Move & { do: 'inject' }): Promise<boolean> {
+  const { flows } = state;
+  const { executor } = flows;
+  const { first, hit, tail } = await intoTrap(state, request, site);
   if (hit === undefined) return flows.untilDone([first()]).then(() => false);
 
   const heal = recordFault(executor, state.point as PointInfo, hit, executionOf(state).keys);
@@ -165,7 +187,7 @@ async function hasChanged(state: State): Promise<boolean> {
   const { observer, profile } = state.flows;
   const changes = await observer.drain();
   state.changes.push(changes);
-  const facts = factsOfRows([...changes.stores, ...changes.providers], executionOf(state).keys);
+  const facts = factsOfRows([...changes.stores, ...changes.providers], executionOf(state));
   return facts.some((fact) => !isIgnored(fact, profile));
 }
 

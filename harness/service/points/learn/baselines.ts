@@ -1,18 +1,21 @@
 /** Runs each baseline only when a comparison needs it, and only as often. */
 
+import { seconds } from '../../../core/model/define.ts';
 import { commonCalls } from '../calls/samples.ts';
 import type { NumberedCall } from '../calls/traffic.ts';
 import { type Assessment, assessmentOf, baselinesFor, type Compared, hasSameAnswers } from '../check/assess.ts';
-import { differencesOf, hasStage, valuesIn } from '../check/rules.ts';
+import { atAnyStage, differencesOf, hasStage, valuesIn } from '../check/rules.ts';
 import type { FlowRunner } from '../execute/flows.ts';
 import { execute } from '../execute/schedule.ts';
-import type { Baseline, Execution, Fact, FlowPoint } from '../model.ts';
+import { type Baseline, type Execution, type Fact, type FlowPoint, injectionOf } from '../model.ts';
 import { mayBeRefused, type Pair, serialOrder } from '../plan/races.ts';
 import { noteVarying } from './flows.ts';
 
 export class Baselines {
   readonly flows: FlowRunner;
   readonly #runs = new Map<string, readonly Execution[]>();
+  /** The numbers that have had a slow run. */
+  readonly #timed = new Set<string>();
 
   constructor(flows: FlowRunner) {
     this.flows = flows;
@@ -59,6 +62,40 @@ export class Baselines {
       tried,
       all.map((baseline) => this.compare(tried, baseline)),
     );
+  }
+
+  /**
+   * A duration, an age or a deadline changes with any delay. If numbers differ, this runs the baseline slowly, and then more slowly.
+   * A field with a new value each time follows the clock. Resolves to the assessment without such fields.
+   */
+  async withoutTimes(point: FlowPoint, assessment: Assessment): Promise<Assessment> {
+    const { tried, baseline, runs, differences } = assessment;
+    const recounted = new Set(
+      differences.filter(({ aspect }) => aspect === 'count').map(({ stage, subject }) => stage + subject),
+    );
+    let numbers = differences.filter(
+      (fact) =>
+        fact.aspect === 'sum' && !recounted.has(fact.stage + fact.subject) && !this.#timed.has(atAnyStage(fact)),
+    );
+    const slowRuns: Execution[] = [];
+    for (const by of [seconds(1.1), seconds(2.3)]) {
+      if (numbers.length === 0) return assessment;
+      const isThorough = numbers.some(({ stage }) => stage === 'later');
+      const run = await execute(
+        this.flows,
+        { ...baseline.schedule, slow: { ...injectionOf(point), by } },
+        { isThorough },
+      );
+      if (!hasSameAnswers(run, runs)) return assessment;
+      slowRuns.push(run);
+      for (const fact of numbers) if (fact.expected !== '') this.#timed.add(atAnyStage(fact));
+      numbers = numbers.filter((fact) => new Set([fact.expected, ...valuesIn(slowRuns, fact)]).size > slowRuns.length);
+    }
+    // A number that also varies at the usual speed, such as a random one, proves nothing.
+    const usual = await this.run(baseline, runs.length + 1);
+    for (const fact of numbers)
+      if (new Set(valuesIn(usual, fact)).size === 1) this.flows.profile.ignored.set(fact.subject + fact.path, 'time');
+    return this.assess(point, tried);
   }
 
   /** The calls of a pair's second request in the state before the first. Undefined if it is refused there. */

@@ -10,13 +10,15 @@ import { memoized } from '../../../core/util/memoized.ts';
 import { isAccepted, refusalOf } from '../../actions/answers.ts';
 import { nextStep } from '../../actions/steps.ts';
 import { commonCalls } from '../calls/samples.ts';
-import { familyOf, startOf, statementOf } from '../calls/traffic.ts';
-import { factsOfRows } from '../check/facts.ts';
-import { atAnyStage, varyingIn } from '../check/rules.ts';
+import { familyOf, type NumberedCall, startOf, statementOf } from '../calls/traffic.ts';
+import { factsOf, factsOfRows, keyOf, replacedIn } from '../check/facts.ts';
+import { atAnyStage, valuesIn, varyingIn } from '../check/rules.ts';
+import { longIdsIn } from '../check/values.ts';
 import type { Executor } from '../execute/executor.ts';
 import { type FlowRunner, type Instance, withOutput } from '../execute/flows.ts';
 import { sampleQuiet } from '../execute/steps.ts';
 import type { Execution, Fact, Profile, Snapshot, StepProfile } from '../model.ts';
+import { whyUntestable } from './unseen.ts';
 
 const waits = {
   simulated: { delayed: seconds(65), periodic: seconds(65) },
@@ -97,18 +99,16 @@ export async function learnFlow(flows: FlowRunner, first: string, pause: Nanos, 
   return learned.flatMap((both): StepProfile[] => {
     const { operation, snapshots } = both[1] as Sample;
     const [step, calls] = [operation.action, callsOf(both)];
-    const gaps = both.flatMap((one) =>
-      one.calls.slice(1).map((call, index) => startOf(call) - startOf(one.calls[index] ?? call)),
-    );
     const writes = calls.filter(isWrite).map(familyOf);
-    if (both.some(hasTail)) flows.tails.set(step, { writes, pause: Math.max(pause, ...gaps.map((gap) => 1.5 * gap)) });
+    if (both.some(hasTail)) flows.tails.set(step, { writes, pause: longestPause(both, calls, pause) });
     flows.latencies.set(step, (operation.returnedAt ?? 0) - operation.calledAt);
+    learnValues(flows, both[0], both[1] as Sample);
     noteVarying(flows.profile, step, both);
     const like = learned.find((other) => codeOf(other) === codeOf(both))?.[0].operation.action ?? step;
     const changed = snapshots.flatMap(({ stores, providers }) => [...stores, ...providers]).map(({ table }) => table);
     const tables = new Set(changed.filter((table) => !flows.profile.ignored.has(table)));
     const profile = { step, calls, operation, tables, like };
-    const reason = whyUnlearned(profile);
+    const reason = whyUntestable(flows, profile, both);
     if (reason !== undefined) inconclusive.add(reason);
     return reason === undefined ? [profile] : [];
   });
@@ -135,6 +135,7 @@ async function sampleFlow(
     await executor.controls.sleep(milliseconds(50));
     await ignoreChanges(flows);
     const operation = await executor.ended(flows.send(instance, step));
+    const origin = flows.originOf([instance]);
     if (!isAccepted(operation)) {
       inconclusive.add(`\`${step}\` was not accepted without any fault (${refusalOf(operation)})`);
       break;
@@ -145,9 +146,30 @@ async function sampleFlow(
     const [before, changes, calls] = [view, await flows.observer.drain(), await executor.callsOf(operation)];
     view = await flows.view(instance, step);
     const snapshots: Snapshot[] = [{ stage: 'at once', ...changes, views: [[before, view]], answered: [] }];
-    samples.push({ operation, operations: [operation], keys: [instance.key], accepted: [true], calls, snapshots });
+    samples.push({ operation, operations: [operation], ...origin, accepted: [true], calls, snapshots });
   }
   return samples;
+}
+
+/** Two runs of a step show which long IDs are constants, and which numbers are deadlines. */
+function learnValues({ constants, profile }: FlowRunner, first: Execution, second: Execution): void {
+  const idsIn = ({ snapshots }: Execution) =>
+    new Set(snapshots.flatMap(({ stores }) => stores).flatMap(({ row, isNew }) => (isNew ? longIdsIn(row) : [])));
+  const earlier = idsIn(first);
+  for (const id of idsIn(second))
+    if (earlier.has(id) && !constants.has(id)) constants.set(id, `<id ${constants.size + 1}>`);
+  for (const [field, kind] of replacedIn(second)) profile.replaced.set(field, kind);
+  for (const fact of factsOf(second).values()) {
+    if (
+      fact.aspect !== 'added' ||
+      !/^\d{10}(\d{3})*$/.test(fact.value) ||
+      factsOf(second).has(keyOf({ ...fact, aspect: 'removed' }))
+    )
+      continue;
+    const [from = 0, to = 0] = valuesIn([first, second], fact).map((digits) => 1000 * Number(digits.slice(0, 10)));
+    const followsClock = to > from && Math.abs(to - from - (second.clock - first.clock)) < 1500;
+    if (followsClock && to > second.clock) profile.ignored.set(fact.subject + fact.path, 'time');
+  }
 }
 
 /** A read that finds nothing at any stage of the flow has a wrong path, and would hide every difference. */
@@ -176,8 +198,8 @@ function hasTail({ operation: { returnedAt = 0 }, calls }: Sample): boolean {
 }
 
 /** A table that grows by itself is ignored as a whole. Of any other, only the columns that changed are. */
-export async function ignoreChanges({ observer, profile }: FlowRunner): Promise<void> {
-  for (const { subject, path } of factsOfRows((await observer.drain()).stores))
+export async function ignoreChanges({ observer, profile, originOf }: FlowRunner): Promise<void> {
+  for (const { subject, path } of factsOfRows((await observer.drain()).stores, originOf([])))
     profile.ignored.set(subject + path, 'background');
 }
 
@@ -187,12 +209,23 @@ export function noteVarying({ varying }: Profile, step: string, runs: readonly E
   varying.set(step, known);
 }
 
-function whyUnlearned({ step, calls, tables, operation: { completion } }: StepProfile): string | undefined {
-  const writes = completion.notes?.writes;
-  if (writes !== undefined)
-    return `\`${step}\` sends ${writes} requests that may write, so it cannot be atomic: make each a step`;
-  if (!calls.some(isWrite)) return `\`${step}\` makes no call that writes: if it changes nothing, add it with \`read\``;
-  if (tables.size === 0)
-    return `the effect of \`${step}\` could not be learned: it changed no row, no Redis key without an expiry, and sent nothing to a stub. Test it with an invariant`;
-  return undefined;
+/**
+ * How long a step's work may pause. One slow job lengthens the pause of the whole flow. That does not apply to a step whose own
+ * service went on at once both times, without a poll.
+ */
+function longestPause(samples: readonly Sample[], common: readonly NumberedCall[], ofFlow: Nanos): Nanos {
+  const isOwn = (call: NumberedCall): boolean =>
+    !isControl(call) && (call.hasKey || common.some(({ name }) => name === call.name));
+  const gaps = samples.flatMap(({ calls, operation: { returnedAt = 0 } }) => {
+    const late = calls
+      .filter(isOwn)
+      .map(startOf)
+      .filter((at) => at > returnedAt);
+    return late.map((at, index) => at - (late[index - 1] ?? returnedAt));
+  });
+  const isHandedOver = common.some(
+    ({ isPoll, from }) => isPoll || serviceOf(from) !== serviceOf(common[0]?.from ?? ''),
+  );
+  const isPrompt = !isHandedOver && gaps.every((gap) => gap < sampleQuiet / 2);
+  return isPrompt ? sampleQuiet : Math.max(ofFlow, ...gaps.map((gap) => 1.5 * gap));
 }

@@ -7,10 +7,10 @@ import { sideOf } from '../../../core/calls/match.ts';
 import type { CallFault } from '../../../core/faults/cluster.ts';
 import { serviceOf } from '../../../core/faults/topology.ts';
 import { stepNameOf } from '../../../core/model/flow-step.ts';
-import { type Batch, batchesOf, isEffect, lastOf } from '../calls/batches.ts';
+import { type Batch, batchesOf, isEffect, lastOf, mayWrite } from '../calls/batches.ts';
 import { linkOf, startOf } from '../calls/traffic.ts';
 import { siteOf } from '../calls/trap.ts';
-import type { Baseline, FlowPoint, Move, Schedule, StepProfile } from '../model.ts';
+import type { Baseline, Execution, FlowPoint, Move, Schedule, StepProfile } from '../model.ts';
 
 const windows = {
   cut: (text: string) => `lost its connection before \`${text}\``,
@@ -50,12 +50,28 @@ export function faultPoints(profile: StepProfile, killable: readonly string[]): 
       'lose-reply': sideOf('lose-reply', lastOf(batch)) !== undefined,
       // Another service has been told of something that is not committed yet.
       hold: effects.some(isEarly),
-      // A restart is slow, and between two writes to one store a cut does the same.
-      'kill-after': killable.includes(serviceOf(from)) && (next === undefined || linkOf(next[0]) !== linkOf(batch[0])),
+      'kill-after': killable.includes(serviceOf(from)),
     };
-    return (Object.keys(windows) as Fault[]).flatMap((fault) => (applies[fault] ? pointOf(profile, batch, fault) : []));
+    // A restart is slow. Between two writes to one store a cut does the same, if the caller then gives up.
+    const isLikeCut = next !== undefined && !next[0].isPoll && linkOf(next[0]) === linkOf(batch[0]);
+    return (Object.keys(windows) as Fault[])
+      .filter((fault) => applies[fault])
+      .map((fault) => ({
+        ...pointOf(profile, batch, fault),
+        ...(fault === 'kill-after' && isLikeCut && { unless: pointOf(profile, next, 'cut').id }),
+      }));
   });
 }
+
+/** Whether the caller wrote again after the fault, as it does if it reconnects or cleans up. A killed one could not. */
+export const wentOn = ({ calls, injected }: Execution): boolean =>
+  calls.some(
+    (call) =>
+      call.from === injected?.call.from &&
+      call.id !== injected.call.id &&
+      call.sentAt >= injected.call.sentAt &&
+      mayWrite(call),
+  );
 
 function pointOf({ step, calls, like }: StepProfile, batch: Batch, fault: Fault): FlowPoint {
   const { site, id, caller, text } = siteOf(batch, calls, fault);

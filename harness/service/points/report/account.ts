@@ -2,9 +2,10 @@
 
 import { isWrite } from '../../../core/calls/effects.ts';
 import { serviceOf } from '../../../core/faults/topology.ts';
-import { formatCount, formatDuration } from '../../../core/measure/format.ts';
-import type { JsonObject, Nanos, Operation } from '../../../core/model/types.ts';
+import { formatCount, formatDuration, truncate } from '../../../core/measure/format.ts';
+import type { History, JsonObject, Nanos, Operation } from '../../../core/model/types.ts';
 import type { Anomaly } from '../../../core/model/verdict.ts';
+import { mapStrings } from '../../../core/secrets/records.ts';
 import type { Sweep } from '../../../core/test/points.ts';
 import { groupsOf } from '../../../core/util/groups.ts';
 import { refusalOf } from '../../actions/answers.ts';
@@ -12,7 +13,7 @@ import type { Observer } from '../../changes/observer.ts';
 import { isIgnored, isRowCount } from '../check/rules.ts';
 import type { FlowRunner } from '../execute/flows.ts';
 import { type Coverage, describeOmissions, effectOf } from '../learn/coverage.ts';
-import type { FlowPoint, StepProfile } from '../model.ts';
+import type { Fact, FlowPoint, Profile, StepProfile } from '../model.ts';
 
 export type Account = Omit<Sweep, 'points'>;
 
@@ -32,8 +33,45 @@ const whyNoFinding = {
 };
 export type NoFinding = keyof typeof whyNoFinding;
 
-const listed = (text: string, items: Iterable<string> = []): string[] =>
-  [...items].length === 0 ? [] : [`${text}: ${[...new Set(items)].join(', ')}`];
+const maxNames = 12;
+
+function listed(text: string, items: Iterable<string> = []): string[] {
+  const names = [...new Set(items)];
+  const more = names.length > maxNames ? `, and ${formatCount(names.length - maxNames)} more` : '';
+  return names.length === 0 ? [] : [`${text}: ${names.slice(0, maxNames).join(', ')}${more}`];
+}
+
+/** The tables and fields that are not compared exactly, by the reason. */
+function ignoredIn(
+  { ignored, replaced }: Profile,
+  varying: readonly Fact[],
+): Record<'background' | 'times' | 'generated', string[]> {
+  const isInIgnoredTable = (name: string): boolean =>
+    [...name.matchAll(/\./g)].some(({ index }) => ignored.has(name.slice(0, index)));
+  const named = (reason: string): string[] =>
+    [...new Map<string, string>([...replaced, ...ignored])].flatMap(([name, why]) =>
+      why === reason && !isInIgnoredTable(name) ? name : [],
+    );
+  // A counter has another value in every run, but how much it rises is compared.
+  const generated = varying.filter(
+    ({ aspect, value }) => aspect === 'sum' || (aspect === 'added' && /[^-\d., \n]/.test(value)),
+  );
+  return {
+    background: named('background'),
+    times: named('time'),
+    generated: [...new Set([...named('id'), ...generated.map(({ subject, path }) => subject + path)])],
+  };
+}
+
+/** The exits that no kill caused, each with the point before it. */
+export function exitsIn({ events, faults }: History): readonly string[] {
+  const exits = events.filter(({ kind }) => kind === 'crashed');
+  return groupsOf(exits, ({ node, name }) => node + name).map(([{ node, at, name = 'no reason given' }, ...others]) => {
+    const point = faults.findLast(({ from }) => from <= at)?.options.point;
+    const when = point === undefined ? 'before the first point' : `after the point ${point}`;
+    return `${node} exited by itself ${others.length > 0 ? `${others.length + 1} times, first ` : ''}${when}: ${truncate(name, 200)}`;
+  });
+}
 
 export function accountOfFlows(
   flows: FlowRunner,
@@ -59,14 +97,14 @@ export function accountOfFlows(
     .flatMap((facts) => [...facts.values()])
     .filter((fact) => !isIgnored(fact, profile));
   const unsteady = varying.filter((fact) => fact.stage === 'at once' && isRowCount(fact)).map(({ subject }) => subject);
-  const ignored = [...profile.ignored.keys()].filter(
-    (name) => ![...name.matchAll(/\./g)].some(({ index }) => profile.ignored.has(name.slice(0, index))),
-  );
+  const ignored = mapStrings(ignoredIn(profile, varying), mask);
   const unobserved = gapsOf(observer, steps).map(mask);
   const notes = [
     ...listed('Not observed', unobserved),
     ...listed('Not compared, because the same requests do not always change them in the same way', unsteady),
-    ...listed('Not compared, because they change without a step', ignored),
+    ...listed('Not compared, because they change without a step', ignored.background),
+    ...listed('Taken for times, because they follow the clock', ignored.times),
+    ...listed('Taken for generated values, because they differ in every run', ignored.generated),
     ...listed('Not checked here, because these tests repeat and reorder requests', executor.application.skipped),
     ...refusals.map(
       ([one]) => `\`${one.action}\` was refused without harm, although no serial run refuses it: ${refusalOf(one)}`,
@@ -81,7 +119,7 @@ export function accountOfFlows(
     partial: unobserved.length + suspicions.length + unsteady.length > 0,
     account: observer.account,
     notes: [...suspicions.map(({ point, because }) => `Suspicion: ${because} Point ${point}`), ...notes.map(mask)],
-    details: { suspicions, unobserved },
+    details: { suspicions, unobserved, ignored },
   };
 }
 

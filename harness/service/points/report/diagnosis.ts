@@ -4,7 +4,7 @@ import { stepNameOf } from '../../../core/model/flow-step.ts';
 import type { Comparison } from '../../../core/model/verdict.ts';
 import type { Assessment } from '../check/assess.ts';
 import { type Difference, isRowCount } from '../check/rules.ts';
-import type { FlowPoint } from '../model.ts';
+import { type FlowPoint, injectionOf, isRace } from '../model.ts';
 import { requestNames } from '../plan/races.ts';
 
 interface Diagnosis extends Pick<Comparison, 'requests'> {
@@ -30,9 +30,6 @@ export const remedies = {
   'repeated-effect':
     'Give each outside call an idempotency key, and store the key of a request in the same transaction as its effect.',
 };
-
-export const injectionOf = ({ schedule }: FlowPoint) => schedule.moves.find((move) => move.do === 'inject');
-export const isRace = (point: FlowPoint): boolean => injectionOf(point)?.meanwhile !== undefined;
 
 export const diagnose = (point: FlowPoint, assessment: Assessment): Diagnosis =>
   (isRace(point) ? diagnoseRace : diagnoseFault)(point, assessment);

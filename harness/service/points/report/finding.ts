@@ -7,12 +7,16 @@ import { defined } from '../../../core/util/defined.ts';
 import { groupsOf } from '../../../core/util/groups.ts';
 import type { Assessment, Compared } from '../check/assess.ts';
 import { type Difference, isVisible, valuesIn } from '../check/rules.ts';
-import type { Fact, FlowPoint } from '../model.ts';
+import { type Fact, type FlowPoint, isRace } from '../model.ts';
 import { requestNames } from '../plan/races.ts';
-import { diagnose, isRace, remedies } from './diagnosis.ts';
+import { diagnose, remedies } from './diagnosis.ts';
 import { statementsOf } from './statements.ts';
 
 const maxRows = 12;
+
+const aboutEffects = " If the route only reads, or another one undoes it, say so in the stub's `effects`.";
+const isExtraRequest = ({ source, aspect, value, expected }: Difference): boolean =>
+  source === 'provider' && aspect === 'count' && Number(value) > Number(expected);
 
 const stages = {
   'at once': '',
@@ -37,6 +41,8 @@ function phraseOf({ source, path, aspect }: Fact, value: string): string {
     answer: 'is not sent',
     count: `got no new ${noun}`,
     sum: 'did not change',
+    which: 'changed in at most one row',
+    each: 'changed in at most one row',
     repeated: 'got different values',
     added: 'got no new value',
     removed: 'did not change',
@@ -49,6 +55,9 @@ function phraseOf({ source, path, aspect }: Fact, value: string): string {
       return `${Number(value) > 0 ? 'got' : 'lost'} ${size} ${noun}${size === 1 ? '' : 's'}`;
     case 'sum':
       return `${Number(value) > 0 ? 'rose' : 'fell'} by ${size}`;
+    case 'which':
+    case 'each':
+      return `changed row by row (${truncate(value, 80)})`;
     case 'repeated':
       return 'got the same value more than once';
     case 'added':
@@ -68,7 +77,7 @@ function ranked(differences: readonly Difference[]): readonly Difference[] {
   const isSeen = (fact: Fact): boolean => (fact.path === '' ? tables.has(fact.subject) : seen.has(fieldOf(fact)));
   const sources = ['provider', 'store', 'client', 'unseen store'];
   const sourceOf = (fact: Fact): string => (isVisible(fact) || isSeen(fact) ? fact.source : 'unseen store');
-  const aspects = ['answer', 'count', 'sum', 'repeated', 'added', 'removed'];
+  const aspects = ['answer', 'count', 'sum', 'which', 'each', 'repeated', 'added', 'removed'];
   const by = (order: readonly string[], a: string, b: string): number => order.indexOf(a) - order.indexOf(b);
   return differences.toSorted(
     (a, b) =>
@@ -132,7 +141,7 @@ export function anomalyOf(point: FlowPoint, assessment: Assessment): Anomaly {
     name,
     id,
     point: point.id,
-    because: sentenceOf(point, assessment),
+    because: sentenceOf(point, assessment) + (distinct.some(isExtraRequest) ? aboutEffects : ''),
     operations: tried.operations.map(({ index }) => index),
     ...defined({ fault: tried.injected?.fault, at: tried.operations.at(-1)?.returnedAt }),
     comparison: {

@@ -7,8 +7,7 @@ import type { Call } from '../../../core/model/types.ts';
 import type { Comparison } from '../../../core/model/verdict.ts';
 import { mayWrite } from '../calls/batches.ts';
 import { tableOf } from '../calls/traffic.ts';
-import type { Execution, FlowPoint } from '../model.ts';
-import { injectionOf } from './diagnosis.ts';
+import { type Execution, type FlowPoint, injectionOf } from '../model.ts';
 
 const maxStatements = 40;
 /** Most of them come before the fault, where the reads are that a write relies on. */
