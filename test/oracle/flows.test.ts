@@ -26,3 +26,10 @@ test('a refusal that only an overlap causes passes, and is noted', { timeout: 12
   expect(ids).toEqual([]);
   expect(sweep.notes).toContainEqual(expect.stringMatching(/^`buy\.add` was refused without harm.*409/));
 });
+
+test('a finding is announced before the next point, and an interruption keeps it', { timeout: 120_000 }, async () => {
+  const stop = new AbortController();
+  const options = { actions: ['buy.add'], found: () => stop.abort() };
+  const { interrupted, ids, sweep } = await tryPoints(cartsOf(flowDesignOf(0)), 'races', 'sim', options, stop.signal);
+  expect([interrupted, ids.length, sweep.partial]).toEqual([true, 1, true]);
+});

@@ -112,7 +112,7 @@ export function expectMaskedFailure({ code, out, err, files }: Outputs, endings:
 }
 
 /** A page holds its data as gzip in base64. */
-function contentOf(path: string): string {
+export function contentOf(path: string): string {
   const bytes = readFileSync(path);
   const text = String(path.endsWith('.gz') ? gunzipSync(bytes) : bytes);
   return text.replace(/H4sI[\w+/=]+/g, (data) => String(gunzipSync(Buffer.from(data, 'base64'))));

@@ -1,14 +1,16 @@
 // Counters in the store that STORE names. With RACE=1, `add` reads the value and then writes it.
 const { STORE, RACE } = process.env;
 const password = 'example-password';
+// A lost update leaves another secret than a serial run does, so a finding has a row for it.
+const secretOf = (n) => `canaryValue${n}`;
 
 function sql(query, place) {
-  const ready = query('CREATE TABLE counters (name varchar(40) PRIMARY KEY, n int)', []);
+  const ready = query('CREATE TABLE counters (name varchar(40) PRIMARY KEY, n int, salt text)', []);
   const run = (text, ...values) => ready.then(() => query(place(text), values));
   return {
-    create: (name) => run('INSERT INTO counters VALUES (?, 1)', name),
+    create: (name) => run('INSERT INTO counters VALUES (?, 1, NULL)', name),
     get: async (name) => (await run('SELECT n FROM counters WHERE name = ?', name))[0]?.n,
-    set: (name, n) => run('UPDATE counters SET n = ? WHERE name = ?', n, name),
+    set: (name, n) => run('UPDATE counters SET n = ?, salt = ? WHERE name = ?', n, secretOf(n), name),
     increment: (name) => run('UPDATE counters SET n = n + 2 WHERE name = ?', name),
   };
 }
@@ -28,7 +30,7 @@ const stores = {
     return {
       create: (name) => counters.insertOne({ name, n: 1 }),
       get: async (name) => (await counters.findOne({ name }))?.n,
-      set: (name, n) => counters.updateOne({ name }, { $set: { n } }),
+      set: (name, n) => counters.updateOne({ name }, { $set: { n, salt: secretOf(n) } }),
       increment: (name) => counters.updateOne({ name }, { $inc: { n: 2 } }),
     };
   },
@@ -37,7 +39,7 @@ const stores = {
     return {
       create: (name) => redis.set(name, 1),
       get: async (name) => Number(await redis.get(name)) || undefined,
-      set: (name, n) => redis.set(name, n),
+      set: (name, n) => redis.mset(name, n, `${name}.salt`, secretOf(n)),
       increment: (name) => redis.incrby(name, 2),
     };
   },

@@ -1,13 +1,16 @@
 /** A planted race and its fix, on a real server of each store that can be observed. */
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { defineService, flow } from '../../api/index.ts';
 import type { SystemContainer } from '../../harness/core/model/container.ts';
 import { connectEngine } from '../../harness/docker/engine/engine.ts';
 import { targetImage } from '../../harness/docker/images/images.ts';
 import { provideOfficialImages } from '../examples/images.ts';
 import { mongodb } from '../protocols/servers.ts';
-import { root } from '../testing/program.ts';
+import { contentOf } from '../secrets/leaky-service.ts';
+import { root, run } from '../testing/program.ts';
 import { tryPoints } from './try-points.ts';
 
 const password = 'example-password';
@@ -41,23 +44,25 @@ beforeAll(async () => {
 }, 1_200_000);
 
 describe.each(servers)('%s by %s', { timeout: 900_000 }, (store, method, server) => {
+  const apiOf = (race: string): SystemContainer => ({
+    image: 'node:lts-slim',
+    command: ['node', '/app/counter.cjs'],
+    environment: { STORE: store, RACE: race },
+    mounts: [
+      { from: join(root, 'test/serial/counter.cjs'), to: '/app/counter.cjs' },
+      { from: join(root, 'node_modules'), to: '/node_modules' },
+    ],
+    ports: [8080],
+    after: ['db'],
+  });
+
   async function races(race: '0' | '1') {
     const db = await server();
     const target = defineService({
       name: 'counter',
       nodes: ['api'],
       helpers: () => ({ db }),
-      container: () => ({
-        image: 'node:lts-slim',
-        command: ['node', '/app/counter.cjs'],
-        environment: { STORE: store, RACE: race },
-        mounts: [
-          { from: join(root, 'test/serial/counter.cjs'), to: '/app/counter.cjs' },
-          { from: join(root, 'node_modules'), to: '/node_modules' },
-        ],
-        ports: [8080],
-        after: ['db'],
-      }),
+      container: () => apiOf(race),
       actions: {
         count: flow()
           .step('create', ({ key, post }) => post(`/${key}/create`))
@@ -67,6 +72,27 @@ describe.each(servers)('%s by %s', { timeout: 900_000 }, (store, method, server)
     });
     return tryPoints(target, 'races', 'docker');
   }
+
+  test('no output has a secret from the store', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'pitchpole-stores-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const config = `import { defineService, flow } from 'pitchpole';
+      const [api, db] = ${JSON.stringify([apiOf('1'), await server()])};
+      const count = ['create', 'add']
+        .reduce((all, step) => all.step(step, ({ key, post }) => post('/' + key + '/' + step)), flow())
+        .read('value', ({ key, get }) => get('/' + key));
+      const service = { name: 'counter', nodes: ['api'], helpers: () => ({ db }), container: () => api, actions: { count } };
+      export default { builtIn: false, targets: [defineService(service)], reporter: ['list', 'html', 'junit', 'github'] };`;
+    writeFileSync(join(folder, 'pitchpole.config.mjs'), config);
+    const { code, out, err } = await run(
+      'run counter/races -w docker --action count.add --results r'.split(' '),
+      folder,
+    );
+    expect([code, err], out).toEqual([1, expect.stringMatching(/found race\/count\.add: .*\n +replay .* --point /)]);
+    const all = [out, err, ...readdirSync(join(folder, 'r')).map((name) => contentOf(join(folder, 'r', name)))].join();
+    expect(all.match(/.{0,80}canaryValue/)?.[0]).toBeUndefined();
+    expect(/became \*{3}\d+\*{3}/.test(all)).toBe(true);
+  });
 
   test('the lost update is found in the store, and its fix passes', async () => {
     const { ids, anomalies, sweep } = await races('1');

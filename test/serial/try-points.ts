@@ -1,19 +1,25 @@
 import { nemeses } from '../../api/index.ts';
 import type { FailurePattern, Target } from '../../harness/core/model/target.ts';
 import type { WorldKind } from '../../harness/core/model/types.ts';
-import type { PointSelection } from '../../harness/core/test/points.ts';
+import type { ExploreOptions } from '../../harness/core/test/points.ts';
 import { type Test, testsOf } from '../../harness/core/test/test.ts';
 import { runOnce } from '../../harness/run/run.ts';
 import { runConfigOf } from '../../harness/run/run-config.ts';
 
 /** One run of a service's test of points, such as `races`. */
-export async function tryPoints(target: Target, name: string, world: WorldKind, selection: PointSelection = {}) {
+export async function tryPoints(
+  target: Target,
+  name: string,
+  world: WorldKind,
+  selection: Partial<ExploreOptions> = {},
+  signal?: AbortSignal,
+) {
   const pattern = target.patterns.find(({ id }) => id === `${target.name}/${name}`) as FailurePattern;
   const test = testsOf(pattern)[0] as Required<Test>;
   const explorer = test.explore({ ...selection, isOwn: () => true, status() {} });
   const workloads = Object.fromEntries((target.workloads ?? []).map((workload) => [workload.name, workload]));
   const config = { ...runConfigOf({ target, pattern, test }, world), seed: 1, registries: { workloads, nemeses } };
-  const run = await runOnce({ ...config, messages: true, driver: explorer.begin() });
+  const run = await runOnce({ ...config, messages: true, driver: explorer.begin(), ...(signal && { signal }) });
   const anomalies = explorer.end(run).flatMap((verdict) => verdict.anomalies);
   return { ...run, anomalies, ids: anomalies.map(({ id, name }) => id ?? name).sort(), sweep: explorer.sweep() };
 }

@@ -91,7 +91,7 @@ export function deathsOf({ events, faults }: Pick<History, 'events' | 'faults'>)
     if (isRestarted(event) && !lateCrashes.some((late) => late.node === node)) {
       const fault = injected.findLast(({ from }) => from <= at);
       // A call that is held is only slow.
-      if (fault !== undefined && fault.options.fault !== 'hold') return { event, of: 'fault', fault };
+      if (fault !== undefined && fault.options.isHold !== true) return { event, of: 'fault', fault };
     }
     if (programmingError.test(lastOutput)) return { event, of: 'bug' };
     let suspect: Fault | undefined;

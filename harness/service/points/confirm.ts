@@ -96,7 +96,7 @@ async function confirm(baselines: Baselines, point: FlowPoint, first: Assessment
   if (last.kind !== 'visible' || !differences.some(isVisible)) return suspicion(last, 'once');
   const anomaly = anomalyOf(point, { ...last, differences });
   if (differences.filter(isVisible).every(({ subject }) => observer.mayOnlyRead(subject))) {
-    const because = `${anomaly.because} Its answers look like those of a lookup. If it does change something, declare it as \`'lasting'\``;
+    const because = `${anomaly.because} The route answers like a lookup, so this proves nothing until its \`effects\` entry is \`'none'\` or \`'lasting'\``;
     return { kind: 'inconclusive', because };
   }
   return { kind: 'finding', id: anomaly.id as string, anomaly };

@@ -4,7 +4,7 @@ import type { Fault, History, Operation } from '../../../core/model/types.ts';
 import type { Anomaly, Checker } from '../../../core/model/verdict.ts';
 import type { Application } from '../../actions/workload.ts';
 
-/** The nemesis of a point's fault in the history. Its options are `point`, `fault`, `keys` and `call`. */
+/** The nemesis of a point's fault in the history. Its options are `point`, `fault`, `keys`, `call` and `isHold`. */
 export const pointNemesis = 'call-point';
 
 const faultOf = ({ faults }: History, key: string | undefined): Fault | undefined =>

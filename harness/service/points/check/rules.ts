@@ -41,9 +41,11 @@ const sameFacts: Rule = (tried, runs, profile) => {
   }
   /** This saves a second run. A number that was updated is never taken on trust, nor is a count or a missing value. */
   function isKnownToVary(fact: Fact): boolean {
-    const isInserted = fact.aspect === 'sum' && !valuesIn(runs, { ...fact, aspect: 'removed' }).some(Boolean);
+    const hasNumber = (aspect: Fact['aspect']): boolean =>
+      /\d/.test(valuesIn([tried, ...runs], { ...fact, aspect }).join());
+    const isPlainSum = fact.aspect === 'sum' && !(hasNumber('added') && hasNumber('removed'));
     const varies = tried.operations.some(({ action }) => profile.varying.get(action)?.has(atAnyStage(fact)));
-    return varies && (isInserted || ['added', 'removed', 'which'].includes(fact.aspect));
+    return varies && (isPlainSum || ['added', 'removed', 'which'].includes(fact.aspect));
   }
   return factsIn([tried, ...runs]).flatMap((fact) => {
     const [[value], [expected, ...others]] = [valuesIn([tried], fact), valuesIn(runs, fact)];

@@ -9,7 +9,7 @@ import { pointNemesis } from '../check/blame.ts';
 import type { Injected } from '../model.ts';
 import type { Executor } from './executor.ts';
 
-export type Hit = ActiveFault & { readonly call: Call };
+export type Hit = ActiveFault & { readonly call: Call; readonly isHold: boolean };
 
 /** Sets a trap. `disarm` resolves to undefined if no call has sprung it. */
 export async function setTrap({ calls }: Executor, site: CallSite, key: string) {
@@ -21,17 +21,18 @@ export async function setTrap({ calls }: Executor, site: CallSite, key: string) 
   trap.sprung.then(notice, notice);
   return {
     hasSprung: (): boolean => hasSprung,
-    disarm: async (): Promise<Hit | undefined> => ((await trap.disarm()).isSprung ? trap.sprung : undefined),
+    disarm: async (): Promise<Hit | undefined> =>
+      (await trap.disarm()).isSprung ? { ...(await trap.sprung), isHold: site.fault === 'hold' } : undefined,
   };
 }
 
 /** Records the fault, and returns the function that heals it. */
 export function recordFault(executor: Executor, point: PointInfo, hit: Hit, keys: readonly string[]) {
   const { recorder } = executor.controls;
-  const { call, evidence } = hit;
+  const { call, evidence, isHold } = hit;
   const fault = recorder.fault({
     nemesis: pointNemesis,
-    options: { point: point.id, fault: point.fault, keys, call: call.id },
+    options: { point: point.id, fault: point.fault, keys, call: call.id, ...(isHold && { isHold }) },
     nodes: [call.from],
     what: point.window,
     from: call.answeredAt ?? call.sentAt,

@@ -6,17 +6,13 @@ import type { Anomaly } from '../../../core/model/verdict.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { groupsOf } from '../../../core/util/groups.ts';
 import type { Assessment, Compared } from '../check/assess.ts';
-import { type Difference, isVisible, valuesIn } from '../check/rules.ts';
+import { type Difference, isRowCount, isVisible, valuesIn } from '../check/rules.ts';
 import { type Fact, type FlowPoint, isRace } from '../model.ts';
 import { requestNames } from '../plan/races.ts';
 import { diagnose, remedies } from './diagnosis.ts';
 import { statementsOf } from './statements.ts';
 
 const maxRows = 12;
-
-const aboutEffects = " If the route only reads, or another one undoes it, say so in the stub's `effects`.";
-const isExtraRequest = ({ source, aspect, value, expected }: Difference): boolean =>
-  source === 'provider' && aspect === 'count' && Number(value) > Number(expected);
 
 const stages = {
   'at once': '',
@@ -141,7 +137,7 @@ export function anomalyOf(point: FlowPoint, assessment: Assessment): Anomaly {
     name,
     id,
     point: point.id,
-    because: sentenceOf(point, assessment) + (distinct.some(isExtraRequest) ? aboutEffects : ''),
+    because: sentenceOf(point, assessment) + aboutEffects(assessment.differences),
     operations: tried.operations.map(({ index }) => index),
     ...defined({ fault: tried.injected?.fault, at: tried.operations.at(-1)?.returnedAt }),
     comparison: {
@@ -164,4 +160,13 @@ export function covering(anomaly: Anomaly, [, ...others]: readonly FlowPoint[]):
   return names.length === 0
     ? anomaly
     : { ...anomaly, because: `${anomaly.because} This finding also covers ${names.join(', and ')}.` };
+}
+
+function aboutEffects(differences: readonly Difference[]): string {
+  const extra = differences.find(
+    (fact) => isRowCount(fact) && isVisible(fact) && Number(fact.value) > Number(fact.expected),
+  );
+  return extra
+    ? ` If \`${extra.subject}\` only reads, or another route undoes it, say so in the stub's \`effects\`.`
+    : '';
 }
