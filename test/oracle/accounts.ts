@@ -43,7 +43,7 @@ export const accountsOf = (design: AccountDesign) =>
   defineService({
     name: 'accounts',
     programs: {
-      db: { server: 'postgres' },
+      db: { server: 'postgres', environment: { POSTGRES_HOST_AUTH_METHOD: 'trust' } },
       api: {
         entry: new URL('./programs/accounts.ts', import.meta.url),
         args: [JSON.stringify(design)],
