@@ -76,7 +76,7 @@ function overAdmission({ owner, requests, promises }: Counter, resets: History['
 /** Finds the first rejection that no interval before it justifies. */
 function falseLimiting({ owner, requests, promises }: Counter, { faults }: History): Anomaly[] {
   const { algorithm, ignoresRejected, limit, per } = promises;
-  const { capacity, recovery, leastWithin } = boundsOf(promises);
+  const { capacity, period, leastWithin } = boundsOf(promises);
   const countsRejected = algorithm.startsWith('sliding') && !ignoresRejected;
   const counted = requests
     .filter((one) => countsRejected || !isRejected(one))
@@ -98,8 +98,8 @@ function falseLimiting({ owner, requests, promises }: Counter, { faults }: Histo
   };
   const wrong = requests.find((request) => isRejected(request) && !isJustified(request));
   if (wrong === undefined) return [];
-  const recent = before(wrong).filter((other) => decidedBy(other) >= wrong.calledAt - recovery);
-  const because = `False limiting: a request${owner} was rejected at ${formatDuration(wrong.calledAt)}, although at most ${formatCount(recent.length)} had counted in the last ${formatDuration(recovery)} (limit: ${formatCount(limit)} per ${formatDuration(per)}, and ${formatCount(capacity)} at once).`;
+  const recent = before(wrong).filter((other) => decidedBy(other) >= wrong.calledAt - period);
+  const because = `False limiting: a request${owner} was rejected at ${formatDuration(wrong.calledAt)}, although at most ${formatCount(recent.length)} had counted in the last ${formatDuration(period)} (limit: ${formatCount(limit)} per ${formatDuration(per)}, and ${formatCount(capacity)} at once).`;
   return [
     { name: 'false-limiting', because, operations: [wrong, ...recent].map(({ index }) => index), at: wrong.calledAt },
   ];
