@@ -49,6 +49,11 @@ const repeatedRelease = scenario({
     const former = await locks.take();
     await mustUse(locks, 'release', former);
     const holder = await locks.take(former.key);
+    if (Number(holder.returnedAt) >= earliestExpiry(former, locks.lease)) {
+      locks.giveUp(
+        `${former.key} was released, but was granted again only when its lease had ended: check \`release\``,
+      );
+    }
     await locks.use('release', former);
     await challenge(locks, holder);
     return `each node was asked for ${holder.key} after a former holder had released it again`;
