@@ -134,7 +134,7 @@ const points = inGroup('Points', {
     '--list',
     'Start the service and print the IDs of its points, without trying them. With `implements`, print the scenarios and their lengths',
   ),
-  keepGoing: toggle('--keep-going', 'Restart the service after a point has failed, and try the remaining ones'),
+  keepGoing: toggle('--keep-going', 'Try all remaining points after one has failed, with a restart if needed'),
 });
 
 const execution = inGroup('Execution', {

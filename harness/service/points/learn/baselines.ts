@@ -4,7 +4,7 @@ import { seconds } from '../../../core/model/define.ts';
 import { commonCalls } from '../calls/samples.ts';
 import type { NumberedCall } from '../calls/traffic.ts';
 import { type Assessment, assessmentOf, baselinesFor, type Compared, hasSameAnswers } from '../check/assess.ts';
-import { atAnyStage, differencesOf, hasStage, valuesIn } from '../check/rules.ts';
+import { differencesOf, hasStage, valuesIn } from '../check/rules.ts';
 import type { FlowRunner } from '../execute/flows.ts';
 import { execute } from '../execute/schedule.ts';
 import { type Baseline, type Execution, type Fact, type FlowPoint, injectionOf } from '../model.ts';
@@ -14,8 +14,6 @@ import { noteVarying } from './flows.ts';
 export class Baselines {
   readonly flows: FlowRunner;
   readonly #runs = new Map<string, readonly Execution[]>();
-  /** The numbers that have had a slow run. */
-  readonly #timed = new Set<string>();
 
   constructor(flows: FlowRunner) {
     this.flows = flows;
@@ -73,10 +71,7 @@ export class Baselines {
     const recounted = new Set(
       differences.filter(({ aspect }) => aspect === 'count').map(({ stage, subject }) => stage + subject),
     );
-    let numbers = differences.filter(
-      (fact) =>
-        fact.aspect === 'sum' && !recounted.has(fact.stage + fact.subject) && !this.#timed.has(atAnyStage(fact)),
-    );
+    let numbers = differences.filter((fact) => fact.aspect === 'sum' && !recounted.has(fact.stage + fact.subject));
     const slowRuns: Execution[] = [];
     for (const by of [seconds(1.1), seconds(2.3)]) {
       if (numbers.length === 0) return assessment;
@@ -88,7 +83,6 @@ export class Baselines {
       );
       if (!hasSameAnswers(run, runs)) return assessment;
       slowRuns.push(run);
-      for (const fact of numbers) if (fact.expected !== '') this.#timed.add(atAnyStage(fact));
       numbers = numbers.filter((fact) => new Set([fact.expected, ...valuesIn(slowRuns, fact)]).size > slowRuns.length);
     }
     // A number that also varies at the usual speed, such as a random one, proves nothing.
