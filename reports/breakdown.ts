@@ -1,9 +1,11 @@
 /** Counts a run's outcomes by node, by action and by fault. It needs the whole history, of which a page has only a part. */
+
 import { truncate } from '../harness/core/measure/format.ts';
 import { latencyOf, percentileOfSorted } from '../harness/core/measure/latency.ts';
 import { succeeded } from '../harness/core/measure/outcomes.ts';
 import { type Recovery, recoveriesOf } from '../harness/core/measure/series.ts';
 import { type History, type Nanos, type NodeId, type Operation, unknownNode } from '../harness/core/model/types.ts';
+import { groupBy } from '../harness/core/util/groups.ts';
 import { jsonText, visible } from './text.ts';
 
 export interface Tally {
@@ -61,17 +63,6 @@ export function breakdownOf(
     ],
     idle: nodes.length === 0 ? [] : header.nodes.filter((node) => !nodes.some(({ name }) => name === node)),
   };
-}
-
-function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): Map<string, T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return groups;
 }
 
 function talliesOf(operations: readonly Operation[], nameOf: (operation: Operation) => string): Tally[] {

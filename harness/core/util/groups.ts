@@ -1,12 +1,19 @@
-/** Splits items into those with the same key. Groups and their items keep their order. */
-export function groupsOf<Item>(items: readonly Item[], keyOf: (item: Item) => string): readonly [Item, ...Item[]][] {
-  const groups = new Map<string, [Item, ...Item[]]>();
+/** `Map.groupBy`, which Node.js 20 lacks. */
+export function groupBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, [Item, ...Item[]]> {
+  const groups = new Map<Key, [Item, ...Item[]]>();
   for (const item of items) {
     const key = keyOf(item);
-    if (groups.get(key)?.push(item) === undefined) groups.set(key, [item]);
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [item]);
+    else group.push(item);
   }
-  return [...groups.values()];
+  return groups;
 }
+
+/** Splits items into those with the same key. Groups and their items keep their order. */
+export const groupsOf = <Item>(items: readonly Item[], keyOf: (item: Item) => string): readonly [Item, ...Item[]][] => [
+  ...groupBy(items, keyOf).values(),
+];
 
 /** Removes one item for each equal one among `others`. */
 export function without(items: readonly string[], others: readonly string[]): string[] {

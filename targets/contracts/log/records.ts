@@ -1,7 +1,7 @@
 /** Reads from a history where each record was, and which polls passed over it. */
 import { hookFault } from '../../../harness/core/model/steps.ts';
 import type { History, Json, Nanos, Operation } from '../../../harness/core/model/types.ts';
-import { groupBy } from '../../../harness/core/util/group-by.ts';
+import { groupBy } from '../../../harness/core/util/groups.ts';
 import type { Promises } from './options.ts';
 
 type Entry = { readonly offset: number; readonly value: Json };

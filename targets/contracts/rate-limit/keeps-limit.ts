@@ -6,7 +6,7 @@ import { isRejected } from '../../../checkers/traffic/admission.ts';
 import { formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
 import type { History, Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import { type Anomaly, type Checker, invalid, unknown, valid } from '../../../harness/core/model/verdict.ts';
-import { groupBy } from '../../../harness/core/util/group-by.ts';
+import { groupBy } from '../../../harness/core/util/groups.ts';
 import { noiseOf } from '../parts/limits.ts';
 import { boundsOf } from './bounds.ts';
 import type { Promises } from './options.ts';
