@@ -5,6 +5,7 @@ import type { Nanos, NodeId } from '../../../harness/core/model/types.ts';
 import { needsHook, needsPromise } from '../parts/definition.ts';
 import { limit, type Measurement, notesOf } from '../parts/limits.ts';
 import { survivesKill } from '../parts/promises.ts';
+import { elections } from './elections.ts';
 import { type Group, names } from './group.ts';
 import { scenario } from './scenario.ts';
 
@@ -90,27 +91,6 @@ const leaderPaused = scenario({
   },
 });
 
-const followerBehind = scenario({
-  name: 'follower-behind',
-  about: 'Followers that have missed writes return just as the leader is lost, and may stand for election.',
-  timeouts: 10,
-  nemeses: ['partition'],
-  async steps(group) {
-    for (let round = 0; round < 3; round++) {
-      const { leader, followers, spare, needed } = await group.roles();
-      const behind = await group.cutOff(spare);
-      await group.commit([leader, ...needed]);
-      // Their timers then run out before those of the others.
-      await group.wait(0.25);
-      const cut = await group.cutOff([leader]);
-      await behind.heal();
-      await group.readBack(followers);
-      await cut.heal();
-    }
-    return '3 elections took place while some voters lacked acknowledged writes';
-  },
-});
-
 const clockSetBack = scenario({
   name: 'clock-set-back',
   about: 'The leader is cut off while its wall clock goes back, which would extend a lease.',
@@ -185,7 +165,7 @@ export const splitBrain = [
   votersRestart,
   slowTakeover,
   leaderPaused,
-  followerBehind,
+  ...elections,
   clockSetBack,
   leaderHandsOver,
   membersChange,

@@ -1,7 +1,7 @@
 /** Situations in which a lock may get a second holder, or a token may go back. */
 import { formatCount } from '../../../harness/core/measure/format.ts';
 import { hasErrorKind } from '../../../harness/core/measure/outcomes.ts';
-import { milliseconds } from '../../../harness/core/model/define.ts';
+import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { Operation } from '../../../harness/core/model/types.ts';
 import { type Need, needsOperation, needsPromise } from '../parts/definition.ts';
 import { survivesKill, survivesPowerLoss } from '../parts/promises.ts';
@@ -17,7 +17,7 @@ async function race({ visit, giveUp }: Locks, keys: readonly string[]): Promise<
   for (const key of keys) answers.push(...(await Promise.all(Array.from({ length: rivals }, () => visit(key)))));
   const grants = answers.filter(isGrant).length;
   if (grants === 0) giveUp('none of the owners who asked at once got the lock');
-  return `${rivals} owners asked at once, ${keys.length} times, and ${formatCount(grants)} got the lock`;
+  return `${keys.length} races of ${rivals} owners led to ${formatCount(grants)} grants, one at a time`;
 }
 
 /** A request that times out was waiting for its turn. Any other error says nothing about the lock. */
@@ -148,15 +148,19 @@ const restart = (name: string, nemesis: string, happens: string, need: Need<Prom
       await mustUse(locks, 'release', released);
       const holder = await locks.take();
       await (await locks.inject(nemesis, { target: 'all' })).heal();
-      // A design may grant nothing until all earlier leases are over, so this cannot wait for the other lock.
-      const early = locks.ask(holder.key);
-      await locks.take(released.key);
-      const answers = await Promise.all([early, ...locks.clientNodes.map((node) => locks.ask(holder.key, node))]);
       const end = earliestExpiry(holder, locks.lease);
-      if (!answers.some((one) => one.calledAt < end && wasConsidered(one))) {
+      const answers: Operation[] = [];
+      await locks.within(Math.min(end - locks.now(), seconds(30)), async () => {
+        answers.push(...(await Promise.all(locks.clientNodes.map((node) => locks.ask(holder.key, node)))));
+        return answers.some(wasConsidered);
+      });
+      await locks.take(released.key);
+      answers.push(...(await Promise.all(locks.clientNodes.map((node) => locks.ask(holder.key, node)))));
+      // A design may answer with errors until all earlier leases are over.
+      if (!answers.some(({ calledAt, completion }) => calledAt < end && !hasErrorKind(completion, 'unreachable'))) {
         locks.giveUp('no request was served between the restart and the end of the lease: test with a longer one');
       }
-      return `${holder.key} was asked for after the restart, and ${answers.filter(isRefusal).length} of ${answers.length} requests were refused`;
+      return `${holder.key} was asked for after the restart, while it was still held`;
     },
   });
 

@@ -121,7 +121,7 @@ function unwritten(history: History): Anomaly[] {
 function missing(history: History, promises: Promises): Anomaly[] {
   return missesOf(history).flatMap(({ record, poll }) => {
     const { offset, by } = record;
-    if (isBetween(history, damage, by, poll) || isRolledBack(history, by, poll)) return [];
+    if (isBetween(history, damage, by, poll) || (!promises.durableReads && isRolledBack(history, by, poll))) return [];
     const isRemovable = mayHaveExpired(history, promises, offset, endOf(poll));
     if (isRemovable && (isExpired(poll) || !promises.reportsExpiry)) return [];
     if (isRemovable || !isAcknowledgedBefore(record, poll)) {

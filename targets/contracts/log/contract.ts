@@ -75,6 +75,7 @@ function validate({ promises: promised, has }: Given<Promises>): void {
   const { survives, detectsDamage, retains } = promised;
   const conditions = [
     ['repairsTornWrites', survives === 'power-loss', "`survives: 'power-loss'`"],
+    ['durableReads', survives !== 'nothing', "`survives: 'kill'`"],
     ['detectsDamage', survives !== 'nothing', "`survives: 'kill'`"],
     ['lossPerBitFlip', detectsDamage, '`detectsDamage`'],
     ['keepsOffsets', detectsDamage, '`detectsDamage`'],

@@ -61,17 +61,22 @@ const tornWrite = scenario({
   name: 'torn-write',
   about: 'The power fails in the middle of a write. The log then takes more records, and restarts again.',
   needs: [survivesPowerLoss],
-  nemeses: ['torn-write', 'kill'],
+  nemeses: ['torn-write', 'power', 'kill'],
   mayRefuse: ({ repairsTornWrites }) => !repairsTornWrites,
   async steps(log) {
-    await log.fill(10);
-    await log.interrupt('torn-write');
-    if (!log.promises.repairsTornWrites && (await refuses(log))) {
-      return 'the log refused to go on after a torn write (`repairsTornWrites`: not promised)';
+    // For simulated programs, a power loss tears a write only by chance.
+    const faults = log.cluster.can.has('torn-write') ? ['torn-write'] : Array<string>(8).fill('power');
+    for (const nemesis of faults) {
+      await log.fill(10);
+      await log.interrupt(nemesis);
+      if (!log.promises.repairsTornWrites && (await refuses(log))) {
+        return 'the log refused to go on after a torn write (`repairsTornWrites`: not promised)';
+      }
     }
     await log.fill(10);
     await log.restart('kill');
-    return `after a torn write and another restart, ${await log.readBack()}`;
+    const what = faults.length === 1 ? 'a torn write' : `${faults.length} power cuts during appends`;
+    return `after ${what} and another restart, ${await log.readBack()}`;
   },
 });
 

@@ -8,7 +8,9 @@ import { count, flag, oneOf, type Survives, survives } from '../parts/promises.t
 export interface LogOptions {
   /** What an acknowledged record survives on all nodes at once: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
   readonly survives: Survives;
-  /** The log starts without help after a power loss in the middle of a write. */
+  /** A record that a consumer has read survives as much as an acknowledged one. */
+  readonly durableReads?: boolean;
+  /** The log starts without help after a power loss in the middle of a write. The simulator may then keep any of the unsynced sectors. */
   readonly repairsTornWrites?: boolean;
   /** A record that was damaged on disk is never served. The log may drop records, answer with an error, or refuse to start. */
   readonly detectsDamage?: boolean;
@@ -40,6 +42,7 @@ interface LogHooks {
 
 export const promises = z.object({
   survives,
+  durableReads: flag.optional(),
   repairsTornWrites: flag.optional(),
   detectsDamage: flag.optional(),
   lossPerBitFlip: count.optional(),

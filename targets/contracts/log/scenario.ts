@@ -1,4 +1,5 @@
 /** What all log scenarios share: producers, a consumer, and the check of every record. */
+import { crashes } from '../../../checkers/availability/crashes.ts';
 import { formatCount } from '../../../harness/core/measure/format.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../harness/core/model/steps.ts';
@@ -26,7 +27,11 @@ export const scenario = ({ nemeses = [], mayRefuse, steps, ...rest }: LogScenari
     nemeses,
     adapt: namingExpiry,
     acceptedCrashes: mayRefuse?.(promises) ? service.nodes : [],
-    checkers: [oneSequence(promises), ...(nemeses.includes('bit-flip') ? [lossPerBitFlip(promises)] : [])],
+    checkers: [
+      oneSequence(promises),
+      ...(mayRefuse?.(promises) || service.scenario.acceptedCrashes ? [] : [crashes()]),
+      ...(nemeses.includes('bit-flip') ? [lossPerBitFlip(promises)] : []),
+    ],
     async steps(controls) {
       const log = logOf(controls, promises);
       await tryBoth(log);
@@ -126,6 +131,10 @@ function logOf(controls: StepControls, promises: Promises) {
       let isDown = false;
       const produce = () => within(patience, async () => isDown || append().then(() => isDown));
       const producing = Array.from({ length: producers }, produce);
+      // The fault follows a poll that may have seen records before their acknowledgement.
+      const tail = Math.max(...offsets());
+      await sleep(milliseconds(controls.random.int(1, 10)));
+      await poll(tail);
       const fault = await inject(nemesis, { target: 'all' });
       isDown = true;
       await Promise.all([fault.heal(), ...producing]);
