@@ -11,6 +11,7 @@ import { kill } from './lifecycle/kill.ts';
 import { cpu, files, memory } from './lifecycle/limits.ts';
 import { pause } from './lifecycle/pause.ts';
 import { rollingRestart, stop, wipe } from './lifecycle/stop.ts';
+import { slowTakeover } from './lifecycle/takeover.ts';
 import { upgrade } from './lifecycle/upgrade.ts';
 import { thunderingHerd } from './load/herd.ts';
 import { celebrity, hotKey } from './load/keys.ts';
@@ -66,4 +67,5 @@ export const nemeses = {
   operator,
   services,
   churn,
+  'slow-takeover': slowTakeover,
 } as const;

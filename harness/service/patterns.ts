@@ -172,19 +172,16 @@ function roundsOf({ leads, scenario }: Suite, nodes: number): Readonly<Record<st
   };
 }
 
-/**
- * A new leader is behind until it has heard from a majority, which on fast links is too short for a read to notice. It is
- * furthest behind after a restart of all nodes, but a system that keeps its data in memory need not survive that.
- */
+/** A new leader is furthest behind after a restart of all nodes, but a system that keeps its data in memory need not survive that. */
 function slowTakeovers(mayRestartAll: boolean): Test {
   const takeover = (target: string): FaultPlan => ({
-    parallel: [
-      { nemesis: 'slow', options: { target: 'all', meanMs: 100, jitterMs: 0 }, first: seconds(1), lasts: seconds(8) },
-      { nemesis: 'kill', options: { target, patienceMs: 10_000 }, first: seconds(2), lasts: milliseconds(200) },
-    ],
+    nemesis: 'slow-takeover',
+    options: { target, patienceMs: 30_000 },
+    first: seconds(1),
+    lasts: milliseconds(200),
   });
   const targets = mayRestartAll ? ['all', 'primary', 'all'] : ['primary', 'primary', 'primary'];
-  return { faults: [{ sequence: targets.map(takeover) }], duration: seconds(28) };
+  return { faults: [{ sequence: targets.map(takeover) }], duration: seconds(5) };
 }
 
 /** Repeats the steps one at a time. The gaps can be short, because they begin only when the service has recovered. */

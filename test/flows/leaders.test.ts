@@ -73,8 +73,7 @@ test.each([
   const scenario = patterns.find(({ id }) => id === 'kv/takeover')?.controls?.[0]?.scenario ?? expect.unreachable();
   expect(scenario).toMatchObject({ concurrency: 9, workloadOptions: { aimedReads: true } });
   const schedule = drawSchedule(scenario.faults, scenario.duration, createRandom(1));
-  const isSlow = (time: number) =>
-    schedule.some(({ nemesis, at, lasts }) => nemesis === 'slow' && at < time && time < at + lasts);
-  const kills = schedule.filter(({ nemesis, at }) => nemesis === 'kill' && isSlow(at));
-  expect(kills.map(({ options }) => options.target)).toEqual(victims);
+  expect(schedule.filter(({ nemesis }) => nemesis === 'slow-takeover').map(({ options }) => options.target)).toEqual(
+    victims,
+  );
 });
