@@ -1,7 +1,7 @@
 // The general-purpose nemeses, by name. A nemesis that is specific to one target belongs in `Target.nemeses`.
 
 import { clock, drift } from './clock.ts';
-import { dependency } from './dependency.ts';
+import { dependency } from './dependency/dependency.ts';
 import { crashPoint } from './disk/crash-point.ts';
 import { diskNemeses } from './disk/disk.ts';
 import { power } from './disk/power.ts';

@@ -1,12 +1,18 @@
 /** Stubs in the simulator. Containers share all of this but the transport, which `stubs.docker.test.ts` covers. */
+
 import { expect, onTestFinished, test } from 'vitest';
-import type { CallFault, Calls } from '../harness/core/faults/cluster.ts';
+import type { ActiveFault, CallFault, Calls } from '../harness/core/faults/cluster.ts';
+import { stubExchangesOf } from '../harness/core/measure/stub-traffic.ts';
+import type { JsonObject } from '../harness/core/model/types.ts';
 import { valid } from '../harness/core/model/verdict.ts';
+import type { World } from '../harness/core/model/world.ts';
+import { createRandom } from '../harness/core/util/random.ts';
 import { withUnknownHosts } from '../harness/run/vacuity/vacuity.ts';
 import { defineService } from '../harness/service/service.ts';
 import type { Stub } from '../harness/service/stubs.ts';
 import { createServiceWorld } from '../harness/sim/services/world.ts';
 import { callerFile, callFrom, during, worldOptionsOf } from '../harness/system/stubs/testing/stubbed.ts';
+import { nemeses } from '../nemeses/index.ts';
 
 const serviceWith = (stubs: Record<string, Stub>) =>
   defineService({
@@ -19,7 +25,7 @@ const serviceWith = (stubs: Record<string, Stub>) =>
 
 async function start(stub: Stub) {
   const options = worldOptionsOf(serviceWith({ 'pay.example': stub }));
-  const world = await createServiceWorld(options);
+  const world = await createServiceWorld({ ...options, laterNemeses: ['dependency'] });
   onTestFinished(world.close);
   const log = world.cluster.stubs?.logOf('pay.example');
   const call = (path: string, more?: object) => callFrom(world, `http://pay.example${path}`, more);
@@ -133,3 +139,65 @@ test.each<[object, string]>([
 ])('invalid stubs are refused (%#)', (stubs, message) => {
   expect(() => serviceWith(stubs as Record<string, Stub>)).toThrow(message);
 });
+
+/** Injects `dependency`, and returns its heal. */
+async function degrade({ cluster }: World, options: JsonObject) {
+  const faults: Promise<ActiveFault>[] = [];
+  const context = { cluster, random: createRandom(1), record() {}, inflict: (fault: never) => faults.push(fault) };
+  await nemeses.dependency.inject(context as never, options);
+  return ((await faults[0]) as ActiveFault).heal;
+}
+
+test.each<[JsonObject, string[], number]>([
+  [{}, ['503', '503', '503'], 0],
+  [{ status: 429, every: 2 }, ['200', '429', '200'], 2],
+  [{ failure: 'close', times: 1 }, ['ECONNRESET', '200', '200'], 2],
+  [{ failure: 'close-reply', contains: 'c' }, ['200', '200', 'ECONNRESET'], 3],
+  [{ route: 'POST /a' }, ['503', '200', '200'], 2],
+])('`dependency` with %j', async (options, statuses, effects) => {
+  const { world, log, call, history } = await start({ 'POST /a': () => ({}), as: 'sink' });
+  const replies = await during(world, async () => {
+    await degrade(world, options);
+    return [await call('/a'), await call('/b'), await call('/c')];
+  });
+  expect(replies?.map((reply) => reply.split(' ')[0])).toEqual(statuses);
+  expect(log?.effects()).toHaveLength(effects);
+  expect(stubExchangesOf(history()).map(({ outcome }) => outcome)).toEqual(
+    statuses.map((status) => Number(status) || 'closed'),
+  );
+});
+
+test('a stub with a capacity serves in turn, and a hanging request ends with its fault', async () => {
+  const { world, call, history } = await start({ as: 'sink' });
+  await during(world, async () => {
+    await degrade(world, { latencyMs: 10_000, capacity: 2, contains: 'slow' });
+    const heal = await degrade(world, { failure: 'hang', contains: 'stuck' });
+    const stuck = call('/stuck');
+    await Promise.all([call('/slow'), call('/slow'), call('/slow')]);
+    await Promise.all([heal(), stuck]);
+  });
+  const times = stubExchangesOf(history()).map(({ path, endedAt }) => `${path} ${Math.round(Number(endedAt) / 1e10)}`);
+  expect(times.sort()).toEqual(['/slow 1', '/slow 1', '/slow 2', '/stuck 2']);
+});
+
+test('a store returns what was put, and a group is told apart by port whatever the Host header says', async () => {
+  const world = await createServiceWorld(
+    worldOptionsOf(serviceWith({ db: { as: 'store' }, web: { as: 'backend', replicas: 2, port: 8001 } })),
+  );
+  onTestFinished(world.close);
+  const replies = await during(world, async () => [
+    await callFrom(world, 'http://db/a', { method: 'GET' }),
+    await callFrom(world, 'http://db/a', { method: 'PUT', body: '7' }),
+    await callFrom(world, 'http://db/a', { method: 'GET' }),
+    await callFrom(world, 'http://web-2:8002/', { headers: { host: 'shop.example' } }),
+  ]);
+  expect(replies).toEqual(['404 ', '200 {}', '200 7', '200 {"host":"web-2"}']);
+});
+
+test.each([{ target: 'pay' }, { route: 'GET /' }, { capacity: 2 }, { status: 200 }, { failure: 'slow' }, { count: 2 }])(
+  '`dependency` refuses %j',
+  (options) => {
+    const topology = { roles: {}, stubRoutes: [{ host: 'pay.example', routes: ['* /*'] }] };
+    expect(() => nemeses.dependency.validate(options as never, topology)).toThrow(`\`${Object.keys(options)[0]}\``);
+  },
+);

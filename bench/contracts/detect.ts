@@ -46,7 +46,12 @@ export async function detect(reference: Target, attempt: Attempt): Promise<reado
     return { ...planned, ...adapter.settings(planned, stretch) };
   };
   const target = serve(reference, adapter, adapter.service(settingsWith(), withHooks));
-  const common = { seed, registries: combine([target]), settings: settingsWith(isBuggy ? flaw?.switches : {}) };
+  const common = {
+    seed,
+    createWorld: target.createWorld,
+    registries: combine([target]),
+    settings: settingsWith(isBuggy ? flaw?.switches : {}),
+  };
   const own = flawsOf(reference).find((listed) => listed.flaw === flaw)?.pattern;
   const results: ScenarioResult[] = [];
   for (const pattern of target.patterns.toSorted((a, b) => Number(b.id === own) - Number(a.id === own))) {

@@ -1,9 +1,12 @@
 /** Serves a reference of the catalogue as if it were a user's HTTP service, so that a contract sees it only from outside. */
+
 import type { ServiceInput } from '../../api/index.ts';
 import { defineService } from '../../api/wrappers.ts';
 import type { NodeFactory } from '../../harness/core/model/node.ts';
 import type { ClientFactory, Connection, Target } from '../../harness/core/model/target.ts';
 import type { Json, JsonObject, NodeId } from '../../harness/core/model/types.ts';
+import type { WorldFactory } from '../../harness/run/run.ts';
+import { type Bridge, worldWithStubs } from './stub-nodes.ts';
 
 /**
  * What a user would write for a reference. Each node answers `POST /` with its request handler, `POST /control` with its
@@ -16,22 +19,29 @@ export interface Adapter {
   service(settings: JsonObject, withHooks: boolean): Omit<ServiceInput, 'name'>;
   /** The fields of a node's state that the service shows. Default: none. */
   readonly shows?: readonly string[];
+  /** By role: the nodes that the service's stubs replace. */
+  readonly bridges?: Readonly<Record<string, Bridge>>;
   /** Why a flaw is missed, by its name. */
   readonly misses: Readonly<Record<string, string>>;
 }
 
-export function serve(reference: Target, adapter: Adapter, fields: ReturnType<Adapter['service']>): Target {
+export function serve(
+  reference: Target,
+  adapter: Adapter,
+  fields: ReturnType<Adapter['service']>,
+): Target & { readonly createWorld: WorldFactory } {
   const all = reference.roles(typeof fields.nodes === 'number' ? fields.nodes : reference.defaultNodes);
   const nodes = Object.keys(all);
   const clientNodes = nodes.filter((node) => all[node] === (reference.clientRole ?? all[node]));
   const container = () => ({ image: reference.name, ports: [80] });
-  const { system: _, ...service } = defineService({ name: reference.name, container, clientNodes, ...fields, nodes });
+  const { system, ...service } = defineService({ name: reference.name, container, clientNodes, ...fields, nodes });
   const clients = Object.entries(service.clients).map(([workload, client]): [string, ClientFactory] => [
     workload,
     (connection, settings) => client(overHttp(connection), settings),
   ]);
   const node = fromOutside(reference.node as NodeFactory, all, adapter.shows ?? []);
-  return { ...service, kind: 'mechanism', worlds: ['sim'], node, clients: Object.fromEntries(clients) };
+  const createWorld = worldWithStubs(system?.stubs ?? [], (id) => adapter.bridges?.[all[id] ?? '']);
+  return { ...service, createWorld, kind: 'mechanism', worlds: ['sim'], node, clients: Object.fromEntries(clients) };
 }
 
 const ignore = (): void => {};

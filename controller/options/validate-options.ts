@@ -111,11 +111,14 @@ function refuseNames(target: Target, scenario: Scenario, { registry }: Project, 
   const faults = scenario.faults
     .flatMap(rulesOf)
     .map(({ nemesis, options = {} }) => withoutRotation({ nemesis, options, at: 0, lasts: 0 }))
-    .filter(({ options }) => Array.isArray(options.between) || 'target' in options || 'node' in options);
+    .filter(
+      ({ nemesis, options }) =>
+        nemesis === 'dependency' || Array.isArray(options.between) || 'target' in options || 'node' in options,
+    );
   if (faults.length === 0) return;
   const roles = target.roles(settings.nodes ?? scenario.nodes ?? target.defaultNodes);
   const helpers = Object.keys(target.system.helpers?.(Object.keys(roles), target.reference) ?? {});
-  validateFaults(faults, registry.nemeses, { roles, helpers });
+  validateFaults(faults, registry.nemeses, { roles, helpers, stubRoutes: target.system?.stubs });
 }
 
 export function refuseWorkload(

@@ -260,7 +260,8 @@ async function injectAndHeal(
   recorder.heal(id, until, healed);
 }
 
-function whyUnsupported({ needs }: Nemesis, cluster: Cluster, load: Load): string | undefined {
+function whyUnsupported({ needs, actsOnStubs }: Nemesis, cluster: Cluster, load: Load): string | undefined {
+  if (actsOnStubs && cluster.stubs !== undefined) return undefined;
   const reasons = new Map<Capability | LoadAbility, string>([...cluster.cannot, ...load.cannot]);
   const supported = new Set<Capability | LoadAbility>([...cluster.can.keys(), ...load.can.keys()]);
   const missing = needs.filter((need) => !supported.has(need));

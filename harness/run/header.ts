@@ -20,7 +20,7 @@ export async function prepareHeader(config: RunConfig, workload: Workload, plan:
   const { schedule, load } = header;
   const helpers = Object.keys(target.system?.helpers?.(nodes, variant) ?? {});
   const faults = load?.recoverWithin === undefined ? schedule : schedule.map(withoutRotation);
-  validateFaults(faults, registries.nemeses, { roles, helpers });
+  validateFaults(faults, registries.nemeses, { roles, helpers, stubRoutes: target.system?.stubs });
   if (header.programs === true) {
     return { ...header, ...(await import('../sim/services/world.ts')).provenanceOf({ target, variant, roles }) };
   }

@@ -1,9 +1,11 @@
 /** The `stubs` of a service: validates them, matches their routes, and turns what a route returns into a response. */
+
 import { writeBigInts } from '../core/history/exact-json.ts';
 import type { ResolvedStub, StubEffect, StubLog, StubRequest, StubResponse } from '../core/model/stub.ts';
 import type { Connection } from '../core/model/target.ts';
 import { isObject } from './json.ts';
 import { mistake, preview, requireFunction } from './mistakes.ts';
+import { stubKinds } from './stub-kinds.ts';
 import { describeThrown } from './thrown.ts';
 
 /**
@@ -19,6 +21,13 @@ export type StubRoute = { route(request: StubRequest, log: StubLog): unknown }['
  * stubs: { 'pay.example': { idempotencyKey: 'Idempotency-Key', 'POST /v1/charges': ({ id }) => ({ id }) } }
  */
 export interface Stub {
+  /**
+   * Adds routes after your own. A `store` answers `GET` with the last `PUT` to that path, and takes `DELETE`. A `sink` accepts
+   * everything. A `backend` answers everything with its `{ host }`.
+   */
+  readonly as?: 'store' | 'sink' | 'backend';
+  /** Makes a group: `web` becomes `web-1`, `web-2` and so on, with ports that count up from `port`. */
+  readonly replicas?: number;
   /**
    * The header with the idempotency key, or a function that finds the key in a request. A repeat gets the first response, and its
    * route does not run again. Default: every request takes effect.
@@ -41,7 +50,22 @@ export function resolveStubs(stubs: Readonly<Record<string, Stub>>): readonly Re
   if (!isObject(stubs) || !Object.values(stubs).every((stub) => isObject(stub))) {
     throw mistake(`\`stubs\` must map host names to routes, not ${preview(stubs)}.`, `For example: ${example}`);
   }
-  return Object.entries(stubs).map(([host, stub]) => resolveStub(host, stub));
+  return Object.entries(stubs).flatMap(([name, stub]) => resolveGroup(name, stub));
+}
+
+function resolveGroup(name: string, { as: kind, replicas, ...stub }: Stub): readonly ResolvedStub[] {
+  if (kind !== undefined && !Object.hasOwn(stubKinds, kind)) {
+    throw mistake(`The stub for \`${name}\` has ${preview(kind)} for \`as\`.`, "Use 'store', 'sink' or 'backend'.");
+  }
+  if (replicas !== undefined && !(Number.isInteger(replicas) && replicas >= 1 && replicas <= 32)) {
+    throw mistake(`The stub for \`${name}\` has ${preview(replicas)} \`replicas\`.`, 'Use a number from 1 to 32.');
+  }
+  return Array.from({ length: replicas ?? 1 }, (_, index) => {
+    const host = replicas === undefined ? name : `${name}-${index + 1}`;
+    const port = typeof stub.port === 'number' && { port: stub.port + index };
+    // The user's routes come first, and replace those with the same key.
+    return resolveStub(host, { ...stub, ...(kind && stubKinds[kind](host)), ...stub, ...port });
+  });
 }
 
 export function stubLogOf({ stubs }: Connection, host: string): StubLog {
@@ -49,7 +73,10 @@ export function stubLogOf({ stubs }: Connection, host: string): StubLog {
   throw mistake(`There is no stub for \`${host}\`.`, 'Add it to the `stubs` of `defineService`.');
 }
 
-function resolveStub(host: string, { idempotencyKey, effects = {}, port = 80, ...routes }: Stub): ResolvedStub {
+function resolveStub(
+  host: string,
+  { idempotencyKey, effects = {}, port = 80, ...routes }: Omit<Stub, 'as' | 'replicas'>,
+): ResolvedStub {
   const owner = `The stub for \`${host}\``;
   if (!/^([a-z\d_-]{1,63}\.)*[a-z][a-z\d_-]{0,62}$/.test(host) || /(^|\.)localhost$/.test(host)) {
     throw mistake(
@@ -127,7 +154,7 @@ function patternOf(owner: string, route: string): RegExp {
   if (method === undefined || path === undefined || new Set(names).size < names.length) {
     throw mistake(
       `${owner} has the key \`${route}\`, which is neither a route nor an option.`,
-      'A route looks like `GET /v1/charges/:id`, without a query. The options are `idempotencyKey`, `effects` and `port`.',
+      'A route looks like `GET /v1/charges/:id`, without a query. The options are `as`, `replicas`, `idempotencyKey`, `effects` and `port`.',
     );
   }
   const source = path

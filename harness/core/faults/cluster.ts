@@ -161,7 +161,10 @@ export interface LinkTraffic {
 }
 
 /** The nodes and helpers of a run, which are known before it starts. */
-export type Topology = Pick<Cluster, 'roles' | 'helpers'>;
+export type Topology = Pick<Cluster, 'roles' | 'helpers'> & {
+  /** The stubs of a service. */
+  readonly stubRoutes?: readonly { readonly host: string; readonly routes: readonly string[] }[] | undefined;
+};
 
 /** The running system under test, as a nemesis sees it. */
 export interface Cluster extends ClusterMethods {
@@ -265,6 +268,8 @@ export interface NemesisFacts {
   readonly name: string;
   /** Required capabilities. If one is missing, the fault is skipped. */
   readonly needs: readonly (Capability | LoadAbility)[];
+  /** In a run with stubs it acts on them, and so needs none of those. Default: false. */
+  readonly actsOnStubs?: boolean;
   /** A one-line description for `pitchpole list` and the report. */
   readonly about: string;
   /** The accepted option names. Any other option is rejected before the run. Default: accept all. */

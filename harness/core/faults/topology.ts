@@ -30,3 +30,7 @@ export function validateFaults(
 ): void {
   for (const { nemesis, options } of schedule) nemeses[nemesis]?.validate?.(options, topology);
 }
+
+/** The hosts of stubs that a name stands for: itself, or its replicas. */
+export const hostsNamed = (name: string, hosts: readonly string[]): readonly string[] =>
+  hosts.filter((host) => host === name || serviceOf(host) === name);

@@ -109,6 +109,12 @@ export function whyNoTraffic(
   { isSystem }: { readonly isSystem: boolean },
 ): string | undefined {
   const injected = faults.filter(({ nemesis, skipped }) => nemesis !== coreFault && skipped === undefined);
+  const ruleOf = ({ options }: Fault): string => JSON.stringify(options);
+  const onStubs = injected.filter(({ nemesis }) => nemesis === 'dependency');
+  const unused = onStubs.find((fault) => onStubs.filter((other) => ruleOf(other) === ruleOf(fault)).every(isIdle));
+  if (unused !== undefined) {
+    return `dependency (${unused.what}) affected no request: name a stub that the actions use, or make the fault last longer`;
+  }
   const keyOf = ({ options }: Fault): string => JSON.stringify([options.between].flat().sort());
   const named = injected.find(
     (fault) =>

@@ -1,4 +1,5 @@
 /** Stubs, which answer in place of outside providers, and the requests that they have received. */
+import type { ActiveFault } from '../faults/cluster.ts';
 import type { JsonObject, Nanos, NodeId } from './types.ts';
 
 /** A request of the application to a stub. A type argument describes the body. */
@@ -50,6 +51,8 @@ export interface Stubs {
   readonly hosts: readonly string[];
   /** Throws a `HarnessError` if the host has no stub. */
   logOf(host: string): StubLog;
+  /** For the nemesis `dependency`. */
+  inject?(fault: StubFault): ActiveFault;
   /** What the user has declared about the route. */
   effectOf?(host: string, route: string): StubEffect | undefined;
 }
@@ -75,3 +78,26 @@ export interface ResolvedStub {
 
 /** The note that a container looked up a host that neither a container nor a stub answers for. Data: the host. */
 export const unknownHostNote = 'unknown-host';
+
+/**
+ * How a request to a stub fails. After `error`, `close` and `hang` its route has not run, and after the other two it has. A hanging
+ * request goes on when the fault ends, if its caller still waits.
+ */
+export const stubFailures = ['error', 'close', 'hang', 'close-reply', 'hang-reply'] as const;
+export type StubFailure = (typeof stubFailures)[number];
+
+/** A fault of stubs. It brings its own clock and randomness, so it is the same in every world. */
+export interface StubFault {
+  matches(host: string, request: StubRequest): boolean;
+  /** Decides about the next request that matches. */
+  failure(): StubFailure | undefined;
+  /** The status of an `error`. */
+  readonly status: number;
+  /** Resolves when a request has been delayed enough. */
+  delay?(): Promise<void>;
+  /** How many requests to one host are delayed at once. The others wait for their turn. */
+  readonly capacity: number;
+}
+
+/** The notes of a run with faults on stubs: a request has arrived, it has ended, and later ones are not recorded. */
+export const stubNotes = { start: 'stub-request', end: 'stub-reply', full: 'stub-requests-missing' } as const;

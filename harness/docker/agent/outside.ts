@@ -37,9 +37,9 @@ export async function startOutside(
   const sockets = new Map<number, Socket>();
   let count = 0;
   const accept = (socket: Socket): void => {
-    const [connection, from = ''] = [count++, socket.remoteAddress];
+    const [connection, from = '', port = 0] = [count++, socket.remoteAddress, socket.localPort];
     sockets.set(connection, socket);
-    socket.on('data', (bytes: Buffer) => emit({ relayed: { connection, from, data: bytes.toString('base64') } }));
+    socket.on('data', (bytes: Buffer) => emit({ relayed: { connection, from, port, data: bytes.toString('base64') } }));
     socket.on('error', () => {});
     socket.on('close', () => {
       sockets.delete(connection);

@@ -92,6 +92,8 @@ export interface OutsideRequest {
 
 /** The next bytes of a connection to a stub, or its end, in either direction. */
 export interface Relayed {
+  /** The port that the container connected to. */
+  readonly port?: number;
   readonly connection: number;
   /** The caller's address. */
   readonly from?: string;

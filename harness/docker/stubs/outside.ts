@@ -48,7 +48,7 @@ export function createOutside(options: OutsideOptions): Outside {
       hosts.length === 0 ? undefined : await (await import('./certificates.ts')).createCertificates(run, hosts);
     const secure = certificates && createTls(certificates, fail);
     const streams = new Map<number, Duplex>();
-    const receive = ({ connection, from = '', data }: Relayed): void => {
+    const receive = ({ connection, from = '', port, data }: Relayed): void => {
       const known = streams.get(connection);
       if (data === undefined) {
         streams.delete(connection);
@@ -61,7 +61,7 @@ export function createOutside(options: OutsideOptions): Outside {
       if (known === undefined) {
         streams.set(connection, stream);
         const caller = names.get(from) ?? from;
-        const serve = (plain: Duplex): void => stubs.accept(plain, caller, () => send({ end: 'reset' }));
+        const serve = (plain: Duplex): void => stubs.accept(plain, caller, () => send({ end: 'reset' }), port);
         if (bytes[0] === tlsHandshake && secure) secure(stream, caller, serve);
         else serve(stream);
       }

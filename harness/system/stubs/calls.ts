@@ -19,8 +19,8 @@ export interface StubFlow extends Pick<Call, 'from' | 'to' | 'connection'> {
 type Gate = (side: Side, message: string) => Promise<CallFault | 'reset' | undefined>;
 
 export interface StubCalls {
-  /** Begins a call. Pass its request and then its reply to the result, each as the bytes of HTTP in Latin-1. */
-  begin(flow: StubFlow): Gate;
+  /** Begins a call. Pass its request and then its reply, each as the bytes of HTTP in Latin-1. `drop` ends it without a reply. */
+  begin(flow: StubFlow): { readonly pass: Gate; drop(): void };
   /** Adds the calls to stubs to those between the containers. */
   addTo(calls: Calls, cluster: ClusterParts): Calls;
   /** Records the unanswered calls. Nothing is recorded afterwards. */
@@ -62,7 +62,7 @@ export function createStubCalls(log: CallLog, now: () => Nanos, mask: (text: str
         if (now() > 0) log.add(callOf(ended));
       },
     });
-    return async (side, message) => {
+    const pass: Gate = async (side, message) => {
       decoder[side](message, now());
       for (const trap of traps) {
         if (exchange === undefined || !trap.callers.includes(from) || !trap.callees.includes(to)) continue;
@@ -74,6 +74,7 @@ export function createStubCalls(log: CallLog, now: () => Nanos, mask: (text: str
       }
       return undefined;
     };
+    return { pass, drop: () => decoder.interrupt() };
   };
 
   return {

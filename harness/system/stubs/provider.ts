@@ -10,11 +10,22 @@ export interface Provider {
   answer(request: StubRequest, at: Nanos, fault?: StubResponse): Promise<StubResponse>;
 }
 
+/** In bytes. */
+const maxSize = 128_000_000;
+const sizeOfRecord = 1000;
+
 export function createProvider(stub: ResolvedStub): Provider {
   const answered: AnsweredRequest[] = [];
   const firstResponses = new Map<string, Promise<StubResponse>>();
 
-  const requests = <Body>(route?: string): AnsweredRequest<Body>[] => {
+  const lacks = new Set<keyof StubLog>();
+  let size = 0;
+
+  const read = <Body>(list: keyof StubLog, route?: string): AnsweredRequest<Body>[] => {
+    if (lacks.has(list)) {
+      const message = `The stub for \`${stub.host}\` got too many requests to keep all of its \`${list}\`.`;
+      throw new HarnessError({ code: 'bad-usage', message, hint: 'Lower the rate or the duration of the test.' });
+    }
     if (route !== undefined && !stub.routes.includes(route)) {
       const message = `The stub for \`${stub.host}\` has no route \`${route}\`.`;
       throw new HarnessError({ code: 'bad-usage', message, hint: `Use one of ${stub.routes.join(', ')}.` });
@@ -22,18 +33,25 @@ export function createProvider(stub: ResolvedStub): Provider {
     return answered.filter((request) => (route ?? request.route) === request.route) as AnsweredRequest<Body>[];
   };
   const log: StubLog = {
-    requests,
-    effects: <Body>(route?: string) => requests<Body>(route).filter(({ tookEffect }) => tookEffect),
+    requests: (route) => read('requests', route),
+    effects: <Body>(route?: string) => read<Body>('effects', route).filter(({ tookEffect }) => tookEffect),
   };
 
   const answer: Provider['answer'] = async (request, at, fault) => {
     const record = (response: StubResponse, hasRun: boolean): StubResponse => {
+      // Requests without an effect give way first, so that a retry storm leaves room for the effects.
+      const tookEffect = hasRun && response.status < 400;
+      if (size > (tookEffect ? maxSize : maxSize / 4)) {
+        lacks.add(tookEffect ? 'effects' : 'requests').add('requests');
+        return response;
+      }
+      size += request.text.length + response.body.length + sizeOfRecord;
       answered.push({
         ...request,
         at,
         status: response.status,
         answer: Buffer.from(response.body).toString(),
-        tookEffect: hasRun && response.status < 400,
+        tookEffect,
       });
       return response;
     };
@@ -47,7 +65,7 @@ export function createProvider(stub: ResolvedStub): Provider {
       if (result.status >= 500 || result.status === 429) firstResponses.delete(scope);
       return record(result, true);
     });
-    if (key !== undefined) firstResponses.set(scope, response);
+    if (key !== undefined && !lacks.has('effects')) firstResponses.set(scope, response);
     return response;
   };
   return { stub, log, answer };

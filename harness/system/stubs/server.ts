@@ -2,24 +2,39 @@
  * Everything outside a run's containers, in any world: serves the stubs on the connections that the world hands over, and notes the
  * hosts that have none. Routes run in the test's own process, which no fault reaches.
  */
+
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { type Cluster, stubFaults } from '../../core/faults/cluster.ts';
 import { truncate } from '../../core/measure/format.ts';
 import type { SystemContainer } from '../../core/model/container.ts';
-import { type Stubs, unknownHostNote } from '../../core/model/stub.ts';
+import { type ResolvedStub, type StubResponse, type Stubs, unknownHostNote } from '../../core/model/stub.ts';
 import type { Nanos, NodeId } from '../../core/model/types.ts';
 import type { WorldOptions } from '../../core/model/world.ts';
 import { errorMessage, HarnessError } from '../../core/util/errors.ts';
 import { createCallLog } from '../call-log.ts';
 import { createStubCalls, firstNumber, type StubFlow } from './calls.ts';
-import { contentOf, errorResponse, framed, requestBytes, responseBytes } from './messages.ts';
+import { createStubFaults, injectedError } from './faults.ts';
+import { contentOf, framed, requestBytes, responseBytes } from './messages.ts';
+import { createStubNotes } from './notes.ts';
 import { createProvider } from './provider.ts';
 
 export interface StubServer extends Stubs {
   readonly ports: readonly number[];
   /** Serves HTTP on a connection from a container. `reset` aborts the connection. */
-  accept(stream: Duplex, from: NodeId, reset: () => void): void;
+  accept(stream: Duplex, from: NodeId, reset: () => void, port?: number): void;
+  /**
+   * Answers one request, under the active faults. Resolves to undefined if the connection is to be closed instead.
+   *
+   * @param gone resolves when the caller has closed it
+   * @param refusal replaces the route
+   */
+  exchange(
+    flow: Pick<StubFlow, 'from' | 'to'>,
+    content: ReturnType<typeof contentOf>,
+    gone: Promise<void>,
+    refusal?: StubResponse,
+  ): Promise<StubResponse | undefined>;
   /** Call this when a container looks up a name that has no address. */
   lookedUp(from: NodeId, name: string): void;
   /** The cluster with its stubs, and with the calls to them. */
@@ -28,7 +43,7 @@ export interface StubServer extends Stubs {
   finish(): void;
 }
 
-export interface StubServerOptions extends Pick<WorldOptions, 'target' | 'recorder'> {
+export interface StubServerOptions extends Pick<WorldOptions, 'target' | 'recorder' | 'laterNemeses'> {
   readonly containers: ReadonlyMap<NodeId, Pick<SystemContainer, 'aliases' | 'hostname'>>;
   readonly recordsCalls: boolean;
   now(): Nanos;
@@ -49,13 +64,7 @@ export function createStubServer(options: StubServerOptions): StubServer {
   const stubs = target.system?.stubs ?? [];
   const providers = new Map(stubs.map((stub) => [stub.host, createProvider(stub)]));
   const hosts = [...providers.keys()];
-  const ownNames = [...containers]
-    .flatMap(([id, { aliases = [], hostname = id }]) => [id, hostname, ...aliases])
-    .map((name) => name.toLowerCase());
-  const taken = hosts.find((host) => ownNames.includes(host));
-  if (taken !== undefined) {
-    throw mistake(`\`${taken}\` is the name of both a stub and a container.`, 'Remove one of them from the test.');
-  }
+  const ownNames = namesOf(containers, hosts);
   const providerOf = (host: string) => {
     const provider = providers.get(host);
     if (provider !== undefined) return provider;
@@ -65,17 +74,14 @@ export function createStubServer(options: StubServerOptions): StubServer {
   const log = createCallLog(recorder, now, progress);
   if (!options.recordsCalls) log.stop();
   const calls = createStubCalls(log, now, mask);
-  const flows = new WeakMap<Duplex, { -readonly [Field in keyof StubFlow]: StubFlow[Field] }>();
+  const flows = new WeakMap<Duplex, StubFlow & { to: string; readonly port: number | undefined }>();
+  const [faults, notes] = [createStubFaults(), createStubNotes(options)];
   const unknownHosts = new Set<string>();
   let [requests, connections] = [0, firstNumber];
 
-  async function serve(message: IncomingMessage, bytes: Buffer, response: ServerResponse): Promise<void> {
-    const flow = flows.get(message.socket);
-    if (flow === undefined) return;
+  const exchange: StubServer['exchange'] = async (flow, content, gone, refusal) => {
     const at = now();
-    flow.to = (message.headers.host ?? '').toLowerCase().replace(/\.?(:\d+)?$/, '');
     const { stub, answer } = providerOf(flow.to);
-    const content = contentOf(message, bytes);
     const match = stub.match(content.method, content.path);
     if (match === undefined) {
       const asked = truncate(mask(`${content.method} ${content.path}`), 200);
@@ -84,14 +90,30 @@ export function createStubServer(options: StubServerOptions): StubServer {
         `Add that route, or \`'* /*'\` for all others. It has ${stub.routes.join(', ')}.`,
       );
     }
-    const pass = calls.begin(flow);
+    const request = { id: `req_${++requests}`, from: flow.from, ...content, ...match };
+    const end = notes.begin(stub, request);
+    void gone.then(() => end('abandoned'));
+    const reply = await faults.apply(stub.host, request, (fault = refusal) => answer(request, at, fault), gone);
+    end(reply?.status ?? 'closed');
+    return reply;
+  };
+
+  async function serve(message: IncomingMessage, bytes: Buffer, response: ServerResponse): Promise<void> {
+    const flow = flows.get(message.socket);
+    if (flow === undefined) return;
+    flow.to = hostOf(stubs, message, flow.port);
+    const gone = new Promise<void>((resolve) => response.once('close', resolve));
+    const { pass, drop } = calls.begin(flow);
     const hit = await pass('request', requestBytes(message, bytes));
     if (hit === 'reset') return;
-    const isRefused = stubFaults.some((fault) => fault === hit);
-    const fault = isRefused ? errorResponse(Number(hit?.slice(-3)), 'Injected by pitchpole. Try again.') : undefined;
-    const reply = await answer({ id: `req_${++requests}`, from: flow.from, ...content, ...match }, at, fault);
-    if ((await pass('reply', responseBytes(reply))) === 'reset') return;
-    response.writeHead(reply.status, framed(reply).flat()).end(reply.body);
+    const refusal = stubFaults.some((fault) => fault === hit) ? injectedError(Number(hit?.slice(-3))) : undefined;
+    const reply = await exchange(flow, contentOf(message, bytes), gone, refusal);
+    if (reply === undefined) {
+      drop();
+      if (!message.socket.destroyed) flow.reset();
+    } else if ((await pass('reply', responseBytes(reply))) !== 'reset') {
+      response.writeHead(reply.status, framed(reply).flat()).end(reply.body);
+    }
   }
 
   const server = createServer((message, response) => {
@@ -110,14 +132,16 @@ export function createStubServer(options: StubServerOptions): StubServer {
 
   const view: Stubs = {
     hosts,
+    inject: faults.inject,
     logOf: (host) => providerOf(host).log,
     effectOf: (host, route) => providerOf(host).stub.effects?.[route],
   };
   return {
     ...view,
     ports: [...new Set(stubs.flatMap(({ ports }) => ports))],
-    accept(stream, from, reset) {
-      flows.set(stream, { from, to: '', connection: connections++, reset });
+    exchange,
+    accept(stream, from, reset, port) {
+      flows.set(stream, { from, to: '', connection: connections++, reset, port });
       server.emit('connection', stream);
     },
     lookedUp(from, name) {
@@ -132,6 +156,28 @@ export function createStubServer(options: StubServerOptions): StubServer {
       const withStubs = { ...cluster, stubs: view };
       return cluster.calls === undefined ? withStubs : { ...withStubs, calls: calls.addTo(cluster.calls, withStubs) };
     },
-    finish: calls.finish,
+    finish() {
+      calls.finish();
+      notes.finish();
+    },
   };
+}
+
+function namesOf(containers: StubServerOptions['containers'], hosts: readonly string[]): readonly string[] {
+  const ownNames = [...containers]
+    .flatMap(([id, { aliases = [], hostname = id }]) => [id, hostname, ...aliases])
+    .map((name) => name.toLowerCase());
+  const taken = hosts.find((host) => ownNames.includes(host));
+  if (taken !== undefined) {
+    throw mistake(`\`${taken}\` is the name of both a stub and a container.`, 'Remove one of them from the test.');
+  }
+  return ownNames;
+}
+
+/** All stubs share one address. A proxy often passes its client's `Host` on, so a port that only one stub has comes first. */
+function hostOf(stubs: readonly ResolvedStub[], { headers }: IncomingMessage, port = 80): string {
+  const [only, other] = stubs.filter(({ ports }) => ports.includes(port));
+  return only !== undefined && other === undefined
+    ? only.host
+    : (headers.host ?? '').toLowerCase().replace(/\.?(:\d+)?$/, '');
 }

@@ -130,8 +130,10 @@ const leaderHandsOver = scenario({
       await group.wait(delay);
       const deaf = await group.inject('partition', { shape: 'one-way', node: leader, direction: 'deaf' });
       await slow.heal();
+      // If the transfer has not begun, its heartbeats would keep the others from electing a successor.
+      const cut = group.wait(0.2).then(() => group.cutOff([leader]));
       await askDeposed(group, [leader]);
-      await Promise.all([deaf.heal(), asked]);
+      await Promise.all([deaf.heal(), (await cut).heal(), asked]);
     }
     return 'the lead was handed over, and 2 more transfers were interrupted';
   },

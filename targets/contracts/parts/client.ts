@@ -1,5 +1,7 @@
 /** Calls the user's operations and hooks, and checks the shape of what they return. */
+
 import { formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
+import { stubNotes } from '../../../harness/core/model/stub.ts';
 import type { ClientFactory, Connection } from '../../../harness/core/model/target.ts';
 import type { Completion, Invocation, Json, NodeId } from '../../../harness/core/model/types.ts';
 import { abstained, type Checker, unknown } from '../../../harness/core/model/verdict.ts';
@@ -118,7 +120,9 @@ function createShapeCheck(): ShapeCheck {
 /** A result that no checker could read may have been the wrong one. */
 export const usableResults: Checker = {
   name: 'results',
-  check({ operations }) {
+  check({ operations, events }) {
+    if (events.some(({ name }) => name === stubNotes.full))
+      return unknown('results', 'the stubs got too many requests to record');
     const errors = operations.flatMap(({ completion }) =>
       completion.type !== 'ok' && completion.notes?.unusable ? [completion.error] : [],
     );

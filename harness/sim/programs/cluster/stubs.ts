@@ -17,7 +17,7 @@ export function serveStubs(
   internet.onUnknownName = ({ id }, name) => containers.has(id) && stubs.lookedUp(id, name);
   const accept = (socket: Socket): void => {
     const caller = internet.route(host, socket.remoteAddress ?? '') ?? host;
-    stubs.accept(socket, caller.id, () => socket.resetAndDestroy());
+    stubs.accept(socket, caller.id, () => socket.resetAndDestroy(), socket.localPort);
   };
   for (const port of stubs.ports) after(0, () => createServer({ noDelay: true }, accept).listen(port, host.address));
   return stubs;

@@ -1,0 +1,41 @@
+/** Reads from a history the requests that its stubs received. */
+import { stubNotes } from '../model/stub.ts';
+import type { History, Nanos, NodeId } from '../model/types.ts';
+
+export type StubArrival = {
+  readonly id: string;
+  readonly from: NodeId;
+  readonly host: string;
+  readonly route: string;
+  readonly method: string;
+  /** With the query. */
+  readonly path: string;
+  /** The start of the body. Secrets are masked. */
+  readonly text: string;
+  /** Equal for requests with the same idempotency key. Absent if there is none. */
+  readonly key?: number;
+};
+
+/** The status of the answer, or who closed the connection without one. */
+export type StubOutcome = number | 'closed' | 'abandoned';
+
+export interface StubExchange extends StubArrival {
+  readonly startedAt: Nanos;
+  /** Both are absent while it is open. */
+  readonly endedAt?: Nanos;
+  readonly outcome?: StubOutcome;
+}
+
+/** In order of arrival. Empty unless the run has faults on stubs, or comes from a contract. */
+export function stubExchangesOf({ events }: Pick<History, 'events'>): readonly StubExchange[] {
+  const exchanges = new Map<string, StubExchange>();
+  for (const { at, name, data } of events) {
+    if (name !== stubNotes.start && name !== stubNotes.end) continue;
+    const note = data as StubArrival;
+    const known = exchanges.get(note.id);
+    exchanges.set(note.id, known === undefined ? { ...note, startedAt: at } : { ...known, ...note, endedAt: at });
+  }
+  return [...exchanges.values()];
+}
+
+export const wasServed = ({ outcome }: StubExchange): boolean => typeof outcome === 'number' && outcome < 400;

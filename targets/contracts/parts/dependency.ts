@@ -1,0 +1,90 @@
+/** For mechanisms that stand between a client and a dependency: names a stub, reads its requests, and makes it fail. */
+import { z } from 'zod';
+import { hostsNamed } from '../../../harness/core/faults/topology.ts';
+import { type StubExchange, stubExchangesOf } from '../../../harness/core/measure/stub-traffic.ts';
+import { seconds } from '../../../harness/core/model/define.ts';
+import type { InjectedFault, StepControls } from '../../../harness/core/model/steps.ts';
+import type { History, Invocation, JsonObject, Nanos, Operation } from '../../../harness/core/model/types.ts';
+import { Refusal } from '../../../harness/core/util/errors.ts';
+import type { ContractService } from '../../../harness/service/contracts/contract.ts';
+import { mistake, suggestion } from '../../../harness/service/mistakes.ts';
+import { tryOut } from './try-out.ts';
+
+/** A stub or a group of them, or one of their routes. These are options of the nemesis `dependency`. */
+export type Dependency = { readonly target: string; readonly route?: string };
+
+export const dependency = z
+  .string()
+  .regex(/^\S+( \S+ \S+)?$/)
+  .transform((text): Dependency => {
+    const [target = '', route] = text.split(/ (.*)/);
+    return route === undefined ? { target } : { target, route };
+  })
+  .describe("the host of a stub, such as 'pay.example', or its host and a route: 'pay.example POST /charges'");
+
+export const nameOf = ({ target, route }: Dependency): string => (route === undefined ? target : `${target} ${route}`);
+
+/** The stubs that the field names. @throws HarnessError if there are none */
+export function stubsOf(
+  { stubs }: ContractService,
+  field: string,
+  { target, route }: Dependency,
+): ContractService['stubs'] {
+  const named = stubs.filter(({ host }) => hostsNamed(target, [host]).length > 0);
+  const routes = named[0]?.routes;
+  if (routes === undefined) {
+    throw mistake(
+      `\`${field}\` is \`${target}\`, which has no stub.`,
+      `Add one to the service, such as \`stubs: { '${target}': { as: 'sink' } }\`.`,
+    );
+  }
+  if (route === undefined || routes.includes(route)) return named;
+  throw mistake(
+    `\`${field}\` names the route \`${route}\`, which the stub for \`${target}\` lacks.`,
+    suggestion(route, routes),
+  );
+}
+
+/** The requests that the dependency has received, in order of arrival. */
+export const requestsTo = (
+  history: History,
+  { target, route }: Dependency,
+  since: Nanos = 0,
+): readonly StubExchange[] =>
+  stubExchangesOf(history).filter(
+    (one) => hostsNamed(target, [one.host]).length > 0 && one.route === (route ?? one.route) && one.startedAt >= since,
+  );
+
+/** Those that arrived while the operation was open. They are its own if no other was open, so no header is needed. */
+export const requestsDuring = (
+  requests: readonly StubExchange[],
+  { calledAt, returnedAt }: Operation,
+): readonly StubExchange[] =>
+  requests.filter(({ startedAt }) => startedAt >= calledAt && startedAt <= (returnedAt ?? startedAt));
+
+/** @param options those of the nemesis `dependency`. Default: HTTP 503 for every request. */
+export const degrade = (
+  { inject }: StepControls,
+  which: Dependency,
+  options: JsonObject = {},
+): Promise<InjectedFault> => inject('dependency', { ...which, ...options });
+
+/** Sees the operation succeed, and reach the dependency. @param delay how long the mechanism may hold it back */
+export async function tryThrough(
+  controls: StepControls,
+  which: Dependency,
+  invocationOf: (attempt: number) => Invocation,
+  delay: Nanos = 0,
+): Promise<Operation> {
+  const operation = await tryOut(controls, invocationOf);
+  if (await controls.within(seconds(5) + delay, () => requestsTo(controls.soFar(), which, operation.calledAt)[0]))
+    return operation;
+  throw new Refusal(
+    `The operation \`${operation.action}\` succeeded without a request to \`${nameOf(which)}\`.`,
+    'Check that the service calls this host, on port 80, 443 or the `port` of the stub.',
+  );
+}
+
+/** The promises of another contract of the service, such as the retries in front of a breaker. */
+export const promisesOf = <Promises>({ contracts }: ContractService, mechanism: string): Promises | undefined =>
+  contracts.find((contract) => contract.mechanism === mechanism)?.promises as Promises | undefined;
