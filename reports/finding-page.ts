@@ -47,6 +47,7 @@ import {
   type VariantName,
   variantDifferences,
 } from './text.ts';
+import { type Traffic, trafficOf } from './traffic.ts';
 
 export interface Cell {
   readonly variant: VariantName;
@@ -85,6 +86,7 @@ export interface FlawPage {
   readonly primary: VariantName;
   readonly divergence?: Divergence;
   readonly stability?: StabilityMap;
+  readonly traffic?: Traffic;
 }
 
 export interface FindingPage {
@@ -204,7 +206,7 @@ function flawPage(result: TestResult, finding: Finding, suite: SuiteResult): Fla
     breakdowns: defined({ flawed: breakdown(buggy?.shown), fixed: breakdown(shown) }),
     ...shrunkOf(result, finding, suite.id),
     primary,
-    ...defined({ divergence, stability: result.stability }),
+    ...defined({ divergence, stability: result.stability, traffic: shown?.history && trafficOf(shown.history) }),
   };
 }
 

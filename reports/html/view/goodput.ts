@@ -2,6 +2,7 @@
  * Plots goodput over time for each variant: requests sent and succeeded, the trigger, and the time to recover. This shows a
  * metastable failure, an overload that persists after its trigger.
  */
+
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useMemo } from 'preact/hooks';
@@ -12,6 +13,7 @@ import type { FlawPage } from '../../finding-page.ts';
 import { outcomesOf, type RunPage } from '../../run-page.ts';
 import { type Axis, timeAxis } from '../../summary.ts';
 import { durationText, timestampText } from '../../text.ts';
+import { bars, barsKey } from './bars.ts';
 import { band, bandLabels, characterWidth, frame, hatch, laneLabelWidth, momentLine, timeScale } from './picture.ts';
 import { Table } from './table.ts';
 
@@ -89,9 +91,7 @@ export function Goodput({ flaw, position, width }: { flaw: FlawPage; position: n
   return html`<section class="goodput"><h3>Goodput</h3>
     ${rows.map((row) => html`<p>${sentenceOf(row)}</p>`)}
     ${frame(`Requests and successes per second. ${rows.map(sentenceOf).join(' ')}`, axis.width + 12, bottom + 24, names, picture)}
-    <p class="key"><span><svg width="26" height="14" aria-hidden="true"><g class="bars"><path class="ok" d="M2,1 h22 v12 h-22 z" /></g></svg> succeeded</span>
-      <span><svg width="26" height="14" aria-hidden="true"><path class="unsuccessful" d="M2,1 h22 v12 h-22 z" /></svg> failed or timed out</span>
-      <span><svg width="26" height="14" aria-hidden="true"><path class="hatch-stroke" d="M2,13 l12,-12 M9,13 l12,-12 M16,13 l8,-8" /></svg> trigger</span></p>
+    ${barsKey('trigger')}
     <details><summary>Show as table</summary><${Table} label="Goodput" heads=${['from', ...rows.flatMap(({ run }) => [`${run.name}: sent`, 'succeeded'])]}>
       ${rows[0]?.bins.map(
         (_, bin) => html`<tr><td class="number">${timestampText(bin * step)}</td>
@@ -112,14 +112,6 @@ function sentenceOf({ run, triggerEnd, recoveredAt, loadEnd }: Row): string {
 function plot(row: Row, top: number, axis: Axis, peak: number, pattern: string): unknown {
   const { faults, triggerEnd, recoveredAt, bins, loadEnd } = row;
   const floor = top + rowHeight - 10;
-  const bars = (count: (bin: Row['bins'][number]) => number): string =>
-    bins
-      .map((bin, position) => {
-        const [from, to] = [round(axis.x(position * step)), round(axis.x((position + 1) * step))];
-        const height = round((count(bin) / peak) * barsHeight);
-        return `M${from},${floor} v${-height} H${to} v${height} z`;
-      })
-      .join('');
   const until = recoveredAt ?? loadEnd;
   const text =
     recoveredAt === undefined
@@ -130,7 +122,7 @@ function plot(row: Row, top: number, axis: Axis, peak: number, pattern: string):
   const lines = top + rowHeight - barsHeight - 20;
   const x = Math.max(0, Math.min(axis.x(triggerEnd) + 6, axis.width - text.length * characterWidth - 8));
   return html`<g>
-    <path class="unsuccessful" d=${bars(({ sent }) => sent)} /><g class="bars"><path class="ok" d=${bars(({ succeeded }) => succeeded)} /></g>
+    ${bars(bins, step, axis, floor, barsHeight / peak)}
     ${faults.map((fault) => band(fault, axis, lines, floor, loadEnd, pattern))}
     ${bandLabels(faults, axis, top + 15)}
     ${momentLine(axis.x(triggerEnd), lines - 12, floor, recoveredAt === undefined ? 'anomaly' : '')}
@@ -139,6 +131,3 @@ function plot(row: Row, top: number, axis: Axis, peak: number, pattern: string):
     <line x1="0" x2=${axis.width} y1=${floor} y2=${floor} class="axis" />
   </g>`;
 }
-
-/** Rounds to a tenth of a pixel, to keep pages small. */
-const round = (length: number): number => Math.round(length * 10) / 10;

@@ -17,6 +17,7 @@ import { Goodput } from './goodput.ts';
 import { Stability } from './stability.ts';
 import { firstRun, type ViewProps } from './state.ts';
 import { CounterexampleSection, SummarySection } from './summary.ts';
+import { TrafficPlot } from './traffic.ts';
 
 export function Page(props: ViewProps): VNode {
   const { page, state, actions } = props;
@@ -39,7 +40,9 @@ export function Page(props: ViewProps): VNode {
     const isGoodputFailure = flaw[flaw.primary]?.verdicts.some(
       ({ checker, valid }) => checker === 'goodput' && valid === 'invalid',
     );
-    const sections = isGoodputFailure ? [goodput, excerpt] : [excerpt, goodput];
+    const traffic =
+      flaw.traffic && html`<${TrafficPlot} traffic=${flaw.traffic} position=${position} width=${state.width} />`;
+    const sections = [traffic, ...(isGoodputFailure ? [goodput, excerpt] : [excerpt, goodput])];
     if (!several) return html`<div class="flaw">${sections}</div>`;
     const isOpen = position === state.flaw;
     const toggle = (event: Event): void => {
