@@ -43,11 +43,7 @@ export function createConfirmer(baselines: Baselines): (point: FlowPoint, first:
   const known = new Map<string, Result>();
   return async (point, first) => {
     const { kind, tried, differences } = first;
-    if (kind === 'same') {
-      const usual = baselinesFor(point, tried).flatMap(baselines.runsOf).flatMap(refusalsIn);
-      const newRefusal = refusalsIn(tried).find(({ action }) => !usual.some((other) => other.action === action));
-      return { kind, hasError: tried.operations.some(isError), newRefusal };
-    }
+    if (kind === 'same') return sameAsUsual(baselines, point, tried);
     const { id } = diagnose(point, first);
     const signature = JSON.stringify([id, point.action, point.fault, tried.accepted, differences.map(keyOf).sort()]);
     const shared = known.get(signature) ?? (kind === 'visible' ? known.get(id) : undefined);
@@ -59,6 +55,12 @@ export function createConfirmer(baselines: Baselines): (point: FlowPoint, first:
   };
 }
 
+function sameAsUsual(baselines: Baselines, point: FlowPoint, tried: Execution): Result {
+  const usual = baselinesFor(point, tried).flatMap(baselines.runsOf).flatMap(refusalsIn);
+  const newRefusal = refusalsIn(tried).find(({ action }) => !usual.some((other) => other.action === action));
+  return { kind: 'same', hasError: tried.operations.some(isError), newRefusal };
+}
+
 const refusalsIn = ({ operations }: Execution): readonly Operation[] =>
   operations.filter(({ completion }) => answerOf(completion) === 'refused');
 
@@ -67,7 +69,7 @@ async function confirm(baselines: Baselines, point: FlowPoint, first: Assessment
   const { executor, tails, observer } = baselines.flows;
   executor.progress(['step', 'confirming a difference']);
   function suspicion(assessment: Assessment, reason: NoFinding): Result {
-    if (assessment.kind === 'same') return { kind: 'same' };
+    if (assessment.kind === 'same') return sameAsUsual(baselines, point, first.tried);
     return { kind: 'suspicion', id: diagnose(point, assessment).id, sentence: sentenceOf(point, assessment), reason };
   }
   // The later steps may bring a hidden difference to light, or show that a retry has not repaired it.

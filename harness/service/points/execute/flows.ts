@@ -6,7 +6,7 @@ import { type StepInput, stepNameOf } from '../../../core/model/flow-step.ts';
 import type { Json, JsonObject, Nanos, Operation } from '../../../core/model/types.ts';
 import { without } from '../../../core/util/groups.ts';
 import type { ResolvedAction } from '../../actions/action.ts';
-import { isAccepted, isError, refusalOf } from '../../actions/answers.ts';
+import { answerOf, isAccepted, isError, refusalOf } from '../../actions/answers.ts';
 import { requestOf } from '../../actions/requests.ts';
 import type { Observer } from '../../changes/observer.ts';
 import { familyOf, signatureOf, startOf } from '../calls/traffic.ts';
@@ -44,6 +44,7 @@ export class Refusal extends Error {}
 const moment = milliseconds(25);
 const maxAttempts = 6;
 const maxReadAttempts = 8;
+const startLimit = seconds(60);
 /** With this step, an input such as `index % 3` is the same in every run, and one such as `index / 7` never is. */
 const indexStep = 12;
 /** Names have the same length, so that none is part of another. */
@@ -138,9 +139,9 @@ export class FlowRunner {
         }
       }
       if (refused === undefined) return instances;
-      if (attempt === maxAttempts)
+      if (attempt >= maxAttempts && !this.mayBeStarting(refused))
         throw new Refusal(`\`${refused.action}\` is no longer accepted (${refusalOf(refused)})`);
-      await this.executor.controls.sleep(milliseconds(100 * 2 ** attempt));
+      await this.executor.controls.sleep(milliseconds(100 * 2 ** Math.min(attempt, maxAttempts)));
     }
   }
 
@@ -224,6 +225,14 @@ export class FlowRunner {
   async untilMade({ calledAt, key = '' }: Operation, families: readonly string[], limit: Nanos): Promise<boolean> {
     const made = (): string[] => this.executor.ownSince(calledAt, key).map(familyOf);
     return this.executor.until(() => without(families, made()).length === 0, limit, 2 * moment);
+  }
+
+  /** Whether the request got no answer soon after a restart. On a busy host, a published port may seem open before its server is. */
+  mayBeStarting({ completion, calledAt }: Operation): boolean {
+    const restart = this.executor.controls.recorder
+      .soFar()
+      .events.findLast(({ kind, at }) => kind === 'started' && at > 0);
+    return answerOf(completion) === 'unknown' && restart !== undefined && calledAt - restart.at < startLimit;
   }
 
   /** How long an application may take to repair itself, to redeliver a job, or to start again. */

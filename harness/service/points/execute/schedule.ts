@@ -165,7 +165,11 @@ async function retry(state: State, request: number): Promise<void> {
   let hasEffect = false;
   await untilRepaired(state, async () => {
     // A retry that changed nothing may have met a dead connection, or a lock that will expire.
-    for (let count = 0; !hasEffect && count < maxRetries; count++) {
+    for (
+      let count = 0;
+      !hasEffect && (count < maxRetries || state.flows.mayBeStarting(state.repeat as Operation));
+      count++
+    ) {
       if (count > 0) await state.flows.executor.controls.sleep(milliseconds(200 * count));
       state.repeat = await state.flows.perform(...sending(state, request));
       hasEffect = (await hasChanged(state)) || isAccepted(state.repeat);

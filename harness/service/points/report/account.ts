@@ -19,7 +19,7 @@ export type Account = Omit<Sweep, 'points'>;
 
 /** What a point of a flow showed. Only a `finding` fails it. */
 export type Result =
-  | { readonly kind: 'same'; readonly hasError?: boolean; readonly newRefusal?: Operation | undefined }
+  | { readonly kind: 'same'; readonly hasError: boolean; readonly newRefusal: Operation | undefined }
   | { readonly kind: 'inconclusive'; readonly because: string }
   | { readonly kind: 'suspicion'; readonly id: string; readonly sentence: string; readonly reason: NoFinding }
   | { readonly kind: 'finding'; readonly id: string; readonly anomaly: Anomaly };
