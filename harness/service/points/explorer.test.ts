@@ -68,7 +68,7 @@ test('a search that the budget cuts short says so, and is inconclusive only if n
   expect(await explore({ budget: seconds(15) })).toEqual({
     outcomes: 'order PASS,buy.cart SKIPPED,buy.pay SKIPPED',
     partial: true,
-    notes: [expect.stringMatching(/15 s ran out.* 2 points would take about 20 s.*--budget 1m.*--shard 1\/3/)],
+    notes: [expect.stringMatching(/15 s ran out.* 2 points would take about 1 min.*--budget 1m.*--shard 1\/3/)],
     doubts: [],
   });
   expect((await explore({ budget: seconds(5) })).doubts).toHaveLength(1);

@@ -143,7 +143,7 @@ export class Ledger implements Supervisor {
     }
     const rest = (since(points) * left) / (this.#chosen.length - left);
     const [minutes, shards] = [Math.ceil((since(test) + rest) / seconds(60)), Math.ceil(1 + rest / since(points))];
-    this.#budgetNote = `${start}. The remaining ${left === 1 ? 'point' : `${left} points`} would take about ${formatDuration(seconds(Math.ceil(rest / seconds(1))))}: run all with --budget ${minutes}m, or in parts with --shard 1/${shards} and so on`;
+    this.#budgetNote = `${start}. The remaining ${left === 1 ? 'point' : `${left} points`} would take about ${Math.ceil(rest / seconds(60))} min: run all with --budget ${minutes}m, or in parts with --shard 1/${shards} and so on`;
     return false;
   }
 }
