@@ -186,8 +186,14 @@ export type { FormFields, FormOptions, Page } from '../harness/service/users/for
 export type { LoginContext, Users } from '../harness/service/users/login.ts';
 export type { User, UserContext } from '../harness/service/users/visitors.ts';
 export { nemeses, workloads } from '../targets/built-ins.ts';
+export { batch } from '../targets/contracts/batch/contract.ts';
+export type { BatchOptions } from '../targets/contracts/batch/options.ts';
+export { cache } from '../targets/contracts/cache/contract.ts';
+export type { CacheOptions } from '../targets/contracts/cache/options.ts';
 export { consensus } from '../targets/contracts/consensus/contract.ts';
 export type { ConsensusOptions } from '../targets/contracts/consensus/options.ts';
+export { fanOut } from '../targets/contracts/fan-out/contract.ts';
+export type { FanOutOptions } from '../targets/contracts/fan-out/options.ts';
 export { lock } from '../targets/contracts/lock/contract.ts';
 export type { LockOptions } from '../targets/contracts/lock/options.ts';
 export { log } from '../targets/contracts/log/contract.ts';

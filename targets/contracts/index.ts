@@ -1,10 +1,14 @@
 /** The contracts, by mechanism. To add one, write its folder, list it here, and export its function from `api/index.ts`. */
+
+import { definition as batch } from './batch/contract.ts';
+import { definition as cache } from './cache/contract.ts';
 import { definition as consensus } from './consensus/contract.ts';
+import { definition as fanOut } from './fan-out/contract.ts';
 import { definition as lock } from './lock/contract.ts';
 import { definition as log } from './log/contract.ts';
 import type { ContractDefinition } from './parts/definition.ts';
 import { definition as rateLimit } from './rate-limit/contract.ts';
 
-const definitions: readonly ContractDefinition<unknown>[] = [consensus, lock, log, rateLimit];
+const definitions: readonly ContractDefinition<unknown>[] = [batch, cache, consensus, fanOut, lock, log, rateLimit];
 
 export const contracts = new Map(definitions.map((definition) => [definition.mechanism, definition]));

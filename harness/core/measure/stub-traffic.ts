@@ -2,6 +2,9 @@
 import { stubNotes } from '../model/stub.ts';
 import type { History, Nanos, NodeId } from '../model/types.ts';
 
+/** A body is recorded up to this many characters. */
+export const longestStubText = 8000;
+
 export type StubArrival = {
   readonly id: string;
   readonly from: NodeId;

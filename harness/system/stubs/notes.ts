@@ -1,6 +1,6 @@
 /** Notes the start and the end of each request to a stub. Unlike calls, these include health checks and requests that their caller gave up. */
 import { truncate } from '../../core/measure/format.ts';
-import type { StubArrival, StubOutcome } from '../../core/measure/stub-traffic.ts';
+import { longestStubText, type StubArrival, type StubOutcome } from '../../core/measure/stub-traffic.ts';
 import { type ResolvedStub, type StubRequest, stubNotes } from '../../core/model/stub.ts';
 import { type Json, unknownNode } from '../../core/model/types.ts';
 import { defined } from '../../core/util/defined.ts';
@@ -12,7 +12,7 @@ export interface StubNotes {
   finish(): void;
 }
 
-const limits = { requests: 20_000, textLength: 8000, totalLength: 16_000_000 };
+const limits = { requests: 20_000, textLength: longestStubText, totalLength: 16_000_000 };
 
 export function createStubNotes({ recorder, laterNemeses, now, mask }: StubServerOptions): StubNotes {
   let isRecording =

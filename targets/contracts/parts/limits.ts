@@ -12,6 +12,8 @@ export interface Limit {
   readonly promise: string;
   /** Undefined if the promise was not made. */
   readonly atMost: number | undefined;
+  /** By how much a time may exceed the promise and still pass. Default: 0. */
+  readonly margin?: Nanos;
   /** `time` for nanoseconds, or the plural of what is counted. */
   readonly unit: string;
   readonly anomaly: string;
@@ -30,7 +32,10 @@ export interface Measurement extends Interval {
   readonly noise?: number;
 }
 
-export const limit = ({ promise, atMost, unit, anomaly, measure }: Limit): Checker => ({
+/** A timer that is set to exactly the promised time looks longer from outside, because requests and answers take time too. */
+export const transitMargin = milliseconds(250);
+
+export const limit = ({ promise, atMost, margin = 0, unit, anomaly, measure }: Limit): Checker => ({
   name: promise,
   check(history) {
     const all = measure(history).toSorted((a, b) => b.value - a.value);
@@ -40,9 +45,12 @@ export const limit = ({ promise, atMost, unit, anomaly, measure }: Limit): Check
     if (atMost === undefined)
       return measured(valid(promise, `${largest.seen} (\`${promise}\`: not promised).`, details));
     const amount = unit === 'time' ? formatDuration(atMost) : `${formatCount(atMost)} ${unit}`;
-    const beside = ({ seen }: Measurement): string => `${seen} (\`${promise}\`: promised at most ${amount})`;
-    if (largest.value <= atMost) return measured(valid(promise, `${beside(largest)}.`, details));
-    const proof = all.find((one) => one.value - (one.noise ?? (unit === 'time' ? noiseOf(history, one) : 0)) > atMost);
+    const extra = margin > 0 ? `, plus ${formatDuration(margin)} in transit` : '';
+    const beside = ({ seen }: Measurement): string => `${seen} (\`${promise}\`: promised at most ${amount}${extra})`;
+    if (largest.value <= atMost + margin) return measured(valid(promise, `${beside(largest)}.`, details));
+    const proof = all.find(
+      (one) => one.value - (one.noise ?? (unit === 'time' ? noiseOf(history, one) : 0)) > atMost + margin,
+    );
     if (proof === undefined) return unknown(promise, `${beside(largest)}, which a busy host could explain`, details);
     const because = `${anomaly.charAt(0).toUpperCase()}${anomaly.slice(1).replaceAll('-', ' ')}: ${beside(proof)}.`;
     const { operations = [], to: at } = proof;

@@ -1,4 +1,5 @@
 /** The `batch` target and its failure pattern: one item's failure affects its whole batch. */
+
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { defineFlaw, definePattern, defineTarget } from '../../../harness/core/model/define.ts';
 import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts';
@@ -11,6 +12,7 @@ import { patienceFor } from '../parts/slow-motion.ts';
 import { batchNode, reference } from './batch.ts';
 import { outcomes } from './checkers/outcomes.ts';
 import { improvement } from './claims.ts';
+import { cards } from './patterns/cards.ts';
 import { controls } from './patterns/controls.ts';
 import { itemDelivery } from './patterns/delivery.ts';
 import { items } from './workloads/items.ts';
@@ -25,20 +27,7 @@ const scenario = (...faults: readonly FaultRule[]): Scenario => ({
 });
 
 const affectsAll = definePattern({
-  id: 'batch/batch-failure-affects-all',
-  title: 'One failure affects the whole batch',
-  card: {
-    section: 'Mechanism Specifications, M16: Batch (P16)',
-    symptoms:
-      'Valid items are rejected together with one bad item, or acknowledged items are missing or stored twice after a crash or timeout.',
-    causes:
-      'A batch succeeds or fails as a unit. Items are lost if they are acknowledged while still buffered, and duplicated if a retried batch gets a new ID.',
-    detection:
-      'Look for failures that arrive in groups of the batch size, and reconcile acknowledged items with stored ones.',
-    prevention:
-      'Acknowledge items only after their batch is stored, keep the batch ID across retries, and split a rejected batch until the bad item is isolated.',
-    resolution: 'Resubmit the items of a rejected batch one at a time.',
-  },
+  ...cards.affectsAll,
   claims: [improvement],
   worlds: ['sim', 'docker'],
   controls,

@@ -17,6 +17,7 @@ import { aggregate } from './checkers/aggregate.ts';
 import { dispatch } from './checkers/dispatch.ts';
 import { patience } from './checkers/patience.ts';
 import { fanOutNode, reference } from './fan-out.ts';
+import { cards } from './patterns/cards.ts';
 import { queries } from './workloads/queries.ts';
 
 const isComplete = ({ completion }: Operation): boolean =>
@@ -107,20 +108,7 @@ const controls: readonly Control[] = [
 ];
 
 const partialResults = definePattern({
-  id: 'fan-out/partial-results',
-  title: 'Partial results',
-  card: {
-    section: 'Mechanism Specifications, M4: Fan-out/Fan-in (P4)',
-    symptoms:
-      'Aggregates are too low or too high although they are reported as complete, or every query is as slow as the slowest worker.',
-    causes:
-      'The coordinator returns what it has at the deadline without saying so, counts a retried task twice, or waits for all workers without a deadline.',
-    detection:
-      'For each query, compare the tasks sent with the distinct tasks in the result, and track latency per worker.',
-    prevention:
-      'Set a deadline, retry slow tasks on another worker, count each task once, and list missing tasks in the response.',
-    resolution: 'Run the missing tasks again on healthy workers.',
-  },
+  ...cards.partialResults,
   worlds: ['sim', 'docker'],
   controls,
   flaws: [
@@ -155,18 +143,7 @@ const partialResults = definePattern({
 });
 
 const taskDispatch = definePattern({
-  id: 'fan-out/dispatch',
-  title: 'Tasks that are sent too often, too late or to the wrong worker',
-  card: {
-    section: 'Mechanism Specifications, M4: Fan-out/Fan-in (P4)',
-    symptoms:
-      'Results are partial although healthy workers had time, or workers are busy with tasks that no query needs any more.',
-    causes:
-      "The coordinator's retry timer fires at the wrong time, outlives its query, or resends tasks that have finished.",
-    detection: "Compare the attempts of each task in the workers' request logs with the query's response.",
-    prevention:
-      'Give each query its own timers, cancel them with the response, and pass the deadline on to the workers.',
-  },
+  ...cards.dispatch,
   worlds: ['sim'],
   flaws: [],
   controls: [

@@ -1,4 +1,5 @@
 /** A control that checks each item against the store's request log, in slow motion. */
+
 import { crashes } from '../../../../checkers/availability/crashes.ts';
 import { needlessRejections } from '../../../../checkers/traffic/needless-rejections.ts';
 import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
@@ -7,21 +8,12 @@ import { within } from '../../parts/scenario.ts';
 import { degradedRepeatedly } from '../../parts/slow-motion.ts';
 import { backPressure } from '../checkers/back-pressure.ts';
 import { delivery } from '../checkers/delivery.ts';
+import { cards } from './cards.ts';
 
 const bufferItems = 12;
 
 export const itemDelivery = definePattern({
-  id: 'batch/delivery',
-  title: 'Batches that are flushed, retried or split wrongly',
-  card: {
-    section: 'Mechanism Specifications, M16: Batch (P16)',
-    symptoms: 'Items wait longer than the batch window, or fail after a brief store error although retries were left.',
-    causes:
-      'The front end flushes at the wrong size or time, miscounts its attempts, or treats an error differently from a timeout.',
-    detection: "Follow each item through the store's request log, and compare its attempts with its response.",
-    prevention:
-      'Flush on size and on age, and give every batch its full number of attempts, including the parts of a split batch.',
-  },
+  ...cards.delivery,
   worlds: ['sim'],
   flaws: [],
   controls: [

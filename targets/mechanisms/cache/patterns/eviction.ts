@@ -5,9 +5,10 @@ import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
 import { ratioAbove } from '../../parts/signals.ts';
 import { hitRate } from '../checkers/hit-rate.ts';
+import { cards } from './cards.ts';
 import { moreMemory, tierLatency, typicalHitRate } from './claims.ts';
 import { oneAtATime } from './edits.ts';
-import { crawled, crawledInDocker, recovery } from './scenarios.ts';
+import { crawled, crawledInDocker } from './scenarios.ts';
 
 const evictions = ratioAbove('eviction-rate', 'Most misses evict another entry', {
   metric: 'cache_evictions_total',
@@ -17,18 +18,7 @@ const evictions = ratioAbove('eviction-rate', 'Most misses evict another entry',
 });
 
 export const eviction = definePattern({
-  id: 'cache/eviction',
-  title: 'Memory Pressure and Evictions',
-  card: {
-    section: 'Mechanism Specifications, M11: Cache (P11), Common Failure Patterns, 2',
-    symptoms: 'The hit rate drops and database load rises while a crawler or batch job is running.',
-    causes: 'The cache is full, and plain LRU admits every value. Keys that are read only once evict the popular ones.',
-    detection: 'Compare evictions with misses. If nearly every miss evicts an entry, the cache is thrashing.',
-    prevention:
-      'Admit a new value only if it is requested more often than the entry that it would evict, or let scans bypass the cache.',
-    resolution: 'Add capacity until the working set fits.',
-    ...recovery,
-  },
+  ...cards.eviction,
   resolution: moreMemory,
   claims: [typicalHitRate, tierLatency],
   worlds: ['sim', 'docker'],

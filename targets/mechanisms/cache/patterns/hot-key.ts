@@ -5,24 +5,12 @@ import { crashes } from '../../../../checkers/availability/crashes.ts';
 import { deadline } from '../../../../checkers/traffic/deadline.ts';
 import { defineFlaw, definePattern } from '../../../../harness/core/model/define.ts';
 import { above } from '../../parts/signals.ts';
+import { cards } from './cards.ts';
 import { nearCache } from './claims.ts';
-import { reads, recovery } from './scenarios.ts';
+import { reads } from './scenarios.ts';
 
 export const hotKeys = definePattern({
-  id: 'cache/hot-key',
-  title: 'Hot Key Problems',
-  card: {
-    section: 'Mechanism Specifications, M11: Cache (P11), Common Failure Patterns, 3',
-    symptoms: 'One cache node is saturated and its lookups are slow, while the other nodes are nearly idle.',
-    causes:
-      'Each key lives on one node, and frontends send every read of a popular key there, even when an identical lookup is in flight.',
-    detection:
-      'Compare queue length and request rate across cache nodes, then list the most requested keys of the busiest one.',
-    prevention:
-      'Coalesce concurrent lookups of a key in each frontend. Virtual nodes do not help, because they cannot split a single key.',
-    resolution: 'Cache the hot values in the frontends for a short time, such as one second.',
-    ...recovery,
-  },
+  ...cards.hotKey,
   resolution: nearCache,
   worlds: ['sim', 'docker'],
   flaws: [

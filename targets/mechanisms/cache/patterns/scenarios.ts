@@ -19,8 +19,6 @@ import { reference } from '../settings.ts';
 /** The staleness bound if an invalidation is lost: the TTL, plus the time in flight before and after caching. */
 export const staleWithinMs = reference.ttlMs + 1200;
 
-export const recovery = { detectionTime: '1-5s', recoveryTime: '1-10s' };
-
 export const always = [bounds(), needsTier, onlyAsPlanned(unlessTooBusy(queries(), 50)), crashes()];
 
 /** A read-heavy load on a few keys. */

@@ -3,25 +3,13 @@ import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
 import { often, within } from '../../parts/scenario.ts';
 import { above } from '../../parts/signals.ts';
+import { cards } from './cards.ts';
 import { warming } from './claims.ts';
 import { editsInEveryTier, racingWrites, racingWritesInDocker, slowReloads } from './edits.ts';
-import { cutOffInDocker, keptWarm, overtakenInDocker, reads, recovery, slowStore, staleWithinMs } from './scenarios.ts';
+import { cutOffInDocker, keptWarm, overtakenInDocker, reads, slowStore, staleWithinMs } from './scenarios.ts';
 
 export const staleData = definePattern({
-  id: 'cache/stale-data',
-  title: 'Stale data',
-  card: {
-    section: 'Mechanism Specifications, M11: Cache (P11), Core Specification',
-    symptoms: 'Reads keep returning a value that was overwritten in the store seconds ago or longer.',
-    causes:
-      'A slow cache fill stores an old value after the write has invalidated the key, or the invalidation is lost and the entry has no TTL.',
-    detection: 'Track the age of served entries, and compare a sample of cached values with the store.',
-    prevention:
-      'Reject a fill if the key was written since the miss (leases), and give every entry a TTL so that a lost invalidation expires.',
-    resolution:
-      'Warming the cache does not reliably help. It replaces the current entries once, but the next late fill or lost invalidation makes them stale again, so remove the cause first.',
-    ...recovery,
-  },
+  ...cards.staleData,
   resolution: warming,
   worlds: ['sim', 'docker'],
   flaws: [

@@ -9,8 +9,9 @@ import { hitRate } from '../checkers/hit-rate.ts';
 import { reloads } from '../checkers/reloads.ts';
 import { ifQueriesAreFast, stampede } from '../checkers/stampede.ts';
 import { texts } from '../checkers/texts.ts';
+import { cards } from './cards.ts';
 import { getWithLock, lockBasedRefresh } from './claims.ts';
-import { always, reads, recovery, slowStore, slowStoreInDocker, warmed, warmedInDocker } from './scenarios.ts';
+import { always, reads, slowStore, slowStoreInDocker, warmed, warmedInDocker } from './scenarios.ts';
 
 const storeBacklog = (fromMs: number, limit = 9) =>
   above('store-load', 'Queries pile up at the store as misses rise', {
@@ -27,21 +28,7 @@ const storeBacklogWhenWarm = defineSignal({
 });
 
 export const stampedes = definePattern({
-  id: 'cache/stampede',
-  title: 'Cache Stampedes',
-  card: {
-    section: 'Mechanism Specifications, M11: Cache (P11), Common Failure Patterns, 1',
-    symptoms:
-      'Database load spikes when popular cache entries expire, and the database runs many identical queries at once.',
-    causes:
-      'Every client that misses loads the value itself, or many entries expire together because they have the same TTL. A refresh lock does not help if waiting clients give up before the query finishes.',
-    detection: "Watch the store's queue length together with the miss rate, and count concurrent queries per key.",
-    prevention:
-      'Let one client load each key under a lease while the others wait or use the expired value, and add jitter to TTLs.',
-    resolution:
-      "The specification's refresh lock does not end the stampede in these runs. Its waiters query the store after 0.1 s, and it does nothing for different keys that expire together.",
-    ...recovery,
-  },
+  ...cards.stampede,
   resolution: lockBasedRefresh,
   claims: [getWithLock],
   worlds: ['sim', 'docker'],

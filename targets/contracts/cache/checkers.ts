@@ -1,0 +1,155 @@
+/** Compares the reads of a cache with its writes, and with the requests to its store. */
+import { formatDuration } from '../../../harness/core/measure/format.ts';
+import type { StubExchange } from '../../../harness/core/measure/stub-traffic.ts';
+import { seconds } from '../../../harness/core/model/define.ts';
+import type { History, Nanos, Operation } from '../../../harness/core/model/types.ts';
+import { abstained, type Checker, invalid, valid } from '../../../harness/core/model/verdict.ts';
+import { groupsOf } from '../../../harness/core/util/groups.ts';
+import { requestsTo } from '../parts/dependency.ts';
+import { keysOf, namesIn, withKey } from '../parts/keys.ts';
+import { limit, type Measurement, transitMargin } from '../parts/limits.ts';
+import type { Promises } from './options.ts';
+
+const never = Number.POSITIVE_INFINITY;
+
+/** A request with a value is a write. */
+export const loadsOf = (history: History, { dependency }: Promises, since: Nanos = 0): StubExchange[] =>
+  requestsTo(history, dependency, since).filter(({ path, text }) => namesIn('value', path + text).length === 0);
+
+/** Null if the answer had none of our values, and undefined without an answer. */
+export const valueRead = ({ action, completion }: Operation) =>
+  action === 'read' && completion.type === 'ok' ? completion.output : undefined;
+
+export const ownValues: Checker = {
+  name: 'values',
+  check({ operations }) {
+    const writes = new Map(operations.filter(({ action }) => action === 'write').map((write) => [write.input, write]));
+    if (writes.size === 0) return abstained('values', 'nothing was written');
+    for (const read of operations) {
+      const write = writes.get(valueRead(read) ?? null);
+      if (write === undefined || write.key === read.key) continue;
+      const because = `Wrong value: a read of ${read.key} returned ${write.input}, which was written to ${write.key}.`;
+      return invalid(
+        'values',
+        [{ name: 'wrong-value', because, operations: [write.index, read.index], at: read.calledAt }],
+        because,
+      );
+    }
+    return valid('values', 'no read returned the value of another key');
+  },
+};
+
+export const sharesLoads = (promises: Promises): Checker =>
+  limit({
+    promise: 'loadsPerMiss',
+    atMost: promises.loadsPerMiss,
+    unit: 'at once',
+    anomaly: 'cache-stampede',
+    measure(history) {
+      const loads = loadsOf(history, promises).filter((load) => keysOf(load).length > 0);
+      // One miss may need several different requests.
+      return groupsOf(loads, (load) => `${load.method} ${load.path.split('?')[0]} ${keysOf(load)}`).flatMap((same) =>
+        same.map(({ startedAt: to }, position) => {
+          // A retry may arrive before the stub sees that the earlier attempt was given up.
+          const open = same
+            .slice(0, position + 1)
+            .filter(
+              ({ endedAt = never, outcome }, other) =>
+                other === position || endedAt > to + (outcome === 'abandoned' ? transitMargin : 0),
+            );
+          const from = open[0]?.startedAt ?? to;
+          const seen = `${open.length === 1 ? '1 load' : `${open.length} loads`} of ${keysOf(same[0])} ran at once`;
+          return {
+            from,
+            to,
+            seen,
+            value: open.length,
+            noise: open.filter(({ startedAt }) => startedAt > from + seconds(1)).length,
+          };
+        }),
+      );
+    },
+  });
+
+export const expires = (promises: Promises): Checker =>
+  limit({
+    promise: 'ttl',
+    atMost: promises.ttl,
+    margin: transitMargin,
+    unit: 'time',
+    anomaly: 'too-stale',
+    measure: (history) => [...ages(history, promises), ...readsAfterWrites(history, promises)],
+  });
+
+/** One checker for the writes that overtook a load, and one for the others. */
+export const invalidates = (promises: Promises): Checker[] =>
+  [false, true].map((overtook) =>
+    limit({
+      promise: overtook ? 'refusesLateFills' : 'invalidatesWithin',
+      atMost: overtook && !promises.refusesLateFills ? undefined : promises.invalidatesWithin,
+      unit: 'time',
+      anomaly: 'too-stale',
+      measure: (history) =>
+        readsAfterWrites(history, promises)
+          .filter((read) => read.overtook === overtook)
+          // "At once" is a matter of order, which a busy host does not change.
+          .map((read) => (promises.invalidatesWithin === 0 ? { ...read, noise: 0 } : read)),
+    }),
+  );
+
+/** How long before each read the cache can last have been filled. This needs no values. */
+function ages(history: History, { dependency }: Promises): Measurement[] {
+  const requests = requestsTo(history, dependency);
+  return history.operations.flatMap((read) => {
+    const { action, key, index, calledAt: to, returnedAt = never } = read;
+    const earlier = withKey(requests, key).filter(({ startedAt }) => startedAt <= returnedAt);
+    const hasFailed = valueRead(read) === undefined;
+    if (action !== 'read' || earlier.length === 0 || (hasFailed && earlier.at(-1)?.outcome !== 503)) return [];
+    const writes = history.operations.filter(
+      (one) => one.action === 'write' && one.key === key && one.calledAt <= returnedAt,
+    );
+    const from = Math.max(...earlier.map(({ endedAt = never }) => endedAt), ...writes.map(appliedBy));
+    if (from >= to) return [];
+    const seen = `a read of ${key} ${hasFailed ? 'still failed' : 'was answered'} ${formatDuration(to - from)} after the store was last asked for it`;
+    return [{ from, to, value: to - from, seen, operations: [index] }];
+  });
+}
+
+const appliedBy = ({ completion, returnedAt = never }: Operation): Nanos =>
+  completion.type === 'ok' ? returnedAt : never;
+
+/** How stale each read was. A read may join a load that is still open, so the time counts from the end of those. */
+function readsAfterWrites(history: History, promises: Promises): (Measurement & { readonly overtook: boolean })[] {
+  const loads = loadsOf(history, promises);
+  return groupsOf(history.operations, ({ key = '' }) => key).flatMap((operations) => {
+    const [{ key }] = operations;
+    const reads = operations.filter(({ action }) => action === 'read');
+    const writes = operations.filter(({ action }) => action === 'write');
+    return writes.flatMap((write) => {
+      const overtaken = [
+        ...reads.filter(({ calledAt }) => calledAt < appliedBy(write)).map(({ returnedAt = never }) => returnedAt),
+        ...withKey(loads, key)
+          .filter(({ startedAt }) => startedAt < write.calledAt)
+          .map(({ endedAt = never }) => endedAt),
+      ].filter((end) => end > write.calledAt);
+      const overtook = overtaken.length > 0;
+      const from = Math.max(appliedBy(write), ...overtaken);
+      const replaced = writes
+        .filter((other) => other !== write && appliedBy(other) <= write.calledAt)
+        .map(({ input }) => input);
+      const later = reads.filter((read) => read.calledAt >= from && valueRead(read) !== undefined);
+      // "Not found" looks like a fallback, so it counts only if it could have been cached, and until a value is read.
+      const wasMissing = write === writes[0] && reads.some(({ calledAt }) => calledAt < write.calledAt);
+      const isStillMissing = ({ node, index }: Operation): boolean =>
+        wasMissing && later.every((other) => other.node !== node || other.index > index || valueRead(other) === null);
+      const what = overtook ? 'a write that overtook a load' : 'a write';
+      return later.map((read) => {
+        const to = read.calledAt;
+        if (!replaced.includes(valueRead(read) ?? null) && !isStillMissing(read))
+          return { from, to, overtook, value: 0, seen: `no read was stale after ${what}` };
+        const seen = `${read.node} returned ${valueRead(read) ?? 'no value'} for ${key} ${formatDuration(to - from)} after ${what} had set ${write.input}`;
+        return { from, to, overtook, value: to - from, seen, operations: [write.index, read.index] };
+      });
+    });
+  });
+}

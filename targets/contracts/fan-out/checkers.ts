@@ -1,0 +1,114 @@
+/** Compares each answer with those to the same query without faults, so the way in which results are combined need not be known. */
+import { formatDuration, truncate } from '../../../harness/core/measure/format.ts';
+import type { Fault, History, Json, JsonObject, Operation } from '../../../harness/core/model/types.ts';
+import { type Checker, invalid, unknown, valid } from '../../../harness/core/model/verdict.ts';
+import { groupsOf, without } from '../../../harness/core/util/groups.ts';
+import { limit, noiseOf, transitMargin } from '../parts/limits.ts';
+import type { Promises } from './options.ts';
+
+const never = Number.POSITIVE_INFINITY;
+
+export const isComplete = ({ completion }: Operation): boolean =>
+  completion.type === 'ok' && (completion.output as JsonObject).complete === true;
+
+export const sameResults = ({ additive }: Promises): Checker => ({
+  name: 'aggregate',
+  check({ operations, faults }) {
+    const isBaseline = ({ returnedAt = never }: Operation): boolean => faults.every(({ from }) => returnedAt <= from);
+    const partial = operations.filter((query) => additive && query.completion.type === 'ok' && !isComplete(query));
+    let compared = 0;
+    for (const queries of groupsOf(operations.filter(isComplete), ({ key = '' }) => key)) {
+      const [first] = queries;
+      const other =
+        queries.find((query) => textOf(query) !== textOf(first)) ??
+        partial.find((query) => query.key === first.key && exceeds(resultOf(query), resultOf(first)));
+      if (queries.filter(isBaseline).length < 2) continue;
+      compared += queries.length;
+      if (other === undefined) continue;
+      const [expected, seen] = [first, other].map((query) => truncate(textOf(query), 150));
+      if (isBaseline(other))
+        return unknown(
+          'aggregate',
+          `the same query returned ${expected} and ${seen} without faults: leave out of \`result\` what may vary`,
+        );
+      const because = `Wrong aggregate: the result ${seen} for ${other.key} was called ${isComplete(other) ? 'complete' : 'partial'}, but the complete one without faults is ${expected}.`;
+      return invalid(
+        'aggregate',
+        [{ name: 'wrong-aggregate', because, operations: [first.index, other.index], at: other.calledAt }],
+        because,
+      );
+    }
+    return compared === 0
+      ? unknown('aggregate', 'no query had two complete results without faults')
+      : valid('aggregate', `${compared} complete results agreed`);
+  },
+});
+
+const resultOf = ({ completion }: Operation): Json => (completion.output as JsonObject).result ?? null;
+
+const textOf = (query: Operation): string => canonical(resultOf(query));
+
+function exceeds(part: Json, whole: Json = null): boolean {
+  if (typeof part === 'number' && typeof whole === 'number')
+    return part > whole && canonical(part) !== canonical(whole);
+  if (Array.isArray(part) && Array.isArray(whole)) return without(part.map(canonical), whole.map(canonical)).length > 0;
+  if (typeof part !== 'object' || part === null || whole === null) return false;
+  return Object.entries(part).some(([name, field]) => exceeds(field ?? null, (whole as JsonObject)[name]));
+}
+
+/** The order of the workers' answers may change that of a list, and the rounding of a sum. */
+function canonical(value: Json): string {
+  if (typeof value === 'number' && !Number.isInteger(value)) return String(Number(value.toPrecision(10)));
+  if (typeof value !== 'object' || value === null) return JSON.stringify(value);
+  if (Array.isArray(value)) return `[${value.map(canonical).sort()}]`;
+  const fields = Object.entries(value).map(([name, field]) => `${JSON.stringify(name)}:${canonical(field ?? null)}`);
+  return `{${fields.sort()}}`;
+}
+
+const faultsDuring = ({ faults }: History, { calledAt, returnedAt = never }: Operation): Fault[] =>
+  faults.filter(({ from, until = never }) => from < returnedAt && until > calledAt);
+
+export const keepsDeadline = ({ deadline }: Promises): Checker =>
+  limit({
+    promise: 'deadline',
+    atMost: deadline,
+    margin: transitMargin,
+    unit: 'time',
+    anomaly: 'late-answer',
+    measure: (history) =>
+      history.operations
+        .filter((query) => faultsDuring(history, query).length > 0)
+        .map(({ index, calledAt: from, returnedAt: to = from }) => ({
+          from,
+          to,
+          value: to - from,
+          seen: `a query waited ${formatDuration(to - from)}`,
+          operations: [index],
+        })),
+  });
+
+export const toleratesOneWorker = ({ withoutOneWorker, deadline }: Promises): Checker =>
+  limit({
+    promise: 'withoutOneWorker',
+    atMost: withoutOneWorker === undefined ? undefined : 0,
+    unit: 'queries',
+    anomaly: 'missing-result',
+    measure: (history) =>
+      history.faults.flatMap((fault) => {
+        const queries = history.operations.filter((query) => {
+          const [only, other] = faultsDuring(history, query);
+          // A rate limiter may stand in front.
+          const isLimited = query.completion.type !== 'ok' && query.completion.error.startsWith('HTTP 429');
+          return only === fault && other === undefined && query.returnedAt !== undefined && !isLimited;
+        });
+        if (queries.length === 0) return [];
+        const needsAll = withoutOneWorker === 'complete';
+        const operations = queries
+          .filter((query) => (needsAll ? !isComplete(query) : query.completion.type !== 'ok'))
+          .map(({ index }) => index);
+        const [value, interval] = [operations.length, { from: fault.from, to: fault.until ?? history.endedAt }];
+        const seen = `${value} of ${queries.length} queries got no ${needsAll ? 'complete ' : ''}result during "${fault.what}"`;
+        // On a busy host, the healthy workers may miss the deadline too.
+        return [{ ...interval, value, seen, operations, noise: noiseOf(history, interval) > deadline / 2 ? value : 0 }];
+      }),
+  });

@@ -1,0 +1,36 @@
+/** Keys that can be found in the requests to a dependency, whatever their format. No key is a part of another. */
+import type { StubExchange } from '../../../harness/core/measure/stub-traffic.ts';
+import { seconds } from '../../../harness/core/model/define.ts';
+import type { StepControls } from '../../../harness/core/model/steps.ts';
+import type { Nanos, Operation } from '../../../harness/core/model/types.ts';
+import { Refusal } from '../../../harness/core/util/errors.ts';
+import { type Dependency, nameOf, requestsTo } from './dependency.ts';
+
+/** Returns a function that gives `key0001`, `key0002` and so on. */
+export function createNames(prefix: 'key' | 'value'): () => string {
+  let last = 0;
+  return () => `${prefix}${String(++last).padStart(4, '0')}`;
+}
+
+export const namesIn = (prefix: 'key' | 'value', text: string): string[] => [
+  ...new Set(text.match(new RegExp(`${prefix}\\d{4}`, 'g'))),
+];
+
+export const keysOf = ({ path, text }: StubExchange): string[] => namesIn('key', `${path} ${text}`);
+
+export const withKey = (requests: readonly StubExchange[], key = ''): StubExchange[] =>
+  requests.filter(({ path, text }) => path.includes(key) || text.includes(key));
+
+/** @throws Refusal unless a request to the dependency has the key of the operation */
+export async function requireKey(
+  { within, soFar }: StepControls,
+  which: Dependency,
+  { action, key }: Operation,
+  delay: Nanos = 0,
+): Promise<void> {
+  if (await within(seconds(5) + delay, () => withKey(requestsTo(soFar(), which), key)[0])) return;
+  throw new Refusal(
+    `The operation \`${action}\` succeeded, but no request to \`${nameOf(which)}\` had its key \`${key}\`.`,
+    'Send `key` in a field that the service passes on to this host, in the path, the query or an uncompressed body.',
+  );
+}
