@@ -33,6 +33,7 @@ const all = [
 const isolated = [
   'harness/{compose,docker,process,sim}/**/*.test.ts',
   'controller/options/offline.test.ts',
+  'test/stub-memory.test.ts',
   'harness/service/points/explorer.test.ts',
   '{scripts,targets/packages,test/compatibility}/**/*.test.ts',
 ];

@@ -3,7 +3,8 @@ import { readFileSync } from 'node:fs';
 import { rootCertificates } from 'node:tls';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Calls } from '../harness/core/faults/cluster.ts';
-import { unknownHostNote } from '../harness/core/model/stub.ts';
+import { stubExchangesOf } from '../harness/core/measure/stub-traffic.ts';
+import { type StubFailure, unknownHostNote } from '../harness/core/model/stub.ts';
 import type { WorldOptions } from '../harness/core/model/world.ts';
 import { connectEngine } from '../harness/docker/engine/engine.ts';
 import { baseImage } from '../harness/docker/images/images.ts';
@@ -35,7 +36,7 @@ beforeAll(async () => {
       'other.example': { '* /*': () => undefined },
     },
   });
-  options = worldOptionsOf(target);
+  options = { ...worldOptionsOf(target), laterNemeses: ['dependency'] };
   world = await createDockerWorld(options);
 });
 afterAll(() => world?.close());
@@ -62,6 +63,26 @@ test('a lost reply resets the TLS connection after the request has taken effect'
   await (world.cluster.calls as Calls).trap(point);
   expect(await callFrom(world, 'https://pay.example/echo', { body: 'lost' })).toBe('ECONNRESET');
   expect(world.cluster.stubs?.logOf('pay.example').effects().at(-1)?.text).toBe('lost');
+});
+
+test.each<[StubFailure, RegExp, string | number]>([
+  ['error', /^503/, 503],
+  ['close', /ECONNRESET/, 'closed'],
+  ['hang', /ECONNRESET/, 'abandoned'],
+])('the fault %s reaches the caller, and the history has its outcome', async (failure, answer, outcome) => {
+  const fault = world.cluster.stubs?.inject?.({
+    matches: () => true,
+    failure: () => failure,
+    status: 503,
+    capacity: 1,
+  });
+  const last = () => stubExchangesOf(options.recorder.soFar()).find(({ text }) => text === failure);
+  const call = callFrom(world, 'https://pay.example/echo', { body: failure });
+  await expect.poll(last).toBeDefined();
+  if (failure === 'hang') await callFrom(world, 'abort');
+  expect(await call).toMatch(answer);
+  await expect.poll(last).toMatchObject({ outcome });
+  await fault?.heal();
 });
 
 test("the container's own authorities stay trusted", async () => {
