@@ -199,8 +199,12 @@ export type { LockOptions } from '../targets/contracts/lock/options.ts';
 export { log } from '../targets/contracts/log/contract.ts';
 export type { LogOptions } from '../targets/contracts/log/options.ts';
 export type { ContractCall } from '../targets/contracts/parts/client.ts';
+export { proxy } from '../targets/contracts/proxy/contract.ts';
+export type { ProxyOptions } from '../targets/contracts/proxy/options.ts';
 export { rateLimit } from '../targets/contracts/rate-limit/contract.ts';
 export type { RateLimitOptions } from '../targets/contracts/rate-limit/options.ts';
+export { shadow } from '../targets/contracts/shadow/contract.ts';
+export type { ShadowOptions } from '../targets/contracts/shadow/options.ts';
 // Deprecated names.
 export {
   type Acquitted,

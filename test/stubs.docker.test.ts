@@ -52,19 +52,7 @@ test.each(['http://pay.example', 'https://pay.example', 'https://pay.example:844
   },
 );
 
-test('a client that opens a connection for each request is not taken for one that distrusts the stub', async () => {
-  const call = () => callFrom(world, 'https://pay.example/echo', { body: 'a', headers: { connection: 'close' } });
-  for (let count = 0; count < 5; count++) expect(await call()).toBe('200 a');
-  await world.run(() => true);
-});
-
-test('a lost reply resets the TLS connection after the request has taken effect', async () => {
-  const point = { from: 'api', to: 'pay.example', label: 'POST /echo', occurrence: 1, fault: 'lose-reply' } as const;
-  await (world.cluster.calls as Calls).trap(point);
-  expect(await callFrom(world, 'https://pay.example/echo', { body: 'lost' })).toBe('ECONNRESET');
-  expect(world.cluster.stubs?.logOf('pay.example').effects().at(-1)?.text).toBe('lost');
-});
-
+// Requests are recorded only until the first `world.run` ends.
 test.each<[StubFailure, RegExp, string | number]>([
   ['error', /^503/, 503],
   ['close', /ECONNRESET/, 'closed'],
@@ -83,6 +71,19 @@ test.each<[StubFailure, RegExp, string | number]>([
   expect(await call).toMatch(answer);
   await expect.poll(last).toMatchObject({ outcome });
   await fault?.heal();
+});
+
+test('a client that opens a connection for each request is not taken for one that distrusts the stub', async () => {
+  const call = () => callFrom(world, 'https://pay.example/echo', { body: 'a', headers: { connection: 'close' } });
+  for (let count = 0; count < 5; count++) expect(await call()).toBe('200 a');
+  await world.run(() => true);
+});
+
+test('a lost reply resets the TLS connection after the request has taken effect', async () => {
+  const point = { from: 'api', to: 'pay.example', label: 'POST /echo', occurrence: 1, fault: 'lose-reply' } as const;
+  await (world.cluster.calls as Calls).trap(point);
+  expect(await callFrom(world, 'https://pay.example/echo', { body: 'lost' })).toBe('ECONNRESET');
+  expect(world.cluster.stubs?.logOf('pay.example').effects().at(-1)?.text).toBe('lost');
 });
 
 test("the container's own authorities stay trusted", async () => {

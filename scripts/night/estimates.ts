@@ -145,6 +145,8 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/test/contracts/outside/fan-out': 120,
   'containers/test/contracts/outside/consensus': 900,
   'containers/test/contracts/outside/log': 240,
+  'containers/test/contracts/outside/proxy': 300,
+  'containers/test/contracts/outside/shadow': 150,
   'containers/test/contracts/outside/rate-limit': 150,
   'containers/test/determinism': 60,
   'containers/test/examples/crash': 800,

@@ -7,8 +7,20 @@ import { definition as fanOut } from './fan-out/contract.ts';
 import { definition as lock } from './lock/contract.ts';
 import { definition as log } from './log/contract.ts';
 import type { ContractDefinition } from './parts/definition.ts';
+import { definition as proxy } from './proxy/contract.ts';
 import { definition as rateLimit } from './rate-limit/contract.ts';
+import { definition as shadow } from './shadow/contract.ts';
 
-const definitions: readonly ContractDefinition<unknown>[] = [batch, cache, consensus, fanOut, lock, log, rateLimit];
+const definitions: readonly ContractDefinition<unknown>[] = [
+  batch,
+  cache,
+  consensus,
+  fanOut,
+  lock,
+  log,
+  rateLimit,
+  proxy,
+  shadow,
+];
 
 export const contracts = new Map(definitions.map((definition) => [definition.mechanism, definition]));

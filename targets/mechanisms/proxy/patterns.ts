@@ -12,7 +12,8 @@ import { above, rateAbove, ratioAbove } from '../parts/signals.ts';
 import { capacity } from './checkers/capacity.ts';
 import { deadBackends } from './checkers/dead-backends.ts';
 import { flapping } from './checkers/flapping.ts';
-import { addedLatency, queuesAndSheds, recovery, scaling, sessionCaching } from './patterns/claims.ts';
+import { cards } from './patterns/cards.ts';
+import { addedLatency, queuesAndSheds, scaling, sessionCaching } from './patterns/claims.ts';
 import { healthFlapping } from './patterns/health-flapping.ts';
 import { routingRules } from './patterns/routing.ts';
 import { backends, mostSucceed, overload, overloadInDocker, relaxed, scenario, steady } from './patterns/scenarios.ts';
@@ -37,21 +38,7 @@ const waitingRequests = defineSignal({
 });
 
 const overloadCascade = definePattern({
-  id: 'proxy/overload-cascade',
-  title: 'Proxy Overload and Cascading Failures',
-  card: {
-    section: 'Mechanism Specifications, M12: Proxy/Load Balancer (P12), Common Failure Patterns, 2',
-    symptoms:
-      'Under overload, backends are fully busy but almost no request succeeds in time, and this can continue after the surge.',
-    causes:
-      'The proxy forwards more than the backends can handle, so they work on requests that have already timed out. Busy backends also fail health checks, which moves their load to the rest.',
-    detection:
-      'Watch goodput rather than throughput, together with requests in flight per backend and the number of healthy backends.',
-    prevention:
-      'Limit concurrent requests per backend and reject the excess early. If most backends appear down, keep using all of them.',
-    resolution: 'Turn on load shedding and return the ejected backends to the pool.',
-    ...recovery,
-  },
+  ...cards.overloadCascade,
   resolution: queuesAndSheds,
   worlds: ['sim', 'docker'],
   flaws: [
@@ -82,18 +69,7 @@ const overloadCascade = definePattern({
 });
 
 const handshakes = definePattern({
-  id: 'proxy/tls-handshake',
-  title: 'SSL/TLS Performance Issues',
-  card: {
-    section: 'Mechanism Specifications, M12: Proxy/Load Balancer (P12), Common Failure Patterns, 3',
-    symptoms: "The proxy's CPU is saturated and requests are slow or rejected, while the backends are nearly idle.",
-    causes:
-      'Clients do not resume TLS sessions, so each request pays for a full handshake. The test models a handshake as a fixed CPU cost.',
-    detection: "Track the proxy's CPU usage and the ratio of full handshakes to requests.",
-    prevention: 'Keep connections alive and support session resumption.',
-    resolution: 'Turn on session resumption at the proxy.',
-    ...recovery,
-  },
+  ...cards.handshakes,
   resolution: sessionCaching,
   worlds: ['sim', 'docker'],
   flaws: [
@@ -110,17 +86,7 @@ const handshakes = definePattern({
 });
 
 const bottleneck = definePattern({
-  id: 'proxy/bottleneck',
-  title: 'Proxy bottleneck',
-  card: {
-    section: 'Mechanism Specifications, M12: Proxy/Load Balancer (P12), Core Specification',
-    symptoms: 'Throughput stops growing when backends are added, and requests queue or are rejected at the proxy.',
-    causes: 'All traffic passes through one proxy, which has less capacity than the backends behind it.',
-    detection: "Compare the proxy's CPU usage and queue length with those of the backends.",
-    prevention: 'Run enough proxies for the peak load, and spread client sessions over them.',
-    resolution: 'Add proxies and move a share of the sessions to them.',
-    ...recovery,
-  },
+  ...cards.bottleneck,
   resolution: scaling,
   claims: [addedLatency],
   worlds: ['sim', 'docker'],

@@ -15,6 +15,7 @@ import { copies } from './checkers/copies.ts';
 import { mirroring } from './checkers/mirroring.ts';
 import { honestComparisons, needsProduction } from './checkers/needs.ts';
 import { everyDivergenceReported, onlyRealDivergences, productionResponses } from './checkers/report.ts';
+import { cards } from './patterns/cards.ts';
 import {
   everythingDiffers,
   foreignWrites,
@@ -119,20 +120,7 @@ const interruptedRecovery: Scenario = {
 };
 
 const divergence = definePattern({
-  id: 'shadow/shadow-divergence',
-  title: 'Shadow divergence',
-  card: {
-    section: 'Mechanism Specifications, M20: Shadow Traffic (P20)',
-    symptoms:
-      "Production slows down or its data changes when mirroring is on. Or the comparison flags every response, or misses the shadow's failures.",
-    causes:
-      'The mirror waits for the shadow, or the shadow writes to the production store. The comparison may include timestamps or skip failed requests.',
-    detection:
-      "Correlate production latency with the shadow's, audit who writes to the production store, and check that every mirrored request is compared.",
-    prevention:
-      'Mirror asynchronously to a shadow with its own store, normalize responses before comparing them, and count shadow errors as differences.',
-    resolution: 'Turn mirroring off. Data that the shadow has already overwritten must be repaired separately.',
-  },
+  ...cards.divergence,
   resolution: switchedOff,
   claims: [noRisk, twofold],
   worlds: ['sim', 'docker'],

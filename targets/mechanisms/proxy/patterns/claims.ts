@@ -8,9 +8,6 @@ import type { History, JsonObject, Nanos, NodeId } from '../../../../harness/cor
 import { field, numberField } from '../../parts/fields.ts';
 import { changeSettings } from '../../parts/recovery.ts';
 
-/** The typical times on the card of each pattern. */
-export const recovery = { detectionTime: '1-10s', recoveryTime: '1-30s' };
-
 const change = (quote: string, about: string, settings: JsonObject): Resolution => ({
   quote,
   about,

@@ -8,7 +8,8 @@ import { within } from '../../parts/scenario.ts';
 import { ratioAbove } from '../../parts/signals.ts';
 import { ejection } from '../checkers/ejection.ts';
 import { flapping, flappingOf } from '../checkers/flapping.ts';
-import { detectionTime, longerIntervals, maxFails, recovery } from './claims.ts';
+import { cards } from './cards.ts';
+import { detectionTime, longerIntervals, maxFails } from './claims.ts';
 import { always, deadBackend, relaxed, scenario, totalOutages } from './scenarios.ts';
 
 const failingBackends: FaultRule = {
@@ -19,22 +20,7 @@ const failingBackends: FaultRule = {
 };
 
 export const healthFlapping = definePattern({
-  id: 'proxy/health-flapping',
-  title: 'Backend Health Check Flapping',
-  card: {
-    section: 'Mechanism Specifications, M12: Proxy/Load Balancer (P12), Common Failure Patterns, 1',
-    symptoms:
-      'Backends keep entering and leaving the pool, or the proxy rejects requests long after a brief error burst. Without checks, a dead backend keeps getting traffic.',
-    causes:
-      "A single check result changes a backend's state, or a few failed requests eject it for 30 s until no backend is left.",
-    detection:
-      "Count state changes per backend, and compare the proxy's rejections with the backends' own error rates.",
-    prevention:
-      'Run active health checks, require several consecutive results before changing state, and never eject the whole pool.',
-    resolution:
-      'Checking less often slows the flapping. It does not bring back backends that were ejected for failed requests.',
-    ...recovery,
-  },
+  ...cards.healthFlapping,
   resolution: longerIntervals,
   claims: [detectionTime, maxFails],
   worlds: ['sim', 'docker'],

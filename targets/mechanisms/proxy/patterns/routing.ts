@@ -12,6 +12,7 @@ import { responses } from '../checkers/logs/responses.ts';
 import { routing } from '../checkers/logs/routing.ts';
 import { spares } from '../checkers/logs/spares.ts';
 import { maxQueued } from '../proxy.ts';
+import { cards } from './cards.ts';
 import { backends, scenario } from './scenarios.ts';
 
 const slowMotion = {
@@ -68,16 +69,7 @@ const routedBy = (name: string, about: string, settings: VariantSettings): Contr
 });
 
 export const routingRules = definePattern({
-  id: 'proxy/routing',
-  title: 'Requests that are routed, retried or rejected wrongly',
-  card: {
-    section: 'Mechanism Specifications, M12: Proxy/Load Balancer (P12), Core Specification',
-    symptoms:
-      'Requests go to backends that are down or full, are rejected although a backend has room, or are retried too often or not at all.',
-    causes: 'The proxy miscounts health checks, failures, requests in flight or its retry budget.',
-    detection: "Compare each response with the backends' request logs, which also show the health checks.",
-    prevention: 'Test every threshold at its boundary, with backends that fail, are slow and hang.',
-  },
+  ...cards.routingRules,
   worlds: ['sim'],
   flaws: [],
   controls: [

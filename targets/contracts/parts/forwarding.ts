@@ -1,0 +1,73 @@
+/** For mechanisms that pass a request on: each call has a key, by which a stub's requests are told from health checks and traced to it. */
+import type { StubExchange } from '../../../harness/core/measure/stub-traffic.ts';
+import { milliseconds } from '../../../harness/core/model/define.ts';
+import type { StepControls } from '../../../harness/core/model/steps.ts';
+import type { History, Invocation, Nanos, Operation } from '../../../harness/core/model/types.ts';
+import { groupsOf } from '../../../harness/core/util/groups.ts';
+import { mistake } from '../../../harness/service/mistakes.ts';
+import { type Dependency, requestsTo, tryThrough } from './dependency.ts';
+import { createNames, keysOf, requireKey } from './keys.ts';
+import { type Measurement, noiseOf } from './limits.ts';
+
+export interface Forwarded extends StubExchange {
+  readonly call: Operation;
+}
+
+/** The requests that calls have caused, in order of arrival. */
+export function forwardedTo(history: History, which: Dependency, since: Nanos = 0): readonly Forwarded[] {
+  const calls = new Map(history.operations.map((call) => [call.key, call]));
+  return requestsTo(history, which).flatMap((request) => {
+    const call = calls.get(keysOf(request)[0] ?? '');
+    return call === undefined || call.calledAt < since ? [] : [{ ...request, call }];
+  });
+}
+
+export const callsOf = (requests: readonly Forwarded[]): readonly Operation[] => [
+  ...new Set(requests.map(({ call }) => call)),
+];
+
+export const latencyOf = ({ calledAt, returnedAt = calledAt }: Operation): Nanos => returnedAt - calledAt;
+
+/** The part of a measurement that points to these calls. */
+export const shownBy = (calls: readonly Operation[]): Pick<Measurement, 'from' | 'to' | 'operations'> => ({
+  from: calls[0]?.calledAt ?? 0,
+  to: Math.max(0, ...calls.map((call) => call.calledAt + latencyOf(call))),
+  operations: calls.map(({ index }) => index),
+});
+
+/** Sees a call succeed and its key arrive. Returns a function that sends the next one. */
+export async function callerThrough(controls: StepControls, which: Dependency): Promise<() => Promise<Operation>> {
+  const nextKey = createNames('key');
+  const next = (): Invocation => ({ action: 'call', key: nextKey(), input: null });
+  await requireKey(controls, which, await tryThrough(controls, which, next));
+  return () => controls.send(next());
+}
+
+/** @throws HarnessError if the client would give up before a call could be seen to break the promise */
+export function requireLongerTimeout(timeout: Nanos, promise: string, promised: Nanos = 0): void {
+  if (timeout <= promised)
+    throw mistake(`The client's \`timeoutMs\` is not longer than \`${promise}\`.`, 'Raise or remove it.');
+}
+
+/** A stub may see a new connection before it sees that the previous one was closed. */
+const closingTime = milliseconds(50);
+
+/** The most requests that each node had open at each stub. */
+export const openAtOnce = (history: History, which: Dependency): readonly Measurement[] =>
+  groupsOf(forwardedTo(history, which), ({ from, host }) => `${from} ${host}`).map((requests) => {
+    const most = (grace: Nanos): readonly Forwarded[] =>
+      requests
+        .map(({ startedAt: at }) =>
+          requests.filter(({ startedAt, endedAt = history.endedAt }) => startedAt <= at && endedAt > at + grace),
+        )
+        .reduce((a, b) => (b.length > a.length ? b : a));
+    const open = most(closingTime);
+    const shown = shownBy(callsOf(open));
+    const noise = open.length - most(closingTime + noiseOf(history, shown)).length;
+    return {
+      ...shown,
+      value: open.length,
+      noise,
+      seen: `${requests[0].host} had ${open.length} requests open at once`,
+    };
+  });

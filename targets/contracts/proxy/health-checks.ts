@@ -1,0 +1,99 @@
+/** Compares the calls that a backend got with the health checks that it had answered by then. */
+import { formatDuration } from '../../../harness/core/measure/format.ts';
+import { type StubExchange, wasServed } from '../../../harness/core/measure/stub-traffic.ts';
+import type { History, Nanos } from '../../../harness/core/model/types.ts';
+import type { Checker } from '../../../harness/core/model/verdict.ts';
+import { requestsTo } from '../parts/dependency.ts';
+import { type Forwarded, forwardedTo, shownBy } from '../parts/forwarding.ts';
+import { keysOf } from '../parts/keys.ts';
+import { limit, noiseOf } from '../parts/limits.ts';
+import type { Promises } from './options.ts';
+import { outagesOf, whileOthersWork } from './outages.ts';
+
+/** The finished checks of one backend by the node that forwards the calls. */
+export function checksOf(history: History, target: string, since: Nanos = 0): readonly StubExchange[] {
+  const node = forwardedTo(history, { target }).at(-1)?.from;
+  return requestsTo(history, { target }, since).filter(
+    (one) => one.from === (node ?? one.from) && one.outcome !== undefined && keysOf(one).length === 0,
+  );
+}
+
+/** Some HTTP clients repeat a request at once if its connection is closed, so the proxy never sees that failure. */
+export const isRepeated = (check: StubExchange, next: StubExchange | undefined, within: Nanos): boolean =>
+  check.outcome === 'closed' && next !== undefined && next.startedAt - check.startedAt < within;
+
+export function healthChecks(promises: Promises): readonly Checker[] {
+  const { checkInterval, checkTimeout = 0, fall = 1, rise = 1 } = promises;
+  if (checkInterval === undefined) return [];
+  /** For each call to a backend with faults: its results so far, and those that are certain even on a busy host. */
+  const decisionsOf = (history: History) =>
+    [...new Set(outagesOf(history, promises).map(({ host }) => host))].flatMap((host) => {
+      const checks = checksOf(history, host);
+      return whileOthersWork(history, promises, host).map((request) => {
+        const shown = shownBy([request.call]);
+        const known = (noise: Nanos): string => resultsBefore(request, checks, checkInterval / 2 + noise);
+        return { host, shown, likely: known(0), certain: known(noiseOf(history, shown)) };
+      });
+    });
+  const failuresIn = (results: string): number => results.length - 1 - results.lastIndexOf('+');
+  const isEarly = (results: string): boolean => {
+    const [, ...afterRemovals] = results.split('-'.repeat(fall));
+    const since = afterRemovals.at(-1) ?? '';
+    return since.includes('+') && !since.includes('+'.repeat(rise));
+  };
+  return [
+    limit({
+      promise: 'fall',
+      atMost: fall,
+      unit: 'checks',
+      anomaly: 'dead-backend',
+      measure: (history) =>
+        decisionsOf(history).map(({ host, shown, likely, certain }) => ({
+          ...shown,
+          value: failuresIn(likely) + 1,
+          noise: failuresIn(likely) - failuresIn(certain),
+          seen: `${host} still got a call after ${failuresIn(likely)} failed checks in a row, so its removal takes at least ${failuresIn(likely) + 1}`,
+        })),
+    }),
+    limit({
+      promise: 'rise',
+      atMost: 0,
+      unit: 'calls',
+      anomaly: 'health-flapping',
+      measure(history) {
+        const early = decisionsOf(history).filter(({ likely }) => isEarly(likely));
+        const proven = early.filter(({ certain }) => isEarly(certain));
+        const seen = `a backend that had failed ${fall} checks in a row got ${early.length} calls before it had passed ${rise} in a row`;
+        return [
+          { ...(proven[0]?.shown ?? shownBy([])), value: early.length, noise: early.length - proven.length, seen },
+        ];
+      },
+    }),
+    limit({
+      promise: 'checkInterval',
+      atMost: checkInterval,
+      unit: 'time',
+      anomaly: 'dead-backend',
+      measure: (history) =>
+        outagesOf(history, promises).flatMap(({ host, from, failure, calls }) =>
+          calls.slice(-1).map((call) => {
+            const { length } = checksOf(history, host, from).filter(({ endedAt = 0 }) => endedAt <= call.calledAt);
+            // A spare interval allows for timers that drift.
+            const value = Math.max(0, (call.calledAt - from) / (length + 2) - (failure === 'hang' ? checkTimeout : 0));
+            const seen = `${host} still got a call ${formatDuration(call.calledAt - from)} after it began to ${failure === 'hang' ? 'hang' : 'fail'}, and ${length} checks had ended, which is a pause of at least ${formatDuration(value)}`;
+            return { ...shownBy([call]), from, value, seen };
+          }),
+        ),
+    }),
+  ];
+}
+
+/** A `+` for each passed check that the proxy may have known of, and a `-` for each failed one that it had `grace` to act on. */
+const resultsBefore = ({ call, startedAt }: Forwarded, checks: readonly StubExchange[], grace: Nanos): string =>
+  checks
+    .filter((check, position) => !isRepeated(check, checks[position + 1], grace))
+    .filter((check) =>
+      wasServed(check) ? check.startedAt <= startedAt : (check.endedAt ?? 0) + grace <= call.calledAt,
+    )
+    .map((check) => (wasServed(check) ? '+' : '-'))
+    .join('');

@@ -1,0 +1,46 @@
+/** What a user says about a service that mirrors its traffic. */
+import { z } from 'zod';
+import type { DurationText } from '../../../harness/core/util/duration.ts';
+import type { HttpClient } from '../../../harness/service/http-client.ts';
+import type { ContractCall } from '../parts/client.ts';
+import { dependency } from '../parts/dependency.ts';
+import { count, duration, flag } from '../parts/promises.ts';
+
+/** The promises, the operation and the hook of `shadow`. */
+export interface ShadowOptions {
+  /** The host of the stub whose answers the clients get. */
+  readonly production: string;
+  /** The host of the stub that gets the copies. */
+  readonly shadow: string;
+  /** The share of the calls that are copied, from 0.1 to 1. Raise a smaller one for the test. */
+  readonly share: number;
+  /** A shadow that hangs delays a call by at most this time. */
+  readonly addedDelay: DurationText;
+  /** A copy has the method, path, query and body of the request to production. */
+  readonly exactCopies?: boolean;
+  /** The most copies that are open at once. */
+  readonly maxCopies?: number;
+  readonly client: ShadowClient | Pick<HttpClient, 'actions'>;
+  readonly hooks?: ShadowHooks;
+}
+
+interface ShadowClient {
+  /** Sends one request with `key` in its path, query or body, and returns the body of the answer. */
+  call(call: ContractCall): Promise<unknown>;
+}
+
+interface ShadowHooks {
+  /** Returns how many differences have been reported so far, including errors of the shadow. Let the two stubs differ only in what the comparison should ignore. */
+  divergences?(call: ContractCall): Promise<unknown>;
+}
+
+export const promises = z.object({
+  production: dependency,
+  shadow: dependency,
+  share: z.number().min(0.1).max(1).describe('a number from 0.1 to 1'),
+  addedDelay: duration,
+  exactCopies: flag.optional(),
+  maxCopies: count.max(500).describe('a whole number from 1 to 500').optional(),
+});
+
+export type Promises = z.output<typeof promises>;
