@@ -13,7 +13,7 @@ import { badItem, sinkFails, trickleAndBurst } from './scenarios.ts';
 
 /**
  * A service that collects items and sends them to a stub in batches. Each item has a key such as `key0001`, which must appear in the
- * path, the query or the first 8,000 characters of an uncompressed body. Configure small batches for the test, such as 5 items or 200 ms.
+ * path, the query or the first 8,000 characters of an uncompressed body. Configure small batches for the test, such as 5 items or 500 ms.
  *
  * Always checked: while the sink works, each acknowledged item reaches it, and only once. What happens after a failure is checked only
  * against a promise. The sink accepts or refuses a batch as a whole. A flush at shutdown is not tested.
@@ -22,7 +22,7 @@ import { badItem, sinkFails, trickleAndBurst } from './scenarios.ts';
  * batch({
  *   dependency: 'sink',
  *   maxSize: 5,
- *   maxWait: '200ms',
+ *   maxWait: '500ms',
  *   acknowledges: 'delivered',
  *   client: { submit: ({ key, post }) => post('/events', { id: key }) },
  * });
@@ -57,7 +57,7 @@ export const definition: ContractDefinition<Promises> = {
 implements: batch({
   dependency: 'sink',
   maxSize: 5,
-  maxWait: '200ms',
+  maxWait: '500ms',
   acknowledges: 'delivered', // or 'buffered' or 'persisted'
   // isolatesBadItems: true, // if a refused batch is split
   // atMostOnce: true, // if a retry cannot store a batch twice

@@ -10,7 +10,7 @@ import { count, duration, flag, oneOf } from '../parts/promises.ts';
 export interface BatchOptions {
   /** The stub that receives the batches, such as `'sink'`, or one of its routes: `'sink POST /bulk'`. */
   readonly dependency: string;
-  /** The longest time that an item waits for its batch to be sent, while the sink is fast. */
+  /** The longest time that an item waits for its batch to be sent, while the sink is fast. An excess of up to 250 ms goes unnoticed. */
   readonly maxWait: DurationText;
   /** The most items in one batch. Leave it out if your size only triggers a flush. */
   readonly maxSize?: number;

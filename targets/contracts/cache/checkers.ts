@@ -58,7 +58,10 @@ export const sharesLoads = (promises: Promises): Checker =>
                 other === position || endedAt > to + (outcome === 'abandoned' ? transitMargin : 0),
             );
           const from = open[0]?.startedAt ?? to;
-          const seen = `${open.length === 1 ? '1 load' : `${open.length} loads`} of ${keysOf(same[0])} ran at once`;
+          const seen =
+            open.length === 1
+              ? 'each key had 1 load at a time'
+              : `${open.length} loads of ${keysOf(same[0])} ran at once`;
           return {
             from,
             to,

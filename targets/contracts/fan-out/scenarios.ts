@@ -106,7 +106,14 @@ async function openCoordinator(controls: StepControls, given: Given<Promises>) {
     for (const worker of reached(workers, 0)) {
       for (const options of failures) {
         if (await askWithout([worker], options)) asked.add(nameOf(worker));
+        const healedAt = now();
         await recover();
+        // Results may be complete while this worker is still ejected, and the next fault would then make two.
+        if (given.promises.withoutOneWorker !== 'complete') continue;
+        await until(seconds(30), `${nameOf(worker)} was not asked again`, async () => {
+          await sleep(milliseconds(200)).then(recover);
+          return reached([worker], healedAt)[0];
+        });
       }
     }
     const answers = await askWithout(workers, failures[0]);
