@@ -1,7 +1,9 @@
 /** The contracts, by mechanism. To add one, write its folder, list it here, and export its function from `api/index.ts`. */
 
 import { definition as batch } from './batch/contract.ts';
+import { definition as bulkhead } from './bulkhead/contract.ts';
 import { definition as cache } from './cache/contract.ts';
+import { definition as circuitBreaker } from './circuit-breaker/contract.ts';
 import { definition as consensus } from './consensus/contract.ts';
 import { definition as fanOut } from './fan-out/contract.ts';
 import { definition as lock } from './lock/contract.ts';
@@ -9,6 +11,7 @@ import { definition as log } from './log/contract.ts';
 import type { ContractDefinition } from './parts/definition.ts';
 import { definition as proxy } from './proxy/contract.ts';
 import { definition as rateLimit } from './rate-limit/contract.ts';
+import { definition as retry } from './retry/contract.ts';
 import { definition as shadow } from './shadow/contract.ts';
 
 const definitions: readonly ContractDefinition<unknown>[] = [
@@ -21,6 +24,9 @@ const definitions: readonly ContractDefinition<unknown>[] = [
   rateLimit,
   proxy,
   shadow,
+  retry,
+  circuitBreaker,
+  bulkhead,
 ];
 
 export const contracts = new Map(definitions.map((definition) => [definition.mechanism, definition]));

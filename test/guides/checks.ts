@@ -289,6 +289,16 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
     { command: 'npx pitchpole run kv/split-brain', exit: 1, shows: /✕ leader-in-minority: Stale read/ },
     { command: 'docker build -t kv .' },
     { command: 'npx pitchpole run kv', shows: /^4 PASS, 2 SKIPPED/m },
+    { command: 'cp -r node_modules/pitchpole/examples/checkout .' },
+    {
+      command: 'npx pitchpole run --config checkout/pitchpole.config.ts',
+      exit: 1,
+      shows: /one call caused 9 requests/,
+    },
+    {
+      command: 'GATEWAY_ATTEMPTS=1 npx pitchpole run --config checkout/pitchpole.config.ts',
+      shows: /one call caused 3 requests/,
+    },
     { command: 'cp -r node_modules/pitchpole/examples/raft .' },
     { command: 'cd raft && npx pitchpole run kv/split-brain -w sim', exit: 1, shows: /shrunk +to \d+ of/ },
   ],

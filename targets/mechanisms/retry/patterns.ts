@@ -12,6 +12,7 @@ import { above } from '../parts/signals.ts';
 import { answers } from './checkers/answers.ts';
 import { effects } from './checkers/effects.ts';
 import { backoff, retryLimits } from './checkers/schedule.ts';
+import { cards } from './patterns/cards.ts';
 import { addedLatency, breaker, successFormula } from './patterns/claims.ts';
 import { controls } from './patterns/controls.ts';
 import { always, bounded, lossy, retries, scenario, slow } from './patterns/scenarios.ts';
@@ -73,20 +74,7 @@ const amplified = (atMost: number): Signal => ({
 });
 
 const retryStorm = definePattern({
-  id: 'retry/retry-storm',
-  title: 'Retry storm',
-  card: {
-    section: 'Mechanism Specifications, M8: Timeout/Retry (P8)',
-    symptoms:
-      'A dependency stays overloaded after a brief slowdown has ended, and receives several attempts per call. Some calls may take effect twice.',
-    causes:
-      'Retries without backoff or a budget, or at several layers, multiply the load. Without idempotency keys, a retry repeats work that had succeeded.',
-    detection: 'Track attempts per call, and alert when the ratio stays above two.',
-    prevention:
-      'Retry at one layer only, with jittered backoff and a retry budget. Send a deadline and an idempotency key with each attempt.',
-    resolution:
-      'A circuit breaker ends the storm if retries back off. It does not after immediate retries without deadlines, because the dependency still has to work through its queue of abandoned attempts.',
-  },
+  ...cards.retryStorm,
   resolution: breaker,
   claims: [successFormula, addedLatency],
   worlds: ['sim', 'docker'],

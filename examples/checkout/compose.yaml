@@ -1,0 +1,16 @@
+services:
+  gateway:
+    build: ./app
+    environment:
+      UPSTREAM: http://orders:8080/orders
+      ATTEMPTS: ${GATEWAY_ATTEMPTS:-3}
+      TIMEOUT_MS: 3000
+    ports: ["127.0.0.1::8080"]
+    depends_on: [orders]
+
+  orders:
+    build: ./app
+    environment:
+      UPSTREAM: https://pay.example/charges
+      ATTEMPTS: 3
+      TIMEOUT_MS: 500

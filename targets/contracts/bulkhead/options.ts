@@ -1,0 +1,41 @@
+/** What a user says about a bulkhead. */
+import { z } from 'zod';
+import type { DurationText } from '../../../harness/core/util/duration.ts';
+import type { HttpClient } from '../../../harness/service/http-client.ts';
+import type { ContractCall } from '../parts/client.ts';
+import { dependency } from '../parts/dependency.ts';
+import { duration } from '../parts/promises.ts';
+
+/** The promises and the operations of `bulkhead`. */
+export interface BulkheadOptions {
+  /** The stub behind the bulkhead, such as `'pay.example'`, or one route: `'pay.example POST /charges'`. */
+  readonly dependency: string;
+  /** The size of the pool: how many requests the dependency gets at once from one node. */
+  readonly concurrency: number;
+  /** The most calls that wait for the pool. With 0, a full pool rejects at once. */
+  readonly queue?: number;
+  /** The longest time for which a call waits for the pool. */
+  readonly maxWait?: DurationText;
+  readonly client: BulkheadClient | HttpClient;
+}
+
+interface BulkheadClient {
+  /** Makes the service send one request to the dependency, and waits for the result. `key` is new each time. */
+  call(call: ContractCall): Promise<unknown>;
+  /** Calls an endpoint that must work while this pool is full, such as one with another dependency. */
+  callOther?(call: ContractCall): Promise<unknown>;
+}
+
+export const promises = z.object({
+  dependency,
+  concurrency: z.int().min(1).max(200).describe('a whole number from 1 to 200, and configure that size for the test'),
+  queue: z
+    .int()
+    .min(0)
+    .max(200)
+    .describe('a whole number from 0 to 200, and configure that length for the test')
+    .optional(),
+  maxWait: duration.optional(),
+});
+
+export type Promises = z.output<typeof promises>;

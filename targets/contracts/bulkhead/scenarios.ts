@@ -1,0 +1,79 @@
+/** Situations in which a pool is full. */
+import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import { type Given, needsOperation } from '../parts/definition.ts';
+import { promisesOf } from '../parts/dependency.ts';
+import { sparesOthers } from '../parts/guarded/isolation.ts';
+import { breakerOf, type Caller, failures, scenario } from '../parts/guarded/scenario.ts';
+import { keepsConcurrency, keepsQueue, keepsWait, returnsPermits } from './checkers.ts';
+import type { Promises } from './options.ts';
+
+const tooMany = ({ concurrency, queue = 0 }: Promises): number => 2 * concurrency + queue + 4;
+
+const poolRefills = scenario<Promises>({
+  name: 'pool-refills',
+  about:
+    'The dependency hangs under more calls than the pool holds. That is repeated after an error, a closed connection and a timeout.',
+  duration: ({ timeout, service }) => timeout + 4 * (breakerOf(service)?.resetTimeout ?? 0),
+  checkers: ({ promises, service }) => [keepsConcurrency(promises), returnsPermits(promises, breakerOf(service))],
+  async steps(caller, given) {
+    const { call, during, pause } = caller;
+    // The first round lasts until waiting calls are rejected, which may also lose or add a permit.
+    await fill(caller, given, () => pause(milliseconds(100) + (given.promises.maxWait ?? 0)));
+    for (const kind of ['5xx', 'disconnect', 'timeout'] as const) {
+      await closeCircuit(caller, given);
+      await during(failures[kind], call);
+      await fill(caller, given, () => pause(milliseconds(50)));
+    }
+    return `${tooMany(given.promises)} calls filled the pool, and did so again after an error, a closed connection and a request without an answer`;
+  },
+});
+
+const queueFills = scenario<Promises>({
+  name: 'queue-fills',
+  about:
+    'More calls arrive than the pool and its queue hold. The dependency hangs briefly, and then for longer than a call may wait.',
+  needs: [
+    {
+      text: 'a service without `retry`, because a call that waits for a retry looks like one in the queue',
+      isMet: ({ service }) => promisesOf(service, 'retry') === undefined,
+    },
+  ],
+  duration: ({ promises: { maxWait = 0 } }) => seconds(3) + 2 * maxWait,
+  checkers: ({ promises }) => [keepsConcurrency(promises), keepsQueue(promises), keepsWait(promises)],
+  async steps(caller, given) {
+    const { maxWait } = given.promises;
+    if (maxWait !== undefined) await fill(caller, given, () => caller.sleep(maxWait / 2));
+    await fill(caller, given, () => caller.pause(seconds(1) + 1.5 * (maxWait ?? 0)));
+    return `${tooMany(given.promises)} calls arrived together and filled the pool`;
+  },
+});
+
+const healthyNeighbor = scenario<Promises>({
+  name: 'healthy-neighbor',
+  about: 'Another endpoint is called while the dependency hangs and its pool is full.',
+  needs: [needsOperation('callOther')],
+  duration: ({ service }) => seconds(2) + 2 * (breakerOf(service)?.resetTimeout ?? 0),
+  checkers: ({ promises }) => [sparesOthers(promises.dependency), keepsConcurrency(promises)],
+  async steps(caller, given) {
+    await caller.tryOther();
+    for (let round = 0; round < 3; round++) await fill(caller, given, caller.callOther);
+    return 'the other endpoint was called 3 times, each right after the pool had filled';
+  },
+});
+
+export const scenarios = [poolRefills, queueFills, healthyNeighbor];
+
+/** A breaker around the pool may count its rejections as failures. */
+async function closeCircuit({ recover }: Caller, { service }: Given<Promises>): Promise<void> {
+  if (breakerOf(service) !== undefined) await recover();
+}
+
+async function fill(caller: Caller, given: Given<Promises>, meanwhile: () => Promise<unknown>): Promise<void> {
+  const { concurrency } = given.promises;
+  await closeCircuit(caller, given);
+  // A permit may be returned after the response.
+  await caller.pause(milliseconds(300));
+  const { held } = await caller.hold(tooMany(given.promises), concurrency, meanwhile);
+  if (held.length < concurrency)
+    caller.giveUp(`only ${held.length} requests were seen open at once, but \`concurrency\` is ${concurrency}`);
+}

@@ -1,0 +1,145 @@
+/** Situations in which a circuit must stay closed, open, or close again. */
+import { wasServed } from '../../../harness/core/measure/stub-traffic.ts';
+import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { Nanos } from '../../../harness/core/model/types.ts';
+import { type Given, needsOperation, needsPromise } from '../parts/definition.ts';
+import { requestsTo } from '../parts/dependency.ts';
+import { wasAnswered, wasRejected } from '../parts/guarded/calls.ts';
+import { sparesOthers } from '../parts/guarded/isolation.ts';
+import { type Caller, failures, scenario } from '../parts/guarded/scenario.ts';
+import { checkersOf } from './checkers.ts';
+import type { Promises } from './options.ts';
+import { fewestFailures, mostFailures } from './threshold.ts';
+
+type Kind = Promises['opensOn'][number];
+
+const checkers = ({ promises }: Given<Promises>) => checkersOf(promises);
+/** In alphabetical order, timeouts come last. They take longest. */
+const kindsOf = ({ opensOn }: Promises) => opensOn.toSorted() as [Kind, ...Kind[]];
+const untilHalfOpen = ({ resetTimeout, maxResetTimeout = resetTimeout }: Promises): Nanos => 1.25 * maxResetTimeout;
+const untilForgotten = ({ window }: Promises): Nanos => 2.1 * (window?.time ?? 0);
+
+const briefFailures = scenario<Promises>({
+  name: 'brief-failures',
+  about: 'The dependency fails three times, each time just below the threshold.',
+  needs: [{ text: 'a threshold above one failure', isMet: ({ promises }) => fewestFailures(promises) > 1 }],
+  duration: ({ promises }) => seconds(2) + (promises.failures === undefined ? 0 : 2 * untilForgotten(promises)),
+  checkers,
+  async steps(caller, { promises }) {
+    const { failureRate, window } = promises;
+    const times = fewestFailures(promises) - 1;
+    for (let round = 0; round < 3; round++) {
+      if (round > 0 && failureRate === undefined) await caller.sleep(untilForgotten(promises));
+      await failBriefly(caller, promises);
+      await reach(caller, failureRate === undefined ? (window?.calls ?? 2) : (2 * times) / failureRate);
+    }
+    return `every call reached the dependency through 3 runs of ${times} failed requests`;
+  },
+});
+
+const clientErrors = scenario<Promises>({
+  name: 'client-errors',
+  about: 'The dependency answers HTTP 400 more often than the threshold.',
+  needs: [needsPromise('ignoresClientErrors')],
+  duration: () => seconds(1),
+  checkers,
+  async steps(caller, { promises }) {
+    const count = mostFailures(promises, caller.soFar().operations.length) + 2;
+    await caller.during(failures[400], () => reach(caller, count));
+    return `${count} calls in a row reached the dependency and got HTTP 400`;
+  },
+});
+
+const outage = scenario<Promises>({
+  name: 'outage',
+  about:
+    'The circuit opens, a trial fails, many calls arrive for the next trial, and the dependency recovers. Then each other kind of failure opens it.',
+  duration: ({ promises }) =>
+    untilHalfOpen(promises) +
+    promises.opensOn.length * (seconds(2) + untilHalfOpen(promises) + untilForgotten(promises)),
+  checkers,
+  async steps(caller, { promises }) {
+    const { call, during, hold, recover, sleep, pause, now, giveUp } = caller;
+    const { resetTimeout, trials = 1 } = promises;
+    const [first, ...others] = kindsOf(promises);
+    await during(failures[first], async () => {
+      const openedAt = await open(caller, promises, first);
+      for (const share of [0.25, 0.5, 0.75]) {
+        await sleep(openedAt + share * resetTimeout - now());
+        await call();
+      }
+      await sleep(openedAt + untilHalfOpen(promises) - now());
+      await open(caller, promises, first);
+    });
+    await pause(untilHalfOpen(promises));
+    const { held } = await hold(trials + 5, 1, () => pause(milliseconds(80)));
+    await recover();
+    if (held.length === 0) giveUp('no trial call was seen waiting at the dependency');
+    // The failures from before the circuit closed must no longer count.
+    if (promises.window === undefined && !promises.rampsUp && fewestFailures(promises) > 1)
+      await failBriefly(caller, promises);
+    for (const kind of others) {
+      await sleep(untilForgotten(promises));
+      await during(failures[kind], () => open(caller, promises, kind));
+      await recover();
+    }
+    return `the circuit opened and closed again for ${kindsOf(promises).join(', ')}`;
+  },
+});
+
+const healthyNeighbor = scenario<Promises>({
+  name: 'healthy-neighbor',
+  about: 'Another endpoint is called while the circuit is open.',
+  needs: [needsOperation('callOther')],
+  duration: () => seconds(2),
+  checkers: ({ promises }) => [sparesOthers(promises.dependency)],
+  async steps(caller, { promises }) {
+    const [kind] = kindsOf(promises);
+    await caller.tryOther();
+    await caller.during(failures[kind], async () => {
+      for (let round = 0; round < 3; round++) {
+        await open(caller, promises, kind);
+        await caller.callOther();
+      }
+    });
+    return 'the other endpoint was called 3 times, each right after a rejected call';
+  },
+});
+
+export const scenarios = [briefFailures, clientErrors, outage, healthyNeighbor];
+
+async function reach({ call, giveUp }: Caller, count: number): Promise<void> {
+  for (let sent = 0; sent < count; sent++)
+    if ((await call()).requests.length === 0) giveUp('a call did not reach the dependency, perhaps after slow calls');
+}
+
+/** Fails one request fewer than may open the circuit, and calls until one is served. */
+function failBriefly(caller: Caller, promises: Promises): Promise<void> {
+  const since = caller.now();
+  return caller.during({ ...failures[kindsOf(promises)[0]], times: fewestFailures(promises) - 1 }, async () => {
+    for (let left = fewestFailures(promises); left > 0; left--) {
+      await reach(caller, 1);
+      if (requestsTo(caller.soFar(), promises.dependency, since).some(wasServed)) return;
+    }
+  });
+}
+
+/** Calls the failing dependency until a call is rejected, and returns when that was sent. */
+async function open({ call, volley, soFar, now, giveUp }: Caller, promises: Promises, kind: Kind): Promise<Nanos> {
+  const isTimed = promises.window?.time !== undefined;
+  const remembered = requestsTo(soFar(), promises.dependency, isTimed ? now() - untilForgotten(promises) : 0);
+  const threshold = mostFailures(promises, remembered.length);
+  const most = threshold + (promises.trials ?? 10) + 2;
+  for (let sent = 0; sent < most; sent++) {
+    const one = await call();
+    if (wasRejected(one)) return one.calledAt;
+    if (!wasAnswered(one))
+      giveUp(`a call that met '${kind}' got no answer: shorten the service's timeout, or raise its rate limit`);
+    // Slow failures fill a window of time only if they overlap.
+    if (isTimed && sent % 3 === 2 && threshold * (one.returnedAt - one.calledAt) > untilForgotten(promises))
+      await volley(threshold);
+  }
+  return giveUp(
+    `none of ${most} calls that met '${kind}' was rejected: \`resetTimeout\` must outlast the retries of a call`,
+  );
+}

@@ -1,0 +1,43 @@
+/** When a circuit may open, and when it must. Between the two, libraries differ. */
+import { percent } from '../../../harness/core/measure/format.ts';
+import type { Interval } from '../../../harness/core/measure/phases.ts';
+import type { Promises } from './options.ts';
+
+/** One request, as the breaker may have counted it. */
+export interface Result extends Interval {
+  readonly mayHaveFailed: boolean;
+}
+
+export const fewestFailures = ({ failures, failureRate = 1, minimumCalls = 1 }: Promises): number =>
+  failures ?? Math.max(1, Math.floor(failureRate * minimumCalls));
+
+/** The failed calls in a row after which the circuit is open, if its window also has that many successes. */
+export function mostFailures(
+  { failures, failureRate = 0, minimumCalls = 1, window }: Promises,
+  successes: number,
+): number {
+  const needed = failures ?? Math.max(minimumCalls, Math.ceil((successes * failureRate) / (1 - failureRate)) + 1);
+  // A fixed window may restart just before the threshold.
+  return window?.time === undefined ? Math.min(needed, window?.calls ?? needed) : 2 * needed;
+}
+
+/** A breaker around the retries sees fewer failures than there were requests, so this holds for either order. */
+export function mayOpen(promises: Promises, results: readonly Result[]): boolean {
+  const { window, failureRate = window === undefined ? 1 : 0 } = promises;
+  return results.some((first, start) => {
+    let [failed, served] = [0, 0];
+    for (const { from, mayHaveFailed } of results.slice(start)) {
+      // A window that expires in buckets remembers longer than its length.
+      if (window?.time !== undefined && from - first.to > 2 * window.time) break;
+      if (mayHaveFailed) failed++;
+      else if (++served === window?.calls) break;
+      if (failed >= fewestFailures(promises) && failed / (failed + served) >= failureRate) return true;
+    }
+    return false;
+  });
+}
+
+export const describeThreshold = ({ failures, failureRate = 0, minimumCalls, window }: Promises): string =>
+  failures === undefined
+    ? `\`failureRate\`: promised ${percent(failureRate)} of at least ${minimumCalls} calls`
+    : `\`failures\`: promised ${failures} ${window === undefined ? 'in a row' : 'within the window'}`;

@@ -1,0 +1,150 @@
+/** The steps that a retry, a breaker and a bulkhead share. Each allows for the other two on the same endpoint. */
+import { z } from 'zod';
+import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
+import type { StepControls } from '../../../../harness/core/model/steps.ts';
+import type { Invocation, JsonObject, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
+import type { Checker } from '../../../../harness/core/model/verdict.ts';
+import type { ContractService } from '../../../../harness/service/contracts/contract.ts';
+import type { Call, Given, ScenarioDefinition } from '../definition.ts';
+import { type Dependency, degrade, nameOf, promisesOf, requestsTo, tryThrough } from '../dependency.ts';
+import { tryOut } from '../try-out.ts';
+import { type Burst, burstsOf, callsOf, type GuardedCall, rateLimited, slackOf, wentThrough } from './calls.ts';
+
+export const failureKinds = z
+  .array(z.enum(['5xx', 'disconnect', 'timeout']))
+  .min(1)
+  .describe("a list with one or more of '5xx', 'disconnect' and 'timeout'");
+
+/** As options of the nemesis `dependency`. */
+export const failures = {
+  '5xx': { status: 503 },
+  disconnect: { failure: 'close-reply' },
+  '429': { status: 429 },
+  '400': { status: 400 },
+  timeout: { failure: 'hang-reply' },
+} as const;
+
+interface Breaker {
+  readonly resetTimeout: Nanos;
+  readonly maxResetTimeout?: Nanos | undefined;
+  readonly trials?: number | undefined;
+  readonly rampsUp?: boolean | undefined;
+}
+
+export const breakerOf = (service: ContractService): Breaker | undefined => promisesOf(service, 'circuit-breaker');
+
+/** After this many successes in a row, a circuit counts as closed. */
+export const successesToClose = ({ trials = 0 }: Breaker): number => Math.max(20, trials);
+
+export interface Caller extends StepControls {
+  call(): Promise<GuardedCall>;
+  /** Sends calls at once. */
+  volley(count: number): Promise<unknown>;
+  callOther(): Promise<Operation>;
+  /** Sees `callOther` work without faults. */
+  tryOther(): Promise<void>;
+  during<Result>(failure: JsonObject, act: () => Promise<Result>): Promise<Result>;
+  /** Sends calls at once, and holds their requests until `expected` have arrived and `meanwhile` has ended. */
+  hold(count: number, expected: number, meanwhile?: () => Promise<unknown>): Promise<Burst>;
+  /** Calls until that many in a row go through, and any circuit is closed. */
+  recover(successes?: number): Promise<void>;
+  /** Sleeps at least that long, and longer on a busy host. */
+  pause(duration: Nanos): Promise<void>;
+}
+
+interface GuardedScenario<Promises> extends Omit<ScenarioDefinition<Promises>, 'plan'> {
+  duration(given: Given<Promises>): Nanos;
+  checkers(given: Given<Promises>): readonly Checker[];
+  steps(caller: Caller, given: Given<Promises>): Promise<string>;
+}
+
+export const scenario = <Promises extends { readonly dependency: Dependency }>({
+  duration,
+  checkers,
+  steps,
+  ...texts
+}: GuardedScenario<Promises>): ScenarioDefinition<Promises> => ({
+  ...texts,
+  plan: (given) => ({
+    duration: duration(given),
+    nemeses: ['dependency'],
+    checkers: checkers(given),
+    ...(promisesOf(given.service, 'rate-limit') !== undefined && { adapt: namingRateLimits }),
+    async steps(controls) {
+      const { dependency } = given.promises;
+      const caller = callerOf(controls, dependency, breakerOf(given.service));
+      await tryThrough(controls, dependency, (attempt) => invocation(controls, 'call', `first${attempt}`));
+      for (let left = 3; !wentThrough(await caller.call()); left--) {
+        if (left > 0) continue;
+        controls.giveUp(
+          `without faults, a call must succeed with exactly one request to ${nameOf(dependency)}: name a route in \`dependency\`, and use \`key\` to avoid a cache`,
+        );
+      }
+      return steps(caller, given);
+    },
+  }),
+});
+
+/** Each node may have a guard of its own, so only one is called. */
+const invocation = ({ clientNodes }: StepControls, action: string, key: string): Invocation => ({
+  action,
+  key,
+  input: null,
+  node: clientNodes[0] as NodeId,
+});
+
+const namingRateLimits =
+  (call: Call): Call =>
+  async (invoked) => {
+    const completion = await call(invoked);
+    return completion.type !== 'ok' && /^HTTP 429\b/.test(completion.error)
+      ? { type: 'fail', error: rateLimited }
+      : completion;
+  };
+
+function callerOf(controls: StepControls, dependency: Dependency, breaker: Breaker | undefined): Caller {
+  const { send, soFar, now, sleep, within, until } = controls;
+  let keys = 0;
+  const next = (action: string): Invocation => invocation(controls, action, `k${++keys}`);
+  const volley: Caller['volley'] = (length) => Promise.all(Array.from({ length }, () => send(next('call'))));
+  const call: Caller['call'] = async () => {
+    const operation = await send(next('call'));
+    return { ...operation, isAlone: true, requests: requestsTo(soFar(), dependency, operation.calledAt) };
+  };
+  const during: Caller['during'] = async (failure, act) => {
+    const fault = await degrade(controls, dependency, failure);
+    const result = await act();
+    await fault.heal();
+    return result;
+  };
+  return {
+    ...controls,
+    call,
+    volley,
+    during,
+    callOther: () => send(next('callOther')),
+    async tryOther() {
+      for (let round = 0; round < 2; round++) await tryOut(controls, () => next('callOther'));
+    },
+    pause: (duration) => sleep(duration + slackOf(soFar(), now(), now())),
+    async hold(count, expected, meanwhile) {
+      const { since, heal } = await degrade(controls, dependency, { failure: 'hang' });
+      const answers = volley(count);
+      await within(seconds(3), () => requestsTo(soFar(), dependency, since).length >= expected);
+      await meanwhile?.();
+      await heal();
+      await answers;
+      return burstsOf(soFar(), callsOf(soFar(), dependency)).at(-1) as Burst;
+    },
+    async recover(successes = 1) {
+      const needed = Math.max(successes, breaker === undefined ? 0 : successesToClose(breaker));
+      const reset = breaker?.maxResetTimeout ?? breaker?.resetTimeout ?? 0;
+      await until(seconds(5) + 3 * reset, 'the calls did not go through again', async () => {
+        let inRow = 0;
+        while (inRow < needed && wentThrough(await call())) inRow++;
+        if (inRow < needed) await sleep(milliseconds(100) + 1.25 * reset);
+        return inRow === needed;
+      });
+    },
+  };
+}
