@@ -27,7 +27,7 @@ export const keepsConcurrency = ({ dependency, concurrency }: Promises): Checker
       burstsOf(history, callsOf(history, dependency)).map((burst) => ({
         ...burst,
         value: burst.held.length,
-        seen: `${nameOf(dependency)} had ${burst.held.length} requests open at once`,
+        seen: `${burst.held.length} requests to ${nameOf(dependency)} were open at once`,
       })),
   });
 

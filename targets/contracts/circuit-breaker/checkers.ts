@@ -189,7 +189,7 @@ const limitsTrials = (promises: Promises): Checker =>
       const atOnce = burstsOf(history, calls).flatMap(({ calls: sent, held, from, to, operations }) => {
         const previous = calls[calls.indexOf(sent[0] as GuardedCall) - 1];
         if (previous === undefined || !wasRejected(previous)) return [];
-        // Some breakers admit another trial after each `resetTimeout`. A call that has ended was no trial, whatever was retried.
+        // Some breakers admit another trial after each `resetTimeout`. A retry is not another call.
         const value = Math.min(
           held.filter(({ startedAt }) => startedAt - from < promises.resetTimeout).length,
           sent.filter(({ returnedAt }) => returnedAt >= (held.at(-1)?.startedAt ?? to)).length,

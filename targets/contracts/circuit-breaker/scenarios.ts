@@ -45,7 +45,7 @@ const clientErrors = scenario<Promises>({
   checkers,
   async steps(caller, { promises }) {
     const count = mostFailures(promises, caller.soFar().operations.length) + 2;
-    await caller.during(failures[400], () => reach(caller, count));
+    await caller.during(failures['HTTP 400'], () => reach(caller, count));
     return `${count} calls in a row reached the dependency and got HTTP 400`;
   },
 });
@@ -136,10 +136,9 @@ async function open({ call, volley, soFar, now, giveUp }: Caller, promises: Prom
     if (!wasAnswered(one))
       giveUp(`a call that met '${kind}' got no answer: shorten the service's timeout, or raise its rate limit`);
     // Slow failures fill a window of time only if they overlap.
-    if (isTimed && sent % 3 === 2 && threshold * (one.returnedAt - one.calledAt) > untilForgotten(promises))
-      await volley(threshold);
+    if (isTimed && threshold * (one.returnedAt - one.calledAt) > untilForgotten(promises) / 2) await volley(threshold);
   }
   return giveUp(
-    `none of ${most} calls that met '${kind}' was rejected: \`resetTimeout\` must outlast the retries of a call`,
+    `none of ${most} calls that met '${kind}' was rejected: \`resetTimeout\` must outlast the retries of a call${isTimed ? ', and `window` must hold enough such calls' : ''}`,
   );
 }

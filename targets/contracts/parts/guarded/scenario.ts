@@ -19,8 +19,8 @@ export const failureKinds = z
 export const failures = {
   '5xx': { status: 503 },
   disconnect: { failure: 'close-reply' },
-  '429': { status: 429 },
-  '400': { status: 400 },
+  'HTTP 429': { status: 429 },
+  'HTTP 400': { status: 400 },
   timeout: { failure: 'hang-reply' },
 } as const;
 

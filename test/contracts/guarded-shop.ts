@@ -1,0 +1,74 @@
+/** Runs the contracts of `guarded-shop.mjs` in the simulator. */
+import { bulkhead, type ContractCall, circuitBreaker, retry } from '../../api/index.ts';
+import { defineService } from '../../api/wrappers.ts';
+import { testsOf } from '../../harness/core/test/test.ts';
+import { runOnce } from '../../harness/run/run.ts';
+import { runConfigOf } from '../../harness/run/run-config.ts';
+import { whyInconclusive } from '../../harness/suite/results/conclude.ts';
+import { combine } from '../../targets/built-ins.ts';
+
+export const thresholds = {
+  'in-a-row': { failures: 4 },
+  'in-time': { failures: 4, window: '5s' },
+  'rate-of-calls': { failureRate: 0.5, minimumCalls: 8, window: 10 },
+  'rate-in-time': { failureRate: 0.5, minimumCalls: 8, window: '5s' },
+} as const;
+
+export interface Design {
+  /** Outermost first. */
+  readonly order: readonly ('retry' | 'breaker' | 'bulkhead')[];
+  readonly counting?: keyof typeof thresholds;
+  readonly bug?: string;
+  /** Default: all. */
+  readonly scenario?: string;
+}
+
+const common = {
+  dependency: 'pay.example',
+  client: { call: ({ key, post }: ContractCall) => post(`/checkout/${key}`) },
+};
+const kinds = ['5xx', 'disconnect', 'timeout'] as const;
+
+/** The anomalies of each scenario, or why it was inconclusive. */
+export async function problemsOf({ order, counting = 'in-a-row', bug, scenario }: Design, seed = 1): Promise<string[]> {
+  const contracts = {
+    retry: retry({
+      ...common,
+      attempts: 3,
+      retriesOn: kinds,
+      backoff: '50ms',
+      deadline: '2s',
+      skipsClientErrors: true,
+      idempotent: true,
+    }),
+    breaker: circuitBreaker({
+      ...common,
+      ...thresholds[counting],
+      opensOn: kinds,
+      resetTimeout: '1s',
+      trials: 1,
+      ignoresClientErrors: true,
+    }),
+    bulkhead: bulkhead({ ...common, concurrency: 3, queue: 0 }),
+  };
+  const environment = { DESIGN: JSON.stringify({ order, counting, bug }) };
+  const target = defineService({
+    name: 'shop',
+    programs: { api: { entry: new URL('./guarded-shop.mjs', import.meta.url), ports: [8080], environment } },
+    stubs: { 'pay.example': { as: 'sink', idempotencyKey: 'Idempotency-Key' } },
+    implements: order.map((name) => contracts[name]),
+  });
+  const problems: string[] = [];
+  for (const pattern of target.patterns) {
+    for (const test of testsOf(pattern).filter(({ name }) => name === (scenario ?? name))) {
+      const run = await runOnce({
+        ...runConfigOf({ target, pattern, test }, 'sim'),
+        seed,
+        registries: combine([target]),
+      });
+      const found = run.valid === 'unknown' ? [whyInconclusive(run)] : run.anomalies;
+      problems.push(...found.map((problem) => `${test.name}: ${problem}`));
+    }
+  }
+  return problems;
+}
