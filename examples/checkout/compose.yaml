@@ -1,6 +1,11 @@
+x-node: &node
+  image: node:lts-slim
+  command: [node, /app/server.mjs]
+  volumes: ["./app:/app:ro"]
+
 services:
   gateway:
-    build: ./app
+    <<: *node
     environment:
       UPSTREAM: http://orders:8080/orders
       ATTEMPTS: ${GATEWAY_ATTEMPTS:-3}
@@ -9,7 +14,7 @@ services:
     depends_on: [orders]
 
   orders:
-    build: ./app
+    <<: *node
     environment:
       UPSTREAM: https://pay.example/charges
       ATTEMPTS: 3

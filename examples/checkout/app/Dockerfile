@@ -1,4 +1,0 @@
-FROM node:lts-slim
-WORKDIR /app
-COPY server.mjs .
-CMD ["node", "server.mjs"]
