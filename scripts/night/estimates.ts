@@ -146,7 +146,7 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/test/contracts/outside/consensus': 900,
   'containers/test/contracts/outside/log': 240,
   'containers/test/contracts/outside/proxy': 300,
-  'containers/test/contracts/outside/shadow': 150,
+  'containers/test/contracts/outside/shadow': 200,
   'containers/test/contracts/outside/rate-limit': 150,
   'containers/test/contracts/guarded': 120,
   'containers/test/contracts/outside/retry': 60,
