@@ -34,5 +34,9 @@ export const adapter: Adapter = {
     }),
   }),
   bridges: { production: version, shadow: version },
-  misses: { 'shared-store': 'the bug is in the shadow, which a stub replaces' },
+  misses: {
+    'shared-store': 'the bug is in the shadow, which a stub replaces',
+    'compares-clocks': 'it needs the hook `divergences`',
+    'drops-errors': 'it needs the hook `divergences`',
+  },
 };
