@@ -16,7 +16,7 @@ export interface BulkheadOptions {
   readonly queue?: number;
   /** The longest time for which a call waits for the pool. */
   readonly maxWait?: DurationText;
-  readonly client: BulkheadClient | HttpClient;
+  readonly client: BulkheadClient | Pick<HttpClient, 'actions'>;
 }
 
 interface BulkheadClient {

@@ -31,7 +31,7 @@ export interface CircuitBreakerOptions {
   readonly rampsUp?: boolean;
   /** HTTP 400 does not count as a failure. */
   readonly ignoresClientErrors?: boolean;
-  readonly client: CircuitBreakerClient | HttpClient;
+  readonly client: CircuitBreakerClient | Pick<HttpClient, 'actions'>;
 }
 
 interface CircuitBreakerClient {

@@ -35,7 +35,7 @@ test.each<[string, Draft[], string[]]>([
     [info('acquire', { owner: 'b' }, 2500, 2600, on), acquire('c', false, 3000)],
     [],
   ],
-])('judges %s', (_, later, anomalies) => {
+])('checks %s', (_, later, anomalies) => {
   expect(found([acquire('a', { token: 1 }, 0), ...later])).toEqual(anomalies);
 });
 

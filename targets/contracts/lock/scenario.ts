@@ -5,7 +5,7 @@ import type { StepControls } from '../../../harness/core/model/steps.ts';
 import type { Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { Refusal } from '../../../harness/core/util/errors.ts';
-import { type Need, type ScenarioDefinition } from '../parts/definition.ts';
+import type { Need, ScenarioDefinition } from '../parts/definition.ts';
 import { tryOut } from '../parts/try-out.ts';
 import { oneHolder } from './checkers.ts';
 import { earliestExpiry, holderOf, isGrant } from './holds.ts';

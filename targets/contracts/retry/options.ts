@@ -25,7 +25,7 @@ export interface RetryOptions {
   readonly budget?: { readonly share: number; readonly burst: number };
   /** Each call has its own idempotency key, and repeats it after a lost answer. The stub needs `idempotencyKey`. */
   readonly idempotent?: boolean;
-  readonly client: RetryClient | HttpClient;
+  readonly client: RetryClient | Pick<HttpClient, 'actions'>;
 }
 
 interface RetryClient {
