@@ -90,7 +90,7 @@ function systemOf(target: Target): System {
     message: `\`${target.name}\` does not run from a Docker image.`,
     hint:
       /^P\d+$/.test(target.label ?? '') && target.kind === 'mechanism'
-        ? `To run its patterns on your own image: \`npx pitchpole new <name> --implements ${target.name} --image <image>\`.`
+        ? `If it has a contract, \`npx pitchpole new <name> --implements ${target.name} --image <image>\` sets it up for your image.`
         : 'Remove --image and --against, or choose a real system from `pitchpole list`.',
   });
 }
