@@ -151,6 +151,7 @@ function benchmarkPieces(firstSeed: number): Piece[] {
       'checkers',
       bench('checkers', 'generated'),
       bench('elle'),
+      bench('rows'),
       bench('check', '--operations', '10000'),
       bench('fuzz', '2000', String(firstSeed)),
     ),
