@@ -11,7 +11,7 @@ import { count, duration, flag } from '../parts/promises.ts';
 export interface CircuitBreakerOptions {
   /** The stub behind the breaker, such as `'pay.example'`, or one route: `'pay.example POST /charges'`. */
   readonly dependency: string;
-  /** What counts as a failure: HTTP 503, a closed connection, or no answer. */
+  /** What counts as a failure: any of `'5xx'` (tried with HTTP 503), `'disconnect'` and `'timeout'`. */
   readonly opensOn: readonly ('5xx' | 'disconnect' | 'timeout')[];
   /** The circuit opens after this many failures in a row, or within `window` if that is given. Give this or `failureRate`. */
   readonly failures?: number;

@@ -20,7 +20,7 @@ import { scenarios, workersOf } from './scenarios.ts';
  * fanOut({
  *   workers: 'shard',
  *   deadline: '1s',
- *   client: { query: ({ key, get }) => get(`/search?q=${key}`) },
+ *   client: { query: async ({ key, get }) => ({ result: await get(`/search?q=${key}`), complete: true }) },
  * });
  */
 export const fanOut = (options: FanOutOptions): Contract => contractOf(definition, options);

@@ -17,7 +17,7 @@ export interface RateLimitOptions {
   readonly burst?: number;
   /** Whether each `'user'` has a limit, or there is one `'global'` limit. */
   readonly scope: 'user' | 'global';
-  /** True if the nodes share the limit, and false if each has all of it. Required if several nodes take requests. */
+  /** The nodes share the limit. If `false`, each has all of it. Required if several nodes take requests. */
   readonly shared?: boolean;
   /** The count may be wrong by this many requests, as when nodes borrow tokens in batches. */
   readonly tolerance?: number;

@@ -13,7 +13,7 @@ export interface RetryOptions {
   readonly dependency: string;
   /** The most requests that one call causes, including the first: `retries: 2` in a library makes 3. */
   readonly attempts: number;
-  /** The failures that are retried: HTTP 503, a closed connection, or no answer. */
+  /** The failures that are retried: any of `'5xx'` (tried with HTTP 503), `'disconnect'` and `'timeout'`. */
   readonly retriesOn?: readonly ('5xx' | 'disconnect' | 'timeout')[];
   /** HTTP 400 is not retried. */
   readonly skipsClientErrors?: boolean;
