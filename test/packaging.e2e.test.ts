@@ -46,7 +46,9 @@ describe('from its own tarball, without any install script', () => {
     );
     // The guides start from the examples.
     expect(strays.map(({ path }) => path).sort()).toEqual([
+      'examples/checkout/pitchpole.config.ts',
       'examples/payouts/pitchpole.config.ts',
+      'examples/raft/pitchpole.config.ts',
       'examples/shop/pitchpole.config.ts',
     ]);
   });
@@ -63,9 +65,9 @@ describe('from its own tarball, without any install script', () => {
     expect(dead).toEqual([]);
   });
 
-  it('has at most 1,000 files and 10.5 MB', () => {
+  it('has at most 1,000 files and 11 MB', () => {
     expect(packed.files.length).toBeLessThanOrEqual(1000);
-    expect(packed.unpackedSize).toBeLessThanOrEqual(10_500_000);
+    expect(packed.unpackedSize).toBeLessThanOrEqual(11_000_000);
   });
 
   it('`npx pitchpole run` reproduces patterns and writes their report', () => {
