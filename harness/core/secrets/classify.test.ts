@@ -12,6 +12,13 @@ test.each([
   ["{ DB_PW: 'a b', PORT: '80' }", "{ DB_PW: '***', PORT: '80' }"],
   ['redis-server --requirepass abc --port 1', 'redis-server --requirepass *** --port 1'],
   ['user[password]=abc&sid=def&key=k1', 'user[password]=***&sid=***&key=k1'],
+  [
+    '<a><user>ann</user><s:Password Type="t">a b</s:Password></a>',
+    '<a><user>ann</user><s:Password Type="t">***</s:Password></a>',
+  ],
+  ['<apiKey><![CDATA[a<b]]></apiKey>', '<apiKey>***</apiKey>'],
+  [`/bot123456789:${'a'.repeat(35)}/sendMessage`, '/bot123456789:***/sendMessage'],
+  [`/services/T00000000/B00000000/${'a'.repeat(24)}`, '/services/T00000000/B00000000/***'],
   ['x-partner-key: abc', 'x-partner-key: ***'],
   ['{"key":"o18","footprint":3}', '{"key":"o18","footprint":3}'],
 ])('%s becomes %s', (text, expected) => {
@@ -29,7 +36,7 @@ test.each([
 ])('%s stays', (text) => expect(maskSecrets(text)).toBe(text));
 
 // A quadratic search would not finish.
-test.each(['a', 'token=', 'token="', 'token=[', '://a:', 'eyJ', '--', '\\"', 'a '])(
+test.each(['a', 'token=', 'token="', 'token=[', '://a:', 'eyJ', '--', '\\"', 'a ', '<a ', '<a><![CDATA['])(
   'a megabyte of %s is searched',
   (piece) => {
     expect(maskSecrets(`pwd=abc ${piece.repeat(1e6 / piece.length)}`).slice(0, 8)).toBe('pwd=*** ');

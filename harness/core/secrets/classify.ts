@@ -66,6 +66,12 @@ const isGenerated = (word: string): boolean => word.length >= 20 && /\d/.test(wo
 
 const knownFormat =
   /\beyJ[\w-]{10}[\w.-]*|\b(?:gh[pousr]_|github_pat_|glpat-|xox[a-z]-|[sr]k[_-](?:live|test)|sk-[\w-]{12}|AKIA)[\w-]{8}[\w-]*|\$(?:2[aby]|argon2\w{1,2})\$[\w$=,./+]+|-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----[^-]*|\b[Bb]earer [\w.~+/=-]{8}[\w.~+/=-]*/g;
+/** Telegram, Slack and Discord take their token in the path. */
+const tokenInPath =
+  /(\/bot\d{6,12}(?::|%3A)|\/services\/T\w{8,12}\/B\w{8,12}\/|\/webhooks\/\d{17,20}\/)([\w-]{20}[\w-]*)/g;
+/** The start tag of an XML element, its name, and its text. */
+const element =
+  /(<(?:\w{1,20}:)?([\w-]{1,80})(?:\s[^<>]{0,300})?>)(?:<!\[CDATA\[(.{1,300}?)\]\]>|([^<]{1,9999}))(?=<\/)/g;
 const urlPassword = /(:\/\/[^/\s:@]*:)([^/\s@]+)@/g;
 
 export const replaceUrlPasswords = (text: string, replace: Replacer): string =>
@@ -78,7 +84,11 @@ const labelled =
   /(\\")(?:(?!\\").){0,9999}|(")(?:[^"\\]|\\.){0,9999}|(')[^']*|[[{][^\]}]*[\]}]?|(?:(?:basic|bearer|digest|token) )?[^\s&,;"'`}]+/iy;
 
 function replaceSecrets(raw: string, outer: NameContext, replace: Replacer): string {
-  const text = replaceUrlPasswords(raw.replace(knownFormat, replace), replace);
+  const text = replaceUrlPasswords(raw.replace(knownFormat, replace), replace)
+    .replace(tokenInPath, (_, start: string, token: string) => start + replace(token))
+    .replace(element, (whole, tag: string, name: string, quoted: string | undefined, plain: string) =>
+      isSecretName(name, 'field') && !isSwitch((quoted ?? plain).trim()) ? tag + replace(quoted ?? plain) : whole,
+    );
   let [result, copied, examined] = ['', 0, 0];
   for (const { 0: whole, 1: field, 2: separator = ' ', 3: flag = '', index } of text.matchAll(label)) {
     const [name, before, end] = [field ?? flag, text.charAt(index - 1), index + whole.length];

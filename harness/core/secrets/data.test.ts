@@ -12,6 +12,7 @@ test.each<[string, Json]>([
   ['authtoken_token', { key: secret }],
   ['options', { option_name: 'smtp_password', option_value: secret }],
   ['redis', { [`session:${secret}`]: 'ann' }],
+  ['redis', { [`app:refresh:${secret}`]: 'ann' }],
   ['redis', { 'token:buy-100001': secret }],
 ])('a secret in %s is masked in %j, and from then on in any text', (table, row) => {
   const secrets = createSecrets();
@@ -22,6 +23,13 @@ test.each<[string, Json]>([
 test('masked values are equal only if the secrets are', () => {
   const rows = [{ otp: 123456 }, { otp: 654321 }, { otp: 123456 }, { link: `/reset?token=${secret}` }];
   expect(create()(rows)).toEqual([{ otp: '***1***' }, { otp: '***2***' }, { otp: '***1***' }, { link: '***3***' }]);
+});
+
+test('a random part of a key is masked after any prefix, but a name is not', () => {
+  expect(create()({ 'x:pUQHV-duOqnbaKF_I': 1, 'x:lastLoginAttemptTime': 2 })).toEqual({
+    'x:***1***': 1,
+    'x:lastLoginAttemptTime': 2,
+  });
 });
 
 test('counters, times and missing values stay, whatever their names', () => {

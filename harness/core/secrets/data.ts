@@ -19,6 +19,9 @@ const randomWord = /(?<![\w+])(?=[\w+]{20})[\w+]+/g;
 const namesSecret = (name: string): boolean => isSecretName(name, 'field') || storedSecret.test(name);
 const holdsSecrets = (table: string): boolean => mentionsSecret(table) || /sess(ion|:)/i.test(table);
 const looksRandom = (text: string): boolean => /^\S{16,}$/.test(text) && /\d|[a-z][A-Z].*[a-z][A-Z]/.test(text);
+/** As in base64. In a name such as `lastLoginAttempt`, each capital starts a word. */
+const hasRandomCase = (text: string): boolean => /[a-z]/.test(text) && text.split(/[A-Z](?![a-z]{2})/).length > 3;
+const keyOfToken = /(^|[:_.-])(o?auth|refresh|access|reset|verify|confirm|invite|login|magic|remember|csrf|sid)[:_.-]/i;
 
 /** @param isPublic whether a text has a name that the test made up. Calls are recognized by it, so it is never learned. */
 export function createDataMask(
@@ -47,7 +50,9 @@ export function createDataMask(
   /** A Redis key such as `session:4f1c…` has the secret in its name. */
   const maskKey = memoizedText((key) =>
     key.replace(/[^:]+/g, (part, at: number) => {
-      if (holdsSecrets(key.slice(0, at)) && looksRandom(part) && !isPublic(part)) return hide(part);
+      const prefix = key.slice(0, at);
+      const mayBeToken = holdsSecrets(prefix) || keyOfToken.test(prefix) || (at > 0 && hasRandomCase(part));
+      if (mayBeToken && looksRandom(part) && !isPublic(part)) return hide(part);
       return /^[a-z_]+\d?[a-z_]*$/i.test(part) ? secrets.mask(part) : maskText(part);
     }),
   );
