@@ -13,7 +13,8 @@ export const createScreen = (stream: Stream, variables: Variables): Screen => ({
   live: stream.isTTY === true && variables.TERM !== 'dumb' && !isSet(variables.CI),
   columns: stream.columns ?? 100,
   colors: wantsColors(stream, variables) ? 1 : 0,
-  now: () => performance.now(),
+  // A finding may be printed while the simulator has replaced `performance.now`.
+  now: performance.now.bind(performance),
 });
 
 /** Replaces the current line. Does nothing unless the stream is an interactive terminal. */

@@ -135,7 +135,7 @@ export interface Fact {
   readonly subject: string;
   /** Inside it, such as `.quantity` or `.lines[].price`. */
   readonly path: string;
-  readonly aspect: 'answer' | 'count' | 'sum' | 'which' | 'each' | 'repeated' | 'added' | 'removed';
+  readonly aspect: 'answer' | 'count' | 'shift' | 'sum' | 'which' | 'each' | 'repeated' | 'added' | 'removed';
   readonly value: string;
 }
 

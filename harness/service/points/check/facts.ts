@@ -12,7 +12,7 @@ import type { Change } from '../../changes/source.ts';
 import { isObject } from '../../json.ts';
 import type { Execution, Fact, Origin, Snapshot, Stage } from '../model.ts';
 import { versionsOf } from './pairs.ts';
-import { type Clean, cleaner, riseOf } from './values.ts';
+import { type Clean, cleaner, riseOf, shiftOf } from './values.ts';
 
 type Place = Pick<Fact, 'stage' | 'source' | 'subject'>;
 
@@ -72,7 +72,7 @@ export function replacedIn(run: Execution): ReadonlyMap<string, 'time' | 'id'> {
   const [found, clean] = [new Map<string, 'time' | 'id'>(), cleaner(run)];
   for (const { table, row } of run.snapshots.flatMap(({ stores, providers }) => [...stores, ...providers])) {
     walk(row, table, clean, (path, value) => {
-      const kind = /^<(time|id)>$/.exec(clean(String(value)))?.[1];
+      const kind = /^<(time|id)( [+-]\d+ d)?>$/.exec(clean(String(value)))?.[1];
       if (kind === 'time' || kind === 'id') found.set(path, kind);
     });
   }
@@ -81,6 +81,7 @@ export function replacedIn(run: Execution): ReadonlyMap<string, 'time' | 'id'> {
 
 interface Field {
   count: number;
+  shift: number;
   readonly before: string[];
   readonly after: string[];
   /** How it changed in each row that has an earlier version. */
@@ -91,7 +92,7 @@ interface Field {
 function factsBetween(place: Place, before: readonly Json[], after: readonly Json[], clean: Clean): Fact[] {
   const fields = new Map<string, Field>();
   const fieldAt = (path: string): Field =>
-    fields.get(path) ?? (fields.set(path, { count: 0, before: [], after: [], edits: [] }).get(path) as Field);
+    fields.get(path) ?? (fields.set(path, { count: 0, shift: 0, before: [], after: [], edits: [] }).get(path) as Field);
   const collect =
     (side: 'before' | 'after') =>
     (path: string, value: Json): void => {
@@ -106,6 +107,7 @@ function factsBetween(place: Place, before: readonly Json[], after: readonly Jso
       for (const [key, item] of Object.entries(current)) follow(old[key], item, pathTo(path, key, clean), identity);
     } else {
       const [from, to] = [clean(String(old)), clean(String(current))];
+      fieldAt(path).shift += shiftOf(String(old), String(current));
       // Texts in a list of no fixed order would seem to change places.
       const change = riseOf([from], [to]).replace(/^\d/, '+$&') || (path.endsWith('[]') ? '' : `${from} → ${to}`);
       if (from !== to && change !== '') fieldAt(path).edits.push([clean(identity), change]);
@@ -120,6 +122,7 @@ function factsBetween(place: Place, before: readonly Json[], after: readonly Jso
     const edits = field.edits.length > 1 ? field.edits : [];
     const aspects = [
       ['count', String(field.count || '')],
+      ['shift', String(field.shift || '')],
       ['sum', riseOf(removed, added)],
       ['which', listOf(edits.map((edit) => edit.join(' ').trim()))],
       // The identities may differ in every run.

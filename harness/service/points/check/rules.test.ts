@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Json } from '../../../core/model/types.ts';
+import { whyIncomparable } from '../learn/unseen.ts';
 import type { Execution } from '../model.ts';
 import { assessmentOf } from './assess.ts';
 import { changing, clock, profileWith } from './execution.fixture.ts';
@@ -80,6 +81,21 @@ test('a gap in a sequence is no difference, but a lost update of a counter that 
   const serial = [run(0, 2, [1, 2]), run(2, 4, [3, 4])];
   expect(differing(run(4, 7, [5, 7]), serial, profileWith('rows.no'))).toEqual([]);
   expect(differing(run(4, 5, [5, 6]), serial, profileWith('rows.no'))).toEqual(['top.n sum']);
+});
+
+test('a date that is extended once instead of twice differs, but one that follows the clock does not', () => {
+  const to = (time: string) =>
+    changing({ t: [[{ id: 1, ends: '2030-05-05 03:00:00+00' }], [{ id: 1, ends: `2030-05-05 ${time}+00` }]] });
+  const serial = [to('05:00:00'), to('05:00:00')];
+  expect(differing(to('04:00:00'), serial)).toEqual(['t.ends shift']);
+  expect(differing(to('05:00:01'), serial)).toEqual([]);
+  expect(differing(to('05:01:00'), serial)).toEqual([]);
+});
+
+test('a step that only adds interest to a shared row cannot be compared, but one that adds a fee can', () => {
+  const run = (from: number, to: number) => changing({ t: [[{ id: 1, n: from }], [{ id: 1, n: to }]] });
+  expect(whyIncomparable('pay', [run(100, 110), run(110, 121)])).toContain('`t.n` by another amount');
+  expect(whyIncomparable('pay', [run(100, 110), run(110, 120)])).toBeUndefined();
 });
 
 test('the keys of a map by ID are not compared, but a new field beside the map is', () => {

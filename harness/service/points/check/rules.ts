@@ -32,6 +32,16 @@ const factsIn = (runs: readonly Execution[]): readonly Fact[] => [
 export const varyingIn = (runs: readonly Execution[]): readonly Fact[] =>
   factsIn(runs).filter((fact) => new Set(valuesIn(runs, fact)).size > 1);
 
+/** Of these varying facts, the stored numbers that each run changed by another amount, as interest does. A lost update would not show. */
+export function unevenIn(varying: readonly Fact[]): readonly string[] {
+  const updated = new Set(
+    varying.filter(({ aspect, value }) => aspect === 'removed' && /^[-\d., ]+$/.test(value)).map(keyOf),
+  );
+  return varying
+    .filter((fact) => fact.aspect === 'sum' && !isVisible(fact) && updated.has(keyOf({ ...fact, aspect: 'removed' })))
+    .map(({ subject, path }) => subject + path);
+}
+
 /** What is the same in every run of the baseline must be the same in the try. */
 const sameFacts: Rule = (tried, runs, profile) => {
   /** A random text, such as the prefix of a token, sometimes has only digits. */
@@ -51,6 +61,8 @@ const sameFacts: Rule = (tried, runs, profile) => {
     const [[value], [expected, ...others]] = [valuesIn([tried], fact), valuesIn(runs, fact)];
     if (value === undefined || expected === undefined || value === expected || isIgnored(fact, profile)) return [];
     if (others.some((other) => other !== expected)) return [];
+    // A time from the clock may move by a round number in one run, and not in another.
+    if (fact.aspect === 'shift' && `${value}\n${expected}`.split('\n').includes('')) return [];
     const isChance =
       others.length === 0
         ? value !== '' && expected !== '' && isKnownToVary(fact)

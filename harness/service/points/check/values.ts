@@ -39,6 +39,17 @@ export function cleaner({ keys, clock, constants }: Origin): Clean {
   );
 }
 
+const onlyDate = new RegExp(`^${date.source}$`);
+
+/** By how many minutes a date moved. NaN unless that is a round number, which shows that it was computed and not read from a clock. */
+export function shiftOf(before: string, after: string): number {
+  const [from, to] = [onlyDate.exec(before), onlyDate.exec(after)];
+  if (from === null || to === null || from[3] !== to[3] || from[5] !== to[5]) return Number.NaN;
+  const minutes = (Date.parse(`${to[1]}T${to[2]}Z`) - Date.parse(`${from[1]}T${from[2]}Z`)) / 60_000;
+  // Longer shifts show in the comparison in days.
+  return from[3] !== undefined && minutes % 5 === 0 && Math.abs(minutes) <= 2 * 24 * 60 ? minutes : Number.NaN;
+}
+
 const decimals = 18;
 
 /** By how much the sum of the numbers among the values rose, exactly. Empty for zero. */

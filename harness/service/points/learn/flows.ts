@@ -18,7 +18,7 @@ import type { Executor } from '../execute/executor.ts';
 import { type FlowRunner, type Instance, withOutput } from '../execute/flows.ts';
 import { sampleQuiet } from '../execute/steps.ts';
 import type { Execution, Fact, Profile, Snapshot, StepProfile } from '../model.ts';
-import { whyUntestable } from './unseen.ts';
+import { whyIncomparable, whyUntestable } from './unseen.ts';
 
 const waits = {
   simulated: { delayed: seconds(65), periodic: seconds(65) },
@@ -109,7 +109,8 @@ export async function learnFlow(flows: FlowRunner, first: string, pause: Nanos, 
     const tables = new Set(changed.filter((table) => !flows.profile.ignored.has(table)));
     const profile = { step, calls, operation, tables, like };
     const reason = whyUntestable(flows, profile, both);
-    if (reason !== undefined) inconclusive.add(reason);
+    const doubt = reason ?? whyIncomparable(step, both);
+    if (doubt !== undefined) inconclusive.add(doubt);
     return reason === undefined ? [profile] : [];
   });
 }

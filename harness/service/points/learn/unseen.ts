@@ -4,7 +4,7 @@ import { isOpaque, isWrite } from '../../../core/calls/effects.ts';
 import { isControl } from '../../../core/calls/transactions.ts';
 import { linkOf } from '../calls/traffic.ts';
 import { factsOf } from '../check/facts.ts';
-import { isVisible, valuesIn } from '../check/rules.ts';
+import { isVisible, unevenIn, valuesIn, varyingIn } from '../check/rules.ts';
 import type { FlowRunner } from '../execute/flows.ts';
 import type { Execution, StepProfile } from '../model.ts';
 
@@ -46,4 +46,14 @@ export function whyUntestable(
     'in memory, in a file or in an embedded database such as SQLite, where no call can be held. Use a database in a container of its own, or an invariant';
   if (changed || observer.observed.size === 0) return `${start}: its data may be ${embedded}`;
   return `\`${step}\` makes no call that writes, and changed no store and no read: if it only reads, add it with \`read\``;
+}
+
+/** Its points are still tried, but they cannot prove much if nothing that the step changes is the same in two runs. */
+export function whyIncomparable(step: string, runs: readonly Execution[]): string | undefined {
+  const [field] = unevenIn(varyingIn(runs));
+  const hasSteadyEffect = runs
+    .flatMap((run) => [...factsOf(run).values()])
+    .some((fact) => fact.source !== 'client' && new Set(valuesIn(runs, fact)).size === 1);
+  if (field === undefined || hasSteadyEffect) return undefined;
+  return `\`${step}\` changes \`${field}\` by another amount in each run, so a lost update would not show: let the flow create its own row, or test it with an invariant`;
 }

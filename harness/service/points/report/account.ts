@@ -10,7 +10,7 @@ import type { Sweep } from '../../../core/test/points.ts';
 import { groupsOf } from '../../../core/util/groups.ts';
 import { refusalOf } from '../../actions/answers.ts';
 import type { Observer } from '../../changes/observer.ts';
-import { isIgnored, isRowCount } from '../check/rules.ts';
+import { isIgnored, isRowCount, unevenIn } from '../check/rules.ts';
 import type { FlowRunner } from '../execute/flows.ts';
 import { type Coverage, describeOmissions, effectOf } from '../learn/coverage.ts';
 import type { Fact, FlowPoint, Profile, StepProfile } from '../model.ts';
@@ -96,7 +96,8 @@ export function accountOfFlows(
   const varying = [...profile.varying.values()]
     .flatMap((facts) => [...facts.values()])
     .filter((fact) => !isIgnored(fact, profile));
-  const unsteady = varying.filter((fact) => fact.stage === 'at once' && isRowCount(fact)).map(({ subject }) => subject);
+  const atOnce = varying.filter(({ stage }) => stage === 'at once');
+  const unsteady = [...atOnce.filter(isRowCount).map(({ subject }) => subject), ...unevenIn(atOnce)];
   const ignored = mapStrings(ignoredIn(profile, varying), mask);
   const unobserved = gapsOf(observer, steps).map(mask);
   const notes = [

@@ -36,6 +36,7 @@ function phraseOf({ source, path, aspect }: Fact, value: string): string {
   const none = {
     answer: 'is not sent',
     count: `got no new ${noun}`,
+    shift: 'moved by no round time',
     sum: 'did not change',
     which: 'changed in at most one row',
     each: 'changed in at most one row',
@@ -49,6 +50,8 @@ function phraseOf({ source, path, aspect }: Fact, value: string): string {
       return value;
     case 'count':
       return `${Number(value) > 0 ? 'got' : 'lost'} ${size} ${noun}${size === 1 ? '' : 's'}`;
+    case 'shift':
+      return `moved ${size} minutes ${Number(value) > 0 ? 'later' : 'earlier'}`;
     case 'sum':
       return `${Number(value) > 0 ? 'rose' : 'fell'} by ${size}`;
     case 'which':
@@ -73,7 +76,7 @@ function ranked(differences: readonly Difference[]): readonly Difference[] {
   const isSeen = (fact: Fact): boolean => (fact.path === '' ? tables.has(fact.subject) : seen.has(fieldOf(fact)));
   const sources = ['provider', 'store', 'client', 'unseen store'];
   const sourceOf = (fact: Fact): string => (isVisible(fact) || isSeen(fact) ? fact.source : 'unseen store');
-  const aspects = ['answer', 'count', 'sum', 'which', 'each', 'repeated', 'added', 'removed'];
+  const aspects = ['answer', 'count', 'shift', 'sum', 'which', 'each', 'repeated', 'added', 'removed'];
   const by = (order: readonly string[], a: string, b: string): number => order.indexOf(a) - order.indexOf(b);
   return differences.toSorted(
     (a, b) =>
