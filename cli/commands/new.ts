@@ -47,6 +47,9 @@ export async function create(context: Context, name: string, flags: Flags): Prom
   if (mechanism !== undefined && flags.workload !== undefined) {
     throw usageError('--workload cannot be combined with --implements, which brings its own.', 'Remove one of them.');
   }
+  if (mechanism?.includes(',')) {
+    throw usageError('--implements takes one mechanism.', 'Start with one, and then list the others in `implements`.');
+  }
   const template = mechanism === undefined ? workloadTemplate(workload) : await contractTemplate(mechanism);
   const port = flags.port === undefined ? undefined : read.wholeNumber(1, 65_535)(flags.port, '--port');
   const containers =

@@ -133,7 +133,7 @@ export const testCommands: Commands = {
       option(
         '--implements <mechanism>',
         "Test the service against this mechanism's failure patterns, such as consensus, lock or rate-limit",
-      ),
+      ).argParser((mechanism, earlier?: string) => (earlier === undefined ? mechanism : `${earlier},${mechanism}`)),
       option(
         '--workload <name>',
         'Start from this workload: actions (your own requests and invariants), register, append, set, deliveries or bank (default: actions with --compose, otherwise register)',

@@ -10,6 +10,7 @@ async function charge(key) {
   const response = await fetch('http://pay.example/', { method: 'POST', headers, signal });
   await response.text();
   if (response.status >= ({ 'throws-on-400': 400, 'ignores-status': 600 }[bug] ?? 500)) throw new Error('failed');
+  return response.status;
 }
 
 const retry = (inner) => async (key) => {
@@ -60,11 +61,11 @@ function bulkhead(inner) {
       throw new Error('full');
     }
     free--;
-    await inner(key).catch((error) => {
+    const status = await inner(key).catch((error) => {
       if (bug !== 'leaks') free++;
       throw error;
     });
-    free++;
+    if (status !== 400 || bug !== 'leaks-on-400') free++;
   };
 }
 

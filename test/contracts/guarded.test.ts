@@ -36,6 +36,7 @@ describe('the contracts retry, circuitBreaker and bulkhead', () => {
     ['long-reset', 'stuck-open', 'outage', ['retry', 'breaker']],
     ['many-trials', 'half-open-herd', 'outage', ['retry', 'breaker']],
     ['leaks', 'leaked-permits', 'pool-refills', ['breaker', 'bulkhead']],
+    ['leaks-on-400', 'leaked-permits', 'pool-refills', ['bulkhead']],
     ['rejection-releases', 'over-capacity', 'pool-refills', ['retry', 'bulkhead']],
     ['waits', 'long-queue', 'queue-fills', ['bulkhead']],
   ])('report the bug %s as %s', async (bug, anomaly, scenario, order) => {

@@ -12,19 +12,19 @@ const tooMany = ({ concurrency, queue = 0 }: Promises): number => 2 * concurrenc
 const poolRefills = scenario<Promises>({
   name: 'pool-refills',
   about:
-    'The dependency hangs under more calls than the pool holds. That is repeated after an error, a closed connection and a timeout.',
-  duration: ({ timeout, service }) => timeout + 4 * (breakerOf(service)?.resetTimeout ?? 0),
+    'The dependency hangs under more calls than the pool holds. That is repeated after HTTP 503, HTTP 400, a closed connection and a timeout.',
+  duration: ({ timeout, service }) => timeout + 5 * (breakerOf(service)?.resetTimeout ?? 0),
   checkers: ({ promises, service }) => [keepsConcurrency(promises), returnsPermits(promises, breakerOf(service))],
   async steps(caller, given) {
     const { call, during, pause } = caller;
     // The first round lasts until waiting calls are rejected, which may also lose or add a permit.
     await fill(caller, given, () => pause(milliseconds(100) + (given.promises.maxWait ?? 0)));
-    for (const kind of ['5xx', 'disconnect', 'timeout'] as const) {
+    for (const kind of ['5xx', 'HTTP 400', 'disconnect', 'timeout'] as const) {
       await closeCircuit(caller, given);
       await during(failures[kind], call);
       await fill(caller, given, () => pause(milliseconds(50)));
     }
-    return `${tooMany(given.promises)} calls filled the pool, and did so again after an error, a closed connection and a request without an answer`;
+    return `${tooMany(given.promises)} calls filled the pool, and did so again after HTTP 503, HTTP 400, a closed connection and a request without an answer`;
   },
 });
 

@@ -17,6 +17,7 @@ import { concurrentMisses, keyRewritten, scan, valueAges } from './scenarios.ts'
  *
  * Always checked: no read returns the value of another key. Concurrent loads, stale reads and evictions are measured, and fail only
  * against a promise. If no read is ever a hit, the result is inconclusive. Many keys that expire together are not tested.
+ * Nor is the age of what is served while the store fails: an expired value is a legal answer then (stale-if-error).
  *
  * @example
  * cache({

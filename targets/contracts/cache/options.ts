@@ -10,7 +10,7 @@ import { count, duration, flag } from '../parts/promises.ts';
 export interface CacheOptions {
   /** The stub behind the cache, such as `'db'`, or one of its routes: `'db GET /items/:id'`. */
   readonly dependency: string;
-  /** The longest time for which a value or an error is served after it was loaded. Include all tiers, jitter, stale-while-revalidate and delayed writes. */
+  /** The longest time for which a value or an error is served after it was loaded, while the store works. Include all tiers, jitter, stale-while-revalidate and delayed writes. */
   readonly ttl?: DurationText;
   /** The most loads of one key that all nodes together have open at once, if a load takes up to 1 s. */
   readonly loadsPerMiss?: number;

@@ -3,6 +3,7 @@ import { nothing } from '../../../harness/core/generators/generators.ts';
 import { situation } from '../../../harness/core/measure/situation.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { ClientFactory, FailurePattern, Scenario, Workload } from '../../../harness/core/model/target.ts';
+import type { Checker } from '../../../harness/core/model/verdict.ts';
 import type { Contract, ContractService, ContractTests } from '../../../harness/service/contracts/contract.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import { type HttpOptions, sessionOptions } from '../../../harness/service/http-session.ts';
@@ -102,14 +103,29 @@ function testsOf<Promises>(
       .filter(({ name }) => !skipped.some((other) => other.name === name))
       .map(({ name, about, plan }) => {
         const planned = plan(given);
-        return { name, about, scenario: scenarioOf(planned, register(name, planned), service) };
+        return { name, about, scenario: scenarioOf(planned, register(name, planned), service, mechanism) };
       });
     return { ...common, controls, contract: { mechanism, symptoms: pattern.symptoms, skipped } };
   };
   return { patterns: patterns.map(patternOf), workloads, clients };
 }
 
-function scenarioOf(plan: Plan, workload: string, { scenario: own, hasLeads }: ContractService): Scenario {
+/** These two hold calls back, so another contract's steps may not get their load through. */
+function situationBeside({ contracts }: ContractService, own: string): Checker {
+  const other = contracts.find(({ mechanism }) => mechanism !== own && ['rate-limit', 'batch'].includes(mechanism));
+  if (other === undefined) return situation;
+  const hint = `\`${functionNameOf(other.mechanism)}\` may have held back the calls: test \`${functionNameOf(own)}\` in a second service that has it turned off`;
+  return {
+    ...situation,
+    check(history) {
+      const verdict = situation.check(history);
+      return verdict.valid === 'unknown' ? { ...verdict, summary: `${verdict.summary}. ${hint}` } : verdict;
+    },
+  };
+}
+
+function scenarioOf(plan: Plan, workload: string, service: ContractService, mechanism: string): Scenario {
+  const { scenario: own, hasLeads } = service;
   const { workload: load, adapt: _, nemeses = [], steps, checkers = [], acceptedCrashes = [], ...tuning } = plan;
   return {
     concurrency: 1,
@@ -125,7 +141,7 @@ function scenarioOf(plan: Plan, workload: string, { scenario: own, hasLeads }: C
     workload,
     faults: [],
     steps: { nemeses, run: steps },
-    checkers: [situation, usableResults, ...checkers, ...own.checkers],
+    checkers: [situationBeside(service, mechanism), usableResults, ...checkers, ...own.checkers],
     acceptedCrashes: [...acceptedCrashes, ...(own.acceptedCrashes ?? [])],
   };
 }

@@ -46,7 +46,8 @@ export const limit = ({ promise, atMost, margin = 0, unit, anomaly, measure }: L
       return measured(valid(promise, `${largest.seen} (\`${promise}\`: not promised).`, details));
     const amount = unit === 'time' ? formatDuration(atMost) : `${formatCount(atMost)} ${unit}`;
     const extra = margin > 0 ? `, plus ${formatDuration(margin)} in transit` : '';
-    const beside = ({ seen }: Measurement): string => `${seen} (\`${promise}\`: promised at most ${amount}${extra})`;
+    const allowed = atMost === 0 && unit !== 'time' ? 'the promise allows none' : `promised at most ${amount}${extra}`;
+    const beside = ({ seen }: Measurement): string => `${seen} (\`${promise}\`: ${allowed})`;
     if (largest.value <= atMost + margin) return measured(valid(promise, `${beside(largest)}.`, details));
     const proof = all.find(
       (one) => one.value - (one.noise ?? (unit === 'time' ? noiseOf(history, one) : 0)) > atMost + margin,

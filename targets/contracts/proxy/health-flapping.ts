@@ -70,25 +70,33 @@ const staysInPool: Checker = {
 
 const oneCheckFails = scenario({
   name: 'one-check-fails',
-  about: 'A single health check of a working backend fails, and calls follow before the next one.',
+  about:
+    'Single health checks of a working backend fail, `fall` times but never in a row. Calls follow each before the next one.',
   needs: [ownCheckPath, { text: 'a `fall` above 1', isMet: ({ promises: { fall = 1 } }) => fall > 1 }],
   cycles: 1,
   checkers: () => [staysInPool],
   async steps(pool) {
     const { promises, busiest, hosts, callsAt, untilUsed, note, now, giveUp } = pool;
+    const { fall = 1 } = promises;
     const missed: Operation[] = [];
+    let [survived, misses] = [0, 0];
     // Some proxies apply `fall` only to network errors, and take an error status at its word.
     let failure = 'close';
-    for (let round = 1; round <= 12; round++) {
+    for (let round = 1; round <= 12 + 3 * fall; round++) {
       const { calls, wasRepeated } = await afterOneFailure(pool, failure);
       if (wasRepeated) failure = 'error';
-      if (callsAt(busiest, 0).some(({ index }) => calls.some((call) => call.index === index)))
-        return `${busiest} got a call between a failed check and the next one`;
+      if (callsAt(busiest, 0).some(({ index }) => calls.some((call) => call.index === index))) {
+        // A proxy that never forgets a failure survives one fewer.
+        if (++survived === fall) return `${busiest} got a call between a failed check and the next one, ${fall} times`;
+        continue;
+      }
+      // A few calls may miss it by chance.
+      if (calls.length >= 3 * hosts.length) survived = 0;
       missed.push(...calls);
-      if (round >= 3 && missed.length >= callsPerBackend * hosts.length) {
-        const seen = `${busiest} got none of the ${missed.length} calls that followed a single failed check, in ${round} tries`;
+      if (++misses >= 3 && missed.length >= callsPerBackend * hosts.length) {
+        const seen = `${busiest} got none of the ${missed.length} calls that followed a single failed check, in ${misses} of ${round} tries`;
         note(removedNote, {
-          because: `Health flapping: ${seen} (\`fall\`: promised ${promises.fall}).`,
+          because: `Health flapping: ${seen} (\`fall\`: promised ${fall} in a row).`,
           operations: missed.map(({ index }) => index),
           at: now(),
         });
