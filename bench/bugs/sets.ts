@@ -12,13 +12,19 @@ export interface Goal {
   readonly searchesLonger?: boolean;
 }
 
-/** `docs/catalogue/hidden-bugs.md` describes each set. */
+/** The nightly suite checks these goals, except that of `practice`. */
 export const goals: Readonly<Record<SetName, Goal>> = {
+  /** Bugs that were reported in real systems, rewritten for three mechanisms. */
   published: { found: 0.9, perMechanism: true, searchesLonger: true },
+  /** Bugs that need a precisely timed crash, a full table or one specific check. */
   subtle: { found: 1, searchesLonger: true },
+  /** Bugs that each need a different kind of check. */
   'weak-spots': { found: 1 },
+  /** Regression tests for the checks and scenarios that were added to find these bugs. */
   'closed-gaps': { found: 1, visible: 1 },
+  /** Written by a model from the node code alone. Misses guide changes to the suite, so the score overstates its power. */
   practice: { found: 0.95, visible: 0.8 },
+  /** Written in the same way, but never used to improve the suite, so that they measure it on unknown bugs. */
   'held-out': { found: 0.95, visible: 0.8 },
 };
 
