@@ -6,10 +6,13 @@ import { breakdownOf } from './breakdown.ts';
 import { asOwnTest, fixtureFinding, fixtureSuite } from './fixtures.ts';
 import { renderFinding } from './html/render.ts';
 
-/** The page of a passing test that has no buggy variant. */
-function pageOf(history: History): string {
+/** The page of passing tests that have no buggy variant. */
+function pageOf(...histories: History[]): string {
   const base = fixtureFinding({ operations: 20 });
-  const finding = asOwnTest(base, { shown: { ...(base.tests[0]?.shown as RunResult), history } });
+  const each = histories.map((history) =>
+    asOwnTest(base, { shown: { ...(base.tests[0]?.shown as RunResult), history } }),
+  );
+  const finding = { ...base, ...each[0], tests: each.flatMap(({ tests }) => tests) };
   return renderFinding(finding, fixtureSuite([finding]));
 }
 
@@ -55,6 +58,11 @@ it('points out a node that never served on the page of a passing test', () => {
   const page = pageOf(history);
   expect(page).toContain('<strong>n2 never served a request during the load.</strong>');
   expect(page).toContain('<tr class="wrong"><td>n2: ✕ never served</td>');
+});
+
+it('does not point out a node that served in another scenario of the page', () => {
+  const other = historyOf({ operations: [ok('write', 1, null, 0, 2, { node: 'n2' })] });
+  expect(pageOf(history, other)).not.toContain('never served a request');
 });
 
 it('does not count the wait for the final reads as time without a success', () => {

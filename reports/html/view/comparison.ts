@@ -9,7 +9,10 @@ import { withCode } from './code.ts';
 export function ComparisonSection({ anomaly }: { anomaly: Anomaly }): VNode | null {
   if (anomaly.comparison === undefined) return null;
   const { requests, statements, runs, rows, remedy } = anomaly.comparison;
-  const heads = (names: readonly string[]) => names.map((name) => html`<th scope="col">${visible(name)}</th>`);
+  const differenceRows = rows.map(
+    ({ subject, cells }) =>
+      html`<tr><th scope="row" class="mono">${visible(subject)}</th>${cells.map((cell, index) => html`<td class=${index === 0 ? 'hit' : undefined}>${visible(cell)}</td>`)}</tr>`,
+  );
   const statementRows = statements.map(({ request, text, fault }) => {
     const content = html`${fault !== undefined && html`<b>${fault}:</b> `}<span class="mono">${visible(text)}</span>`;
     return html`<tr>${requests.map((_, index) => html`<td class=${index === request && fault !== undefined ? 'hit' : undefined}>${index === request && content}</td>`)}</tr>`;
@@ -17,12 +20,13 @@ export function ComparisonSection({ anomaly }: { anomaly: Anomaly }): VNode | nu
   return html`<section class="comparison">
     <h3>${anomaly.name} <span class="quiet mono">${anomaly.id}</span></h3>
     <p>${withCode(anomaly.because)}</p>
-    <table>
-      <thead><tr>${heads(['What differs', ...runs])}</tr></thead>
-      <tbody>${rows.map(({ subject, cells }) => html`<tr><th scope="row" class="mono">${visible(subject)}</th>${cells.map((cell, index) => html`<td class=${index === 0 ? 'hit' : undefined}>${visible(cell)}</td>`)}</tr>`)}</tbody>
-    </table>
-    ${statements.length > 0 && html`<table><thead><tr>${heads(requests)}</tr></thead><tbody>${statementRows}</tbody></table>`}
+    ${table(['What differs', ...runs], differenceRows)}
+    ${table(requests, statementRows)}
     <p><strong>The usual remedy:</strong> ${withCode(remedy)}</p>
     <p class="quiet">Repeat it with <code>--point '${visible(anomaly.point ?? '')}'</code></p>
   </section>` as VNode;
 }
+
+const table = (heads: readonly string[], rows: readonly unknown[]): unknown =>
+  rows.length > 0 &&
+  html`<table><thead><tr>${heads.map((name) => html`<th scope="col">${visible(name)}</th>`)}</tr></thead><tbody>${rows}</tbody></table>`;

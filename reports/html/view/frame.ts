@@ -5,6 +5,7 @@
 
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
+import { groupsOf } from '../../../harness/core/util/groups.ts';
 import type { Cell, FindingPage, FlawPage } from '../../finding-page.ts';
 import { operationsByIndex } from '../../run-page.ts';
 import { statusClass, statusGlyph, statusLabel, statusMeaning } from '../../status.ts';
@@ -24,7 +25,7 @@ export function Head({ page }: { page: FindingPage }): VNode {
     ${flaw?.[flaw.primary] && html`<${CompetingWrite} flaw=${flaw} run=${flaw[flaw.primary]} />`}
     <${TraceLinks} flaw=${flaw} />
     ${page.others.map((other) => html`<p class="meaning">${withCode(other)}</p>`)}
-    ${page.flaws.map((flaw) => html`<${NeverServed} flaw=${flaw} />`)}
+    <${NeverServed} page=${page} />
     ${page.status === 'held' ? null : html`<p class="meaning">${meaningOf(page)}</p>`}
     ${
       page.replay === undefined
@@ -44,10 +45,12 @@ export function Head({ page }: { page: FindingPage }): VNode {
 const meaningOf = ({ status, flaws }: FindingPage): string =>
   flaws.find((flaw) => status === 'broken' && flaw.status === status)?.because ?? statusMeaning(status);
 
-/** A buggy variant may well have such a node, so only a run that is meant to be healthy gets the warning. */
-function NeverServed({ flaw }: { flaw: FlawPage }): VNode | null {
-  const nodes = flaw.hasBuggyVariant ? [] : (flaw.breakdowns.fixed?.nodes ?? []);
-  const names = nodes.filter(({ neverSucceeded }) => neverSucceeded).map(({ name }) => name);
+/** The nodes that served in none of the page's runs. A buggy variant may well have such a node, so its test is left out. */
+function NeverServed({ page }: { page: FindingPage }): VNode | null {
+  const tallies = page.flaws.flatMap((flaw) => (flaw.hasBuggyVariant ? [] : (flaw.breakdowns.fixed?.nodes ?? [])));
+  const names = groupsOf(tallies, ({ name }) => name)
+    .filter((ofNode) => ofNode.every(({ neverSucceeded }) => neverSucceeded))
+    .map(([{ name }]) => name);
   if (names.length === 0) return null;
   return html`<p class="meaning"><strong>${names.join(', ')} never served a request during the load.</strong> See the outcomes by node below.</p>` as VNode;
 }

@@ -274,7 +274,7 @@ function Steps({ counterexample, byIndex }: { counterexample: Counterexample; by
     html`<li><span class="number-mark">${position + 1}</span><div>${operationLine(byIndex, step.operation)}
       <div class="state">state after: <code>${visible(step.state)}</code></div></div></li>` as VNode;
   return html`<div>
-    <p class="quiet">The longest valid order of the operations${key === undefined ? '' : ` on ${key}`} for a ${model}
+    <p class="quiet">The longest valid order of the operations${key === undefined ? '' : ` on ${key}`} for a ${model}${' '}
       (${plural(stations.length, 'step')}), followed by the operations that cannot come next.</p>
     ${
       hidden > 0
