@@ -2,7 +2,7 @@
 import { Command } from 'commander';
 import type { Context, Work } from '../controller/context.ts';
 import { withOffline } from '../controller/options/offline.ts';
-import { commandGroups } from './help/commands.ts';
+import { commandGroups, introduction } from './help/commands.ts';
 import { reportError } from './output/errors.ts';
 
 /** Runs one command line and returns the exit code. It never throws. */
@@ -40,7 +40,7 @@ export async function runProgram(words: readonly string[], context: Context): Pr
 
 const createProgram = ({ version, stdout, stderr }: Context): Command =>
   new Command('pitchpole')
-    .description('Inject faults into a distributed system and check its history for violations.')
+    .description(introduction)
     .version(`pitchpole ${version}`, '-V, --version', 'Print the version')
     .helpOption('-h, --help', 'Show this help')
     .commandsGroup('Help:')

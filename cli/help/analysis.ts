@@ -106,9 +106,9 @@ export const analysisCommands: Commands = {
     load: async () => (await import('../commands/crash.ts')).crash,
   },
   stability: {
-    summary: 'Find metastable failures: overloads that outlast their cause',
+    summary: 'Find overloads that outlast their cause (simulator only)',
     details:
-      "Sweeps the load and the duration of a trigger (the pattern's first fault). For each combination, it shows whether the rate of successful operations recovers after the trigger ends.",
+      "Looks for metastable failures: sweeps the load and the duration of a trigger (the pattern's first fault). For each combination, it shows whether the rate of successful operations recovers after the trigger ends.",
     argument: ['<target|pattern>', 'The target or pattern that provides the nodes, the load and the trigger'],
     options: [
       config,
@@ -127,7 +127,7 @@ export const analysisCommands: Commands = {
     load: async () => (await import('../commands/stability.ts')).stability,
   },
   mutate: {
-    summary: "Measure how many injected bugs a target's tests detect",
+    summary: "Measure how many injected bugs a target's tests detect (simulator only)",
     details:
       "Mutation testing: makes one small change at a time to the target's node code, and runs its patterns until one fails. A mutant that survives points to a missing checker, a missing fault or dead code.",
     argument: ['<target>', 'A target that runs in the simulator'],

@@ -22,7 +22,7 @@ describe('--help', () => {
   const commands = Object.values(commandGroups).flatMap((group) => Object.entries(group));
 
   it('groups the commands, and the flags of `run`', async () => {
-    expect(await output('--help')).toMatch(/^Run tests:\n +run .*\n +test /m);
+    expect(await output('--help')).toMatch(/^Create and run tests:\n +new .*\n +record .*\n +run /m);
     expect(await output('run --help')).toMatch(/^Containers:\n +--image /m);
   });
 

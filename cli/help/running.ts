@@ -1,4 +1,4 @@
-/** The commands that run tests, and those that show and prepare what can be run. */
+/** The commands that create and run tests, and those that show and prepare what can be run. */
 
 import type { Option } from 'commander';
 import { type Help, optionsOf, type SettingName, table } from '../../controller/options/options.ts';
@@ -52,6 +52,55 @@ const helpInTest: Partial<Record<SettingName, Help>> = {
 };
 
 export const testCommands: Commands = {
+  new: {
+    summary: 'Create a config file for your own mechanism or service',
+    details:
+      'Writes pitchpole.config.ts for a service that runs in containers, with example requests to adapt. It never overwrites a config file.',
+    argument: ['<name>', 'The name of the service, in lowercase letters, digits and hyphens'],
+    options: [
+      option('--image <image>', 'Run the nodes from this image (default: the name of the service)'),
+      repeatable('--compose <file>', 'Take the containers from this Compose file instead of an image'),
+      option('--port <port>', 'Send requests to this container port (default: the port in the Compose file, or 8080)'),
+      option(
+        '--nodes <nodes>',
+        'Start this many nodes (default: 1, or as many as the mechanism needs). With --compose, name the services that receive faults, separated by commas (default: all long-running ones)',
+      ),
+      option(
+        '--implements <mechanism>',
+        "Test the service against this mechanism's failure patterns, such as consensus, lock or rate-limit",
+      ).argParser((mechanism, earlier?: string) => (earlier === undefined ? mechanism : `${earlier},${mechanism}`)),
+      option(
+        '--workload <name>',
+        'Start from this workload: actions (your own requests and invariants), register, append, set, deliveries or bank (default: actions with --compose, otherwise register)',
+      ),
+    ],
+    examples: [
+      'pitchpole new kv --implements consensus',
+      'pitchpole new shop --compose compose.yaml',
+      'pitchpole new store --image registry.example/store:1.4 --nodes 3',
+      'pitchpole new shop --compose compose.yaml --compose compose.test.yaml --nodes api,db',
+    ],
+    load: async () => (await import('../commands/new.ts')).create,
+  },
+  record: {
+    summary: 'Create a config file from the requests to your application',
+    details:
+      'Starts the Compose stack, serves its published ports on loopback, and turns the requests that pass into flows. It replays and repairs each flow until it does what was recorded, and checks that twice on a new stack. It never overwrites a file.',
+    argument: [
+      '[command...]',
+      'After `--`: a command that sends requests to a published port or to $BASE_URL (default: you use a browser, and press Enter)',
+    ],
+    options: [
+      repeatable('--compose <file>', 'Use this Compose file (default: the one in this folder)'),
+      option('--har <file>', 'Take the requests from this HAR file. Its hosts are never contacted'),
+      option('--port <port>', 'Send requests to this container port (default: the port in the Compose file)'),
+      option('--name <name>', 'Give the service this name (default: that of the folder)'),
+      option('--output <file>', 'Write this file (default: pitchpole.config.ts)'),
+      ...settings('offline'),
+    ],
+    examples: ['pitchpole record', 'pitchpole record -- npm run test:api', 'pitchpole record --har checkout.har'],
+    load: async () => (await import('../commands/record.ts')).record,
+  },
   run: {
     summary: 'Run fault-injection tests',
     details:
@@ -97,55 +146,6 @@ export const testCommands: Commands = {
       'pitchpole test -w lin-kv --bin ./kv --nemesis partition',
     ],
     load: async () => (await import('../commands/test.ts')).test,
-  },
-  record: {
-    summary: 'Write a config file from the requests of a test or a browser',
-    details:
-      'Starts the Compose stack, serves its published ports on loopback, and turns the requests that pass into flows. It replays and repairs each flow until it does what was recorded, and checks that twice on a new stack. It never overwrites a file.',
-    argument: [
-      '[command...]',
-      'After `--`: a command that sends requests to a published port or to $BASE_URL (default: you use a browser, and press Enter)',
-    ],
-    options: [
-      repeatable('--compose <file>', 'Use this Compose file (default: the one in this folder)'),
-      option('--har <file>', 'Take the requests from this HAR file. Its hosts are never contacted'),
-      option('--port <port>', 'Send requests to this container port (default: the port in the Compose file)'),
-      option('--name <name>', 'Give the service this name (default: that of the folder)'),
-      option('--output <file>', 'Write this file (default: pitchpole.config.ts)'),
-      ...settings('offline'),
-    ],
-    examples: ['pitchpole record', 'pitchpole record -- npm run test:api', 'pitchpole record --har checkout.har'],
-    load: async () => (await import('../commands/record.ts')).record,
-  },
-  new: {
-    summary: 'Create a config file for your own service',
-    details:
-      'Writes pitchpole.config.ts for a service that runs in containers, with example requests to adapt. It never overwrites a config file.',
-    argument: ['<name>', 'The name of the service, in lowercase letters, digits and hyphens'],
-    options: [
-      option('--image <image>', 'Run the nodes from this image (default: the name of the service)'),
-      repeatable('--compose <file>', 'Take the containers from this Compose file instead of an image'),
-      option('--port <port>', 'Send requests to this container port (default: the port in the Compose file, or 8080)'),
-      option(
-        '--nodes <nodes>',
-        'Start this many nodes (default: 1, or as many as the mechanism needs). With --compose, name the services that receive faults, separated by commas (default: all long-running ones)',
-      ),
-      option(
-        '--implements <mechanism>',
-        "Test the service against this mechanism's failure patterns, such as consensus, lock or rate-limit",
-      ).argParser((mechanism, earlier?: string) => (earlier === undefined ? mechanism : `${earlier},${mechanism}`)),
-      option(
-        '--workload <name>',
-        'Start from this workload: actions (your own requests and invariants), register, append, set, deliveries or bank (default: actions with --compose, otherwise register)',
-      ),
-    ],
-    examples: [
-      'pitchpole new kv --implements consensus',
-      'pitchpole new shop --compose compose.yaml',
-      'pitchpole new store --image registry.example/store:1.4 --nodes 3',
-      'pitchpole new shop --compose compose.yaml --compose compose.test.yaml --nodes api,db',
-    ],
-    load: async () => (await import('../commands/new.ts')).create,
   },
 };
 
