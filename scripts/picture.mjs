@@ -1,27 +1,47 @@
-// Creates docs/report.png, the README's screenshot of a finding. Requires `chromium`.
-// Usage: node scripts/picture.mjs <the page of `pitchpole run oscar/races` in test/applications/oscar>
+// Creates the README's two screenshots. Requires `chromium`.
+// Usage: node scripts/picture.mjs <the page of kv/split-brain in examples/raft> <the page of oscar/races in test/applications/oscar>
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { chromium } from 'playwright-core';
 
-const [report] = process.argv.slice(2);
-if (report === undefined) throw new Error('Give the path of a report with a finding, such as oscar-races-docker.html.');
+const [raft, oscar] = process.argv.slice(2);
+if (oscar === undefined) throw new Error('Give two reports: kv-split-brain-docker.html and oscar-races-docker.html.');
 
+const width = 1000;
 const browser = await chromium.launch({
   executablePath: chromiumPath(),
   args: ['--no-sandbox', '--disable-background-networking'],
 });
 try {
-  const page = await browser.newPage({ viewport: { width: 1200, height: 900 }, colorScheme: 'light' });
-  await page.goto(pathToFileURL(report).href);
-  const finding = page.locator('main.live .comparison').first();
-  const { y } = await finding.boundingBox();
-  // The first statements show that both requests read before either wrote.
-  const last = await finding.locator('table').last().locator('tbody tr').nth(4).boundingBox();
-  const clip = { x: 0, y: y - 12, width: 1200, height: last.y + last.height - y + 14 };
-  await page.screenshot({ path: fileURLToPath(new URL('../docs/report.png', import.meta.url)), fullPage: true, clip });
+  const page = await browser.newPage({
+    viewport: { width, height: 900 },
+    deviceScaleFactor: 1.5,
+    colorScheme: 'light',
+  });
+
+  await page.goto(pathToFileURL(raft).href);
+  const timeline = page.locator('main.live .what-happened svg').first().locator('..');
+  await save('stale-read.png', timeline, timeline);
+
+  await page.goto(pathToFileURL(oscar).href);
+  const finding = page.locator('main.live .comparison', { hasText: 'basket_basket got 2 rows' }).first();
+  await save('report.png', finding, finding.locator('table').first());
 } finally {
   await browser.close();
+}
+
+/** Saves the part of the page from the top of one element to the bottom of another. */
+async function save(name, first, last) {
+  const [top, bottom] = [await first.boundingBox(), await last.boundingBox()];
+  const margin = 6;
+  const clip = {
+    x: top.x - margin,
+    y: top.y - margin,
+    width: top.width + 2 * margin,
+    height: bottom.y + bottom.height - top.y + 2 * margin,
+  };
+  const path = fileURLToPath(new URL(`../docs/${name}`, import.meta.url));
+  await first.page().screenshot({ path, fullPage: true, clip });
 }
 
 function chromiumPath() {

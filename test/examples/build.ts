@@ -1,4 +1,4 @@
-/** Builds the examples' images without a registry or Docker Compose: `npx tsx test/examples/build.ts [shop] [payouts]`. */
+/** Builds the examples' images without a registry or Docker Compose: `npx tsx test/examples/build.ts [raft] [shop] [payouts]`. */
 import { buildExample, examples } from './images.ts';
 
 const names = process.argv.length > 2 ? process.argv.slice(2) : examples;

@@ -5,13 +5,13 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { CrashResult } from '../../cli/crash/json.ts';
 import { run } from '../testing/program.ts';
-import { buildExample, type Example, examples, folderOf } from './images.ts';
+import { applications, buildExample, type Example, folderOf } from './images.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'pitchpole-crash-'));
 afterAll(() => rmSync(out, { recursive: true, force: true }));
 
 beforeAll(async () => {
-  for (const example of examples) await buildExample(example);
+  for (const example of applications) await buildExample(example);
 }, 900_000);
 
 async function runWith(example: Example, bug: string, ...words: readonly string[]) {

@@ -17,6 +17,7 @@ import { system as redis } from '../../targets/systems/redis/server.ts';
 import { root } from '../testing/program.ts';
 
 const officialImages = {
+  raft: ['node:lts-slim'],
   shop: ['node:lts-slim', 'postgres:15', 'redis:7'],
   payouts: ['python:3.11-slim', 'mariadb:10.11', 'redis:7'],
 } as const;
@@ -25,6 +26,8 @@ export type Example = keyof typeof officialImages;
 type OfficialImage = (typeof officialImages)[Example][number];
 
 export const examples = Object.keys(officialImages) as Example[];
+/** The examples that have a switch for each bug. */
+export const applications: readonly Example[] = ['shop', 'payouts'];
 export const folderOf = (example: Example): string => join(root, 'examples', example);
 
 /** Its Dockerfile is in stand-ins/. */

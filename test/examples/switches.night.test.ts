@@ -7,13 +7,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { run } from '../testing/program.ts';
-import { buildExample, type Example, examples, folderOf } from './images.ts';
+import { applications, buildExample, type Example, folderOf } from './images.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'pitchpole-examples-'));
 afterAll(() => rmSync(out, { recursive: true, force: true }));
 
 beforeAll(async () => {
-  for (const example of examples) await buildExample(example);
+  for (const example of applications) await buildExample(example);
 }, 900_000);
 
 const runWith = (example: Example, bug: string, ...words: readonly string[]) =>

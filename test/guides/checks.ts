@@ -64,9 +64,21 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
     { command: 'npm ci && npx pitchpole run', in: '../pitchpole', shows: /\d+ PASS\b.* runs/ },
     { command: 'npm cit', exempt: 'It installs what the tests need on the machine, and CI runs it on every commit.' },
     {
+      command: 'npx pitchpole run kv/split-brain --config examples/raft/pitchpole.config.ts',
+      in: '../pitchpole',
+      exit: 1,
+      shows: /leader-in-minority: Stale read/,
+      after: 'FIXED=1 npx pitchpole run kv/split-brain --config examples/raft/pitchpole.config.ts',
+    },
+    {
       command: 'npm install --save-dev ../pitchpole/pitchpole-*.tgz',
       before: 'cd ../pitchpole && npm pack --ignore-scripts',
       ...installs,
+    },
+    {
+      command: 'npx pitchpole new kv --implements consensus --compose compose.yaml',
+      in: 'raft',
+      after: 'npx pitchpole run --list | grep kv/split-brain',
     },
     { command: 'npx pitchpole record -- sh requests.sh', after: "grep -q 'setDone' pitchpole.config.ts" },
     {
@@ -76,10 +88,9 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
       shows: /race\/main\.setDone/,
     },
     {
-      command: 'npx pitchpole run consensus/split-brain -w docker',
+      command: 'npx pitchpole explain consensus/split-brain',
       in: '../pitchpole',
-      narrow: '--variant fixed',
-      shows: /consensus\/split-brain +PASS .* \d+ runs passed/,
+      shows: /pitchpole run consensus\/split-brain/,
     },
     {
       command: 'npx pitchpole run redis --system-config redis.conf',
