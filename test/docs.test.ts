@@ -6,6 +6,7 @@ import { expect, it } from 'vitest';
 import { exitCodes } from '../harness/core/util/errors.ts';
 import { parseHistory } from '../harness/histories/history-file.ts';
 import { displayStatuses, statusLabel } from '../reports/status.ts';
+import { anchorsOf } from '../scripts/docs/markdown.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const pages = [
@@ -17,14 +18,7 @@ const read = (path: string): string => readFileSync(resolve(root, path), 'utf8')
 const withoutCodeBlocks = (text: string): string => text.replace(/^```.*?^```/gms, '');
 const withoutCode = (text: string): string => withoutCodeBlocks(text).replace(/`[^`]*`/g, '');
 
-/** The anchors that GitHub generates: each heading in lowercase, without punctuation, and with hyphens for spaces. */
-const anchorsOf = (text: string): string[] =>
-  [...withoutCodeBlocks(text).matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) =>
-    heading
-      .toLowerCase()
-      .replace(/[^\p{L}\p{N} _-]/gu, '')
-      .replace(/ /g, '-'),
-  );
+const headingsOf = (text: string): string[] => withoutCodeBlocks(text).match(/(?<=^#+ ).*/gm) ?? [];
 
 it.each(pages)('%s has no broken links', (page) => {
   const broken = [...withoutCode(read(page)).matchAll(/\]\(([^)\s]+)\)/g)].flatMap(([, link = '']) => {
@@ -32,7 +26,7 @@ it.each(pages)('%s has no broken links', (page) => {
     const [path = '', anchor] = link.split('#');
     const file = path === '' ? join(root, page) : resolve(root, dirname(page), path);
     if (!existsSync(file)) return [link];
-    return anchor === undefined || anchorsOf(read(file)).includes(anchor) ? [] : [link];
+    return anchor === undefined || anchorsOf(headingsOf(read(file))).includes(anchor) ? [] : [link];
   });
   expect(broken).toEqual([]);
 });

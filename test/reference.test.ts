@@ -8,8 +8,9 @@ import { type Kind, readReference } from '../cli/help/reference.ts';
 import type { Workload } from '../harness/core/model/target.ts';
 import type { JsonObject } from '../harness/core/model/types.ts';
 import { nemeses } from '../nemeses/index.ts';
+import { membersOf } from '../scripts/docs/members.ts';
 import { pages } from '../scripts/docs/pages.ts';
-import { fromRoot, membersOf } from '../scripts/docs/source.ts';
+import { fromRoot } from '../scripts/docs/source.ts';
 import { systems } from '../targets/systems/index.ts';
 import { untestedSystems } from '../targets/systems/untested/index.ts';
 import { workloads } from '../workloads/index.ts';
@@ -56,21 +57,68 @@ it.each(Object.values<Workload>(workloads))('the workload $name documents the op
   expect(documentedOptions('workloads', workload.name)).toEqual([...accessed].sort());
 });
 
-it('the extractor reads inherited members, and refuses a member that it cannot read', () => {
+const referencePage = (name: string): string => readFileSync(fromRoot(`docs/reference/${name}.md`), 'utf8');
+const entriesOf = (page: string): string[] => referencePage(page).split(/^### /m).slice(1);
+
+it('the entry of `Service` has every field that `defineService` accepts', () => {
+  const source = readFileSync(fromRoot('harness/service/service.ts'), 'utf8');
+  const accepted = /const serviceKeys.*?\};/s.exec(source)?.[0].match(/\w+(?=: 0)/g) ?? [];
+  const entry = entriesOf('api').find((text) => text.startsWith('`Service`')) ?? '';
+  const isListed = (key: string): boolean => new RegExp(`^(  (readonly )?|- From .*\`)${key}\\b`, 'm').test(entry);
+  // `composeFile` returns `services`, and `defineService` ignores it.
+  expect(accepted.filter((key) => !isListed(key))).toEqual(['services']);
+});
+
+const standardTypes =
+  /^(Exclude|NonNullable|Omit|Parameters|Partial|Pick|Readonly(Map|Set)?|Record|Required|RequestInit|TemplateStringsArray)$/;
+
+it.each(['api', 'checkers', 'workloads'])('each entry of %s.md defines or links the types that it names', (page) => {
+  // The introduction of the checkers links to these.
+  const general = page === 'checkers' ? entriesOf('api').map((entry) => entry.split('`')[1]) : [];
+  const unexplained = entriesOf(page).flatMap((entry) => {
+    const [text = ''] = entry.split(/^(?:Example:|## )/m);
+    const code = (text.match(/^```ts\n.*?^```|^- `\w+` \(`.*?`\)/gms) ?? [])
+      .join('\n')
+      .replace(/\/\*.*?\*\/|\/\/[^\n]*|'[^'\n]*'/gs, '');
+    const typeParameters =
+      code.match(/^(?:[a-z ]+ |  )\w*<.*?>(?=\(| =| \{|\s+extends)|\[\w+ in |infer \w+/gm)?.join() ?? '';
+    const isExplained = (name: string): boolean =>
+      new RegExp(`^(interface|type|class) ${name}\\b|\\[\`${name}\`\\]\\(`, 'm').test(text) ||
+      new RegExp(`([<[]|, |const |infer )${name}\\b`).test(typeParameters);
+    return [...new Set(code.match(/(?<![\w}])[A-Z][a-z]\w*/g))]
+      .filter(
+        (name) => !(name in globalThis || standardTypes.test(name) || general.includes(name) || isExplained(name)),
+      )
+      .map((name) => `${name} in ${entry.split('\n')[0]}`);
+  });
+  expect(unexplained).toEqual([]);
+});
+
+it('the extractor reads inherited members, and refuses keys that it cannot read', () => {
   const folder = mkdtempSync(join(tmpdir(), 'pitchpole-reference-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = pathToFileURL(join(folder, 'options.ts'));
   writeFileSync(
+    join(folder, 'base.ts'),
+    "export interface Base {\n  /** It's first; {see b. */\n  readonly a: string;\n  b?: number;\n  c(): () => void;\n}",
+  );
+  writeFileSync(
     file,
     [
-      'interface Base {\n  /** First. */\n  readonly a: string;\n  readonly b?: number;\n}',
-      "export interface Child extends Omit<Base, 'b'> {\n  /**\n   * Two\n   * lines.\n   */\n  readonly c?: boolean;\n}",
-      'export interface Nested {\n  readonly d: {\n    e: number;\n  };\n}',
+      "import type * as base from './base.ts';",
+      "interface Child extends Omit<base.Base, 'b' | 'c'> {\n  /**\n   * Two\n   * lines.\n   */\n  readonly d?: boolean;\n}",
+      "type Mixed<T = null> = Partial<Pick<base.Base, 'a' | 'c'>> & {\n  readonly e: {\n    f: T;\n  };\n};",
+      'type Computed = Omit<base.Base, keyof Child>;',
     ].join('\n\n'),
   );
   expect(membersOf({ file, name: 'Child' })).toMatchObject([
-    { name: 'c', type: 'boolean', isRequired: false, text: 'Two lines.' },
-    { name: 'a', type: 'string', isRequired: true, text: 'First.' },
+    { name: 'd', type: 'boolean', isRequired: false, text: 'Two lines.', owner: { name: 'Child' } },
+    { name: 'a', type: 'string', isRequired: true, text: "It's first; {see b.", owner: { name: 'Base' } },
   ]);
-  expect(() => membersOf({ file, name: 'Nested' })).toThrow('spans several lines');
+  expect(membersOf({ file, name: 'Mixed' })).toMatchObject([
+    { name: 'a', isRequired: false },
+    { name: 'c', isRequired: false },
+    { name: 'e', isRequired: true, type: '{ f: T; }' },
+  ]);
+  expect(() => membersOf({ file, name: 'Computed' })).toThrow('must spell out the keys');
 });

@@ -55,15 +55,18 @@ export interface HttpRequests {
   stub(host: string): StubLog;
 }
 
-/** Options of `httpClient`, and of the requests of actions. */
+/** Options of `httpClient`, and a service's `http`. Their defaults differ. */
 export interface HttpOptions {
-  /** Timeout for each request, in milliseconds or as text such as `'2s'`. Default: 1 s. */
+  /**
+   * Timeout for each request, in milliseconds or as text such as `'2s'`. Invariants and `setup` get at least 10 s.
+   * Default: 2 s for actions, and 1 s for `httpClient`. Each contract has a default of its own.
+   */
   readonly timeoutMs?: number | DurationText;
   /** Headers to send with every request, such as `authorization`. */
   readonly headers?: Readonly<Record<string, string>>;
   /**
-   * Treat 202 Accepted as success. Set this if your service makes a request durable before it answers 202, or if your
-   * actions wait for the work to finish. Default: false.
+   * Treat 202 Accepted as success, which is right if your service makes a request durable before it answers. Otherwise the
+   * outcome of such a request is unknown. Default: true for actions, and false for `httpClient` and contracts.
    */
   readonly trustAccepted?: boolean;
   /**

@@ -33,6 +33,7 @@ import { type Users, validateUsers } from './users/login.ts';
 import type { UserContext } from './users/visitors.ts';
 
 export interface Service extends Partial<Pick<System, 'container' | 'helpers' | 'image'>>, ServiceNodes, ServiceStatus {
+  /** The first part of the IDs of its tests, as in `shop/kill`. */
   readonly name: string;
   /**
    * What the simulator runs for each service: `{ api: './src/main.ts' }`. With a Compose file, list only the services whose
@@ -54,7 +55,7 @@ export interface Service extends Partial<Pick<System, 'container' | 'helpers' | 
   setup?(context: UserContext): Promise<unknown>;
   /** The users who send the requests of actions, each with a login and cookies. Default: each request or flow is anonymous. */
   readonly users?: Users;
-  /** Options for the requests of actions, invariants and `setup`. Default: a timeout of 2 s, and 202 counts as accepted. */
+  /** Options for the requests of actions, invariants, `setup` and contracts. An `httpClient` in `clients` has its own. */
   readonly http?: HttpOptions;
   /** A client for each built-in or custom workload to run, such as `register`, `append` or `set`. */
   readonly clients?: Readonly<Record<string, ClientFactory | HttpClient>>;
@@ -66,13 +67,13 @@ export interface Service extends Partial<Pick<System, 'container' | 'helpers' | 
   /** Checkers in addition to the workload's. */
   readonly checkers?: readonly Checker[];
   /**
-   * Record the calls between the containers, such as SQL statements with their values, for the report and for
-   * `pitchpole crash`. Default: true.
+   * Record the calls between the containers, such as SQL statements with their values, for the report. Without them,
+   * `races`, `all-or-nothing` and `pitchpole crash` cannot run. Default: true.
    */
   readonly recordCalls?: boolean;
   /** Overrides for the load, such as `rate`, `duration` and `workloadOptions`. */
   readonly scenario?: Partial<Scenario>;
-  /** Settings that are passed to `container`, to `programs` and to the clients. */
+  /** Settings that are passed to `container`, to `helpers`, to `programs` and to the clients. `--set name=value` changes one. */
   readonly reference?: VariantSettings;
 }
 

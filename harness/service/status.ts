@@ -8,7 +8,7 @@ import { mistake, preview, requireFunction } from './mistakes.ts';
 
 /** The fields of a `Service` that report its status. */
 export interface ServiceStatus extends Pick<System, 'assemble' | 'ready'> {
-  /** An HTTP path that returns 2xx when a node is ready, such as `/health`. */
+  /** An HTTP path that returns 2xx when a client node is ready, such as `/health`. `ready` takes precedence. */
   readonly health?: string;
   /** An HTTP path that returns a client node's state as JSON, such as `/status`, or a function that fetches the state. */
   readonly inspect?: string | System['inspect'];

@@ -3,15 +3,18 @@ import { contracts } from '../../targets/contracts/index.ts';
 import { functionNameOf } from '../../targets/contracts/parts/contract.ts';
 import type { ContractDefinition } from '../../targets/contracts/parts/definition.ts';
 import { testabilityOf } from '../../targets/contracts/parts/testability.ts';
-import { codeBlock, link, page, paragraphs, table } from './markdown.ts';
-import { capitalize, declarationOf, fail, fromRoot, type Member, membersOf, parseDoc } from './source.ts';
+import { linkToApi } from './api.ts';
+import { code, codeBlock, link, page, paragraphs, table } from './markdown.ts';
+import { type Member, membersOf } from './members.ts';
+import { capitalize, declarationOf, fail, fromRoot, parseDoc } from './source.ts';
 
-const code = (text: string): string => `\`${text}\``;
+const withHooks = { file: fromRoot('targets/contracts/parts/client.ts'), name: 'WithHooks' };
 
 export const contractsPage = (): string =>
   page(
     'Contracts',
     "A contract says which mechanism a service [implements](../guides/test-a-mechanism.md). Import its function from `pitchpole`. Durations are text, such as `'2s'`. Operations go into `client`, hooks into `hooks`, and each receives a [`ContractCall`](api.md#contractcall).",
+    table(['Option of a contract with hooks', 'Description'], membersOf(withHooks).map(row)),
     `Mechanisms: ${[...contracts.keys()].map(link).join(', ')}.`,
     ...[...contracts.values()].map(section),
   );
@@ -52,6 +55,7 @@ function section({ mechanism, patterns, promises, operations, hooks = {} }: Cont
     fields('Promise', 'Options', promises.shape),
     fields('Operation', 'Client', operations),
     fields('Hook', 'Hooks', hooks),
+    `${linkToApi(`${capitalize(name)}Options`)} has the types of all fields, inputs and results.`,
     table(
       ['Pattern', 'Scenario', 'Situation', 'Needs'],
       patterns.flatMap((pattern) => {

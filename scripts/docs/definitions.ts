@@ -8,7 +8,9 @@ import { combine, type Owner } from '../../targets/built-ins.ts';
 import { targets } from '../../targets/catalogue.ts';
 import { extensions } from '../../targets/extensions.ts';
 import { workloads } from '../../workloads/index.ts';
+import { apiEntries } from './api.ts';
 import { bullets, codeBlock, link, page, paragraphs, table } from './markdown.ts';
+import { type Member, membersOf } from './members.ts';
 import {
   capitalize,
   type Doc,
@@ -18,13 +20,13 @@ import {
   fromRoot,
   headerOf,
   importsOf,
+  keyOf,
   type Location,
-  type Member,
-  membersOf,
   parseDoc,
   read,
   signatureOf,
 } from './source.ts';
+import { print, supportingTypes } from './types.ts';
 
 interface Entry extends Location, Doc {
   /** The declaration, if the definition is exported by itself. */
@@ -43,6 +45,8 @@ const introductions: Readonly<Record<Kind, string>> = {
     'A checker reads the history of a run and returns a verdict. Each workload brings its own checkers. To add others, import `checkers` from `pitchpole` and list them in the `checkers` of a service or a scenario. For a service, a numeric field of `inspect` serves as the gauge or counter of that name. A checker that needs something which the service does not give is inconclusive, and names it.',
 };
 
+const exported = apiEntries.map(({ declaration }) => keyOf(declaration));
+
 export async function definitionsPage(kind: Kind): Promise<string> {
   const describe = { nemeses: describeNemesis, workloads: describeWorkload, checkers: describeChecker }[kind];
   const entries = await entriesOf(fromRoot(`${kind}/index.ts`), Object.entries(general[kind]));
@@ -57,6 +61,9 @@ export async function definitionsPage(kind: Kind): Promise<string> {
     capitalize(kind),
     introductions[kind],
     "An option whose name ends in `Ms` takes milliseconds, or text such as `'2s'`. `pitchpole explain NAME` prints an entry of this page.",
+    kind === 'checkers'
+      ? 'A type that an entry does not define, such as `History`, is in the [API reference](api.md).'
+      : '',
     table(
       ['Name', 'Description'],
       entries.map((entry) => [link(entry.name), summaryOf(entry)]),
@@ -123,7 +130,7 @@ function describeWorkload(entry: Entry): string {
   const fields = sampleOf(options);
   return paragraphs(
     entry.text,
-    optionList('Options:', options),
+    optionList(options),
     example(entry.example ?? `scenario: { workload: '${entry.name}'${fields && `, workloadOptions: ${fields}`} }`),
   );
 }
@@ -131,14 +138,10 @@ function describeWorkload(entry: Entry): string {
 function describeChecker(entry: Entry): string {
   const options = checkerOptions(entry);
   if (entry.example === undefined && options.some(({ isRequired }) => isRequired)) fail(entry, 'needs an @example');
-  const nested = new Map(options.map(({ type, file }) => [type, { file, name: type }]));
   const access = entry.name.includes('-') ? `['${entry.name}']` : `.${entry.name}`;
   return paragraphs(
     entry.text || fail(entry, 'has no description'),
-    optionList('Options:', options),
-    ...[...nested.values()]
-      .filter(({ file, name }) => read(file).includes(`interface ${name} `))
-      .map((type) => optionList(`Fields of \`${type.name}\`:`, membersOf(type))),
+    optionList(options),
     example(`checkers${access}${entry.example?.replace(/^\w+/, '') ?? `(${sampleOf(options)})`}`),
   );
 }
@@ -157,23 +160,25 @@ function describeExtension(kind: Kind, entry: Entry): string {
   const { name, worlds } = Object.values<Target>(targets).find(owns) ?? fail(entry, 'belongs to no target');
   return paragraphs(
     entry.text || summaryOf(entry) || fail(entry, 'has no description'),
-    kind === 'checkers' && optionList('Options:', checkerOptions(entry)),
+    kind === 'checkers' && optionList(checkerOptions(entry)),
     `Used by the target \`${name}\`:`,
     codeBlock('sh', `npx pitchpole run ${name}${worlds.includes('sim') ? '' : ' -w docker'}`),
   );
 }
 
-const optionList = (title: string, options: readonly Member[]): string =>
-  bullets(
-    title,
-    options.map((option) => {
-      const { name, type, isRequired, text } = option;
-      const isDocumented = text !== '' && (isRequired || text.includes('Default: '));
-      if (!isDocumented) fail(option, 'needs a description and a default');
-      const required = isRequired && !text.includes('Required') ? ' Required.' : '';
-      return `\`${name}\` (\`${type}\`): ${text}${required}`;
-    }),
-  );
+/** The options, and those of their types that the API does not export. */
+function optionList(options: readonly Member[]): string {
+  const items = options.map((option) => {
+    const { name, type, isRequired, text } = option;
+    const isDocumented = text !== '' && (isRequired || text.includes('Default: '));
+    if (!isDocumented) fail(option, 'needs a description and a default');
+    const required = isRequired && !text.includes('Required') ? ' Required.' : '';
+    return `\`${name}\` (\`${type}\`): ${text}${required}`;
+  });
+  const [types = []] = supportingTypes([options.map(({ file, type }) => ({ file, code: type }))], exported);
+  const definitions = paragraphs(...types.map((type) => print(type)));
+  return paragraphs(bullets('Options:', items), definitions && paragraphs('Types:', codeBlock('ts', definitions)));
+}
 
 /** An object literal with the first two options whose default is a literal. */
 function sampleOf(options: readonly Pick<Member, 'name' | 'text'>[]): string {

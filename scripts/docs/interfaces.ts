@@ -1,24 +1,13 @@
-/** The pages of the command line, the config file and the API. */
+/** The pages of the command line and the config file. */
 
 import type { CommandSpec } from '../../cli/help/command.ts';
 import { commandGroups } from '../../cli/help/commands.ts';
 import { longFlagOf, type SettingName, table as settings, variableOf } from '../../controller/options/options.ts';
 import type { Row } from '../../controller/options/row.ts';
-import { entryPoints } from '../../harness/core/util/entry-points.ts';
-import { codeBlock, link, page, paragraphs, table } from './markdown.ts';
-import {
-  declarationOf,
-  fail,
-  fromRoot,
-  headerOf,
-  type Location,
-  membersOf,
-  parseDoc,
-  read,
-  signatureOf,
-} from './source.ts';
-
-const code = (text: string): string => `\`${text}\``;
+import { linkToApi } from './api.ts';
+import { code, codeBlock, link, page, paragraphs, table } from './markdown.ts';
+import { membersOf } from './members.ts';
+import { declarationOf, fail, fromRoot, type Location, parseDoc } from './source.ts';
 
 /** Groups items by key, in the order in which the keys first appear. */
 const groups = <T>(items: readonly T[], keyOf: (item: T) => string): [string, T[]][] =>
@@ -64,7 +53,7 @@ export function configPage(): string {
       [head, 'Type', 'Description'],
       membersOf(at).map((member) => [
         code(member.name),
-        code(member.type),
+        linkToApi(member.type),
         `${member.text || fail(member, 'has no description')}${member.isRequired ? ' Required.' : ''}`,
       ]),
     );
@@ -95,50 +84,5 @@ export function configPage(): string {
       `### ${group}`,
       table(['Key', 'Flag and variable', 'Description', 'Default'], members.map(settingRow)),
     ]),
-  );
-}
-
-export function apiPage(): string {
-  // The list that `api/exports.test.ts` keeps up to date. Deprecated names have a fourth column.
-  const exported = [...read(fromRoot('api/exports.txt')).matchAll(/^(\S+) (value|type) (\w+)$/gm)];
-  return page(
-    'API',
-    'The package also exports its two checker libraries, as `pitchpole/porcupine-ts` and `pitchpole/elle-ts`. Deprecated names are not listed here: your editor shows their replacements.',
-    ...Object.entries(entryPoints).flatMap(([module, file]) => {
-      const [values = [], types = []] = ['value', 'type'].map((kind) =>
-        exported.filter((line) => line[1] === module && line[2] === kind).map(([, , , name = '']) => name),
-      );
-      const { text, example } = parseDoc(headerOf(file));
-      return [
-        paragraphs(`## ${code(module)}`, text, example && codeBlock('ts', example)),
-        `Functions and values: ${values.map(link).join(', ')}.`,
-        ...[...values, ...types].map((name) => exportSection({ file, name }, types)),
-      ];
-    }),
-  );
-}
-
-function exportSection(at: Location, exported: readonly string[]): string {
-  const declaration = declarationOf(at);
-  const { text, example } = parseDoc(declaration.comment);
-  const [, namespace] = /^\* as \w+ from '(.+)'/.exec(declaration.code) ?? [];
-  const signature = signatureOf(declaration.code);
-  // Also show the functions of a namespace, and options whose type has no section of its own.
-  const related =
-    namespace === undefined
-      ? (signature?.match(/\b[A-Z]\w+Options\b/g) ?? []).filter((name) => !exported.includes(name))
-      : [...text.matchAll(/`(\w+)`/g)].map(([, name = '']) => name);
-  const file = new URL(namespace ?? '', declaration.file);
-  const shown = paragraphs(
-    /^(interface|type) /.test(declaration.code) ? declaration.code : signature,
-    ...related
-      .map((name) => declarationOf({ file, name }))
-      .map(({ comment = '', code }) => comment + (signatureOf(code) ?? code)),
-  );
-  return paragraphs(
-    `### ${code(at.name)}`,
-    text || fail(at, 'has no doc comment'),
-    shown && codeBlock('ts', shown),
-    example && paragraphs('Example:', codeBlock('ts', example)),
   );
 }

@@ -1,6 +1,7 @@
+import { apiPage } from './api.ts';
 import { contractsPage, patternsPage } from './contracts.ts';
 import { definitionsPage } from './definitions.ts';
-import { apiPage, cliPage, configPage } from './interfaces.ts';
+import { cliPage, configPage } from './interfaces.ts';
 
 /** The generator of each page, by its path from the repository root. */
 export const pages: Readonly<Record<string, () => string | Promise<string>>> = {

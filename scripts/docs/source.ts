@@ -13,12 +13,9 @@ export interface Doc {
   readonly example: string | undefined;
 }
 
-export interface Member {
-  readonly name: string;
-  readonly type: string;
-  readonly isRequired: boolean;
-  readonly text: string;
-  readonly file: URL;
+export interface Declaration extends Location {
+  readonly comment: string | undefined;
+  readonly code: string;
 }
 
 /** A regular expression that captures an optional doc comment. */
@@ -27,9 +24,18 @@ export const docComment = String.raw`(/\*\*(?:(?!\*/)[^])*\*/\s*)?`;
 export const fromRoot = (path: string): URL => new URL(`../../${path}`, import.meta.url);
 export const read = (file: URL): string => readFileSync(file, 'utf8');
 
+/** Identifies a declaration. Types in different files may have the same name. */
+export const keyOf = ({ file, name }: Location): string => `${file.href}#${name}`;
+
 export function fail({ file, name }: Location, problem: string): never {
   throw new Error(`${file.pathname}: \`${name}\` ${problem}.`);
 }
+
+/** Replaces comments and the contents of strings with spaces, so that a search finds only code, at its original index. */
+export const masked = (code: string): string =>
+  code.replace(/\/\*.*?\*\/|\/\/[^\n]*|'([^'\n]*)'/gs, (all, text?: string) =>
+    text === undefined ? ' '.repeat(all.length) : `'${' '.repeat(text.length)}'`,
+  );
 
 export function parseDoc(comment = ''): Doc {
   const body = comment.replace(/^\/\*\*\s|\s*\*\/\s*$/g, '').replace(/^ *\* ?/gm, '');
@@ -55,39 +61,64 @@ export const capitalize = (text: string): string => text.charAt(0).toUpperCase()
 export const headerOf = (file: URL): string | undefined =>
   new RegExp(`^${docComment}(?:(?<=\n\n)|(?=import ))`).exec(read(file))?.[1];
 
-/** The relative imports and re-exports of a file. `name` is the name in this file, and `source` the original. */
+/** The file of a relative import, or of a checker library such as `pitchpole/elle-ts`. */
+function resolve(from: string, file: URL): URL {
+  const [, library] = /^pitchpole\/(\w+)-ts$/.exec(from) ?? [];
+  return library === undefined ? new URL(from, file) : fromRoot(`checkers/${library}/src/index.ts`);
+}
+
+/** What a file imports and re-exports from this repository. `name` is the name in this file, and `source` the original. */
 export function importsOf(
   file: URL,
 ): (Location & { readonly source: Location; readonly comment: string | undefined })[] {
   const specifier = new RegExp(String.raw`${docComment}(?:type )?(\w+)(?: as (\w+))?`, 'g');
-  return [...read(file).matchAll(/^(?:import|export) (?:type )?\{([^}]*)\} from '(\..+)'/gm)].flatMap(
+  return [...read(file).matchAll(/^(?:import|export) (?:type )?\{([^}]*)\} from '(\..+|pitchpole\/\w+-ts)'/gm)].flatMap(
     ([, list = '', from = '']) =>
       [...list.matchAll(specifier)].map(([, comment, original = '', name = original]) => ({
         file,
         name,
         comment,
-        source: { file: new URL(from, file), name: original },
+        source: { file: resolve(from, file), name: original },
       })),
   );
 }
 
+export const declarationOf = (at: Location): Declaration => findDeclaration(at) ?? fail(at, 'is not declared');
+
+const declarations = new Map<string, Declaration | undefined>();
+
 /** Finds a top-level declaration, following imports and re-exports. A comment on a re-export wins. */
-export function declarationOf(
-  at: Location,
-): Location & { readonly comment: string | undefined; readonly code: string } {
-  const head = String.raw`(?:async )?(?:const|function|class|interface|type|\* as) ${at.name}\b`;
-  const indentedLines = String.raw`(?:\n+[ })\]>].*)*`;
-  const match = new RegExp(`${docComment}(?:^//.*\n)*^(?:export )?(${head}.*${indentedLines})`, 'm').exec(
-    read(at.file),
-  );
-  if (match) return { file: at.file, name: at.name, comment: match[1], code: match[2] ?? '' };
-  const { source, comment } = importsOf(at.file).find(({ name }) => name === at.name) ?? fail(at, 'is not declared');
-  const declaration = declarationOf(source);
-  return { ...declaration, comment: comment ?? declaration.comment };
+export function findDeclaration(at: Location): Declaration | undefined {
+  const key = keyOf(at);
+  if (!declarations.has(key)) declarations.set(key, declaredIn(at) ?? importedInto(at));
+  return declarations.get(key);
 }
 
-/** A function's declaration without its body, or undefined if `code` is not a function. */
+function declaredIn({ file, name }: Location): Declaration | undefined {
+  const head = String.raw`(?:async )?(?:const|function|class|interface|type|\* as) ${name}\b`;
+  const indentedLines = String.raw`(?:\n+[ })\]>].*)*`;
+  const match = new RegExp(`${docComment}(?:^//.*\n)*^(?:export )?(${head}.*${indentedLines})`, 'm').exec(read(file));
+  return match ? { file, name, comment: match[1], code: match[2] ?? '' } : undefined;
+}
+
+function importedInto({ file, name }: Location): Declaration | undefined {
+  const named = importsOf(file).find((one) => one.name === name);
+  if (named !== undefined) {
+    const declaration = declarationOf(named.source);
+    return { ...declaration, comment: named.comment ?? declaration.comment };
+  }
+  // `model.Finding` comes from `import * as model`, and a plain name may come from any `export *`.
+  const [namespace, member] = name.split('.');
+  const statement = member === undefined ? 'export (?:type )?[*]' : `import (?:type )?[*] as ${namespace}`;
+  return [...read(file).matchAll(new RegExp(`^${statement} from '([.].+)'`, 'gm'))]
+    .map(([, from = '']) => findDeclaration({ file: resolve(from, file), name: member ?? name }))
+    .find(Boolean);
+}
+
+/** A function or a class's constructor without its body, or undefined if `code` is neither. */
 export function signatureOf(code: string): string | undefined {
+  const [ofClass] = /^class .*?\n {2}constructor\(.*?\)(?= \{\n)/s.exec(code) ?? [];
+  if (ofClass !== undefined) return `${ofClass};\n}`;
   if (!/^(async )?function |^const \w+ =\s+(async )?[<(]/.test(code)) return undefined;
   let depth = 0;
   for (const { 0: token, index } of code.matchAll(/ =>| \{\n|[;([{<>}\])]/g)) {
@@ -97,28 +128,4 @@ export function signatureOf(code: string): string | undefined {
     if (token !== ' =>' && token !== ';') depth += /[([{<]/.test(token) ? 1 : -1;
   }
   return undefined;
-}
-
-/** The members of an interface, including inherited ones. Supports `Pick` and `Omit` of one key. */
-export function membersOf(at: Location): Member[] {
-  const { file, code } = declarationOf(at);
-  const [, bases = '', body = ''] =
-    /^interface \w+(?:<\w+>)?(?:\s+extends ([^{]+))?\s*\{(.*)/s.exec(code) ?? fail(at, 'is not an interface');
-  const own = [
-    ...body.matchAll(new RegExp(String.raw`${docComment}^  (?:readonly )?(\w+)(\?)?(?:: )?(.+);$`, 'gm')),
-  ].map(([, comment, name = '', optional, type = '']) => ({
-    name,
-    type: type.replace(/readonly | \| undefined/g, ''),
-    isRequired: optional === undefined,
-    text: parseDoc(comment).text,
-    file,
-  }));
-  if (own.length !== (body.match(/^ {2}\w/gm)?.length ?? 0)) fail(at, 'has a member that spans several lines');
-  const inherited = [...bases.matchAll(/(?:(Pick|Omit)<)?(\w+)(?:, '(\w+)'>|<\w+>)?/g)].flatMap(
-    ([, filter, base = '', key]) =>
-      membersOf({ file, name: base }).filter(
-        ({ name }) => filter === undefined || (name === key) === (filter === 'Pick'),
-      ),
-  );
-  return [...own, ...inherited.filter(({ name }) => !own.some((member) => member.name === name))];
 }

@@ -49,7 +49,9 @@ export interface FaultRule {
 export interface Scenario {
   /** Default: the target's `defaultNodes`. */
   readonly nodes?: number;
+  /** The name of a built-in workload, or of one in the config file. */
   readonly workload: string;
+  /** The workload's options, such as `{ readShare: 0.8 }`. `pitchpole explain <workload>` lists them. */
   readonly workloadOptions?: JsonObject;
   /** The number of clients. */
   readonly concurrency: number;
@@ -57,9 +59,9 @@ export interface Scenario {
   readonly rate: number;
   /** The duration of the load. */
   readonly duration: Nanos;
-  /** The quiet time between the last heal and the final reads. */
+  /** The quiet time between the last heal and the final reads. Default for `defineService`: 1 s. */
   readonly settle: Nanos;
-  /** How often each node's state is sampled. */
+  /** How often each node's state is sampled. Default for `defineService`: 250 ms with `inspect`, otherwise 1 s. */
   readonly observeEvery: Nanos;
   /** Checked at every step of every node in the simulator. Requires the `invariants` checker. */
   readonly rules?: Rules;
