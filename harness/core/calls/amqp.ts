@@ -2,45 +2,74 @@
  * AMQP 0-9-1, as RabbitMQ speaks it. The calls are what moves a message: a publish, a delivery, a get, an acknowledgement
  * and the end of a transaction. Logins, heartbeats, declarations and subscriptions are not calls.
  */
-import { type Bytes, bigEndian, type Cursor, cursorOf, isBinary, type Parser, textOf } from './bytes.ts';
-import { shownHeaders } from './http.ts';
-import { type Exchange, type Exchanges, labelWith, maxExcerpt, type Parsers, remember } from './protocol.ts';
+import { type Method, type MethodName, readFrames, shortString, sizes } from './amqp-frames.ts';
+import type { Cursor } from './bytes.ts';
+import { type DecodedReply, type Exchange, type Exchanges, labelWith, type Parsers, remember } from './protocol.ts';
 
 export const amqpGreeting = 'AMQP\0\0\x09\x01';
 
-const frames = { method: 1, header: 2, body: 3, heartbeat: 8 };
-const frameEnd = '\xce';
+/** Reads the frames in each direction, and passes each method to its handler along with the state of its channel. */
+export function amqp(exchanges: Exchanges, isMidway: boolean): Parsers {
+  const channels = new Map<number, Channel>();
+  const dispatchTo =
+    (handlers: Handlers) =>
+    (method: Method): void => {
+      const channel = channels.get(method.channelId) ?? openChannel(channels, method.channelId);
+      handlers[method.name]?.(method, { exchanges, channels, channel });
+    };
+  return {
+    requests: readFrames(exchanges, dispatchTo(fromClient), isMidway ? 0 : amqpGreeting.length),
+    replies: readFrames(exchanges, dispatchTo(fromBroker), 0),
+  };
+}
 
-/** Whether the bytes begin with a whole method or heartbeat. */
-export const isAmqpFrame = (bytes: Bytes): boolean =>
-  [frames.method, frames.heartbeat].includes(bytes.charCodeAt(0)) && bytes[7 + bigEndian(bytes, 3, 4)] === frameEnd;
+type Handlers = Readonly<Partial<Record<MethodName, (method: Method, session: Session) => void>>>;
 
-/** By class ID and method ID. */
-const methods: Readonly<Record<string, string>> = {
-  '10.50': 'connection.close',
-  '20.10': 'channel.open',
-  '20.40': 'channel.close',
-  '60.20': 'basic.consume',
-  '60.40': 'basic.publish',
-  '60.50': 'basic.return',
-  '60.60': 'basic.deliver',
-  '60.70': 'basic.get',
-  '60.71': 'basic.get-ok',
-  '60.72': 'basic.get-empty',
-  '60.80': 'basic.ack',
-  '60.90': 'basic.reject',
-  '60.120': 'basic.nack',
-  '85.10': 'confirm.select',
-  '90.20': 'tx.commit',
-  '90.21': 'tx.commit-ok',
-  '90.30': 'tx.rollback',
-  '90.31': 'tx.rollback-ok',
+const fromClient: Handlers = {
+  'channel.open': ({ channelId }, { channels }) => openChannel(channels, channelId),
+  'confirm.select': enableConfirms,
+  'basic.publish': publish,
+  'basic.consume': consume,
+  'basic.get': get,
+  'basic.ack': acknowledge,
+  'basic.nack': acknowledge,
+  'basic.reject': acknowledge,
+  'tx.commit': endTransaction,
+  'tx.rollback': endTransaction,
 };
 
-interface Message {
-  /** The exchange, or the queue if the message went through the default exchange. */
-  readonly source: string;
-  readonly text: string;
+const fromBroker: Handlers = {
+  'basic.deliver': deliver,
+  'basic.get-ok': answerGet,
+  'basic.get-empty': answerWith({ text: 'no message', isEmpty: true }),
+  'basic.return': returnPublish,
+  'basic.ack': confirmWith({ text: 'confirmed' }),
+  'basic.nack': confirmWith({ text: 'refused', isError: true }),
+  'tx.commit-ok': answerWith({ text: 'ok' }),
+  'tx.rollback-ok': answerWith({ text: 'ok' }),
+  'channel.close': (method, { exchanges, channel }) => failOpenCalls(method, exchanges, [channel]),
+  'connection.close': (method, { exchanges, channels }) => failOpenCalls(method, exchanges, channels.values()),
+};
+
+type Flag = 'noLocal' | 'noAck' | 'multiple' | 'requeue' | 'redelivered';
+
+/** A method's flags share one octet, with the first in the lowest bit. */
+const flagOrder: Readonly<Partial<Record<MethodName, readonly Flag[]>>> = {
+  'basic.consume': ['noLocal', 'noAck'],
+  'basic.get': ['noAck'],
+  'basic.ack': ['multiple'],
+  'basic.nack': ['multiple', 'requeue'],
+  'basic.reject': ['requeue'],
+  'basic.deliver': ['redelivered'],
+  'basic.get-ok': ['redelivered'],
+};
+
+interface Session {
+  /** The connection's calls. They have nothing to do with AMQP's exchanges. */
+  readonly exchanges: Exchanges;
+  readonly channels: Map<number, Channel>;
+  /** That of the current method. */
+  readonly channel: Channel;
 }
 
 interface Channel {
@@ -48,196 +77,148 @@ interface Channel {
   published?: number;
   /** False if the broker expects no acknowledgements, so that deliveries need not be remembered. */
   acknowledges?: boolean;
+  /** Publishes, by delivery tag. */
   readonly unconfirmed: Map<number, Exchange>;
+  /** Deliveries, by delivery tag. */
   readonly unacknowledged: Map<number, Message>;
   /** The get, commit or rollback that awaits its reply. */
   waiting?: Exchange;
 }
 
-interface Session {
-  readonly exchanges: Exchanges;
-  readonly channels: Map<number, Channel>;
+interface Message {
+  /** The exchange, or the queue if the message went through the default exchange. */
+  readonly source: string;
+  readonly text: string;
 }
 
-/** If content follows the method, returns the function that takes its text. */
-type OnMethod = (session: Session, number: number, name: string, fields: Cursor) => OnContent | undefined;
-type OnContent = (content: string) => void;
+/** A client may reuse the ID of a closed channel. Its tags then start at 1 again. */
+function openChannel(channels: Map<number, Channel>, id: number): Channel {
+  const channel: Channel = { unconfirmed: new Map(), unacknowledged: new Map() };
+  remember(channels, id, channel);
+  return channel;
+}
 
-export function amqp(exchanges: Exchanges, isMidway: boolean): Parsers {
-  const session: Session = { exchanges, channels: new Map() };
-  return {
-    requests: readFrames(session, onRequest, isMidway ? 0 : amqpGreeting.length),
-    replies: readFrames(session, onReply, 0),
+function enableConfirms(_: Method, { channel }: Session): void {
+  channel.published ??= 0;
+}
+
+/** `basic.publish orders created`. It gets a reply only with confirms, where the third publish has the tag 3. */
+function publish({ name, fields, onContent }: Method, { exchanges, channel }: Session): void {
+  fields.bytes(sizes.short); // reserved
+  const route = readRoute(fields);
+  onContent((content) => {
+    const label = labelWith(name, route.source);
+    const request = `${name} ${route.text}${content}`;
+    if (channel.published === undefined) exchanges.send(label, request);
+    else channel.unconfirmed.set(++channel.published, exchanges.open(label, request));
+  });
+}
+
+/** A subscription is no call, but it says whether acknowledgements will follow. */
+function consume(method: Method, { channel }: Session): void {
+  const { fields } = method;
+  fields.bytes(sizes.short); // reserved
+  shortString(fields); // queue
+  shortString(fields); // consumer tag
+  channel.acknowledges ||= !readFlags(method).includes('noAck');
+}
+
+/** `basic.get jobs`, which is answered by `basic.get-ok` or `basic.get-empty`. */
+function get(method: Method, { exchanges, channel }: Session): void {
+  const { name, fields } = method;
+  fields.bytes(sizes.short); // reserved
+  const queue = shortString(fields);
+  channel.acknowledges ||= !readFlags(method).includes('noAck');
+  channel.waiting = exchanges.open(labelWith(name, queue), `${name} ${queue}`);
+}
+
+const maxShownMessages = 10;
+
+/** `basic.nack 7 requeue`, then its messages, because the tag alone would not show which request it belongs to. */
+function acknowledge(method: Method, { exchanges, channel }: Session): void {
+  const { name, fields } = method;
+  const tag = fields.number(sizes.longLong);
+  const flags = readFlags(method);
+  const newestFirst = take(channel.unacknowledged, tag, flags).reverse();
+  const heading = `${name} ${tag}${flags.includes('requeue') ? ' requeue' : ''}`;
+  const texts = newestFirst.slice(0, maxShownMessages).map(({ text }) => text);
+  exchanges.send(labelWith(name, newestFirst[0]?.source), [heading, ...texts].join('\n'));
+}
+
+function endTransaction({ name }: Method, { exchanges, channel }: Session): void {
+  channel.waiting = exchanges.open(name, name);
+}
+
+/** `basic.deliver jobs`: the broker sends a message to a subscriber. */
+function deliver(method: Method, { exchanges, channel }: Session): void {
+  shortString(method.fields); // consumer tag
+  receive(method, channel, ({ source, text }) => exchanges.push(labelWith(method.name, source), text));
+}
+
+function answerGet(method: Method, { exchanges, channel }: Session): void {
+  receive(method, channel, ({ text }) => exchanges.end(channel.waiting, { text }));
+}
+
+/** Reads a message from the broker, such as `redelivered orders created`, and keeps it for its acknowledgement. */
+function receive(method: Method, channel: Channel, report: (message: Message) => void): void {
+  const tag = method.fields.number(sizes.longLong);
+  const prefix = readFlags(method).includes('redelivered') ? 'redelivered ' : '';
+  const { source, text } = readRoute(method.fields);
+  method.onContent((content) => {
+    if (channel.acknowledges !== false) remember(channel.unacknowledged, tag, { source, text: text + content });
+    report({ source, text: prefix + text + content });
+  });
+}
+
+/** Makes a handler that ends the waiting get, commit or rollback. */
+function answerWith(reply: DecodedReply) {
+  return (_: Method, { exchanges, channel }: Session): void => exchanges.end(channel.waiting, reply);
+}
+
+/** Makes a handler that ends the publishes that a tag stands for. */
+function confirmWith(reply: DecodedReply) {
+  return (method: Method, { exchanges, channel }: Session): void => {
+    const tag = method.fields.number(sizes.longLong);
+    for (const call of take(channel.unconfirmed, tag, readFlags(method))) exchanges.end(call, reply);
   };
 }
 
-function channelOf({ channels }: Session, number: number): Channel {
-  if (!channels.has(number)) remember(channels, number, { unconfirmed: new Map(), unacknowledged: new Map() });
-  return channels.get(number) as Channel;
+/** `returned: 312 NO_ROUTE`. A return has no tag, but it comes before the confirm of its message. */
+function returnPublish({ fields }: Method, { exchanges, channel }: Session): void {
+  const reason = readReason(fields);
+  const heading = `basic.publish ${readRoute(fields).text}`;
+  const isReturned = ({ request, isError }: Exchange): boolean => !isError && request.split('\n', 1)[0] === heading;
+  exchanges.end([...channel.unconfirmed.values()].find(isReturned), { text: `returned: ${reason}`, isError: true });
 }
 
-const onRequest: OnMethod = (session, number, name, fields) => {
-  const { exchanges, channels } = session;
-  if (name === 'channel.open') channels.delete(number);
-  const channel = channelOf(session, number);
-  if (name === 'basic.publish') {
-    fields.bytes(2);
-    const { source, text } = routeOf(fields);
-    return (content) => {
-      const [label, request] = [labelWith(name, source), `${name} ${text}${content}`];
-      if (channel.published === undefined) exchanges.send(label, request);
-      else channel.unconfirmed.set(++channel.published, exchanges.open(label, request));
-    };
+/** The broker reports an error such as `404 NOT_FOUND` by closing the channel or the connection. */
+function failOpenCalls({ fields }: Method, exchanges: Exchanges, closed: Iterable<Channel>): void {
+  const reply = { text: readReason(fields), isError: true };
+  for (const { waiting, unconfirmed } of closed) {
+    for (const call of [waiting, ...unconfirmed.values()]) exchanges.end(call, reply);
+    unconfirmed.clear();
   }
-  if (name === 'confirm.select') channel.published ??= 0;
-  else if (name === 'basic.consume') {
-    const [_reserved, _queue, _consumer, bits] = [fields.bytes(2), fields.sized(1), fields.sized(1), fields.number(1)];
-    channel.acknowledges ||= (bits & 2) === 0;
-  } else if (name === 'basic.get') {
-    const [_reserved, queue, bits] = [fields.bytes(2), textOf(fields.sized(1)), fields.number(1)];
-    channel.acknowledges ||= bits === 0;
-    channel.waiting = exchanges.open(labelWith(name, queue), `${name} ${queue}`);
-  } else if (name === 'tx.commit' || name === 'tx.rollback') channel.waiting = exchanges.open(name, name);
-  else if (/^basic\.(n?ack|reject)$/.test(name)) {
-    const [tag, bits] = [fields.number(8), fields.number(1)];
-    const isRequeued = (bits & (name === 'basic.reject' ? 1 : 2)) !== 0;
-    // The tag alone would not show which request the acknowledgement belongs to.
-    const messages = take(channel.unacknowledged, tag, name !== 'basic.reject' && (bits & 1) !== 0).reverse();
-    const texts = messages.slice(0, 10).map(({ text }) => `\n${text}`);
-    exchanges.send(
-      labelWith(name, messages[0]?.source),
-      `${name} ${tag}${isRequeued ? ' requeue' : ''}${texts.join('')}`,
-    );
-  }
-  return undefined;
-};
-
-const onReply: OnMethod = (session, number, name, fields) => {
-  const { exchanges, channels } = session;
-  const channel = channelOf(session, number);
-  if (name === 'basic.deliver' || name === 'basic.get-ok') {
-    if (name === 'basic.deliver') fields.sized(1);
-    const [tag, redelivered] = [fields.number(8), fields.number(1) === 0 ? '' : 'redelivered '];
-    const { source, text } = routeOf(fields);
-    return (content) => {
-      if (channel.acknowledges !== false) remember(channel.unacknowledged, tag, { source, text: text + content });
-      if (name === 'basic.deliver') exchanges.push(labelWith(name, source), redelivered + text + content);
-      else exchanges.end(channel.waiting, { text: redelivered + text + content });
-    };
-  }
-  if (name === 'basic.return') {
-    const reason = reasonOf(fields);
-    const route = `basic.publish ${routeOf(fields).text}`;
-    // A return has no tag, but it comes before the confirm of its message.
-    const isReturned = ({ request, isError }: Exchange): boolean => !isError && request.split('\n', 1)[0] === route;
-    exchanges.end([...channel.unconfirmed.values()].find(isReturned), { text: `returned: ${reason}`, isError: true });
-  } else if (name === 'basic.ack' || name === 'basic.nack') {
-    const reply = name === 'basic.ack' ? { text: 'confirmed' } : { text: 'refused', isError: true };
-    for (const one of take(channel.unconfirmed, fields.number(8), (fields.number(1) & 1) !== 0))
-      exchanges.end(one, reply);
-  } else if (name === 'basic.get-empty') exchanges.end(channel.waiting, { text: 'no message', isEmpty: true });
-  else if (name.endsWith('-ok')) exchanges.end(channel.waiting, { text: 'ok' });
-  else if (name.endsWith('.close')) {
-    const reply = { text: reasonOf(fields), isError: true };
-    for (const { waiting, unconfirmed } of name === 'channel.close' ? [channel] : channels.values()) {
-      for (const one of [waiting, ...take(unconfirmed, 0, true)]) exchanges.end(one, reply);
-    }
-  }
-  return undefined;
-};
-
-const reasonOf = (fields: Cursor): string => `${fields.number(2)} ${textOf(fields.sized(1))}`;
-
-/** Reads an exchange and a routing key. */
-function routeOf(fields: Cursor): Message {
-  const [exchange, key] = [textOf(fields.sized(1)), textOf(fields.sized(1))];
-  return { source: exchange || key, text: `${exchange} ${key}`.trim() };
 }
 
-/** Removes the item with this tag, or all up to it. Then 0 stands for all. */
-function take<Item>(items: Map<number, Item>, tag: number, isMultiple: boolean): Item[] {
-  const tags = isMultiple ? [...items.keys()].filter((other) => other <= tag || tag === 0) : [tag];
+/** The flags that are set. */
+function readFlags({ name, fields }: Method): Flag[] {
+  const octet = fields.number(sizes.octet);
+  return (flagOrder[name] ?? []).filter((_, bit) => (octet & (1 << bit)) !== 0);
+}
+
+const readReason = (fields: Cursor): string => `${fields.number(sizes.short)} ${shortString(fields)}`;
+
+/** `orders created`, or just `jobs` for the default exchange, which has no name. */
+function readRoute(fields: Cursor): Message {
+  const exchange = shortString(fields);
+  const routingKey = shortString(fields);
+  return { source: exchange || routingKey, text: `${exchange} ${routingKey}`.trim() };
+}
+
+/** Removes and returns the item with this tag. With `multiple`, 3 stands for the tags 1 to 3, and 0 for all. */
+function take<Item>(items: Map<number, Item>, tag: number, flags: readonly Flag[]): Item[] {
+  const tags = flags.includes('multiple') ? [...items.keys()].filter((other) => other <= tag || tag === 0) : [tag];
   const taken = tags.flatMap((one) => items.get(one) ?? []);
   for (const one of tags) items.delete(one);
   return taken;
-}
-
-/** A message whose frames have not all arrived. Those of other channels may come between them. */
-interface Content {
-  readonly onContent: OnContent;
-  properties: string;
-  size: number;
-  received: number;
-  start: Bytes;
-}
-
-function* readFrames(session: Session, onMethod: OnMethod, skipped: number): Parser {
-  yield skipped;
-  const contents = new Map<number, Content>();
-  while (!session.exchanges.isFull()) {
-    const header = cursorOf(yield 7);
-    const [type, number, size] = [header.number(1), header.number(2), header.number(4)];
-    if (!Object.values(frames).includes(type)) return;
-    const payload = yield size;
-    if ((yield 1) !== frameEnd) return;
-    const [fields, content] = [cursorOf(payload), contents.get(number)];
-    if (type === frames.method) {
-      const onContent = onMethod(session, number, methods[`${fields.number(2)}.${fields.number(2)}`] ?? '', fields);
-      if (onContent) remember(contents, number, { onContent, properties: '', size: 0, received: 0, start: '' });
-    } else if (content !== undefined && type !== frames.heartbeat) {
-      if (type === frames.header) {
-        content.size = bigEndian(fields.bytes(12), 4, 8);
-        content.properties = propertiesOf(fields);
-      } else {
-        content.received += size;
-        content.start += payload.slice(0, 2 * maxExcerpt - content.start.length);
-      }
-      if (content.received < content.size) continue;
-      contents.delete(number);
-      const body = isBinary(content.start) ? `<${content.size} bytes>` : textOf(content.start);
-      content.onContent(`${content.properties}${body && `\n\n${body}`}`);
-    }
-  }
-}
-
-/** In the order of their flags, with their size. A string has none. */
-const properties = [
-  ['content-type'],
-  ['content-encoding'],
-  ['headers'],
-  ['delivery-mode', 1],
-  ['priority', 1],
-  ['correlation-id'],
-  ['reply-to'],
-  ['expiration'],
-  ['message-id'],
-  ['timestamp', 8],
-  ['type'],
-] as const;
-
-/** The properties and headers that identify a message. Others could be credentials. Celery names its task in `task`. */
-function propertiesOf(fields: Cursor): string {
-  const flags = fields.number(2);
-  return properties
-    .filter((_, index) => (flags & (0x8000 >> index)) !== 0)
-    .flatMap(([name, size]) =>
-      name === 'headers' ? stringsOf(fields.sized(4)) : [[name, size ? fields.bytes(size) : fields.sized(1)] as const],
-    )
-    .filter(([name, value]) => (shownHeaders.test(name) || /^(message-id|type|task)$/.test(name)) && !isBinary(value))
-    .map(([name, value]) => `\n${name}: ${textOf(value.slice(0, 200))}`)
-    .join('');
-}
-
-/** The types of a table's values, by their size. The others begin with their length. */
-const typesBySize = ['V', 'tbB', 'suU', '', 'Iif', 'D', '', '', 'lLdT'];
-
-function stringsOf(table: Bytes): (readonly [name: string, value: Bytes])[] {
-  const strings: [string, Bytes][] = [];
-  for (const fields = cursorOf(table); !fields.isAtEnd(); ) {
-    const [name, type] = [fields.sized(1), fields.bytes(1)];
-    const size = typesBySize.findIndex((types) => types.includes(type));
-    const value = size < 0 ? fields.sized(4) : fields.bytes(size);
-    if (type === 'S') strings.push([name.toLowerCase(), value]);
-  }
-  return strings;
 }

@@ -1,6 +1,7 @@
 /** Tells a connection's protocol from its first bytes. */
 import type { CallProtocol } from '../model/types.ts';
-import { amqpGreeting, isAmqpFrame } from './amqp.ts';
+import { amqpGreeting } from './amqp.ts';
+import { isAmqpFrame } from './amqp-frames.ts';
 import { type Bytes, bigEndian, littleEndian } from './bytes.ts';
 import { http2Preface } from './http2.ts';
 import { isMongoRequest } from './mongodb.ts';
