@@ -64,6 +64,7 @@ describe('a Node.js program is found', () => {
     const dockerfile = `
       ARG HOME=/app
       FROM node:22 AS build
+      ARG HOME
       WORKDIR \${HOME}
       # COPY missing .
       COPY --chown=node package*.json ./
