@@ -156,7 +156,7 @@ const execution = inGroup('Execution', {
     former: 'breed',
   } as Row<boolean>,
   sabotage: toggle('--sabotage', 'Inject wrong client results to verify that the checkers detect them'),
-  stopEarly: toggle('--stop-early', 'End a run as soon as a checker finds a violation'),
+  stopEarly: toggle('--stop-early', 'End a run as soon as an online checker, such as linearizable, finds a violation'),
   bail: toggle('-x, --bail', 'Stop after the first pattern that fails'),
   workers: optional({
     flags: '-j, --workers <count>',

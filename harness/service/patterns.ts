@@ -70,10 +70,16 @@ function aimsReads({ scenario }: Suite, workload: string): boolean {
 }
 
 function checkersOf({ checkers = [], scenario, leads, leaderCheck }: Suite): readonly Checker[] {
-  const own = scenario?.checkers ?? checkers;
+  const own = withDefaults(scenario?.checkers ?? [], checkers);
   if (leads === undefined || leaderCheck === undefined || scenario?.observeEvery === 0) return own;
-  return own.some(({ name }) => name === leaderCheck.name) ? own : [...own, leaderCheck];
+  return withDefaults(own, [leaderCheck]);
 }
+
+/** A checker replaces the default of the same name. */
+const withDefaults = (checkers: readonly Checker[], defaults: readonly Checker[]): readonly Checker[] => [
+  ...checkers,
+  ...defaults.filter(({ name }) => !checkers.some((checker) => checker.name === name)),
+];
 
 function testsOf(suite: Suite, nodes: readonly NodeId[]): Readonly<Record<string, Test>> {
   const hasLinks = nodes.length > 1 || hasHelpers(suite, nodes);

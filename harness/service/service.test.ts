@@ -45,6 +45,18 @@ test('a test can combine nemeses and fault plans', () => {
   ]);
 });
 
+test("the scenario's checkers replace only those of the service that have the same name", () => {
+  const [kept, replaced, replacement] = ['crashes', 'slo', 'slo'].map((name, id) => ({ name, id, check() {} }));
+  const { patterns } = defineService({
+    name: 'shop',
+    container: () => ({ image: 'shop', ports: [80] }),
+    clients: { register: () => ({}) as never },
+    checkers: [kept, replaced] as never,
+    scenario: { checkers: [replacement] as never },
+  });
+  expect(patterns[0]?.controls?.[0]?.scenario.checkers).toEqual([replacement, kept]);
+});
+
 test('with Compose, every service but a job is a node, and clients use the one with an HTTP port', () => {
   const stack = (ports: Record<string, number[]>) =>
     defineService({

@@ -64,14 +64,14 @@ export interface Service extends Partial<Pick<System, 'container' | 'helpers' | 
    * `none` is a test without faults. Default: tests that cover every service and every link that carries traffic.
    */
   readonly faults?: readonly string[] | Readonly<Record<string, readonly (string | FaultPlan)[]>>;
-  /** Checkers in addition to the workload's. */
+  /** Checkers in addition to the workload's. One of the same name in `scenario.checkers` takes its place. */
   readonly checkers?: readonly Checker[];
   /**
    * Record the calls between the containers, such as SQL statements with their values, for the report. Without them,
    * `races`, `all-or-nothing` and `pitchpole crash` cannot run. Default: true.
    */
   readonly recordCalls?: boolean;
-  /** Overrides for the load, such as `rate`, `duration` and `workloadOptions`. */
+  /** Overrides for every test under load, including `none`, such as `rate`, `duration` and `workloadOptions`. */
   readonly scenario?: Partial<Scenario>;
   /** Settings that are passed to `container`, to `helpers`, to `programs` and to the clients. `--set name=value` changes one. */
   readonly reference?: VariantSettings;
