@@ -90,7 +90,10 @@ it.each([
   ['systems/etcd', ['build', 'engine', 'systems/etcd']],
   ['mutants/lock', ['build', 'mutants/lock']],
   ['compose', ['compose']],
-  ['track-record', ['browser', 'build', 'compose', 'containers/test/track-record', 'engine', 'lockstep']],
+  [
+    'track-record',
+    ['browser', 'build', 'compose', 'containers/test/track-record', 'engine', 'kafka-client', 'lockstep'],
+  ],
 ])('naming %s runs all of it, with its setup', (filter, expected) => {
   expect(planOf(filter).sort()).toEqual(expected);
 });

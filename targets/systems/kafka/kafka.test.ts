@@ -1,12 +1,13 @@
-import type { RecordsBatch } from '@platformatic/kafka';
 import { describe, expect, test } from 'vitest';
 import type { VariantSettings } from '../../../harness/core/model/types.ts';
-import { type Broker, BrokerError, protocol } from './connection.ts';
+import { useFakeKafkaLibrary } from '../testing/kafka-library.ts';
+import { type Broker, BrokerError } from './connection.ts';
+import type { RecordsBatch } from './library-types.ts';
 import { kafka } from './patterns.ts';
 import { createProducer } from './producer.ts';
 import { type ProduceOptions, readAll, visibleIn } from './records.ts';
 
-const { IS_CONTROL, produceV11, metadataV12, initProducerIdV4, findCoordinatorV4, endTxnV3 } = protocol();
+const { IS_CONTROL, produceV11, metadataV12, initProducerIdV4, findCoordinatorV4, endTxnV3 } = useFakeKafkaLibrary();
 
 const brokerOf = (response: (apiRequest: unknown, args: unknown[]) => unknown): Broker => ({
   request: async (apiRequest, ...args) => response(apiRequest, args) as never,
@@ -24,7 +25,7 @@ describe('a producer', () => {
     const broker = brokerOf((apiRequest, args) => {
       if (apiRequest === produceV11) {
         const options = args[3] as ProduceOptions;
-        sent.push(`${options.producerId}:${options.sequences?.getWithDefault('log:0', 0)}`);
+        sent.push(`${options.producerId}:${options.sequences?.get('log:0') ?? 0}`);
       }
       if (apiRequest === failing && errors.length > 0) throw new BrokerError(errors.shift());
       if (apiRequest === metadataV12)

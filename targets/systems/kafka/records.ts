@@ -1,8 +1,8 @@
 /** Produces and fetches records with one request each, and reads a complete partition. */
 import { randomUUID } from 'node:crypto';
-import type { CreateRecordsBatchOptions, fetchV12 } from '@platformatic/kafka';
 import type { Json } from '../../../harness/core/model/types.ts';
 import { type Broker, protocol } from './connection.ts';
+import type { BatchOptions, FetchedPartition } from './library-types.ts';
 import { topic } from './topic.ts';
 
 export interface Message {
@@ -15,7 +15,7 @@ export interface Stored extends Message {
   readonly offset: number;
 }
 
-export interface ProduceOptions extends Partial<CreateRecordsBatchOptions> {
+export interface ProduceOptions extends BatchOptions {
   /** -1 means all in-sync replicas. */
   readonly acks: number;
 }
@@ -89,13 +89,7 @@ export async function fetchFrom(
  * Filters out aborted records. A broker returns them too, along with the first offset of each aborted transaction. The
  * transaction ends at its producer's next control batch.
  */
-export function visibleIn(
-  {
-    records: batches = [],
-    abortedTransactions,
-  }: Pick<fetchV12.FetchResponsePartition, 'records' | 'abortedTransactions'>,
-  from: number,
-): Fetched {
+export function visibleIn({ records: batches = [], abortedTransactions }: FetchedPartition, from: number): Fetched {
   const records: Stored[] = [];
   let aborted = abortedTransactions;
   let next = from;
