@@ -8,7 +8,6 @@ const seconds: Readonly<Record<string, number>> = {
   compose: 15,
   lockstep: 30,
   browser: 45,
-  'kafka-client': 10,
 
   'guides/check-a-history': 10,
   'guides/continuous-integration': 130,

@@ -90,10 +90,7 @@ it.each([
   ['systems/etcd', ['build', 'engine', 'systems/etcd']],
   ['mutants/lock', ['build', 'mutants/lock']],
   ['compose', ['compose']],
-  [
-    'track-record',
-    ['browser', 'build', 'compose', 'containers/test/track-record', 'engine', 'kafka-client', 'lockstep'],
-  ],
+  ['track-record', ['browser', 'build', 'compose', 'containers/test/track-record', 'engine', 'lockstep']],
 ])('naming %s runs all of it, with its setup', (filter, expected) => {
   expect(planOf(filter).sort()).toEqual(expected);
 });

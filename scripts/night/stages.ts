@@ -59,7 +59,6 @@ const vitest = (...words: Command): Command => [
   ...words,
 ];
 const needsEngine = { needs: ['build', 'engine'] };
-const needsKafka = { needs: [...needsEngine.needs, 'kafka-client'] };
 
 const setup = Object.entries({
   build: 'scripts/build.mjs',
@@ -67,7 +66,6 @@ const setup = Object.entries({
   compose: 'scripts/compose-needs.mjs',
   lockstep: 'scripts/lockstep-needs.mjs',
   browser: 'scripts/browser-needs.mjs',
-  'kafka-client': 'scripts/kafka-client-needs.mjs',
 }).map(([name, script]) => piece(name, [[script]], { schedule: 'setup', needs: [] }));
 
 const needsEverything = { needs: setup.map(({ name }) => name) };
@@ -131,11 +129,7 @@ function systemPieces(firstSeed: number): Piece[] {
   return [
     // A run builds missing images itself, but a build would slow down the cluster that runs beside it.
     ...targetsIn('systems').map((name) =>
-      piece(
-        `systems/${name}`,
-        [pitchpole('images', 'build', name), run(name, '--fail-on', 'unknown')],
-        name === 'kafka' ? needsKafka : needsEngine,
-      ),
+      piece(`systems/${name}`, [pitchpole('images', 'build', name), run(name, '--fail-on', 'unknown')], needsEngine),
     ),
     piece('etcd-3.7', [run('etcd', '--image', 'etcd-3.7')], needsEngine),
     piece('valkey', [run('redis', '--image', 'valkey')], needsEngine),

@@ -8,11 +8,10 @@ import { testOf } from '../../harness/core/test/test.ts';
 import { type FullRunResult, runOnce } from '../../harness/run/run.ts';
 import * as shipped from '../../targets/catalogue.ts';
 
-/** Includes every system and the npm libraries that are installed, but not the packages that need a download. */
+/** Includes the npm libraries that are installed, but not the packages that need a download. */
 export const targets: Readonly<Record<string, Target>> = Object.fromEntries(
   Object.entries(shipped.targets).filter(
-    ([, target]: [string, Target]) =>
-      (target.kind === 'system' || target.install?.() === undefined) && target.download === undefined,
+    ([, target]: [string, Target]) => target.install?.() === undefined && target.download === undefined,
   ),
 );
 export const nemeses: Readonly<Record<string, Nemesis>> = shipped.nemeses;

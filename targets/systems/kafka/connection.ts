@@ -5,22 +5,22 @@
  * and `Consumer` choose brokers and manage sequence numbers themselves. This client must control both, so that a lost
  * record can be attributed to the broker.
  */
+import type * as Library from '@platformatic/kafka';
 import type { NodeId } from '../../../harness/core/model/types.ts';
 import { load, withTimeout } from '../parts/library.ts';
 import type { Session } from '../parts/session-client.ts';
-import type { ApiRequest, Library } from './library-types.ts';
 
 export const library = '@platformatic/kafka';
 
-let loaded: Library | undefined;
-export const protocol = (): Library => (loaded ??= load<Library>(library));
+let loaded: typeof Library | undefined;
+export const protocol = (): typeof Library => (loaded ??= load<typeof Library>(library));
 
 /** Much longer than a normal response, and shorter than a fault. */
 const timeoutMs = 2000;
 
 export interface Broker extends Session {
   request<Args extends unknown[], Result>(
-    apiRequest: ApiRequest<Args, Result>,
+    apiRequest: { readonly api: Library.API<Args, Result> },
     ...args: NoInfer<Args>
   ): Promise<Result>;
 }
@@ -49,7 +49,7 @@ export async function connect(address: string): Promise<Broker> {
         // Use our own timeout instead of `requestTimeout`, so that the connection is closed after it.
         return await withTimeout(api.async(connection, ...args), timeoutMs);
       } catch (error) {
-        if (error instanceof ResponseError) throw new BrokerError(String(error.errors[0]?.apiId));
+        if (error instanceof ResponseError) throw new BrokerError(String(error.errors[0].apiId));
         end();
         throw error;
       }

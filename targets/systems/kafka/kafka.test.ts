@@ -1,15 +1,15 @@
+import type { RecordsBatch } from '@platformatic/kafka';
 import { describe, expect, test } from 'vitest';
 import type { VariantSettings } from '../../../harness/core/model/types.ts';
-import { useFakeKafkaLibrary } from '../testing/kafka-library.ts';
-import { type Broker, BrokerError } from './connection.ts';
-import type { RecordsBatch } from './library-types.ts';
+import { type Broker, BrokerError, protocol } from './connection.ts';
 import { kafka } from './patterns.ts';
 import { createProducer } from './producer.ts';
-import { type ProduceOptions, readAll, visibleIn } from './records.ts';
+import { controlBit, type ProduceOptions, readAll, visibleIn } from './records.ts';
+import { apiKeys } from './transactions.ts';
 
-const { IS_CONTROL, produceV11, metadataV12, initProducerIdV4, findCoordinatorV4, endTxnV3 } = useFakeKafkaLibrary();
+const { produceV11, metadataV12, initProducerIdV4, findCoordinatorV4 } = protocol();
 
-const brokerOf = (response: (apiRequest: unknown, args: unknown[]) => unknown): Broker => ({
+const brokerOf = (response: (apiRequest: { api: { key: number } }, args: unknown[]) => unknown): Broker => ({
   request: async (apiRequest, ...args) => response(apiRequest, args) as never,
   isOpen: () => true,
   end() {},
@@ -19,15 +19,16 @@ const produced = { responses: [{ partitionResponses: [{ baseOffset: 7n }] }] };
 
 describe('a producer', () => {
   /** A producer whose leader `n1` answers requests of type `failing` with these errors, in order. */
-  function producerOf(settings: VariantSettings, errors: string[], failing: unknown = produceV11) {
+  function producerOf(settings: VariantSettings, errors: string[], failing = produceV11.api.key) {
     const sent: string[] = [];
     let producerId = 0n;
     const broker = brokerOf((apiRequest, args) => {
       if (apiRequest === produceV11) {
         const options = args[3] as ProduceOptions;
-        sent.push(`${options.producerId}:${options.sequences?.get('log:0') ?? 0}`);
+        sent.push(`${options.producerId}:${options.sequences?.getWithDefault('log:0', 0)}`);
       }
-      if (apiRequest === failing && errors.length > 0) throw new BrokerError(errors.shift());
+      if (apiRequest.api.key === failing && errors.length > 0) throw new BrokerError(errors.shift());
+      if (Object.values(apiKeys).includes(apiRequest.api.key)) return 0;
       if (apiRequest === metadataV12)
         return { topics: [{ partitions: [{ partitionIndex: 0, leaderId: 1, replicaNodes: [], isrNodes: [] }] }] };
       if (apiRequest === findCoordinatorV4) return { coordinators: [{ nodeId: 1 }] };
@@ -59,7 +60,7 @@ describe('a producer', () => {
   });
 
   test('records info for a failed commit, and continues with a new producer ID', async () => {
-    const { send, sent } = producerOf({ transactions: true }, ['NOT_COORDINATOR'], endTxnV3);
+    const { send, sent } = producerOf({ transactions: true }, ['NOT_COORDINATOR'], apiKeys.endTxn);
     expect([await send(), await send()]).toEqual(['info', 'ok']);
     expect(sent).toEqual(['1:0', '2:0']);
   });
@@ -73,10 +74,10 @@ describe('a read', () => {
       producerId,
       attributes,
       records: [{ offsetDelta: 0, key: null, value }],
-    }) as RecordsBatch;
+    }) as unknown as RecordsBatch;
 
   test('skips overlapping aborted transactions, and keeps what their producers committed before and after', () => {
-    const end = (offset: number, producer: bigint) => batch(offset, producer, IS_CONTROL);
+    const end = (offset: number, producer: bigint) => batch(offset, producer, controlBit);
     const all = [
       batch(0, 1n),
       end(1, 1n),

@@ -10,6 +10,7 @@ import { errorMessage } from '../../../harness/core/util/errors.ts';
 import { type Broker, type Brokers, isBrokerError, protocol } from './connection.ts';
 import { type ProduceOptions, produce } from './records.ts';
 import { coordinatorOf, leadership, partitionOf, topic } from './topic.ts';
+import { addPartition, endTransaction } from './transactions.ts';
 
 /** The output is the record's offset. Rejects only if the record can never be committed. */
 export type Send = (node: NodeId, key: string, value: Json) => Promise<Completion>;
@@ -70,20 +71,11 @@ function inTransactions(brokers: Brokers, aborts: () => boolean): Send {
   return async (node, key, value) => {
     const { coordinator, identity } = cachedProducer ?? (await begin(node));
     cachedProducer = undefined;
-    const topics = [{ name: topic, partitions: [partitionOf(key)] }];
-    await retryWhileCompleting(() =>
-      coordinator.request(protocol().addPartitionsToTxnV3, [{ ...identity, verifyOnly: false, topics }]),
-    );
+    await retryWhileCompleting(() => addPartition(coordinator, identity, partitionOf(key)));
     const output = await inSequence(await brokers(node), key, value, { acks: -1, ...identity });
     const commits = !aborts();
     try {
-      await coordinator.request(
-        protocol().endTxnV3,
-        identity.transactionalId,
-        identity.producerId,
-        identity.producerEpoch,
-        commits,
-      );
+      await endTransaction(coordinator, identity, commits);
     } catch (error) {
       return { type: commits ? 'info' : 'fail', error: errorMessage(error) };
     }

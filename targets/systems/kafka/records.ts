@@ -1,8 +1,8 @@
 /** Produces and fetches records with one request each, and reads a complete partition. */
 import { randomUUID } from 'node:crypto';
+import type { CreateRecordsBatchOptions, fetchV12 } from '@platformatic/kafka';
 import type { Json } from '../../../harness/core/model/types.ts';
 import { type Broker, protocol } from './connection.ts';
-import type { BatchOptions, FetchedPartition } from './library-types.ts';
 import { topic } from './topic.ts';
 
 export interface Message {
@@ -15,7 +15,7 @@ export interface Stored extends Message {
   readonly offset: number;
 }
 
-export interface ProduceOptions extends BatchOptions {
+export interface ProduceOptions extends Partial<CreateRecordsBatchOptions> {
   /** -1 means all in-sync replicas. */
   readonly acks: number;
 }
@@ -85,11 +85,20 @@ export async function fetchFrom(
   return visibleIn(responses[0]?.partitions[0] ?? { abortedTransactions: [] }, from);
 }
 
+/** In the `attributes` of a batch that marks the end of a transaction. */
+export const controlBit = 0x20;
+
 /**
  * Filters out aborted records. A broker returns them too, along with the first offset of each aborted transaction. The
  * transaction ends at its producer's next control batch.
  */
-export function visibleIn({ records: batches = [], abortedTransactions }: FetchedPartition, from: number): Fetched {
+export function visibleIn(
+  {
+    records: batches = [],
+    abortedTransactions,
+  }: Pick<fetchV12.FetchResponsePartition, 'records' | 'abortedTransactions'>,
+  from: number,
+): Fetched {
   const records: Stored[] = [];
   let aborted = abortedTransactions;
   let next = from;
@@ -99,7 +108,7 @@ export function visibleIn({ records: batches = [], abortedTransactions }: Fetche
     const within = aborted.find(
       ({ producerId, firstOffset }) => producerId === batch.producerId && firstOffset <= batch.firstOffset,
     );
-    if ((batch.attributes & protocol().IS_CONTROL) !== 0) aborted = aborted.filter((other) => other !== within);
+    if ((batch.attributes & controlBit) !== 0) aborted = aborted.filter((other) => other !== within);
     else if (within === undefined) {
       for (const { key, value, offsetDelta } of batch.records) {
         records.push({ offset: first + offsetDelta, key: key?.toString(), value: JSON.parse(String(value)) });

@@ -7,7 +7,6 @@ import { kafka } from '../kafka/patterns.ts';
 import { memcached } from '../memcached/patterns.ts';
 import { mysql } from '../mysql/patterns.ts';
 import { configured } from './configured.ts';
-import { useFakeKafkaLibrary } from './kafka-library.ts';
 
 /** As an editor on Windows may save it. */
 const windows = (...lines: readonly string[]): string => `\uFEFF${lines.join('\r\n')}\r\n`;
@@ -107,8 +106,6 @@ describe('Consul', () => {
 });
 
 describe('Kafka', () => {
-  useFakeKafkaLibrary();
-
   it('reads continued lines and every separator, and removes what needs a login', () => {
     const login = ['sasl.jaas.config=a \\', '  password="hunter2";'];
     const text = windows('# a', 'process.roles : broker', ...login, '! ssl.a=b', 'node.id 7', 'num.io.threads=2');
