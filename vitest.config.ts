@@ -1,5 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { configDefaults, defineConfig } from 'vitest/config';
+import { plainExports } from './scripts/plain-exports.ts';
 
 const source = (path: string): string => fileURLToPath(new URL(`./checkers/${path}/index.ts`, import.meta.url));
 
@@ -10,6 +11,7 @@ export const resolve = {
     { find: /^pitchpole\/porcupine-ts$/, replacement: source('porcupine/src') },
     { find: /^pitchpole\/porcupine-ts\/workers$/, replacement: source('porcupine/src/workers') },
     { find: /^pitchpole\/elle-ts$/, replacement: source('elle/src') },
+    { find: /^jiti$/, replacement: fileURLToPath(new URL('./test/testing/jiti.ts', import.meta.url)) },
   ],
 };
 
@@ -31,11 +33,18 @@ const all = [
  * processes, because loading the modules again for each file takes longer than most tests.
  */
 const isolated = [
-  'harness/{compose,docker,process,sim}/**/*.test.ts',
   'controller/options/offline.test.ts',
-  'test/stub-memory.test.ts',
+  'harness/compose/{compose-file,differential,variable-uses}.test.ts',
+  'harness/docker/{other-engines,engine/credentials,nodes/container-node}.test.ts',
+  'harness/docker/agent/clock/*.test.ts',
+  'harness/process/*.test.ts',
   'harness/service/points/explorer.test.ts',
-  '{scripts,targets/packages,test/compatibility}/**/*.test.ts',
+  'harness/sim/{guard,seal,library/library,node/program,node/conformance/conformance}.test.ts',
+  'harness/sim/lockstep/*.test.ts',
+  'scripts/night/run.test.ts',
+  'targets/packages/parts/install.test.ts',
+  'test/compatibility/deprecated-names.test.ts',
+  'test/stub-memory.test.ts',
 ];
 
 /** Chromium drops its open requests when a network interface appears, so `npm test` does not run this beside containers. */
@@ -43,12 +52,15 @@ const chromium = ['reports/server/server.test.ts'];
 
 export default defineConfig({
   resolve,
+  plugins: [plainExports],
   test: {
     reporters,
     expect,
     testTimeout: 30_000,
     // By default, Vitest leaves one core idle, which is half of a two-core machine.
     maxWorkers: '100%',
+    // Without this, each project compiles the sources again.
+    experimental: { fsModuleCache: true },
     projects: [
       { extends: true, test: { name: 'isolated', include: isolated, exclude } },
       { extends: true, test: { name: 'chromium', include: chromium } },

@@ -10,6 +10,7 @@ export default defineConfig({
     reporters,
     expect,
     fileParallelism: false,
+    isolate: false,
     // The slowest tests take up to 90 s on a busy host, and the first one to need an image also builds it.
     testTimeout: 300_000,
     hookTimeout: 300_000,

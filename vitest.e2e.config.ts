@@ -9,6 +9,7 @@ export default defineConfig({
     expect,
     testTimeout: 180_000,
     maxWorkers: '100%',
+    isolate: false,
     hookTimeout: 180_000,
   },
 });

@@ -4,5 +4,11 @@ import containers from './vitest.docker.config.ts';
 // Tests that are too slow for every commit. On a bare machine, their hooks build images and install packages.
 export default defineConfig({
   ...containers,
-  test: { ...containers.test, include: ['**/*.night.test.ts'], testTimeout: 600_000, hookTimeout: 600_000 },
+  test: {
+    ...containers.test,
+    include: ['**/*.night.test.ts'],
+    isolate: true,
+    testTimeout: 600_000,
+    hookTimeout: 600_000,
+  },
 });

@@ -238,7 +238,6 @@ describe('the command line', () => {
   });
 });
 
-/** It imports only a type, because a value would have all sources compiled. The end-to-end tests import the built package. */
 const config = `
 import type { Target } from 'pitchpole';
 const mine: Target = {
