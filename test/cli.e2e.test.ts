@@ -3,14 +3,20 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { forgetfulConfig, tinyConfig } from '../cli/testing/tiny-config.ts';
 import { program, run, start } from './testing/program.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-e2e-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** A single flaw, and short runs. */
-const quick = ['run', 'lock/starvation', '--seeds', '3', '--seed', '0x5eed1a7e'];
+const builtIn = ['run', 'lock/starvation', '--seeds', '3', '--seed', '0x5eed1a7e'];
+
+/** For the tests in which the pattern does not matter. */
+const quick = ['run', 'a/p0', '--seed', '0x5eed1a7e', '--config', 'forgetful.mjs'];
+writeFileSync(join(folder, 'forgetful.mjs'), forgetfulConfig);
+writeFileSync(join(folder, 'tiny.mjs'), tinyConfig());
 
 /** Needs root, and is not permitted in every container. The mount is private to the process. */
 const mayMount = spawnSync('unshare', ['--mount', 'true']).status === 0;
@@ -18,7 +24,7 @@ if (!mayMount) console.log('skipped: the full-disk test (mounting is not permitt
 
 describe('run', () => {
   it('prints the seed first and the report path last, and exits with 0 if everything passes', async () => {
-    const { code, out } = await run(quick, folder);
+    const { code, out } = await run(builtIn, folder);
     const lines = out.trimEnd().split('\n');
     expect(lines[0]).toContain('base seed 0x5eed1a7e');
     expect(out).toMatch(/✓ lock\/starvation +PASS \(reproduced\)/);
@@ -54,18 +60,17 @@ describe('run', () => {
   });
 
   it('exits with 1 if a flaw is not reproduced', async () => {
-    // The run ends before the first fault.
-    const words = ['run', 'consensus/unsynced-log', '--seeds', '2', '--duration', '500ms', '--variant', 'both'];
+    const words = ['run', 'mine/bad', '--variant', 'both', '--config', 'tiny.mjs'];
     const { code, out } = await run(words, folder);
     expect(out).toContain('FAIL (not reproduced)');
-    expect(out).toContain('pitchpole replay consensus/unsynced-log');
+    expect(out).toContain('pitchpole replay mine/bad');
     expect(code).toBe(1);
   });
 
   it('writes a JUnit report on request', async () => {
     const { out } = await run([...quick, '--json', '--reporter', 'junit'], folder);
     const [path] = (JSON.parse(out) as { reports: string[] }).reports;
-    expect(readFileSync(path as string, 'utf8')).toMatch(/<testcase classname="lock" name="lock\/starvation"/);
+    expect(readFileSync(path as string, 'utf8')).toMatch(/<testcase classname="a" name="a\/p0"/);
   });
 });
 
@@ -163,7 +168,7 @@ describe('a closed output pipe', () => {
   });
 
   it.each([[[]], [['--json']]])('does not make a failing `run` %j exit with 0', async (flags) => {
-    const failing = ['run', 'consensus/unsynced-log', '--seeds', '1', '--duration', '500ms', ...flags];
+    const failing = ['run', 'consensus/unsynced-log', '--seeds', '1', '--duration', '500ms', '-j', '1', ...flags];
     expect([1, 141]).toContain(await exitCodeOf(failing));
   });
 
@@ -175,22 +180,26 @@ describe('a closed output pipe', () => {
 describe('replay', () => {
   const words = ['replay', 'consensus/split-brain', '--flaw', 'stale-read', '--seed', '0x5eed1a7e'];
 
+  /** Returns the history file. */
+  async function replayInto(out: string): Promise<string> {
+    const { code, out: json } = await run([...words, '--out', out, '--json'], folder);
+    expect(code).toBe(0);
+    const { file, valid, digest } = JSON.parse(json) as { file: string; valid: string; digest: string };
+    expect(valid).toBe('invalid');
+    expect(digest).toMatch(/^[0-9a-f]{64}$/);
+    return file;
+  }
+
+  let file: string;
+  beforeAll(async () => {
+    file = await replayInto('one');
+  });
+
   it('gives the same history, byte for byte, twice', async () => {
-    const histories: string[] = [];
-    for (const out of ['one', 'two']) {
-      const { code, out: json } = await run([...words, '--out', out, '--json'], folder);
-      expect(code).toBe(0);
-      const { file, valid, digest } = JSON.parse(json) as { file: string; valid: string; digest: string };
-      expect(valid).toBe('invalid');
-      expect(digest).toMatch(/^[0-9a-f]{64}$/);
-      histories.push(readFileSync(file, 'utf8'));
-    }
-    expect(histories[0]).toBe(histories[1]);
+    expect(readFileSync(await replayInto('two'), 'utf8')).toBe(readFileSync(file, 'utf8'));
   });
 
   it('writes a history that `check` reads, even if it is truncated', async () => {
-    const { out } = await run([...words, '--json'], folder);
-    const { file } = JSON.parse(out) as { file: string };
     expect(await run(['check', file], folder)).toMatchObject({ code: 1, out: expect.stringMatching(/^invalid/) });
     const text = readFileSync(file, 'utf8');
     const torn = join(folder, 'torn.jsonl');
@@ -214,7 +223,7 @@ describe('replay', () => {
 
 describe('report', () => {
   it('regenerates the same page from a stored run', async () => {
-    const { out } = await run([...quick, '--out', 'again', '--json'], folder);
+    const { out } = await run([...builtIn, '-j', '0', '--out', 'again', '--json'], folder);
     const { id } = JSON.parse(out) as { id: string };
     const page = join(folder, 'again', id, 'lock-starvation.html');
     const before = readFileSync(page, 'utf8');

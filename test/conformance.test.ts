@@ -17,6 +17,7 @@ import { parseHistory } from '../harness/histories/store.ts';
 import * as catalogue from '../targets/catalogue.ts';
 import { extensions } from '../targets/extensions.ts';
 import {
+  maySupport,
   nemeses,
   neverSimulated,
   oneFault,
@@ -175,12 +176,10 @@ describe('every nemesis', () => {
       .flatMap(({ controls = [] }) => controls.map(({ scenario }) => scenario))
       .find(({ faults }) => faults.flatMap(nemesesOf).includes(nemesis));
     if (control === undefined || !target.nemeses?.some(({ name }) => name === nemesis))
-      return runVariant(variant, 7, short(flaw.scenario, [oneFault(nemesis)]));
+      return runVariant(variant, 7, short(flaw.scenario, [oneFault(nemesis)]), { messages: false });
     const faults = control.faults.filter((plan) => nemesesOf(plan).includes(nemesis));
-    return runVariant({ ...variant, settings: { ...target.reference, ...control.settings } }, 7, {
-      ...control,
-      faults,
-    });
+    const settings = { ...target.reference, ...control.settings };
+    return runVariant({ ...variant, settings }, 7, { ...control, faults }, { messages: false });
   };
 
   // The target makes little difference, so each nemesis is tried on three, in rotation.
@@ -193,6 +192,7 @@ describe('every nemesis', () => {
     const isHopeless = (): boolean => skipped.some((reason) => neverSimulated.test(reason));
     for (let tried = 0; tried < hosts.length && targetsAffected < 3 && !isHopeless(); tried++) {
       const variant = hosts[(turn + tried) % hosts.length] as VariantRun;
+      if (!maySupport(variant.target, name)) continue;
       const before = injected;
       const { result } = await runWith(name, variant);
       skipped.push(...result.history.faults.flatMap((fault) => fault.skipped ?? []));

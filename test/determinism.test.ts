@@ -4,6 +4,7 @@
  */
 import { describe, expect, it } from 'vitest';
 import {
+  maySupport,
   nemeses,
   neverSimulated,
   oneFault,
@@ -33,6 +34,7 @@ describe('the same seed twice gives the same bytes', () => {
       for (let tried = 1; ; tried++) {
         const target = targets[(turn + tried) % targets.length];
         const subject = fixed.find((candidate) => candidate.target === target) as VariantRun;
+        if (!maySupport(subject.target, nemesis) && tried < targets.length) continue;
         const scenario = short(subject.flaw.scenario, [oneFault(nemesis)]);
         const first = await runVariant(subject, seed, scenario);
         const isSettled = first.result.history.faults.some(

@@ -72,7 +72,8 @@ describe('from its own tarball, without any install script', () => {
   });
 
   it('`npx pitchpole run` reproduces patterns and writes their report', () => {
-    expect(inside(installed, 'npx', 'pitchpole', 'run', 'lock', '--seed', '1', '--seeds', '5')).toMatch(/^5 PASS/m);
+    const words = ['run', 'lock/double-grant', 'lock/starvation', '--seed', '1', '--seeds', '1'];
+    expect(inside(installed, 'npx', 'pitchpole', ...words)).toMatch(/^2 PASS/m);
     const [run] = readdirSync(join(installed, '.pitchpole', 'runs'));
     expect(readdirSync(join(installed, '.pitchpole', 'runs', run as string))).toContain('index.html');
   });

@@ -34,6 +34,7 @@ export default { builtIn: false, workers: 0, ...more, targets: [defineService({
   programs: { store: { entry: 'store.cjs', ports: [80], environment }, api: { entry: 'api.cjs', ports: [80], after: ['store'] } },
   clientNodes: ['api'],
   nodes: ['api'],
+  scenario: { duration: '1s', rate: 20 },
   actions: Object.fromEntries(['order', 'pay', 'ship'].map((name) => [name, ({ key, post }) => post('/' + key)])),
   invariants: ['order', 'pay', 'ship'].map((action) =>
     atMostOnce(action + 's', { action, read: async ({ get }) => (await get('/')).filter((key) => key.startsWith(action)) })),

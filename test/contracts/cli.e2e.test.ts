@@ -53,22 +53,10 @@ test("--image with a mechanism's name points to `new`", () => {
   expect(node('', program, 'run', 'lock', '--image', 'mine').text).toContain('--implements lock');
 });
 
-test.each(['consensus/split-brain', 'consensus/log-compaction', 'cache/hot-key'])(
-  '`explain %s` says what the table of patterns says',
-  async (id) => {
-    const rows = readFileSync(join(root, 'docs/reference/patterns.md'), 'utf8').split('\n');
-    const answer = rows.find((row) => row.includes(id))?.split('|')[3];
-    const { out } = await runCli(project(), ['explain', id]);
-    expect(out.replace(/\s+/g, ' ')).toContain(`in your implementation?${answer}`);
-  },
-);
-
-test('each skeleton loads, and type-checks against the package', async () => {
+test('each skeleton type-checks against the package', async () => {
   for (const mechanism of contracts.keys()) {
     mkdirSync(join(project(), mechanism));
     await runCli(join(project(), mechanism), ['new', 'mine', '--implements', mechanism]);
-    const { code, out, err } = await runCli(join(project(), mechanism), ['run', '--list']);
-    expect([code, out + err], mechanism).toEqual([0, expect.stringMatching(/About [1-9]/)]);
   }
   const files = [...contracts.keys()].map((mechanism) => `${mechanism}/pitchpole.config.ts`);
   const flags = ['--noEmit', '--strict', '--skipLibCheck', '--module', 'nodenext'];

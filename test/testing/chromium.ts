@@ -61,7 +61,8 @@ const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.mi
 /** Returns the WCAG A and AA violations that axe finds. The page must be opened with `bypassCSP`. */
 export async function violationsIn(page: Page): Promise<string[]> {
   await page.evaluate(axe);
+  // Without `resultTypes`, axe also computes a selector for every element that passes.
   return await page.evaluate(
-    "axe.run(document, { runOnly: ['wcag2a', 'wcag2aa'] }).then(({ violations }) => violations.map(({ id, nodes }) => id + ': ' + nodes[0].html))",
+    "axe.run(document, { runOnly: ['wcag2a', 'wcag2aa'], resultTypes: ['violations'] }).then(({ violations }) => violations.map(({ id, nodes }) => id + ': ' + nodes[0].html))",
   );
 }

@@ -45,6 +45,7 @@ export async function runVariant(
   { target, pattern, flaw, variant, settings }: VariantRun,
   seed: number,
   scenario: Scenario = flaw.scenario,
+  { messages = true } = {},
 ): Promise<{ lines: string[]; result: FullRunResult }> {
   const lines: string[] = [];
   const result = await runOnce({
@@ -57,11 +58,15 @@ export async function runVariant(
     seed,
     world: 'sim',
     registries: { workloads, nemeses },
-    messages: true,
+    messages,
     sink: (line) => lines.push(line),
   });
   return { lines, result };
 }
+
+/** False if the run would only skip the fault, because the target's membership is fixed. */
+export const maySupport = (target: Target, nemesis: string): boolean =>
+  target.membership !== undefined || !nemeses[nemesis]?.needs.includes('membership');
 
 /** A single fault with default options, early in a short run. */
 export const oneFault = (nemesis: string): FaultRule => ({

@@ -88,22 +88,24 @@ const shortTimeouts = {
 
 /** Checks Raft's safety properties, regardless of what clients observe (Raft paper, figure 3). */
 function expectSafety(history: History, label: string): void {
+  const violations: string[] = [];
   const digests = new Map<number, unknown>();
   for (const { state } of history.observations) {
     const { applied, digest } = state as { readonly applied?: number; readonly digest?: number };
     if (applied === undefined) continue;
     // State machine safety: all replicas apply the same entry at each index.
-    if (digests.has(applied)) expect(digest, `${label}: applied ${applied}`).toBe(digests.get(applied));
+    if (digests.has(applied) && digests.get(applied) !== digest) violations.push(`two entries at index ${applied}`);
     digests.set(applied, digest);
   }
   const leaders = new Map<unknown, string>();
   for (const { node, name, data } of history.events) {
-    expect(name, `${label}: a committed entry was overwritten`).not.toBe('rewound');
+    if (name === 'rewound') violations.push(`${node} overwrote a committed entry`);
     if (name !== 'leader') continue;
     const { term } = data as { readonly term: number };
-    expect(leaders.get(term) ?? node, `${label}: leaders of term ${term}`).toBe(node);
+    if ((leaders.get(term) ?? node) !== node) violations.push(`two leaders in term ${term}`);
     leaders.set(term, node);
   }
+  expect(violations, label).toEqual([]);
 }
 
 describe('the reference', () => {
