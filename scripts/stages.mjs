@@ -3,7 +3,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { constants, setPriority, tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 
 /** The exit code of a stage that was skipped and has printed the reason. */
@@ -14,7 +14,8 @@ const failedTests = [];
 
 /**
  * `phases` run in order. A phase is a list of lanes that run at the same time, and a lane is an object of stages that run in order.
- * A stage receives a function that runs Node.js with the given arguments, and resolves to an exit code.
+ * A stage receives a function that runs Node.js with the given arguments, and resolves to an exit code. The function's
+ * `whenIdle` does the same at the lowest priority.
  */
 export async function runStages(phases, selected = process.argv.slice(2)) {
   const names = phases.flat().flatMap(Object.keys);
@@ -49,13 +50,16 @@ export async function runStages(phases, selected = process.argv.slice(2)) {
 /** Collects the output in `held`, or prints it if that is undefined. */
 async function runLane(stages, held) {
   const print = (text) => (held === undefined ? process.stdout.write(text) : held.push(text));
-  const node = async (...args) => {
+  const run = async (args, priority) => {
     const child = spawn(process.execPath, args, { stdio: held === undefined ? 'inherit' : ['ignore', 'pipe', 'pipe'] });
+    if (priority !== undefined) setPriority(child.pid, priority);
     child.stdout?.on('data', print);
     child.stderr?.on('data', print);
     const [status] = await once(child, 'close');
     return status ?? 1;
   };
+  const node = (...args) => run(args);
+  node.whenIdle = (...args) => run(args, constants.priority.PRIORITY_LOW);
   const outcomes = [];
   for (const [name, stage] of stages) {
     print(`\n▸ ${name}\n`);

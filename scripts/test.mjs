@@ -10,12 +10,7 @@ const inChromium = 'test/porcupine-browser.e2e.test.ts';
 await runStages([
   // The installations mostly wait for the network. They share a lane because apt-get cannot run twice at once.
   [
-    {
-      build: (node) => node('scripts/build.mjs'),
-      lint: (node) => node('node_modules/@biomejs/biome/bin/biome', 'check', '--error-on-warnings', '.'),
-      typecheck: (node) => node('node_modules/typescript/bin/tsc', '-p', 'tsconfig.json'),
-      knip: (node) => node('node_modules/knip/bin/knip.js'),
-    },
+    { build: (node) => node('scripts/build.mjs') },
     {
       browser: (node) => node('scripts/browser-needs.mjs'),
       compose: (node) => node('scripts/compose-needs.mjs'),
@@ -23,6 +18,7 @@ await runStages([
     },
   ],
   // The second lane runs one test at a time, and mostly waits for faults to pass in real time.
+  // The third lane has no timeouts, so it can use the moments in which the tests leave a core idle.
   [
     {
       unit: (node) => vitest(node, '--project', '!chromium'),
@@ -31,6 +27,12 @@ await runStages([
     {
       containers: async (node) =>
         (await node('scripts/container-needs.mjs')) || vitest(node, '--config', 'vitest.docker.config.ts'),
+    },
+    {
+      lint: (node) => node.whenIdle('node_modules/@biomejs/biome/bin/biome', 'check', '--error-on-warnings', '.'),
+      // Each further thread would check the shared types again.
+      typecheck: (node) => node.whenIdle('node_modules/typescript/bin/tsc', '-p', 'tsconfig.json', '--singleThreaded'),
+      knip: (node) => node.whenIdle('node_modules/knip/bin/knip.js'),
     },
   ],
   [
