@@ -39,6 +39,11 @@ test.each<[string, Draft[], string[]]>([
   expect(found([acquire('a', { token: 1 }, 0), ...later])).toEqual(anomalies);
 });
 
+test("shows a former holder's release between two grants", () => {
+  const operations = [release('a', 0), acquire('b', true, 10), release('a', 20), acquire('c', true, 30)];
+  expect(oneHolder(promised).check(historyOf({ operations })).anomalies).toMatchObject([{ operations: [1, 3, 2] }]);
+});
+
 test('is inconclusive if no grant arrived within its lease', () => {
   expect(oneHolder(promised).check(historyOf({ operations: [acquire('a', true, 0, 2000)] })).valid).toBe('unknown');
 });

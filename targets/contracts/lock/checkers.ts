@@ -13,7 +13,7 @@ export const oneHolder = (promises: Promises): Checker => ({
   name,
   check(history) {
     const holds = holdsOf(history, leaseOf(promises));
-    const kinds = [doubleGrants(holds), promises.tokens ? regressions(holds) : [], staleWrites(history)];
+    const kinds = [doubleGrants(holds, history), promises.tokens ? regressions(holds) : [], staleWrites(history)];
     const anomalies = kinds.flatMap((found) => found.slice(0, maxReported));
     if (anomalies[0] !== undefined) return invalid(name, anomalies, anomalies[0].because);
     if (!holds.some(({ from, until }) => from < until)) return unknown(name, 'no grant arrived within its lease');
@@ -21,16 +21,23 @@ export const oneHolder = (promises: Promises): Checker => ({
   },
 });
 
-const doubleGrants = (holds: readonly Hold[]): Anomaly[] =>
+const doubleGrants = (holds: readonly Hold[], history: History): Anomaly[] =>
   rivalsIn(holds)
     .filter(([first, next]) => (first.from - next.from || first.grant.index - next.grant.index) < 0)
     .filter(([first, next]) => cannotFollow(first, next) && cannotFollow(next, first))
     .map(([first, next]) => ({
       name: 'double-grant',
       because: `Double grant: ${next.grant.node} granted ${next.grant.key} to ${next.owner}, ${formatDuration(next.from - first.from)} after ${first.grant.node} had granted it to ${first.owner}, who still held it.`,
-      operations: [first.grant.index, next.grant.index],
+      operations: [first.grant.index, next.grant.index, ...releasesBetween(first, next, history)],
       at: next.from,
     }));
+
+/** These come from other owners, and may be what freed the lock. */
+const releasesBetween = (first: Hold, next: Hold, { operations }: History): number[] =>
+  operations
+    .filter(({ action, key }) => action === 'release' && key === first.grant.key)
+    .filter(({ calledAt }) => first.from <= calledAt && calledAt < next.from)
+    .map(({ index }) => index);
 
 const regressions = (holds: readonly Hold[]): Anomaly[] =>
   rivalsIn(holds)

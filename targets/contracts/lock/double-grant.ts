@@ -136,10 +136,18 @@ const clockJump = scenario({
   },
 });
 
+/** A counter that is restored from the held locks goes back only if the newest grants have been released. */
+async function restartAfterRelease(locks: Locks, nemesis: string): Promise<void> {
+  const key = locks.newKey();
+  for (let round = 0; round < 3; round++) await mustUse(locks, 'release', await locks.take(key));
+  await (await locks.inject(nemesis, { target: 'all' })).heal();
+  await locks.take(key);
+}
+
 const restart = (name: string, nemesis: string, happens: string, need: Need<Promises>) =>
   scenario({
     name,
-    about: `All nodes ${happens} right after a grant. Others ask for the lock when they are back.`,
+    about: `All nodes ${happens} right after a grant, and with \`tokens\` also after a release. Others ask for the lock when they are back.`,
     needs: [need],
     nemeses: [nemesis],
     leases: 1,
@@ -160,6 +168,7 @@ const restart = (name: string, nemesis: string, happens: string, need: Need<Prom
       if (!answers.some(({ calledAt, completion }) => calledAt < end && !hasErrorKind(completion, 'unreachable'))) {
         locks.giveUp('no request was served between the restart and the end of the lease: test with a longer one');
       }
+      if (locks.promises.tokens) await restartAfterRelease(locks, nemesis);
       return `${holder.key} was asked for after the restart, while it was still held`;
     },
   });

@@ -41,5 +41,8 @@ function neverWorked({ giveUp }: StepControls, action: string, attempts: readonl
   const problem = `\`${action}\` never succeeded, even without faults (${commonestError(attempts)})`;
   const isSlow = attempts.length === 0 || attempts.some(({ completion }) => hasErrorKind(completion, 'timeout'));
   if (isSlow) return giveUp(problem);
-  throw new Refusal(`The operation ${problem}.`, 'Check its request, and the port of the container.');
+  const hint = problem.includes('HTTP 202')
+    ? 'If that status means that it took effect, give the service `http: { trustAccepted: true }`.'
+    : 'Check its request, and the port of the container.';
+  throw new Refusal(`The operation ${problem}.`, hint);
 }

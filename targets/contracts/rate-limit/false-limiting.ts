@@ -19,7 +19,7 @@ const heavyNeighbor = scenario({
 const userReturns = scenario({
   name: 'user-returns',
   about: 'A rejected user waits, and sends a burst to one node. Then the user keeps trying while over the limit.',
-  periods: 6,
+  periods: 7,
   async steps({ volley, exhaust, sleep, recovery, period, capacity, clientNodes }) {
     await exhaust('user1');
     for (const nodes of [clientNodes.slice(-1), clientNodes.slice(0, 1)]) {
@@ -30,7 +30,11 @@ const userReturns = scenario({
       await sleep(period / 4);
       await volley('user1', Math.ceil(capacity / 2));
     }
-    return 'user1 reached the limit 3 times with pauses between, and then sent 12 more bursts';
+    // A bucket that drops the fractions of tokens never refills for a user who asks faster than they arrive.
+    const retries = Math.min(4 * capacity, 200);
+    const retry = (turn: number) => sleep((turn / retries) * period).then(() => volley('user1', 1));
+    await Promise.all(Array.from({ length: retries }, (_, turn) => retry(turn)));
+    return `user1 reached the limit 3 times with pauses between, and then sent 12 more bursts and ${retries} quick retries`;
   },
 });
 

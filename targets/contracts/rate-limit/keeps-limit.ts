@@ -30,7 +30,8 @@ export const keepsLimit = (promises: Promises, clientNodes: readonly NodeId[]): 
       // A timer that refills the limit is late on a busy host.
       const proven = anomaliesWith(noiseOf(history, { from: 0, to: endedAt }));
       if (proven[0] !== undefined) return invalid(name, proven, proven[0].because);
-      return unknown(name, `${suspected.because} A busy host could explain that`);
+      const doubt = 'A refill that is late on a busy host could explain that: test with a longer `per`';
+      return unknown(name, `${suspected.because} ${doubt}`);
     }
     const rejected = operations.filter(isRejected).length;
     const text = `${formatCount(operations.filter(isAdmitted).length)} requests were admitted and ${formatCount(rejected)} rejected`;

@@ -1,0 +1,66 @@
+/** Bugs that the references have no switch for, in small programs that run in the simulator. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { useProject } from '../guides/project.ts';
+import { run } from '../testing/program.ts';
+
+const locks = `
+const fs = require('node:fs');
+const file = '/data/locks.json';
+const state = fs.existsSync(file) ? JSON.parse(fs.readFileSync(file, 'utf8')) : { token: 0, held: {} };
+if (process.env.BUG) state.token = Math.max(0, ...Object.values(state.held));
+function answer(action, key, token) {
+  if (action === 'release' && state.held[key] === Number(token)) delete state.held[key];
+  const result = action === 'release' || (!state.held[key] && { token: (state.held[key] = ++state.token) });
+  fs.mkdirSync('/data', { recursive: true });
+  fs.writeFileSync(file, JSON.stringify(state));
+  return result;
+}`;
+
+const limiter = `
+const buckets = {};
+function answer(key) {
+  const { tokens = 8, at = Date.now() } = buckets[key] ?? {};
+  const refill = (Date.now() - at) / 250;
+  const available = Math.min(8, tokens + (process.env.BUG && refill < 1 ? 0 : refill));
+  buckets[key] = { tokens: available >= 1 ? available - 1 : available, at: Date.now() };
+  return available >= 1;
+}`;
+
+const server = `
+require('node:http').createServer(({ url }, response) => {
+  response.setHeader('content-type', 'application/json').end(JSON.stringify(answer(...url.split('/').slice(1))));
+}).listen(80);`;
+
+const config = `
+import { defineService, lock, rateLimit } from 'pitchpole';
+const service = (name, contract) => defineService({
+  name,
+  programs: { app: { entry: name + '.cjs', ports: [80], environment: { BUG: process.env.BUG ?? '' } } },
+  implements: contract,
+});
+export default { builtIn: false, targets: [
+  service('locks', lock({ lease: 'none', survives: 'kill', tokens: true, client: {
+    acquire: ({ key, post }) => post('/acquire/' + key),
+    release: ({ key, input, post }) => post('/release/' + key + '/' + input.token),
+  } })),
+  service('limiter', rateLimit({ algorithm: 'token-bucket', limit: 4, per: '1s', burst: 8, scope: 'user', client: {
+    request: ({ key, post }) => post('/' + key),
+  } })),
+] };`;
+
+const project = useProject((folder) => {
+  writeFileSync(join(folder, 'locks.cjs'), locks + server);
+  writeFileSync(join(folder, 'limiter.cjs'), limiter + server);
+  writeFileSync(join(folder, 'pitchpole.config.mjs'), config);
+});
+
+test.each([
+  ['a counter that is restored from the held locks', 'locks/double-grant', 'all-killed', 'Token regression'],
+  ['a bucket that drops refills of less than a token', 'limiter/false-limiting', 'user-returns', 'False limiting'],
+])('finds %s, and passes its fix', async (_, pattern, scenario, text) => {
+  const words = ['replay', pattern, '--flaw', scenario, '--seed', '1'];
+  expect(await run(words, project(), { BUG: '1' })).toMatchObject({ code: 1, out: expect.stringContaining(text) });
+  expect(await run(words, project())).toMatchObject({ code: 0 });
+});
