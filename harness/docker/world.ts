@@ -61,6 +61,12 @@ export interface DockerWorld extends World {
   readonly runId: string;
 }
 
+/** Docker 20.10 can deadlock when several containers leave a network at once. Only a restart ends that. */
+const stuckRemoval = {
+  afterMs: 120_000,
+  text: 'Docker has not removed the containers after 2 min. If this lasts, restart Docker and run `pitchpole doctor --clean`.',
+};
+
 export async function createDockerWorld(options: WorldOptions & DockerOptions): Promise<DockerWorld> {
   const { target, variant, roles, recorder, progress, entry, keep = false, powerCuttable: disks = false } = options;
   const engine = options.engine ?? connectEngine();
@@ -94,6 +100,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     clock.end();
     http.destroy();
     const stop = createPhases();
+    const warning = setTimeout(() => progress?.(stuckRemoval.text), stuckRemoval.afterMs).unref();
     try {
       await logs.saveTrace(containers);
       stop.end('trace');
@@ -103,6 +110,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
       } else await agent?.finish();
     } finally {
       if (!keep) await removeAll(engine, run);
+      clearTimeout(warning);
       logs.close();
     }
     stop.end('removal');
