@@ -90,7 +90,7 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
     {
       command: 'npx pitchpole explain consensus/split-brain',
       in: '../pitchpole',
-      shows: /pitchpole run consensus\/split-brain/,
+      shows: /pitchpole replay consensus\/split-brain/,
     },
     {
       command: 'npx pitchpole run redis --system-config redis.conf',

@@ -9,8 +9,11 @@ import { follow } from './follow.ts';
 
 // The project has Kinto's Compose file, and that of a Raft in a subfolder. A fresh copy of the repository is next to it.
 follow('../../README.md', async (folder) => {
-  // `record` turns the login of requests.sh into variables, which it names after the folder.
-  const prefix = basename(folder).toUpperCase().replaceAll('-', '_');
+  // `record` turns the login of requests.sh into variables, which it names after the folder's words, without leading digits.
+  const prefix = basename(folder)
+    .toUpperCase()
+    .match(/[A-Z]\w*/g)
+    ?.join('_');
   vi.stubEnv(`${prefix}_USER`, 'tester');
   vi.stubEnv(`${prefix}_PASSWORD`, 'example-password');
   await provideApplication('kinto');
