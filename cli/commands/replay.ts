@@ -13,7 +13,7 @@ import type { Context } from '../../controller/context.ts';
 import { findPattern, openProject, type Project, type SelectedPattern, testNamed } from '../../controller/lookup.ts';
 import { flagsOf, overridesOf, resolveSettings } from '../../controller/options/options.ts';
 import { refuseUnknownSettings } from '../../controller/options/set.ts';
-import { refuseNemeses, refuseWorkload } from '../../controller/options/validate-options.ts';
+import { refuseBuild, refuseNemeses, refuseWorkload } from '../../controller/options/validate-options.ts';
 import * as read from '../../controller/options/values.ts';
 import type { Registry } from '../../controller/registry.ts';
 import { describeProvenance, provenanceOf } from '../../controller/results/provenance.ts';
@@ -83,6 +83,7 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   const [chosen] = onImage([{ target: origin.target, pattern }], settings.image, { nodes }) as [SelectedPattern];
   refuseWorld(stored === undefined ? inChosenWorld(chosen, resolved) : chosen, world);
   refuseForSimulatedServices([chosen], { origins, settings: { ...settings, world } });
+  if (world !== 'docker') refuseBuild(resolved);
   refuseUnknownSettings(chosen.target, changes.set);
   refuseNemeses(settings, project);
   refuseWorkload(settings, [chosen], project);
@@ -93,7 +94,7 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   const breakpoint = await breakpointOf(context, flags, chosen.target, world);
   const clusters =
     world === 'docker'
-      ? await (await import('../../controller/running/clusters.ts')).openClusters(project, false, log)
+      ? await (await import('../../controller/running/clusters.ts')).openClusters(project, false, log, settings)
       : undefined;
   const original = stored === undefined || stored.header.world === world ? undefined : stored;
   const replayFlags = [

@@ -10,7 +10,7 @@ import { HarnessError } from '../../harness/core/util/errors.ts';
 import { withoutRotation } from '../../harness/run/sequence/rotation.ts';
 import type { Project, SelectedPattern } from '../lookup.ts';
 import { programRows } from '../maelstrom/options.ts';
-import { longFlagOf, type Settings, table } from './options.ts';
+import { longFlagOf, type ResolvedSettings, type Settings, table } from './options.ts';
 import { pointSettings } from './points.ts';
 import { noSuch } from './values.ts';
 
@@ -137,4 +137,10 @@ export function refuseWorkload(
     message: `The target \`${unsupported.name}\` has no client for the workload \`${workload}\`.`,
     hint: `It supports ${Object.keys(unsupported.clients).join(', ')}.`,
   });
+}
+
+export function refuseBuild({ settings, origins }: ResolvedSettings): void {
+  if (!settings.build || origins.build !== 'flag') return;
+  const message = '--build is for containers only: this run uses no images.';
+  throw new HarnessError({ code: 'bad-usage', message, hint: 'Remove it, or add `-w docker`.' });
 }

@@ -15,6 +15,7 @@ import { overridesOf, type ResolvedSettings, type Settings } from '../options/op
 import { refuseForPoints } from '../options/points.ts';
 import { underSet } from '../options/set.ts';
 import {
+  refuseBuild,
   refuseForPrograms,
   refuseGuided,
   refuseNemeses,
@@ -281,10 +282,4 @@ function showConfig({ settings, origins }: ResolvedSettings, { configFile }: Pro
     stdout.write(`${name.padEnd(12)} ${shown.padEnd(20)} ${origins[name as keyof typeof origins]}\n`);
   }
   return 0;
-}
-
-function refuseBuild({ settings, origins }: ResolvedSettings): void {
-  if (!settings.build || origins.build !== 'flag') return;
-  const message = '--build is for containers only: this run uses no images.';
-  throw new HarnessError({ code: 'bad-usage', message, hint: 'Remove it, or add `-w docker`.' });
 }

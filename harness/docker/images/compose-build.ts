@@ -35,7 +35,10 @@ export async function buildImages(
     if (build === undefined || compose === undefined || !settings.some(({ image }) => image === compose.image))
       continue;
     const provide = async (): Promise<void> => {
-      if (!rebuild && (await isAvailable(compose, setting, options))) return;
+      if (!rebuild && (await isAvailable(compose, setting, options))) {
+        options.progress?.(`using the existing image ${compose.image} (after a change, use \`pitchpole run --build\`)`);
+        return;
+      }
       if (isOffline(options)) await refuseDownloads(build, compose, options);
       await runCompose(setting, compose, options);
     };
