@@ -1,6 +1,6 @@
 /**
- * The JSON that commands print and store keeps its fields and values. `1f1cbc9-output.json.gz` holds the arguments, exit code and
- * JSON of each command, recorded from a build of that commit in `project/`. Never edit either.
+ * The JSON that commands print and store keeps its fields and values. Each `<commit>-output.json.gz` holds the arguments, exit
+ * code and JSON of each command, recorded from a build of that commit in `project/`. Never edit them.
  */
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,13 +16,15 @@ interface Output {
   readonly stored: readonly unknown[];
 }
 
-const recorded = readRecord<Record<string, Output & { words: string[] }>>('1f1cbc9-output.json.gz');
+const recorded = ['1f1cbc9', 'df2d2cfd'].flatMap((commit) =>
+  Object.entries(readRecord<Record<string, Output & { words: string[] }>>(`${commit}-output.json.gz`)),
+);
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-output-'));
 cpSync(new URL('project', import.meta.url), folder, { recursive: true });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-it.each(Object.entries(recorded))('%s', async (_, { words, ...before }) => {
+it.each(recorded)('%s', async (_, { words, ...before }) => {
   const out = mkdtempSync(join(folder, 'runs-'));
   const { code, out: printed, err } = await run([...words, '--json'], folder, { PITCHPOLE_OUT: out });
   expect(code, err).toBe(before.code);
@@ -43,6 +45,15 @@ it('the stored failure of a service is still a failure when it is checked or rep
     const { code, out, err } = await run([command, history, '--json'], folder);
     expect(code, err).toBe(1);
     expect(out).toContain('"duplicate-effect"');
+  }
+});
+
+it('a stored race is still a failure when it is checked or replayed', async () => {
+  const history = join(restoreRun('df2d2cfd', folder), 'tickets-races.races.fixed.jsonl');
+  for (const command of ['check', 'replay']) {
+    const { code, out, err } = await run([command, history, '--config', 'flows.config.ts', '--json'], folder);
+    expect(code, err).toBe(1);
+    expect(out).toContain('race/buy.pay');
   }
 });
 

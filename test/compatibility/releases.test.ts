@@ -1,7 +1,7 @@
 /**
  * Everything that earlier releases offered must keep working. Each `<commit>.json` was recorded from a build of that commit,
- * and each `<commit>-run.json.gz` holds the files of a run that it stored. Never edit them. `1f1cbc9.json` has only what that
- * commit added. `types-*.ts` cover the types, and `output.e2e.test.ts` the JSON and the config of a service.
+ * and each `<commit>-run.json.gz` holds the files of a run that it stored. Never edit them. From `1f1cbc9` on, the first has only
+ * what that commit added. `types-*.ts` cover the types, and `output.e2e.test.ts` the JSON and the config of a service.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -98,6 +98,13 @@ const samples: Readonly<Record<string, unknown>> = {
   histories: 'all',
   verbose: true,
   lowerCommits: 'rewind',
+  point: 'order/api/kill-before/db:COMMIT',
+  action: 'order',
+  points: 10,
+  budget: '5m',
+  list: true,
+  keepGoing: true,
+  build: true,
 } satisfies root.Config;
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-releases-'));
@@ -111,7 +118,7 @@ const missing = (expected: Lists, actual: (group: string) => readonly string[] |
     return names.filter((name) => !present.includes(name)).map((name) => `${group}: ${name}`);
   });
 
-describe.each(['34a9c90', 'e7ee2eb', '1f1cbc9'])('release %s', (commit) => {
+describe.each(['34a9c90', 'e7ee2eb', '1f1cbc9', 'df2d2cfd'])('release %s', (commit) => {
   const release = readRecord<Release>(`${commit}.json`);
 
   it('every value is still exported', () => {
