@@ -61,7 +61,7 @@ export interface DockerWorld extends World {
   readonly runId: string;
 }
 
-/** Docker 20.10 can deadlock when several containers leave a network at once. Only a restart ends that. */
+/** Docker 20.10 can deadlock when a fault stops several containers at once. Only a restart ends that. */
 const stuckRemoval = {
   afterMs: 120_000,
   text: 'Docker has not removed the containers after 2 min. If this lasts, restart Docker and run `pitchpole doctor --clean`.',

@@ -32,13 +32,16 @@ export async function removeRun(
 ): Promise<number> {
   const filter = labelFilter(label);
   const removed = new Set<string>();
-  const deadline = performance.now() + limitMs;
+  const isOneByOne = await deadlocksOnRemoval(call);
+  let deadline: number | undefined;
   for (;;) {
     const labelled = await list<LabelledContainer[]>(call, `/containers/json?all=1&filters=${filter}`);
     const containers = (await withOwnLabel(call, labelled, label))
       .filter(({ Id }) => spare === undefined || !Id.startsWith(spare))
       .map(({ Id }) => `/containers/${Id}?force=1&v=1`);
-    const errors = await removeAll(call, containers, removed);
+    const errors: string[] = [];
+    for (const batch of isOneByOne ? containers.map((path) => [path]) : [containers])
+      errors.push(...(await removeAll(call, batch, removed)));
     const { Volumes } = await list<{ Volumes: { Name: string }[] | null }>(call, `/volumes?filters=${filter}`);
     const networks = await list<{ Id: string }[]>(call, `/networks?filters=${filter}`);
     const rest = [
@@ -48,7 +51,8 @@ export async function removeRun(
     errors.push(...(await removeAll(call, rest, removed)));
     if (containers.length + rest.length === 0) return removed.size;
     if (errors.length === 0) continue;
-    if (performance.now() > deadline) throw new Error(errors.join('; '));
+    deadline ??= performance.now() + limitMs;
+    if (performance.now() >= deadline) throw new Error(errors.join('; '));
     await new Promise((resolve) => setTimeout(resolve, 100));
   }
 }
@@ -69,6 +73,12 @@ export async function withOwnLabel<T extends LabelledContainer>(
     inherited.set(image, (body as { Config?: Partial<LabelledContainer> } | undefined)?.Config?.Labels?.[key]);
   }
   return containers.filter(({ ImageID, Labels }) => Labels[key] !== inherited.get(ImageID));
+}
+
+/** Docker 20.10 can deadlock if two containers leave a network at once: https://github.com/moby/moby/issues/46661 */
+async function deadlocksOnRemoval(call: EngineCall): Promise<boolean> {
+  const { body } = await call('GET', '/version');
+  return (body as { Version?: string } | undefined)?.Version?.startsWith('20.10.') === true;
 }
 
 /**
