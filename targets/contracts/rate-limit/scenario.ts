@@ -38,7 +38,7 @@ export const scenario = ({
   plan: ({ promises, service }) => ({
     duration: seconds(1) + periods * boundsOf(promises).period,
     nemeses,
-    adapt: namingRejections,
+    adapt: namingDecisions,
     checkers: [keepsLimit(promises, service.clientNodes)],
     async steps(controls) {
       const limiter = limiterOf(controls, promises);
@@ -56,12 +56,13 @@ const smallLimit: Need<Promises> = {
   isMet: ({ promises }) => boundsOf(promises).capacity <= 1000 && boundsOf(promises).period <= seconds(60),
 };
 
-/** Any other error may have come after the request was counted. */
-const namingRejections =
+/** Only a clear rejection counts as one. Any other error may have come after the request was counted. */
+const namingDecisions =
   (call: Call): Call =>
   async (invocation) => {
     const completion = await call(invocation);
-    if (completion.type === 'ok' || !/^HTTP 429\b|^`request` returned false/.test(completion.error)) return completion;
+    if (completion.type === 'ok') return { ...completion, output: 'admitted' };
+    if (!/^HTTP 429\b|^`request` returned false/.test(completion.error)) return completion;
     return { type: 'fail', error: limitedError };
   };
 
