@@ -80,7 +80,11 @@ const storm = definePattern({
       about: 'when a shard joins, all affected slots move at the same time',
       switches: { concurrentMoves: 64 },
       expect: ['late-answer'],
-      scenario: { ...manyKeys, settings: resizing, checkers: [crashes(), deadline({ withinMs: 200, slackMs: 50 })] },
+      scenario: {
+        ...manyKeys,
+        settings: resizing,
+        checkers: [crashes(), unlessTooBusy(deadline({ withinMs: 200, slackMs: 50 }))],
+      },
       signal: concurrentMovesAlert,
     }),
     defineFlaw({

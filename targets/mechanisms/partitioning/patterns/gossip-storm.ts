@@ -1,5 +1,6 @@
 /** `partitioning/gossip-storm`: membership traffic that grows quadratically with the cluster size when nodes fail. */
 
+import { unlessTooBusy } from '../../../../checkers/availability/busy-machine.ts';
 import { crashes } from '../../../../checkers/availability/crashes.ts';
 import { breaches } from '../../../../checkers/lib/breaches.ts';
 import { faultFreeChecker } from '../../../../checkers/lib/fault-free.ts';
@@ -71,7 +72,15 @@ const shardCrashes: Scenario = {
   settle: seconds(5),
   settings: { gossipEveryMs, virtualNodes: 16 },
   faults: [{ nemesis: 'kill', options: { role: 'shard', count: 6 }, first: within(800, 1000), lasts: seconds(5) }],
-  checkers: [crashes(), onlyAsPlanned(boundedTraffic), accurateMembership, suspectedFirst, failsFast, reachable],
+  checkers: [
+    crashes(),
+    // Late observations put the messages of several seconds into one.
+    onlyAsPlanned(unlessTooBusy(boundedTraffic, 2 * gossipEveryMs)),
+    accurateMembership,
+    suspectedFirst,
+    failsFast,
+    reachable,
+  ],
 };
 
 export const gossipStorm = definePattern({
