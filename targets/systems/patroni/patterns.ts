@@ -72,7 +72,7 @@ const consistency = definePattern({
     {
       name: 'set',
       about: 'sets must lose no writes in synchronous mode, under a partition and a kill',
-      scenario: adds(75, [
+      scenario: adds(95, [
         {
           nemesis: 'partition',
           options: { shape: 'random' },
@@ -83,7 +83,8 @@ const consistency = definePattern({
         {
           nemesis: 'kill',
           options: { target: 'primary', patienceMs: 20_000 },
-          first: [seconds(42), seconds(43)],
+          // After the partition, a standby must become synchronous again. Until then, none may be promoted.
+          first: [seconds(57), seconds(58)],
           lasts: outage,
           times: 1,
         },
