@@ -213,7 +213,13 @@ const reordering = definePattern({
       switches: { keepsOrder: false },
       expect: ['reordered-events'],
       scenario: withRetries,
-      inDocker: { faults: [often('kill', { role: 'consumer' })] },
+      // TCP keeps the order, so an event overtakes another only between a consumer's restart and the next redelivery.
+      // That interval must be long, and on a busy host neither a second kill nor the end of the load may come before it.
+      inDocker: {
+        duration: seconds(8),
+        settings: { againMs: 500 },
+        faults: [{ nemesis: 'kill', options: { role: 'consumer' }, first: within(300, 500), lasts: within(400, 600) }],
+      },
     }),
   ],
 });
