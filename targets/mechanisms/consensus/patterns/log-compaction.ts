@@ -83,8 +83,17 @@ export const logCompactionPattern = definePattern({
       inDocker: {
         ...commonInDocker,
         duration: seconds(9),
-        settings: { ...dockerTimeouts, snapshotThreshold: 10, retryPauseMs: 3000, operationTimeoutMs: 12_000 },
-        faults: [{ nemesis: 'depose-and-restart', first: within(1200, 1300), lasts: within(7500, 7500) }],
+        // The old leader may leave only one entry behind, and a snapshot must include it.
+        settings: { ...dockerTimeouts, snapshotThreshold: 1, retryPauseMs: 4000, operationTimeoutMs: 15_000 },
+        faults: [
+          {
+            nemesis: 'depose-and-restart',
+            // The new leader must commit the old entries and take a snapshot first, also on a busy host.
+            options: { dwellMs: 700 },
+            first: within(1200, 1300),
+            lasts: within(7500, 7500),
+          },
+        ],
       },
       signal: sessionTables,
     }),

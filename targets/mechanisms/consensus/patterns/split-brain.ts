@@ -76,16 +76,17 @@ export const splitBrainPattern = definePattern({
           },
         ],
       },
+      // On a busy host, each of the four phases takes up to 3 s for its partition and its election.
       inDocker: {
         ...commonInDocker,
-        duration: seconds(9),
-        settings: { ...dockerTimeouts, batchMs: 500, operationTimeoutMs: 6000 },
+        duration: seconds(18),
+        settings: { ...dockerTimeouts, batchMs: 1000, operationTimeoutMs: 12_000 },
         faults: [
           {
             nemesis: 'figure-eight',
-            options: { pollMs: 20, dwellMs: 200 },
+            options: { pollMs: 20, dwellMs: 200, patienceMs: 6000 },
             first: within(1200, 1300),
-            lasts: within(7500, 7800),
+            lasts: within(15_000, 15_300),
           },
         ],
       },
