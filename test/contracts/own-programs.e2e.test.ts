@@ -8,11 +8,22 @@ import { run } from '../testing/program.ts';
 const locks = `
 const fs = require('node:fs');
 const file = '/data/locks.json';
-const state = fs.existsSync(file) ? JSON.parse(fs.readFileSync(file, 'utf8')) : { token: 0, held: {} };
-if (process.env.BUG) state.token = Math.max(0, ...Object.values(state.held));
+const state = fs.existsSync(file) ? JSON.parse(fs.readFileSync(file, 'utf8')) : { token: 0, held: {}, written: {} };
+const { BUG } = process.env;
+if (BUG === 'counter') state.token = Math.max(0, ...Object.values(state.held).map(({ token }) => token));
+if (BUG === 'fence') state.written = {};
+for (const grant of Object.values(state.held)) grant.until = Date.now() + (BUG === 'lease' ? 5_000_000 : 5000);
+const actions = {
+  acquire(key) {
+    if (state.held[key]?.until > Date.now()) return false;
+    state.held[key] = { token: ++state.token, until: Date.now() + 5000 };
+    return { token: state.token };
+  },
+  release: (key, token) => state.held[key]?.token === token && delete state.held[key],
+  write: (key, token) => token >= (state.written[key] ?? 0) && (state.written[key] = token),
+};
 function answer(action, key, token) {
-  if (action === 'release' && state.held[key] === Number(token)) delete state.held[key];
-  const result = action === 'release' || (!state.held[key] && { token: (state.held[key] = ++state.token) });
+  const result = actions[action](key, Number(token));
   fs.mkdirSync('/data', { recursive: true });
   fs.writeFileSync(file, JSON.stringify(state));
   return result;
@@ -41,9 +52,10 @@ const service = (name, contract) => defineService({
   implements: contract,
 });
 export default { builtIn: false, targets: [
-  service('locks', lock({ lease: 'none', survives: 'kill', tokens: true, client: {
+  service('locks', lock({ lease: '5s', freedWithin: '6s', survives: 'kill', tokens: true, client: {
     acquire: ({ key, post }) => post('/acquire/' + key),
     release: ({ key, input, post }) => post('/release/' + key + '/' + input.token),
+    write: ({ key, input, post }) => post('/write/' + key + '/' + input.token),
   } })),
   service('limiter', rateLimit({ algorithm: 'token-bucket', limit: 4, per: '1s', burst: 8, scope: 'user', client: {
     request: ({ key, post }) => post('/' + key),
@@ -57,10 +69,12 @@ const project = useProject((folder) => {
 });
 
 test.each([
-  ['a counter that is restored from the held locks', 'locks/double-grant', 'all-killed', 'Token regression'],
-  ['a bucket that drops refills of less than a token', 'limiter/false-limiting', 'user-returns', 'False limiting'],
-])('finds %s, and passes its fix', async (_, pattern, scenario, text) => {
+  ['a counter that is restored from the held locks', 'counter', 'locks/double-grant', 'all-killed', 'Token regression'],
+  ['a resource that forgets its newest token', 'fence', 'locks/double-grant', 'all-killed', 'Stale token write'],
+  ['a recovered lease in the wrong unit', 'lease', 'locks/deadlock', 'restart-while-held', 'Stuck lock'],
+  ['a bucket that drops refills of less than a token', '1', 'limiter/false-limiting', 'user-returns', 'False limiting'],
+])('finds %s, and passes its fix', async (_, BUG, pattern, scenario, text) => {
   const words = ['replay', pattern, '--flaw', scenario, '--seed', '1'];
-  expect(await run(words, project(), { BUG: '1' })).toMatchObject({ code: 1, out: expect.stringContaining(text) });
+  expect(await run(words, project(), { BUG })).toMatchObject({ code: 1, out: expect.stringContaining(text) });
   expect(await run(words, project())).toMatchObject({ code: 0 });
 });

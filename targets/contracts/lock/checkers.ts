@@ -75,16 +75,20 @@ export const expiry = ({ freedWithin }: Promises): Checker =>
     atMost: freedWithin,
     unit: 'time',
     anomaly: 'stuck-lock',
-    measure: ({ operations }) =>
-      operations.filter(isRefusal).flatMap(({ key, index, calledAt: to, returnedAt }) => {
+    measure({ operations, faults }) {
+      // A restart may start each lease again. It is over by the time of the first new grant.
+      const restartedAt = faults.at(-1)?.from;
+      const servesSince = operations.find((one) => isGrant(one) && one.calledAt > Number(restartedAt))?.returnedAt;
+      return operations.filter(isRefusal).flatMap(({ key, index, calledAt: to, returnedAt }) => {
         const [grant, rival] = operations
           .filter((one) => one.action === 'acquire' && one.key === key && one.index !== index)
           .filter((one) => one.calledAt <= Number(returnedAt) && !(isRefusal(one) && Number(one.returnedAt) <= to));
-        const from = Number(grant?.returnedAt);
+        const from = Math.max(Number(grant?.returnedAt), restartedAt === undefined ? 0 : (servesSince ?? to));
         if (grant === undefined || rival !== undefined || !isGrant(grant) || from > to) return [];
-        const seen = `${key} was still taken ${formatDuration(to - from)} after its only grant`;
+        const seen = `${key} was still taken ${formatDuration(to - from)} after ${restartedAt === undefined ? 'its only grant' : 'the restart'}`;
         return [{ from, to, value: to - from, seen, operations: [grant.index, index] }];
-      }),
+      });
+    },
   });
 
 /** One request may have been delayed on its way, so it takes two queues out of order to fail. */

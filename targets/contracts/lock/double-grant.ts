@@ -99,11 +99,15 @@ const lateWrite = scenario({
     if (locks.promises.lease === 'none') await mustUse(locks, 'release', former);
     await locks.sleep(timeToExpire(locks.promises));
     await mustUse(locks, 'write', await locks.take(former.key));
-    const { completion } = await locks.use('write', former);
-    if (completion.type === 'info') locks.giveUp(`the late write has no known outcome (${completion.error})`);
-    return `a former holder of ${former.key} wrote after the new one`;
+    await writeLate(locks, former);
+    return `a former holder's write to ${former.key} was refused after the new holder had written`;
   },
 });
+
+async function writeLate({ use, giveUp }: Locks, former: Operation): Promise<void> {
+  const { completion } = await use('write', former);
+  if (completion.type === 'info') giveUp(`the late write has no known outcome (${completion.error})`);
+}
 
 const nodeCutOff = scenario({
   name: 'node-cut-off',
@@ -138,16 +142,21 @@ const clockJump = scenario({
 
 /** A counter that is restored from the held locks goes back only if the newest grants have been released. */
 async function restartAfterRelease(locks: Locks, nemesis: string): Promise<void> {
-  const key = locks.newKey();
-  for (let round = 0; round < 3; round++) await mustUse(locks, 'release', await locks.take(key));
+  const first = await locks.take();
+  for (let round = 0; round < 3; round++) {
+    const grant = round === 0 ? first : await locks.take(first.key);
+    if (locks.canWrite) await mustUse(locks, 'write', grant);
+    await mustUse(locks, 'release', grant);
+  }
   await (await locks.inject(nemesis, { target: 'all' })).heal();
-  await locks.take(key);
+  await locks.take(first.key);
+  if (locks.canWrite) await writeLate(locks, first);
 }
 
 const restart = (name: string, nemesis: string, happens: string, need: Need<Promises>) =>
   scenario({
     name,
-    about: `All nodes ${happens} right after a grant, and with \`tokens\` also after a release. Others ask for the lock when they are back.`,
+    about: `All nodes ${happens} right after a grant, and with \`tokens\` also after a release. Others ask for the lock when they are back, and with \`write\` a former holder writes.`,
     needs: [need],
     nemeses: [nemesis],
     leases: 1,
@@ -169,7 +178,7 @@ const restart = (name: string, nemesis: string, happens: string, need: Need<Prom
         locks.giveUp('no request was served between the restart and the end of the lease: test with a longer one');
       }
       if (locks.promises.tokens) await restartAfterRelease(locks, nemesis);
-      return `${holder.key} was asked for after the restart, while it was still held`;
+      return `${holder.key} was held during the restart, and no other owner got it within its lease`;
     },
   });
 

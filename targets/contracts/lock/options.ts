@@ -9,9 +9,9 @@ import { duration, flag, type Survives, survives } from '../parts/promises.ts';
 export interface LockOptions {
   /** The shortest time for which a grant lasts, or `'none'` if it lasts until it is released. */
   readonly lease: DurationText | 'none';
-  /** What grants and the order of tokens survive on all nodes at once: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
+  /** What grants, the order of tokens and the newest token that `write` has seen survive on all nodes at once: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
   readonly survives: Survives;
-  /** A lock that is never released is free again within this time after its grant. */
+  /** A lock that is never released is free again within this time after its grant. After a restart, twice this time is allowed. */
   readonly freedWithin?: DurationText;
   /** Each grant of a lock has a greater `token` than the one before. */
   readonly tokens?: boolean;

@@ -15,6 +15,8 @@ export interface Locks extends StepControls {
   readonly promises: Promises;
   /** Infinite if there is none. */
   readonly lease: Nanos;
+  /** Whether the client has the operation `write`. */
+  readonly canWrite: boolean;
   newKey(): string;
   /** Asks once. Default: at the next node, for a new owner. */
   ask(key: string, node?: NodeId, owner?: string): Promise<Operation>;
@@ -47,12 +49,12 @@ export const scenario = ({
   ...rest
 }: LockScenario): ScenarioDefinition<Promises> => ({
   ...rest,
-  plan: ({ promises }) => ({
+  plan: ({ promises, has }) => ({
     duration: seconds(5) + leases * timeToExpire(promises),
     nemeses,
     checkers: checkers.map((create) => create(promises)),
     async steps(controls) {
-      const locks = locksOf(controls, promises);
+      const locks = locksOf(controls, promises, has('write'));
       await tryOperations(locks);
       return steps(locks);
     },
@@ -76,7 +78,7 @@ export async function mustUse({ use, giveUp }: Locks, action: 'release' | 'write
   if (completion.type !== 'ok') giveUp(`the holder's \`${action}\` did not succeed (${completion.error})`);
 }
 
-function locksOf(controls: StepControls, promises: Promises): Locks {
+function locksOf(controls: StepControls, promises: Promises, canWrite: boolean): Locks {
   const { clientNodes, send, sleep, until, now, giveUp } = controls;
   const lease = leaseOf(promises);
   /** Some designs let a lease last twice as long, and then keep the lock closed for a while. */
@@ -87,6 +89,7 @@ function locksOf(controls: StepControls, promises: Promises): Locks {
     ...controls,
     promises,
     lease,
+    canWrite,
     newKey: () => `lock-${++keys}`,
     ask: (key, node = clientNodes[turns++ % clientNodes.length] as NodeId, owner = `owner-${++owners}`) =>
       send({ action: 'acquire', key, node, input: { owner } }),

@@ -2,6 +2,7 @@
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { Operation } from '../../../harness/core/model/types.ts';
 import { needsPromise } from '../parts/definition.ts';
+import { survivesKill } from '../parts/promises.ts';
 import { deadlocks, expiry, fairness, oneHolder } from './checkers.ts';
 import { earliestExpiry, holderOf, isGrant } from './holds.ts';
 import { needsLease, scenario, timeToExpire } from './scenario.ts';
@@ -46,6 +47,24 @@ const holderVanishes = scenario({
   },
 });
 
+const restartWhileHeld = scenario({
+  name: 'restart-while-held',
+  about: 'All nodes are killed while a lock is held. It is never released, and another owner asks for it much later.',
+  needs: [needsPromise('freedWithin'), survivesKill],
+  nemeses: ['kill'],
+  leases: 2,
+  checkers: [oneHolder, expiry],
+  async steps({ take, inject, sleep, promises }) {
+    const { key } = await take();
+    await (await inject('kill', { target: 'all' })).heal();
+    await take();
+    // A new leader may extend the leases that it finds, for example by an election timeout.
+    await sleep(2 * timeToExpire(promises));
+    await take(key);
+    return `${key} was held during the restart, and was granted again after its lease`;
+  },
+});
+
 const oppositeOrder = scenario({
   name: 'opposite-order',
   about: "Two owners each hold a lock, and ask for the other's.",
@@ -61,4 +80,4 @@ const oppositeOrder = scenario({
   },
 });
 
-export const deadlock = [holderVanishes, oppositeOrder];
+export const deadlock = [holderVanishes, restartWhileHeld, oppositeOrder];
