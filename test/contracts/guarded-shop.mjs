@@ -36,6 +36,7 @@ const thresholds = {
 
 function breaker(inner) {
   let circuit = { results: [] };
+  const closed = () => ({ results: bug === 'keeps-count' ? Array(4).fill({ isOk: false }) : [] });
   const open = () => ({ results: [], until: Date.now() + ({ 'short-reset': 400, 'long-reset': 9000 }[bug] ?? 1000) });
   return async (key) => {
     const own = circuit;
@@ -46,8 +47,9 @@ function breaker(inner) {
       () => false,
     );
     own.results.push({ isOk, at: Date.now() });
-    if (own === circuit && own.until !== undefined) circuit = isOk ? { results: [] } : open();
+    if (own === circuit && own.until !== undefined) circuit = isOk ? closed() : open();
     else if (own === circuit && thresholds[counting](own.results)) circuit = open();
+    else if (own !== circuit && isOk && bug === 'closes-on-any-success') circuit = closed();
     if (!isOk) throw new Error('failed');
   };
 }

@@ -4,7 +4,7 @@ import { defineService } from '../../api/wrappers.ts';
 import { problemsIn } from './simulated.ts';
 
 export const thresholds = {
-  'in-a-row': { failures: 4 },
+  'in-a-row': { failures: 4, closesAfter: 1 },
   'in-time': { failures: 4, window: '5s' },
   'rate-of-calls': { failureRate: 0.5, minimumCalls: 8, window: 10 },
   'rate-in-time': { failureRate: 0.5, minimumCalls: 8, window: '5s' },
@@ -43,6 +43,8 @@ export async function problemsOf({ order, counting = 'in-a-row', bug, scenario }
       opensOn: kinds,
       resetTimeout: '1s',
       trials: 1,
+      // With retries, opening the circuit takes longer than the timeout of the slow call.
+      ignoresLateSuccess: !order.includes('retry'),
       ignoresClientErrors: true,
     }),
     bulkhead: bulkhead({ ...common, concurrency: 3, queue: 0 }),

@@ -15,6 +15,8 @@ describe('the contracts retry, circuitBreaker and bulkhead', () => {
   it.each<Design>([
     { order: ['retry', 'breaker', 'bulkhead'], scenario: 'outage' },
     { order: ['bulkhead', 'breaker', 'retry'], scenario: 'outage' },
+    { order: ['retry', 'breaker'], scenario: 'fails-after-closing' },
+    { order: ['bulkhead', 'breaker'], scenario: 'late-success' },
     { order: ['retry', 'breaker', 'bulkhead'], scenario: 'each-failure' },
     { order: ['bulkhead', 'breaker', 'retry'], scenario: 'pool-refills' },
   ])('pass $scenario on one endpoint in the order $order', async (design) => {
@@ -35,6 +37,8 @@ describe('the contracts retry, circuitBreaker and bulkhead', () => {
     ['short-reset', 'early-trial', 'outage', ['breaker', 'retry']],
     ['long-reset', 'stuck-open', 'outage', ['retry', 'breaker']],
     ['many-trials', 'half-open-herd', 'outage', ['retry', 'breaker']],
+    ['keeps-count', 'false-positive', 'fails-after-closing', ['retry', 'breaker']],
+    ['closes-on-any-success', 'early-trial', 'late-success', ['breaker']],
     ['leaks', 'leaked-permits', 'pool-refills', ['breaker', 'bulkhead']],
     ['leaks-on-400', 'leaked-permits', 'pool-refills', ['bulkhead']],
     ['rejection-releases', 'over-capacity', 'pool-refills', ['retry', 'bulkhead']],

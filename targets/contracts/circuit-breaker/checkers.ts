@@ -63,10 +63,10 @@ const staysClosed = (promises: Promises): Checker =>
       const calls = callsSinceReady(history, promises);
       const usual = usualTime(calls);
       const forgets = promises.window === undefined && !promises.rampsUp;
+      const { closesAfter = successesToClose(promises) } = promises;
       let results: Result[] = [];
       return calls.flatMap((call, position): Case[] => {
-        if (forgets && followsSuccesses(calls, position, successesToClose(promises)))
-          results = results.slice(-successesToClose(promises));
+        if (forgets && followsSuccesses(calls, position, closesAfter)) results = results.slice(-closesAfter);
         results.push(...resultsOf(call, usual, promises));
         if (!wasRejected(call)) return [];
         const failed = results.filter(({ mayHaveFailed }) => mayHaveFailed).length;
@@ -147,6 +147,16 @@ const staysOpen = (promises: Promises): Checker =>
         // A later rejection may come from the ramp.
         .slice(0, promises.rampsUp ? 1 : undefined),
   });
+
+/** The slow call overlaps all others until the circuit opens. Without it, each of them has its own requests. */
+export const staysOpenAfterSlowCall = (promises: Promises): Checker => ({
+  name: 'stays-open',
+  check(history) {
+    const slow = callsOf(history, promises.dependency).find(({ isAlone }) => !isAlone);
+    const operations = history.operations.filter(({ index }) => index !== slow?.index);
+    return staysOpen(promises).check({ ...history, operations });
+  },
+});
 
 const halfOpens = (promises: Promises): Checker =>
   limit({

@@ -14,6 +14,7 @@ import { scenarios } from './scenarios.ts';
  * stub, so a fallback may answer 200. Configure a short `resetTimeout` and `window` for the test.
  *
  * Always checked: the circuit stays closed below its threshold, opens at it, stays open for `resetTimeout`, and then admits a call.
+ * Libraries differ in when a trial closes the circuit, and in what a slow call does to it: see `closesAfter` and `ignoresLateSuccess`.
  * Retries may be inside or outside the breaker. A window of time may restart at any moment, so twice the threshold may pass there.
  * Thresholds for slow calls are not checked. Only the first client node is called, and it must have one circuit, not one per worker.
  *
@@ -49,6 +50,8 @@ implements: circuitBreaker({
   failures: 5, // in a row; or failureRate: 0.5, minimumCalls: 10, window: '2s'
   resetTimeout: '2s',
   // trials: 1,
+  // closesAfter: 1,
+  // ignoresLateSuccess: true,
   // ignoresClientErrors: true,
   client: {
     call: ({ key, post }) => post('/checkout', { order: key }),
@@ -72,6 +75,8 @@ function validate({ service, promises: promised }: Given<Promises>): void {
       `\`circuitBreaker\` has a \`window\` of ${window.calls} calls, which is below its threshold.`,
       "For a time, add a unit: '2s'.",
     );
+  if (promised.closesAfter !== undefined && (window !== undefined || promised.rampsUp))
+    throw mistake('`circuitBreaker` cannot check `closesAfter` with a `window` or `rampsUp`.', 'Remove it.');
   if (maxResetTimeout !== undefined && maxResetTimeout < resetTimeout)
     throw mistake('`circuitBreaker` has a `maxResetTimeout` below its `resetTimeout`.', 'Raise or remove it.');
 }

@@ -27,6 +27,10 @@ export interface CircuitBreakerOptions {
   readonly maxResetTimeout?: DurationText;
   /** The most calls that a half-open circuit admits before one has succeeded. */
   readonly trials?: number;
+  /** After this many successful trials, the circuit is closed and has forgotten its failures. Not with `window` or `rampsUp`. */
+  readonly closesAfter?: number;
+  /** A call that began before the circuit opened does not close it by succeeding. Calls must be able to overlap. */
+  readonly ignoresLateSuccess?: boolean;
   /** After a successful trial, some calls may still be rejected for a few seconds. */
   readonly rampsUp?: boolean;
   /** HTTP 400 does not count as a failure. */
@@ -57,6 +61,8 @@ export const promises = z.object({
   resetTimeout: duration,
   maxResetTimeout: duration.optional(),
   trials: count.optional(),
+  closesAfter: count.optional(),
+  ignoresLateSuccess: flag.optional(),
   rampsUp: flag.optional(),
   ignoresClientErrors: flag.optional(),
 });

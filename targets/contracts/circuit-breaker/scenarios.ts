@@ -2,12 +2,12 @@
 import { wasServed } from '../../../harness/core/measure/stub-traffic.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { Nanos } from '../../../harness/core/model/types.ts';
-import { type Given, needsOperation, needsPromise } from '../parts/definition.ts';
+import { type Given, type Need, needsOperation, needsPromise } from '../parts/definition.ts';
 import { requestsTo } from '../parts/dependency.ts';
 import { wasAnswered, wasRejected } from '../parts/guarded/calls.ts';
 import { sparesOthers } from '../parts/guarded/isolation.ts';
 import { type Caller, failures, scenario } from '../parts/guarded/scenario.ts';
-import { checkersOf } from './checkers.ts';
+import { checkersOf, staysOpenAfterSlowCall } from './checkers.ts';
 import type { Promises } from './options.ts';
 import { fewestFailures, mostFailures } from './threshold.ts';
 
@@ -19,10 +19,15 @@ const kindsOf = ({ opensOn }: Promises) => opensOn.toSorted() as [Kind, ...Kind[
 const untilHalfOpen = ({ resetTimeout, maxResetTimeout = resetTimeout }: Promises): Nanos => 1.25 * maxResetTimeout;
 const untilForgotten = ({ window }: Promises): Nanos => 2.1 * (window?.time ?? 0);
 
+const toleratesOneFailure: Need<Promises> = {
+  text: 'a threshold above one failure',
+  isMet: ({ promises }) => fewestFailures(promises) > 1,
+};
+
 const briefFailures = scenario<Promises>({
   name: 'brief-failures',
   about: 'The dependency fails three times, each time just below the threshold.',
-  needs: [{ text: 'a threshold above one failure', isMet: ({ promises }) => fewestFailures(promises) > 1 }],
+  needs: [toleratesOneFailure],
   duration: ({ promises }) => seconds(2) + (promises.failures === undefined ? 0 : 2 * untilForgotten(promises)),
   checkers,
   async steps(caller, { promises }) {
@@ -87,6 +92,52 @@ const outage = scenario<Promises>({
   },
 });
 
+const failsAfterClosing = scenario<Promises>({
+  name: 'fails-after-closing',
+  about: 'Right after the circuit has closed, the dependency fails again, just below the threshold.',
+  needs: [needsPromise('closesAfter'), toleratesOneFailure],
+  duration: ({ promises }) => seconds(2) + untilHalfOpen(promises),
+  checkers,
+  async steps(caller, { promises }) {
+    const [kind] = kindsOf(promises);
+    await caller.during(failures[kind], () => open(caller, promises, kind));
+    await caller.pause(untilHalfOpen(promises));
+    await reach(caller, promises.closesAfter ?? 1);
+    await failBriefly(caller, promises);
+    return `the circuit had just closed, and stayed closed through ${fewestFailures(promises) - 1} failed requests`;
+  },
+});
+
+const lateSuccess = scenario<Promises>({
+  name: 'late-success',
+  about: 'One call waits at the dependency while others open the circuit. Then it succeeds.',
+  needs: [
+    needsPromise('ignoresLateSuccess'),
+    { text: "more than 'timeout' in `opensOn`", isMet: ({ promises }) => kindsOf(promises)[0] !== 'timeout' },
+  ],
+  duration: ({ promises }) => seconds(2) + untilHalfOpen(promises),
+  checkers: ({ promises }) => [staysOpenAfterSlowCall(promises)],
+  async steps(caller, { promises }) {
+    const { call, during, until, pause, soFar, now, giveUp } = caller;
+    const [kind] = kindsOf(promises);
+    const since = now();
+    const slowRequest = () => requestsTo(soFar(), promises.dependency, since)[0];
+    const { slow, openedAt } = await during({ failure: 'hang', times: 1 }, async () => {
+      const slow = call();
+      await until(seconds(3), 'the slow call did not reach the dependency', slowRequest);
+      return { slow, openedAt: await during(failures[kind], () => open(caller, promises, kind)) };
+    });
+    const { returnedAt, requests } = await slow;
+    if (returnedAt < openedAt || !requests.slice(0, 1).some(wasServed))
+      giveUp("the slow call timed out before the circuit opened: raise the service's timeout");
+    if ((await call()).returnedAt - openedAt > promises.resetTimeout / 2)
+      giveUp('the slow call ended too late: test with a longer `resetTimeout`');
+    await pause(untilHalfOpen(promises));
+    await reach(caller, 1);
+    return 'the circuit stayed open after a call from before its opening had succeeded';
+  },
+});
+
 const healthyNeighbor = scenario<Promises>({
   name: 'healthy-neighbor',
   about: 'Another endpoint is called while the circuit is open.',
@@ -106,7 +157,7 @@ const healthyNeighbor = scenario<Promises>({
   },
 });
 
-export const scenarios = [briefFailures, clientErrors, outage, healthyNeighbor];
+export const scenarios = [briefFailures, clientErrors, outage, failsAfterClosing, lateSuccess, healthyNeighbor];
 
 async function reach({ call, giveUp }: Caller, count: number): Promise<void> {
   for (let sent = 0; sent < count; sent++)
