@@ -28,7 +28,9 @@ export function symptomLines(finding: Finding): readonly string[] {
   return [
     situation,
     `\`${symptom}\` is a symptom of “${title}”. The cause is not known.`,
-    ...(card?.prevention === undefined ? [] : [`Usual prevention: ${card.prevention} (${card.section})`]),
+    ...(card?.prevention === undefined
+      ? []
+      : [`Usual prevention of that pattern, which may not fit this cause: ${card.prevention}`]),
   ];
 }
 

@@ -6,7 +6,6 @@ import { findConfig } from '../../controller/options/config.ts';
 import * as read from '../../controller/options/values.ts';
 import { refuseForeign } from '../../controller/results/own-files.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
-import { shellWord } from '../../harness/core/util/shell.ts';
 import { fromCompose, fromImage } from '../scaffold/containers.ts';
 import { configText, type Template, workloadTemplates } from '../scaffold/templates.ts';
 
@@ -65,9 +64,8 @@ export async function create(context: Context, name: string, flags: Flags): Prom
     (mechanism ?? workload) === 'actions'
       ? `So far it only checks that ${containers.clientNode} recovers. Add your own actions and invariants, then run:`
       : `Adapt its requests${mechanism === undefined ? '' : ' and promises'} to ${name}, then run:`;
-  const next = [`npx pitchpole doctor ${shellWord(name)}`, 'npx pitchpole run'];
   context.stdout.write(`Created ${relative(context.folder, file)}. ${advice}\n`);
-  context.stdout.write(next.map((line) => `  ${line}\n`).join(''));
+  context.stdout.write('  npx pitchpole run\nResults go into .pitchpole, so add it to your .gitignore.\n');
   return 0;
 }
 

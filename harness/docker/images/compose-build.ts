@@ -36,7 +36,7 @@ export async function buildImages(
       continue;
     const provide = async (): Promise<void> => {
       if (!rebuild && (await isAvailable(compose, setting, options))) {
-        options.progress?.(`using the existing image ${compose.image} (after a change, use \`pitchpole run --build\`)`);
+        options.progress?.(`using the existing image ${compose.image} (after a change, rebuild it or add \`--build\`)`);
         return;
       }
       if (isOffline(options)) await refuseDownloads(build, compose, options);
