@@ -13,7 +13,7 @@ export const laneLabelWidth = 92;
 
 /** The fill pattern of fault bands. `id` must be unique within the page. */
 export const hatch = (id: string): VNode =>
-  html`<defs><pattern id=${id} width="7" height="7" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><rect width="2" height="7" class="hatch-line" /></pattern></defs>` as VNode;
+  html`<defs><pattern id=${id} width="9" height="9" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><rect width="1" height="9" class="hatch-line" /></pattern></defs>` as VNode;
 
 /** Fixed lane names next to a timeline that scrolls if it is wider than the page. */
 export const frame = (label: string, width: number, height: number, names: unknown, picture: unknown): VNode =>
