@@ -1,6 +1,8 @@
 /** Debian 13 with cgroup v2 and AppArmor, in emulated machines without a network. They are too slow for tests of timing. */
 import { cpSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { build } from 'esbuild';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
 import { basePackages } from '../../harness/docker/images/images.ts';
@@ -64,7 +66,16 @@ async function buildGuest(
   await execa('tar', ['-cf', join(root, 'base.tar'), '-C', base, '.']);
   await installPackage(join(root, 'home'));
   rmSync(join(root, 'home/.npm'), { recursive: true });
-  cpSync(new URL('./guest', import.meta.url), root, { recursive: true });
+  cpSync(new URL('./guest/init', import.meta.url), join(root, 'init'));
+  // The package does not export the modules that this program uses. Their dependencies are installed with it.
+  await build({
+    entryPoints: [fileURLToPath(new URL('./guest/examine.mjs', import.meta.url))],
+    outfile: join(root, 'home/project/examine.mjs'),
+    bundle: true,
+    packages: 'external',
+    platform: 'node',
+    format: 'esm',
+  });
   const [release = ''] = readdirSync(join(root, 'usr/lib/modules'));
   await execa('depmod', ['--basedir', root, release]);
   await execa('sh', ['-c', 'find . | cpio --create --format=newc --block-size=256 > "$0"', initrd], { cwd: root });

@@ -1,14 +1,12 @@
 // Runs in a guest, and prints one line with the results of `pitchpole doctor` and of a memory limit below a container's usage.
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
+import { connectEngine, drain } from '../../../harness/docker/engine/engine.ts';
+import { resourcesOf } from '../../../harness/docker/engine/resources.ts';
+import { createLimits } from '../../../harness/docker/faults/limit-faults.ts';
+import { baseReference } from '../../../harness/docker/images/images.ts';
 
 const dist = '/home/project/node_modules/pitchpole/dist';
-const load = (path) => import(`${dist}/harness/docker/${path}.js`);
-const { connectEngine, drain } = await load('engine/engine');
-const { resourcesOf } = await load('engine/resources');
-const { createLimits } = await load('faults/limit-faults');
-const { baseReference } = await load('images/images');
-
 const engine = connectEngine();
 const [repo, tag] = baseReference().split(':');
 await drain(await engine.importImage('/base.tar', { repo, tag }));
