@@ -97,7 +97,7 @@ const seconds: Readonly<Record<string, number>> = {
   'mechanisms/consensus': 590,
   'mechanisms/events': 170,
   'mechanisms/fan-out': 70,
-  'mechanisms/index': 70,
+  'mechanisms/index': 110,
   'mechanisms/lock': 100,
   'mechanisms/log': 150,
   'mechanisms/partitioning': 230,

@@ -71,6 +71,12 @@ const corruption = definePattern({
       switches: { writeAheadLog: false },
       expect: ['missing-entry', 'stale-entry', 'duplicate-entry', 'phantom-entry', 'nonlinearizable', 'stale-read'],
       scenario: scenario(...powerCuts),
+      // On a real disk, most tears hit the log or damage a page, which the table repairs.
+      // So it takes many, and the node must be up between them.
+      inDocker: {
+        duration: seconds(24),
+        faults: [{ nemesis: 'torn-write', first: within(600, 800), lasts: within(50, 100), gap: within(1800, 2000) }],
+      },
     }),
     defineFlaw({
       name: 'index-after-the-row',
