@@ -14,6 +14,8 @@ interface WrittenAs {
   reporter: string | readonly string[];
   shard: string;
   point: string | readonly string[];
+  action: string | readonly string[];
+  budget: number | string;
   availability: number | 'total';
   latency: number | string;
   nemesisInterval: number | string;
