@@ -76,7 +76,7 @@ export const expiry = ({ freedWithin }: Promises): Checker =>
     unit: 'time',
     anomaly: 'stuck-lock',
     measure({ operations, faults }) {
-      // A restart may start each lease again. It is over by the time of the first new grant.
+      // A restart may renew each lease, so the time counts from the first grant after it.
       const restartedAt = faults.at(-1)?.from;
       const servesSince = operations.find((one) => isGrant(one) && one.calledAt > Number(restartedAt))?.returnedAt;
       return operations.filter(isRefusal).flatMap(({ key, index, calledAt: to, returnedAt }) => {
