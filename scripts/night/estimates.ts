@@ -155,6 +155,7 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/test/contracts/outside/snapshot': 200,
   'containers/test/contracts/outside/index': 200,
   'containers/test/contracts/outside/quorum': 420,
+  'containers/test/compatibility/placeholders/all': 300,
   'containers/test/contracts/stores': 60,
   'containers/test/contracts/outside/proxy': 300,
   'containers/test/contracts/outside/shadow': 200,

@@ -1,6 +1,7 @@
 /** Runs the contracts of `guarded-shop.mjs` in the simulator. */
 import { bulkhead, type ContractCall, circuitBreaker, retry } from '../../api/index.ts';
 import { defineService } from '../../api/wrappers.ts';
+import type { Target } from '../../harness/core/model/target.ts';
 import { problemsIn } from './simulated.ts';
 
 export const thresholds = {
@@ -26,7 +27,10 @@ const common = {
 const kinds = ['5xx', 'disconnect', 'timeout'] as const;
 
 /** The anomalies of each scenario, or why it was inconclusive. */
-export async function problemsOf({ order, counting = 'in-a-row', bug, scenario }: Design, seed = 1): Promise<string[]> {
+export const problemsOf = (design: Design, seed = 1): Promise<string[]> =>
+  problemsIn(guardedShop(design), design.scenario, seed);
+
+export function guardedShop({ order, counting = 'in-a-row', bug }: Design): Target {
   const contracts = {
     retry: retry({
       ...common,
@@ -50,11 +54,10 @@ export async function problemsOf({ order, counting = 'in-a-row', bug, scenario }
     bulkhead: bulkhead({ ...common, concurrency: 3, queue: 0 }),
   };
   const environment = { DESIGN: JSON.stringify({ order, counting, bug }) };
-  const target = defineService({
+  return defineService({
     name: 'shop',
     programs: { api: { entry: new URL('./guarded-shop.mjs', import.meta.url), ports: [8080], environment } },
     stubs: { 'pay.example': { as: 'sink', idempotencyKey: 'Idempotency-Key' } },
     implements: order.map((name) => contracts[name]),
   });
-  return problemsIn(target, scenario, seed);
 }

@@ -1,0 +1,4 @@
+import { regeneratesContracts, regeneratesDefaultRuns } from './pinned.ts';
+
+regeneratesDefaultRuns((all) => all);
+regeneratesContracts((all) => all);
