@@ -7,7 +7,7 @@
 import { parseArgs } from 'node:util';
 import type { Target } from '../harness/core/model/target.ts';
 import { targets } from '../targets/catalogue.ts';
-import { contracts } from '../targets/contracts/index.ts';
+import { contracts } from '../workloads/contracts/index.ts';
 import { type Attempt, adapterOf, detect, flawsOf, type ScenarioResult } from './contracts/detect.ts';
 
 const { values, positionals } = parseArgs({

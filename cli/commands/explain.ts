@@ -10,8 +10,8 @@ import { isPaired, type Test, testsOf } from '../../harness/core/test/test.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { configFlags, shellWord } from '../../harness/core/util/shell.ts';
 import { documentationText } from '../../reports/text.ts';
-import { contracts } from '../../targets/contracts/index.ts';
-import { testabilityOf } from '../../targets/contracts/parts/testability.ts';
+import { contracts } from '../../workloads/contracts/index.ts';
+import { testabilityOf } from '../../workloads/contracts/parts/testability.ts';
 import { fullCheckerName, isBuiltIn, type Kind, ownCheckerText, readReference } from '../help/reference.ts';
 
 interface Style {

@@ -1,14 +1,14 @@
 /** The page of the contracts: what a user writes for each mechanism, and which scenarios that buys. */
-import { contracts } from '../../targets/contracts/index.ts';
-import { functionNameOf } from '../../targets/contracts/parts/contract.ts';
-import type { ContractDefinition } from '../../targets/contracts/parts/definition.ts';
-import { testabilityOf } from '../../targets/contracts/parts/testability.ts';
+import { contracts } from '../../workloads/contracts/index.ts';
+import { functionNameOf } from '../../workloads/contracts/parts/contract.ts';
+import type { ContractDefinition } from '../../workloads/contracts/parts/definition.ts';
+import { testabilityOf } from '../../workloads/contracts/parts/testability.ts';
 import { linkToApi } from './api.ts';
 import { code, codeBlock, link, page, paragraphs, table } from './markdown.ts';
 import { type Member, membersOf } from './members.ts';
 import { capitalize, declarationOf, fail, fromRoot, parseDoc } from './source.ts';
 
-const withHooks = { file: fromRoot('targets/contracts/parts/client.ts'), name: 'WithHooks' };
+const withHooks = { file: fromRoot('workloads/contracts/parts/client.ts'), name: 'WithHooks' };
 
 export const contractsPage = (): string =>
   page(
@@ -38,7 +38,7 @@ export const patternsPage = (): string =>
 function section({ mechanism, patterns, promises, operations, hooks = {} }: ContractDefinition<unknown>): string {
   const name = functionNameOf(mechanism);
   const { text, example = '' } = parseDoc(declarationOf({ file: fromRoot('api/index.ts'), name }).comment);
-  const file = fromRoot(`targets/contracts/${mechanism}/options.ts`);
+  const file = fromRoot(`workloads/contracts/${mechanism}/options.ts`);
   const fields = (head: string, suffix: string, accepted: object): string => {
     const names = Object.keys(accepted);
     const at = { file, name: `${capitalize(name)}${suffix}` };

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { fault, historyOf, ok } from '../../checkers/lib/history.fixture.ts';
 import type { JsonObject, NodeEvent } from '../../harness/core/model/types.ts';
+import { batch } from '../../targets/mechanisms/batch/patterns.ts';
 import {
   deliversItems,
   flushesInTime,
   isolatesBadItems,
   keepsSize,
   storesOnce,
-} from '../../targets/contracts/batch/checkers.ts';
-import type { Promises } from '../../targets/contracts/batch/options.ts';
-import { batch } from '../../targets/mechanisms/batch/patterns.ts';
+} from '../../workloads/contracts/batch/checkers.ts';
+import type { Promises } from '../../workloads/contracts/batch/options.ts';
 import { exchange, itFinds, outcomeOf } from './traffic.fixture.ts';
 
 const usual: Promises = { dependency: { target: 'db' }, maxWait: 1e9, acknowledges: 'buffered' };

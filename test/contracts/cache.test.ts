@@ -3,8 +3,8 @@ import { type Draft, fail, historyOf, info, ok } from '../../checkers/lib/histor
 import type { NodeEvent } from '../../harness/core/model/types.ts';
 import type { Checker } from '../../harness/core/model/verdict.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
-import { expires, invalidates, ownValues, sharesLoads } from '../../targets/contracts/cache/checkers.ts';
 import { cache } from '../../targets/mechanisms/cache/patterns.ts';
+import { expires, invalidates, ownValues, sharesLoads } from '../../workloads/contracts/cache/checkers.ts';
 import { exchange, itFinds, outcomeOf } from './traffic.fixture.ts';
 
 const key = 'key0001';

@@ -4,7 +4,7 @@ import { cpSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runCli } from '../../cli/testing/run-cli.ts';
-import { contracts } from '../../targets/contracts/index.ts';
+import { contracts } from '../../workloads/contracts/index.ts';
 import { linkPackage, useProject } from '../guides/project.ts';
 import { program, root } from '../testing/program.ts';
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
 import { runCli } from '../../cli/testing/run-cli.ts';
-import { contracts } from '../../targets/contracts/index.ts';
+import { contracts } from '../../workloads/contracts/index.ts';
 import { root } from '../testing/program.ts';
 
 // The first test may have to compile the whole CLI.

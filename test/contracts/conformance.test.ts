@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { adapterOf, flawsOf } from '../../bench/contracts/detect.ts';
 import { targets } from '../../targets/catalogue.ts';
-import { contracts } from '../../targets/contracts/index.ts';
+import { contracts } from '../../workloads/contracts/index.ts';
 
 describe.each([...contracts])('the contract %s', (mechanism, { patterns }) => {
   const reference = targets[mechanism as keyof typeof targets];

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { type Draft, event, fault, historyOf, info, note, ok } from '../../checkers/lib/history.fixture.ts';
 import { hookOutcomeNote } from '../../harness/core/model/steps.ts';
 import type { History, JsonObject } from '../../harness/core/model/types.ts';
-import { deliversInTime, keepsDelivery } from '../../targets/contracts/events/checkers.ts';
-import type { Promises } from '../../targets/contracts/events/options.ts';
 import { events } from '../../targets/mechanisms/events/patterns.ts';
+import { deliversInTime, keepsDelivery } from '../../workloads/contracts/events/checkers.ts';
+import type { Promises } from '../../workloads/contracts/events/options.ts';
 import { exchange, itFinds, outcomeOf } from './traffic.fixture.ts';
 
 const [first, second, third] = ['event0001', 'event0002', 'event0003'] as const;

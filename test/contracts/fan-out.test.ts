@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { type Draft, fail, fault, historyOf, ok } from '../../checkers/lib/history.fixture.ts';
 import type { Json } from '../../harness/core/model/types.ts';
 import type { Checker } from '../../harness/core/model/verdict.ts';
-import { keepsDeadline, sameResults, toleratesOneWorker } from '../../targets/contracts/fan-out/checkers.ts';
 import { fanOut } from '../../targets/mechanisms/fan-out/patterns.ts';
+import { keepsDeadline, sameResults, toleratesOneWorker } from '../../workloads/contracts/fan-out/checkers.ts';
 import { itFinds, outcomeOf } from './traffic.fixture.ts';
 
 const promises = { workers: [], deadline: 1e9 };

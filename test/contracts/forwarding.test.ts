@@ -5,16 +5,16 @@ import type { StubOutcome } from '../../harness/core/measure/stub-traffic.ts';
 import { stubNotes } from '../../harness/core/model/stub.ts';
 import type { JsonObject, NodeEvent } from '../../harness/core/model/types.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
-import { healthChecks } from '../../targets/contracts/proxy/health-checks.ts';
-import { passiveChecks, recovers, retriesElsewhere } from '../../targets/contracts/proxy/outages.ts';
+import { proxy } from '../../targets/mechanisms/proxy/patterns.ts';
+import { shadow } from '../../targets/mechanisms/shadow/patterns.ts';
+import { healthChecks } from '../../workloads/contracts/proxy/health-checks.ts';
+import { passiveChecks, recovers, retriesElsewhere } from '../../workloads/contracts/proxy/outages.ts';
 import {
   copiesShare,
   exactCopies,
   isPlausible,
   productionUnaffected,
-} from '../../targets/contracts/shadow/checkers.ts';
-import { proxy } from '../../targets/mechanisms/proxy/patterns.ts';
-import { shadow } from '../../targets/mechanisms/shadow/patterns.ts';
+} from '../../workloads/contracts/shadow/checkers.ts';
 
 type Hop = readonly [host: string, outcome?: StubOutcome, text?: string];
 

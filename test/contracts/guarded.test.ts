@@ -2,13 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { type CircuitBreakerOptions, circuitBreaker, defineService } from '../../api/index.ts';
 import { detect, flawsOf } from '../../bench/contracts/detect.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
-import { promises } from '../../targets/contracts/circuit-breaker/options.ts';
-import { mayOpen, mostFailures, type Result } from '../../targets/contracts/circuit-breaker/threshold.ts';
 import { bulkhead } from '../../targets/mechanisms/bulkhead/patterns.ts';
 import { createBreaker } from '../../targets/mechanisms/circuit-breaker/breaker.ts';
 import { circuitBreaker as breaker } from '../../targets/mechanisms/circuit-breaker/patterns.ts';
 import { reference } from '../../targets/mechanisms/circuit-breaker/settings.ts';
 import { retry } from '../../targets/mechanisms/retry/patterns.ts';
+import { promises } from '../../workloads/contracts/circuit-breaker/options.ts';
+import { mayOpen, mostFailures, type Result } from '../../workloads/contracts/circuit-breaker/threshold.ts';
 import { type Design, problemsOf } from './guarded-shop.ts';
 
 describe('the contracts retry, circuitBreaker and bulkhead', () => {

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { detect, flawsOf } from '../../bench/contracts/detect.ts';
 import { type Draft, fail, fault, historyOf, info, names, ok } from '../../checkers/lib/history.fixture.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
-import { lossPerBitFlip, oneSequence } from '../../targets/contracts/log/checkers.ts';
-import type { Promises } from '../../targets/contracts/log/options.ts';
 import { log } from '../../targets/mechanisms/log/patterns.ts';
+import { lossPerBitFlip, oneSequence } from '../../workloads/contracts/log/checkers.ts';
+import type { Promises } from '../../workloads/contracts/log/options.ts';
 
 type Step = string | ((at: number) => Draft);
 

@@ -8,11 +8,11 @@ import { milliseconds, seconds } from '../../harness/core/model/define.ts';
 import type { Fault } from '../../harness/core/model/types.ts';
 import type { Checker } from '../../harness/core/model/verdict.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
-import { dataCheckers } from '../../targets/contracts/partitioning/checkers.ts';
-import type { Promises } from '../../targets/contracts/partitioning/options.ts';
-import { balance, sampleSize } from '../../targets/contracts/partitioning/placement.ts';
-import { transferCheckers } from '../../targets/contracts/partitioning/transfers.ts';
 import { partitioning as reference } from '../../targets/mechanisms/partitioning/patterns.ts';
+import { dataCheckers } from '../../workloads/contracts/partitioning/checkers.ts';
+import type { Promises } from '../../workloads/contracts/partitioning/options.ts';
+import { balance, sampleSize } from '../../workloads/contracts/partitioning/placement.ts';
+import { transferCheckers } from '../../workloads/contracts/partitioning/transfers.ts';
 
 const promises: Promises = { shards: 3, survives: 'kill', maxStaleness: 0 };
 const k = { key: 'k' };

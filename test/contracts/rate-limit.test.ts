@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { detect, flawsOf } from '../../bench/contracts/detect.ts';
 import { type Draft, event, fail, historyOf, info, names, ok } from '../../checkers/lib/history.fixture.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
-import { keepsLimit } from '../../targets/contracts/rate-limit/keeps-limit.ts';
-import type { Promises } from '../../targets/contracts/rate-limit/options.ts';
 import { algorithms, createLimit } from '../../targets/mechanisms/rate-limit/limits.ts';
 import { rateLimit } from '../../targets/mechanisms/rate-limit/patterns.ts';
+import { keepsLimit } from '../../workloads/contracts/rate-limit/keeps-limit.ts';
+import type { Promises } from '../../workloads/contracts/rate-limit/options.ts';
 
 const usual: Promises = { algorithm: 'sliding-log', limit: 1, per: 1e9, scope: 'user' };
 const check = (operations: readonly Draft[], promises: Partial<Promises> = {}) =>

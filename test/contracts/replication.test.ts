@@ -7,10 +7,10 @@ import { seconds } from '../../harness/core/model/define.ts';
 import type { NodeFactory } from '../../harness/core/model/node.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import type { Json, JsonObject } from '../../harness/core/model/types.ts';
-import { catchUp, lostWrites, othersServe } from '../../targets/contracts/replication/checkers.ts';
-import type { Promises } from '../../targets/contracts/replication/options.ts';
 import { replication as reference } from '../../targets/mechanisms/replication/patterns.ts';
 import { replicationNode } from '../../targets/mechanisms/replication/replication.ts';
+import { catchUp, lostWrites, othersServe } from '../../workloads/contracts/replication/checkers.ts';
+import type { Promises } from '../../workloads/contracts/replication/options.ts';
 
 const members = ['n1', 'n2', 'n3'];
 const promising = (maxLoss: Promises['maxLoss']): Promises => ({ catchUpWithin: seconds(1), maxLoss });

@@ -3,6 +3,7 @@ import { historyOf, ok } from '../../checkers/lib/history.fixture.ts';
 import type { History } from '../../harness/core/model/types.ts';
 import type { Checker } from '../../harness/core/model/verdict.ts';
 import { createRandom, type Random } from '../../harness/core/util/random.ts';
+import { sampling } from '../../targets/mechanisms/sampling/patterns.ts';
 import {
   byPeriod,
   byTraffic,
@@ -10,11 +11,10 @@ import {
   type Input,
   unbiased,
   wholeTraces,
-} from '../../targets/contracts/sampling/checkers.ts';
-import type { Promises } from '../../targets/contracts/sampling/options.ts';
-import { drawSkewed } from '../../targets/contracts/sampling/scenarios.ts';
-import { eventsFor, falseAlarmRate, rangeOf } from '../../targets/contracts/sampling/statistics.ts';
-import { sampling } from '../../targets/mechanisms/sampling/patterns.ts';
+} from '../../workloads/contracts/sampling/checkers.ts';
+import type { Promises } from '../../workloads/contracts/sampling/options.ts';
+import { drawSkewed } from '../../workloads/contracts/sampling/scenarios.ts';
+import { eventsFor, falseAlarmRate, rangeOf } from '../../workloads/contracts/sampling/statistics.ts';
 import { itFinds, outcomeOf } from './traffic.fixture.ts';
 
 type Sampler = (events: Input[], random: Random) => Input[];

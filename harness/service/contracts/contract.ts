@@ -1,4 +1,4 @@
-/** What `implements` takes, and how it becomes part of a service. The contracts themselves are in `targets/contracts`. */
+/** What `implements` takes, and how it becomes part of a service. The contracts themselves are in `workloads/contracts`. */
 import type { ResolvedStub } from '../../core/model/stub.ts';
 import type { ClientFactory, FailurePattern, Scenario, Workload } from '../../core/model/target.ts';
 import type { NodeId, WorldKind } from '../../core/model/types.ts';

@@ -12,6 +12,7 @@ import { refusals } from '../../../checkers/traffic/refusals.ts';
 import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { FaultPlan, FaultRule, Scenario } from '../../../harness/core/model/target.ts';
+import { cards } from '../../../workloads/contracts/bulkhead/cards.ts';
 import { loggedCallClient, withAccessLog } from '../parts/access-log.ts';
 import { workInMetric } from '../parts/background-work.ts';
 import { atFullStrength } from '../parts/full-strength.ts';
@@ -20,7 +21,6 @@ import { bulkheadNode, reference } from './bulkhead.ts';
 import { poolModel } from './checkers/pool-model.ts';
 import { poolSize } from './checkers/pool-size.ts';
 import { queueLength } from './checkers/queue-length.ts';
-import { cards } from './patterns/cards.ts';
 import { completeIsolation, exhausted, queueOrReject } from './patterns/claims.ts';
 
 const { waitMs, callTimeoutMs } = reference;

@@ -6,6 +6,7 @@ import { served } from '../../../checkers/availability/served.ts';
 import { needsSync } from '../../../checkers/coordination/needs.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { FaultPlan, Scenario } from '../../../harness/core/model/target.ts';
+import { cards } from '../../../workloads/contracts/events/cards.ts';
 import { workInState } from '../parts/background-work.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
@@ -15,7 +16,6 @@ import { often, usual, within } from '../parts/scenario.ts';
 import { deadLetters } from './checkers/dead-letters.ts';
 import { consumerLag, durableEffects } from './checkers/progress.ts';
 import { eventsNode } from './events.ts';
-import { cards } from './patterns/cards.ts';
 import { reference } from './settings.ts';
 
 const scenario = (...faults: readonly FaultPlan[]): Scenario => ({

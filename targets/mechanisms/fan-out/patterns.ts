@@ -8,6 +8,7 @@ import { keepsTimeout } from '../../../checkers/traffic/keeps-timeout.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { Control, Scenario } from '../../../harness/core/model/target.ts';
 import type { Completion, Invocation, Json, NodeId, Operation } from '../../../harness/core/model/types.ts';
+import { cards } from '../../../workloads/contracts/fan-out/cards.ts';
 import { workInMetric } from '../parts/background-work.ts';
 import { askOnce, listIn } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
@@ -17,7 +18,6 @@ import { aggregate } from './checkers/aggregate.ts';
 import { dispatch } from './checkers/dispatch.ts';
 import { patience } from './checkers/patience.ts';
 import { fanOutNode, reference } from './fan-out.ts';
-import { cards } from './patterns/cards.ts';
 import { queries } from './workloads/queries.ts';
 
 const isComplete = ({ completion }: Operation): boolean =>

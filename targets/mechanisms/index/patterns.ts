@@ -6,6 +6,7 @@ import { served } from '../../../checkers/availability/served.ts';
 import { invariants } from '../../../checkers/coordination/invariants.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { FaultPlan, FaultRule, Scenario } from '../../../harness/core/model/target.ts';
+import { cards } from '../../../workloads/contracts/index/cards.ts';
 import { askOnce, listIn } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
 import { often, powerDuringRecovery, powerOnSlowDisk, usual, within } from '../parts/scenario.ts';
@@ -15,7 +16,6 @@ import { indexRules } from './checkers/rules.ts';
 import { queryTime, updateCost } from './claims.ts';
 import { indexedTableNode, reference } from './indexed-table.ts';
 import { pageBytes } from './page-format.ts';
-import { cards } from './patterns/cards.ts';
 import { extremeRows, isAcceptedIfValid } from './workloads/extreme-rows.ts';
 
 const scenario = (...faults: readonly FaultPlan[]): Scenario => ({

@@ -5,6 +5,7 @@ import { crashes } from '../../../checkers/availability/crashes.ts';
 import { served } from '../../../checkers/availability/served.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { Claim, FaultRule, Scenario } from '../../../harness/core/model/target.ts';
+import { cards } from '../../../workloads/contracts/log/cards.ts';
 import { kafkaClient } from '../../programs/kafka-client.ts';
 import { textKey } from '../../programs/keys.ts';
 import { crashLoop, slowDisks } from '../parts/restarts/crash-plans.ts';
@@ -15,7 +16,6 @@ import { polls } from './checkers/polls.ts';
 import { retention } from './checkers/retention.ts';
 import { idempotentProducer } from './client.ts';
 import { logNode, reference } from './log.ts';
-import { cards } from './patterns/cards.ts';
 
 /** Measured on the log at the end of the run. */
 const configurableRetention: Claim = {

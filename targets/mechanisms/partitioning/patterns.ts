@@ -11,6 +11,7 @@ import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harne
 import type { Scenario } from '../../../harness/core/model/target.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
 import { accountName, initialBalance } from '../../../workloads/bank.ts';
+import { cards } from '../../../workloads/contracts/partitioning/cards.ts';
 import { workInMetric } from '../parts/background-work.ts';
 import { often, usual, within } from '../parts/scenario.ts';
 import { concurrentMovesAlert, isolateHotSlot, overloadedShard, throttle } from './alerts.ts';
@@ -20,7 +21,6 @@ import { reachable } from './checkers/reachable.ts';
 import { mappings } from './claims.ts';
 import { bankClient, registerClient } from './client.ts';
 import { partitioningNode } from './partitioning.ts';
-import { cards } from './patterns/cards.ts';
 import { accounts, crossShard } from './patterns/cross-shard-query.ts';
 import { gossipStorm } from './patterns/gossip-storm.ts';
 import { moveControls } from './patterns/late-deliveries.ts';

@@ -6,13 +6,13 @@
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { defineFlaw, definePattern, defineSignal, defineTarget } from '../../../harness/core/model/define.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
+import { cards } from '../../../workloads/contracts/proxy/cards.ts';
 import { workInMetric } from '../parts/background-work.ts';
 import { askOnce, callCompletion } from '../parts/clients.ts';
 import { above, rateAbove, ratioAbove } from '../parts/signals.ts';
 import { capacity } from './checkers/capacity.ts';
 import { deadBackends } from './checkers/dead-backends.ts';
 import { flapping } from './checkers/flapping.ts';
-import { cards } from './patterns/cards.ts';
 import { addedLatency, queuesAndSheds, scaling, sessionCaching } from './patterns/claims.ts';
 import { healthFlapping } from './patterns/health-flapping.ts';
 import { routingRules } from './patterns/routing.ts';

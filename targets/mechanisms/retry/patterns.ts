@@ -6,13 +6,13 @@ import { amplification, amplificationOf } from '../../../checkers/traffic/amplif
 import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { Scenario, Signal } from '../../../harness/core/model/target.ts';
+import { cards } from '../../../workloads/contracts/retry/cards.ts';
 import { askOnce, callClient, callCompletion, callRequest } from '../parts/clients.ts';
 import { within } from '../parts/scenario.ts';
 import { above } from '../parts/signals.ts';
 import { answers } from './checkers/answers.ts';
 import { effects } from './checkers/effects.ts';
 import { backoff, retryLimits } from './checkers/schedule.ts';
-import { cards } from './patterns/cards.ts';
 import { addedLatency, breaker, successFormula } from './patterns/claims.ts';
 import { controls } from './patterns/controls.ts';
 import { always, bounded, lossy, retries, scenario, slow } from './patterns/scenarios.ts';

@@ -8,6 +8,7 @@ import { onlyAsPlanned } from '../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { Scenario } from '../../../harness/core/model/target.ts';
 import type { Completion, Invocation, Json } from '../../../harness/core/model/types.ts';
+import { cards } from '../../../workloads/contracts/sampling/cards.ts';
 import { askOnce, callCompletion, callRequest, listIn } from '../parts/clients.ts';
 import { within } from '../parts/scenario.ts';
 import { counts } from './checkers/counts.ts';
@@ -16,7 +17,6 @@ import { sampleSize } from './checkers/sample-size.ts';
 import { selection, uniformity } from './checkers/selection.ts';
 import { accuracy } from './patterns/accuracy.ts';
 import { otherRate, wrongEstimate } from './patterns/bias.ts';
-import { cards } from './patterns/cards.ts';
 import { reference, samplingNode } from './sampling.ts';
 import { events } from './workloads/events.ts';
 

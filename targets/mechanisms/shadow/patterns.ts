@@ -6,6 +6,7 @@ import { deadline } from '../../../checkers/traffic/deadline.ts';
 import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { FaultRule, Scenario } from '../../../harness/core/model/target.ts';
 import type { JsonObject } from '../../../harness/core/model/types.ts';
+import { cards } from '../../../workloads/contracts/shadow/cards.ts';
 import { workInMetric } from '../parts/background-work.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
@@ -15,7 +16,6 @@ import { copies } from './checkers/copies.ts';
 import { mirroring } from './checkers/mirroring.ts';
 import { honestComparisons, needsProduction } from './checkers/needs.ts';
 import { everyDivergenceReported, onlyRealDivergences, productionResponses } from './checkers/report.ts';
-import { cards } from './patterns/cards.ts';
 import {
   everythingDiffers,
   foreignWrites,

@@ -7,6 +7,7 @@ import { invariants } from '../../../checkers/coordination/invariants.ts';
 import { defineFlaw, definePattern, defineTarget, seconds } from '../../../harness/core/model/define.ts';
 import type { ClientFactory, FaultPlan, FaultRule, Scenario } from '../../../harness/core/model/target.ts';
 import type { Invocation, Operation } from '../../../harness/core/model/types.ts';
+import { cards } from '../../../workloads/contracts/snapshot/cards.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
 import { often, powerDuringRecovery, usual, within } from '../parts/scenario.ts';
@@ -15,7 +16,6 @@ import { ownerOf } from './branch.ts';
 import { ledger } from './checkers/ledger.ts';
 import { needsBranches } from './checkers/needs.ts';
 import { branchRules } from './checkers/rules.ts';
-import { cards } from './patterns/cards.ts';
 import {
   damage,
   damageBeyondRepair,

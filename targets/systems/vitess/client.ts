@@ -3,7 +3,7 @@ import type { Control, Scenario } from '../../../harness/core/model/target.ts';
 import type { Json, NodeId } from '../../../harness/core/model/types.ts';
 import { assert } from '../../../harness/core/util/errors.ts';
 import type { Contract, ContractTests } from '../../../harness/service/contracts/contract.ts';
-import type { ContractCall } from '../../contracts/parts/client.ts';
+import type { ContractCall } from '../../../workloads/contracts/parts/client.ts';
 import { connect } from '../mysql/client.ts';
 import { withPooledSession } from '../parts/session-client.ts';
 import { nodeOf, roles } from './cluster.ts';

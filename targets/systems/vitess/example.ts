@@ -7,7 +7,7 @@ import type { StepControls } from '../../../harness/core/model/steps.ts';
 import type { Claim, ClientFactory, Connection } from '../../../harness/core/model/target.ts';
 import type { Json } from '../../../harness/core/model/types.ts';
 import { errorMessage } from '../../../harness/core/util/errors.ts';
-import { notesOf } from '../../contracts/parts/limits.ts';
+import { notesOf } from '../../../workloads/contracts/parts/limits.ts';
 import { lightLoad } from '../parts/scenarios.ts';
 import { type OwnTest, query } from './client.ts';
 import { grpcPort, sizes, vtctldclient } from './cluster.ts';

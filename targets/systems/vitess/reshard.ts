@@ -4,9 +4,9 @@ import { breaches } from '../../../checkers/lib/breaches.ts';
 import type { Connection } from '../../../harness/core/model/target.ts';
 import type { Json } from '../../../harness/core/model/types.ts';
 import { groupBy } from '../../../harness/core/util/groups.ts';
-import { partitioning } from '../../contracts/partitioning/contract.ts';
-import type { ContractCall } from '../../contracts/parts/client.ts';
-import { successesOf } from '../../contracts/parts/history.ts';
+import { partitioning } from '../../../workloads/contracts/partitioning/contract.ts';
+import type { ContractCall } from '../../../workloads/contracts/parts/client.ts';
+import { successesOf } from '../../../workloads/contracts/parts/history.ts';
 import { type Call, owner, query, rows, testOf } from './client.ts';
 import { shards, sizes, unsplit, vtctldclient } from './cluster.ts';
 

@@ -4,11 +4,11 @@ import { crashes } from '../../../../checkers/availability/crashes.ts';
 import { needlessRejections } from '../../../../checkers/traffic/needless-rejections.ts';
 import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { definePattern, seconds } from '../../../../harness/core/model/define.ts';
+import { cards } from '../../../../workloads/contracts/batch/cards.ts';
 import { within } from '../../parts/scenario.ts';
 import { degradedRepeatedly } from '../../parts/slow-motion.ts';
 import { backPressure } from '../checkers/back-pressure.ts';
 import { delivery } from '../checkers/delivery.ts';
-import { cards } from './cards.ts';
 
 const bufferItems = 12;
 

@@ -3,9 +3,9 @@
 import { unlessTooBusy } from '../../../../checkers/availability/busy-machine.ts';
 import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
+import { cards } from '../../../../workloads/contracts/cache/cards.ts';
 import { ratioAbove } from '../../parts/signals.ts';
 import { hitRate } from '../checkers/hit-rate.ts';
-import { cards } from './cards.ts';
 import { moreMemory, tierLatency, typicalHitRate } from './claims.ts';
 import { oneAtATime } from './edits.ts';
 import { crawled, crawledInDocker } from './scenarios.ts';

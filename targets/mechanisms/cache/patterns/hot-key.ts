@@ -4,8 +4,8 @@ import { unlessTooBusy } from '../../../../checkers/availability/busy-machine.ts
 import { crashes } from '../../../../checkers/availability/crashes.ts';
 import { deadline } from '../../../../checkers/traffic/deadline.ts';
 import { defineFlaw, definePattern } from '../../../../harness/core/model/define.ts';
+import { cards } from '../../../../workloads/contracts/cache/cards.ts';
 import { above } from '../../parts/signals.ts';
-import { cards } from './cards.ts';
 import { nearCache } from './claims.ts';
 import { reads } from './scenarios.ts';
 

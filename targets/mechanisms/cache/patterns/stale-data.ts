@@ -1,9 +1,9 @@
 import { staleness } from '../../../../checkers/consistency/staleness.ts';
 import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
+import { cards } from '../../../../workloads/contracts/cache/cards.ts';
 import { often, within } from '../../parts/scenario.ts';
 import { above } from '../../parts/signals.ts';
-import { cards } from './cards.ts';
 import { warming } from './claims.ts';
 import { editsInEveryTier, racingWrites, racingWritesInDocker, slowReloads } from './edits.ts';
 import { cutOffInDocker, keptWarm, overtakenInDocker, reads, slowStore, staleWithinMs } from './scenarios.ts';

@@ -4,12 +4,12 @@ import { unlessTooBusy } from '../../../../checkers/availability/busy-machine.ts
 import { okShare } from '../../../../checkers/availability/ok-share.ts';
 import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, defineSignal } from '../../../../harness/core/model/define.ts';
+import { cards } from '../../../../workloads/contracts/cache/cards.ts';
 import { above } from '../../parts/signals.ts';
 import { hitRate } from '../checkers/hit-rate.ts';
 import { reloads } from '../checkers/reloads.ts';
 import { ifQueriesAreFast, stampede } from '../checkers/stampede.ts';
 import { texts } from '../checkers/texts.ts';
-import { cards } from './cards.ts';
 import { getWithLock, lockBasedRefresh } from './claims.ts';
 import { always, reads, slowStore, slowStoreInDocker, warmed, warmedInDocker } from './scenarios.ts';
 

@@ -3,7 +3,7 @@
 import { electionStorm } from '../../../../checkers/coordination/election-storm.ts';
 import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
-import { cards } from './cards.ts';
+import { cards } from '../../../../workloads/contracts/consensus/cards.ts';
 import { longerTimeouts, templateTimeouts } from './claims.ts';
 import { common, commonInDocker, dockerTimeouts, within } from './scenario.ts';
 import { electionFrequency } from './signals.ts';

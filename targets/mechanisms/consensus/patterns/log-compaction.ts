@@ -3,8 +3,8 @@
 import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { FaultPlan } from '../../../../harness/core/model/target.ts';
+import { cards } from '../../../../workloads/contracts/consensus/cards.ts';
 import { often } from '../../parts/scenario.ts';
-import { cards } from './cards.ts';
 import { moreSnapshots } from './claims.ts';
 import { logGrowth } from './log-growth.ts';
 import { retryControls } from './retries.ts';

@@ -3,8 +3,8 @@
 import { electionStorm } from '../../../../checkers/coordination/election-storm.ts';
 import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
+import { cards } from '../../../../workloads/contracts/consensus/cards.ts';
 import { above } from '../../parts/signals.ts';
-import { cards } from './cards.ts';
 import { common, commonInDocker, dockerTimeouts, within } from './scenario.ts';
 
 /** No node fails, so only the first election is needed. */

@@ -1,6 +1,6 @@
 import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
+import { cards } from '../../../../workloads/contracts/consensus/cards.ts';
 import { availabilityControls } from './availability.ts';
-import { cards } from './cards.ts';
 import { common, commonInDocker, dockerTimeouts, lost, within } from './scenario.ts';
 import { commitsWithoutQuorum } from './signals.ts';
 

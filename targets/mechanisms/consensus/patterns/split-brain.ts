@@ -2,7 +2,7 @@
 
 import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
 import type { FaultRule } from '../../../../harness/core/model/target.ts';
-import { cards } from './cards.ts';
+import { cards } from '../../../../workloads/contracts/consensus/cards.ts';
 import { decisionLatency, healing } from './claims.ts';
 import { leaseControl, leaseFlaws } from './lease-reads.ts';
 import { racesControl } from './races.ts';

@@ -1,7 +1,7 @@
 import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
 import type { FaultPlan } from '../../../../harness/core/model/target.ts';
+import { cards } from '../../../../workloads/contracts/consensus/cards.ts';
 import { often } from '../../parts/scenario.ts';
-import { cards } from './cards.ts';
 import { common, commonInDocker, dockerTimeouts, lost, within } from './scenario.ts';
 import { leaderLacksCommitted } from './signals.ts';
 import { restartsControl } from './step-by-step.ts';

@@ -2,8 +2,8 @@
 import { fault } from '../../../../harness/core/faults/fault-plan.ts';
 import { definePattern, milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { FaultRule } from '../../../../harness/core/model/target.ts';
+import { cards } from '../../../../workloads/contracts/lock/cards.ts';
 import { within } from '../../parts/scenario.ts';
-import { cards } from './cards.ts';
 import { redeliveries, scenario } from './scenarios.ts';
 
 /** The lock service gets every request, but some of its replies are lost. */

@@ -8,11 +8,11 @@ import { increasesOf } from '../../../../harness/core/measure/series.ts';
 import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { Scenario } from '../../../../harness/core/model/target.ts';
+import { cards } from '../../../../workloads/contracts/partitioning/cards.ts';
 import { usual, within } from '../../parts/scenario.ts';
 import { failsFast, spreadMs, suspectedFirst } from '../checkers/failure-detection.ts';
 import { reachable } from '../checkers/reachable.ts';
 import { indirectProbes } from '../gossip.ts';
-import { cards } from './cards.ts';
 
 const gossipEveryMs = 200;
 

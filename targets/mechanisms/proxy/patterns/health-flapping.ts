@@ -4,11 +4,11 @@ import { masking } from '../../../../checkers/availability/masking.ts';
 import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { defineFlaw, definePattern, defineSignal, seconds } from '../../../../harness/core/model/define.ts';
 import type { FaultRule } from '../../../../harness/core/model/target.ts';
+import { cards } from '../../../../workloads/contracts/proxy/cards.ts';
 import { within } from '../../parts/scenario.ts';
 import { ratioAbove } from '../../parts/signals.ts';
 import { ejection } from '../checkers/ejection.ts';
 import { flapping, flappingOf } from '../checkers/flapping.ts';
-import { cards } from './cards.ts';
 import { detectionTime, longerIntervals, maxFails } from './claims.ts';
 import { always, deadBackend, relaxed, scenario, totalOutages } from './scenarios.ts';
 

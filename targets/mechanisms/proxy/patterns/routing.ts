@@ -6,13 +6,13 @@ import { onlyAsPlanned } from '../../../../harness/core/model/as-planned.ts';
 import { definePattern, seconds } from '../../../../harness/core/model/define.ts';
 import type { Control, FaultRule, Scenario } from '../../../../harness/core/model/target.ts';
 import type { VariantSettings } from '../../../../harness/core/model/types.ts';
+import { cards } from '../../../../workloads/contracts/proxy/cards.ts';
 import { within } from '../../parts/scenario.ts';
 import { degradedRepeatedly } from '../../parts/slow-motion.ts';
 import { responses } from '../checkers/logs/responses.ts';
 import { routing } from '../checkers/logs/routing.ts';
 import { spares } from '../checkers/logs/spares.ts';
 import { maxQueued } from '../proxy.ts';
-import { cards } from './cards.ts';
 import { backends, scenario } from './scenarios.ts';
 
 const slowMotion = {

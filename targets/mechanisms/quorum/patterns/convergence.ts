@@ -9,12 +9,12 @@ import { defineFlaw, definePattern, defineSignal, seconds } from '../../../../ha
 import type { FaultRule, Resolution, Scenario } from '../../../../harness/core/model/target.ts';
 import type { History, Nanos, VariantSettings } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
+import { cards } from '../../../../workloads/contracts/quorum/cards.ts';
 import { field } from '../../parts/fields.ts';
 import { roundsOf } from '../../parts/leaders.ts';
 import { changeSettings } from '../../parts/recovery.ts';
 import { often, within } from '../../parts/scenario.ts';
 import { handoff } from '../checkers/handoff.ts';
-import { cards } from './cards.ts';
 import { protocolControl } from './protocol-controls.ts';
 import { dockerTimeouts, mixedFaults, sets } from './scenario.ts';
 

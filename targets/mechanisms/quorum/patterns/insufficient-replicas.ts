@@ -1,8 +1,8 @@
 /** `quorum/insufficient-replicas`: a write reaches too few replicas for the next read to find it. */
 import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
+import { cards } from '../../../../workloads/contracts/quorum/cards.ts';
 import { often } from '../../parts/scenario.ts';
 import { bareQuorums } from './bare-quorums.ts';
-import { cards } from './cards.ts';
 import { protocolControl } from './protocol-controls.ts';
 import { mixedFaults, registers } from './scenario.ts';
 

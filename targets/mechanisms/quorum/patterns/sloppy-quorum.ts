@@ -2,8 +2,8 @@
 import { defineFlaw, definePattern } from '../../../../harness/core/model/define.ts';
 import type { Claim } from '../../../../harness/core/model/target.ts';
 import type { History } from '../../../../harness/core/model/types.ts';
+import { cards } from '../../../../workloads/contracts/quorum/cards.ts';
 import { often, within } from '../../parts/scenario.ts';
-import { cards } from './cards.ts';
 import { registers } from './scenario.ts';
 
 /** Counts stale reads: those that returned a value after a later write to the key had been acknowledged. */

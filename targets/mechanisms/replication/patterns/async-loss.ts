@@ -6,9 +6,9 @@ import { percentile } from '../../../../harness/core/measure/latency.ts';
 import { defineFlaw, definePattern, seconds } from '../../../../harness/core/model/define.ts';
 import type { Claim, Scenario } from '../../../../harness/core/model/target.ts';
 import type { History } from '../../../../harness/core/model/types.ts';
+import { cards } from '../../../../workloads/contracts/replication/cards.ts';
 import { often, within } from '../../parts/scenario.ts';
 import { reference } from '../settings.ts';
-import { cards } from './cards.ts';
 import { appends, commonInDocker } from './scenario.ts';
 
 const scenario: Scenario = {

@@ -8,9 +8,9 @@ import {
   seconds,
 } from '../../../../harness/core/model/define.ts';
 import type { Control, Resolution } from '../../../../harness/core/model/target.ts';
+import { cards } from '../../../../workloads/contracts/replication/cards.ts';
 import { often, within } from '../../parts/scenario.ts';
 import { needsReplicas } from '../checkers/needs.ts';
-import { cards } from './cards.ts';
 import { nearReads, nearReadsInDocker } from './scenario.ts';
 
 const detection = 'A replica serves reads while it is far behind the primary';

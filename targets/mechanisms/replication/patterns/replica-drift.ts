@@ -2,10 +2,10 @@
 import { defineFlaw, definePattern, defineSignal, seconds } from '../../../../harness/core/model/define.ts';
 import type { Resolution, Scenario } from '../../../../harness/core/model/target.ts';
 import type { History, Nanos, NodeId } from '../../../../harness/core/model/types.ts';
+import { cards } from '../../../../workloads/contracts/replication/cards.ts';
 import { field, numberField } from '../../parts/fields.ts';
 import { roundsOf } from '../../parts/leaders.ts';
 import { often, within } from '../../parts/scenario.ts';
-import { cards } from './cards.ts';
 import { commonInDocker, nearReads } from './scenario.ts';
 
 /** Each key is written only a few times, so later writes do not hide a wrong value. */

@@ -1,11 +1,11 @@
 /** `replication/split-brain`: two nodes accept writes, and one node's writes are lost when the partition heals. */
 import { defineFlaw, definePattern } from '../../../../harness/core/model/define.ts';
 import type { Claim, Resolution, Scenario } from '../../../../harness/core/model/target.ts';
+import { cards } from '../../../../workloads/contracts/replication/cards.ts';
 import { numberField } from '../../parts/fields.ts';
 import { multipleLeaders } from '../../parts/leaders.ts';
 import { often, within } from '../../parts/scenario.ts';
 import { reference } from '../settings.ts';
-import { cards } from './cards.ts';
 import { protocolControl } from './protocol-controls.ts';
 import { appends, commonInDocker } from './scenario.ts';
 import { stagedFailoverControls } from './staged-failovers.ts';

@@ -1,0 +1,72 @@
+/** The contract of mechanism M11. */
+import { z } from 'zod';
+import { seconds } from '../../../harness/core/model/define.ts';
+import type { Contract } from '../../../harness/service/contracts/contract.ts';
+import { mistake } from '../../../harness/service/mistakes.ts';
+import { contractOf } from '../parts/contract.ts';
+import type { ContractDefinition, Given } from '../parts/definition.ts';
+import { stubsOf } from '../parts/dependency.ts';
+import { namesIn } from '../parts/keys.ts';
+import { cards } from './cards.ts';
+import { type CacheOptions, type Promises, promises } from './options.ts';
+import { concurrentMisses, keyRewritten, scan, valueAges } from './scenarios.ts';
+
+/**
+ * A cache in front of a stub. Keys are texts such as `key0001`, and must appear in the path, the query or the body of a load.
+ * Configure a short TTL for the test, such as 2 s.
+ *
+ * Always checked: no read returns the value of another key. Concurrent loads, stale reads and evictions are measured, and fail only
+ * against a promise. If no read is ever a hit, the result is inconclusive. Many keys that expire together are not tested.
+ * Nor is the age of what is served while the store fails: an expired value is a legal answer then (stale-if-error).
+ *
+ * @example
+ * cache({
+ *   dependency: 'db',
+ *   ttl: '2s',
+ *   loadsPerMiss: 1,
+ *   client: { read: ({ key, get }) => get(`/items/${key}`) },
+ * });
+ */
+export const cache = (options: CacheOptions): Contract => contractOf(definition, options);
+
+const newestValue = z
+  .unknown()
+  .transform((body) => namesIn('value', JSON.stringify(body)).sort().at(-1) ?? null)
+  .describe('the value, or any JSON that contains it');
+
+export const definition: ContractDefinition<Promises> = {
+  mechanism: 'cache',
+  promises,
+  operations: { read: { isRead: true, returns: newestValue }, write: { isOptional: true } },
+  timeout: () => seconds(5),
+  validate,
+  patterns: [
+    { ...cards.stampede, symptoms: ['cache-stampede'], scenarios: [concurrentMisses] },
+    { ...cards.staleData, symptoms: ['too-stale'], scenarios: [valueAges, keyRewritten] },
+    { ...cards.eviction, symptoms: ['low-hit-rate'], scenarios: [scan] },
+    { ...cards.hotKey, notCheckable: 'it needs one saturated cache node, which cannot be told from a busy host' },
+  ],
+  skeleton: {
+    fields: `stubs: { db: { as: 'store' } }, // the host that your service loads from
+implements: cache({
+  dependency: 'db',
+  ttl: '2s',
+  // loadsPerMiss: 1, // if concurrent misses share a load
+  // invalidatesWithin: '0s', // if a write removes or replaces the cached value
+  client: {
+    read: ({ key, get }) => get(\`/items/\${key}\`),
+    write: ({ key, input, put }) => put(\`/items/\${key}\`, { value: input }), // optional
+  },
+}),`,
+  },
+};
+
+function validate({ promises: promised, service, has }: Given<Promises>): void {
+  stubsOf(service, 'dependency', promised.dependency);
+  const invalidates = promised.invalidatesWithin !== undefined;
+  const lacking = (given: string, needed: string) =>
+    mistake(`\`cache\` has \`${given}\`, but no \`${needed}\`.`, `Add it, or remove \`${given}\`.`);
+  if (invalidates && !has('write')) throw lacking('invalidatesWithin', 'client.write');
+  if (promised.refusesLateFills && !invalidates) throw lacking('refusesLateFills', 'invalidatesWithin');
+  if (promised.resistsScans && promised.capacity === undefined) throw lacking('resistsScans', 'capacity');
+}

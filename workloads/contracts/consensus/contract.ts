@@ -1,0 +1,97 @@
+/** The contract of mechanism M5. */
+import { z } from 'zod';
+import { seconds } from '../../../harness/core/model/define.ts';
+import type { Contract } from '../../../harness/service/contracts/contract.ts';
+import { mistake } from '../../../harness/service/mistakes.ts';
+import { contractOf } from '../parts/contract.ts';
+import type { ContractDefinition, Given } from '../parts/definition.ts';
+import { cards } from './cards.ts';
+import { quorumLoss, unsyncedLog } from './durability.ts';
+import { electionStorm } from './election-storm.ts';
+import { logCompaction } from './log-compaction.ts';
+import { type ConsensusOptions, type Promises, promises } from './options.ts';
+import { splitBrain } from './split-brain.ts';
+
+/**
+ * A key-value store on Raft, Multi-Paxos, Viewstamped Replication or the like. It needs at least three nodes that take requests,
+ * and the service's `inspect` and `leads`. A follower may forward a request or refuse it.
+ *
+ * Always checked: reads and writes are linearizable, terms only grow and have one leader each, and the cluster serves again after the faults.
+ *
+ * @example
+ * consensus({
+ *   electionTimeout: '2s',
+ *   survives: 'power-loss',
+ *   client: {
+ *     read: ({ key, get }) => get(`/kv/${key}`),
+ *     write: ({ key, input, put }) => put(`/kv/${key}`, input),
+ *   },
+ * });
+ */
+export const consensus = (options: ConsensusOptions): Contract => contractOf(definition, options);
+
+const wrongData = ['stale-read', 'nonlinearizable', 'lost-write'];
+
+export const definition: ContractDefinition<Promises> = {
+  mechanism: 'consensus',
+  promises,
+  operations: {
+    read: { isRead: true, returns: z.number().nullable().describe('the number that was written, or null') },
+    write: {},
+    append: { isOptional: true },
+    list: {
+      isOptional: true,
+      isRead: true,
+      returns: z.preprocess((list) => list ?? [], z.array(z.number())).describe('the numbers that were appended'),
+    },
+  },
+  hooks: { leave: {}, join: {}, transfer: {}, snapshot: {} },
+  timeout: ({ electionTimeout }) => Math.max(seconds(1), electionTimeout),
+  validate,
+  patterns: [
+    {
+      ...cards.splitBrain,
+      symptoms: [...wrongData, 'split-brain', 'term-regression', 'late-step-down'],
+      scenarios: splitBrain,
+    },
+    { ...cards.electionStorm, symptoms: ['election-storm', 'slow-failover'], scenarios: electionStorm },
+    { ...cards.logCompaction, symptoms: [...wrongData, 'node-crashed'], scenarios: logCompaction },
+    { ...cards.quorumLoss, symptoms: wrongData, scenarios: quorumLoss },
+    { ...cards.unsyncedLog, symptoms: [...wrongData, 'node-crashed'], scenarios: unsyncedLog },
+    { ...cards.overload, notCheckable: 'elections under a surge cannot be told from those on a busy host' },
+  ],
+  skeleton: {
+    nodes: 3,
+    fields: `// Which node leads, from a path that returns a node's state as JSON.
+inspect: '/status',
+leads: (state) => state.role === 'leader' && { term: Number(state.term) },
+
+implements: consensus({
+  electionTimeout: '2s', // the longest time for which a follower waits for its leader
+  survives: 'power-loss', // or 'kill', or 'nothing'
+  // stableLeader: true,
+  // failoverWithin: '10s',
+  client: {
+    read: ({ key, get }) => get(\`/kv/\${key}\`), // the number, or null
+    write: ({ key, input, put }) => put(\`/kv/\${key}\`, input),
+  },
+  // hooks: { snapshot: ({ post }) => post('/snapshot') },
+}),`,
+  },
+};
+
+function validate({ service: { hasLeads, clientNodes }, has }: Given<Promises>): void {
+  if (!hasLeads) {
+    const example = "`inspect: '/status', leads: (state) => state.role === 'leader' && { term: Number(state.term) }`";
+    throw mistake('`consensus` needs `leads`, to aim its faults at the leader.', `Add to the service: ${example}.`);
+  }
+  if (clientNodes.length < 3) {
+    throw mistake(
+      `\`consensus\` needs at least 3 nodes that take requests, but has only ${clientNodes.join(' and ')}.`,
+      'Set `nodes: 3`, or list the members in `nodes`.',
+    );
+  }
+  for (const [one, other] of Object.entries({ append: 'list', list: 'append', leave: 'join', join: 'leave' })) {
+    if (has(one) && !has(other)) throw mistake(`\`consensus\` has \`${one}\`, but no \`${other}\`.`, 'Add it too.');
+  }
+}

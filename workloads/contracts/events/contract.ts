@@ -1,0 +1,104 @@
+/** The contract of mechanism M7. */
+import { z } from 'zod';
+import { seconds } from '../../../harness/core/model/define.ts';
+import type { Contract } from '../../../harness/service/contracts/contract.ts';
+import { mistake } from '../../../harness/service/mistakes.ts';
+import { contractOf } from '../parts/contract.ts';
+import type { ContractDefinition, FunctionRule, Given } from '../parts/definition.ts';
+import { stubsOf } from '../parts/dependency.ts';
+import { namesIn } from '../parts/keys.ts';
+import { nodesNamed } from '../parts/validation.ts';
+import { cards } from './cards.ts';
+import { type EventsOptions, type Promises, promises } from './options.ts';
+import { acknowledgementLost, eventDelayed, eventLoss } from './scenarios.ts';
+
+/**
+ * Producers, a broker or job queue, and one group of consumers. The client nodes are the producers. Configure quick redelivery for the
+ * test, such as after 2 s, and commit offsets at least once a second.
+ *
+ * Always checked: `delivery` and `deliversWithin`. Losses, repeats and reordering that the promises allow are counted. With `dependency`,
+ * a consumer is killed exactly while it handles an event. Without it, consumers are killed under load, which may miss a short gap.
+ * The broker gets faults only if it is in `nodes`, and its failover is not tested.
+ *
+ * @example
+ * events({
+ *   consumers: ['worker'],
+ *   dependency: 'mail',
+ *   delivery: 'at-least-once',
+ *   deliversWithin: '5s',
+ *   survives: 'kill',
+ *   client: { publish: ({ key, input, post }) => post('/orders', { customer: key, id: input }) },
+ * });
+ */
+export const events = (options: EventsOptions): Contract => contractOf(definition, options);
+
+const listOfIds: FunctionRule = {
+  isRead: true,
+  isOptional: true,
+  returns: z
+    .array(z.unknown())
+    .transform((items) => items.flatMap((item) => namesIn('event', JSON.stringify(item))))
+    .describe('a list of event IDs, or of rows that contain them'),
+};
+
+export const definition: ContractDefinition<Promises> = {
+  mechanism: 'events',
+  promises,
+  operations: {
+    publish: {},
+    effects: listOfIds,
+    deadLetters: listOfIds,
+    committed: listOfIds,
+    poison: { isOptional: true },
+  },
+  hooks: { replay: {} },
+  timeout: () => seconds(3),
+  validate,
+  patterns: [
+    { ...cards.eventLoss, symptoms: ['lost-event'], scenarios: eventLoss },
+    { ...cards.duplication, symptoms: ['duplicate-effect'], scenarios: [acknowledgementLost] },
+    { ...cards.reordering, symptoms: ['reordered-events'], scenarios: [eventDelayed] },
+  ],
+  skeleton: {
+    fields: `stubs: { sink: { as: 'sink' } }, // a host that the consumer calls with each event's ID
+implements: events({
+  consumers: ['n1'], // the nodes or services that handle the events
+  dependency: 'sink',
+  delivery: 'at-least-once', // or 'at-most-once' or 'exactly-once'
+  deliversWithin: '5s', // including a redelivery
+  survives: 'kill', // or 'power-loss', or 'nothing'
+  // ordered: true,
+  // skipsPoison: true,
+  client: {
+    publish: ({ key, input, post }) => post('/events', { key, id: input }),
+    // effects: ({ get }) => get('/handled'), // if the effect is not the call to the stub
+    // deadLetters: ({ get }) => get('/failed'),
+  },
+  // hooks: { replay: ({ post }) => post('/replay') },
+}),`,
+  },
+};
+
+function validate({ promises: promised, service, has }: Given<Promises>): void {
+  const { consumers, dependency, delivery, skipsPoison, rebuilds, survives } = promised;
+  nodesNamed(service, 'consumers', consumers);
+  if (dependency !== undefined) stubsOf(service, 'dependency', dependency);
+  else if (!has('effects'))
+    throw mistake(
+      '`events` cannot see what the consumers do.',
+      'Name the stub that they call in `dependency`, or add the operation `effects`.',
+    );
+  const isUsed = { skipsPoison, rebuilds, poison: has('poison'), committed: has('committed'), replay: has('replay') };
+  const conditions = [
+    ['skipsPoison', dependency !== undefined || has('poison'), '`dependency` or the operation `poison`'],
+    ['poison', skipsPoison, '`skipsPoison`'],
+    ['rebuilds', has('effects'), 'the operation `effects`'],
+    ['committed', survives !== 'nothing', "`survives: 'kill'`"],
+    ...(['skipsPoison', 'rebuilds', 'committed', 'replay'] as const).map(
+      (name) => [name, delivery !== 'at-most-once', "`delivery: 'at-least-once'`"] as const,
+    ),
+  ] as const;
+  const [name, , needed] = conditions.find(([used, isMet]) => isUsed[used] && !isMet) ?? [];
+  if (name !== undefined)
+    throw mistake(`\`events\` cannot use \`${name}\` without ${needed}.`, `Add that, or remove \`${name}\`.`);
+}

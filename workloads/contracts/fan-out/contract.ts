@@ -1,0 +1,63 @@
+/** The contract of mechanism M4. */
+import { z } from 'zod';
+import { seconds } from '../../../harness/core/model/define.ts';
+import type { Contract } from '../../../harness/service/contracts/contract.ts';
+import { mistake } from '../../../harness/service/mistakes.ts';
+import { contractOf } from '../parts/contract.ts';
+import type { ContractDefinition } from '../parts/definition.ts';
+import { cards } from './cards.ts';
+import { type FanOutOptions, type Promises, promises } from './options.ts';
+import { scenarios, workersOf } from './scenarios.ts';
+
+/**
+ * A service that sends each query to several stubs and combines their answers. Give the workers different answers, so that a missing or
+ * repeated one changes the result.
+ *
+ * Always checked: a result that is called complete equals the result of the same query without faults, apart from the order of lists.
+ * A query may fail as a whole. A partial result is checked only with `additive`. A result that is wrong even without faults goes unnoticed.
+ *
+ * @example
+ * fanOut({
+ *   workers: 'shard',
+ *   deadline: '1s',
+ *   client: { query: async ({ key, get }) => ({ result: await get(`/search?q=${key}`), complete: true }) },
+ * });
+ */
+export const fanOut = (options: FanOutOptions): Contract => contractOf(definition, options);
+
+const answer = z
+  .object({ result: z.json().optional(), complete: z.boolean() })
+  .refine(({ result, complete }) => !complete || result !== undefined, { path: ['result'] })
+  .describe('`{ result, complete }`, with any JSON and a boolean');
+
+export const definition: ContractDefinition<Promises> = {
+  mechanism: 'fan-out',
+  promises,
+  operations: { query: { isRead: true, returns: answer } },
+  timeout: ({ deadline }) => seconds(3) + 2 * deadline,
+  validate(given) {
+    if (workersOf(given).length < 2)
+      throw mistake(
+        '`fanOut` has only one stub as `workers`.',
+        'Give the stub `replicas`, or list several stubs or routes.',
+      );
+  },
+  patterns: [
+    { ...cards.partialResults, symptoms: ['wrong-aggregate', 'late-answer', 'missing-result'], scenarios },
+    { ...cards.dispatch, notCheckable: "it needs the exact times of the coordinator's timers" },
+  ],
+  skeleton: {
+    fields: `stubs: { shard: { as: 'backend', replicas: 3 } }, // shard-1, shard-2 and shard-3
+implements: fanOut({
+  workers: 'shard',
+  deadline: '1s',
+  // withoutOneWorker: 'partial', // or 'complete', if another worker takes over
+  client: {
+    async query({ key, get }) {
+      const { hits, partial } = await get<{ hits: unknown[]; partial?: boolean }>(\`/search?q=\${key}\`);
+      return { result: hits, complete: !partial };
+    },
+  },
+}),`,
+  },
+};

@@ -1,0 +1,94 @@
+/** The contract of mechanism M13. */
+import { z } from 'zod';
+import { seconds } from '../../../harness/core/model/define.ts';
+import type { Contract } from '../../../harness/service/contracts/contract.ts';
+import { mistake } from '../../../harness/service/mistakes.ts';
+import { contractOf } from '../parts/contract.ts';
+import type { ContractDefinition, Given } from '../parts/definition.ts';
+import { cards } from './cards.ts';
+import { doubleGrant } from './double-grant.ts';
+import { type LockOptions, leaseOf, type Promises, promises } from './options.ts';
+import { deadlock, starvation } from './waiting.ts';
+
+/**
+ * Named, exclusive locks, on one node or on several. `acquire` may refuse at once or wait.
+ *
+ * Always checked: a lock has one holder at a time, until that holder releases it or its lease ends. A former holder cannot release it.
+ *
+ * Scenarios wait for leases to end, so use one of a few seconds. To test `survives`, it must outlast a restart. A lease that never
+ * ends fails if `freedWithin` is promised and `acquire` refuses, and is otherwise inconclusive. Renewal and shared locks are not checked.
+ *
+ * @example
+ * lock({
+ *   lease: '3s',
+ *   freedWithin: '4s',
+ *   survives: 'nothing',
+ *   client: {
+ *     acquire: ({ key, input, post }) => post(`/locks/${key}/acquire`, input),
+ *     release: ({ key, input, post }) => post(`/locks/${key}/release`, input),
+ *   },
+ * });
+ */
+export const lock = (options: LockOptions): Contract => contractOf(definition, options);
+
+/** Strict, so that a body such as `{ acquired: false, token: 7 }` is never taken for a grant. */
+const grant = z
+  .strictObject({ token: z.number().optional(), id: z.string().min(1).optional() })
+  .refine(({ token, id }) => token !== undefined || id !== undefined);
+
+export const definition: ContractDefinition<Promises> = {
+  mechanism: 'lock',
+  promises,
+  operations: {
+    acquire: {
+      returns: z
+        .union([z.boolean(), grant])
+        .describe('true, false, or an object with only a numeric `token`, a string `id` or both'),
+    },
+    release: {},
+    write: { isOptional: true },
+  },
+  timeout: ({ breaksDeadlockWithin = 0 }) => seconds(5) + breaksDeadlockWithin,
+  validate,
+  patterns: [
+    {
+      ...cards.doubleGrant,
+      symptoms: ['double-grant', 'token-regression', 'stale-token-write'],
+      scenarios: doubleGrant,
+    },
+    { ...cards.starvation, symptoms: ['starvation'], scenarios: starvation },
+    { ...cards.deadlock, symptoms: ['deadlock', 'stuck-lock'], scenarios: deadlock },
+    { ...cards.staleRequests, notCheckable: 'it needs control of single messages between the nodes' },
+  ],
+  skeleton: {
+    fields: `implements: lock({
+  lease: '3s', // the shortest time for which a grant lasts, or 'none'
+  freedWithin: '4s', // a lock that is never released is free by then
+  survives: 'nothing', // or 'kill', or 'power-loss'
+  // tokens: true,
+  // fair: true,
+  client: {
+    acquire: ({ key, input, post }) => post(\`/locks/\${key}/acquire\`, input), // true, false or { token }
+    release: ({ key, input, post }) => post(\`/locks/\${key}/release\`, input), // input is { owner, token }
+  },
+}),`,
+  },
+};
+
+function validate({ promises: given, has, timeout }: Given<Promises>): void {
+  const { freedWithin, breaksDeadlockWithin = 0, tokens } = given;
+  if (freedWithin !== undefined && freedWithin < leaseOf(given)) {
+    throw mistake(
+      '`lock` has a `freedWithin` that ends before its `lease`.',
+      "Raise it, or remove it if the lease is 'none'.",
+    );
+  }
+  if (2 * breaksDeadlockWithin > leaseOf(given) || breaksDeadlockWithin >= timeout) {
+    throw mistake(
+      '`lock` cannot check `breaksDeadlockWithin`, because a lease or a request would end first.',
+      'Use a `lease` that is twice as long, and a longer `timeoutMs`.',
+    );
+  }
+  if (has('write') && !tokens)
+    throw mistake('`lock` has `write`, but not the promise `tokens`.', 'Add `tokens: true`.');
+}

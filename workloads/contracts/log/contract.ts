@@ -1,0 +1,89 @@
+/** The contract of mechanism M3. */
+import { z } from 'zod';
+import { seconds } from '../../../harness/core/model/define.ts';
+import type { Contract } from '../../../harness/service/contracts/contract.ts';
+import { contractOf } from '../parts/contract.ts';
+import { type ContractDefinition, type Given, needsPromise } from '../parts/definition.ts';
+import { survivesKill, survivesPowerLoss } from '../parts/promises.ts';
+import { requireNeeds } from '../parts/validation.ts';
+import { cards } from './cards.ts';
+import { corruption } from './corruption.ts';
+import { duplicates } from './duplicates.ts';
+import { type LogOptions, type Promises, promises } from './options.ts';
+import { retention } from './retention.ts';
+
+/**
+ * One append-only log, such as a write-ahead log or a partition of a topic. Configure small segments for the test, such as 1 KB.
+ *
+ * Always checked: each offset holds one record, which was appended; offsets increase; and no poll passes over a record. Offsets may
+ * have gaps, and a record may become visible late. Faults hit all nodes at once, so failover is not tested.
+ *
+ * @example
+ * log({
+ *   survives: 'power-loss',
+ *   client: {
+ *     append: ({ input, post }) => post('/records', input),
+ *     poll: ({ input, get }) => get(`/records?from=${input}`),
+ *   },
+ * });
+ */
+export const log = (options: LogOptions): Contract => contractOf(definition, options);
+
+/** Damage may turn a value into anything, which is for the checker to report. */
+const page = z.array(z.object({ offset: z.int(), value: z.json() }));
+const gone = ['lost-write', 'poll-skip'];
+
+export const definition: ContractDefinition<Promises> = {
+  mechanism: 'log',
+  promises,
+  operations: {
+    append: { returns: z.int().describe('the offset of the record, as a whole number') },
+    poll: {
+      isRead: true,
+      returns: z
+        .union([page, z.literal('expired'), z.null()])
+        .describe("a list of `{ offset, value }` with whole numbers as offsets, or 'expired'"),
+    },
+  },
+  hooks: { trim: {} },
+  timeout: () => seconds(3),
+  validate,
+  patterns: [
+    {
+      ...cards.corruption,
+      symptoms: [...gone, 'phantom-read', 'inconsistent-offsets', 'nonmonotonic-send', 'node-crashed'],
+      scenarios: corruption,
+    },
+    { ...cards.duplicates, symptoms: ['duplicate-write'], scenarios: duplicates },
+    { ...cards.retention, symptoms: gone, scenarios: retention },
+  ],
+  skeleton: {
+    fields: `implements: log({
+  survives: 'power-loss', // or 'kill', or 'nothing'
+  // repairsTornWrites: true,
+  // detectsDamage: true,
+  // reportsExpiry: true,
+  client: {
+    append: ({ input, post }) => post('/records', input), // the offset
+    poll: ({ input, get }) => get(\`/records?from=\${input}\`), // [{ offset, value }, …]
+  },
+  // hooks: { trim: ({ input, post }) => post(\`/trim?before=\${input}\`) },
+}),`,
+  },
+};
+
+function validate(given: Given<Promises>): void {
+  requireNeeds<Promises>('log', given, {
+    repairsTornWrites: [survivesPowerLoss],
+    durableReads: [survivesKill],
+    detectsDamage: [survivesKill],
+    lossPerBitFlip: [needsPromise('detectsDamage')],
+    keepsOffsets: [needsPromise('detectsDamage')],
+    reportsExpiry: [
+      {
+        text: 'the promise `retains` or the hook `trim`',
+        isMet: ({ promises: { retains }, has }) => retains !== undefined || has('trim'),
+      },
+    ],
+  });
+}

@@ -1,0 +1,92 @@
+/** The contract of mechanism M12. */
+import { seconds } from '../../../harness/core/model/define.ts';
+import type { Contract } from '../../../harness/service/contracts/contract.ts';
+import { mistake } from '../../../harness/service/mistakes.ts';
+import { contractOf } from '../parts/contract.ts';
+import type { ContractDefinition, Given } from '../parts/definition.ts';
+import { nameOf, stubsOf } from '../parts/dependency.ts';
+import { requireLongerTimeout } from '../parts/forwarding.ts';
+import { cards } from './cards.ts';
+import { healthFlapping } from './health-flapping.ts';
+import { type Promises, type ProxyOptions, promises } from './options.ts';
+import { overloadCascade } from './overload-cascade.ts';
+
+/**
+ * A load balancer in front of a group of stubs. It may have active health checks, passive ones, both or none.
+ *
+ * Always checked: after backends have failed or hung, calls reach them again within `recovery`. A stub always accepts connections, so
+ * a check that only connects cannot be tested. Calls go to the first node. If each of its workers counts for itself, run one worker.
+ *
+ * @example
+ * proxy({
+ *   backends: 'web',
+ *   recovery: '2s',
+ *   checkPath: '/health',
+ *   checkInterval: '500ms',
+ *   fall: 3,
+ *   rise: 2,
+ *   client: { call: ({ key, get }) => get(`/items/${key}`) },
+ * });
+ */
+export const proxy = (options: ProxyOptions): Contract => contractOf(definition, options);
+
+export const definition: ContractDefinition<Promises> = {
+  mechanism: 'proxy',
+  promises,
+  operations: { call: {} },
+  timeout: ({ deadline = 0 }) => seconds(3) + deadline,
+  validate,
+  patterns: [
+    {
+      ...cards.healthFlapping,
+      symptoms: ['health-flapping', 'dead-backend', 'slow-recovery'],
+      scenarios: healthFlapping,
+    },
+    {
+      ...cards.overloadCascade,
+      symptoms: ['overloaded-backend', 'late-answer', 'goodput-collapse', 'slow-recovery'],
+      scenarios: overloadCascade,
+    },
+    { ...cards.handshakes, notCheckable: 'the cost of handshakes cannot be told from a busy host' },
+    { ...cards.bottleneck, notCheckable: 'the proxy, its clients and its backends share the cores of one host' },
+    { ...cards.routingRules, notCheckable: 'the right backend for a call depends on exact times inside the proxy' },
+  ],
+  skeleton: {
+    fields: `stubs: { web: { as: 'backend', replicas: 3, port: 8001 } }, // web-1:8001, web-2:8002 and web-3:8003
+implements: proxy({
+  backends: 'web',
+  recovery: '2s', // until a backend that works again gets calls
+  // checkPath: '/health', checkInterval: '500ms', fall: 3, rise: 2, // active checks
+  // maxFails: 3, ejectFor: '1s', // passive checks
+  // maxRequests: 10, deadline: '2s',
+  client: {
+    call: ({ key, get }) => get(\`/items/\${key}\`),
+  },
+}),`,
+  },
+};
+
+const active = ['checkPath', 'checkInterval', 'fall', 'rise'] as const;
+const passive = ['maxFails', 'ejectFor'] as const;
+
+function validate({ promises: made, service, timeout }: Given<Promises>): void {
+  requireLongerTimeout(timeout, 'deadline', made.deadline);
+  if (stubsOf(service, 'backends', made.backends).length < 2 || made.backends.route !== undefined) {
+    throw mistake(
+      `\`backends\` is \`${nameOf(made.backends)}\`, which is not a group of stubs.`,
+      "Name a stub with at least two `replicas`, such as `web: { as: 'backend', replicas: 3, port: 8001 }`.",
+    );
+  }
+  for (const [needed, extras] of [
+    [active, ['checkTimeout', 'failsOpen']],
+    [passive, []],
+  ] as const) {
+    const given = [...needed, ...extras].find((name) => made[name]);
+    const missing = needed.find((name) => made[name] === undefined);
+    if (given && missing)
+      throw mistake(
+        `\`proxy\` needs the promise \`${missing}\`, because it has \`${given}\`.`,
+        `Give all of ${needed.join(', ')}.`,
+      );
+  }
+}

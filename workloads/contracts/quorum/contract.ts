@@ -1,0 +1,119 @@
+/** The contract of mechanism M6. */
+import { z } from 'zod';
+import { seconds } from '../../../harness/core/model/define.ts';
+import type { Contract } from '../../../harness/service/contracts/contract.ts';
+import { mistake } from '../../../harness/service/mistakes.ts';
+import { contractOf } from '../parts/contract.ts';
+import { type ContractDefinition, type Given, needsOperation } from '../parts/definition.ts';
+import { requireNeeds } from '../parts/validation.ts';
+import { cards } from './cards.ts';
+import { type Promises, promises, type QuorumOptions, storageOf } from './options.ts';
+import { divergence, insufficientReplicas, lostUpdate, sloppyQuorum } from './scenarios.ts';
+
+/**
+ * A key-value store that keeps N copies of each key, and waits for W of them in a write and for R in a read. Stand-in nodes can be
+ * tested only with more nodes than `replicas`. A request waits 3 s: raise `http.timeoutMs` if a coordinator waits longer for a replica.
+ *
+ * Always checked: no request succeeds on fewer nodes than its quorum, and a read returns only what was written. A write that got an
+ * error may still take effect, and any of several concurrent writes may win. The loss of a disk and changes of membership are not tested.
+ *
+ * @example
+ * quorum({
+ *   replicas: 3,
+ *   readQuorum: 2,
+ *   writeQuorum: 2,
+ *   consistency: 'read-after-write',
+ *   survives: 'kill',
+ *   client: {
+ *     write: ({ key, input, put }) => put(`/kv/${key}`, input),
+ *     read: ({ key, get }) => get(`/kv/${key}`),
+ *   },
+ * });
+ */
+export const quorum = (options: QuorumOptions): Contract => contractOf(definition, options);
+
+const value = z.number().nullable().describe('a number, or null');
+const members = z
+  .array(z.number())
+  .nullable()
+  .transform((found) => found ?? [])
+  .describe('a list of numbers');
+const missed = ['stale-read', 'nonlinearizable', 'no-quorum'];
+
+export const definition: ContractDefinition<Promises> = {
+  mechanism: 'quorum',
+  promises,
+  operations: {
+    write: {},
+    read: { isRead: true, returns: value },
+    delete: { isOptional: true },
+    readCopy: { isRead: true, isOptional: true, returns: value },
+    add: { isOptional: true },
+    members: { isRead: true, isOptional: true, returns: members },
+  },
+  hooks: { repair: {} },
+  timeout: () => seconds(3),
+  validate,
+  patterns: [
+    { ...cards.insufficientReplicas, symptoms: [...missed, 'unavailable'], scenarios: insufficientReplicas },
+    { ...cards.sloppyQuorum, symptoms: missed, scenarios: sloppyQuorum },
+    { ...cards.lostUpdate, symptoms: ['lost-write', 'not-converged'], scenarios: lostUpdate },
+    { ...cards.divergence, symptoms: ['not-converged'], scenarios: divergence },
+  ],
+  skeleton: {
+    nodes: 3,
+    fields: `implements: quorum({
+  replicas: 3,
+  readQuorum: 2,
+  writeQuorum: 2,
+  consistency: 'read-after-write', // or 'eventual', or 'linearizable'
+  survives: 'kill', // or 'power-loss', or 'nothing'
+  // availableWithin: '2s',
+  // repairedWithin: '5s',
+  client: {
+    write: ({ key, input, put }) => put(\`/kv/\${key}\`, input),
+    read: ({ key, get }) => get(\`/kv/\${key}\`), // a number, or null
+    // delete: (call) => call.delete(\`/kv/\${call.key}\`),
+    // readCopy: ({ key, get }) => get(\`/local/\${key}\`),
+  },
+  // hooks: { repair: ({ post }) => post('/repair') },
+}),`,
+  },
+};
+
+function validate(given: Given<Promises>): void {
+  const {
+    promises: promised,
+    service: { clientNodes },
+    has,
+  } = given;
+  const { replicas, readQuorum, writeQuorum, consistency, repairedWithin } = promised;
+  const [storage, largest] = [storageOf(given), Math.max(readQuorum, writeQuorum)];
+  if (replicas < Math.max(2, largest) || replicas > storage.length) {
+    throw mistake(
+      `\`quorum\` has ${replicas} as \`replicas\`.`,
+      `Give at least 2, at least the larger quorum (${largest}), and at most the number of storage nodes (${storage.length}).`,
+    );
+  }
+  if (clientNodes.length < storage.length && clientNodes.every((node) => storage.includes(node))) {
+    throw mistake(
+      '`quorum` needs a client node on each side of a partition.',
+      'Remove `clientNodes`, or give `storageNodes` if the client nodes are gateways.',
+    );
+  }
+  if (consistency === 'eventual' && repairedWithin === undefined && !has('repair')) {
+    throw mistake(
+      "`consistency: 'eventual'` of `quorum` needs a limit.",
+      'Add `repairedWithin`, or the hook `repair`.',
+    );
+  }
+  // Overlapping quorums hide a replica that is behind.
+  const seesReplicas = consistency === 'eventual' ? [] : [needsOperation('readCopy')];
+  requireNeeds('quorum', given, {
+    add: [needsOperation('members')],
+    members: [needsOperation('add')],
+    repairedWithin: seesReplicas,
+    repair: seesReplicas,
+    availableWithin: [{ text: 'a replica more than the larger quorum', isMet: () => largest < replicas }],
+  });
+}

@@ -1,0 +1,81 @@
+/** The contract of mechanism M15. */
+import { seconds } from '../../../harness/core/model/define.ts';
+import type { Contract } from '../../../harness/service/contracts/contract.ts';
+import { mistake } from '../../../harness/service/mistakes.ts';
+import { contractOf } from '../parts/contract.ts';
+import type { ContractDefinition, Given } from '../parts/definition.ts';
+import { boundsOf } from './bounds.ts';
+import { cards } from './cards.ts';
+import { falseLimiting } from './false-limiting.ts';
+import { type Promises, promises, type RateLimitOptions } from './options.ts';
+import { overAdmission } from './over-admission.ts';
+
+/**
+ * A rate limiter that rejects what exceeds its limit. Configure a low limit for the test, such as 10 requests in 2 s.
+ *
+ * Always checked: no interval has more admitted requests than the algorithm allows, and without faults no request is rejected
+ * below the limit. A new bucket may start empty. A fixed window may admit twice its limit around a boundary, so a small excess
+ * goes unnoticed there. Turn off bans that outlast the window: they count as false limiting.
+ *
+ * @example
+ * rateLimit({
+ *   algorithm: 'sliding-log',
+ *   limit: 10,
+ *   per: '2s',
+ *   scope: 'user',
+ *   client: { request: ({ key, get }) => get('/search', { 'x-user': key }) },
+ * });
+ */
+export const rateLimit = (options: RateLimitOptions): Contract => contractOf(definition, options);
+
+export const definition: ContractDefinition<Promises> = {
+  mechanism: 'rate-limit',
+  promises,
+  operations: { request: {} },
+  // A leaky bucket may hold a request until its turn.
+  timeout: (promised) =>
+    seconds(3) + (promised.burst === undefined ? 0 : Math.min(seconds(60), boundsOf(promised).period)),
+  validate,
+  patterns: [
+    { ...cards.falseLimiting, symptoms: ['false-limiting'], scenarios: falseLimiting },
+    { ...cards.overAdmission, symptoms: ['over-admission'], scenarios: overAdmission },
+  ],
+  skeleton: {
+    fields: `implements: rateLimit({
+  algorithm: 'token-bucket', // or 'fixed-window', 'sliding-log' or 'sliding-counter'
+  limit: 5,
+  per: '1s',
+  burst: 10, // only for a token bucket
+  scope: 'user', // or 'global'
+  // tick: '1s', // if tokens are added in steps
+  // shared: true, // with several nodes
+  client: {
+    request: ({ key, get }) => get('/', { 'x-user': key }), // HTTP 429 is a rejection
+  },
+}),`,
+  },
+};
+
+function validate({
+  promises: { algorithm, burst, shared, failsClosed },
+  service: { nodes, clientNodes },
+}: Given<Promises>): void {
+  if (algorithm === 'token-bucket' && burst === undefined) {
+    throw mistake('`rateLimit` needs the promise `burst` for a token bucket.', 'Give the size of the bucket.');
+  }
+  if (algorithm !== 'token-bucket' && burst !== undefined) {
+    throw mistake(`\`rateLimit\` has \`burst\`, which does not apply to '${algorithm}'.`, 'Remove it.');
+  }
+  if (clientNodes.length > 1 && shared === undefined) {
+    throw mistake(
+      `\`rateLimit\` needs the promise \`shared\`, because ${clientNodes.length} nodes take requests.`,
+      'Give true if they share the limit, or false if each has its own.',
+    );
+  }
+  if (failsClosed && nodes.length === clientNodes.length) {
+    throw mistake(
+      '`rateLimit` has `failsClosed`, but no store to take down.',
+      'List the store in `nodes`, and only the limiters in `clientNodes`.',
+    );
+  }
+}

@@ -1,0 +1,65 @@
+/** The contract of mechanism M17. */
+import { z } from 'zod';
+import { seconds } from '../../../harness/core/model/define.ts';
+import type { Contract } from '../../../harness/service/contracts/contract.ts';
+import { mistake } from '../../../harness/service/mistakes.ts';
+import { contractOf } from '../parts/contract.ts';
+import type { ContractDefinition } from '../parts/definition.ts';
+import { cards } from './cards.ts';
+import { type Promises, promises, type SamplingOptions } from './options.ts';
+import { biasedSample } from './scenarios.ts';
+
+/**
+ * A service that keeps a fixed share of its events, or a reservoir of them. Rate-limited, adaptive and time-decaying samplers are not supported.
+ *
+ * Always checked: an event's chance does not depend on its node, its outcome or its time. Each statistical check fails a correct sampler in at most
+ * one run of a million. With `share`, the run has enough events that a quarter of the traffic with half its share is found in 99% of runs.
+ * A smaller bias may pass. A reservoir needs a `size` of about 1,000 for the same; one of 100 shows only a group that is nearly absent.
+ *
+ * @example
+ * sampling({
+ *   share: 0.25,
+ *   visibleWithin: '1s',
+ *   client: {
+ *     emit: ({ input, post }) => post('/events', input),
+ *     sample: ({ get }) => get('/sampled-ids'),
+ *   },
+ * });
+ */
+export const sampling = (options: SamplingOptions): Contract => contractOf(definition, options);
+
+export const definition: ContractDefinition<Promises> = {
+  mechanism: 'sampling',
+  promises,
+  operations: {
+    emit: {},
+    sample: { isRead: true, returns: z.array(z.int()).describe('a list of event IDs, as whole numbers') },
+    estimate: { isRead: true, isOptional: true, returns: z.number().min(0).max(1).describe('a number from 0 to 1') },
+  },
+  timeout: () => seconds(5),
+  validate({ promises: promised }) {
+    if ((promised.share === undefined) === (promised.size === undefined))
+      throw mistake(
+        '`sampling` needs either the promise `share` or the promise `size`.',
+        'Give `share` for a fixed chance, or `size` for a reservoir.',
+      );
+    const extra = (['keepsErrors', 'consistent'] as const).find((name) => promised[name]);
+    if (extra !== undefined && promised.share === undefined)
+      throw mistake(`\`sampling\` has \`${extra}\`, which does not apply to a reservoir.`, 'Remove it.');
+  },
+  patterns: [{ ...cards.biasedSample, symptoms: ['biased-sample', 'biased-estimate'], scenarios: biasedSample }],
+  skeleton: {
+    fields: `implements: sampling({
+  share: 0.25, // or \`size: 1000\` for a reservoir
+  visibleWithin: '1s',
+  // random: true, // unless every fourth event is kept
+  // consistent: true, // if the trace ID decides
+  // keepsErrors: true,
+  client: {
+    emit: ({ input, post }) => post('/events', input), // { id, traceId, isError }
+    sample: ({ get }) => get('/sampled-ids'), // [17, 21, …]
+    // estimate: ({ get }) => get('/error-rate'),
+  },
+}),`,
+  },
+};

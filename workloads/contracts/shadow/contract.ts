@@ -1,0 +1,75 @@
+/** The contract of mechanism M20. */
+import { z } from 'zod';
+import { seconds } from '../../../harness/core/model/define.ts';
+import type { Contract } from '../../../harness/service/contracts/contract.ts';
+import { mistake } from '../../../harness/service/mistakes.ts';
+import { contractOf } from '../parts/contract.ts';
+import type { ContractDefinition } from '../parts/definition.ts';
+import { stubsOf } from '../parts/dependency.ts';
+import { requireLongerTimeout } from '../parts/forwarding.ts';
+import { cards } from './cards.ts';
+import { type Promises, promises, type ShadowOptions } from './options.ts';
+import { scenarios } from './scenarios.ts';
+
+/**
+ * A service that sends each request to production, and a copy to a shadow. Both are stubs.
+ *
+ * Always checked: the promised share is copied, within what chance allows in 100 calls. A shadow that fails or hangs does not fail,
+ * delay or repeat a call. If the stubs are `as: 'backend'` and `call` returns their answer, no client gets that of the shadow.
+ * What a real shadow does, such as a write to production's database, is not tested. The only difference that a comparison is given
+ * to find is an error status.
+ *
+ * @example
+ * shadow({
+ *   production: 'v1',
+ *   shadow: 'v2',
+ *   share: 1,
+ *   addedDelay: '200ms',
+ *   client: { call: ({ key, post }) => post('/orders', { key }) },
+ * });
+ */
+export const shadow = (options: ShadowOptions): Contract => contractOf(definition, options);
+
+export const definition: ContractDefinition<Promises> = {
+  mechanism: 'shadow',
+  promises,
+  operations: { call: { returns: z.unknown().describe('the body of the answer') } },
+  hooks: { divergences: { returns: z.int().nonnegative().describe('a whole number'), isRead: true } },
+  timeout: ({ addedDelay }) => seconds(3) + addedDelay,
+  validate({ promises: made, service, timeout }) {
+    requireLongerTimeout(timeout, 'addedDelay', made.addedDelay);
+    const production = stubsOf(service, 'production', made.production);
+    if (stubsOf(service, 'shadow', made.shadow).some((stub) => production.includes(stub))) {
+      throw mistake('`production` and `shadow` name the same stub.', 'Give each a stub of its own.');
+    }
+  },
+  patterns: [
+    {
+      ...cards.divergence,
+      symptoms: [
+        'wrong-share',
+        'altered-copy',
+        'production-affected',
+        'late-answer',
+        'too-many-copies',
+        'false-divergence',
+        'missed-divergence',
+      ],
+      scenarios,
+    },
+  ],
+  skeleton: {
+    fields: `stubs: { v1: { as: 'backend', port: 8001 }, v2: { as: 'backend', port: 8002 } },
+implements: shadow({
+  production: 'v1',
+  shadow: 'v2',
+  share: 1, // of the calls are copied
+  addedDelay: '200ms', // while the shadow hangs
+  // exactCopies: true,
+  // maxCopies: 20,
+  client: {
+    call: ({ key, post }) => post('/orders', { key }),
+  },
+}),`,
+  },
+};
