@@ -82,7 +82,7 @@ function workloadTemplate(workload: string): Template {
 
 async function contractTemplate(mechanism: string): Promise<Template> {
   const { contracts } = await import('../../workloads/contracts/index.ts');
-  const { functionNameOf } = await import('../../workloads/contracts/parts/contract.ts');
+  const { functionNameOf } = await import('../../workloads/contracts/parts/definition.ts');
   const skeleton = contracts.get(mechanism)?.skeleton;
   if (skeleton === undefined) throw read.noSuch('contract for the mechanism', mechanism, [...contracts.keys()]);
   const reference = `// All promises and hooks: node_modules/pitchpole/docs/reference/contracts.md#${mechanism}`;

@@ -168,6 +168,7 @@ const schemas: Readonly<Record<HistoryLine['t'], LineSchema>> = {
     facts: optional(record),
     stalls: optional(oneOf(true)),
     boundaries: optional(oneOf(true)),
+    revision: optional(count),
   }),
   invoke: invocation,
   return: completed,

@@ -7,7 +7,7 @@ import type { Scenario } from '../core/model/target.ts';
 import type { History } from '../core/model/types.ts';
 import { invalid, type Verdict } from '../core/model/verdict.ts';
 
-type Policy = Pick<Scenario, 'acceptedCrashes'>;
+type Policy = Pick<Scenario, 'acceptedCrashes' | 'steps'>;
 
 /** The crashes that no fault explains. They make the run inconclusive at best. */
 export const crashesOf = (history: History, policy: Policy = {}): string[] => unexpected(history, policy).map(describe);
@@ -25,13 +25,18 @@ export function crashVerdicts(history: History, policy: Policy): readonly Verdic
   return anomalies.slice(0, 1).map(({ because }) => invalid('crashes', anomalies, because));
 }
 
-function unexpected(history: History, { acceptedCrashes }: Policy): readonly Death[] {
+function unexpected(history: History, { acceptedCrashes, steps }: Policy): readonly Death[] {
   // A restart policy allows exits after a fault, but a programming error between two faults may have nothing to do with them.
   const isSuspect = ({ event: { at, name = '' } }: Death): boolean =>
     programmingError.test(name) && !/fetch failed|terminated/.test(name) && !isDisturbed(history, { from: at, to: at });
+  const isLegalRefusal = ({ event: { at, node } }: Death): boolean => {
+    const faults = history.faults.filter(({ from }) => from <= at);
+    return steps?.mayRefuse?.({ ...history, faults }).includes(node) === true;
+  };
   return deathsOf(history)
     .filter((death) => death.of !== 'fault' || (acceptedCrashes !== undefined && isSuspect(death)))
     .filter(({ event: { node } }) => ![node, serviceOf(node)].some((name) => acceptedCrashes?.includes(name)))
+    .filter((death) => !isLegalRefusal(death))
     .slice(0, 3);
 }
 

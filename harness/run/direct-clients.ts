@@ -6,7 +6,7 @@ import type { ClientPoolOptions } from './client-pool.ts';
 
 export interface DirectClients {
   /** Starts an operation on a free client, and returns its index in the history. */
-  invoke(invocation: Invocation, node: NodeId, done?: (index: number) => void): number;
+  invoke(invocation: Invocation, node: NodeId, done?: (index: number) => void, phase?: 'main' | 'final'): number;
   /** The same without a record in the history. */
   invokeUnrecorded(invocation: Invocation, node: NodeId, done: (completion: Completion) => void): void;
   /** Later completions are not recorded. */
@@ -47,9 +47,9 @@ export function createDirectClients(
     if (result instanceof Promise) result.catch(failedIn(invocation));
   };
   return {
-    invoke(invocation, node, done) {
+    invoke(invocation, node, done, phase = 'main') {
       const caller = take(invocation, node);
-      const index = recorder.invoke(invocation, caller.process, node, world.now(), 'main');
+      const index = recorder.invoke(invocation, caller.process, node, world.now(), phase);
       perform(caller, invocation, (completion) => {
         recorder.complete(index, completion, world.now());
         done?.(index);

@@ -2,6 +2,7 @@
 
 import { encodeLineage } from '../core/codec/header.ts';
 import { validateFaults } from '../core/faults/topology.ts';
+import { currentRevision } from '../core/model/revision.ts';
 import type { Workload, WorkloadPlan } from '../core/model/target.ts';
 import { isSystem } from '../core/model/target-kinds.ts';
 import type { HistoryHeader, Nanos } from '../core/model/types.ts';
@@ -37,7 +38,8 @@ function headerOf(config: RunConfig, workload: Workload, plan: WorkloadPlan): Hi
   const { recoverWithin = 0, failover = false } = script === undefined ? scenario : {};
   const changed = pattern?.isGenerated === true ? { ...config.changed, otherFaults: true } : config.changed;
   const checkers = target.system && checkersOf(config, workload, plan.options);
-  const { sourceWorld } = config;
+  const { sourceWorld, revision = currentRevision } = config;
+  const isService = isSystem(target) || scenario.steps !== undefined;
   const stored = encodeLineage({
     target: target.name,
     pattern: pattern?.id,
@@ -70,5 +72,6 @@ function headerOf(config: RunConfig, workload: Workload, plan: WorkloadPlan): Hi
     ...defined({ ...stored.script, changed, ...stored.sourceWorld, facts }),
     ...(world !== 'sim' ? {} : isSystem(target) ? { programs: true } : stalls ? { stalls } : {}),
     ...(script === undefined && plan.needsUniqueValues === false ? { boundaries: true } : {}),
+    ...(isService && revision > 0 ? { revision } : {}),
   };
 }

@@ -1,5 +1,5 @@
 /**
- * Drives one run through its phases: the load with its faults, healing, settling, and the final reads.
+ * Drives one run through its phases: the load with its faults, healing, settling, the final reads, and the recovery phase.
  *
  * It is a state machine of callbacks rather than an async function. Simulated time advances only between scheduled
  * actions, so code that merely awaits would fall behind.
@@ -21,7 +21,9 @@ import { runFinalReads } from './final-reads.ts';
 import { createLoad, type LoadShape } from './load.ts';
 import { quorumCore } from './quorum-core.ts';
 import type { StoppedLoad } from './recovery/final-check.ts';
+import { playRecovery, type RecoveryPlan } from './recovery/phase.ts';
 import { playInSequence } from './sequence/sequencer.ts';
+import { controlsOf } from './steps/controls.ts';
 import { createHookNemesis } from './steps/hooks.ts';
 import { playSteps } from './steps/play-steps.ts';
 
@@ -56,6 +58,8 @@ export interface InterpreterOptions {
   readonly final?: Generator;
   /** See `Workload.finalTimeout`. */
   readonly finalTimeout?: Nanos;
+  /** Adds the recovery phase after the final reads. */
+  readonly recovery?: RecoveryPlan;
   readonly observeEvery: Nanos;
   readonly schedule: readonly ScheduledFault[];
   /** Replace the schedule, and decide when the load ends. */
@@ -109,6 +113,8 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
   const faultInjector = createFaultInjector({ cluster, load, recorder, random, nemeses, failed });
   const isOver = (): boolean => phase !== 'main';
   const isLoadRunning = (): boolean => phase === 'main' || phase === 'liveness';
+  const threw = (error: unknown): void => at(world.now(), () => failed(error));
+  const parts = { ...options, clientNodes, hooks, injector: faultInjector, clients: pool.direct };
 
   const endLoad = (): void => {
     if (!isLoadRunning()) return;
@@ -118,7 +124,7 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
       () => {
         if (interrupted || stoppedAt !== undefined) return finish();
         phase = 'final';
-        at(world.now() + options.settle, () => runFinalReads(options, pool, at, finish));
+        at(world.now() + options.settle, () => runFinalReads(options, pool, at, recover));
       },
       (error: unknown) => {
         failure ??= { error };
@@ -126,8 +132,21 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
       },
     );
   };
-  const finish = (inconclusiveReason?: string): void => {
+  const recover = (inconclusiveReason?: string): void => {
     if (inconclusiveReason !== undefined) doubts.push(inconclusiveReason);
+    if (options.recovery === undefined) {
+      finish();
+      return;
+    }
+    pool.stop();
+    const controls = controlsOf({ ...parts, nemeses: [], phase: 'final', isOver: () => finished });
+    playRecovery(options.recovery, controls).then((outcome) => {
+      hasGivenUp ||= outcome.result !== 'recovered';
+      if (outcome.result === 'unknown') doubts.push(`no proof of recovery: ${outcome.because}`);
+      at(world.now(), finish);
+    }, threw);
+  };
+  const finish = (): void => {
     finished = true;
     pool.stop();
   };
@@ -161,19 +180,11 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
     );
     at(world.now() + liveness.within, endLoad);
   };
-  const threw = (error: unknown): void => at(world.now(), () => failed(error));
   if (steps !== undefined) {
-    const parts = {
-      world,
-      recorder,
-      random,
-      clientNodes,
-      hooks,
-      isOver,
-      injector: faultInjector,
-      clients: pool.direct,
-    };
-    playSteps(steps, parts).then(() => at(world.now(), endMainPhase), threw);
+    playSteps(steps, controlsOf({ ...parts, nemeses: steps.nemeses, phase: 'main', isOver })).then(
+      () => at(world.now(), endMainPhase),
+      threw,
+    );
   } else if (recoverWithin === undefined) {
     injectOnTime(schedule, faultInjector, (time, action) => at(start + time, action), isOver);
     at(start + duration, endMainPhase);

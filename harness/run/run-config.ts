@@ -76,6 +76,8 @@ export interface RunConfig {
   readonly stalls?: boolean;
   /** Whether the workload mixes in its usual share of repeated and boundary values. Default: if the checkers allow for them. */
   readonly boundaries?: boolean;
+  /** See `HistoryHeader.revision`. Default: the current one. */
+  readonly revision?: number;
   /** Switches to different random numbers at a given moment. Simulator only. */
   readonly fork?: Fork;
   /** Stops the load as soon as an online checker finds a violation. Default: false. */
@@ -114,13 +116,16 @@ export function withSwarmDuration(test: Control, world: WorldKind, overrides: Ov
   return { ...overrides, duration: Math.max(minimum, scenarioOf(test, world).duration) };
 }
 
-/** Steps depend on their own load and faults, so they take only the user's settings. */
+/** Steps depend on their own load and faults, so they take only the user's settings, and a duration if they are open-ended. */
 export function scenarioOf(test: Control, world: WorldKind, overrides: Overrides = {}): Scenario {
   const { nemesis, faultPlan, ...changes } = overrides;
   const { stopEarly: _, otherFaults: __, set, ...fields } = changes;
   const planned = { ...test.scenario, ...(world === 'docker' ? test.inDocker : {}) };
   const settings = set && { ...planned.settings, ...set };
-  if (planned.steps !== undefined) return { ...planned, ...defined({ settings }) };
+  if (planned.steps !== undefined) {
+    const duration = planned.steps.isOpenEnded ? fields.duration : undefined;
+    return { ...planned, ...defined({ settings, duration }) };
+  }
   const scenario = { ...planned, ...fields };
   const faults = nemesis?.split(',').map((name) => repeatedFault(name, scenario.duration)) ?? faultPlan;
   return {

@@ -30,6 +30,7 @@ import type { LoadShape } from './load.ts';
 import { refuseMissingActions } from './missing-actions.ts';
 import { createOnlineChecker } from './online-checker.ts';
 import { checkRecovery, checksRecovery, type StoppedLoad } from './recovery/final-check.ts';
+import { recoveryPlanOf } from './recovery/phase.ts';
 import { createSealableRecorder } from './recovery/sealable-recorder.ts';
 import { checkersOf, type RunConfig, type WorldFactory } from './run-config.ts';
 import { createSaboteur } from './sabotage.ts';
@@ -154,6 +155,7 @@ async function execute(config: RunConfig, secrets?: Secrets): Promise<FullRunRes
           saboteur?.client(openClient(connection), connection, () => openClient(connection)) ?? openClient(connection),
         ...defined({ final, finalTimeout: workload.finalTimeout, liveness: scenario.liveness, signal: config.signal }),
         ...defined({ recoverWithin: header.load?.recoverWithin, failover: header.load?.failover }),
+        ...defined({ recovery: recoveryPlanOf(config, header) }),
         ...(checksRecovery(config) ? { afterFinalReads } : {}),
       },
     );

@@ -1,7 +1,7 @@
 /** The page of the contracts: what a user writes for each mechanism, and which scenarios that buys. */
 import { contracts } from '../../workloads/contracts/index.ts';
-import { functionNameOf } from '../../workloads/contracts/parts/contract.ts';
 import type { ContractDefinition } from '../../workloads/contracts/parts/definition.ts';
+import { functionNameOf } from '../../workloads/contracts/parts/definition.ts';
 import { testabilityOf } from '../../workloads/contracts/parts/testability.ts';
 import { linkToApi } from './api.ts';
 import { code, codeBlock, link, page, paragraphs, table } from './markdown.ts';

@@ -8,7 +8,8 @@ describe.each([...contracts])('the contract %s', (mechanism, { patterns }) => {
   const reference = targets[mechanism as keyof typeof targets];
 
   it('lists every pattern of its mechanism', () => {
-    expect(patterns.map(({ id }) => id).sort()).toEqual(reference.patterns.map(({ id }) => id).sort());
+    const specified = patterns.filter(({ id }) => id !== `${mechanism}/generated`);
+    expect(specified.map(({ id }) => id).sort()).toEqual(reference.patterns.map(({ id }) => id).sort());
   });
 
   it('gives each scenario a name of its own, which is not that of a flaw', () => {

@@ -16,14 +16,12 @@ import { hookOutcomeNote } from '../../harness/core/model/steps.ts';
 import type { Fault, Json } from '../../harness/core/model/types.ts';
 import type { Checker } from '../../harness/core/model/verdict.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
-import type { ContractService } from '../../harness/service/contracts/contract.ts';
 import { index } from '../../targets/mechanisms/index/patterns.ts';
 import { quorum } from '../../targets/mechanisms/quorum/patterns.ts';
 import { snapshot } from '../../targets/mechanisms/snapshot/patterns.ts';
 import { entries, indexLag } from '../../workloads/contracts/index/checkers.ts';
 import type { Given } from '../../workloads/contracts/parts/definition.ts';
-import { injected } from '../../workloads/contracts/parts/history.ts';
-import { comesBack } from '../../workloads/contracts/parts/restarts.ts';
+import { recovered } from '../../workloads/contracts/parts/recovery.ts';
 import { freshReads, writtenValues } from '../../workloads/contracts/parts/rows/reads.ts';
 import { keptMembers, quorumSizes, repairedByHook, repairTime } from '../../workloads/contracts/quorum/checkers.ts';
 import type { Promises } from '../../workloads/contracts/quorum/options.ts';
@@ -124,14 +122,17 @@ describe('snapshot', () => {
     }
   });
 
-  it('fails a service that exits at its restart, but waits for one that is starting', () => {
-    const checker = comesBack(
-      { nodes: ['n1'], scenario: {} } as unknown as ContractService,
-      (history) => injected(history, 'kill')[0],
-    );
+  it('in a history of 0.9.0, fails a service that exits at its restart, but waits for one that is starting', () => {
+    const checker = recovered(() => []);
     const parts = { faults: [fault('kill', ['n1'], 0, 1)], operations: [fail('read', null, 5, 6)] };
     expect(names(checker.check(historyOf(parts)))).toEqual([]);
-    expect(names(checker.check(historyOf({ ...parts, events: [event('n1', 'crashed', 2)] })))).toEqual(['no-recovery']);
+    expect(
+      names(
+        checker.check(
+          historyOf({ ...parts, events: historyOf({}).header.nodes.map((node) => event(node, 'crashed', 2)) }),
+        ),
+      ),
+    ).toEqual(['no-recovery']);
   });
 });
 

@@ -50,6 +50,15 @@ export const fatalNeeds = (needs: readonly string[]): readonly string[] => needs
 export const isReversible = (mayKill: readonly string[]): boolean =>
   mayKill.some((need) => causeOf(need)?.permanent === undefined);
 
+/** The nodes whose files a fault has damaged for good. */
+export const damagedNodes = ({ faults }: Pick<History, 'faults'>): readonly NodeId[] => [
+  ...new Set(
+    faults
+      .filter(({ skipped, mayKill = [] }) => skipped === undefined && mayKill.some((need) => causeOf(need)?.permanent))
+      .flatMap(({ nodes }) => nodes),
+  ),
+];
+
 /** Whether the message is that of a disk error which only a fault causes. */
 export const isDiskError = (message: string): boolean =>
   ['disk-full', 'disk-read-only', 'disk-error'].some((need) => causeOf(need)?.output.test(message));

@@ -1,4 +1,4 @@
-/** Turns the notes of the recovery check (`harness/run/recovery/final-check.ts`) into anomalies. */
+/** Turns the notes of the recovery check (`harness/run/recovery`) into anomalies. */
 import {
   type History,
   type JsonObject,
@@ -32,9 +32,10 @@ function anomalyOf(failure: NoRecovery, history: History): Anomaly {
   const [name, title] = hadFault ? ['no-recovery', 'No recovery'] : ['unavailable', 'Unavailable'];
   const place = nodes.length === 1 ? `on ${nodes[0]}` : 'on any node';
   const faults = hadFault ? `The last fault was healed at ${formatDuration(at)}` : 'There was no fault';
-  const context = `${faults}, and the load was resumed for ${formatDuration(waited)} after the final reads`;
+  if ('down' in failure)
+    return { name, because: `${title}: ${nodes[0]} ${failure.down}. ${faults}.`, operations: [], at };
   if ('work' in failure) {
-    const because = `${title}: ${failure.work} did not resume ${place}. ${context}.`;
+    const because = `${title}: ${failure.work} did not resume ${place}. ${faults}, and the load was resumed for ${formatDuration(waited)} after the final reads.`;
     return { name, because, operations: [], at };
   }
   const { attempts, error } = failure;
@@ -42,7 +43,7 @@ function anomalyOf(failure: NoRecovery, history: History): Anomaly {
   const lastSuccess = Math.max(0, calls.findLastIndex(succeeded));
   return {
     name,
-    because: `${title}: ${describe(failure)} no longer succeeds ${place} (${error}). ${context}: all ${formatCount(attempts)} attempts failed.`,
+    because: `${title}: ${describe(failure)} no longer succeeds ${place} (${error}). ${faults}, and at the end all ${formatCount(attempts)} attempts failed, for ${formatDuration(waited)}.`,
     operations: calls.slice(lastSuccess, lastSuccess + 1 + citedFailures).map(({ index }) => index),
     at: hadFault ? at : history.endedAt,
   };

@@ -26,6 +26,8 @@ export interface ServingOptions {
    * against the target. Default: false.
    */
   readonly ownSockets?: boolean;
+  /** Whether to report `no-recovery`. A contract has a checker of its own for that. Default: true. */
+  readonly reportsRecovery?: boolean;
 }
 
 const name = 'serving';
@@ -45,7 +47,10 @@ export function successShare(history: Pick<History, 'operations'> & Partial<Hist
   return load.length === 0 ? undefined : load.filter(succeeded).length / load.length;
 }
 
-function check(history: History, { least = 0.05, ownSockets = false }: ServingOptions): Verdict {
+function check(
+  history: History,
+  { least = 0.05, ownSockets = false, reportsRecovery = true }: ServingOptions,
+): Verdict {
   const load = withoutInvariantReads(history, loadOperations(history));
   if (load.length === 0) return unknown(name, 'no operations ran: increase the duration or the rate');
   // An application may refuse most requests, as when an item is sold out. Its `actions` checker looks closer.
@@ -65,7 +70,7 @@ function check(history: History, { least = 0.05, ownSockets = false }: ServingOp
     const anomaly = anomalyOf(outage);
     return invalid(name, [anomaly], `${counts}. ${anomaly.because}`, details);
   }
-  const unrecovered = recoveryAnomalies(history);
+  const unrecovered = reportsRecovery ? recoveryAnomalies(history) : [];
   if (unrecovered[0] !== undefined) {
     const summary = `${counts}. ${unrecovered[0].because}`;
     if (isRecoveryLimitFirm(history)) return invalid(name, unrecovered, summary, details);

@@ -9,6 +9,28 @@ export interface Steps {
   readonly nemeses: readonly string[];
   /** Resolves with the proof that the situation arose, as a clause: "n1 was asked for 12 keys that n2 had changed". */
   run(controls: StepControls): Promise<string>;
+  /** `run` goes on for `StepControls.duration`, which `--duration` sets. */
+  readonly isOpenEnded?: true;
+  /**
+   * Reads the acknowledged data and then sends new work, when all faults are healed and the nodes are up. It also follows steps that
+   * gave up, and a shrunk script, so it may rely only on the history.
+   */
+  recover?(controls: RecoveryControls): Promise<void>;
+  /** The nodes that may refuse to work after the faults of this history. Default: those whose files were damaged. */
+  mayRefuse?(history: History): readonly NodeId[];
+}
+
+export interface RecoveryControls extends StepControls {
+  /**
+   * Repeats a request until it is served, at the client nodes in turn unless it has a `node`. If that takes longer than
+   * `recoverWithin`, the run ends and fails with `no-recovery`.
+   *
+   * @param isServed Default: whether it succeeded.
+   */
+  mustServe(
+    invocationOf: (attempt: number) => Invocation,
+    isServed?: (operation: Operation) => boolean,
+  ): Promise<Operation>;
 }
 
 /** What a wait polls for. */
@@ -19,11 +41,19 @@ export interface StepControls {
   readonly cluster: Cluster;
   readonly clientNodes: readonly NodeId[];
   readonly random: Random;
+  /** The duration of the scenario. */
+  readonly duration: Nanos;
+  /** False in the replay of a run of 0.9.0, whose steps must stay exactly as they were. */
+  readonly isVaried: boolean;
+  /** Picks one of the values by the seed, without drawing from `random`. Unless the run `isVaried`, that is the first. */
+  vary<Value>(usual: Value, ...others: readonly Value[]): Value;
   now(): Nanos;
   soFar(): History;
   sleep(duration: Nanos): Promise<void>;
   /** Resolves when the fault is in place. It lasts until it is healed or the steps end. Gives up if it is skipped. */
   inject(nemesis: string, options?: JsonObject): Promise<InjectedFault>;
+  /** The same, but resolves to undefined if it is skipped. */
+  tryInject(nemesis: string, options?: JsonObject): Promise<InjectedFault | undefined>;
   /** Performs one operation beside the load, on a client of its own. Default for its `node`: the first client node. */
   send(invocation: Invocation): Promise<Operation & { readonly returnedAt: Nanos }>;
   /** Has the client perform an operator's action, such as a snapshot. It is recorded as a fault, so no checker takes it for load. */
@@ -57,6 +87,14 @@ export type HookOutcome = { readonly action: string; readonly type: Completion['
 export const situationNote = 'situation';
 
 export type Situation = { readonly arose: boolean; readonly because: string };
+
+/** The note that records how the recovery phase ended. Data: a `RecoveryOutcome`. */
+export const recoveryNote = 'recovery-outcome';
+
+/** `broken` comes with a `no-recovery` note. `refused`: the service does not work on damaged files, and did not promise to. */
+export type RecoveryOutcome =
+  | { readonly result: 'recovered' | 'broken' }
+  | { readonly result: 'refused' | 'unknown'; readonly because: string };
 
 /** The note that records that a timer of the controller has just fired late, as on a busy host. Data: nanoseconds. */
 export const hostStallNote = 'host-stalled';

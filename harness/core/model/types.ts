@@ -250,10 +250,11 @@ export const sabotageNote = 'sabotage';
 /** The note that records what did not work again after the last heal. Data: a `NoRecovery`. */
 export const noRecoveryNote = 'no-recovery';
 
-/** An action or a kind of background work that did not work on any of `nodes` while the load was resumed for `waited`. */
+/** An action or a kind of background work that did not work on any of `nodes` for `waited`, or how a node stayed `down`. */
 export type NoRecovery = { readonly nodes: readonly NodeId[]; readonly waited: Nanos } & (
   | (Requests & { readonly attempts: number; readonly error: string })
   | { readonly work: string }
+  | { readonly down: string }
 );
 
 /** The operations of one action, or only those on one key or one route. */
@@ -387,6 +388,8 @@ export interface HistoryHeader extends Provenance {
   readonly stalls?: true;
   /** The workload could mix in repeated and boundary values without being asked to. Absent in older histories. */
   readonly boundaries?: true;
+  /** For a service: the revision of the way in which pitchpole runs it, which a replay keeps to. Absent before 0.10.0. */
+  readonly revision?: number;
 }
 
 /** The complete record of a run. Checkers and reports need nothing else. */

@@ -24,9 +24,13 @@ import { crashVerdicts } from '../crashes.ts';
 export function servingVerdicts(
   history: History,
   ownSockets: boolean,
-  scenario: Pick<Scenario, 'leastSuccess' | 'acceptedCrashes'> = {},
+  scenario: Pick<Scenario, 'leastSuccess' | 'acceptedCrashes' | 'steps'> = {},
 ): readonly Verdict[] {
-  const options = { ownSockets, ...defined({ least: scenario.leastSuccess }) };
+  const options = {
+    ownSockets,
+    reportsRecovery: scenario.steps?.recover === undefined,
+    ...defined({ least: scenario.leastSuccess }),
+  };
   // Many probes are meant to be refused. Their test says by itself which steps did not work.
   const isProbed = history.operations.some((operation) => stepInputOf(operation)?.isProbe);
   return [...crashVerdicts(history, scenario), ...(isProbed ? [] : [serving(options).check(history)])].filter(

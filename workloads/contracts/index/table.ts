@@ -5,8 +5,8 @@ import type { Invocation, Nanos, Operation } from '../../../harness/core/model/t
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { Refusal } from '../../../harness/core/util/errors.ts';
 import type { Given, ScenarioDefinition } from '../parts/definition.ts';
-import { errorOf, injected, isOk } from '../parts/history.ts';
-import { comesBack, insist, recoveryTime } from '../parts/restarts.ts';
+import { errorOf, isOk } from '../parts/history.ts';
+import { insist, recoveryTime } from '../parts/restarts.ts';
 import { freshReads, writtenValues } from '../parts/rows/reads.ts';
 import { inBatches } from '../parts/rows/rows.ts';
 import { tryOut } from '../parts/try-out.ts';
@@ -52,7 +52,6 @@ const checkersOf = ({ promises, service }: Given<Promises>): Checker[] => [
   ...(promises.lag > 0 ? [indexLag(promises, recoveryTime(service))] : []),
   writtenValues,
   freshReads,
-  comesBack(service, (history) => injected(history, 'kill', 'power').at(-1)),
 ];
 
 function tableOf(controls: StepControls, given: Given<Promises>) {

@@ -1,23 +1,19 @@
 /** Turns a contract's definition and a user's options into the patterns of a service. */
 import { z } from 'zod';
 import { nothing } from '../../../harness/core/generators/generators.ts';
-import { situation } from '../../../harness/core/measure/situation.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
-import type { ClientFactory, FailurePattern, Scenario, Workload } from '../../../harness/core/model/target.ts';
-import type { Checker } from '../../../harness/core/model/verdict.ts';
-import type { Contract, ContractService, ContractTests } from '../../../harness/service/contracts/contract.ts';
+import type { ClientFactory, FailurePattern, Workload } from '../../../harness/core/model/target.ts';
+import type { Contract, ContractTests } from '../../../harness/service/contracts/contract.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import { type HttpOptions, sessionOptions } from '../../../harness/service/http-session.ts';
 import { mistake, preview, refuseUnknownKeys } from '../../../harness/service/mistakes.ts';
-import { clientsOf, type UserFunction, usableResults, type WithHooks } from './client.ts';
+import { clientsOf, type UserFunction, type WithHooks } from './client.ts';
 import type { ContractDefinition, FunctionRule, Given, PatternDefinition, Plan } from './definition.ts';
+import { functionNameOf } from './definition.ts';
 import { duration, readPromises } from './promises.ts';
+import { scenarioOf } from './scenario.ts';
 
 const hookSettings = z.object({ hookTimeout: duration.optional() });
-
-/** `rate-limit` is `rateLimit`. */
-export const functionNameOf = (mechanism: string): string =>
-  mechanism.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
 
 /** @throws HarnessError that names a promise, an operation or a hook that is missing, unknown or invalid */
 export function contractOf<Promises extends Readonly<Record<string, unknown>>>(
@@ -82,11 +78,12 @@ const noLoad: Workload = {
   checkers: () => [],
 };
 
-function testsOf<Promises>(
-  { mechanism, patterns }: ContractDefinition<Promises>,
+function testsOf<Promises extends object>(
+  definition: ContractDefinition<Promises>,
   given: Given<Promises>,
   clientFor: (adapt: Plan['adapt']) => ClientFactory,
 ): ContractTests {
+  const { mechanism, patterns } = definition;
   const { service } = given;
   const workloads: Workload[] = [];
   const clients: Record<string, ClientFactory> = {};
@@ -111,45 +108,9 @@ function testsOf<Promises>(
       .filter(({ name }) => !skipped.some((other) => other.name === name))
       .map(({ name, about, plan }) => {
         const planned = plan(given);
-        return { name, about, scenario: scenarioOf(planned, register(name, planned), service, mechanism) };
+        return { name, about, scenario: scenarioOf(definition, given, planned, register(name, planned)) };
       });
     return { ...common, controls, contract: { mechanism, symptoms: pattern.symptoms, skipped } };
   };
   return { patterns: patterns.map(patternOf), workloads, clients };
-}
-
-/** These two hold calls back, so another contract's steps may not get their load through. */
-function situationBeside({ contracts }: ContractService, own: string): Checker {
-  const other = contracts.find(({ mechanism }) => mechanism !== own && ['rate-limit', 'batch'].includes(mechanism));
-  if (other === undefined) return situation;
-  const hint = `\`${functionNameOf(other.mechanism)}\` may have held back the calls: test \`${functionNameOf(own)}\` in a second service that has it turned off`;
-  return {
-    ...situation,
-    check(history) {
-      const verdict = situation.check(history);
-      return verdict.valid === 'unknown' ? { ...verdict, summary: `${verdict.summary}. ${hint}` } : verdict;
-    },
-  };
-}
-
-function scenarioOf(plan: Plan, workload: string, service: ContractService, mechanism: string): Scenario {
-  const { scenario: own, hasLeads } = service;
-  const { workload: load, adapt: _, nemeses = [], steps, checkers = [], acceptedCrashes = [], ...tuning } = plan;
-  return {
-    concurrency: 1,
-    rate: 1,
-    settle: 0,
-    observeEvery: hasLeads ? milliseconds(100) : seconds(1),
-    recoverWithin: own.recoverWithin ?? Math.max(seconds(60), plan.duration),
-    failover: true,
-    // Steps that send every operation say themselves which ones had to succeed.
-    ...(load === undefined && { leastSuccess: 0 }),
-    ...tuning,
-    duration: Math.ceil(plan.duration),
-    workload,
-    faults: [],
-    steps: { nemeses, run: steps },
-    checkers: [situationBeside(service, mechanism), usableResults, ...checkers, ...own.checkers],
-    acceptedCrashes: [...acceptedCrashes, ...(own.acceptedCrashes ?? [])],
-  };
 }

@@ -1,8 +1,9 @@
 /** How a contract is written. The tests, the reference page and the skeleton of `pitchpole new` all come from this one value. */
 import type { z } from 'zod';
-import type { StepControls } from '../../../harness/core/model/steps.ts';
+import type { RecoveryControls, StepControls } from '../../../harness/core/model/steps.ts';
 import type { Connection, DocumentCard, Scenario, Workload } from '../../../harness/core/model/target.ts';
-import type { Completion, Invocation, Nanos } from '../../../harness/core/model/types.ts';
+import type { Completion, History, Invocation, Nanos, NodeId } from '../../../harness/core/model/types.ts';
+import type { Checker } from '../../../harness/core/model/verdict.ts';
 import type { ContractService } from '../../../harness/service/contracts/contract.ts';
 
 export interface ContractDefinition<Promises> {
@@ -16,6 +17,15 @@ export interface ContractDefinition<Promises> {
   timeout(promises: Promises): Nanos;
   /** Throws a `mistake` if the promises, the functions and the service do not fit together. */
   validate?(given: Given<Promises>): void;
+  /**
+   * What defines the mechanism, and what was promised, as one checker for each rule. All of them check every history of every
+   * scenario, so a rule takes what it needs from the history, and abstains if that has nothing for it.
+   */
+  model?(given: Given<Promises>): readonly Checker[];
+  /** See `Steps.recover`. */
+  recover?(controls: RecoveryControls, given: Given<Promises>): Promise<void>;
+  /** See `Steps.mayRefuse`. Default: `unrepairedNodes`. */
+  mayRefuse?(history: History, promises: Promises): readonly NodeId[];
   /** Every pattern of the mechanism. */
   readonly patterns: readonly PatternDefinition<Promises>[];
   readonly skeleton: Skeleton;
@@ -85,7 +95,11 @@ export interface Plan extends Partial<Pick<Scenario, Tuning>> {
   adapt?(call: Call, connection: Connection): Call;
   /** How long the steps usually take. */
   readonly duration: Nanos;
+  /** See `Steps.isOpenEnded`. */
+  readonly isOpenEnded?: true;
   readonly nemeses?: readonly string[];
+  /** The rules of the model that the scenario is about, by name. Their measurements are printed. Any other rule can still fail. */
+  readonly shows?: readonly string[];
   /** See `Steps.run`. Before their first fault, they must see each operation succeed (`try-out.ts`). */
   steps(controls: StepControls): Promise<string>;
 }
@@ -99,6 +113,10 @@ export interface Skeleton {
   /** Fields of `defineService`, as source text. */
   readonly fields: string;
 }
+
+/** `rate-limit` is `rateLimit`. */
+export const functionNameOf = (mechanism: string): string =>
+  mechanism.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
 
 export const needsHook = (name: string): Need<unknown> => ({
   text: `the hook \`${name}\``,

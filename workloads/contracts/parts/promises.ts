@@ -26,6 +26,14 @@ export const survives = oneOf('nothing', 'kill', 'power-loss');
 export const survivesKill = needsPromise<{ readonly survives: Survives }>('survives', 'kill', 'power-loss');
 export const survivesPowerLoss = needsPromise<{ readonly survives: Survives }>('survives', 'power-loss');
 
+/** The promise that all contracts with data on disk share. */
+export interface WithDisk {
+  /** A node starts without help after a power loss in the middle of a write. Without this promise, it may refuse to work on such a file. */
+  readonly repairsTornWrites?: boolean;
+}
+
+export const diskPromises = { repairsTornWrites: flag.optional() };
+
 /** @throws HarnessError that names the first promise that is missing or invalid */
 export function readPromises<Promises>(
   owner: string,

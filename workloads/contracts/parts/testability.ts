@@ -1,6 +1,7 @@
 /** Whether a user's implementation can be tested for a pattern. The reference and `pitchpole explain` say it in the same words. */
-import { functionNameOf } from './contract.ts';
+
 import type { PatternDefinition } from './definition.ts';
+import { functionNameOf } from './definition.ts';
 
 export function testabilityOf(mechanism: string, pattern: PatternDefinition<unknown>): string {
   if ('notCheckable' in pattern) return `No: ${pattern.notCheckable}.`;

@@ -1,12 +1,12 @@
 /** What all snapshot scenarios share: transfers in the background, snapshots, and the check of every read. */
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../harness/core/model/steps.ts';
-import type { History, Invocation, Operation } from '../../../harness/core/model/types.ts';
+import type { History, Invocation, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import { Refusal } from '../../../harness/core/util/errors.ts';
 import type { Given, ScenarioDefinition } from '../parts/definition.ts';
-import { errorOf, type Injected, injected, isOk } from '../parts/history.ts';
+import { errorOf, injected, isOk } from '../parts/history.ts';
 import { completeHook } from '../parts/hooks.ts';
-import { comesBack, insist, recoveryTime } from '../parts/restarts.ts';
+import { insist, recoveryTime } from '../parts/restarts.ts';
 import { tryOut } from '../parts/try-out.ts';
 import { balanceOf, balances, damage, lostTime, payees, payers } from './checkers.ts';
 import type { Promises, Transfer } from './options.ts';
@@ -31,11 +31,7 @@ export const scenario = ({ nemeses, takes, steps, ...rest }: SnapshotScenario): 
       duration: seconds(takes[0]) + takes[1] * interval,
       nemeses,
       acceptedCrashes: nemeses.some((name) => [...damage, 'disk-full'].includes(name)) ? service.nodes : [],
-      checkers: [
-        balances(promises),
-        ...(interval > 0 ? [lostTime(interval)] : []),
-        comesBack(service, (history) => promisedRestart(history, promises)),
-      ],
+      checkers: [balances(promises), ...(interval > 0 ? [lostTime(interval)] : [])],
       async steps(controls) {
         const bank = bankOf(controls, given);
         await tryBoth(bank);
@@ -47,9 +43,9 @@ export const scenario = ({ nemeses, takes, steps, ...rest }: SnapshotScenario): 
 
 const intervalOf = ({ loses }: Promises): number => (typeof loses === 'number' ? loses : 0);
 
-function promisedRestart(history: History, { fallsBack }: Promises): Injected | undefined {
-  const mayRefuse = injected(history, ...damage).length > (fallsBack ? 1 : 0);
-  return mayRefuse ? undefined : injected(history, 'kill', 'power', ...damage).at(-1);
+export function mayRefuse(history: History, { fallsBack }: Promises): readonly NodeId[] {
+  const damaged = injected(history, ...damage);
+  return damaged.length > (fallsBack ? 1 : 0) ? damaged.flatMap(({ nodes }) => nodes) : [];
 }
 
 const clients = 4;

@@ -7,6 +7,7 @@ import { contractOf } from '../parts/contract.ts';
 import { type ContractDefinition, type Given, needsHook, needsPromise } from '../parts/definition.ts';
 import { survivesKill } from '../parts/promises.ts';
 import { requireNeeds } from '../parts/validation.ts';
+import { mayRefuse } from './bank.ts';
 import { cards } from './cards.ts';
 import { type Promises, promises, type SnapshotOptions } from './options.ts';
 import { scenarios } from './scenarios.ts';
@@ -45,6 +46,7 @@ export const definition: ContractDefinition<Promises> = {
   hooks: { snapshot: {}, restore: {} },
   timeout: () => seconds(3),
   validate,
+  mayRefuse,
   patterns: [
     { ...cards.corruption, symptoms: ['wrong-total', 'wrong-balance', 'lost-write', 'no-recovery'], scenarios },
   ],

@@ -1,0 +1,19 @@
+/**
+ * A stored run must replay as it was, although later releases run a service differently. So its header records a revision, and
+ * each change to a run applies from one revision on. A header without a revision has 0.
+ */
+import type { HistoryHeader } from './types.ts';
+
+export const currentRevision = 1;
+
+const firstRevisionWith = {
+  /** The steps of a contract's scenario vary with the seed. */
+  variation: 1,
+  /** The run ends with the recovery phase. */
+  recoveryPhase: 1,
+  /** The simulator matches a file by its path in the data folder, as containers do. */
+  dataFolderPaths: 1,
+};
+
+export const runsWith = (change: keyof typeof firstRevisionWith, { revision = 0 }: HistoryHeader): boolean =>
+  revision >= firstRevisionWith[change];

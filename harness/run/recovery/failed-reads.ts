@@ -1,0 +1,22 @@
+/** Makes sure that a workload's final reads get an answer. One that failed has checked nothing, so lost data could hide behind it. */
+import { isApplication } from '../../core/measure/application.ts';
+import { isAnswered, succeeded } from '../../core/measure/outcomes.ts';
+import type { RecoveryControls } from '../../core/model/steps.ts';
+import type { Operation } from '../../core/model/types.ts';
+import { defined } from '../../core/util/defined.ts';
+import { groupsOf } from '../../core/util/groups.ts';
+
+const requestOf = ({ action, key, input }: Operation): string => JSON.stringify([action, key, input]);
+
+/** Repeats each final read that no node has answered. */
+export async function repeatFailedReads({ soFar, mustServe }: RecoveryControls): Promise<void> {
+  const history = soFar();
+  if (isApplication(history)) return;
+  // An action that never worked may be a mistake in the client.
+  const working = new Set(history.operations.filter(succeeded).map(({ action }) => action));
+  const reads = history.operations.filter(({ phase, action }) => phase === 'final' && working.has(action));
+  for (const attempts of groupsOf(reads, requestOf)) {
+    const [{ action, key, input }] = attempts;
+    if (!attempts.some(isAnswered)) await mustServe(() => ({ action, input, ...defined({ key }) }), isAnswered);
+  }
+}

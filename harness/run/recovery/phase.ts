@@ -1,0 +1,204 @@
+/**
+ * The recovery phase, which ends every run of a service. When all faults are healed, every node starts again, acknowledged data
+ * can be read, and new work completes. What does not is recorded as a note, which becomes the anomaly `no-recovery`.
+ *
+ * Its requests are part of the history, so the checkers also see what they return.
+ */
+import { serviceOf } from '../../core/faults/topology.ts';
+import { damagedNodes, deathsOf, isRestarted, isReversible, lastChangeOf } from '../../core/measure/deaths.ts';
+import { formatDuration, truncate } from '../../core/measure/format.ts';
+import { succeeded } from '../../core/measure/outcomes.ts';
+import { firstFaultAt } from '../../core/measure/phases.ts';
+import { commonestError } from '../../core/measure/serving.ts';
+import { runsWith } from '../../core/model/revision.ts';
+import {
+  type RecoveryControls,
+  type RecoveryOutcome,
+  recoveryNote,
+  type StepControls,
+} from '../../core/model/steps.ts';
+import type { Scenario } from '../../core/model/target.ts';
+import {
+  type History,
+  type HistoryHeader,
+  type Nanos,
+  type NodeEvent,
+  type NodeId,
+  type NoRecovery,
+  noRecoveryNote,
+  type Operation,
+} from '../../core/model/types.ts';
+import { defined } from '../../core/util/defined.ts';
+import type { RunConfig } from '../run-config.ts';
+import { GivenUp } from '../steps/controls.ts';
+import { noteHostStalls } from '../steps/play-steps.ts';
+import { repeatFailedReads } from './failed-reads.ts';
+import { createPatience, type Deadline, type Patience } from './patience.ts';
+
+export interface RecoveryPlan extends Pick<Scenario, 'steps' | 'acceptedCrashes'> {
+  /** How long each node and each request may take to work again. */
+  readonly limit: Nanos;
+}
+
+interface Phase extends RecoveryPlan {
+  readonly controls: StepControls;
+  readonly patience: Patience;
+  /** The nodes whose files were damaged in a way that they need not repair. */
+  readonly mayRefuse: readonly NodeId[];
+}
+
+class StaysBroken extends Error {
+  readonly failure: NoRecovery;
+  constructor(failure: NoRecovery) {
+    super('no recovery');
+    this.failure = failure;
+  }
+}
+
+class LegalRefusal extends Error {}
+
+const firstPause: Nanos = 50_000_000;
+const longestPause: Nanos = 1_000_000_000;
+/** A service that may refuse to work is not worth the whole limit. */
+const limitAfterDamage: Nanos = 3_000_000_000;
+
+/** Undefined if the run has no recovery phase. */
+export function recoveryPlanOf({ scenario, script }: RunConfig, header: HistoryHeader): RecoveryPlan | undefined {
+  const { steps, acceptedCrashes, recoverWithin: limit = 0 } = scenario;
+  // Only a service that `defineService` made says which of its nodes may exit, and how long it may take.
+  if (!runsWith('recoveryPhase', header) || acceptedCrashes === undefined || limit === 0) return undefined;
+  if (script !== undefined && script.finalReads !== true) return undefined;
+  return { limit, acceptedCrashes, ...defined({ steps }) };
+}
+
+/** Never rejects because of what the service does. */
+export async function playRecovery(plan: RecoveryPlan, controls: StepControls): Promise<RecoveryOutcome> {
+  const { recover = repeatFailedReads, mayRefuse = damagedNodes } = plan.steps ?? {};
+  await controls.sleep(0);
+  if (plan.steps !== undefined) void noteHostStalls(controls);
+  const patience = createPatience(controls.cluster);
+  const phase = { ...plan, controls, patience, mayRefuse: mayRefuse(controls.soFar()) };
+  let outcome: RecoveryOutcome = { result: 'recovered' };
+  try {
+    await awaitNodes(phase);
+    await recover({ ...controls, mustServe: (...request) => mustServe(phase, ...request) });
+    requireNoExit(phase);
+  } catch (error) {
+    if (error instanceof StaysBroken) controls.note(noRecoveryNote, error.failure);
+    outcome = outcomeOf(error);
+  } finally {
+    patience.stop();
+  }
+  controls.note(recoveryNote, outcome);
+  return outcome;
+}
+
+function outcomeOf(error: unknown): RecoveryOutcome {
+  if (error instanceof StaysBroken) return { result: 'broken' };
+  if (error instanceof LegalRefusal) return { result: 'refused', because: error.message };
+  if (error instanceof GivenUp) return { result: 'unknown', because: error.message };
+  throw error;
+}
+
+/** Waits for each node that was once seen to be ready. */
+async function awaitNodes(phase: Phase): Promise<void> {
+  const { cluster, soFar, sleep } = phase.controls;
+  const wasReady = new Set(soFar().observations.map(({ node }) => node));
+  const deadline = phase.patience.deadlineIn(phase.limit);
+  requireNoExit(phase);
+  for (const node of cluster.nodes) {
+    if (!wasReady.has(node) || !wasRestarted(soFar(), node)) continue;
+    for (let attempt = 1; mustRun(phase, node) && (await cluster.inspect(node)) === undefined; attempt++) {
+      requireNoExit(phase);
+      if (deadline.hasPassed()) {
+        const problem = `did not become ready within ${formatDuration(deadline.waited())}`;
+        requireFairWait(phase, deadline, `${node} ${problem}`);
+        throw new StaysBroken({ nodes: [node], waited: deadline.waited(), down: problem });
+      }
+      await sleep(pauseAfter(attempt));
+    }
+  }
+}
+
+const wasRestarted = (history: History, node: NodeId): boolean =>
+  (lastChangeOf(history, node)?.at ?? 0) >= firstFaultAt(history);
+
+async function mustServe(
+  phase: Phase,
+  ...[invocationOf, isServed = succeeded]: Parameters<RecoveryControls['mustServe']>
+): Promise<Operation> {
+  const { clientNodes, send, sleep } = phase.controls;
+  const deadline = phase.patience.deadlineIn(phase.mayRefuse.length > 0 ? limitAfterDamage : phase.limit);
+  const attempts: Operation[] = [];
+  for (;;) {
+    const isLast = deadline.hasPassed();
+    const node = clientNodes[attempts.length % clientNodes.length] as NodeId;
+    const operation = await send({ node, ...invocationOf(attempts.length) });
+    if (isServed(operation)) return operation;
+    attempts.push(operation);
+    requireNoExit(phase);
+    if (attempts.length < clientNodes.length) continue;
+    if (isLast) endUnserved(phase, deadline, operation, attempts);
+    await sleep(pauseAfter(attempts.length));
+  }
+}
+
+function endUnserved(phase: Phase, deadline: Deadline, last: Operation, attempts: readonly Operation[]): never {
+  const { action, completion } = last;
+  const error =
+    completion.type === 'ok'
+      ? `it returned ${truncate(JSON.stringify(completion.output), 120)}`
+      : commonestError(attempts);
+  const problem = `\`${action}\` kept failing (${error})`;
+  if (phase.mayRefuse.length > 0) {
+    throw new LegalRefusal(`${problem} after damage to the files of ${phase.mayRefuse.join(', ')}`);
+  }
+  requireFairWait(phase, deadline, problem);
+  const key = attempts.every((attempt) => attempt.key === last.key) ? last.key : undefined;
+  throw new StaysBroken({
+    action,
+    ...defined({ key }),
+    nodes: [...new Set(attempts.map(({ node }) => node))],
+    waited: deadline.waited(),
+    attempts: attempts.length,
+    error,
+  });
+}
+
+/** Gives up if something other than a bug can explain the problem. */
+function requireFairWait({ controls }: Phase, deadline: Deadline, problem: string): void {
+  if (deadline.wasHostTooBusy()) controls.giveUp(`${problem}, which a busy host could explain`);
+  const exited = controls.cluster.nodes.find((node) => finalExitOf(controls.soFar(), node));
+  if (exited !== undefined) controls.giveUp(`${problem}, and ${exited} had exited: give it a restart policy`);
+}
+
+function requireNoExit(phase: Phase): void {
+  const { cluster, soFar } = phase.controls;
+  for (const node of cluster.nodes) {
+    const exit = finalExitOf(soFar(), node);
+    if (exit === undefined || !mustRun(phase, node)) continue;
+    const output = truncate(exit.name ?? 'no output', 300);
+    const down = `exited at ${formatDuration(exit.at)}, and has no restart policy that starts it again (${output})`;
+    throw new StaysBroken({ nodes: [node], waited: 0, down });
+  }
+}
+
+function finalExitOf(history: History, node: NodeId): NodeEvent | undefined {
+  const last = lastChangeOf(history, node);
+  return last?.kind === 'crashed' && !isRestarted(last) ? last : undefined;
+}
+
+function mustRun({ controls, mayRefuse, acceptedCrashes = [] }: Phase, node: NodeId): boolean {
+  if (mayRefuse.includes(node)) return false;
+  const history = controls.soFar();
+  const exit = finalExitOf(history, node);
+  if (exit === undefined) return true;
+  if (acceptedCrashes.includes(node) || acceptedCrashes.includes(serviceOf(node))) return false;
+  // This is reported as `node-crashed`.
+  if (exit.at < firstFaultAt(history)) return false;
+  // An injected error, such as a full disk, may end a process just after the heal has restarted the others.
+  const cause = deathsOf(history).find(({ event }) => event === exit)?.fault;
+  return !isReversible(cause?.mayKill ?? []);
+}
+
+const pauseAfter = (attempts: number): Nanos => Math.min(longestPause, attempts * firstPause);

@@ -1,0 +1,114 @@
+/** What steps can do in a run: inject faults, send operations and wait. */
+import { formatDuration } from '../../core/measure/format.ts';
+import { runsWith } from '../../core/model/revision.ts';
+import { hookFault, type InjectedFault, type StepControls } from '../../core/model/steps.ts';
+import { type JsonObject, type Nanos, type NodeId, type Operation, unknownNode } from '../../core/model/types.ts';
+import { assert } from '../../core/util/errors.ts';
+import type { ClientPoolOptions } from '../client-pool.ts';
+import type { DirectClients } from '../direct-clients.ts';
+import type { FaultInjector } from '../fault-injector.ts';
+import type { HookNemesis } from './hooks.ts';
+
+export interface StepsOptions extends Pick<ClientPoolOptions, 'world' | 'recorder' | 'random' | 'clientNodes'> {
+  readonly injector: FaultInjector;
+  readonly clients: DirectClients;
+  readonly hooks: HookNemesis;
+  /** The nemeses that may be injected. */
+  readonly nemeses: readonly string[];
+  readonly duration: Nanos;
+  /** The phase of the operations. */
+  readonly phase: 'main' | 'final';
+  /** Whether the phase has ended, as after an interruption. */
+  isOver(): boolean;
+}
+
+export class GivenUp extends Error {}
+
+export const pollInterval: Nanos = 25_000_000;
+/** On containers, one long sleep would keep the process alive after an interruption. */
+const longestSleep: Nanos = 250_000_000;
+
+export function controlsOf(options: StepsOptions): StepControls {
+  const { world, recorder, clientNodes, injector, clients, hooks, nemeses, duration, phase, isOver } = options;
+  const { cluster, now } = world;
+  const firstNode = clientNodes[0] as NodeId;
+  const isVaried = runsWith('variation', recorder.header);
+  const variation = options.random.split('variation');
+  let faults = recorder.soFar().faults.length;
+
+  /** Once the phase has ended, every branch of the steps stops at its next wait. */
+  const whileRunning = async (): Promise<void> => (isOver() ? new Promise(() => {}) : undefined);
+  const giveUp = (reason: string): never => {
+    throw new GivenUp(reason);
+  };
+  const sleep: StepControls['sleep'] = async (time) => {
+    const end = now() + Math.ceil(time);
+    do {
+      await cluster.sleep(Math.max(0, Math.min(longestSleep, end - now())));
+      await whileRunning();
+    } while (now() < end);
+  };
+  const within: StepControls['within'] = async (limit, find) => {
+    for (const deadline = now() + limit; ; await sleep(pollInterval)) {
+      const found = await find();
+      if (found !== undefined && found !== false) return found;
+      if (now() >= deadline) return undefined;
+    }
+  };
+  const injectOr = async <Skipped>(
+    onSkip: (reason: string) => Skipped,
+    nemesis: string,
+    faultOptions: JsonObject = {},
+  ): Promise<InjectedFault | Skipped> => {
+    assert(nemesis === hookFault || nemeses.includes(nemesis), `the steps inject ${nemesis}, but do not list it`);
+    await whileRunning();
+    const running = injector.inject({ nemesis, options: faultOptions, at: now(), lasts: 0 }, faults++);
+    await running.injected;
+    await sleep(0);
+    const skipped = running.whySkipped();
+    if (skipped !== undefined) return onSkip(`${nemesis} was skipped (${skipped})`);
+    return {
+      since: now(),
+      async heal() {
+        running.end();
+        await running.healed;
+        await sleep(0);
+      },
+    };
+  };
+  const inject: StepControls['inject'] = (...fault) => injectOr(giveUp, ...fault);
+  return {
+    cluster,
+    duration,
+    isVaried,
+    vary: (usual, ...others) => (isVaried ? variation.pick([usual, ...others]) : usual),
+    clientNodes,
+    random: options.random.split('steps'),
+    now,
+    soFar: recorder.soFar,
+    sleep,
+    within,
+    inject,
+    tryInject: (...fault) => injectOr(() => undefined, ...fault),
+    giveUp,
+    until: async (limit, otherwise, find) =>
+      (await within(limit, find)) ?? giveUp(`${otherwise} within ${formatDuration(limit)}`),
+    async send(invocation) {
+      await whileRunning();
+      const index = await new Promise<number>((resolve) =>
+        // The clients of simulated programs have a network only inside an action.
+        world.at(now(), () => clients.invoke(invocation, invocation.node ?? firstNode, resolve, phase)),
+      );
+      await whileRunning();
+      return recorder.soFar().operations[index] as Operation & { readonly returnedAt: Nanos };
+    },
+    async hook(invocation) {
+      const call: JsonObject = { ...invocation };
+      await (await inject(hookFault, call)).heal();
+      return hooks.outcomes.get(call) ?? { type: 'info', error: 'no answer' };
+    },
+    note(name, data) {
+      if (!isOver()) recorder.event({ at: now(), node: unknownNode, kind: 'note', name, data });
+    },
+  };
+}

@@ -1,0 +1,42 @@
+/** The faults that a generated history draws from. */
+import type { InjectedFault, StepControls } from '../../../../harness/core/model/steps.ts';
+import type { NodeId } from '../../../../harness/core/model/types.ts';
+import type { Survives } from '../promises.ts';
+
+/** One fault on one role, such as killing the broker. */
+export interface FaultChoice {
+  /** A seed turns all choices of one kind on or off. */
+  readonly kind: string;
+  /** Its heal starts a node, so it can hit again while the node recovers. */
+  readonly restarts?: boolean;
+  /** Resolves to undefined if it is skipped. */
+  inject(): Promise<InjectedFault | undefined>;
+}
+
+const crashes = ['kill', 'stop', 'power', 'torn-write'];
+
+/** The nemeses that end a process, and that acknowledged data was promised to survive. */
+export function survivedCrashes(promises: {
+  readonly survives: Survives;
+  readonly repairsTornWrites?: boolean | undefined;
+}): string[] {
+  if (promises.survives === 'nothing') return [];
+  if (promises.survives === 'kill') return ['kill'];
+  return promises.repairsTornWrites ? ['kill', 'power', 'torn-write'] : ['kill', 'power'];
+}
+
+/** Each nemesis on each target: a node, a service, `primary` or `all`. */
+export const onEach = (
+  { tryInject }: StepControls,
+  nemeses: readonly string[],
+  targets: readonly string[],
+): FaultChoice[] =>
+  nemeses.flatMap((kind) =>
+    targets.map((target) => ({ kind, restarts: crashes.includes(kind), inject: () => tryInject(kind, { target }) })),
+  );
+
+/** Cuts each of the nodes off from all others. Needs the nemesis `partition`. */
+export function isolating({ cluster, tryInject }: StepControls, nodes: readonly NodeId[]): FaultChoice[] {
+  if (cluster.nodes.length < 2) return [];
+  return nodes.map((node) => ({ kind: 'partition', inject: () => tryInject('partition', { side: [node] }) }));
+}

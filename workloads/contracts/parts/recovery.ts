@@ -1,0 +1,73 @@
+/** Reports whether a service worked again at the end of a scenario, and says when it may refuse to. */
+import { damagedNodes } from '../../../harness/core/measure/deaths.ts';
+import { formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
+import { recoveryAnomalies } from '../../../harness/core/measure/no-recovery.ts';
+import { hasErrorKind } from '../../../harness/core/measure/outcomes.ts';
+import { milliseconds } from '../../../harness/core/model/define.ts';
+import { runsWith } from '../../../harness/core/model/revision.ts';
+import { type RecoveryOutcome, recoveryNote } from '../../../harness/core/model/steps.ts';
+import type { History, NodeId } from '../../../harness/core/model/types.ts';
+import {
+  type Anomaly,
+  abstained,
+  type Checker,
+  invalid,
+  measured,
+  unknown,
+  valid,
+} from '../../../harness/core/model/verdict.ts';
+import { endOf, errorOf, hasExited, injected, isOk } from './history.ts';
+import { noiseOf, notesOf } from './limits.ts';
+
+const name = 'restart';
+
+/** The nodes with a damaged file, and those with a torn write unless they were promised to repair it. */
+export function unrepairedNodes(history: History, promises: object): readonly NodeId[] {
+  const repairs = 'repairsTornWrites' in promises && promises.repairsTornWrites === true;
+  const torn = repairs ? [] : injected(history, 'torn-write').flatMap(({ nodes }) => nodes);
+  return [...new Set([...damagedNodes(history), ...torn])];
+}
+
+export const recovered = (mayRefuse: (history: History) => readonly NodeId[]): Checker => ({
+  name,
+  check(history) {
+    const anomalies = recoveryAnomalies(history);
+    if (!runsWith('recoveryPhase', history.header) && mayRefuse(history).length === 0) {
+      anomalies.push(...failedRestart(history));
+    }
+    if (anomalies[0] !== undefined) return invalid(name, anomalies, anomalies[0].because);
+    const [outcome] = notesOf<RecoveryOutcome>(history, recoveryNote);
+    if (outcome === undefined) return abstained(name, 'the run had no recovery phase');
+    if (outcome.result === 'unknown') return unknown(name, `no proof of recovery: ${outcome.because}`);
+    if (outcome.result === 'refused') return measured(valid(name, `${outcome.because}, which the promises allow.`));
+    const served = history.operations.filter((one) => one.phase === 'final' && isOk(one));
+    return valid(name, `requests that succeeded after the last heal: ${formatCount(served.length)}`);
+  },
+});
+
+/** With more noise than this, a timeout proves nothing. */
+const busyHost = milliseconds(500);
+
+/** A history of 0.9.0 has no recovery phase. It ends with the attempts that its steps made after the last restart. */
+function failedRestart(history: History): Anomaly[] {
+  const { operations, header } = history;
+  const restart = injected(history, 'kill', 'power', 'torn-write', 'bit-flip', 'cut-short').at(-1);
+  const last = operations.findLast(({ returnedAt }) => returnedAt !== undefined);
+  if (restart === undefined || last === undefined || last.calledAt < restart.until) return [];
+  const attempts = operations.filter(
+    ({ action, key, calledAt }) => action === last.action && key === last.key && calledAt >= restart.until,
+  );
+  if (attempts.some(isOk)) return [];
+  const anomaly = { name: 'no-recovery', operations: [last.index], at: endOf(last) };
+  if (header.nodes.every((node) => hasExited(history, node))) {
+    return [
+      { ...anomaly, because: `No recovery: the service exited when it was started after \`${restart.nemesis}\`.` },
+    ];
+  }
+  const waited = last.calledAt - (attempts[0] ?? last).calledAt;
+  const isBusy = noiseOf(history, { from: restart.until, to: endOf(last) }) > busyHost;
+  if (waited < (header.load?.recoverWithin ?? Number.POSITIVE_INFINITY)) return [];
+  if (isBusy && hasErrorKind(last.completion, 'timeout')) return [];
+  const because = `No recovery: \`${last.action}\` kept failing for ${formatDuration(waited)} after \`${restart.nemesis}\` (${errorOf(last.completion)}).`;
+  return [{ ...anomaly, because }];
+}

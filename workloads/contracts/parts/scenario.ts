@@ -1,0 +1,83 @@
+/** Turns the plan of a scenario into a test: its steps, the contract's model, and the recovery at its end. */
+import { situation } from '../../../harness/core/measure/situation.ts';
+import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { RecoveryControls } from '../../../harness/core/model/steps.ts';
+import type { Scenario } from '../../../harness/core/model/target.ts';
+import type { History, NodeId } from '../../../harness/core/model/types.ts';
+import type { Checker } from '../../../harness/core/model/verdict.ts';
+import { defined } from '../../../harness/core/util/defined.ts';
+import type { ContractService } from '../../../harness/service/contracts/contract.ts';
+import { usableResults } from './client.ts';
+import { type ContractDefinition, functionNameOf, type Given, type Plan } from './definition.ts';
+import { recovered, unrepairedNodes } from './recovery.ts';
+
+export function scenarioOf<Promises extends object>(
+  definition: ContractDefinition<Promises>,
+  given: Given<Promises>,
+  plan: Plan,
+  workload: string,
+): Scenario {
+  const { service, promises } = given;
+  const { scenario: own, hasLeads } = service;
+  const {
+    workload: load,
+    adapt: _,
+    nemeses = [],
+    steps,
+    isOpenEnded,
+    shows = [],
+    checkers = [],
+    acceptedCrashes = [],
+    ...tuning
+  } = plan;
+  const model = (definition.model?.(given) ?? []).map((rule) => (shows.includes(rule.name) ? rule : unprinted(rule)));
+  const mayRefuse = (history: History): readonly NodeId[] =>
+    (definition.mayRefuse ?? unrepairedNodes)(history, promises);
+  const recover = async (controls: RecoveryControls): Promise<void> => definition.recover?.(controls, given);
+  return {
+    concurrency: 1,
+    rate: 1,
+    settle: 0,
+    observeEvery: hasLeads ? milliseconds(100) : seconds(1),
+    recoverWithin: own.recoverWithin ?? Math.max(seconds(60), plan.duration),
+    failover: true,
+    // Steps that send every operation say themselves which ones had to succeed.
+    ...(load === undefined && { leastSuccess: 0 }),
+    ...tuning,
+    duration: Math.ceil(plan.duration),
+    workload,
+    faults: [],
+    steps: { nemeses, run: steps, recover, mayRefuse, ...defined({ isOpenEnded }) },
+    checkers: [
+      situationBeside(service, definition.mechanism),
+      usableResults,
+      ...model,
+      ...checkers,
+      recovered(mayRefuse),
+      ...own.checkers,
+    ],
+    acceptedCrashes: [...acceptedCrashes, ...(own.acceptedCrashes ?? [])],
+  };
+}
+
+const unprinted = (rule: Checker): Checker => ({
+  ...rule,
+  check(history) {
+    const { measured: _, ...verdict } = rule.check(history);
+    return verdict;
+  },
+});
+
+/** These two hold calls back, so another contract's steps may not get their load through. */
+function situationBeside({ contracts }: ContractService, own: string): Checker {
+  const other = contracts.find(({ mechanism }) => mechanism !== own && ['rate-limit', 'batch'].includes(mechanism));
+  if (other === undefined) return situation;
+  const hint = `\`${functionNameOf(other.mechanism)}\` may have held back the calls: test \`${functionNameOf(own)}\` in a second service that has it turned off`;
+  return {
+    ...situation,
+    check(history) {
+      const verdict = situation.check(history);
+      return verdict.valid === 'unknown' ? { ...verdict, summary: `${verdict.summary}. ${hint}` } : verdict;
+    },
+  };
+}
