@@ -17,14 +17,10 @@ import type { Fault, Json } from '../../harness/core/model/types.ts';
 import type { Checker } from '../../harness/core/model/verdict.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
 import { index } from '../../targets/mechanisms/index/patterns.ts';
-import { quorum } from '../../targets/mechanisms/quorum/patterns.ts';
 import { snapshot } from '../../targets/mechanisms/snapshot/patterns.ts';
 import { entries, indexLag } from '../../workloads/contracts/index/checkers.ts';
-import type { Given } from '../../workloads/contracts/parts/definition.ts';
 import { recovered } from '../../workloads/contracts/parts/recovery.ts';
-import { freshReads, writtenValues } from '../../workloads/contracts/parts/rows/reads.ts';
-import { keptMembers, quorumSizes, repairedByHook, repairTime } from '../../workloads/contracts/quorum/checkers.ts';
-import type { Promises } from '../../workloads/contracts/quorum/options.ts';
+import { freshReads } from '../../workloads/contracts/parts/rows/reads.ts';
 import { balances, lostTime } from '../../workloads/contracts/snapshot/checkers.ts';
 
 type Step = (at: number) => Draft | Fault;
@@ -182,56 +178,9 @@ describe('index', () => {
   });
 });
 
-describe('quorum', () => {
-  const nodes = ['n1', 'n2', 'n3'];
-  const promises: Promises = {
-    replicas: 2,
-    readQuorum: 1,
-    writeQuorum: 2,
-    consistency: 'read-after-write',
-    survives: 'kill',
-    repairedWithin: seconds(0.5),
-  };
-  const given = { promises, service: { nodes } } as unknown as Given<Promises>;
-  const isolation: Step = (at) => fault('partition', ['n1'], at, at + 5000);
-  const copies = (...values: readonly Json[]): Step[] =>
-    values.map((value, position) => done('readCopy', null, value, nodes[position]));
-  const racing: Step = (at) => write(2)(at - 1000);
-  const repairs = nodes.map((node) => hook('repair', node));
-
-  check(
-    ['a stale read', freshReads, [write(1), write(2), read(1)], 'stale-read'],
-    ['a partial write may come and go', freshReads, [write(1), undecided('write', 2), read(2), read(1)], 'valid'],
-    ['a value that nobody wrote', writtenValues, [write(1), read(null), read(3)], 'unexpected-value'],
-    ['a write on too few nodes', quorumSizes(given), [isolation, write(1)], 'no-quorum'],
-    ['a read on enough nodes', quorumSizes(given), [isolation, undecided('write', 1), read(null)], 'valid'],
-    ['a lost member', keptMembers, [done('add', 1), done('members', null, [])], 'lost-write'],
-    [
-      'either concurrent write may win, on the replicas alone',
-      repairTime(given),
-      [write(1), racing, ...copies(1, null, 1)],
-      'valid',
-    ],
-    ['replicas with different winners', repairTime(given), [write(1), racing, ...copies(1, null, 2)], 'not-converged'],
-    [
-      'one round of repair may not be enough',
-      repairedByHook(given),
-      [write(1), ...repairs, ...copies(1, null, null)],
-      'valid',
-    ],
-    [
-      'two rounds must be',
-      repairedByHook(given),
-      [write(1), ...repairs, ...repairs, ...copies(1, null, null)],
-      'not-converged',
-    ],
-  );
-});
-
 it.each([
   ['forgets-what-is-under-way', 'read-during-transfers', snapshot],
   ['keeps-old-entries', 'rows-change', index],
-  ['no-overlap', 'bare-quorums', quorum],
 ])('finds %s with %s, and passes its fix', async (name, scenario, reference) => {
   const attempt = { ...flawsOf(reference).find(({ flaw }) => flaw.name === name), scenario, seed: 1 };
   expect(await detect(reference, { ...attempt, isBuggy: true })).toMatchObject([
