@@ -1,6 +1,6 @@
 /** Faults that kill, stop or pause simulated processes. */
 import type { Cluster } from '../core/faults/cluster.ts';
-import type { FaultTable } from '../core/faults/faults.ts';
+import type { Corruption, FaultTable } from '../core/faults/faults.ts';
 import type { Evidence } from '../core/model/types.ts';
 import type { PowerLoss } from './disk/disk.ts';
 import type { Host as NodeHost } from './host.ts';
@@ -24,11 +24,11 @@ type Host = Pick<
   | 'resume'
 >;
 
-export function processFaults<H extends Host>({
-  hostsOf,
-  activate,
-  activateEach,
-}: Injector<H>): Required<Pick<FaultTable, ProcessFault>> & Pick<Cluster, 'restart'> {
+/** @param filesOf the files that a corruption may hit. Default: those whose name on the disk matches. */
+export function processFaults<H extends Host>(
+  { hostsOf, activate, activateEach }: Injector<H>,
+  filesOf?: (host: H, corruption: Corruption) => readonly string[],
+): Required<Pick<FaultTable, ProcessFault>> & Pick<Cluster, 'restart'> {
   /** Takes the process down, then runs `after`, which may change the machine and returns details for the evidence. */
   const down = (host: Host, how: Parameters<Host['holdDown']>[0], after: (loss: PowerLoss | undefined) => string) => {
     const before = status(host);
@@ -70,11 +70,12 @@ export function processFaults<H extends Host>({
         nodes,
         (host) => {
           const { disk } = host;
-          if (!disk.list().some((file) => (disk.read(file)?.length ?? 0) > 0)) {
+          const files = filesOf?.(host, corruption);
+          if (!(files ?? disk.list()).some((file) => (disk.read(file)?.length ?? 0) > 0)) {
             return { took: false, how: 'no data on disk to corrupt', nothingToDo: true };
           }
           damaged.add(host);
-          return down(host, 'killed', () => `${disk.corrupt(corruption)}`);
+          return down(host, 'killed', () => `${disk.corrupt(corruption, files)}`);
         },
         (host) => (damaged.has(host) ? release(host) : { took: true, how: 'nothing to heal' }),
       );

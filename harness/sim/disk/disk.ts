@@ -41,8 +41,8 @@ export interface SimDisk extends Disk {
   faults(): readonly DiskFault[];
   /** Deletes all files and returns their number. */
   wipe(): number;
-  /** Corrupts one non-empty file and describes the damage. Returns `undefined` if no file matches. */
-  corrupt(corruption: Corruption): string | undefined;
+  /** Corrupts one non-empty file and describes the damage. Returns `undefined` if there is none. Default for `among`: those whose name matches. */
+  corrupt(corruption: Corruption, among?: readonly string[]): string | undefined;
 }
 
 export interface PowerLoss {
@@ -169,7 +169,7 @@ export function createDisk(scheduler: Scheduler, random: Random, options: DiskOp
       epoch++;
       return directory.wipe();
     },
-    corrupt: (corruption) => corruptFile(directory, corruption, random),
+    corrupt: (corruption, among) => corruptFile(directory, corruption, random, among),
   };
 }
 
@@ -209,10 +209,16 @@ function createFaultChecks(faults: readonly DiskFault[], directory: Directory, r
   return { check, checkWrite, syncDelay, syncFailure };
 }
 
-function corruptFile({ list, get }: Directory, corruption: Corruption, random: Random): string | undefined {
+function corruptFile(
+  { list, get }: Directory,
+  corruption: Corruption,
+  random: Random,
+  among?: readonly string[],
+): string | undefined {
   const pattern = new RegExp(corruption.file ?? '');
   const byte = corruption.kind === 'bit-flip' ? corruption.byte : undefined;
-  const candidates = list().filter((name) => get(name).content.length() > (byte ?? 0) && pattern.test(name));
+  const matching = among ?? list().filter((name) => pattern.test(name));
+  const candidates = matching.filter((name) => get(name).content.length() > (byte ?? 0));
   if (candidates.length === 0) return undefined;
   const name = random.pick(candidates);
   const { content } = get(name);

@@ -1,7 +1,10 @@
 /** Unmodified Node.js programs for the simulator. */
+
 import { relative } from 'node:path';
 import type { Machine, Program } from '../programs/machine.ts';
 import { runScript, type Step } from '../programs/script.ts';
+import { imageOf } from './fs/image.ts';
+import { nameOnDisk } from './fs/tree.ts';
 import { type Launch, type NodeCommand, type NodeProgramOptions, type NodeSettings, prepareLaunch } from './options.ts';
 import { outsideProcess } from './process.ts';
 import { holdRealm } from './realm/realm.ts';
@@ -28,10 +31,11 @@ export function scriptProgram(
     descriptions.push(['node', relative(launch.cwd, launch.entry as string), ...launch.argv.slice(1)].join(' '));
     return { ...step, run: starter(launch) };
   });
-  return programOf(descriptions.join(' && '), (machine) => {
+  const program = programOf(descriptions.join(' && '), (machine) => {
     for (const text of substitutions) machine.substitute(text);
     return runScript(machine, steps);
   });
+  return { ...program, nameOnDisk: (path) => nameOnDisk(imageOf(settings), path) };
 }
 
 const starter = (launch: Launch) => (machine: Machine) => outsideProcess(() => new SimulatedProcess(machine, launch));

@@ -20,6 +20,7 @@ export type ProgramSettings = SecretSources &
     | 'restart'
     | 'stopSignal'
     | 'stopTimeout'
+    | 'dataFolder'
     | 'dockerDefaults'
   >;
 

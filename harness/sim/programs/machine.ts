@@ -19,6 +19,8 @@ export interface Program {
   start(machine: Machine): RunningProgram;
   /** Set if the program keeps its data outside `Machine.disk`. Disk faults and power loss then cannot reach it. */
   readonly storage?: { wipe(): void };
+  /** The name that a file or folder with this absolute path has on `Machine.disk`. Default: the path. */
+  nameOnDisk?(path: string): string;
   /** Releases everything at the end of the run, after the last process has been killed. */
   close?(): void | Promise<void>;
 }

@@ -26,6 +26,10 @@ const devices = new Set(
 const deleted = '//deleted';
 const nothing = new Uint8Array(0);
 
+/** It is relative inside the application, so that it does not depend on the checkout's location. */
+export const nameOnDisk = ({ workingFolder: root }: Image, path: string): string =>
+  root !== '/' && isWithin(path, root) ? `.${path.slice(root.length)}` : path;
+
 export class Tree {
   readonly image: Image;
   readonly #disk: SimDisk;
@@ -38,10 +42,8 @@ export class Tree {
     for (const name of disk.list()) this.#beforeChange(name);
   }
 
-  /** The name on the disk. It is relative inside the application, so that it does not depend on the checkout's location. */
   nameOf(path: string): string {
-    const root = this.image.workingFolder;
-    return root !== '/' && isWithin(path, root) ? `.${path.slice(root.length)}` : path;
+    return nameOnDisk(this.image, path);
   }
 
   /** Whether the disk hides nothing of the image at this path, nor in any package if it is in one. False may be wrong. */

@@ -43,7 +43,7 @@ const supported: ReadonlyMap<Capability, string> = new Map([
 ]);
 
 export function createCluster(
-  { target, roles }: WorldOptions,
+  { target, roles, recorder }: WorldOptions,
   services: readonly Service[],
   clients: Clients,
 ): Cluster {
@@ -70,7 +70,7 @@ export function createCluster(
     }
   }
 
-  const { restart, ...lifecycle } = programFaults({ injector, clients, inspect, serviceOf });
+  const { restart, ...lifecycle } = programFaults({ injector, clients, inspect, serviceOf, header: recorder.header });
   const table: FaultTable = { ...lifecycle, ...tcpFaults(injector, kernel, nodes), ...clockFaults(injector) };
   const links: Cluster['links'] = async () => kernel.internet.trafficBetween(hosts);
   const inject = countingTraffic({ nodes, links, inject: injectFrom(table, cannot) });

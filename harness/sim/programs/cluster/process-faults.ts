@@ -1,14 +1,16 @@
 /** Faults of programs' processes and disks. They mean what they mean on containers: a heal waits until the node responds. */
 import type { ActiveFault, Cluster } from '../../../core/faults/cluster.ts';
-import type { FaultTable } from '../../../core/faults/faults.ts';
+import type { Corruption, FaultTable } from '../../../core/faults/faults.ts';
 import { formatDuration } from '../../../core/measure/format.ts';
 import { seconds } from '../../../core/model/define.ts';
-import type { Evidence, NodeId } from '../../../core/model/types.ts';
+import { runsWith } from '../../../core/model/revision.ts';
+import type { Evidence, HistoryHeader, NodeId } from '../../../core/model/types.ts';
 import { diskFaultKinds, diskFaults } from '../../disk/disk-faults.ts';
 import { combineEvidence, type Injector } from '../../injector.ts';
 import { processFaults, release } from '../../process-faults.ts';
 import type { ProgramHost } from '../host.ts';
 import type { Clients } from './clients.ts';
+import { filesToDamage } from './data-files.ts';
 import type { Service } from './service.ts';
 
 const responseTimeout = seconds(30);
@@ -23,6 +25,7 @@ export const whyNoDisk = ({ id, program }: ProgramHost): string =>
 interface Parts extends Pick<Cluster, 'inspect'> {
   readonly injector: Injector<ProgramHost>;
   readonly clients: Clients;
+  readonly header: HistoryHeader;
   serviceOf(id: NodeId): Service;
 }
 
@@ -32,7 +35,15 @@ interface OnNodes {
 
 export function programFaults(parts: Parts): FaultTable & Pick<Cluster, 'restart'> {
   const { injector } = parts;
-  const { kill, pause, power, restart, 'disk-rot': rot } = processFaults(injector);
+  const filesOf = ({ id }: ProgramHost, corruption: Corruption): string[] =>
+    filesToDamage(parts.serviceOf(id), corruption);
+  const {
+    kill,
+    pause,
+    power,
+    restart,
+    'disk-rot': rot,
+  } = processFaults(injector, runsWith('dataFolderPaths', parts.header) ? filesOf : undefined);
 
   const awaitingRecovery =
     <Fault extends OnNodes>(inject: (fault: Fault) => Promise<ActiveFault>) =>
