@@ -5,6 +5,7 @@
  * otherwise. A pattern should expect both names, because a lost write can look like a stale read.
  */
 
+import { precedes } from '../../harness/core/history/precedes.ts';
 import { truncate } from '../../harness/core/measure/format.ts';
 import { type History, type Json, type Operation, unknownNode } from '../../harness/core/model/types.ts';
 import type { Anomaly, Checker, Watch } from '../../harness/core/model/verdict.ts';
@@ -180,12 +181,12 @@ function staleValues({ operations }: History, { stuck }: Refutation): readonly J
     return undefined;
   const seen = new Set(read.completion.output.map((value: Json) => JSON.stringify(value)));
   const missing = operations.filter(
-    ({ action, key, input, completion, returnedAt = Infinity }) =>
-      (action === 'add' || action === 'append') &&
-      key === read.key &&
-      completion.type === 'ok' &&
-      returnedAt < read.calledAt &&
-      !seen.has(JSON.stringify(input)),
+    (write) =>
+      (write.action === 'add' || write.action === 'append') &&
+      write.key === read.key &&
+      write.completion.type === 'ok' &&
+      precedes(write, read) &&
+      !seen.has(JSON.stringify(write.input)),
   );
   return missing.length === 0 ? undefined : missing.slice(0, 10).map(({ input }) => input);
 }

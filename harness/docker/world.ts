@@ -5,8 +5,10 @@
  * The controller uses only the engine's API and loopback. Everything that needs privileges is done by the run's fault
  * agent, which also cleans up if the controller dies.
  */
+
 import { randomBytes } from 'node:crypto';
 import { Agent } from 'node:http';
+import { closedAddress } from '../core/model/closed-address.ts';
 import type { RunningStack } from '../core/model/target.ts';
 import { assembledNote, type NodeId } from '../core/model/types.ts';
 import type { World, WorldOptions } from '../core/model/world.ts';
@@ -245,12 +247,12 @@ function connectionsTo(
       if (port === undefined) setImmediate(finish, { kind: 'refused', reason: `${to} is down` });
       else ask({ agent: http, port, method: 'POST', path: '/request', body, timeoutMs: timeout / 1e6 }, finish);
     },
-    // While a node is down, return port 2: nothing listens there, and unlike port 1, fetch does not block it.
     address(to, port) {
       const named = containersNamed(to);
       const running = named.filter((container) => container.running());
       const chosen = running[process % running.length];
-      return `127.0.0.1:${chosen?.port(port ?? chosen.setting.ports[0] ?? 0) ?? 2}`;
+      const published = chosen?.port(port ?? chosen.setting.ports[0] ?? 0);
+      return published === undefined ? closedAddress : `127.0.0.1:${published}`;
     },
   });
 }

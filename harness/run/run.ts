@@ -3,12 +3,15 @@
 import { nemesesOf } from '../core/faults/fault-plan.ts';
 import { serviceOf } from '../core/faults/topology.ts';
 import { whyNoTraffic } from '../core/faults/traffic.ts';
+import { withDistinctTimes } from '../core/history/distinct-times.ts';
 import { createRecorder } from '../core/history/history.ts';
 import { faultPairsOf } from '../core/matrix/fault-coverage.ts';
 import { isApplication } from '../core/measure/application.ts';
 import { gapsOf } from '../core/measure/coverage.ts';
 import { successShare } from '../core/measure/serving.ts';
+import { namingOutages } from '../core/model/closed-address.ts';
 import { type RunResult, validityOf } from '../core/model/finding.ts';
+import { runsWith } from '../core/model/revision.ts';
 import { hookFault } from '../core/model/steps.ts';
 import type { Client, Connection, Workload, WorkloadPlan } from '../core/model/target.ts';
 import { isSystem } from '../core/model/target-kinds.ts';
@@ -76,7 +79,7 @@ async function execute(config: RunConfig, secrets?: Secrets): Promise<FullRunRes
   const workload = lookUp(registries.workloads, scenario.workload, 'workload');
   const nemesisNames = config.schedule?.map(({ nemesis }) => nemesis) ?? scenario.faults.flatMap(nemesesOf);
   for (const nemesis of nemesisNames)
-    if (nemesis !== hookFault || !scenario.steps) lookUp(registries.nemeses, nemesis, 'nemesis');
+    if (nemesis !== hookFault || (!isSystem(target) && !scenario.steps)) lookUp(registries.nemeses, nemesis, 'nemesis');
   const client = lookUp(target.clients, scenario.workload, `client of ${target.name} for the workload`);
   if (typeof client !== 'function') throw notAFunction(target.name, scenario.workload, client);
   const roles = target.roles(scenario.nodes ?? target.defaultNodes);
@@ -96,7 +99,7 @@ async function execute(config: RunConfig, secrets?: Secrets): Promise<FullRunRes
   const checkers = checkersOf(config, workload, plan.options);
   if (secrets !== undefined) learnSecrets(secrets, header);
   const online = createOnlineChecker(createRecorder(header, config.sink), config.stopEarly === true ? checkers : []);
-  const { recorder, seal } = createSealableRecorder(online.recorder);
+  const { recorder, seal } = createSealableRecorder(withDistinctTimes(online.recorder));
   const final =
     script === undefined || script.finalReads === true
       ? workload.final?.({ ...plan, nodes: clientNodes, soFar: recorder.soFar })
@@ -114,7 +117,8 @@ async function execute(config: RunConfig, secrets?: Secrets): Promise<FullRunRes
   });
   const sabotage = config.test?.sabotage;
   const saboteur = sabotage && createSaboteur(sabotage, workload, { random: random.split('sabotage'), recorder });
-  const openClient = (connection: Connection): Client => client(connection, settings);
+  const openClient = (connection: Connection): Client =>
+    runsWith('namedOutages', header) ? namingOutages(client(connection, settings)) : client(connection, settings);
   if (config.fork !== undefined) {
     const { at, salt } = config.fork;
     world.at(at, () => fork(salt));

@@ -13,6 +13,12 @@ const firstRevisionWith = {
   recoveryPhase: 1,
   /** The simulator matches a file by its path in the data folder, as containers do. */
   dataFolderPaths: 1,
+  /** In the simulator, no call is recorded in the nanosecond of an earlier return. */
+  distinctTimes: 1,
+  /** The load may end in silence, before its last fault is healed. */
+  finalSilence: 1,
+  /** An error says that a node is down, in place of the address that stands for that. */
+  namedOutages: 1,
 };
 
 export const runsWith = (change: keyof typeof firstRevisionWith, { revision = 0 }: HistoryHeader): boolean =>

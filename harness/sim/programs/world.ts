@@ -2,7 +2,9 @@
  * The simulator's world for a real system: unmodified programs run in place of its containers. Runs are recorded as in
  * `harness/docker/world.ts`, so the same tests, checkers and reports apply.
  */
+
 import { formatDuration } from '../../core/measure/format.ts';
+import { closedAddress } from '../../core/model/closed-address.ts';
 import { seconds } from '../../core/model/define.ts';
 import { assembledNote, type NodeId } from '../../core/model/types.ts';
 import type { World, WorldOptions } from '../../core/model/world.ts';
@@ -166,10 +168,9 @@ function connectionsTo(
       after: clients.after,
       request: (to, _body, _timeout, done) =>
         clients.after(1_000_000, () => done({ kind: 'refused', reason: `${to} is a program, not a mechanism's node` })),
-      // As on containers, a node that is down has an address that refuses connections. `fetch` would block port 1.
       address(to, port) {
         const running = servicesNamed(to).filter(({ host }) => host.up());
-        return running[process % running.length]?.addressOf(port) ?? '127.0.0.1:2';
+        return running[process % running.length]?.addressOf(port) ?? closedAddress;
       },
       traceRequests: () => logs.requestsOf(process),
     });

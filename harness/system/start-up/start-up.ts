@@ -1,4 +1,5 @@
 /** The start of a system, on containers and in the simulator: dependency order, readiness, and the forming of a cluster. */
+import { closedAddress } from '../../core/model/closed-address.ts';
 import { milliseconds, seconds } from '../../core/model/define.ts';
 import type { NodeId } from '../../core/model/types.ts';
 import { errorMessage, Refusal } from '../../core/util/errors.ts';
@@ -58,7 +59,7 @@ export async function untilAssembled(parts: StartUp, nodes: readonly StartingNod
   if (target.system?.assemble === undefined) return undefined;
   // While a node restarts, it gets a port on which nothing listens.
   const addressOf = (id: NodeId, port: number): string =>
-    nodes.find((node) => node.id === id)?.addressOf(port) ?? '127.0.0.1:2';
+    nodes.find((node) => node.id === id)?.addressOf(port) ?? closedAddress;
   let reason = '';
   for (const began = clock.now(); clock.now() - began < readyTimeout; await clock.sleep(milliseconds(100))) {
     const addresses = nodes.flatMap(({ id, isHelper, mainPort }) =>
