@@ -1,7 +1,9 @@
 /** Loads the project (the config file and the registry), and finds targets, patterns and tests in it by name. */
 
+import { lineageOf } from '../harness/core/codec/header.ts';
 import { patternsOf } from '../harness/core/matrix/fault-matrix.ts';
 import type { FailurePattern, Target } from '../harness/core/model/target.ts';
+import type { HistoryHeader } from '../harness/core/model/types.ts';
 import { type Test, testsOf } from '../harness/core/test/test.ts';
 import { HarnessError } from '../harness/core/util/errors.ts';
 import { allTestsOf } from '../harness/run/registry.ts';
@@ -122,14 +124,25 @@ export function selectPatterns(
   return chosen;
 }
 
-/** The test of a pattern that `--flaw` names, in the variant that must pass. Default: the first one. */
+/** The test of a pattern that `--flaw` or `--scenario` names, in the variant that must pass. Default: the first one. */
 export function testNamed({ pattern }: SelectedPattern, name: string | undefined): Test {
   const found = allTestsOf(pattern).find((test) => name === undefined || test.name === name);
   if (found !== undefined) return found;
   const names = testsOf(pattern).map((test) => test.name);
   throw new HarnessError({
     code: 'bad-usage',
-    message: `\`${pattern.id}\` has no flaw \`${name}\`.`,
+    message: `\`${pattern.id}\` has no ${pattern.contract === undefined ? 'flaw' : 'scenario'} \`${name}\`.`,
     hint: suggestion(name ?? '', names, `It has ${names.join(', ')}.`),
+  });
+}
+
+/** @throws HarnessError if `--scenario` contradicts the history that is to be repeated */
+export function refuseOtherScenario(header: HistoryHeader, scenario: string | undefined): void {
+  const { test } = lineageOf(header);
+  if (scenario === undefined || scenario === test) return;
+  throw new HarnessError({
+    code: 'bad-usage',
+    message: `--scenario is \`${scenario}\`, but the history is a run of \`${test}\`.`,
+    hint: 'Remove it, or name the pattern and a seed in place of the file.',
   });
 }

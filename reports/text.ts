@@ -103,6 +103,7 @@ export const cycleLines = (steps: readonly CycleStep[]): string[] =>
 export interface Selection {
   readonly pattern: string;
   readonly flaw?: string;
+  readonly scenario?: string;
   readonly variant?: VariantName;
 }
 
@@ -110,11 +111,13 @@ export interface Selection {
 export function selectionOf(pattern: FailurePattern, test: Test): Selection {
   const { id, flaws, controls = [], isGenerated = false } = pattern;
   if (isPaired(test)) return { pattern: id, flaw: test.name, variant: variantOf(test) };
+  if (pattern.contract !== undefined) return { pattern: id, scenario: test.name };
   // The result of a default run lists only one of the fault matrix's controls.
   return flaws.length + controls.length === 1 && !isGenerated ? { pattern: id } : { pattern: id, flaw: test.name };
 }
 
-export const selectionFlags = ({ flaw, variant }: Selection): string[] => [
+export const selectionFlags = ({ flaw, scenario, variant }: Selection): string[] => [
+  ...(scenario === undefined ? [] : ['--scenario', shellWord(scenario)]),
   ...(flaw === undefined ? [] : ['--flaw', shellWord(flaw)]),
   ...(variant === undefined ? [] : ['--variant', variant]),
 ];

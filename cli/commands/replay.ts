@@ -10,7 +10,14 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { withRecordedConfig } from '../../controller/configuration/replay.ts';
 import type { Context } from '../../controller/context.ts';
-import { findPattern, openProject, type Project, type SelectedPattern, testNamed } from '../../controller/lookup.ts';
+import {
+  findPattern,
+  openProject,
+  type Project,
+  refuseOtherScenario,
+  type SelectedPattern,
+  testNamed,
+} from '../../controller/lookup.ts';
 import { flagsOf, overridesOf, resolveSettings } from '../../controller/options/options.ts';
 import { refuseUnknownSettings } from '../../controller/options/set.ts';
 import { refuseBuild, refuseNemeses, refuseWorkload } from '../../controller/options/validate-options.ts';
@@ -53,6 +60,7 @@ import { storedHistory } from '../stored-history.ts';
 
 interface Flags extends BreakFlags {
   readonly flaw?: string;
+  readonly scenario?: string;
   readonly seed?: string;
   readonly variant?: string;
   readonly json?: boolean;
@@ -64,6 +72,7 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   const opened = await openProject(context.folder, flags.config);
   const path = resolve(context.folder, await storedHistory(context, what, flags.config));
   const stored = existsSync(path) ? readHistory(path).history : undefined;
+  if (stored !== undefined) refuseOtherScenario(stored.header, flags.scenario);
   const recorded = stored && findTest(opened.registry, lineageOf(stored.header));
   if (stored !== undefined && recorded?.test.explore !== undefined) {
     return (await import('../replay/replay-points.ts')).replayPoints(context, opened, recorded, stored, flags);
@@ -208,10 +217,10 @@ async function breakpointOf({ stderr }: Context, flags: BreakFlags, target: Targ
 function namedRun(
   registry: Registry,
   id: string,
-  { flaw: flawName, seed, variant: variantName }: Flags,
+  { flaw, scenario, seed, variant: variantName }: Flags,
 ): Omit<Origin, 'world' | 'overrides'> {
   const chosen = findPattern(registry, id);
-  const test = testNamed(chosen, flawName);
+  const test = testNamed(chosen, scenario ?? flaw);
   if (hasPoints(chosen.pattern)) {
     throw new HarnessError({
       code: 'bad-usage',

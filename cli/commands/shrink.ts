@@ -7,7 +7,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Context } from '../../controller/context.ts';
-import { findPattern, openProject, type Project, testNamed } from '../../controller/lookup.ts';
+import { findPattern, openProject, type Project, refuseOtherScenario, testNamed } from '../../controller/lookup.ts';
 import { resolveSettings } from '../../controller/options/options.ts';
 import * as read from '../../controller/options/values.ts';
 import { differences } from '../../controller/results/provenance.ts';
@@ -39,6 +39,7 @@ import { storedHistory } from '../stored-history.ts';
 
 interface Flags {
   readonly flaw?: string;
+  readonly scenario?: string;
   readonly seed?: string;
   readonly variant?: string;
   readonly limit?: string;
@@ -64,7 +65,7 @@ export async function shrink(context: Context, what: string, flags: Flags): Prom
   const limit = flags.limit === undefined ? undefined : read.duration(flags.limit, '--limit');
   const path = resolve(context.folder, await storedHistory(context, what, flags.config));
   const { config, run } = await (existsSync(path)
-    ? fromFile(context, project, path)
+    ? fromFile(context, project, path, flags)
     : fromPattern(context, project, what, flags));
   const { target, pattern, test } = config;
   const variant = variantOf(test);
@@ -170,8 +171,9 @@ function anomalyOf({ anomalies, valid, seed }: FullRunResult, test: Test): strin
 }
 
 /** A history from Docker is repeated in the simulator, and must fail there too. */
-async function fromFile({ stderr }: Context, { registry }: Project, file: string): Promise<Original> {
+async function fromFile({ stderr }: Context, { registry }: Project, file: string, flags: Flags): Promise<Original> {
   const { header } = readHistory(file).history;
+  refuseOtherScenario(header, flags.scenario);
   const { overrides = {}, nodes: _, sourceWorld: __, ...origin } = originOf(header, registry);
   const scenario = { ...scenarioOf(origin.test, 'sim', overrides), nodes: header.nodes.length };
   const original = await simulate({
@@ -196,7 +198,7 @@ async function fromPattern(
 ): Promise<Original> {
   const chosen = findPattern(registry, id);
   const test = inVariant(
-    testNamed(chosen, flags.flaw),
+    testNamed(chosen, flags.scenario ?? flags.flaw),
     read.choice('flawed', 'fixed')(flags.variant ?? 'flawed', '--variant'),
   );
   const config = { ...runConfigOf({ ...chosen, test }, 'sim'), registries: registry };

@@ -1,5 +1,5 @@
 /** The commands that investigate one failure, and those that explore a target with many simulated runs. */
-import { type Commands, config, flaw, json, option, setting, settings } from './command.ts';
+import { type Commands, config, flaw, json, option, scenario, setting, settings } from './command.ts';
 
 const variant = option(
   '--variant <variant>',
@@ -18,6 +18,7 @@ export const debugCommands: Commands = {
       config,
       option('--seed <seed>', 'Use this seed, as printed by `pitchpole run`'),
       flaw,
+      scenario,
       variant,
       ...setting('world', { fallbackText: 'the world of the history file, or sim' }),
       ...settings('nodes', 'duration', 'rate', 'concurrency', 'workload', 'nemesis', 'faultPlan', 'stopEarly'),
@@ -49,6 +50,7 @@ export const debugCommands: Commands = {
       config,
       option('--seed <seed>', 'Shrink the run with this seed (default: the first seed that fails)'),
       flaw,
+      scenario,
       variant,
       option('--limit <time>', 'Stop shrinking after this long (default: 10s, or 1m for a service)'),
       option('--no-futures', 'Skip the search for when the failure became inevitable, as is always done for a service'),

@@ -39,3 +39,7 @@ export const flaw = option(
   '--flaw <name>',
   "Use this flaw (deliberate bug) of the pattern (default: the pattern's first)",
 );
+export const scenario = option(
+  '--scenario <name>',
+  "Use this scenario of a pattern of `implements` (default: the pattern's first)",
+).conflicts('flaw');

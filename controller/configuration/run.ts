@@ -16,7 +16,7 @@ import { configureProject } from './choose.ts';
 /** The probes choose their own load and faults, and their figures would mean something else under others. */
 const withoutEffect = [
   ...['variant', 'lastFailed', 'shard', 'duration', 'rate', 'concurrency', 'workload', 'nemesis', 'faultPlan'],
-  ...['guided', 'sabotage', 'stopEarly', 'against', 'keepCluster', 'build', 'grep'],
+  ...['guided', 'sabotage', 'stopEarly', 'against', 'keepCluster', 'build', 'grep', 'scenario'],
 ] as const;
 
 export async function runConfiguration(

@@ -6,12 +6,46 @@ import { testsOf } from '../../harness/core/test/test.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import type { SelectedPattern } from '../lookup.ts';
 import { longFlagOf, type ResolvedSettings, type SettingName, type Settings } from './options.ts';
+import { noSuch } from './values.ts';
 
 export const isOfContract = ({ pattern }: SelectedPattern): boolean => pattern.contract !== undefined;
 
 /** True for those of a contract, and for a built-in pattern that borrows a contract's scenario. */
 export const hasSteps = (selected: SelectedPattern): boolean =>
   isOfContract(selected) || testsOf(selected.pattern).some(({ scenario }) => scenario.steps !== undefined);
+
+const isOpenEnded = ({ scenario }: Control): boolean => scenario.steps?.isOpenEnded === true;
+
+const durationOf = (control: Control, { duration }: Settings): Nanos =>
+  isOpenEnded(control) && duration !== undefined ? duration : control.scenario.duration;
+
+/** Applies `--scenario`. One that is skipped stays, so that the run says why. @throws HarnessError if no pattern has it */
+export function withScenario(
+  chosen: readonly SelectedPattern[],
+  wanted: string | undefined,
+): readonly SelectedPattern[] {
+  if (wanted === undefined) return chosen;
+  const isWanted = ({ name }: { readonly name: string }): boolean => name === wanted;
+  const names: string[] = [];
+  const matching: SelectedPattern[] = [];
+  for (const selected of chosen) {
+    const { contract, controls = [] } = selected.pattern;
+    if (contract === undefined) continue;
+    const scenarios = [...controls, ...contract.skipped];
+    names.push(...scenarios.map(({ name }) => name));
+    if (!scenarios.some(isWanted)) continue;
+    const skipped = contract.skipped.filter(isWanted);
+    const pattern = { ...selected.pattern, controls: controls.filter(isWanted), contract: { ...contract, skipped } };
+    matching.push({ ...selected, pattern });
+  }
+  if (matching.length > 0) return matching;
+  if (names.length > 0) throw noSuch('scenario', wanted, [...new Set(names)]);
+  throw new HarnessError({
+    code: 'bad-usage',
+    message: '--scenario does not apply: none of the chosen tests has scenarios.',
+    hint: 'Remove it, or choose a service with `implements`.',
+  });
+}
 
 const fixedSettings: readonly SettingName[] = [
   ...(['duration', 'rate', 'concurrency', 'nodes', 'workload', 'nemesis', 'faultPlan'] as const),
@@ -36,9 +70,10 @@ export function underFlags(
 /** @throws HarnessError for a flag that a contract cannot honour, or for a config key that no chosen test would */
 export function refuseForContracts(chosen: readonly SelectedPattern[], { origins }: ResolvedSettings): void {
   const example = chosen.find(hasSteps)?.pattern.id;
-  const given = fixedSettings.find((name) =>
-    chosen.every(hasSteps) ? origins[name] !== 'default' : origins[name] === 'flag',
-  );
+  const takesDuration = chosen.some(({ pattern }) => pattern.controls?.some(isOpenEnded));
+  const given = fixedSettings
+    .filter((name) => name !== 'duration' || !takesDuration)
+    .find((name) => (chosen.every(hasSteps) ? origins[name] !== 'default' : origins[name] === 'flag'));
   if (example === undefined || given === undefined) return;
   throw new HarnessError({
     code: 'bad-usage',
@@ -55,12 +90,15 @@ export function withinBudget(chosen: readonly SelectedPattern[], settings: Setti
   const { budget = settings.world === 'sim' ? Number.POSITIVE_INFINITY : defaultBudget } = settings;
   return chosen.map((selected) => {
     const { contract, controls = [] } = selected.pattern;
-    const long = controls.filter(({ scenario }) => scenario.duration > budget);
+    const long = controls
+      .filter((control) => settings.budget !== undefined || !isOpenEnded(control))
+      .filter((control) => durationOf(control, settings) > budget);
     if (contract === undefined || long.length === 0) return selected;
-    const skipped = long.map(({ name, scenario }) => ({
-      name,
-      because: `needs about ${formatDuration(scenario.duration)}: shorten the service's timeouts, or raise --budget from ${formatDuration(budget)}`,
-    }));
+    const skipped = long.map((control) => {
+      const remedy = isOpenEnded(control) ? 'lower --duration' : "shorten the service's timeouts";
+      const because = `needs about ${formatDuration(durationOf(control, settings))}: ${remedy}, or raise --budget from ${formatDuration(budget)}`;
+      return { name: control.name, because };
+    });
     const rest = controls.filter((control) => !long.includes(control));
     const pattern = {
       ...selected.pattern,
@@ -72,15 +110,15 @@ export function withinBudget(chosen: readonly SelectedPattern[], settings: Setti
 }
 
 /** What `--list` prints. It starts nothing. */
-export function scenarioList(chosen: readonly SelectedPattern[], { json }: Settings): string {
-  const secondsOf = ({ scenario }: Control): number => Math.ceil(scenario.duration / 1e9);
+export function scenarioList(chosen: readonly SelectedPattern[], settings: Settings): string {
+  const secondsOf = (control: Control): number => Math.ceil(durationOf(control, settings) / 1e9);
   const patterns = chosen.map(({ pattern: { id, controls = [], contract } }) => ({
     id,
     scenarios: controls.map((control) => ({ name: control.name, about: control.about, seconds: secondsOf(control) })),
     skipped: contract?.skipped ?? [],
     notCheckable: contract?.notCheckable,
   }));
-  if (json) return `${JSON.stringify({ patterns })}\n`;
+  if (settings.json) return `${JSON.stringify({ patterns })}\n`;
   const all = patterns.flatMap(({ scenarios }) => scenarios);
   const lines = patterns.flatMap(({ id, scenarios, skipped, notCheckable }) => [
     notCheckable === undefined ? id : `${id}  not checkable: ${notCheckable}`,

@@ -27,6 +27,12 @@ const selection = inGroup('Selection', {
     read: read.pattern,
     fallbackText: 'all patterns',
   }),
+  scenario: optional({
+    flags: '--scenario <name>',
+    about: 'Run only this scenario of a service with `implements`. --list prints their names',
+    read: read.word,
+    fallbackText: 'all scenarios',
+  }),
   variant: row({
     flags: '--variant <variant>',
     about: 'Run the buggy variant (flawed), the fixed variant (fixed), or both',
@@ -55,7 +61,7 @@ const loadAndFaults = inGroup('Load and faults', {
   duration: optional({
     flags: '--duration <time>',
     also: { flags: '--time-limit <seconds>', read: read.secondsOrDuration },
-    about: 'Apply the load for this long, such as 30s',
+    about: 'Apply the load for this long, such as 30s. With `implements`, only the pattern `generated` takes it',
     read: read.duration,
     fallbackText: fromPattern,
   }),

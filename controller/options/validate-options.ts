@@ -3,6 +3,7 @@
 import { nemesesOf, rulesOf } from '../../harness/core/faults/fault-plan.ts';
 import { validateFaults } from '../../harness/core/faults/topology.ts';
 import { upgradePlan } from '../../harness/core/faults/upgrade-plan.ts';
+import { hookFault } from '../../harness/core/model/steps.ts';
 import type { FaultPlan, Scenario, Target } from '../../harness/core/model/target.ts';
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import { testsOf } from '../../harness/core/test/test.ts';
@@ -36,7 +37,7 @@ export function refuseGuided({ world }: Settings): void {
 
 /** Refuses settings that a run of a Maelstrom program would ignore. */
 export function refuseForPrograms(settings: Settings): void {
-  const names = ['shard', 'lastFailed', 'repeat', 'image', 'against', 'set', ...pointSettings] as const;
+  const names = ['shard', 'lastFailed', 'repeat', 'image', 'against', 'set', 'scenario', ...pointSettings] as const;
   const given = names.find((name) => settings[name] !== table[name].fallback);
   if (given === undefined) return;
   throw new HarnessError({
@@ -86,7 +87,8 @@ export function refuseScenarios(chosen: readonly SelectedPattern[], project: Pro
   for (const { target, pattern } of chosen) {
     for (const { scenario, inDocker } of testsOf(pattern)) {
       const faultPlan = [...scenario.faults, ...(inDocker?.faults ?? [])];
-      refuseNemeses({ faultPlan }, project);
+      // `defineService` has checked the names of its hooks.
+      refuseNemeses({ faultPlan: faultPlan.flatMap(rulesOf).filter(({ nemesis }) => nemesis !== hookFault) }, project);
       refuseUpgrades(faultPlan, target, settings.nodes ?? scenario.nodes);
       refuseWorkload(scenario, [{ target, pattern }], project);
       refuseNames(target, scenario, project, settings);

@@ -22,6 +22,7 @@ const overrideNames = ['nodes', 'duration', 'rate', 'concurrency', 'workload', '
 const storedSettings: readonly SettingName[] = [
   'world',
   'grep',
+  'scenario',
   'seed',
   'seeds',
   'variant',
@@ -78,6 +79,7 @@ export function findStopped(
       out: dirname(path),
       ...stored,
       world: 'sim',
+      scenario: progress.scenario,
       seed,
       seeds,
       variant,

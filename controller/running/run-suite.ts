@@ -2,6 +2,7 @@
 
 import { createHash, randomInt } from 'node:crypto';
 import type { Finding, Shard, SuiteResult } from '../../harness/core/model/finding.ts';
+import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import { hasPoints } from '../../harness/core/test/test.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
@@ -102,7 +103,7 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
   return publish(context, wanted, async (results) => {
     const { store } = results;
     const isLarge = world === 'sim' && chosen.length > largeSuite && settings.histories === 'auto';
-    const compact = isLarge ? createCompactStore(store, version) : undefined;
+    const compact = isLarge ? createCompactStore(store, version, servicesAmong(chosen)) : undefined;
     const bail = new AbortController();
     const started = await configuration?.start(store.folder, results.signal);
     // A known failure passes the suite, so it must not keep other points and seeds from being tried.
@@ -113,6 +114,7 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
       baseSeed,
       seeds,
       variants: variant,
+      scenario: settings.scenario,
       store: compact?.store ?? store,
       version,
       overrides,
@@ -140,6 +142,9 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
     return compact === undefined ? suite : { ...suite, findings: suite.findings.map(compact.withFiles) };
   });
 }
+
+const servicesAmong = (chosen: SuiteRequest['chosen']): string[] =>
+  chosen.filter(({ target }) => isSystem(target)).map(({ target }) => target.name);
 
 function defaultSeeds({ chosen, settings: { world } }: SuiteRequest): number {
   if (world !== 'sim' || chosen.every(({ pattern }) => hasPoints(pattern))) return 1;
@@ -192,6 +197,7 @@ function commandOf(request: SuiteRequest, overrides: Overrides): string[] {
   return [
     'run',
     ...(stopped === undefined ? request.filters : ['--resume', stopped.id]),
+    ...(settings.scenario === undefined || stopped !== undefined ? [] : ['--scenario', shellWord(settings.scenario)]),
     ...(settings.guided ? ['--guided'] : []),
     ...(settings.sabotage && stopped === undefined ? ['--sabotage'] : []),
     ...pointFlags(settings),

@@ -10,7 +10,14 @@ import type { Context } from '../context.ts';
 import { openProject, type Project, type SelectedPattern, selectPatterns } from '../lookup.ts';
 import { settleWithNames } from '../maelstrom/node-names.ts';
 import { asProgram } from '../maelstrom/options.ts';
-import { isOfContract, refuseForContracts, scenarioList, underFlags, withinBudget } from '../options/contracts.ts';
+import {
+  isOfContract,
+  refuseForContracts,
+  scenarioList,
+  underFlags,
+  withinBudget,
+  withScenario,
+} from '../options/contracts.ts';
 import { overridesOf, type ResolvedSettings, type Settings } from '../options/options.ts';
 import { refuseForPoints } from '../options/points.ts';
 import { underSet } from '../options/set.ts';
@@ -86,7 +93,10 @@ interface Request extends Selection, Pick<ResolvedSettings, 'origins'> {
 export async function runSelection(context: Context, request: Request): Promise<number> {
   const { project, settings, filters, shortcut } = request;
   const log = (text: string): void => context.stderr.write(`${text}\n`);
-  const chosen = withinBudget(underFlags(request.chosen, filters, request, log), settings);
+  const chosen = withinBudget(
+    underFlags(withScenario(request.chosen, settings.scenario), filters, request, log),
+    settings,
+  );
   const { image, against, nodes } = settings;
   refuseForSimulatedServices(chosen, request);
   refuseForPoints(chosen, request);
@@ -186,7 +196,10 @@ async function resumeRun(
 ): Promise<number> {
   const stopped = findStopped(context, settled, filters, run);
   const { settings } = stopped;
-  const chosen = selectPatterns(project.registry, stopped.progress.patterns, undefined);
+  const chosen = withScenario(
+    selectPatterns(project.registry, stopped.progress.patterns, undefined),
+    settings.scenario,
+  );
   const prepared = await prepareServices(context, { chosen, nodes: settings.nodes });
   return (await runChosen(context, { ...prepared, settings, project, filters: [], stopped })).exitCode;
 }

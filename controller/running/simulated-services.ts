@@ -36,7 +36,9 @@ export function howToSimulate(chosen: readonly SelectedPattern[]): string {
   }
   // Only the user's own services record calls.
   const isOwn = chosen.some(({ target }) => target.system?.recordCalls !== undefined);
-  return isOwn ? ' To simulate a Node.js service instead, add `programs` to `defineService`.' : '';
+  return isOwn
+    ? ' To simulate a Node.js service instead, add `programs: {}` to `defineService`, which runs the command of each container.'
+    : '';
 }
 
 /** @throws HarnessError for a flag that a simulated service would ignore */

@@ -3,7 +3,8 @@
  * for that form, so that `file` is always a complete, uncompressed history.
  *
  * Of a pattern that passed, the run that its page opens with is compressed, unless it is long. The others are omitted: a small
- * file holds what is needed to regenerate them. Of any other pattern, nothing is omitted.
+ * file holds what is needed to regenerate them. Of any other pattern, nothing is omitted. Neither is a history of a service,
+ * which could not be regenerated once its code has changed.
  */
 
 import { createHash } from 'node:crypto';
@@ -36,17 +37,19 @@ export interface CompactStore {
   withFiles(finding: Finding): Finding;
 }
 
-export function createCompactStore(store: RunStore, version: string, budget = uncompressedBudget): CompactStore {
+/** @param services the names of the targets that are services */
+export function createCompactStore(store: RunStore, version: string, services: readonly string[]): CompactStore {
   const pending = new Map<string, Iterable<string>>();
   const forms = new Map<string, Form>();
-  let left = budget;
+  let left = uncompressedBudget;
   /** Lines may be serialized on demand, so they are read only if the history might be kept. */
   const contentOf = (run: RunResult, finding: Finding, lines: Iterable<string>): [Form, string | Uint8Array] => {
     const isOptional = finding.outcome === 'PASS' && run.hash !== undefined;
     const [first] = finding.tests;
     const isShown = run === (first?.shrunk?.run ?? first?.buggy?.shown);
-    const text = isOptional && !isShown ? undefined : `${[...lines].join('\n')}\n`;
-    if (text === undefined || (isOptional && text.length > longHistory)) {
+    const mayOmit = isOptional && !services.includes(finding.target);
+    const text = mayOmit && !isShown ? undefined : `${[...lines].join('\n')}\n`;
+    if (text === undefined || (mayOmit && text.length > longHistory)) {
       const [header] = lines;
       return ['omittedFile', `${JSON.stringify({ omitted: notice, version, hash: digestOf(run), header })}\n`];
     }

@@ -39,6 +39,7 @@ export const progressSchema = z.looseObject({
   sabotage: z.boolean().optional(),
   shard: z.looseObject({ index: z.number(), of: z.number() }).optional(),
   patterns: z.array(z.string()),
+  scenario: z.string().optional(),
   brief: z.array(z.string()).optional(),
   flaws: z.record(
     z.string(),

@@ -38,7 +38,7 @@ interface ProgressLog {
 }
 
 export function createLog({ store, version, baseSeed, seeds, patterns, shard, ...options }: SuiteOptions): ProgressLog {
-  const { variants = 'both', overrides = {}, guided = false, resume } = options;
+  const { variants = 'both', overrides = {}, guided = false, resume, scenario } = options;
   const file = createProgressFile(store.folder);
   const tests = { ...resume?.tests };
   const header = {
@@ -53,7 +53,7 @@ export function createLog({ store, version, baseSeed, seeds, patterns, shard, ..
   };
   const sabotage = patterns.some(({ pattern }) => isSabotaged(pattern)) || undefined;
   const save = (now?: boolean): void =>
-    store.write(() => file.save({ ...header, ...defined({ shard, sabotage }), tests }, now));
+    store.write(() => file.save({ ...header, ...defined({ shard, sabotage, scenario }), tests }, now));
   return { tests, save, remove: file.remove };
 }
 

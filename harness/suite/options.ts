@@ -41,6 +41,8 @@ export interface SuiteProgress {
 
 export interface SuiteOptions {
   readonly patterns: readonly SuitePattern[];
+  /** The scenario that the patterns were narrowed to, which a resumed suite needs. */
+  readonly scenario?: string | undefined;
   readonly world: WorldKind;
   readonly baseSeed: number;
   /** The number of seeds on which a test must pass. */

@@ -21,6 +21,8 @@ interface Options {
   readonly shard?: Shard;
   /** Pattern IDs, in the order in which they run. */
   readonly patterns: readonly string[];
+  /** The value of `--scenario`. */
+  readonly scenario?: string;
   /** The IDs of the patterns that are run briefly (`SimOptions.brief`). */
   readonly brief?: readonly string[];
 }
