@@ -34,7 +34,7 @@ export interface AtMostOnceOptions<Input = JsonObject, Output = JsonObject, Outp
   readonly within?: DurationText;
 }
 
-/** Options of `exactlyOnce`. */
+/** Options of `exactlyOnce` and `atLeastOnce`. */
 export interface ExactlyOnceOptions<Input = JsonObject, Output = JsonObject, Outputs = StepOutputs>
   extends AtMostOnceOptions<Input, Output, Outputs> {
   /** The deadline, from the first read after the faults. Allow for your longest retry or redelivery delay. Default: 60 s. */
@@ -73,6 +73,26 @@ export function exactlyOnce<Input = JsonObject, Output = JsonObject, Outputs = S
       const counts = tally(...read);
       return [...duplicates(name, counts), ...rejectedButApplied(name, counts)];
     },
+    eventually: (...read) => missing(name, tally(...read)),
+  };
+}
+
+/**
+ * Every accepted request takes effect by the deadline, once or more often. A rejected request has no effect.
+ *
+ * @example
+ * atLeastOnce('mailed', { action: 'order', read: ({ get }) => get<string[]>('/mails'), within: '30s' });
+ */
+export function atLeastOnce<Input = JsonObject, Output = JsonObject, Outputs = StepOutputs>(
+  name: string,
+  options: ExactlyOnceOptions<Input, Output, Outputs>,
+): Invariant {
+  const { invariant, tally } = counting(name, options, true);
+  // The account looks for duplicates among the entries that no request explains.
+  const { account: _, ...allowingRepeats } = invariant;
+  return {
+    ...allowingRepeats,
+    always: (...read) => rejectedButApplied(name, tally(...read)),
     eventually: (...read) => missing(name, tally(...read)),
   };
 }
