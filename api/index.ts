@@ -144,6 +144,7 @@ export {
 export { type BetweenOptions, between, freshLike } from '../harness/service/actions/values.ts';
 export type { BrowserRequests, ServiceContext, SetupData } from '../harness/service/context.ts';
 export type { Contract } from '../harness/service/contracts/contract.ts';
+export type { ServiceHooks } from '../harness/service/hooks.ts';
 export {
   type HttpActions,
   type HttpClient,
@@ -153,6 +154,7 @@ export {
 export type { HttpOptions, HttpRequests } from '../harness/service/http-session.ts';
 export {
   type AtMostOnceOptions,
+  atLeastOnce,
   atMostOnce,
   type ExactlyOnceOptions,
   exactlyOnce,

@@ -107,7 +107,7 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
 
   const { clientNodes = cluster.nodes, failover = false, recoverWithin, schedule, duration, liveness, steps } = options;
   const pool = createClientPool({ world, recorder, concurrency, clientNodes, failover, random, open, failed });
-  const hooks = createHookNemesis(world, pool.direct, recorder);
+  const hooks = createHookNemesis(world, pool.direct, recorder, clientNodes);
   const nemeses = { [hooks.name]: hooks, ...options.nemeses, [quorumCore.name]: quorumCore };
   const load = createLoad({ cluster, control: pool.control, clients: concurrency, shape });
   const faultInjector = createFaultInjector({ cluster, load, recorder, random, nemeses, failed });
@@ -190,9 +190,9 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
     at(start + duration, endMainPhase);
   } else {
     const sequence = { cluster, clientNodes, recoverWithin, schedule, duration, random, isOver, soFar: recorder.soFar };
-    playInSequence({ ...sequence, injector: faultInjector }).then((problem) => {
-      // In real time, a system that has just used up `recoverWithin` is not given it a second time.
-      hasGivenUp = problem !== undefined && world.kind !== 'sim';
+    playInSequence({ ...sequence, stopLoad: () => pool.stop(), injector: faultInjector }).then((problem) => {
+      // In real time, only a service is given `recoverWithin` a second time, to tell a slow one from a broken one.
+      hasGivenUp = problem !== undefined && world.kind !== 'sim' && options.recovery === undefined;
       if (problem !== undefined) doubts.push(problem);
       at(world.now(), problem === undefined ? endMainPhase : endLoad);
     }, threw);
@@ -215,7 +215,7 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
     const saturation = pool.saturation();
     if (saturation !== undefined) doubts.push(saturation);
     if (!interrupted && !hasGivenUp && stoppedAt === undefined && failure === undefined) {
-      await options.afterFinalReads?.({ pool, isAborted: () => interrupted });
+      await options.afterFinalReads?.({ pool, isAborted: () => interrupted, doubt: (reason) => doubts.push(reason) });
     }
   } finally {
     signal?.removeEventListener('abort', abort);

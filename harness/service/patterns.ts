@@ -1,7 +1,9 @@
 /** The tests of a user's service: one pattern for each combination of workload and fault. */
 
+import { nemesesOf } from '../core/faults/fault-plan.ts';
 import { actionsWorkload } from '../core/measure/application.ts';
 import { milliseconds, seconds } from '../core/model/define.ts';
+import { hookFault } from '../core/model/steps.ts';
 import type {
   ClientFactory,
   FailurePattern,
@@ -15,6 +17,7 @@ import type { JsonObject, Nanos, NodeId, VariantSettings, WorldKind } from '../c
 import type { Checker } from '../core/model/verdict.ts';
 import { HarnessError } from '../core/util/errors.ts';
 import type { Accepted } from './accept.ts';
+import { hookRules, hooksWorked, type ServiceHooks } from './hooks.ts';
 import type { HttpClient } from './http-client.ts';
 
 /** The part of a `Service` that decides which tests it gets. */
@@ -23,6 +26,7 @@ interface Suite extends Pick<System, 'container' | 'helpers'> {
   readonly worlds: readonly WorldKind[];
   readonly clients: Readonly<Record<string, ClientFactory | HttpClient>>;
   readonly faults?: readonly string[] | Readonly<Record<string, readonly (string | FaultPlan)[]>>;
+  readonly hooks?: ServiceHooks;
   readonly checkers?: readonly Checker[];
   readonly scenario?: Partial<Scenario>;
   readonly reference?: VariantSettings;
@@ -87,17 +91,24 @@ function testsOf(suite: Suite, nodes: readonly NodeId[]): Readonly<Record<string
   const takeover = isStore && suite.leads !== undefined && nodes.length > 1 ? ['takeover'] : [];
   const { faults = ['none', 'kill', 'pause', ...(hasLinks ? ['partition', 'links'] : []), ...takeover] } = suite;
   const rounds = roundsOf(suite, nodes.length);
+  const hooks: FaultPlan | undefined = suite.hooks && { parallel: hookRules(suite.hooks) };
   const testOf = (name: string): Test => {
     if (name === 'none' || name === 'calm') return { faults: [], duration: usualDuration };
+    if (name === 'hooks' && hooks !== undefined) return { faults: [hooks], duration: usualDuration };
     if (name === 'takeover') return slowTakeovers(keepsData(suite, nodes));
     const round = Object.hasOwn(rounds, name) ? rounds[name] : undefined;
     return round === undefined ? { faults: [repeated(name)], duration: usualDuration } : inRounds(round);
   };
-  if (isList(faults)) return Object.fromEntries(faults.map((name) => [name, testOf(name)]));
+  if (isList(faults)) {
+    const tests = Object.fromEntries(faults.map((name) => [name, testOf(name)]));
+    if (suite.faults !== undefined || hooks === undefined) return tests;
+    // What a compaction or a snapshot has lost often shows only after a restart.
+    return { ...tests, hooks: { faults: [hooks, repeated('kill')], duration: usualDuration } };
+  }
   // Faults that run together keep longer gaps, or the system would never be free of them.
   const together = (plan: string | FaultPlan): FaultPlan => {
     if (typeof plan !== 'string') return plan;
-    if (plan === 'takeover') return testOf(plan).faults[0] as FaultPlan;
+    if (plan === 'takeover' || plan === 'hooks') return testOf(plan).faults[0] as FaultPlan;
     const onLinks = plan === 'partition' || plan === 'links' ? rounds[plan] : undefined;
     return onLinks === undefined ? repeated(plan) : (inRounds(onLinks).faults[0] as FaultPlan);
   };
@@ -218,6 +229,7 @@ function patternOf(
   const rate = workload === actionsWorkload(name) ? 50 : 100;
   // Without `inspect`, a sample only shows that the node is up.
   const observeEvery = inspect === undefined ? seconds(1) : milliseconds(250);
+  const callsHooks = plan.faults.flatMap(nemesesOf).includes(hookFault);
   const isBaseline = plan.faults.length === 0;
   return {
     id: `${name}/${test}`,
@@ -240,7 +252,7 @@ function patternOf(
           workload,
           acceptedCrashes: accept?.crashes ?? [],
           ...scenario,
-          checkers: checkersOf(suite),
+          checkers: [...checkersOf(suite), ...(callsHooks ? [hooksWorked] : [])],
           workloadOptions,
         },
       },

@@ -17,6 +17,7 @@ import { logInAll, setUp, tryOut } from './actions/trial.ts';
 import { type Application, assembled, workloadOf } from './actions/workload.ts';
 import { withLogicalDecoding } from './changes/postgres.ts';
 import { type Contract, type ContractService, contractsOf, testsOfContracts } from './contracts/contract.ts';
+import { type ServiceHooks, validateHooks, withHooks } from './hooks.ts';
 import type { HttpClient } from './http-client.ts';
 import type { HttpOptions } from './http-session.ts';
 import type { Invariant } from './invariants/invariant.ts';
@@ -64,6 +65,11 @@ export interface Service extends Partial<Pick<System, 'container' | 'helpers' | 
    * `none` is a test without faults. Default: tests that cover every service and every link that carries traffic.
    */
   readonly faults?: readonly string[] | Readonly<Record<string, readonly (string | FaultPlan)[]>>;
+  /**
+   * What an operator does during the load of `actions` or `clients`: `{ compact: ({ post }) => post('/compact') }`. The fault `hooks`
+   * calls them again and again. By default, one more test runs it together with `kill`.
+   */
+  readonly hooks?: ServiceHooks;
   /** Checkers in addition to the workload's. One of the same name in `scenario.checkers` takes its place. */
   readonly checkers?: readonly Checker[];
   /**
@@ -105,6 +111,7 @@ const serviceKeys: Readonly<Record<keyof Service | 'services', 0>> = {
   http: 0,
   clients: 0,
   faults: 0,
+  hooks: 0,
   checkers: 0,
   recordCalls: 0,
   scenario: 0,
@@ -171,13 +178,14 @@ export function defineService(definition: Service, leaderCheck?: Checker): Targe
     });
   }
   const given = Object.entries(service.clients ?? {});
-  const clients = {
+  const clients = callingHooks(service, {
     ...(application && workload && { [workload.name]: clientOf(application, http) }),
     ...Object.fromEntries(given.map(([workload, client]) => [workload, withShapeCheck(workload, client)])),
-  };
+  });
   // Under a load, nothing but availability would be checked.
   const hasLoadTests =
-    application?.isChecked !== false || (service.faults ?? service.clients ?? service.scenario) !== undefined;
+    application?.isChecked !== false ||
+    (service.faults ?? service.clients ?? service.hooks ?? service.scenario) !== undefined;
   const patterns = patternsOf({ ...service, worlds, clients, leaderCheck }, services);
   const general =
     application && workload
@@ -219,6 +227,27 @@ export function defineService(definition: Service, leaderCheck?: Checker): Targe
     ...general,
     patterns: [...ofContracts.patterns, ...general.patterns],
   };
+}
+
+function callingHooks(
+  { hooks, http, faults }: Service,
+  clients: Readonly<Record<string, ClientFactory>>,
+): typeof clients {
+  if (hooks === undefined) return clients;
+  validateHooks(hooks);
+  if (Object.keys(clients).length === 0) {
+    throw mistake(
+      '`hooks` of a service apply only to `actions` and `clients`.',
+      "Move them into the contract's options.",
+    );
+  }
+  if (faults !== undefined && !Object.values(faults).flat().includes('hooks')) {
+    throw mistake(
+      'No test in `faults` calls the `hooks`.',
+      "Add one, such as `faults: { compaction: ['hooks', 'kill'] }`.",
+    );
+  }
+  return Object.fromEntries(Object.entries(clients).map(([name, client]) => [name, withHooks(client, hooks, http)]));
 }
 
 const clientNodesOf = ({ roles, defaultNodes }: Pick<Target, 'roles' | 'defaultNodes'>): readonly NodeId[] =>
@@ -290,6 +319,7 @@ function applicationOf({
   clients,
   checkers = [],
   http,
+  hooks,
   setup,
   users,
   accept,
@@ -321,9 +351,9 @@ function applicationOf({
     );
   }
   if (users !== undefined) throw mistake('`users` only applies to actions.', 'Add `actions`, or remove it.');
-  if (http !== undefined && (setup ?? contracts) === undefined) {
+  if (http !== undefined && (setup ?? hooks ?? contracts) === undefined) {
     throw mistake(
-      '`http` only applies to actions, invariants, `setup` and `implements`.',
+      '`http` only applies to actions, invariants, `setup`, `hooks` and `implements`.',
       'Pass these options to `httpClient` instead.',
     );
   }

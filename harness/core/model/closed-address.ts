@@ -4,7 +4,7 @@ import type { Client } from './target.ts';
 /** Nothing listens on port 2, and unlike port 1, `fetch` does not block it. */
 export const closedAddress = '127.0.0.1:2';
 
-const refusal = new RegExp(`(ECONNREFUSED: )?connect ECONNREFUSED ${closedAddress}\\b`);
+const refusal = new RegExp(`(ECONNREFUSED: )?(connect )?ECONNREFUSED ${closedAddress}\\b`);
 
 /** The user has never seen that address, so errors say what it stands for. */
 export const namingOutages = (client: Client): Client => ({

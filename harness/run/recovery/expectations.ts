@@ -3,6 +3,7 @@ import { isApplication } from '../../core/measure/application.ts';
 import { operationsOf, routeOf } from '../../core/measure/no-recovery.ts';
 import { isAnswered, succeeded } from '../../core/measure/outcomes.ts';
 import { firstFaultAt, lastHealAt } from '../../core/measure/phases.ts';
+import { runsWith } from '../../core/model/revision.ts';
 import type { BackgroundWork } from '../../core/model/target.ts';
 import type { History, Nanos, NodeId, Observation, Operation, Requests } from '../../core/model/types.ts';
 
@@ -24,6 +25,10 @@ export interface ExpectedWork {
 /** A failover also moves the successes from one node to another, but not this often before the first fault. */
 const minAlternations = 3;
 
+/** Whether the check also looks for an action that stopped working although there was no fault. */
+export const mayStopWithoutFault = (history: History): boolean =>
+  isApplication(history) || runsWith('recoveryPhase', history.header);
+
 export function expectedActions(history: History, members: readonly NodeId[], routedBy?: string): ExpectedAction[] {
   const [faultAt, healAt] = [firstFaultAt(history), lastHealAt(history)];
   const byAction = new Map<string, Operation[]>();
@@ -39,8 +44,8 @@ export function expectedActions(history: History, members: readonly NodeId[], ro
     const served = baseline.filter(succeeded);
     // If the first fault came too early for a baseline, the whole load shows what the system can do.
     const whole = served.length > 0 ? baseline : load;
-    // An application's action may have stopped working in the baseline.
-    const sample = isApplication(history) ? whole.slice(0, whole.findLastIndex(succeeded) + 1) : whole;
+    // An action may have stopped working in the baseline.
+    const sample = mayStopWithoutFault(history) ? whole.slice(0, whole.findLastIndex(succeeded) + 1) : whole;
     const chance = sample.filter(succeeded).length / (sample.length + 1);
     if (chance === 0) return [];
     const onNodes = groupsOf(served, members).flatMap((nodes) => {

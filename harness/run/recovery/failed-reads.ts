@@ -17,6 +17,8 @@ export async function repeatFailedReads({ soFar, mustServe }: RecoveryControls):
   const reads = history.operations.filter(({ phase, action }) => phase === 'final' && working.has(action));
   for (const attempts of groupsOf(reads, requestOf)) {
     const [{ action, key, input }] = attempts;
-    if (!attempts.some(isAnswered)) await mustServe(() => ({ action, input, ...defined({ key }) }), isAnswered);
+    const mayHaveWritten = action !== 'read' && attempts.some(({ completion }) => completion.type === 'info');
+    if (mayHaveWritten || attempts.some(isAnswered)) continue;
+    await mustServe(() => ({ action, input, ...defined({ key }) }), isAnswered);
   }
 }

@@ -4,7 +4,6 @@
  * Often the history already shows that. Otherwise the load resumes after the final reads, spread evenly over the nodes, until
  * everything has worked once more or the time is up. What did not is recorded as a note, which the `serving` checker reports.
  */
-import { isApplication } from '../../core/measure/application.ts';
 import { deathsOf, isRestarted, lastChangeOf } from '../../core/measure/deaths.ts';
 import { operationsOf } from '../../core/measure/no-recovery.ts';
 import { isAnswered } from '../../core/measure/outcomes.ts';
@@ -23,8 +22,10 @@ import {
   expectedActions,
   expectedWork,
   hasResumed,
+  mayStopWithoutFault,
   observationsSinceHeal,
 } from './expectations.ts';
+import { createPatience, type Deadline } from './patience.ts';
 import type { SealableRecorder } from './sealable-recorder.ts';
 
 /** The run's load, which ended before the final reads. */
@@ -32,6 +33,8 @@ export interface StoppedLoad {
   readonly pool: Pick<ClientPool, 'resume' | 'control'>;
   /** Whether the run was interrupted, or a client or the generator threw. */
   isAborted(): boolean;
+  /** Makes the run inconclusive. */
+  doubt(reason: string): void;
 }
 
 export interface FinalCheckOptions extends SealableRecorder {
@@ -69,7 +72,7 @@ export function checksRecovery({ scenario, script, world, test }: RunConfig): bo
 export async function checkRecovery(options: FinalCheckOptions): Promise<void> {
   const { world, recorder, load, backgroundWork } = options;
   const history = recorder.soFar();
-  if ((injectedFaults(history).length === 0 && !isApplication(history)) || hasLostNode(history)) return;
+  if ((injectedFaults(history).length === 0 && !mayStopWithoutFault(history)) || hasLostNode(history)) return;
   const members = world.cluster.administration?.members() ?? world.cluster.nodes;
   const expected = {
     actions: expectedActions(history, members, options.routedBy),
@@ -82,7 +85,9 @@ export async function checkRecovery(options: FinalCheckOptions): Promise<void> {
   const limit = history.header.load?.recoverWithin ?? defaultLimit;
   // The clients of simulated programs have a network only inside an action.
   world.at(at, () => load.pool.resume());
-  const missing = await inWorld(world, () => awaitExpected(options, expected, operations, limit));
+  const host = createPatience(world.cluster);
+  const deadline = host.deadlineIn(limit);
+  const missing = await inWorld(world, () => awaitExpected(options, expected, operations, deadline)).finally(host.stop);
   if (load.isAborted()) return;
   // Earlier failures may be those of a system that has recovered since.
   const late = operations.filter(({ calledAt }) => calledAt >= at + limit / 2);
@@ -92,6 +97,10 @@ export async function checkRecovery(options: FinalCheckOptions): Promise<void> {
     ...withoutImplied(missing.actions).flatMap((action) => failureOf(action, { all: operations, late }, limit)),
     ...stoppedWork.map(({ work, nodes }): NoRecovery => ({ work: work.name, nodes, waited: limit })),
   ];
+  if (failures.length > 0 && deadline.wasHostTooBusy()) {
+    load.doubt('no proof of recovery: the resumed load kept failing, which a busy host could explain');
+    return;
+  }
   for (const data of failures) {
     recorder.event({ at, node: data.nodes[0] as NodeId, kind: 'note', name: noRecoveryNote, data });
   }
@@ -102,21 +111,22 @@ interface Expected {
   readonly work: readonly ExpectedWork[];
 }
 
-/** Returns what has not worked within `limit`. */
+/** Returns what has not worked by the deadline. */
 async function awaitExpected(
   { world, recorder, load }: FinalCheckOptions,
   expected: Expected,
   operations: readonly Operation[],
-  limit: Nanos,
+  deadline: Deadline,
 ): Promise<Expected> {
+  const { limit } = deadline;
   const { cluster } = world;
   const start = cluster.now();
   let { actions, work } = expected;
   const observations = observationsSinceHeal(recorder.soFar());
-  while (actions.length + work.length > 0 && cluster.now() - start < limit && !load.isAborted()) {
+  while (actions.length + work.length > 0 && !deadline.hasPassed() && !load.isAborted()) {
     // Each poll reads all operations so far, so a long wait polls less often.
     const waited = cluster.now() - start;
-    await cluster.sleep(Math.min(limit - waited, Math.max(pollInterval, Math.round(waited / 4))));
+    await cluster.sleep(Math.min(deadline.left(), Math.max(pollInterval, Math.round(waited / 4))));
     if (waited < limit / 3 && cluster.now() - start >= limit / 3)
       world.at(cluster.now(), () => load.pool.control.pace(gentlePace));
     const isPatient = cluster.now() - start < patience;

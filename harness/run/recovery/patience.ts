@@ -3,7 +3,9 @@ import type { Cluster } from '../../core/faults/cluster.ts';
 import type { Nanos } from '../../core/model/types.ts';
 
 export interface Deadline {
+  readonly limit: Nanos;
   waited(): Nanos;
+  left(): Nanos;
   hasPassed(): boolean;
   /** Whether the host took away more time than the wait can make up for. The wait then proves nothing. */
   wasHostTooBusy(): boolean;
@@ -39,9 +41,12 @@ export function createPatience(cluster: Pick<Cluster, 'world' | 'now' | 'sleep'>
       const stalledBefore = stalled;
       const waited = (): Nanos => cluster.now() - start;
       const owed = (): Nanos => limit + stalledProcesses * (stalled - stalledBefore);
+      const left = (): Nanos => Math.max(0, Math.min(owed(), maxStretch * limit) - waited());
       return {
+        limit,
         waited,
-        hasPassed: () => waited() >= Math.min(owed(), maxStretch * limit),
+        left,
+        hasPassed: () => left() === 0,
         wasHostTooBusy: () => owed() > maxStretch * limit,
       };
     },

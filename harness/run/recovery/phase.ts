@@ -67,6 +67,7 @@ export function recoveryPlanOf({ scenario, script }: RunConfig, header: HistoryH
   const { steps, acceptedCrashes, recoverWithin: limit = 0 } = scenario;
   // Only a service that `defineService` made says which of its nodes may exit, and how long it may take.
   if (!runsWith('recoveryPhase', header) || acceptedCrashes === undefined || limit === 0) return undefined;
+  if (steps === undefined && scenario.leastSuccess === 0) return undefined;
   if (script !== undefined && script.finalReads !== true) return undefined;
   return { limit, acceptedCrashes, ...defined({ steps }) };
 }

@@ -21,13 +21,18 @@ const silenceLimit: Nanos = 20_000_000_000;
 const packetsFrom = (links: readonly LinkTraffic[], node: NodeId): number =>
   links.reduce((sum, { from, packets }) => sum + (from === node ? packets : 0), 0);
 
-/** Call it before the first fault. The result waits for the workers that have restarted since it was last called. */
-export async function watchWorkers({ cluster, clientNodes, soFar, isOver }: Options): Promise<() => Promise<void>> {
+export async function workersOf({ cluster, clientNodes }: Options): Promise<NodeId[]> {
   const calls = ((await cluster.links?.()) ?? []).filter(({ isCaller, packets }) => isCaller === true && packets > 0);
-  const workers = cluster.nodes.filter(
+  return cluster.nodes.filter(
     (node) =>
       !clientNodes.includes(node) && calls.some(({ from }) => from === node) && !calls.some(({ to }) => to === node),
   );
+}
+
+/** Call it before the first fault. The result waits for the workers that have restarted since it was last called. */
+export async function watchWorkers(options: Options): Promise<() => Promise<void>> {
+  const { cluster, soFar, isOver } = options;
+  const workers = await workersOf(options);
   const changeOf = (node: NodeId): NodeEvent | undefined => lastChangeOf(soFar(), node);
   const known = new Set(workers.map(changeOf));
   const restarted = (): NodeEvent[] =>

@@ -11,16 +11,21 @@ export type HookNemesis = Nemesis & {
   readonly outcomes: WeakMap<JsonObject, Completion>;
 };
 
-export function createHookNemesis(world: World, clients: DirectClients, recorder: Recorder): HookNemesis {
+export function createHookNemesis(
+  world: World,
+  clients: DirectClients,
+  recorder: Recorder,
+  clientNodes: readonly NodeId[],
+): HookNemesis {
   const outcomes = new WeakMap<JsonObject, Completion>();
   return {
     name: hookFault,
     about: 'calls a hook of the service',
     needs: [],
     outcomes,
-    async inject({ record, over, isLoadOver, cluster }, options) {
-      const invocation = options as unknown as Invocation & { readonly node: NodeId };
-      const { action, input, node } = invocation;
+    async inject({ record, over, isLoadOver, cluster, random }, options) {
+      const invocation = options as unknown as Invocation;
+      const { action, input, node = random.pick(clientNodes) } = invocation;
       record([node], `${action}${input === null ? '' : ` ${JSON.stringify(input)}`} at ${node}`);
       // The clients of simulated programs have a network only inside an action.
       world.at(world.now(), () => clients.invokeUnrecorded(invocation, node, (done) => outcomes.set(options, done)));
