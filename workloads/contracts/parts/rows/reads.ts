@@ -1,11 +1,13 @@
 /** Which acknowledged writes a read has missed. Staleness and loss are both measured by that. */
 import { breaches } from '../../../../checkers/lib/breaches.ts';
+import { precedes } from '../../../../harness/core/history/precedes.ts';
 import { formatDuration } from '../../../../harness/core/measure/format.ts';
-import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
+import type { History, Json, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
-import { successesOf } from '../history.ts';
+import { isOk, successesOf } from '../history.ts';
 import { limit } from '../limits.ts';
+import { countWhile } from './timeline.ts';
 
 export interface Read extends Operation {
   /** The writes that were acknowledged before the read, and are certainly newer than its value. Earliest first. */
@@ -26,19 +28,46 @@ export const writesByKey = ({ operations }: History): ReadonlyMap<string, readon
   );
 
 export function readsOf(history: History, actions: readonly string[] = ['read', 'readCopy']): Read[] {
-  const writes = writesByKey(history);
+  const byKey = new Map([...writesByKey(history)].map(([key, writes]) => [key, explainerOf(writes)]));
+  const unwritten = explainerOf([]);
   return successesOf(history, ...actions).map((read) => {
-    const { output } = read.completion;
-    const earlier = (writes.get(read.key ?? '') ?? []).filter(({ calledAt }) => calledAt <= acknowledgedAt(read));
-    const sources = earlier.filter(({ input }) => input === output);
-    const storedBy = Math.max(...sources.map(acknowledgedAt));
-    const isExplained = output === null || sources.length > 0;
-    const missed = earlier
-      .filter((write) => isExplained && write.calledAt > storedBy && acknowledgedAt(write) < read.calledAt)
-      .sort((a, b) => acknowledgedAt(a) - acknowledgedAt(b));
-    return { ...read, missed, isExplained };
+    const explain = byKey.get(read.key ?? '') ?? unwritten;
+    const { missed, isExplained } = explain(read, read.completion.output ?? null);
+    return { ...read, missed: isExplained ? missed : [], isExplained };
   });
 }
+
+type Explainer = (read: Operation, value: Json) => Pick<Read, 'missed' | 'isExplained'>;
+
+/** Indexes the writes to one key, so that a read costs two binary searches. */
+export function explainerOf(writes: readonly Operation[]): Explainer {
+  const acknowledged = writes.filter(isOk);
+  const byValue = groupBy(writes, ({ input }) => input);
+  /** Of a write and the earlier ones of its value, the one that can have taken effect last. */
+  const latestUpTo = new Map<Operation | undefined, Operation>();
+  for (const sameValue of byValue.values()) {
+    let [latest] = sameValue;
+    for (const write of sameValue) {
+      if (acknowledgedAt(write) >= acknowledgedAt(latest)) latest = write;
+      latestUpTo.set(write, latest);
+    }
+  }
+  return (read, value) => {
+    const sources: readonly Operation[] = byValue.get(value) ?? [];
+    const source = latestUpTo.get(sources[countWhile(sources, (write) => !precedes(read, write)) - 1]);
+    if (source !== undefined && !isOk(source)) return { missed: [], isExplained: true };
+    const start = source === undefined ? 0 : countWhile(acknowledged, (write) => !precedes(source, write));
+    const end = countWhile(acknowledged, ({ index }) => index < read.index);
+    const missed = acknowledged
+      .slice(start, end)
+      .filter((write) => precedes(write, read))
+      .sort((a, b) => acknowledgedAt(a) - acknowledgedAt(b));
+    return { missed, isExplained: value === null || source !== undefined };
+  };
+}
+
+/** How long before the read the write was acknowledged. Never 0, so that it exceeds a limit of none even if the times tie. */
+export const ageAt = (read: Operation, write: Operation): Nanos => Math.max(1, read.calledAt - acknowledgedAt(write));
 
 /** The last `read` of each key. */
 export const lastReadsOf = (history: History): Read[] => [
@@ -52,8 +81,13 @@ export const describeMiss = (read: Operation, write: Operation): string =>
   `${describeRead(read)}, ${formatDuration(read.calledAt - acknowledgedAt(write))} after ${write.node} had acknowledged ${write.input === null ? 'its deletion' : `the value ${write.input}`}`;
 
 /** When a fault or a hook last began or ended before this time. */
-export const lastFaultChange = ({ faults }: History, before: Nanos): Nanos =>
-  Math.max(0, ...faults.flatMap(({ from, until = from }) => [from, until]).filter((at) => at <= before));
+export function lastFaultChange({ faults }: Pick<History, 'faults'>, before: Nanos): Nanos {
+  let last = 0;
+  for (const { from, until = from } of faults) {
+    if (from <= before) last = Math.max(last, until <= before ? until : from);
+  }
+  return last;
+}
 
 export const writtenValues = breaches({
   name: 'values',
@@ -69,15 +103,17 @@ export const writtenValues = breaches({
     })),
 });
 
-/** A write that the last read misses too is lost, which has another limit. */
-export const staleReads = (atMost: Nanos | undefined): Checker =>
+const missedAtEnd = (history: History): Operation[] => lastReadsOf(history).flatMap(({ missed }) => missed);
+
+/** @param lostIn gives the writes that count as lost, which has another limit */
+export const staleReads = (atMost: Nanos | undefined, lostIn = missedAtEnd): Checker =>
   limit({
     promise: 'maxStaleness',
     atMost,
     unit: 'time',
     anomaly: 'stale-read',
     measure(history) {
-      const lost = new Set(lastReadsOf(history).flatMap(({ missed }) => missed));
+      const lost = new Set(lostIn(history));
       return readsOf(history).map((read) => {
         const [write, to] = [read.missed.find((one) => !lost.has(one)), read.calledAt];
         if (write === undefined) return { from: to, to, value: 0, seen: 'no read was stale' };
@@ -86,7 +122,7 @@ export const staleReads = (atMost: Nanos | undefined): Checker =>
         return {
           from,
           to,
-          value: to - from,
+          value: ageAt(read, write),
           seen: describeMiss(read, write),
           operations,
           ...(atMost === 0 && { noise: 0 }),

@@ -4,11 +4,13 @@ import { formatCount } from '../../../../harness/core/measure/format.ts';
 import { commonestError } from '../../../../harness/core/measure/serving.ts';
 import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
-import type { Invocation, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
+import type { History, Invocation, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import { Refusal } from '../../../../harness/core/util/errors.ts';
 import type { Call, FunctionRule } from '../definition.ts';
 import { isOk } from '../history.ts';
 import { tryOut } from '../try-out.ts';
+import { createNewKeys, manyKeys } from './key-names.ts';
+import { calledIn } from './timeline.ts';
 
 export const rowOperations = {
   read: { isRead: true, returns: z.number().nullable().describe('the number that was written, or null') },
@@ -24,12 +26,12 @@ export const withDeletes =
 export interface Rows extends StepControls {
   /** The keys that a write was sent for. */
   keys(): string[];
-  /** Eight random letters, which spread over ranges as well as over hashes. */
+  /** At least half of them are random, so that every shard gets some. */
   newKey(): string;
   /** A new key, the newest one or any older one. */
   someKey(): string;
   /** Writes a new value, or sometimes deletes the key. Default: `someKey`. */
-  change(node: NodeId, key?: string): Promise<Operation>;
+  change(node: NodeId, key?: string, mayDelete?: boolean): Promise<Operation>;
   /** Sees each operation succeed, and then writes this many new keys. @param lag how long a read may miss a write */
   fill(node: NodeId, count: number, lag: Nanos): Promise<string[]>;
   /** Repeats an operation until it succeeds, or gives up. */
@@ -40,8 +42,6 @@ export interface Rows extends StepControls {
   every(interval: Nanos, most: number, work: (isStopped: () => boolean) => Promise<unknown>): () => Promise<void>;
 }
 
-/** Each key must be read back, so new ones become rare after this many. */
-const manyKeys = 200;
 const hookAttempts = 5;
 
 /** @param patience how long `insist` tries */
@@ -56,13 +56,15 @@ export function rowsOf(controls: StepControls, canDelete: boolean, patience: Nan
   const rows: Rows = {
     ...controls,
     keys: () => [...keys],
-    newKey: () => String.fromCharCode(...Array.from({ length: 8 }, () => random.int(97, 122))),
+    newKey: createNewKeys(random, controls.vary(0, 0.3, 0.5)),
     someKey() {
       if (random.chance(keys.size < manyKeys ? 0.4 : 0.1)) return rows.newKey();
       return random.pick([...keys].slice(random.chance(0.4) ? -1 : 0));
     },
-    change: (node, key = rows.someKey()) =>
-      send(canDelete && keys.has(key) && random.chance(0.2) ? writeOf(node, key, null) : writeOf(node, key)),
+    change: (node, key = rows.someKey(), mayDelete = true) =>
+      send(
+        canDelete && mayDelete && keys.has(key) && random.chance(0.2) ? writeOf(node, key, null) : writeOf(node, key),
+      ),
     async fill(node, count, lag) {
       const { key = '', input } = await tryOut(controls, () => writeOf(node, rows.newKey()));
       const expect = async (value: unknown, action: string): Promise<void> => {
@@ -130,3 +132,16 @@ export async function inBatches<Item, Result>(
 /** "1 key", "2 keys". */
 export const counted = (count: number, noun: string): string =>
   `${formatCount(count)} ${noun}${count === 1 ? '' : 's'}`;
+
+/** The keys that a write was sent for since then. */
+export function keysWrittenSince({ operations }: History, from: Nanos): string[] {
+  const recent = calledIn(operations, { from, to: Number.POSITIVE_INFINITY });
+  return [...new Set(recent.filter(({ action }) => action === 'write').map(({ key = '' }) => key))];
+}
+
+/** Whether each action has succeeded. One that never did may be a mistake in the config, so a recovery cannot demand it. */
+export const hasWorked = ({ operations }: History, ...actions: readonly string[]): boolean =>
+  actions.every((action) => operations.some((one) => one.action === action && isOk(one)));
+
+/** No operation has written this value or a larger one, because values count up from 1. */
+export const unusedValue = ({ soFar }: StepControls): number => soFar().operations.length + 1;

@@ -1,0 +1,42 @@
+/** Finds operations and faults by their time, also in a long history. */
+import { type Interval, injectedFaults } from '../../../../harness/core/measure/phases.ts';
+import { hookFault } from '../../../../harness/core/model/steps.ts';
+import type { Fault, History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
+import type { Injected } from '../history.ts';
+
+/** The length of the prefix whose items pass the test, by binary search. No later item may pass it. */
+export function countWhile<Item>(items: readonly Item[], passes: (item: Item) => boolean): number {
+  let low = 0;
+  let high = items.length;
+  while (low < high) {
+    const middle = Math.floor((low + high) / 2);
+    if (passes(items[middle] as Item)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/** The operations that were called in the interval, but not at its end. They must be in the order of the history. */
+export const calledIn = (operations: readonly Operation[], { from, to }: Interval): Operation[] =>
+  operations.slice(
+    countWhile(operations, ({ calledAt }) => calledAt < from),
+    countWhile(operations, ({ calledAt }) => calledAt < to),
+  );
+
+/** The faults and the calls of hooks, earliest first. One that is not healed lasts for ever. */
+export const faultsAndHooksOf = (history: History): Injected[] =>
+  injectedFaults(history)
+    .map((fault) => ({ ...fault, until: fault.until ?? Number.POSITIVE_INFINITY }))
+    .sort((a, b) => a.from - b.from);
+
+export const isHook = ({ nemesis }: Fault): boolean => nemesis === hookFault;
+
+export const faultsOf = (history: History): Injected[] => faultsAndHooksOf(history).filter((fault) => !isHook(fault));
+
+export const hooksOf = (history: History): Injected[] => faultsAndHooksOf(history).filter(isHook);
+
+export const isCrash = ({ nemesis }: Fault): boolean => ['kill', 'power', 'torn-write'].includes(nemesis);
+
+export const isActive = ({ from, until }: Injected, at: Nanos): boolean => from <= at && at < until;
+
+export const overlaps = (fault: Injected, { from, to }: Interval): boolean => fault.from < to && from < fault.until;
