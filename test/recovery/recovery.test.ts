@@ -59,9 +59,16 @@ describe('a workload', () => {
     ['loses-a-key', 'none', /Unavailable: `read` of the key .* \(HTTP 500 gone\)/],
     ['stops-writing', 'none', /Unavailable: `write` no longer succeeds/],
     ['exits-at-restart', 'kill', /No recovery: n1 exited .*unexpected end of the journal/],
+    ['refuses-a-torn-tail', 'torn-write', /No recovery: n1 exited .*the last line is incomplete/],
     ['hangs-at-restart', 'kill', /No recovery: n1 did not become ready/],
   ])('fails a store that %s', async (bug, fault, sentence) => {
     expect(violationOf(await run(store(bug, { faults: [fault] })))).toMatch(sentence);
+  });
+
+  it('passes a store that repairs a torn write', async () => {
+    const { valid, history } = await run(store('none', { faults: ['torn-write'] }));
+    expect(history.faults[0]?.struck[0]?.how).toMatch(/\d+ of \d+ bytes written to \/data\/journal/);
+    expect(valid).toBe('valid');
   });
 
   it('passes a store that starts slowly, and says that it was down', async () => {

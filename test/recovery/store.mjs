@@ -1,5 +1,15 @@
 // A store with a queue of jobs, and a worker for them. BUG selects a way in which they stay broken.
-import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  existsSync,
+  fsyncSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -7,9 +17,12 @@ const { BUG: bug, ROLE: role } = process.env;
 const file = '/data/journal';
 const wasRestarted = existsSync(file);
 mkdirSync('/data', { recursive: true });
-appendFileSync(file, '');
+fsyncSync(openSync(file, 'a'));
 
-const lines = readFileSync(file, 'utf8').split('\n').slice(0, -1);
+const lines = readFileSync(file, 'utf8').split('\n');
+const tail = lines.pop();
+if (tail !== '' && bug === 'refuses-a-torn-tail') throw new Error('the last line is incomplete');
+truncateSync(file, statSync(file).size - tail.length);
 const rows = new Map(lines.map((line) => JSON.parse(line)));
 const startedAt = Date.now();
 const leases = new Map();

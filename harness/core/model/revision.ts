@@ -19,6 +19,8 @@ const firstRevisionWith = {
   finalSilence: 1,
   /** An error says that a node is down, in place of the address that stands for that. */
   namedOutages: 1,
+  /** The simulator can tear the write of a program. */
+  tornPrograms: 1,
 };
 
 export const runsWith = (change: keyof typeof firstRevisionWith, { revision = 0 }: HistoryHeader): boolean =>

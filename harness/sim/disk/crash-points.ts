@@ -51,7 +51,7 @@ export const createTrap =
   };
 
 /** How long `tearWrite` waits for a write. */
-const writeTimeout: Nanos = 2_000_000_000;
+export const writeTimeout: Nanos = 2_000_000_000;
 
 export async function tearWrite(
   { trap, sleep }: Pick<Cluster, 'trap' | 'sleep'>,

@@ -51,6 +51,8 @@ export class ProgramHost {
   hasPower = true;
   /** Default: the process never stalls. */
   stalls: Stalls | undefined;
+  /** Set by a fault that may end the process in the middle of a write. */
+  beforeWrite: ((file: string, offset: number, bytes: Uint8Array) => void) | undefined;
   /** How the last process that was not killed ended. */
   lastStatus: number | string | undefined;
   private readonly observer: HostObserver;

@@ -51,7 +51,10 @@ function diskOf(process: ProgramProcess): SimDisk {
   return {
     ...disk,
     append: whileAlive(disk.append),
-    write: whileAlive(disk.write),
+    write(file, offset, bytes) {
+      if (process.isAlive) process.host.beforeWrite?.(file, offset, bytes);
+      whileAlive(disk.write)(file, offset, bytes);
+    },
     truncate: whileAlive(disk.truncate),
     rename: whileAlive(disk.rename),
     remove: whileAlive(disk.remove),

@@ -5,6 +5,7 @@ import { methodsOf } from '../../../core/faults/cluster-methods.ts';
 import { type FaultTable, injectFrom } from '../../../core/faults/faults.ts';
 import { countingTraffic } from '../../../core/faults/traffic.ts';
 import { seconds } from '../../../core/model/define.ts';
+import { runsWith } from '../../../core/model/revision.ts';
 import type { Target } from '../../../core/model/target.ts';
 import type { Json, NodeId } from '../../../core/model/types.ts';
 import type { WorldOptions } from '../../../core/model/world.ts';
@@ -17,6 +18,7 @@ import type { Clients } from './clients.ts';
 import { tcpFaults } from './network-faults.ts';
 import { programFaults, simulatedDiskFaults, whyNoDisk } from './process-faults.ts';
 import type { Service } from './service.ts';
+import { tearWrite } from './torn-write.ts';
 
 const inspectTimeout = seconds(1);
 
@@ -29,7 +31,6 @@ const unsupported: ReadonlyMap<Capability, string> = new Map([
   ['corruption', 'TCP checksums would turn it into packet loss; use `loss` instead'],
   ['redelivery', 'TCP discards late copies of a segment; use `reset` to make clients send a request again'],
   ['crash-point', `${onlyForMechanisms}; \`pitchpole crash\` kills programs at their calls`],
-  ['torn-write', `${onlyForMechanisms}; \`power\` tears the unsynced writes of programs`],
   ['control', onlyForMechanisms],
   ['membership', onlyForMechanisms],
 ]);
@@ -69,6 +70,10 @@ export function createCluster(
       cannot.set(capability, nodeHosts.map(whyNoDisk).join('; '));
     }
   }
+  if (!runsWith('tornPrograms', recorder.header)) {
+    can.delete('torn-write');
+    cannot.set('torn-write', `${onlyForMechanisms}; \`power\` tears the unsynced writes of programs`);
+  }
 
   const { restart, ...lifecycle } = programFaults({ injector, clients, inspect, serviceOf, header: recorder.header });
   const table: FaultTable = { ...lifecycle, ...tcpFaults(injector, kernel, nodes), ...clockFaults(injector) };
@@ -93,7 +98,7 @@ export function createCluster(
     links,
     restart,
     trap: refuse('crash-point'),
-    tearWrite: refuse('torn-write'),
+    tearWrite: (node) => tearWrite(injector.hostOf(node), clients, inject),
   };
 }
 
