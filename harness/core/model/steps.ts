@@ -26,10 +26,12 @@ export interface RecoveryControls extends StepControls {
    * `recoverWithin`, the run ends and fails with `no-recovery`.
    *
    * @param isServed Default: whether it succeeded.
+   * @param lacks describes a success that does not count: "no copy reached v2". Default: what it returned.
    */
   mustServe(
     invocationOf: (attempt: number) => Invocation,
     isServed?: (operation: Operation) => boolean,
+    lacks?: string,
   ): Promise<Operation>;
 }
 

@@ -126,7 +126,7 @@ const wasRestarted = (history: History, node: NodeId): boolean =>
 
 async function mustServe(
   phase: Phase,
-  ...[invocationOf, isServed = succeeded]: Parameters<RecoveryControls['mustServe']>
+  ...[invocationOf, isServed = succeeded, lacks]: Parameters<RecoveryControls['mustServe']>
 ): Promise<Operation> {
   const { clientNodes, send, sleep } = phase.controls;
   const deadline = phase.patience.deadlineIn(phase.mayRefuse.length > 0 ? limitAfterDamage : phase.limit);
@@ -139,16 +139,22 @@ async function mustServe(
     attempts.push(operation);
     requireNoExit(phase);
     if (attempts.length < clientNodes.length) continue;
-    if (isLast) endUnserved(phase, deadline, operation, attempts);
+    if (isLast) endUnserved(phase, deadline, attempts, lacks);
     await sleep(pauseAfter(attempts.length));
   }
 }
 
-function endUnserved(phase: Phase, deadline: Deadline, last: Operation, attempts: readonly Operation[]): never {
+function endUnserved(
+  phase: Phase,
+  deadline: Deadline,
+  attempts: readonly Operation[],
+  lacks: string | undefined,
+): never {
+  const last = attempts.at(-1) as Operation;
   const { action, completion } = last;
   const error =
     completion.type === 'ok'
-      ? `it returned ${truncate(JSON.stringify(completion.output), 120)}`
+      ? (lacks ?? `it returned ${truncate(JSON.stringify(completion.output), 120)}`)
       : commonestError(attempts);
   const problem = `\`${action}\` kept failing (${error})`;
   if (phase.mayRefuse.length > 0) {

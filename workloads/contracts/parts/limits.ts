@@ -70,8 +70,18 @@ export function noiseOf(history: History, { from, to }: Interval): Nanos {
   const longest = (stalls: readonly Interval[]): Nanos =>
     stalls.filter(isNear).reduce((most, stall) => Math.max(most, stall.to - stall.from), 0);
   if (history.header.world === 'sim') return longest(stallsOf(history));
+  return leastNoise + stalledProcesses * longest(hostStallsOf(history));
+}
+
+const hostStalls = new WeakMap<History, readonly Interval[]>();
+
+function hostStallsOf(history: History): readonly Interval[] {
+  const known = hostStalls.get(history);
+  if (known !== undefined) return known;
   const notes = history.events.filter(({ kind, name }) => kind === 'note' && name === hostStallNote);
-  return leastNoise + stalledProcesses * longest(notes.map(({ at, data }) => ({ from: at - Number(data), to: at })));
+  const stalls = notes.map(({ at, data }) => ({ from: at - Number(data), to: at }));
+  hostStalls.set(history, stalls);
+  return stalls;
 }
 
 /** The data of the notes that the steps recorded under this name. */
