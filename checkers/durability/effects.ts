@@ -3,6 +3,7 @@
  * and the events of a key must be handled in the order in which they were published. Concurrent events may be handled in either
  * order, and an unacknowledged event may have no effect.
  */
+import { precedes } from '../../harness/core/history/precedes.ts';
 import type { History, Json, Operation } from '../../harness/core/model/types.ts';
 import { type Anomaly, type Checker, invalid, unknown, type Verdict, valid } from '../../harness/core/model/verdict.ts';
 import { append } from '../models/collections.ts';
@@ -60,14 +61,26 @@ export function reordered(published: readonly Operation[], positions: ReadonlyMa
   }
   return [...byKey.values()].flatMap((events) => {
     const handled = events.toSorted((a, b) => a.position - b.position).map(({ operation }) => operation);
-    return handled.flatMap((later, position): Anomaly[] => {
-      const earlier = handled
-        .slice(position + 1)
-        .find(({ completion, returnedAt = Infinity }) => completion.type === 'ok' && returnedAt < later.calledAt);
-      if (earlier === undefined) return [];
+    return overtakings(handled).map(([later, earlier]): Anomaly => {
       const because = `Reordered events: ${nameOf(later)} of ${later.key} was handled before ${nameOf(earlier)}, which was published first.`;
       const operations = [earlier.index, later.index];
-      return [{ name: 'reordered-events', because, operations, values: [earlier.input, later.input] }];
+      return { name: 'reordered-events', because, operations, values: [earlier.input, later.input] };
     });
   });
+}
+
+/** Pairs each event with the next one in the list that was acknowledged before it was published. */
+function overtakings(handled: readonly Operation[]): (readonly [later: Operation, earlier: Operation])[] {
+  const pairs: (readonly [Operation, Operation])[] = [];
+  // The events further on that were acknowledged before all nearer ones. The first is the oldest, and the last the nearest.
+  const candidates: Operation[] = [];
+  for (const event of handled.toReversed()) {
+    const isOvertaken = (other: Operation | undefined): boolean => other !== undefined && precedes(other, event);
+    if (isOvertaken(candidates[0])) pairs.push([event, candidates.findLast(isOvertaken) as Operation]);
+    const { completion, returnedAt = Infinity } = event;
+    if (completion.type !== 'ok') continue;
+    while ((candidates.at(-1)?.returnedAt ?? -Infinity) > returnedAt) candidates.pop();
+    candidates.push(event);
+  }
+  return pairs.reverse();
 }

@@ -18,10 +18,10 @@ import type { Checker } from '../../harness/core/model/verdict.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
 import { index } from '../../targets/mechanisms/index/patterns.ts';
 import { snapshot } from '../../targets/mechanisms/snapshot/patterns.ts';
-import { entries, indexLag } from '../../workloads/contracts/index/checkers.ts';
+import { entries, indexLag } from '../../workloads/contracts/index/model.ts';
 import { recovered } from '../../workloads/contracts/parts/recovery.ts';
 import { freshReads } from '../../workloads/contracts/parts/rows/reads.ts';
-import { balances, lostTime } from '../../workloads/contracts/snapshot/checkers.ts';
+import { balances, lostTime } from '../../workloads/contracts/snapshot/model.ts';
 
 type Step = (at: number) => Draft | Fault;
 type Case = readonly [title: string, checker: Checker, steps: readonly Step[], outcome: string];
@@ -54,7 +54,7 @@ function outcomeOf(checker: Checker, steps: readonly Step[]): string {
     note(node, hookOutcomeNote, options, from / 1e6 + 1),
   );
   const verdict = checker.check(historyOf({ operations: all.filter((one) => 'action' in one), faults, events }));
-  return names(verdict)[0] ?? verdict.valid;
+  return names(verdict)[0] ?? (verdict.abstained ? 'abstained' : verdict.valid);
 }
 
 const check = (...cases: readonly Case[]): void =>
@@ -70,7 +70,7 @@ describe('snapshot', () => {
   ];
 
   check(
-    ['one read proves nothing', logged, [paid(0), pay], 'unknown'],
+    ['one read proves nothing', logged, [paid(0), pay], 'abstained'],
     ['half a transfer', unlogged, [paid(0), pay, kill, read({ a0: -1 })], 'wrong-total'],
     ['a log that is replayed twice', logged, [paid(0), pay, kill, paid(2)], 'wrong-balance'],
     ['a loss despite a log', logged, [paid(0), pay, kill, paid(0)], 'lost-write'],
@@ -80,6 +80,12 @@ describe('snapshot', () => {
       unlogged,
       [paid(0), pay, interrupted('snapshot'), kill, paid(0)],
       'valid',
+    ],
+    [
+      'a loss at the second crash after a snapshot',
+      unlogged,
+      [paid(0), pay, save, kill, paid(1), kill, paid(0)],
+      'lost-write',
     ],
     ['an earlier snapshot after damage', unlogged, [paid(0), pay, save, pay, save, flip, paid(1)], 'valid'],
     ['an empty start after damage', unlogged, [paid(0), pay, save, flip, paid(0)], 'lost-write'],
@@ -139,7 +145,7 @@ describe('index', () => {
   const online = entries({ lag: 0, survives: 'kill', searchableDuringRebuild: true });
 
   check(
-    ['no search proves nothing', exact, [write(1)], 'unknown'],
+    ['no search proves nothing', exact, [write(1)], 'abstained'],
     ['a missing row', exact, [write(1), missed], 'missing-entry'],
     ['a deleted row', exact, [write(1), done('delete', null), found], 'stale-entry'],
     ['a row with another number', exact, [write(10), found], 'phantom-entry'],

@@ -4,10 +4,15 @@ import { seconds } from '../../../harness/core/model/define.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { contractOf } from '../parts/contract.ts';
 import { type ContractDefinition, needsHook } from '../parts/definition.ts';
+import { generatedPattern } from '../parts/generated/pattern.ts';
+import { survivesPowerLoss } from '../parts/promises.ts';
 import { requireNeeds } from '../parts/validation.ts';
 import { cards } from './cards.ts';
+import { generated } from './generated.ts';
+import { model } from './model.ts';
 import { type IndexOptions, type Promises, promises } from './options.ts';
 import { scenarios } from './scenarios.ts';
+import { recover } from './table.ts';
 
 /**
  * A secondary index on one field of a table that starts empty. It may be in the same store or in another, such as a search engine.
@@ -47,18 +52,26 @@ export const definition: ContractDefinition<Promises> = {
   },
   hooks: { rebuild: {} },
   timeout: () => seconds(3),
-  validate: (given) => requireNeeds('index', given, { searchableDuringRebuild: [needsHook('rebuild')] }),
+  validate: (given) =>
+    requireNeeds('index', given, {
+      searchableDuringRebuild: [needsHook('rebuild')],
+      repairsTornWrites: [survivesPowerLoss],
+    }),
+  model,
+  recover,
   patterns: [
     {
       ...cards.corruption,
       symptoms: ['missing-entry', 'stale-entry', 'duplicate-entry', 'phantom-entry', 'stale-index', 'no-recovery'],
       scenarios,
     },
+    generatedPattern('index', generated),
   ],
   skeleton: {
     fields: `implements: index({
   lag: 'none', // or a time such as '2s'
   survives: 'power-loss', // or 'kill', or 'nothing'
+  // repairsTornWrites: true,
   client: {
     write: ({ key, input, put }) => put(\`/items/\${key}\`, { price: input }),
     delete: (call) => call.delete(\`/items/\${call.key}\`),

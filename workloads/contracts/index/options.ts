@@ -3,10 +3,10 @@ import { z } from 'zod';
 import type { DurationText } from '../../../harness/core/util/duration.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall, WithHooks } from '../parts/client.ts';
-import { durationOrNone, flag, type Survives, survives } from '../parts/promises.ts';
+import { diskPromises, durationOrNone, flag, type Survives, survives, type WithDisk } from '../parts/promises.ts';
 
 /** The promises, operations and hooks of `index`. */
-export interface IndexOptions extends WithHooks<IndexHooks> {
+export interface IndexOptions extends WithHooks<IndexHooks>, WithDisk {
   /** How long the index may be behind the table: `'none'`, or a time such as `'2s'`. An index that lags has the service's `recoverWithin` to catch up after a crash. */
   readonly lag: 'none' | DurationText;
   /** What an acknowledged write survives: `'nothing'`, a `'kill'`, or also a `'power-loss'`. The index then agrees with the table without help. */
@@ -39,6 +39,7 @@ interface IndexHooks {
 export const promises = z.object({
   lag: durationOrNone,
   survives,
+  ...diskPromises,
   searchableDuringRebuild: flag.optional(),
 });
 

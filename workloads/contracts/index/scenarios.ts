@@ -1,40 +1,51 @@
 /** Situations in which an index may come to disagree with its table. */
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
-import { needsHook } from '../parts/definition.ts';
+import { needsHook, needsPromise } from '../parts/definition.ts';
+import { withBackgroundHooks } from '../parts/generated/background.ts';
 import { endOf, injected, isOk } from '../parts/history.ts';
-import { callsOf, completeHook, crashDuringHook } from '../parts/hooks.ts';
+import { callsOf, completeHook, crashDuringHook, randomHook } from '../parts/hooks.ts';
 import { survivesKill, survivesPowerLoss, worstCrash } from '../parts/promises.ts';
+import { tearWrites } from '../parts/restarts.ts';
 import { inBatches } from '../parts/rows/rows.ts';
 import { rows, scenario, type Table } from './table.ts';
 
 const rowsChange = scenario({
   name: 'rows-change',
-  about: 'Rows are updated, mostly deleted and written again. Three clients then change each row at once.',
+  about:
+    'Rows are updated, mostly deleted and written again. Three clients then change each row at once, and on most seeds again during rebuilds.',
   takes: ({ promises }) => seconds(3) + 4 * promises.lag,
-  async steps({ change, ask, compare, giveUp }) {
-    for (const deleteShare of [0, 0.9, 0.1]) {
-      await inBatches(rows, async (key) => {
+  async steps(table) {
+    const { change, ask, compare, giveUp, vary } = table;
+    for (const deleteShare of [0, vary(0.9, 0.7, 1), vary(0.1, 0, 0.3)]) {
+      await inBatches(vary(rows, rows.toReversed(), rows.toSorted()), async (key) => {
         const { input } = await change(key, deleteShare);
         if (input !== null) await ask({ action: 'find', input });
       });
       await compare();
     }
-    const races = await inBatches(rows, (key) => Promise.all([change(key), change(key), change(key)]));
+    const race = () => inBatches(rows, (key) => Promise.all([change(key), change(key), change(key)]));
+    const races = await race();
     await compare();
+    // This comes last, because a rebuild repairs the index.
+    if (table.isVaried && table.has('rebuild')) {
+      await withBackgroundHooks(table, randomHook(table, 'rebuild'), race);
+      await table.finishRebuild();
+      await compare();
+    }
     const { length } = races.filter((changes) => changes.some(isOk));
     return length < 2
       ? giveUp('the concurrent writes failed')
-      : `the whole index was compared with the table 4 times, last after concurrent writes to ${length} rows`;
+      : `the whole index was compared with the table after each round of changes, and after concurrent writes to ${length} rows`;
   },
 });
 
 const allKilled = scenario({
   name: 'all-killed',
-  about: 'All nodes are killed during writes, three times.',
+  about: 'All nodes are killed during writes, three or four times.',
   needs: [survivesKill],
   nemeses: () => ['kill'],
   takes: ({ promises }) => seconds(9) + 3 * promises.lag,
-  steps: (table) => crashes(table, 'kill', Array(3).fill('all')),
+  steps: (table) => crashes(table, 'kill', Array(table.vary(3, 4)).fill('all')),
 });
 
 const oneKilled = scenario({
@@ -43,16 +54,33 @@ const oneKilled = scenario({
   needs: [survivesKill, { text: 'several `nodes`', isMet: ({ service }) => service.nodes.length > 1 }],
   nemeses: () => ['kill'],
   takes: ({ promises, service }) => service.nodes.length * (seconds(4) + promises.lag),
-  steps: (table) => crashes(table, 'kill', table.service.nodes),
+  steps: (table) => crashes(table, 'kill', table.vary(table.service.nodes, table.service.nodes.toReversed())),
 });
 
 const powerLoss = scenario({
   name: 'power-loss',
-  about: 'All nodes lose power during writes, five times.',
+  about: 'All nodes lose power during writes, five or six times.',
   needs: [survivesPowerLoss],
   nemeses: () => ['power'],
   takes: ({ promises }) => seconds(15) + 5 * promises.lag,
-  steps: (table) => crashes(table, 'power', Array(5).fill('all')),
+  steps: (table) => crashes(table, 'power', Array(table.vary(5, 6)).fill('all')),
+});
+
+const tornWrite = scenario({
+  name: 'torn-write',
+  about: 'The power fails in the middle of a write, several times. More rows then change, and all nodes restart again.',
+  needs: [needsPromise('repairsTornWrites')],
+  nemeses: () => ['torn-write', 'power', 'kill'],
+  takes: ({ promises }) => seconds(15) + 5 * promises.lag,
+  async steps(table) {
+    const crash = async (nemesis: string): Promise<void> => {
+      await (await table.underLoad(() => table.tryInject(nemesis, { target: 'all' })))?.heal();
+      await table.compare();
+    };
+    const proof = await tearWrites(table, crash);
+    await crash('kill');
+    return `${proof}, and the index was compared with the table after each`;
+  },
 });
 
 const rebuiltDuringWrites = scenario({
@@ -82,7 +110,7 @@ const rebuildInterrupted = scenario({
     // The service may refuse searches and writes until it has an index again.
     await table.readAll();
     await inBatches(table.searches, table.ask);
-    await inBatches(table.random.shuffle(rows).slice(0, 18), (key) => table.change(key));
+    await inBatches(table.random.shuffle(rows).slice(0, table.vary(18, 12, 30)), (key) => table.change(key));
     await completeHook(table, 'rebuild');
     await table.compare();
     await (await table.inject(crash, { target: 'all' })).heal();
@@ -91,13 +119,21 @@ const rebuildInterrupted = scenario({
   },
 });
 
-export const scenarios = [rowsChange, allKilled, oneKilled, powerLoss, rebuiltDuringWrites, rebuildInterrupted];
+export const scenarios = [
+  rowsChange,
+  allKilled,
+  oneKilled,
+  powerLoss,
+  rebuiltDuringWrites,
+  rebuildInterrupted,
+  tornWrite,
+];
 
 async function crashes(table: Table, nemesis: string, targets: readonly string[]): Promise<string> {
   for (const target of targets) {
     const fault = await table.underLoad(async () => {
       const crash = await table.inject(nemesis, { target });
-      if (target !== 'all') await table.sleep(milliseconds(500));
+      if (target !== 'all') await table.sleep(milliseconds(table.vary(500, 1000, 2000)));
       return crash;
     });
     await fault.heal();

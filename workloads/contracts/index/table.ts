@@ -1,16 +1,16 @@
 /** What all index scenarios share: writers, searches, and the comparison of the whole index with the table. */
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
-import type { StepControls } from '../../../harness/core/model/steps.ts';
+import type { RecoveryControls, StepControls } from '../../../harness/core/model/steps.ts';
 import type { Invocation, Nanos, Operation } from '../../../harness/core/model/types.ts';
-import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { Refusal } from '../../../harness/core/util/errors.ts';
 import type { Given, ScenarioDefinition } from '../parts/definition.ts';
 import { errorOf, isOk } from '../parts/history.ts';
-import { insist, recoveryTime } from '../parts/restarts.ts';
-import { freshReads, writtenValues } from '../parts/rows/reads.ts';
+import { callsOf, completeHook, hasSucceeded } from '../parts/hooks.ts';
+import { hasWorked, insist, recoveryTime } from '../parts/restarts.ts';
 import { inBatches } from '../parts/rows/rows.ts';
 import { tryOut } from '../parts/try-out.ts';
-import { entries, indexLag, keysIn, lateWrites, matches } from './checkers.ts';
+import { keysIn, lateWrites, matches } from './mismatches.ts';
+import { model } from './model.ts';
 import type { Promises } from './options.ts';
 
 export type Table = ReturnType<typeof tableOf>;
@@ -26,7 +26,7 @@ export const scenario = ({ nemeses, takes, steps, ...rest }: IndexScenario): Sce
   plan: (given) => ({
     duration: takes(given) + given.promises.lag,
     nemeses: nemeses?.(given.promises) ?? [],
-    checkers: checkersOf(given),
+    shows: ['lag'],
     async steps(controls) {
       const table = tableOf(controls, given);
       await tryAll(table);
@@ -47,14 +47,23 @@ const ranges = [
 ];
 const clients = 6;
 
-const checkersOf = ({ promises, service }: Given<Promises>): Checker[] => [
-  entries(promises),
-  ...(promises.lag > 0 ? [indexLag(promises, recoveryTime(service))] : []),
-  writtenValues,
-  freshReads,
-];
+export async function recover(controls: RecoveryControls, given: Given<Promises>): Promise<void> {
+  const { soFar, mustServe } = controls;
+  if (!['write', 'read', 'find'].every((action) => hasWorked(soFar(), action))) return;
+  const has = (action: string): boolean => hasWorked(soFar(), action);
+  const table = tableOf(controls, { ...given, has }, (invocation) => mustServe(() => invocation));
+  await table.finishRebuild();
+  await table.compare();
+  await table.succeed(table.newWrite('k0'));
+  await table.compare();
+}
 
-function tableOf(controls: StepControls, given: Given<Promises>) {
+/** @param mustServe replaces the usual way to repeat an operation, which gives up in the end */
+function tableOf(
+  controls: StepControls,
+  given: Given<Promises>,
+  mustServe?: (invocation: Invocation) => Promise<Operation>,
+) {
   const { send, random, clientNodes, sleep, now, soFar, giveUp } = controls;
   const { has, promises, service } = given;
   const searches: readonly Invocation[] = [
@@ -67,6 +76,7 @@ function tableOf(controls: StepControls, given: Given<Promises>) {
     ask(has('delete') && random.chance(deleteShare) ? { action: 'delete', key, input: null } : newWrite(key));
 
   async function succeed(invocation: Invocation): Promise<Operation> {
+    if (mustServe !== undefined) return mustServe(invocation);
     const first = await ask(invocation);
     const last = isOk(first) ? first : await insist(controls, invocation, recoveryTime(service));
     return isOk(last) ? last : giveUp(`\`${last.action}\` kept failing (${errorOf(last.completion)})`);
@@ -90,11 +100,20 @@ function tableOf(controls: StepControls, given: Given<Promises>) {
     change,
     succeed,
     readAll,
+    /** Repeats an interrupted rebuild. The service may refuse searches and writes until it has an index again. */
+    async finishRebuild(): Promise<void> {
+      const last = callsOf(soFar(), 'rebuild').at(-1);
+      if (last === undefined || hasSucceeded(last)) return;
+      await readAll();
+      await inBatches(searches, ask);
+      await completeHook(controls, 'rebuild');
+    },
     /** Waits until the whole index agrees with the table. Call it after each step, because the next write may repair an entry. */
     async compare(): Promise<void> {
       for (const startedAt = now(); !(await agrees()); await sleep(milliseconds(100) + (now() - startedAt) / 4)) {
+        if (now() - startedAt < promises.lag) continue;
         const isLate = now() - startedAt > recoveryTime(service) + promises.lag + lateWrites;
-        if (isLate || checkersOf(given).some((checker) => checker.check(soFar()).valid === 'invalid'))
+        if (isLate || model(given).some((checker) => checker.check(soFar()).valid === 'invalid'))
           giveUp('the index did not come to agree with the table');
       }
     },
@@ -117,7 +136,7 @@ function tableOf(controls: StepControls, given: Given<Promises>) {
         for (; !isDone; await pause()) await Promise.all([ask(random.pick(searches)), sleep(milliseconds(5))]);
       };
       const load = Promise.all([search(), ...Array.from({ length: clients }, write)]);
-      const result = await sleep(milliseconds(random.int(5, 20))).then(work);
+      const result = await sleep(milliseconds(random.int(5, controls.vary(20, 40, 80)))).then(work);
       isDone = true;
       await load;
       return result;

@@ -9,7 +9,11 @@ import {
   type StepControls,
 } from '../../../harness/core/model/steps.ts';
 import type { Completion, History, Nanos, NodeId } from '../../../harness/core/model/types.ts';
+import { groupBy } from '../../../harness/core/util/groups.ts';
+import type { Given } from './definition.ts';
+import type { RandomHook } from './generated/background.ts';
 import { type Injected, injected } from './history.ts';
+import { countWhile } from './sorted.ts';
 
 export type HookCall = Injected & { readonly outcome: HookOutcome['type'] };
 
@@ -18,15 +22,23 @@ export function callsOf(history: History, hook: string): HookCall[] {
   const notes = history.events.filter(
     ({ name, data }) => name === hookOutcomeNote && (data as HookOutcome).action === hook,
   );
+  const notesByNode = groupBy(notes, ({ node }) => node);
   return injected(history, hookFault)
     .filter(({ options }) => options.action === hook)
     .map((call) => {
-      const end = notes.find(({ node, at }) => call.nodes.includes(node) && at > call.from);
+      const own = notesByNode.get(call.nodes[0] as NodeId) ?? [];
+      const end = own[countWhile(own, ({ at }) => at <= call.from)];
       return { ...call, outcome: (end?.data as HookOutcome | undefined)?.type ?? 'info' };
     });
 }
 
 export const hasSucceeded = ({ outcome }: HookCall): boolean => outcome === 'ok';
+
+/** The hook for calls at random times, if the user has written it. */
+export const randomHook = (
+  { hook, clientNodes, has }: StepControls & Pick<Given<unknown>, 'has'>,
+  action: string,
+): RandomHook[] => (has(action) ? [() => hook({ action, input: null, node: clientNodes[0] as NodeId })] : []);
 
 /** Calls a hook until it succeeds. It may be refused while the service starts, or does the same work by itself. */
 export async function completeHook(

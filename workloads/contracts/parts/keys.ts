@@ -8,14 +8,24 @@ import { type Dependency, nameOf, requestsTo } from './dependency.ts';
 
 type Prefix = 'key' | 'value' | 'event';
 
+/** Later names have nine digits. They start with 999, as none of the short ones does. */
+const lastShortNumber = 9989;
+const longNumbers = 999_000_000;
+
 /** Returns a function that gives `key0001`, `key0002` and so on. */
-export function createNames(prefix: Prefix): () => string {
-  let last = 0;
-  return () => `${prefix}${String(++last).padStart(4, '0')}`;
+export function createNames(prefix: Prefix, alreadyUsed = 0): () => string {
+  let count = alreadyUsed;
+  return () => {
+    count++;
+    return `${prefix}${count > lastShortNumber ? longNumbers + count : String(count).padStart(4, '0')}`;
+  };
 }
 
+/** How many names `createNames` has given, up to and including this one. */
+export const countUpTo = (name: string): number => Number(name.replace(/^\D+/, '')) % longNumbers;
+
 export const namesIn = (prefix: Prefix, text: string): string[] => [
-  ...new Set(text.match(new RegExp(`${prefix}\\d{4}`, 'g'))),
+  ...new Set(text.match(new RegExp(`${prefix}(999\\d{6}|\\d{4})`, 'g'))),
 ];
 
 export const keysOf = ({ path, text }: StubExchange): string[] => namesIn('key', `${path} ${text}`);

@@ -1,7 +1,10 @@
 /** What a key may hold, given its `write` and `delete` operations. Concurrent ones may take effect in any order. */
+
+import { precedes } from '../../../harness/core/history/precedes.ts';
 import type { History, Json, Nanos, Operation } from '../../../harness/core/model/types.ts';
 import { endOf, isOk } from './history.ts';
 import { writesByKey } from './rows/reads.ts';
+import { countWhile } from './sorted.ts';
 
 /** A value of a key. Null stands for no value. */
 export interface Version {
@@ -23,16 +26,20 @@ export function versionsIn(history: History): (key: string | undefined) => reado
 }
 
 function versionsOf(writes: readonly Operation[]): Version[] {
-  const acknowledged = writes.filter(isOk).sort((a, b) => endOf(a) - endOf(b));
+  // For each position, the write from there on that was acknowledged first.
+  const firstAcknowledged = Array<Operation | undefined>(writes.length + 1).fill(undefined);
+  for (const [position, write] of [...writes.entries()].reverse()) {
+    const later = firstAcknowledged[position + 1];
+    const isFirst = isOk(write) && (later === undefined || endOf(write) <= endOf(later));
+    firstAcknowledged[position] = isFirst ? write : later;
+  }
   return [
-    { value: null, write: undefined, from: 0, replacedBy: acknowledged[0] },
+    { value: null, write: undefined, from: 0, replacedBy: firstAcknowledged[0] },
     ...writes.map((write) => ({
       value: write.input,
       write,
       from: write.calledAt,
-      replacedBy: isOk(write)
-        ? acknowledged.find((next) => next !== write && next.calledAt >= endOf(write))
-        : undefined,
+      replacedBy: isOk(write) ? firstAcknowledged[countWhile(writes, (next) => !precedes(write, next))] : undefined,
     })),
   ];
 }

@@ -6,6 +6,7 @@ import type { InjectedFault, StepControls } from '../../../harness/core/model/st
 import type { History, Nanos, NodeId } from '../../../harness/core/model/types.ts';
 import { preferring } from '../../../harness/core/util/preferring.ts';
 import type { Call } from './definition.ts';
+import type { FaultChoice } from './generated/faults.ts';
 import { hasExited } from './history.ts';
 import { noiseOf } from './limits.ts';
 import { oneOf } from './promises.ts';
@@ -28,6 +29,20 @@ export const namesOf = (nodes: readonly NodeId[], others: readonly NodeId[]): st
 
 export const takeDown = ({ inject }: StepControls, nemesis: string, nodes: readonly NodeId[]): Promise<InjectedFault> =>
   together(nodes.map((target) => inject(nemesis, { target, ...(nemesis === 'wipe' && { unbounded: 'yes' }) })));
+
+/** Kills these nodes together, in a generated history. */
+export const killing = (controls: StepControls, nodes: readonly NodeId[]): FaultChoice => ({
+  kind: 'kill',
+  restarts: true,
+  inject: () => takeDown(controls, 'kill', nodes),
+});
+
+/** Kills the client nodes alone, or the nodes behind them. Neither causes a failover, which may lose more than a restart. */
+export function killingEachTier(controls: StepControls): FaultChoice[] {
+  const { cluster, clientNodes } = controls;
+  const behind = cluster.nodes.filter((node) => !clientNodes.includes(node));
+  return behind.length === 0 ? [] : [killing(controls, clientNodes), killing(controls, behind)];
+}
 
 /** Drops what the nodes send to the backend. What it sends still arrives. */
 export const mute = ({ inject }: StepControls, nodes: readonly NodeId[], backend: string): Promise<InjectedFault> =>

@@ -1,8 +1,9 @@
+/** Crashes a store, and waits until it is back. */
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../harness/core/model/steps.ts';
-import type { Invocation, Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
+import type { History, Invocation, Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import type { ContractService } from '../../../harness/service/contracts/contract.ts';
-import { hasExited, isOk } from './history.ts';
+import { hasExited, injected, isOk } from './history.ts';
 
 export const recoveryTime = ({ scenario }: ContractService): Nanos => scenario.recoverWithin || seconds(60);
 
@@ -19,3 +20,38 @@ export async function insist(
     await sleep(milliseconds(Math.min(1000, 20 * attempt)));
   }
 }
+
+/** Only then can a failure at the end of a run be blamed on the service rather than its config. */
+export const hasWorked = ({ operations }: History, action: string): boolean =>
+  operations.some((one) => one.action === action && isOk(one));
+
+/** A world that cannot aim at a write tears one only by chance, with a power loss. */
+export const tearingNemesis = ({ cluster }: StepControls): string =>
+  cluster.can.has('torn-write') ? 'torn-write' : 'power';
+
+const maxPowerCuts = 12;
+
+/** Repeats a power cut until enough writes were torn, and gives up if none was. Resolves to a clause with both counts. */
+export async function tearWrites(
+  controls: StepControls,
+  cutPower: (nemesis: string) => Promise<void>,
+): Promise<string> {
+  const wanted = controls.vary(3, 4);
+  for (let cuts = 0; cuts < maxPowerCuts && countTornWrites(controls.soFar()) < wanted; cuts++) {
+    await cutPower(tearingNemesis(controls));
+  }
+  return proveTornWrites(controls);
+}
+
+export function proveTornWrites({ soFar, giveUp }: StepControls): string {
+  const cuts = injected(soFar(), 'power', 'torn-write').length;
+  const torn = countTornWrites(soFar());
+  if (torn === 0) giveUp(`none of ${cuts} power cuts tore a write, because no unsynced data was left`);
+  return `${torn} of ${cuts} power cuts tore a write`;
+}
+
+/** A power cut also takes effect if everything was synced. Only its evidence says whether it left a part of a write. */
+export const countTornWrites = (history: History): number =>
+  injected(history, 'power', 'torn-write').filter(({ struck }) =>
+    struck.some(({ how }) => /\b[1-9][\d,]* (torn|of [\d,]+ bytes)\b/.test(how)),
+  ).length;

@@ -1,20 +1,21 @@
-/** What all snapshot scenarios share: transfers in the background, snapshots, and the check of every read. */
+/** What all snapshot scenarios share: transfers in the background, snapshots, and the recovery. */
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
-import type { StepControls } from '../../../harness/core/model/steps.ts';
+import type { RecoveryControls, StepControls } from '../../../harness/core/model/steps.ts';
 import type { History, Invocation, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import { Refusal } from '../../../harness/core/util/errors.ts';
+import type { Random } from '../../../harness/core/util/random.ts';
 import type { Given, ScenarioDefinition } from '../parts/definition.ts';
 import { errorOf, injected, isOk } from '../parts/history.ts';
 import { completeHook } from '../parts/hooks.ts';
-import { insist, recoveryTime } from '../parts/restarts.ts';
+import { hasWorked, insist, recoveryTime } from '../parts/restarts.ts';
 import { tryOut } from '../parts/try-out.ts';
-import { balanceOf, balances, damage, lostTime, payees, payers } from './checkers.ts';
+import { balanceOf, damage, payees, payers } from './comparisons.ts';
 import type { Promises, Transfer } from './options.ts';
 
 export type Bank = ReturnType<typeof bankOf>;
 
 interface SnapshotScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
-  readonly nemeses: readonly string[];
+  readonly nemeses: readonly string[] | ((promises: Promises) => readonly string[]);
   /** Its usual length: so many seconds, and so many times a promised `loses`. */
   readonly takes: readonly [seconds: number, intervals: number];
   steps(bank: Bank): Promise<string>;
@@ -27,11 +28,12 @@ export const scenario = ({ nemeses, takes, steps, ...rest }: SnapshotScenario): 
   plan(given) {
     const { promises, service } = given;
     const interval = intervalOf(promises);
+    const used = typeof nemeses === 'function' ? nemeses(promises) : nemeses;
     return {
       duration: seconds(takes[0]) + takes[1] * interval,
-      nemeses,
-      acceptedCrashes: nemeses.some((name) => [...damage, 'disk-full'].includes(name)) ? service.nodes : [],
-      checkers: [balances(promises), ...(interval > 0 ? [lostTime(interval)] : [])],
+      nemeses: used,
+      acceptedCrashes: used.some((name) => [...damage, 'disk-full'].includes(name)) ? service.nodes : [],
+      shows: ['loses'],
       async steps(controls) {
         const bank = bankOf(controls, given);
         await tryBoth(bank);
@@ -48,16 +50,25 @@ export function mayRefuse(history: History, { fallsBack }: Promises): readonly N
   return damaged.length > (fallsBack ? 1 : 0) ? damaged.flatMap(({ nodes }) => nodes) : [];
 }
 
+export async function recover({ soFar, mustServe, random }: RecoveryControls): Promise<void> {
+  const canRead = hasWorked(soFar(), 'read');
+  if (canRead) await mustServe(() => read);
+  if (hasWorked(soFar(), 'transfer')) await mustServe(() => randomTransfer(random));
+  if (canRead) await mustServe(() => read);
+}
+
+export const randomTransfer = (random: Random, from = payers, to = payees): Invocation => ({
+  action: 'transfer',
+  input: { from: random.pick(from), to: random.pick(to), amount: random.int(1, 9) },
+});
+
 const clients = 4;
 
 function bankOf(controls: StepControls, given: Given<Promises>) {
   const { send, random, clientNodes, sleep, now, giveUp } = controls;
   const interval = intervalOf(given.promises);
   const patience = recoveryTime(given.service);
-  const newTransfer = (): Invocation => ({
-    action: 'transfer',
-    input: { from: random.pick(payers), to: random.pick(payees), amount: random.int(1, 9) },
-  });
+  const newTransfer = (): Invocation => randomTransfer(random);
   const transfer = (): Promise<Operation> => send({ ...newTransfer(), node: random.pick(clientNodes) });
   const together = (work: () => Promise<void>) => Promise.all(Array.from({ length: clients }, work));
 
@@ -97,7 +108,7 @@ function bankOf(controls: StepControls, given: Given<Promises>) {
     readBack: () => succeed(read),
     /** Has a snapshot taken during transfers: by the hook, or else by the service itself. */
     async save(): Promise<void> {
-      await fill(20);
+      await fill(controls.vary(20, 27, 45));
       await underLoad(() => (given.has('snapshot') ? completeHook(controls, 'snapshot') : sleep(interval)));
     },
   };

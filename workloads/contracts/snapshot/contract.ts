@@ -5,10 +5,13 @@ import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
 import { contractOf } from '../parts/contract.ts';
 import { type ContractDefinition, type Given, needsHook, needsPromise } from '../parts/definition.ts';
-import { survivesKill } from '../parts/promises.ts';
+import { generatedPattern } from '../parts/generated/pattern.ts';
+import { survivesKill, survivesPowerLoss } from '../parts/promises.ts';
 import { requireNeeds } from '../parts/validation.ts';
-import { mayRefuse } from './bank.ts';
+import { mayRefuse, recover } from './bank.ts';
 import { cards } from './cards.ts';
+import { generated } from './generated.ts';
+import { model } from './model.ts';
 import { type Promises, promises, type SnapshotOptions } from './options.ts';
 import { scenarios } from './scenarios.ts';
 
@@ -46,14 +49,18 @@ export const definition: ContractDefinition<Promises> = {
   hooks: { snapshot: {}, restore: {} },
   timeout: () => seconds(3),
   validate,
+  model,
+  recover,
   mayRefuse,
   patterns: [
     { ...cards.corruption, symptoms: ['wrong-total', 'wrong-balance', 'lost-write', 'no-recovery'], scenarios },
+    generatedPattern('snapshot', generated),
   ],
   skeleton: {
     fields: `implements: snapshot({
   survives: 'power-loss', // or 'kill'
   loses: 'since-snapshot', // or 'nothing', or a time such as '2s'
+  // repairsTornWrites: true,
   // detectsDamageIn: /^snapshot/,
   client: {
     transfer: ({ input, post }) => post('/transfers', input), // { from, to, amount }
@@ -73,6 +80,7 @@ function validate(given: Given<Promises>): void {
     throw mistake('`snapshot` needs the promise `loses`.', `Give ${promises.shape.loses.unwrap().description}.`);
   requireNeeds('snapshot', given, {
     loses: [survivesKill, ...(loses === 'since-snapshot' ? [needsHook('snapshot')] : [])],
+    repairsTornWrites: [survivesPowerLoss],
     detectsDamageIn: [survivesKill],
     fallsBack: [needsPromise('detectsDamageIn')],
     restore: [needsHook('snapshot')],

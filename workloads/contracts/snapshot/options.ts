@@ -3,10 +3,10 @@ import { z } from 'zod';
 import type { DurationText } from '../../../harness/core/util/duration.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall, WithHooks } from '../parts/client.ts';
-import { duration, flag, oneOf, type Survives, survives } from '../parts/promises.ts';
+import { diskPromises, duration, flag, oneOf, type Survives, survives, type WithDisk } from '../parts/promises.ts';
 
 /** The promises, operations and hooks of `snapshot`. */
-export interface SnapshotOptions extends WithHooks<SnapshotHooks> {
+export interface SnapshotOptions extends WithHooks<SnapshotHooks>, WithDisk {
   /** What the saved state survives on all nodes at once: `'nothing'`, a `'kill'`, or also a `'power-loss'`. The service then starts without help. */
   readonly survives: Survives;
   /** The acknowledged transfers that a crash may lose: `'nothing'` (there is a log too), those `'since-snapshot'`, or those of a time such as the last `'2s'`. Required, unless the state survives nothing. */
@@ -36,6 +36,7 @@ interface SnapshotHooks {
 
 export const promises = z.object({
   survives,
+  ...diskPromises,
   loses: z
     .union([oneOf('nothing', 'since-snapshot'), duration])
     .describe("'nothing', 'since-snapshot', or a duration such as '2s'")

@@ -1,27 +1,34 @@
 /** Situations in which a snapshot may restore a state that never existed, or none at all. */
+
+import { precedes } from '../../../harness/core/history/precedes.ts';
 import { hasErrorKind } from '../../../harness/core/measure/outcomes.ts';
-import { seconds } from '../../../harness/core/model/define.ts';
+import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { JsonObject } from '../../../harness/core/model/types.ts';
 import { needsHook, needsPromise } from '../parts/definition.ts';
-import { endOf, hasExited, isOk } from '../parts/history.ts';
-import { completeHook, crashDuringHook } from '../parts/hooks.ts';
+import { alongside, withBackgroundHooks } from '../parts/generated/background.ts';
+import { hasExited, isOk } from '../parts/history.ts';
+import { completeHook, crashDuringHook, randomHook } from '../parts/hooks.ts';
 import { survivesKill, survivesPowerLoss } from '../parts/promises.ts';
-import { insist } from '../parts/restarts.ts';
+import { insist, tearWrites } from '../parts/restarts.ts';
 import { type Bank, read, scenario } from './bank.ts';
 
 const readDuringTransfers = scenario({
   name: 'read-during-transfers',
-  about: 'All balances are read while transfers are in flight.',
+  about: 'All balances are read while transfers are in flight, on most seeds also during snapshots.',
   nemeses: [],
   takes: [2, 0],
   async steps(bank) {
-    for (let round = 0; round < 12; round++) await Promise.all([bank.fill(8), bank.readBack().then(bank.readBack)]);
+    await withBackgroundHooks(bank, randomHook(bank, 'snapshot'), async () => {
+      for (let left = bank.vary(12, 20, 30); left > 0; left--) {
+        await Promise.all([bank.fill(bank.vary(8, 12, 16)), bank.readBack().then(bank.readBack)]);
+      }
+    });
     await bank.readBack();
     const all = bank.soFar().operations.filter(isOk);
     const { length } = all.filter(
       (one) =>
         one.action === 'read' &&
-        all.some((other) => other.action === 'transfer' && other.calledAt < endOf(one) && endOf(other) > one.calledAt),
+        all.some((other) => other.action === 'transfer' && !precedes(one, other) && !precedes(other, one)),
     );
     return length >= 10 ? `${length} reads overlapped a transfer` : bank.giveUp('too few reads overlapped a transfer');
   },
@@ -44,6 +51,30 @@ const powerLoss = scenario({
   nemeses: ['power', 'disk-slow'],
   takes: [12, 6],
   steps: async (bank) => `the balances were read after each of 3 power cuts${await crashes(bank, 'power')}`,
+});
+
+const tornWrite = scenario({
+  name: 'torn-write',
+  about: 'The power fails in the middle of a write, several times. The service then saves more, and restarts again.',
+  needs: [needsPromise('repairsTornWrites')],
+  nemeses: ['torn-write', 'power', 'kill'],
+  takes: [15, 5],
+  async steps(bank) {
+    // Without a log, only snapshots write to the disk.
+    const snapshots = randomHook(bank, 'snapshot').map((perform) => ({ perform, pause: () => milliseconds(5) }));
+    const proof = await tearWrites(bank, async (nemesis) => {
+      await bank.save();
+      const cut = await bank.underLoad(() =>
+        alongside(bank, snapshots, () => bank.tryInject(nemesis, { target: 'all' })),
+      );
+      await cut?.heal();
+      await bank.readBack();
+    });
+    await bank.save();
+    await (await bank.inject('kill', { target: 'all' })).heal();
+    await bank.readBack();
+    return `${proof}, and the balances were read after each`;
+  },
 });
 
 const diskFills = scenario({
@@ -88,7 +119,12 @@ const fileTruncated = scenario({
   needs: [needsPromise('detectsDamageIn')],
   nemeses: ['cut-short'],
   takes: [8, 6],
-  steps: (bank) => damageFiles(bank, 'cut-short', [{ bytes: 30 }, { bytes: 2 ** 30 }, { bytes: 150 }]),
+  steps: (bank) =>
+    damageFiles(bank, 'cut-short', [
+      { bytes: bank.vary(30, 19, 45) },
+      { bytes: 2 ** 30 },
+      { bytes: bank.vary(150, 1, 90) },
+    ]),
 });
 
 const restored = scenario({
@@ -101,16 +137,29 @@ const restored = scenario({
     for (let round = 0; round < 3; round++) {
       // The first snapshot lacks most accounts, which exposes a restore that only overwrites.
       await (round === 0 ? completeHook(bank, 'snapshot') : bank.save());
-      await bank.fill(20);
-      const outcome = await bank.hook({ action: 'restore', input: null, node: bank.clientNodes[0] ?? '' });
-      if (outcome.type !== 'ok') bank.giveUp(`the hook \`restore\` failed (${outcome.error})`);
-      await bank.readBack();
+      await restoreAfterTransfers(bank);
     }
     return 'the balances were read after each of 3 restores';
   },
 });
 
-export const scenarios = [readDuringTransfers, allKilled, powerLoss, diskFills, bitsFlipped, fileTruncated, restored];
+export const scenarios = [
+  readDuringTransfers,
+  allKilled,
+  powerLoss,
+  diskFills,
+  bitsFlipped,
+  fileTruncated,
+  restored,
+  tornWrite,
+];
+
+export async function restoreAfterTransfers(bank: Bank): Promise<void> {
+  await bank.fill(bank.vary(20, 10, 15));
+  const outcome = await bank.hook({ action: 'restore', input: null, node: bank.clientNodes[0] ?? '' });
+  if (outcome.type !== 'ok') bank.giveUp(`the hook \`restore\` failed (${outcome.error})`);
+  await bank.readBack();
+}
 
 async function crashes(bank: Bank, nemesis: string): Promise<string> {
   const { save, underLoad, readBack, interval } = bank;

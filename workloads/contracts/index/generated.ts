@@ -1,0 +1,48 @@
+/** The generated history of a table with an index. */
+
+import { milliseconds } from '../../../harness/core/model/define.ts';
+import { onEach, survivedCrashes } from '../parts/generated/faults.ts';
+import { generate, turnsOn } from '../parts/generated/generate.ts';
+import { randomHook } from '../parts/hooks.ts';
+import { rows, scenario } from './table.ts';
+
+const shares = { searches: 0.15, reads: 0.1, hotRows: 0.7, roundsWithRebuilds: 0.4 };
+const hotRows = rows.slice(0, 4);
+
+export const generated = scenario({
+  name: 'generated',
+  about:
+    'Thousands of writes, deletes, reads and searches, on most seeds with hot rows. Rebuilds and the crashes that a write survives come at random, on all nodes and on each alone.',
+  nemeses: survivedCrashes,
+  takes: () => 0,
+  steps(table) {
+    const { random, promises, service, ask } = table;
+    const hasHotRows = turnsOn(random);
+    const countsUp = turnsOn(random);
+    const deleteShare = turnsOn(random) ? random.pick([0.1, 0.3, 0.6]) : 0;
+    let position = 0;
+    function nextKey(): string {
+      if (hasHotRows && random.chance(shares.hotRows)) return random.pick(hotRows);
+      return countsUp ? (rows[position++ % rows.length] as string) : random.pick(rows);
+    }
+    // A rebuild repairs the index, so the opening burst and most rounds have none.
+    let mayRebuild = false;
+    return generate(table, {
+      operate() {
+        if (random.chance(shares.searches)) return ask(random.pick(table.searches));
+        if (random.chance(shares.reads)) return ask({ action: 'read', key: random.pick(rows), input: null });
+        return table.change(nextKey(), deleteShare);
+      },
+      rate: 100,
+      faults: onEach(table, survivedCrashes(promises), ['all', ...(service.nodes.length > 1 ? service.nodes : [])]),
+      hooks: randomHook(table, 'rebuild').map((rebuild) => async () => mayRebuild && rebuild()),
+      reactsWithin: milliseconds(service.nodes.length > 1 ? 1000 : 300),
+      async verify() {
+        await table.finishRebuild();
+        await table.compare();
+        await table.succeed(table.newWrite(nextKey()));
+        mayRebuild = random.chance(shares.roundsWithRebuilds);
+      },
+    });
+  },
+});

@@ -1,0 +1,94 @@
+/**
+ * An index is another way to read its table. A search returns exactly the rows that match, each once, at the latest after `lag`.
+ * The table itself returns the last acknowledged write.
+ *
+ * This history fails with `stale-entry`:
+ *
+ *     write k = 1  ok
+ *     write k = 2  ok
+ *     find 1       [k]
+ */
+
+import { formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
+import type { History, Nanos, Operation } from '../../../harness/core/model/types.ts';
+import { abstained, type Checker, invalid, valid } from '../../../harness/core/model/verdict.ts';
+import type { Given } from '../parts/definition.ts';
+import { endOf, injected, isOk } from '../parts/history.ts';
+import { callsOf, hasSucceeded } from '../parts/hooks.ts';
+import { limit, transitMargin } from '../parts/limits.ts';
+import { recoveryTime } from '../parts/restarts.ts';
+import { freshReads, writtenValues } from '../parts/rows/reads.ts';
+import { countWhile, runningMax } from '../parts/sorted.ts';
+import { mismatchesOf } from './mismatches.ts';
+import type { Promises } from './options.ts';
+
+export const model = ({ promises, service }: Pick<Given<Promises>, 'promises' | 'service'>): Checker[] => [
+  entries(promises),
+  ...(promises.lag > 0 ? [indexLag(promises, recoveryTime(service))] : []),
+  writtenValues,
+  freshReads,
+];
+
+const name = 'entries';
+
+export const entries = (promises: Promises): Checker => ({
+  name,
+  check(history) {
+    const searches = searchesOf(history, promises);
+    if (searches.length === 0) return abstained(name, 'no search succeeded');
+    const anomalies = mismatchesOf(history, searches)
+      .filter(({ kind }) => promises.lag === 0 || kind === 'Phantom')
+      .slice(0, 5)
+      .map(({ kind, seen, key, search, operations }) => ({
+        name: `${kind.toLowerCase()}-entry`,
+        because: `${kind} entry: ${seen}.`,
+        keys: [key],
+        operations,
+        at: endOf(search),
+      }));
+    if (anomalies[0] !== undefined) return invalid(name, anomalies, anomalies[0].because);
+    const outcome = promises.lag === 0 ? 'agreed with the table' : 'returned only rows that had matched at some time';
+    return valid(name, `every search ${outcome} (${formatCount(searches.length)} in all)`);
+  },
+});
+
+/** @param recovery the time to catch up after a crash */
+export const indexLag = (promises: Promises, recovery: Nanos): Checker =>
+  limit({
+    promise: 'lag',
+    atMost: promises.lag,
+    margin: transitMargin,
+    unit: 'time',
+    anomaly: 'stale-index',
+    measure(history) {
+      const crashes = injected(history, 'kill', 'power', 'torn-write', 'disk-slow');
+      const rebuilds = promises.searchableDuringRebuild ? [] : callsOf(history, 'rebuild');
+      const pauses = [...rebuilds, ...crashes.map(({ from, until }) => ({ from, until: until + recovery }))];
+      const pausedUntil = runningMax(
+        pauses.toSorted((a, b) => a.from - b.from),
+        ({ until }) => until,
+      );
+      const lags = mismatchesOf(history, searchesOf(history, promises)).map(({ since, search, seen, operations }) => {
+        const from = Math.max(
+          since,
+          pausedUntil((pause) => pause.from <= endOf(search)),
+        );
+        const to = search.calledAt;
+        return { value: to - from, from, to, operations, seen: `after ${formatDuration(to - since)}, ${seen}` };
+      });
+      return [
+        { value: 0, from: 0, to: 0, seen: 'no search was behind the table, apart from crashes and rebuilds' },
+        ...lags,
+      ];
+    },
+  });
+
+/** An interrupted rebuild lasts until the next one succeeds. */
+function searchesOf(history: History, { searchableDuringRebuild }: Promises): Operation[] {
+  const rebuilds = searchableDuringRebuild ? [] : callsOf(history, 'rebuild');
+  return history.operations.filter((one) => {
+    if (!['find', 'range'].includes(one.action) || !isOk(one)) return false;
+    const last = rebuilds[countWhile(rebuilds, ({ from }) => from < endOf(one)) - 1];
+    return last === undefined || (hasSucceeded(last) && last.until <= one.calledAt);
+  });
+}

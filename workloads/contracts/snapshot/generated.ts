@@ -1,0 +1,52 @@
+/** The generated history of a store with snapshots. */
+
+import { milliseconds } from '../../../harness/core/model/define.ts';
+import type { Invocation } from '../../../harness/core/model/types.ts';
+import { onEach, survivedCrashes } from '../parts/generated/faults.ts';
+import { generate, turnsOn } from '../parts/generated/generate.ts';
+import { randomHook } from '../parts/hooks.ts';
+import { killingEachTier } from '../parts/pipeline.ts';
+import { randomTransfer, read, scenario } from './bank.ts';
+import { payees, payers } from './comparisons.ts';
+import { restoreAfterTransfers } from './scenarios.ts';
+
+const readShare = 0.1;
+/** The other accounts rest for long enough that a compaction has to move them. */
+const hot = { accounts: 3, share: 0.9 };
+
+export const generated = scenario({
+  name: 'generated',
+  about:
+    'Thousands of transfers and reads, on most seeds with hot accounts. Snapshots and the crashes that the state survives come at random, and a restore at the end.',
+  nemeses: survivedCrashes,
+  takes: [0, 0],
+  async steps(bank) {
+    const { random, promises, clientNodes } = bank;
+    const hasHotAccounts = turnsOn(random);
+    function next(): Invocation {
+      if (random.chance(readShare)) return read;
+      if (!hasHotAccounts || !random.chance(hot.share)) return randomTransfer(random);
+      return randomTransfer(random, payers.slice(0, hot.accounts), payees.slice(0, hot.accounts));
+    }
+    const proof = await generate(bank, {
+      operate: () => bank.send({ ...next(), node: random.pick(clientNodes) }),
+      rate: 100,
+      faults: [
+        ...onEach(bank, survivedCrashes(promises), ['all']),
+        // Nodes that go back to their snapshot alone would no longer fit the others.
+        ...(promises.loses === 'nothing' ? killingEachTier(bank) : []),
+      ],
+      hooks: randomHook(bank, 'snapshot'),
+      reactsWithin: milliseconds(300),
+      async verify() {
+        await bank.readBack();
+        await bank.fill(1);
+      },
+    });
+    if (!bank.has('restore')) return proof;
+    // Nothing is promised about a restore during transfers or crashes.
+    await bank.save();
+    await restoreAfterTransfers(bank);
+    return `${proof}; then a restore`;
+  },
+});
