@@ -3,7 +3,7 @@ import { type Draft, event, fault, historyOf, info, note, ok } from '../../check
 import { hookOutcomeNote } from '../../harness/core/model/steps.ts';
 import type { History, JsonObject } from '../../harness/core/model/types.ts';
 import { events } from '../../targets/mechanisms/events/patterns.ts';
-import { deliversInTime, keepsDelivery } from '../../workloads/contracts/events/checkers.ts';
+import { deliversInTime, keepsDelivery } from '../../workloads/contracts/events/model.ts';
 import type { Promises } from '../../workloads/contracts/events/options.ts';
 import { exchange, itFinds, outcomeOf } from './traffic.fixture.ts';
 

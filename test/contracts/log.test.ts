@@ -3,8 +3,9 @@ import { detect, flawsOf } from '../../bench/contracts/detect.ts';
 import { type Draft, fail, fault, historyOf, info, names, ok } from '../../checkers/lib/history.fixture.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
 import { log } from '../../targets/mechanisms/log/patterns.ts';
-import { lossPerBitFlip, oneSequence } from '../../workloads/contracts/log/checkers.ts';
+import { lossPerBitFlip } from '../../workloads/contracts/log/losses.ts';
 import type { Promises } from '../../workloads/contracts/log/options.ts';
+import { oneSequence } from '../../workloads/contracts/log/sequence.ts';
 
 type Step = string | ((at: number) => Draft);
 
@@ -73,7 +74,7 @@ describe('the contract log', () => {
     expect(verdicts).toEqual(['valid', 'valid', 'invalid']);
   });
 
-  it('is inconclusive if nothing was read', () => expect(check([a, page(1, {})]).valid).toBe('unknown'));
+  it('abstains if nothing was read', () => expect(check([a, page(1, {})]).abstained).toBe(true));
 
   it('passes logs with gaps, short pages, retention and a tail that a crash removes', () => {
     for (let seed = 1; seed <= 100; seed++) {

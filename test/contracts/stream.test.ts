@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type Draft, fault, historyOf, info, ok } from '../../checkers/lib/history.fixture.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
 import { stream } from '../../targets/mechanisms/stream/patterns.ts';
-import { countsEvents, emitsInTime } from '../../workloads/contracts/stream/checkers.ts';
+import { countsEvents, emitsInTime } from '../../workloads/contracts/stream/model.ts';
 import type { Promises } from '../../workloads/contracts/stream/options.ts';
 import { itFinds, outcomeOf } from './traffic.fixture.ts';
 

@@ -6,10 +6,15 @@ import { mistake } from '../../../harness/service/mistakes.ts';
 import { contractOf } from '../parts/contract.ts';
 import type { ContractDefinition, FunctionRule, Given } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
+import { generatedPattern } from '../parts/generated/pattern.ts';
 import { namesIn } from '../parts/keys.ts';
-import { nodesNamed } from '../parts/validation.ts';
+import { survivesPowerLoss } from '../parts/promises.ts';
+import { nodesNamed, requireNeeds } from '../parts/validation.ts';
 import { cards } from './cards.ts';
+import { generated } from './generated.ts';
+import { model } from './model.ts';
 import { type EventsOptions, type Promises, promises } from './options.ts';
+import { recover } from './scenario.ts';
 import { acknowledgementLost, eventDelayed, eventLoss } from './scenarios.ts';
 
 /**
@@ -54,10 +59,13 @@ export const definition: ContractDefinition<Promises> = {
   hooks: { replay: {} },
   timeout: () => seconds(3),
   validate,
+  model,
+  recover,
   patterns: [
     { ...cards.eventLoss, symptoms: ['lost-event'], scenarios: eventLoss },
     { ...cards.duplication, symptoms: ['duplicate-effect'], scenarios: [acknowledgementLost] },
     { ...cards.reordering, symptoms: ['reordered-events'], scenarios: [eventDelayed] },
+    generatedPattern('events', generated),
   ],
   skeleton: {
     fields: `stubs: { sink: { as: 'sink' } }, // a host that the consumer calls with each event's ID
@@ -79,7 +87,9 @@ implements: events({
   },
 };
 
-function validate({ promises: promised, service, has }: Given<Promises>): void {
+function validate(given: Given<Promises>): void {
+  requireNeeds('events', given, { repairsTornWrites: [survivesPowerLoss] });
+  const { promises: promised, service, has } = given;
   const { consumers, dependency, delivery, skipsPoison, rebuilds, survives } = promised;
   nodesNamed(service, 'consumers', consumers);
   if (dependency !== undefined) stubsOf(service, 'dependency', dependency);

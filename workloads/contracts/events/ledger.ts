@@ -4,12 +4,16 @@ import { hookFault } from '../../../harness/core/model/steps.ts';
 import type { History, Json, Nanos, Operation } from '../../../harness/core/model/types.ts';
 import type { Given } from '../parts/definition.ts';
 import { requestsTo, wasHeld, wasTaken } from '../parts/dependency.ts';
-import { injected, isOk, successesOf } from '../parts/history.ts';
+import { type Injected, injected, isOk, successesOf } from '../parts/history.ts';
 import { namesIn } from '../parts/keys.ts';
-import { waitsOf } from '../parts/pipeline.ts';
+import { isPoisoning, waitsOf } from '../parts/pipeline.ts';
+import { recoveryTime } from '../parts/restarts.ts';
+import { maxOf } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
 
 export type Setup = Pick<Given<Promises>, 'promises' | 'has'> & { readonly recovery: Nanos };
+
+export const setupOf = (given: Given<Promises>): Setup => ({ ...given, recovery: recoveryTime(given.service) });
 
 /** The key of events that may be lost, because no consumer may have subscribed yet. */
 export const warmUpKey = 'k0';
@@ -30,12 +34,15 @@ interface Effects {
 
 export const idsIn = (read: Operation | undefined): readonly Json[] => (read?.completion.output ?? []) as Json[];
 
+/** The replays and wipes, after which all events take effect again. */
+export const resetsOf = (history: History): Injected[] => injected(history, hookFault, 'wipe');
+
 export function ledgerOf(history: History, { promises, has, recovery }: Setup, now = history.endedAt) {
-  const resetAt = injected(history, hookFault, 'wipe').at(-1)?.from ?? 0;
+  const resetAt = resetsOf(history).at(-1)?.from ?? 0;
   const seen = has('effects') ? fromReads(history, resetAt) : fromStub(history, promises, resetAt, now);
   const [parked, changes] = ['deadLetters', 'committed'].map((action) => successesOf(history, action).at(-1));
-  const isPoison = ({ action, input }: Operation): boolean =>
-    action === 'poison' || history.faults.some(({ options }) => options.status === 400 && options.contains === input);
+  const poisoned = history.faults.filter(isPoisoning).map(({ options }) => options.contains);
+  const isPoison = ({ action, input }: Operation): boolean => action === 'poison' || poisoned.includes(input);
   const published = history.operations.filter(
     ({ action, key }) => ['publish', 'poison'].includes(action) && key !== warmUpKey,
   );
@@ -43,10 +50,10 @@ export function ledgerOf(history: History, { promises, has, recovery }: Setup, n
   const owed = published.filter(
     (one) => (isOk(one) || committed.has(one.input)) && (has('deadLetters') || !isPoison(one)),
   );
-  const activeAt = Math.max(
+  const activeAt = maxOf([
     ...published.map(({ returnedAt = now }) => returnedAt),
     ...[...seen.arrivals.values()].map(({ by }) => by),
-  );
+  ]);
   const seenAt = Math.min(seen.seenAt, has('deadLetters') ? (parked?.calledAt ?? 0) : now);
   const { waitOf, isOverdue } = waitsOf(
     history,
@@ -58,6 +65,7 @@ export function ledgerOf(history: History, { promises, has, recovery }: Setup, n
     published,
     owed,
     waitOf,
+    isPoison,
     wasReset: resetAt > 0,
     deadLetters: idsIn(parked).length,
     missing: owed.filter(({ input }) => !done.has(input)),

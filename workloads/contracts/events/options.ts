@@ -5,10 +5,10 @@ import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall, WithHooks } from '../parts/client.ts';
 import { dependency } from '../parts/dependency.ts';
 import { delivery } from '../parts/pipeline.ts';
-import { duration, flag, nodeNames, type Survives, survives } from '../parts/promises.ts';
+import { diskPromises, duration, flag, nodeNames, type Survives, survives, type WithDisk } from '../parts/promises.ts';
 
 /** The promises, operations and hooks of `events`. */
-export interface EventsOptions extends WithHooks<EventsHooks> {
+export interface EventsOptions extends WithHooks<EventsHooks>, WithDisk {
   /** The nodes or services that handle the events, such as `['worker']`. */
   readonly consumers: readonly string[];
   /** The stub that a consumer calls with the ID of each event, such as `'mail'` or `'mail POST /send'`. Without `effects`, that call is the effect. */
@@ -29,7 +29,7 @@ export interface EventsOptions extends WithHooks<EventsHooks> {
 }
 
 interface EventsClient {
-  /** Publishes an event about `key`. `input` is its ID, such as `event0001`. */
+  /** Publishes an event about `key`. `input` is its ID, such as `event0001`. Late in a long run, it has nine digits. */
   publish(call: ContractCall<string>): Promise<unknown>;
   /** Returns one item for each effect of all consumers, oldest first: the event's ID, or a row that contains it. Required without `dependency`. */
   effects?(call: ContractCall): Promise<readonly unknown[]>;
@@ -52,6 +52,7 @@ export const promises = z.object({
   delivery,
   deliversWithin: duration,
   survives,
+  ...diskPromises,
   ordered: flag.optional(),
   skipsPoison: flag.optional(),
   rebuilds: flag.optional(),

@@ -1,19 +1,20 @@
-/** What all event scenarios share: producers, a way to hold an event at the stub, and the wait for the effects. */
+/** What all event scenarios share: producers, the wait for the effects, and the recovery. */
 
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
-import type { InjectedFault, StepControls } from '../../../harness/core/model/steps.ts';
+import type { RecoveryControls, StepControls } from '../../../harness/core/model/steps.ts';
 import type { Json, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import { Refusal } from '../../../harness/core/util/errors.ts';
 import type { Given, ScenarioDefinition } from '../parts/definition.ts';
-import { type Dependency, degrade, nameOf, requestsTo } from '../parts/dependency.ts';
-import { isOk } from '../parts/history.ts';
-import { createNames, withKey } from '../parts/keys.ts';
-import { accepting202, takeDown } from '../parts/pipeline.ts';
-import { recoveryTime } from '../parts/restarts.ts';
+import { nameOf, requestsTo } from '../parts/dependency.ts';
+import { isOk, successesOf } from '../parts/history.ts';
+import { countUpTo, createNames, withKey } from '../parts/keys.ts';
+import { accepting202, mustResume, requireRunning } from '../parts/pipeline.ts';
+import { hasWorked, recoveryTime } from '../parts/restarts.ts';
+import { maxOf } from '../parts/sorted.ts';
 import { tryOut } from '../parts/try-out.ts';
 import { nodesNamed } from '../parts/validation.ts';
-import { deliversInTime, keepsDelivery } from './checkers.ts';
-import { idsIn, ledgerOf, type Setup, warmUpKey } from './ledger.ts';
+import { idsIn, ledgerOf, setupOf, warmUpKey } from './ledger.ts';
+import { keepsDelivery } from './model.ts';
 import type { Promises } from './options.ts';
 
 export type Bus = ReturnType<typeof busOf>;
@@ -31,7 +32,7 @@ export const scenario = ({ rounds, nemeses, steps, ...rest }: EventsScenario): S
     duration: seconds(1) + rounds * (seconds(2) + given.promises.deliversWithin),
     nemeses: ['kill', ...(given.promises.dependency ? ['dependency'] : []), ...(nemeses?.(given.promises) ?? [])],
     adapt: accepting202('publish', 'poison', 'replay'),
-    checkers: [keepsDelivery(setupOf(given)), deliversInTime(setupOf(given))],
+    shows: ['delivery', 'deliversWithin'],
     async steps(controls) {
       const bus = busOf(controls, given);
       await warmUp(bus);
@@ -40,9 +41,29 @@ export const scenario = ({ rounds, nemeses, steps, ...rest }: EventsScenario): S
   }),
 });
 
-const setupOf = (given: Given<Promises>): Setup => ({ ...given, recovery: recoveryTime(given.service) });
+export async function recover(controls: RecoveryControls, given: Given<Promises>): Promise<void> {
+  const { soFar, mustServe } = controls;
+  const { promises, service } = given;
+  const bus = busOf(controls, given);
+  const beforeResets = ledgerOf({ ...soFar(), faults: [] }, setupOf(given));
+  if (beforeResets.arrivals.size === 0 || !bus.reads.every((action) => hasWorked(soFar(), action))) return;
+  if (keepsDelivery(setupOf(given)).check(soFar()).valid === 'invalid') bus.giveUp('the effects were already wrong');
+  for (const action of bus.reads) await mustServe(() => ({ action, input: null }));
+  await bus.catchUp();
+  const fresh: Operation[] = [];
+  const limit = recoveryTime(service) + promises.deliversWithin;
+  await mustResume(controls, { work: 'the handling of events', nodes: bus.consumers, limit }, async () => {
+    for (const key of keys) {
+      const node = bus.producerOf(key);
+      const hasPublished = successesOf(soFar(), 'publish').some((one) => one.node === node);
+      if (hasPublished) fresh.push(await mustServe(() => ({ action: 'publish', key, input: bus.newId(), node })));
+    }
+    await bus.catchUp();
+    return fresh.length === 0 || bus.within(seconds(1), () => bus.handlesAny(fresh));
+  });
+}
 
-const keys = ['k1', 'k2', 'k3', 'k4'];
+export const keys = ['k1', 'k2', 'k3', 'k4'];
 
 function busOf(controls: StepControls, given: Given<Promises>) {
   const { send, sleep, soFar, now, until, within, giveUp, clientNodes } = controls;
@@ -50,40 +71,54 @@ function busOf(controls: StepControls, given: Given<Promises>) {
   const consumers = nodesNamed(service, 'consumers', promises.consumers);
   const reads = ['effects', 'deadLetters', 'committed'].filter(has);
   const patience = seconds(20) + promises.deliversWithin;
-  const newId = createNames('event');
+  const usedIds = soFar().operations.flatMap(({ input }) => (typeof input === 'string' ? countUpTo(input) : []));
+  const newId = createNames('event', maxOf([0, ...usedIds]));
+  const mayLose = promises.delivery === 'at-most-once';
   const ledger = () => ledgerOf(soFar(), setupOf(given), now());
   const requestsWith = (id: Json, since = 0) =>
     promises.dependency ? withKey(requestsTo(soFar(), promises.dependency, since), String(id)) : [];
   /** A key keeps its producer, because two outboxes have no common order. */
+  const producerOf = (key: string): NodeId => clientNodes[Number(key.slice(1)) % clientNodes.length] as NodeId;
   const publish = (key = 'k1', input = newId(), action = 'publish'): Promise<Operation> =>
-    send({ action, key, input, node: clientNodes[Number(key.slice(1)) % clientNodes.length] as NodeId });
+    send({ action, key, input, node: producerOf(key) });
   const publishToAll = (): Promise<Operation[]> => Promise.all(keys.map((key) => publish(key)));
   async function look(): Promise<ReturnType<typeof ledger>> {
     await sleep(milliseconds(150));
     for (const action of reads) await send({ action, input: null });
     return ledger();
   }
+  async function handlesAny(events: readonly Operation[]): Promise<boolean> {
+    const { arrivals } = await look();
+    return events.some(({ input }) => arrivals.has(input));
+  }
+  /** Waits until no event is owed, for as long as the backlog shrinks. It publishes nothing. */
+  async function catchUp(): Promise<void> {
+    const startedAt = now();
+    for (let backlog = Number.POSITIVE_INFINITY; backlog > 0; ) {
+      const before = backlog;
+      const isDone = await within(recoveryTime(service) + 4 * patience, async () => {
+        const { missing, phantoms, hasSettled } = await look();
+        backlog = mayLose ? 0 : missing.length + phantoms.length;
+        if (backlog === 0) return true;
+        if (hasSettled(seconds(1))) giveUp('events stayed unhandled');
+        requireRunning(controls, consumers);
+        // Each read has all effects, so a long wait must not make many.
+        if (controls.isVaried) await sleep(Math.min(seconds(1), (now() - startedAt) / 8));
+        return false;
+      });
+      if (!isDone && backlog >= before) giveUp('the consumers did not catch up');
+    }
+  }
   /** Waits until the consumers handle new events, and no old one is owed. */
   async function drain(): Promise<void> {
-    const mayLose = promises.delivery === 'at-most-once';
     const fresh: Operation[] = [];
-    const isWorking = async (): Promise<boolean> => {
-      const { arrivals } = await look();
-      return fresh.some(({ input }) => arrivals.has(input));
-    };
-    await until(patience, 'no new event got through', async () => {
+    await until(Math.max(patience, recoveryTime(service)), 'no new event got through', async () => {
+      requireRunning(controls, clientNodes);
       fresh.push(...(await publishToAll()));
-      return (!mayLose && fresh.some(isOk)) || within(seconds(1), isWorking);
+      return (!mayLose && fresh.some(isOk)) || within(seconds(1), () => handlesAny(fresh));
     });
-    await until(recoveryTime(service) + 4 * patience, 'the consumers did not catch up', async () => {
-      const { missing, phantoms, hasSettled } = await look();
-      return (
-        mayLose ||
-        missing.length + phantoms.length === 0 ||
-        (hasSettled(seconds(1)) && giveUp('events stayed unhandled'))
-      );
-    });
-    if (!(await isWorking())) giveUp('every new event became a dead letter');
+    await catchUp();
+    if (!(await handlesAny(fresh))) giveUp('every new event became a dead letter');
   }
   return {
     ...controls,
@@ -96,45 +131,16 @@ function busOf(controls: StepControls, given: Given<Promises>) {
     requestsWith,
     publish,
     publishToAll,
+    producerOf,
     look,
+    handlesAny,
+    catchUp,
     drain,
     /** Also waits for repeats, which no missing effect announces. */
     async drainRepeats(): Promise<void> {
       await drain();
       await sleep(promises.deliversWithin);
       await drain();
-    },
-    /** Resolves when a consumer waits for the stub with the event. @param start makes a consumer get the event */
-    async hold(failure: 'hang' | 'hang-reply', id = newId(), start = (): unknown => publish('k1', id)) {
-      const fault = await degrade(controls, promises.dependency as Dependency, { failure, contains: id });
-      const open = () => requestsWith(id, fault.since).filter(({ outcome }) => outcome === undefined);
-      await start();
-      const { from } = await until(patience, `${id} did not reach the stub`, () => open()[0]);
-      /** Takes the consumer down, and only then lets the stub answer. Resolves when the consumer is back. */
-      async function interrupt(nemesis = 'kill'): Promise<void> {
-        const holder = open()[0]?.from ?? giveUp(`${from} stopped waiting for the stub too soon: raise its timeout`);
-        const down = await takeDown(controls, nemesis, [holder]);
-        await until(patience, 'the held request was not closed', () => open().every((one) => one.from !== holder));
-        await fault.heal();
-        await down.heal();
-      }
-      return { id, from, interrupt, release: () => fault.heal() };
-    },
-    /** Publishes events of all keys from before the fault until it is in place. */
-    async amidEvents(inject: () => Promise<InjectedFault>): Promise<InjectedFault> {
-      const first = [...(await publishToAll()), ...(await publishToAll())];
-      if (!first.some(isOk)) giveUp('no event was acknowledged just before the fault');
-      let isInPlace = false;
-      const producing = keys.map(async (key) => {
-        // The pauses grow, so that a slow injection leaves no long backlog.
-        for (let sent = 0; !isInPlace; await sleep(milliseconds((sent++) ** 2 / 4))) await publish(key);
-      });
-      await sleep(milliseconds(controls.random.int(5, 25)));
-      const fault = await inject().finally(() => {
-        isInPlace = true;
-      });
-      await Promise.all(producing);
-      return fault;
     },
   };
 }

@@ -8,6 +8,8 @@ import { isOk } from '../parts/history.ts';
 import { noiseOf } from '../parts/limits.ts';
 import { backendsOf, mute, takeDown } from '../parts/pipeline.ts';
 import { survivesKill, worstCrash } from '../parts/promises.ts';
+import { amidEvents, hold } from './faults.ts';
+import { outages } from './outages.ts';
 import { type Bus, scenario } from './scenario.ts';
 
 const consumerKilled = scenario({
@@ -17,15 +19,16 @@ const consumerKilled = scenario({
   rounds: 3,
   nemeses: () => ['stop'],
   async steps(bus) {
-    const held = bus.promises.dependency && (await bus.hold('hang'));
+    const held = bus.promises.dependency && (await hold(bus, 'hang'));
     if (held) {
       // Time for a periodic commit of offsets, or for the acknowledgement of a later event that covers this one.
       await bus.publishToAll();
-      await bus.sleep(seconds(1));
+      await bus.sleep(seconds(bus.vary(1, 1.2, 1.4)));
       await held.interrupt();
       await bus.drain();
     }
-    for (const nemesis of held ? ['stop', 'kill'] : ['kill', 'stop', 'kill']) await restartAmidEvents(bus, nemesis);
+    for (const nemesis of held ? bus.vary(['stop', 'kill'], ['kill', 'stop']) : ['kill', 'stop', 'kill'])
+      await restartAmidEvents(bus, nemesis);
     const proof = 'the consumers were stopped and killed while events were published';
     return held
       ? `${held.from} was killed while it handled ${held.id}; then ${proof}`
@@ -78,8 +81,8 @@ const brokerDown = scenario({
       await down.heal();
       await bus.drain();
     }
-    const held = promises.dependency && (await bus.hold('hang'));
-    const outage = await bus.amidEvents(() => bus.inject(worstCrash(promises.survives), { target: 'all' }));
+    const held = promises.dependency && (await hold(bus, 'hang'));
+    const outage = await amidEvents(bus, () => bus.inject(worstCrash(promises.survives), { target: 'all' }));
     if (held)
       await bus.within(seconds(5), () => bus.requestsWith(held.id).every(({ outcome }) => outcome !== undefined));
     await held?.release();
@@ -97,38 +100,25 @@ const replayInterrupted = scenario({
   needs: [needsHook('replay')],
   rounds: 3,
   async steps(bus) {
-    const replay = (): Promise<Completion> =>
-      bus.hook({ action: 'replay', input: null, node: bus.clientNodes[0] as NodeId });
-    const replayOrGiveUp = async (): Promise<void> => {
-      const outcome = await replay();
-      if (outcome.type !== 'ok') bus.giveUp(`the hook \`replay\` did not succeed (${outcome.error})`);
-    };
-    /** An effect comes before its acknowledgement, and a replay may leave out the events that are still being handled. */
-    const finish = async (): Promise<void> => {
-      await bus.drain();
-      const from = bus.now();
-      await bus.sleep(seconds(1) + bus.promises.deliversWithin);
-      await bus.sleep(noiseOf(bus.soFar(), { from, to: bus.now() }));
-    };
-    for (let round = 0; round < 5; round++) await bus.publishToAll();
-    await finish();
+    for (let left = bus.vary(5, 7, 10); left > 0; left--) await bus.publishToAll();
+    await finish(bus);
     const since = bus.now();
     // A hook that throws shows before the fault.
-    await replayOrGiveUp();
-    await finish();
+    await replayOrGiveUp(bus);
+    await finish(bus);
     const { effects } = await bus.look();
     const middle = String(effects[effects.length >> 1]);
     // Many consumers leave out their calls during a replay.
     if (bus.requestsWith(middle, since).length === 0) {
-      await replayOrGiveUp();
+      await replayOrGiveUp(bus);
       await (await takeDown(bus, 'kill', bus.consumers)).heal();
       await bus.drain();
       return 'the consumers were killed right after `replay` returned (only a call to `dependency` could show that the replay was still running)';
     }
     const calls: Promise<Completion>[] = [];
-    const held = await bus.hold('hang', middle, () => calls.push(replay()));
+    const held = await hold(bus, 'hang', middle, () => calls.push(replay(bus)));
     await held.interrupt();
-    if ((await calls[0])?.type !== 'ok') await replayOrGiveUp();
+    if ((await calls[0])?.type !== 'ok') await replayOrGiveUp(bus);
     await bus.drain();
     return `${held.from} was killed while it replayed ${held.id}`;
   },
@@ -148,7 +138,7 @@ const consumerWiped = scenario({
   },
 });
 
-export const eventLoss = [consumerKilled, handlerFails, brokerDown, replayInterrupted, consumerWiped];
+export const eventLoss = [consumerKilled, handlerFails, brokerDown, replayInterrupted, consumerWiped, ...outages];
 
 export const acknowledgementLost = scenario({
   name: 'acknowledgement-lost',
@@ -160,20 +150,20 @@ export const acknowledgementLost = scenario({
     const { consumers, promises, has } = bus;
     const proofs: string[] = [];
     if (promises.dependency) {
-      const held = await bus.hold('hang-reply');
+      const held = await hold(bus, 'hang-reply');
       await held.interrupt();
       proofs.push(`${held.from} was killed after the stub had taken ${held.id}`);
     }
     if (promises.dependency && has('effects')) {
       await bus.drain();
       // A second consumer may get the event before the first has recorded it.
-      const held = await bus.hold('hang-reply');
+      const held = await hold(bus, 'hang-reply');
       await bus.sleep(promises.deliversWithin);
       await held.release();
     }
     for (const backend of has('effects') ? backendsOf(bus, consumers) : []) {
       await bus.drain();
-      const cut = await bus.amidEvents(() => mute(bus, consumers, backend));
+      const cut = await amidEvents(bus, () => mute(bus, consumers, backend));
       await bus.publishToAll();
       await bus.sleep(milliseconds(500));
       const down = await takeDown(bus, 'kill', consumers);
@@ -197,8 +187,8 @@ export const eventDelayed = scenario({
     const { dependency } = bus.promises;
     const proofs: string[] = [];
     if (dependency) {
-      const held = await bus.hold('hang');
-      for (let later = 0; later < 3; later++) await bus.publish();
+      const held = await hold(bus, 'hang');
+      for (let left = bus.vary(3, 5, 8); left > 0; left--) await bus.publish();
       await bus.sleep(seconds(1));
       await held.release();
       await bus.drain();
@@ -209,8 +199,24 @@ export const eventDelayed = scenario({
   },
 });
 
+const replay = ({ hook, clientNodes }: Bus): Promise<Completion> =>
+  hook({ action: 'replay', input: null, node: clientNodes[0] as NodeId });
+
+export async function replayOrGiveUp(bus: Bus): Promise<void> {
+  const outcome = await replay(bus);
+  if (outcome.type !== 'ok') bus.giveUp(`the hook \`replay\` did not succeed (${outcome.error})`);
+}
+
+/** An effect comes before its acknowledgement, and a replay may leave out the events that are still being handled. */
+export async function finish(bus: Bus): Promise<void> {
+  await bus.drain();
+  const from = bus.now();
+  await bus.sleep(seconds(1) + bus.promises.deliversWithin);
+  await bus.sleep(noiseOf(bus.soFar(), { from, to: bus.now() }));
+}
+
 async function restartAmidEvents(bus: Bus, nemesis: string): Promise<void> {
-  const down = await bus.amidEvents(() => takeDown(bus, nemesis, bus.consumers));
+  const down = await amidEvents(bus, () => takeDown(bus, nemesis, bus.consumers));
   await bus.publishToAll();
   await down.heal();
   // These may overtake the events that wait for their redelivery.
@@ -220,7 +226,7 @@ async function restartAmidEvents(bus: Bus, nemesis: string): Promise<void> {
 
 /** A consumer may take its own timeout for a success. */
 async function outwait(bus: Bus): Promise<string> {
-  const { id, from, release } = await bus.hold('hang');
+  const { id, from, release } = await hold(bus, 'hang');
   const outcome = await bus.within(seconds(5) + bus.promises.deliversWithin, () => bus.requestsWith(id)[0]?.outcome);
   await release();
   await bus.drain();

@@ -4,19 +4,23 @@ import { seconds } from '../../../harness/core/model/define.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { contractOf } from '../parts/contract.ts';
 import { type ContractDefinition, type Given, needsPromise } from '../parts/definition.ts';
+import { generatedPattern } from '../parts/generated/pattern.ts';
 import { survivesKill, survivesPowerLoss } from '../parts/promises.ts';
 import { requireNeeds } from '../parts/validation.ts';
 import { cards } from './cards.ts';
 import { corruption } from './corruption.ts';
 import { duplicates } from './duplicates.ts';
+import { generated } from './generated.ts';
+import { mayRefuse, model } from './model.ts';
 import { type LogOptions, type Promises, promises } from './options.ts';
+import { recover } from './recover.ts';
 import { retention } from './retention.ts';
 
 /**
  * One append-only log, such as a write-ahead log or a partition of a topic. Configure small segments for the test, such as 1 KB.
  *
  * Always checked: each offset holds one record, which was appended; offsets increase; and no poll passes over a record. Offsets may
- * have gaps, and a record may become visible late. Faults hit all nodes at once, so failover is not tested.
+ * have gaps, and a record may become visible late. Faults hit all replicas at once, so failover is not tested.
  *
  * @example
  * log({
@@ -48,6 +52,9 @@ export const definition: ContractDefinition<Promises> = {
   hooks: { trim: {} },
   timeout: () => seconds(3),
   validate,
+  model,
+  recover,
+  mayRefuse,
   patterns: [
     {
       ...cards.corruption,
@@ -56,6 +63,7 @@ export const definition: ContractDefinition<Promises> = {
     },
     { ...cards.duplicates, symptoms: ['duplicate-write'], scenarios: duplicates },
     { ...cards.retention, symptoms: gone, scenarios: retention },
+    generatedPattern('log', generated),
   ],
   skeleton: {
     fields: `implements: log({

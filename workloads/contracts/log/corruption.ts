@@ -3,16 +3,19 @@ import { hasErrorKind } from '../../../harness/core/measure/outcomes.ts';
 import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { JsonObject } from '../../../harness/core/model/types.ts';
 import { needsPromise } from '../parts/definition.ts';
+import { withBackgroundHooks } from '../parts/generated/background.ts';
 import { hasExited, isOk } from '../parts/history.ts';
 import { survivesKill, survivesPowerLoss } from '../parts/promises.ts';
-import { lossesOf } from './checkers.ts';
+import { countTornWrites, maxPowerCuts, proveTornWrites, tearingNemesis } from '../parts/restarts.ts';
+import { lossesOf } from './losses.ts';
 import { entriesOf, isExpired } from './records.ts';
-import { type Log, patience, scenario } from './scenario.ts';
+import { type Log, patience, scan, scenario } from './scenario.ts';
 
 const concurrentAppends = scenario({
   name: 'concurrent-appends',
   about: 'Several producers append at once, while a consumer follows the end of the log.',
   async steps(log) {
+    const count = log.vary(150, 200, 300);
     let isFull = false;
     const follow = async (): Promise<void> => {
       for (let next = Math.min(...log.offsets()); !isFull; await log.sleep(milliseconds(2))) {
@@ -22,11 +25,11 @@ const concurrentAppends = scenario({
       }
     };
     const following = follow();
-    await log.fill(150).finally(() => {
+    await withBackgroundHooks(log, log.hooks, () => log.fill(count)).finally(() => {
       isFull = true;
     });
     await following;
-    return `a consumer followed 150 appends, and ${await log.readBack()}`;
+    return `a consumer followed ${count} appends, and ${await log.readBack()}`;
   },
 });
 
@@ -36,10 +39,12 @@ const allKilled = scenario({
   needs: [survivesKill],
   nemeses: ['kill'],
   async steps(log) {
-    for (const count of [20, 5]) {
-      await log.fill(count);
-      await log.interrupt('kill');
-    }
+    await withBackgroundHooks(log, log.hooks, async () => {
+      for (const count of [log.vary(20, 35, 60), log.vary(5, 1, 12)]) {
+        await log.fill(count);
+        await log.interrupt('kill');
+      }
+    });
     return `after 2 kills, ${await log.readBack()}`;
   },
 });
@@ -50,7 +55,7 @@ const powerLoss = scenario({
   needs: [survivesPowerLoss],
   nemeses: ['power'],
   async steps(log) {
-    for (const count of [20, 1, 12]) {
+    for (const count of [log.vary(20, 33, 50), 1, log.vary(12, 7, 25)]) {
       await log.fill(count);
       await log.restart('power');
     }
@@ -65,19 +70,22 @@ const tornWrite = scenario({
   nemeses: ['torn-write', 'power', 'kill'],
   mayRefuse: ({ repairsTornWrites }) => !repairsTornWrites,
   async steps(log) {
-    // For simulated programs, a power loss tears a write only by chance.
-    const faults = log.cluster.can.has('torn-write') ? ['torn-write'] : Array<string>(8).fill('power');
-    for (const nemesis of faults) {
+    const nemesis = tearingNemesis(log);
+    const leastCuts = nemesis === 'power' ? 8 : log.vary(1, 2, 3);
+    const needsAnother = (cuts: number): boolean =>
+      cuts < leastCuts || (log.isVaried && cuts < maxPowerCuts && countTornWrites(log.soFar()) === 0);
+    for (let cuts = 0; needsAnother(cuts); cuts++) {
       await log.fill(10);
       await log.interrupt(nemesis);
       if (!log.promises.repairsTornWrites && (await refuses(log))) {
-        return 'the log refused to go on after a torn write (`repairsTornWrites`: not promised)';
+        return 'the log refused to go on after a power cut during appends (`repairsTornWrites`: not promised)';
       }
     }
     await log.fill(10);
     await log.restart('kill');
-    const what = faults.length === 1 ? 'a torn write' : `${faults.length} power cuts during appends`;
-    return `after ${what} and another restart, ${await log.readBack()}`;
+    const readBack = await log.readBack();
+    const cuts = log.isVaried ? proveTornWrites(log) : 'the power was cut during appends';
+    return `${cuts}; after another restart, ${readBack}`;
   },
 });
 
@@ -115,11 +123,11 @@ export const corruption = [concurrentAppends, allKilled, powerLoss, tornWrite, b
 const leastRounds = 4;
 
 async function damage(log: Log, nemesis: string, rounds: readonly JsonObject[]): Promise<string> {
-  await log.fill(30);
+  await log.fill(log.vary(30, 37, 45));
   for (const [round, options] of rounds.entries()) {
     await log.restart(nemesis, { ...options, unbounded: 'yes' });
     const hasRefused = await refuses(log);
-    const pages = await log.scan(async (from) => {
+    const pages = await scan(log.offsets(), async (from) => {
       let page = await log.poll(from);
       for (let asked = 1; asked < log.clientNodes.length && !isOk(page); asked++) page = await log.poll(from);
       return page;
@@ -133,6 +141,8 @@ async function damage(log: Log, nemesis: string, rounds: readonly JsonObject[]):
     }
     for (let added = 0; added < 8; added++) await log.append();
   }
+  if (log.promises.lossPerBitFlip === 0)
+    return `files were damaged ${rounds.length} times, and the log was read after each`;
   return log.giveUp('the damage hit no record: make preallocated files smaller for the test');
 }
 

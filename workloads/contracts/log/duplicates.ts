@@ -9,9 +9,9 @@ const appendRepeated = scenario({
   name: 'append-repeated',
   about: 'Copies of an append arrive at the same time, and again after another record.',
   needs: [needsPromise('deduplicates')],
-  async steps({ append, newValue, fill, readBack, giveUp }) {
+  async steps({ append, newValue, fill, readBack, giveUp, vary }) {
     let acknowledged = 0;
-    for (const value of Array.from({ length: 10 }, newValue)) {
+    for (const value of Array.from({ length: vary(10, 15, 25) }, newValue)) {
       const copies = await Promise.all([append(value), append(value), append(value)]);
       if (copies.some(isOk)) acknowledged++;
       await fill(1);
@@ -27,8 +27,8 @@ const repeatedAfterRestart = scenario({
   about: 'All nodes are killed during appends, and the producers then send their last records again.',
   needs: [needsPromise('deduplicates', 'across-restarts'), survivesKill],
   nemeses: ['kill'],
-  async steps({ append, fill, interrupt, readBack, soFar, clientNodes }) {
-    await fill(5);
+  async steps({ append, fill, interrupt, readBack, soFar, clientNodes, vary }) {
+    await fill(vary(5, 20, 40));
     await interrupt('kill');
     const sent = appendsOf(soFar());
     const last = sent.findLastIndex(isOk);

@@ -2,19 +2,17 @@
 import { z } from 'zod';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall, WithHooks } from '../parts/client.ts';
-import { count, flag, oneOf, type Survives, survives } from '../parts/promises.ts';
+import { count, diskPromises, flag, oneOf, type Survives, survives, type WithDisk } from '../parts/promises.ts';
 
 /** The promises, operations and hooks of `log`. */
-export interface LogOptions extends WithHooks<LogHooks> {
+export interface LogOptions extends WithHooks<LogHooks>, WithDisk {
   /** What an acknowledged record survives on all nodes at once: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
   readonly survives: Survives;
   /** A record that a consumer has read survives as much as an acknowledged one. */
   readonly durableReads?: boolean;
-  /** The log starts without help after a power loss in the middle of a write. The simulator may then keep any of the unsynced sectors. */
-  readonly repairsTornWrites?: boolean;
   /** A record that was damaged on disk is never served. The log may drop records, answer with an error, or refuse to start. */
   readonly detectsDamage?: boolean;
-  /** A flipped bit makes the log drop at most this many records without an error. */
+  /** A flipped bit makes the log drop at most this many records without an error. With 0, the first bit drops none. Each further bit may drop one, because it may hit the last copy. */
   readonly lossPerBitFlip?: number;
   /** The offset of a record that was lost to damage is not given to another. */
   readonly keepsOffsets?: boolean;
@@ -42,9 +40,9 @@ interface LogHooks {
 export const promises = z.object({
   survives,
   durableReads: flag.optional(),
-  repairsTornWrites: flag.optional(),
+  ...diskPromises,
   detectsDamage: flag.optional(),
-  lossPerBitFlip: count.optional(),
+  lossPerBitFlip: z.int().nonnegative().describe('a whole number, such as 0 or 1').optional(),
   keepsOffsets: flag.optional(),
   deduplicates: oneOf('until-restart', 'across-restarts').optional(),
   retains: count.optional(),

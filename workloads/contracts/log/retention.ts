@@ -26,8 +26,8 @@ const logTrimmed = scenario({
   nemeses: ['kill'],
   steps: (log) =>
     expire(log, async () => {
-      await log.fill(50);
-      await Promise.all([trim(log, Number(log.offsets().at(-10))), log.fill(20)]);
+      await log.fill(log.vary(50, 63, 80));
+      await Promise.all([trim(log, Number(log.offsets().at(-log.vary(10, 3, 17)))), log.fill(20)]);
     }),
 });
 

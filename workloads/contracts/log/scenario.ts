@@ -1,21 +1,20 @@
-/** What all log scenarios share: producers, a consumer, and the check of every record. */
-import { crashes } from '../../../checkers/availability/crashes.ts';
 import { formatCount } from '../../../harness/core/measure/format.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../harness/core/model/steps.ts';
 import type { Json, JsonObject, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import { Refusal } from '../../../harness/core/util/errors.ts';
-import type { Call, ScenarioDefinition } from '../parts/definition.ts';
+import type { Call, Given, ScenarioDefinition } from '../parts/definition.ts';
 import { isOk } from '../parts/history.ts';
+import { maxOf } from '../parts/sorted.ts';
 import { tryOut } from '../parts/try-out.ts';
-import { lossPerBitFlip, oneSequence } from './checkers.ts';
 import type { Promises } from './options.ts';
-import { appendsOf, entriesOf, isExpired, mayHaveExpired } from './records.ts';
+import { entriesOf, isExpired, offsetsOf, retentionOf } from './records.ts';
+import { oneSequence } from './sequence.ts';
 
 export type Log = ReturnType<typeof logOf>;
 
 interface LogScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
-  readonly nemeses?: readonly string[];
+  readonly nemeses?: readonly string[] | ((promises: Promises) => readonly string[]);
   /** Whether the log may exit instead of starting on what the faults leave. */
   mayRefuse?(promises: Promises): boolean;
   steps(log: Log): Promise<string>;
@@ -23,18 +22,14 @@ interface LogScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
 
 export const scenario = ({ nemeses = [], mayRefuse, steps, ...rest }: LogScenario): ScenarioDefinition<Promises> => ({
   ...rest,
-  plan: ({ promises, service }) => ({
+  plan: ({ promises, service, has }) => ({
     duration: seconds(nemeses.length === 0 ? 3 : 10),
-    nemeses,
+    nemeses: typeof nemeses === 'function' ? nemeses(promises) : nemeses,
     adapt: namingExpiry,
     acceptedCrashes: mayRefuse?.(promises) ? service.nodes : [],
-    checkers: [
-      oneSequence(promises),
-      ...(mayRefuse?.(promises) || service.scenario.acceptedCrashes ? [] : [crashes()]),
-      ...(nemeses.includes('bit-flip') ? [lossPerBitFlip(promises)] : []),
-    ],
+    shows: ['lossPerBitFlip'],
     async steps(controls) {
-      const log = logOf(controls, promises);
+      const log = logOf(controls, { promises, has });
       await tryBoth(log);
       return steps(log);
     },
@@ -52,22 +47,37 @@ const namingExpiry =
     return isGone ? { type: 'ok', output: 'expired' } : completion;
   };
 
-function logOf(controls: StepControls, promises: Promises) {
+/** Reads page after page. After a page without records, it continues at the next of the offsets. */
+export async function scan(
+  offsets: readonly number[],
+  read: (from: number) => Promise<Operation>,
+): Promise<readonly Operation[]> {
+  const pages: Operation[] = [];
+  let reached = Number.NEGATIVE_INFINITY;
+  for (const from of offsets) {
+    if (from <= reached) continue;
+    const page = await read(from);
+    pages.push(page);
+    reached = maxOf([from, ...entriesOf(page).map(({ offset }) => offset)]);
+  }
+  return pages;
+}
+
+/** Long enough that most damage hits a value, and of varying length so that records do not align. */
+export const valueNumbered = (number: number): string => `r${number}-`.padEnd(32 + (number % 7), 'abcdefghij');
+
+function logOf(controls: StepControls, { promises, has }: Pick<Given<Promises>, 'promises' | 'has'>) {
   const { clientNodes, send, soFar, now, sleep, within, inject, giveUp } = controls;
   let values = 0;
   let turn = 0;
   const nodeAt = (position: number): NodeId => clientNodes[position % clientNodes.length] as NodeId;
   /** Asks the nodes in turn, because all but a leader may refuse. */
   const ask = (action: string, input: Json): Promise<Operation> => send({ action, input, node: nodeAt(turn++) });
-  /** Long enough that most damage hits a value, and of varying length so that records do not align. */
-  const newValue = (): string => `r${++values}-`.padEnd(32 + (values % 7), 'abcdefghij');
+  const newValue = (): string => valueNumbered(++values);
   const append = (value: Json = newValue()): Promise<Operation> => ask('append', value);
   const poll = (from: number): Promise<Operation> => ask('poll', from);
-  const offsets = (): number[] =>
-    appendsOf(soFar())
-      .flatMap(entriesOf)
-      .map(({ offset }) => offset)
-      .sort((a, b) => a - b);
+  const offsets = (): number[] => offsetsOf(soFar());
+  const keptFrom = (): number => retentionOf(soFar(), promises)(now());
 
   /** Repeats an operation until its result is good, and gives up if it never is. */
   async function insist(what: string, perform: () => Promise<Operation>, isGood = isOk): Promise<Operation> {
@@ -88,17 +98,10 @@ function logOf(controls: StepControls, promises: Promises) {
     };
     await Promise.all(Array.from({ length: producers }, produce));
   }
-  /** Reads page after page. After a page without records, it continues at the next acknowledged offset. */
-  async function scan(read: (from: number) => Promise<Operation>): Promise<readonly Operation[]> {
-    const pages: Operation[] = [];
-    let reached = Number.NEGATIVE_INFINITY;
-    for (const from of offsets()) {
-      if (from <= reached) continue;
-      const page = await read(from);
-      pages.push(page);
-      reached = Math.max(from, ...entriesOf(page).map(({ offset }) => offset));
-    }
-    return pages;
+  /** Leaves most records to be checked. */
+  function trimOldest(): Promise<unknown> {
+    const all = offsets();
+    return controls.hook({ action: 'trim', input: all[all.length >> 2] ?? 0, node: controls.random.pick(clientNodes) });
   }
   return {
     ...controls,
@@ -109,13 +112,15 @@ function logOf(controls: StepControls, promises: Promises) {
     offsets,
     insist,
     fill,
-    scan,
+    keptFrom,
+    hooks: has('trim') ? [trimOldest] : [],
     /** Appends first: only a later record proves that an earlier one is lost rather than late. */
-    async readBack(): Promise<string> {
+    async readBack(since = Number.NEGATIVE_INFINITY): Promise<string> {
       await fill(1);
       const isAnswered = (page: Operation): boolean =>
-        entriesOf(page).length > 0 || isExpired(page) || mayHaveExpired(soFar(), promises, Number(page.input), now());
-      const pages = await scan(async (from) => {
+        entriesOf(page).length > 0 || isExpired(page) || Number(page.input) < keptFrom();
+      const wanted = offsets().filter((offset) => offset >= since);
+      const pages = await scan(wanted, async (from) => {
         const page = await poll(from);
         if (isAnswered(page)) return page;
         if (oneSequence(promises).check(soFar()).valid === 'invalid') giveUp(`offset ${from} could not be read`);
@@ -133,7 +138,7 @@ function logOf(controls: StepControls, promises: Promises) {
       const produce = () => within(patience, async () => isDown || append().then(() => isDown));
       const producing = Array.from({ length: producers }, produce);
       // The fault follows a poll that may have seen records before their acknowledgement.
-      const tail = Math.max(...offsets());
+      const tail = maxOf(offsets());
       await sleep(milliseconds(controls.random.int(1, 10)));
       await poll(tail);
       const fault = await inject(nemesis, { target: 'all' });

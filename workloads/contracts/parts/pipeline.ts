@@ -1,15 +1,19 @@
 /** For mechanisms that acknowledge an event first and process it later, on nodes that clients may never talk to. */
 
 import { serviceOf } from '../../../harness/core/faults/topology.ts';
+import { injectedFaults } from '../../../harness/core/measure/phases.ts';
 import { seconds } from '../../../harness/core/model/define.ts';
-import type { InjectedFault, StepControls } from '../../../harness/core/model/steps.ts';
-import type { History, Nanos, NodeId } from '../../../harness/core/model/types.ts';
+import type { Find, InjectedFault, RecoveryControls, StepControls } from '../../../harness/core/model/steps.ts';
+import type { Fault, History, Nanos, NodeId } from '../../../harness/core/model/types.ts';
 import { preferring } from '../../../harness/core/util/preferring.ts';
 import type { Call } from './definition.ts';
 import type { FaultChoice } from './generated/faults.ts';
+import { onEach, survivedCrashes } from './generated/faults.ts';
 import { hasExited } from './history.ts';
 import { noiseOf } from './limits.ts';
 import { oneOf } from './promises.ts';
+import { failRecovery, finalExitsOf } from './restarts.ts';
+import { countWhile, runningMax } from './sorted.ts';
 
 export const delivery = oneOf('at-most-once', 'at-least-once', 'exactly-once');
 
@@ -66,6 +70,17 @@ export const accepting202 =
     return isAccepted && actions.includes(invocation.action) ? { type: 'ok', output: null } : completion;
   };
 
+/** The fault that makes an event poisonous lasts until the steps end. */
+export const isPoisoning = ({ options }: Fault): boolean => options.status === 400;
+
+/** Whether the workers may have to start or connect again after it. */
+export const isOutage = ({ nemesis, options }: Fault): boolean =>
+  nemesis !== 'dependency' && options.action !== 'checkpoint';
+
+/** After repeated errors, an exponential backoff may be longer than all earlier ones together. */
+const disturbsUntil = ({ from, until = Number.POSITIVE_INFINITY, options }: Fault): Nanos =>
+  Number(options.times) > 1 ? until + 2 * (until - from) : until;
+
 /** One worker may be back long before the others. */
 const stragglers = seconds(15);
 
@@ -76,16 +91,19 @@ const stragglers = seconds(15);
  * @param recovery how long the workers may take to come back
  */
 export function waitsOf(history: History, progress: readonly Nanos[], recovery: Nanos) {
+  const faults = injectedFaults(history).filter((fault) => !isPoisoning(fault));
+  const lastFault = runningMax(faults, disturbsUntil);
+  const lastOutage = runningMax(faults.filter(isOutage), disturbsUntil);
   /** The part of a wait after the last fault, and how much of it a start or a busy host could explain. */
   function waitOf(since: Nanos, to: Nanos) {
-    // The fault that makes an event poisonous never ends.
-    const faults = history.faults.filter(({ from, options }) => from <= to && options.status !== 400);
-    const from = Math.min(to, Math.max(since, ...faults.map(({ until = to }) => until)));
-    const outages = faults.filter(({ nemesis }) => nemesis !== 'dependency');
-    const healedAt = Math.max(...outages.map(({ until = to }) => until));
-    const backAt = outages.length === 0 ? healedAt : progress.find((at) => at > healedAt && at < to);
+    const hasBegun = (fault: Fault): boolean => fault.from <= to;
+    const from = Math.min(to, Math.max(since, lastFault(hasBegun)));
+    const healedAt = Math.min(to, lastOutage(hasBegun));
+    const next = Number.isFinite(healedAt) ? progress[countWhile(progress, (at) => at <= healedAt)] : healedAt;
+    const backAt = next !== undefined && next < to ? next : undefined;
     const readyAt = Math.max(from, backAt === undefined ? healedAt + recovery : backAt + stragglers);
-    const noise = readyAt - from + seconds(1) + noiseOf(history, { from, to });
+    // A shorter wait is within the noise anyway, and a long history has thousands of them.
+    const noise = readyAt - from + seconds(1) + (to - from > seconds(1) ? noiseOf(history, { from, to }) : 0);
     return { from, to, value: to - from, noise, includesStart: backAt === undefined || backAt > from };
   }
   return {
@@ -103,3 +121,58 @@ export function whyStopped(history: History): string | undefined {
   const node = history.events.find((event) => event.kind === 'crashed' && hasExited(history, event.node))?.node;
   return node && `${node} had exited: give it a restart policy`;
 }
+
+/** Ends a wait for work that an exited node can no longer do. */
+export function requireRunning({ soFar, giveUp }: StepControls, workers: readonly NodeId[]): void {
+  const exited = finalExitsOf(soFar()).map(({ node }) => node);
+  if (workers.every((node) => exited.includes(node))) giveUp(`${workers.join(', ')} had exited`);
+}
+
+/** Sends new work until some of it completes. Otherwise the run fails, even if each single event may be lost. */
+export async function mustResume(
+  controls: RecoveryControls,
+  { work, nodes, limit }: { readonly work: string; readonly nodes: readonly NodeId[]; readonly limit: Nanos },
+  completes: Find<true>,
+): Promise<void> {
+  const { within, now, soFar, giveUp } = controls;
+  const from = now();
+  if (await within(limit, completes)) return;
+  if (await within(noiseOf(soFar(), { from, to: now() }), completes)) return;
+  const stopped = whyStopped(soFar());
+  if (stopped !== undefined) giveUp(stopped);
+  failRecovery(controls, { work, nodes, waited: now() - from });
+}
+
+type Durability = Parameters<typeof survivedCrashes>[0];
+
+export const pipelineNemeses = (promises: Durability): string[] => [
+  ...new Set(['kill', 'partition', ...survivedCrashes(promises)]),
+];
+
+/** The faults of a generated history: on the workers, on their links, on each other service alone, and on all nodes. */
+export function pipelineFaults(
+  controls: StepControls,
+  promises: Durability,
+  workers: readonly NodeId[],
+): FaultChoice[] {
+  const others = namesOf(
+    controls.cluster.nodes.filter((node) => !workers.includes(node)),
+    workers,
+  );
+  return [
+    killing(controls, workers),
+    ...onEach(controls, ['kill'], workers.length > 1 ? workers : []),
+    ...backendsOf(controls, workers).map((backend) => ({
+      kind: 'partition',
+      inject: () => mute(controls, workers, backend),
+    })),
+    ...onEach(controls, survivedCrashes(promises), ['all', ...others]),
+  ];
+}
+
+/** Each read returns all results, and a stub records only so many requests. So a longer run sends its events more slowly. */
+const usualEvents = 4000;
+const eventRates = { least: 2, most: 40 };
+
+export const eventRateOf = ({ duration }: StepControls): number =>
+  Math.max(eventRates.least, Math.min(eventRates.most, seconds(usualEvents) / duration));

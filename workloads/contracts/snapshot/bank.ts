@@ -1,4 +1,6 @@
 /** What all snapshot scenarios share: transfers in the background, snapshots, and the recovery. */
+
+import { truncate } from '../../../harness/core/measure/format.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { RecoveryControls, StepControls } from '../../../harness/core/model/steps.ts';
 import type { History, Invocation, NodeId, Operation } from '../../../harness/core/model/types.ts';
@@ -7,9 +9,9 @@ import type { Random } from '../../../harness/core/util/random.ts';
 import type { Given, ScenarioDefinition } from '../parts/definition.ts';
 import { errorOf, injected, isOk } from '../parts/history.ts';
 import { completeHook } from '../parts/hooks.ts';
-import { hasWorked, insist, recoveryTime } from '../parts/restarts.ts';
+import { failRecovery, finalExitsOf, hasWorked, insist, recoveryTime } from '../parts/restarts.ts';
 import { tryOut } from '../parts/try-out.ts';
-import { balanceOf, damage, payees, payers } from './comparisons.ts';
+import { balanceOf, crashes, damage, payees, payers } from './comparisons.ts';
 import type { Promises, Transfer } from './options.ts';
 
 export type Bank = ReturnType<typeof bankOf>;
@@ -50,11 +52,26 @@ export function mayRefuse(history: History, { fallsBack }: Promises): readonly N
   return damaged.length > (fallsBack ? 1 : 0) ? damaged.flatMap(({ nodes }) => nodes) : [];
 }
 
-export async function recover({ soFar, mustServe, random }: RecoveryControls): Promise<void> {
+export async function recover(controls: RecoveryControls, given: Given<Promises>): Promise<void> {
+  const { soFar, mustServe, random } = controls;
+  const isServed = (operation: Operation): boolean => {
+    if (!isOk(operation)) requireStart(controls, given);
+    return isOk(operation);
+  };
   const canRead = hasWorked(soFar(), 'read');
-  if (canRead) await mustServe(() => read);
+  if (canRead) await mustServe(() => read, isServed);
   if (hasWorked(soFar(), 'transfer')) await mustServe(() => randomTransfer(random));
   if (canRead) await mustServe(() => read);
+}
+
+/** A node may exit while its disk is full, so the scenario accepts crashes. It must still start when there is space again. */
+function requireStart(controls: RecoveryControls, { promises }: Given<Promises>): void {
+  const history = controls.soFar();
+  const restart = injected(history, ...crashes, ...damage).at(-1);
+  const exit = finalExitsOf(history).find(({ at }) => restart !== undefined && at > restart.from);
+  if (exit === undefined || mayRefuse(history, promises).length > 0) return;
+  const down = `exited when it was started again (${truncate(exit.name ?? 'no output', 300)})`;
+  failRecovery(controls, { nodes: [exit.node], waited: 0, down });
 }
 
 export const randomTransfer = (random: Random, from = payers, to = payees): Invocation => ({

@@ -6,9 +6,14 @@ import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
 import { contractOf } from '../parts/contract.ts';
 import type { ContractDefinition } from '../parts/definition.ts';
-import { nodesNamed } from '../parts/validation.ts';
+import { generatedPattern } from '../parts/generated/pattern.ts';
+import { survivesPowerLoss } from '../parts/promises.ts';
+import { nodesNamed, requireNeeds } from '../parts/validation.ts';
 import { cards } from './cards.ts';
+import { generated } from './generated.ts';
+import { model } from './model.ts';
 import { type Promises, promises, type StreamOptions } from './options.ts';
+import { recover } from './scenario.ts';
 import { stateLoss } from './scenarios.ts';
 
 /**
@@ -47,15 +52,22 @@ export const definition: ContractDefinition<Promises> = {
   operations: { emit: {}, results: { isRead: true, returns: rows } },
   hooks: { checkpoint: {} },
   timeout: () => seconds(3),
-  validate({ service, promises: { processors, window, slide = window } }) {
-    nodesNamed(service, 'processors', processors);
+  model,
+  recover,
+  validate(given) {
+    const { processors, window, slide = window } = given.promises;
+    requireNeeds('stream', given, { repairsTornWrites: [survivesPowerLoss] });
+    nodesNamed(given.service, 'processors', processors);
     if (slide > window || 20 * slide < window)
       throw mistake(
         `\`stream\` has ${formatDuration(slide)} as \`slide\`.`,
         'Configure at most the `window` for the test, and at least a twentieth of it.',
       );
   },
-  patterns: [{ ...cards.stateLoss, symptoms: ['lost-events', 'counted-twice'], scenarios: stateLoss }],
+  patterns: [
+    { ...cards.stateLoss, symptoms: ['lost-events', 'counted-twice'], scenarios: stateLoss },
+    generatedPattern('stream', generated),
+  ],
   skeleton: {
     fields: `implements: stream({
   processors: ['n1'], // the nodes or services that hold the open windows

@@ -4,10 +4,10 @@ import { type DurationText, parseDuration } from '../../../harness/core/util/dur
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall, WithHooks } from '../parts/client.ts';
 import { delivery } from '../parts/pipeline.ts';
-import { duration, flag, nodeNames, type Survives, survives } from '../parts/promises.ts';
+import { diskPromises, duration, flag, nodeNames, type Survives, survives, type WithDisk } from '../parts/promises.ts';
 
 /** The promises, operations and hooks of `stream`. */
-export interface StreamOptions extends WithHooks<StreamHooks> {
+export interface StreamOptions extends WithHooks<StreamHooks>, WithDisk {
   /** The nodes or services that hold the open windows, such as `['taskmanager']`. */
   readonly processors: readonly string[];
   /** The length of a window in event time. Windows are aligned to the Unix epoch, and exclude their end. A long one does not slow the test. */
@@ -59,6 +59,7 @@ export const promises = z.object({
   emitsWithin: duration,
   checkpointInterval: duration.optional(),
   survives,
+  ...diskPromises,
 });
 
 export type Promises = z.output<typeof promises>;

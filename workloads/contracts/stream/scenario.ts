@@ -1,19 +1,20 @@
-/** What all stream scenarios share: a clock for event time, events of several keys, and the wait for the results. */
+/** What all stream scenarios share: a clock for event time, events of several keys, the wait for the results, and the recovery. */
 
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
-import type { StepControls } from '../../../harness/core/model/steps.ts';
+import type { RecoveryControls, StepControls } from '../../../harness/core/model/steps.ts';
 import type { Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import { Refusal } from '../../../harness/core/util/errors.ts';
 import type { Given, ScenarioDefinition } from '../parts/definition.ts';
-import { isOk } from '../parts/history.ts';
+import { isOk, successesOf } from '../parts/history.ts';
 import { noiseOf } from '../parts/limits.ts';
-import { accepting202 } from '../parts/pipeline.ts';
+import { accepting202, mustResume, requireRunning } from '../parts/pipeline.ts';
 import { recoveryTime } from '../parts/restarts.ts';
+import { maxOf } from '../parts/sorted.ts';
 import { tryOut } from '../parts/try-out.ts';
 import { nodesNamed } from '../parts/validation.ts';
-import { countsEvents, emitsInTime } from './checkers.ts';
+import { countsEvents } from './model.ts';
 import type { Promises } from './options.ts';
-import { geometryOf, isShort, mayLose, rowsOf, windowsOf } from './windows.ts';
+import { eventsOf, geometryOf, hasResult, isShort, mayLose, rowsOf, waitsForResults, windowsOf } from './windows.ts';
 
 export type Job = ReturnType<typeof jobOf>;
 
@@ -33,7 +34,7 @@ export const scenario = ({ rounds, nemeses, steps, ...rest }: StreamScenario): S
       rounds * (seconds(2) + checkpointWait(given.promises) + given.promises.emitsWithin),
     nemeses: nemeses(given.promises),
     adapt: accepting202('emit', 'checkpoint'),
-    checkers: [countsEvents, emitsInTime].map((checker) => checker(given.promises, recoveryTime(given.service))),
+    shows: ['delivery', 'emitsWithin'],
     async steps(controls) {
       const job = jobOf(controls, given);
       await warmUp(job);
@@ -41,6 +42,24 @@ export const scenario = ({ rounds, nemeses, steps, ...rest }: StreamScenario): S
     },
   }),
 });
+
+export async function recover(controls: RecoveryControls, given: Given<Promises>): Promise<void> {
+  const { soFar, mustServe, giveUp } = controls;
+  const { promises, service } = given;
+  if (!successesOf(soFar(), 'results').some(hasResult)) return;
+  await mustServe(() => ({ action: 'results', input: null }));
+  const recovery = recoveryTime(service);
+  if (countsEvents(promises, recovery).check(soFar()).valid === 'invalid') giveUp('the results were already wrong');
+  // Only events move the watermark, so the open windows cannot be awaited in silence.
+  const job = jobOf(controls, given);
+  const sources = new Map(successesOf(soFar(), 'emit').map(({ key = '', node }) => [key, node]));
+  for (const [key, node] of sources) {
+    await mustServe(() => ({ action: 'emit', key, node, input: { time: job.time(), amount: 0 } }));
+  }
+  if (!mayLose(soFar(), promises)) return job.collect();
+  const limit = recovery + 2 * promises.emitsWithin;
+  await mustResume(controls, { work: 'the output of results', nodes: job.processors, limit }, job.getsResult);
+}
 
 export const checkpointWait = ({ checkpointInterval = 0 }: Promises): Nanos =>
   milliseconds(300) + 1.5 * checkpointInterval;
@@ -53,25 +72,27 @@ function jobOf(controls: StepControls, { promises, service, has }: Given<Promise
   const geometry = geometryOf(promises);
   const keys = Array.from({ length: Math.max(3, clientNodes.length) }, (_, index) => `k${index + 1}`);
   const patience = seconds(30) + 2 * promises.emitsWithin;
-  const windowsSoFar = () => windowsOf(soFar(), promises, recoveryTime(service));
-  let offset = firstTime;
+  const processors = nodesNamed(service, 'processors', promises.processors);
+  // The recovery phase goes on from the time that the steps have reached.
+  let offset = maxOf([
+    firstTime,
+    ...eventsOf(soFar()).map(({ time, operation }) => time - Math.floor(operation.calledAt / 1e6)),
+  ]);
   /** Event time passes like real time, except that it skips the rest of a window. */
   const time = (): number => offset + Math.floor(now() / 1e6);
   const skipTo = (later: number): void => {
     offset += Math.max(0, later - time());
   };
+  const emitOne = (key: string, at: number, amount = random.int(1, 99)): Promise<Operation> =>
+    send({
+      action: 'emit',
+      key,
+      input: { time: at, amount },
+      node: clientNodes[keys.indexOf(key) % clientNodes.length] as NodeId,
+    });
   /** One event for each key, because each key or source may have its own watermark. */
   const emit = (at = time(), amount?: number): Promise<Operation[]> =>
-    Promise.all(
-      keys.map((key, index) =>
-        send({
-          action: 'emit',
-          key,
-          input: { time: at, amount: amount ?? random.int(1, 99) },
-          node: clientNodes[index % clientNodes.length] as NodeId,
-        }),
-      ),
-    );
+    Promise.all(keys.map((key) => emitOne(key, at, amount)));
   async function flow(duration: Nanos, amount?: number): Promise<void> {
     const end = now() + duration;
     do {
@@ -96,17 +117,16 @@ function jobOf(controls: StepControls, { promises, service, has }: Given<Promise
       const at = time();
       return (await emit(at)).every(isOk) ? at : sleep(milliseconds(200)).then(() => undefined);
     });
-  /** Sends events until their own window gets a result. */
-  const untilRunning = (otherwise: string, afterRead?: () => void) =>
-    until(patience, otherwise, async () => {
-      const own = geometry.lastStart(await insist());
-      await close();
-      return controls.within(seconds(2) + promises.emitsWithin, async () => {
-        const read = await poll();
-        afterRead?.();
-        return rowsOf(read).some(({ start, sum }) => start === own && sum > 0);
-      });
+  /** Sends events, and waits a while for the result of their own window. */
+  async function getsResult(afterRead?: () => void): Promise<true | undefined> {
+    const own = geometry.lastStart(await insist());
+    await close();
+    return controls.within(seconds(2) + promises.emitsWithin, async () => {
+      const read = await poll();
+      afterRead?.();
+      return rowsOf(read).some(({ start, sum }) => start === own && sum > 0);
     });
+  }
   return {
     ...controls,
     ...geometry,
@@ -118,26 +138,30 @@ function jobOf(controls: StepControls, { promises, service, has }: Given<Promise
     flow,
     close,
     insist,
-    untilRunning,
-    windowsSoFar,
-    processors: nodesNamed(service, 'processors', promises.processors),
+    getsResult,
+    keys,
+    emitOne,
+    patience,
+    processors,
     /** Adds events, closes all windows, and waits for their results. */
     async collect(): Promise<void> {
       await insist();
       // The read before a new result shows that the processors are back.
       await poll();
       await close();
-      if (mayLose(soFar(), promises)) return void (await untilRunning('no new window got a result'));
+      if (mayLose(soFar(), promises)) return void (await until(patience, 'no new window got a result', getsResult));
       const closedAt = now();
       await until(patience + recoveryTime(service), 'the results did not become complete', async () => {
         // Each read has all windows, so a long wait must not make many.
         await sleep((now() - closedAt) / 8);
         const read = await poll();
+        requireRunning(controls, processors);
         if (!isOk(read)) return false;
-        const { windows, isOverdue } = windowsSoFar();
-        const short = windows.filter(isShort);
+        const short = windowsOf(soFar(), promises, [read]).filter(isShort);
+        if (short.every(({ dueAt }) => read.calledAt - dueAt < promises.emitsWithin)) return short.length === 0;
+        const { isOverdue } = waitsForResults(soFar(), recoveryTime(service));
         const lost = short.find(({ dueAt }) => isOverdue(dueAt, read.calledAt, promises.emitsWithin + seconds(1)));
-        return lost === undefined ? short.length === 0 : giveUp(`${lost.name} stayed incomplete`);
+        return lost !== undefined && giveUp(`${lost.name} stayed incomplete`);
       });
     },
   };
@@ -149,13 +173,15 @@ async function warmUp(job: Job): Promise<void> {
   await tryOut(job, () => ({ action: 'results', input: null }));
   // An event near the start of a window would also fit a shorter or a longer one.
   job.skipTo(job.lastStart(job.time()) + Math.floor(1.6 * job.step));
-  await job.untilRunning('no window got a result (check `lateness`, and that no partition is idle)', () => {
-    const { windows } = job.windowsSoFar();
+  const refuseStrays = (): void => {
+    const windows = windowsOf(job.soFar(), job.promises);
     const stray = windows.find(({ operations }) => operations.length === 0);
     if (stray === undefined) return;
     throw new Refusal(
       `The operation \`results\` returned ${stray.name}, but the first event belongs to ${windows[0]?.name}.`,
       'Check `window` and `slide`, that `start` is in milliseconds, and that the job uses the `time` of each event.',
     );
-  });
+  };
+  const otherwise = 'no window got a result (check `lateness`, and that no partition is idle)';
+  await job.until(job.patience, otherwise, () => job.getsResult(refuseStrays));
 }

@@ -5,8 +5,9 @@ import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { InjectedFault } from '../../../harness/core/model/steps.ts';
 import type { Completion, NodeId } from '../../../harness/core/model/types.ts';
 import { needsHook } from '../parts/definition.ts';
+import { withBackgroundHooks } from '../parts/generated/background.ts';
 import { isOk } from '../parts/history.ts';
-import { completeHook } from '../parts/hooks.ts';
+import { completeHook, randomHook } from '../parts/hooks.ts';
 import { mute, namesOf, takeDown } from '../parts/pipeline.ts';
 import { survivesKill, worstCrash } from '../parts/promises.ts';
 import { nodesNamed } from '../parts/validation.ts';
@@ -38,7 +39,7 @@ const outOfOrder = scenario({
     const closing = job.closingTime(lastStart(closed));
     sent.push(...(await emit(closing, 0)));
     await job.sleep(job.promises.emitsWithin);
-    sent.push(...(await emit(closed, 1)));
+    sent.push(...(await emit(closed, job.vary(1, 2, 5))));
     skipTo(closing);
     await job.collect();
     if (!sent.every(isOk)) job.giveUp('an event was not acknowledged');
@@ -88,7 +89,7 @@ const linkCut = scenario({
       await job.insist();
       await job.close();
       const cut = await mute(job, processors, other);
-      await job.flow(checkpointWait(job.promises));
+      await job.flow(job.vary(1, 1.5, 2) * checkpointWait(job.promises));
       const down = await takeDown(job, 'kill', processors);
       await cut.heal();
       await resume(job, down);
@@ -156,7 +157,9 @@ async function openWindows(job: Job): Promise<number> {
   const edge = job.lastStart(job.time()) + job.step;
   await job.emit(edge - 1);
   job.skipTo(edge);
-  await job.flow(checkpointWait(job.promises));
+  await withBackgroundHooks(job, randomHook(job, 'checkpoint'), () =>
+    job.flow(job.vary(1, 1.3, 1.7) * checkpointWait(job.promises)),
+  );
   const startedAt = job.now();
   if (job.has('checkpoint')) await completeHook(job, 'checkpoint');
   const took = job.now() - startedAt;

@@ -1,13 +1,17 @@
 /** Works out from the events what each window may sum to, and what the reads showed. Event time is in milliseconds. */
 
+import { precedes } from '../../../harness/core/history/precedes.ts';
+import { injectedFaults } from '../../../harness/core/measure/phases.ts';
 import type { History, Nanos, Operation } from '../../../harness/core/model/types.ts';
 import { groupBy } from '../../../harness/core/util/groups.ts';
+import { memoized } from '../../../harness/core/util/memoized.ts';
 import { isOk, successesOf } from '../parts/history.ts';
-import { waitsOf } from '../parts/pipeline.ts';
+import { isOutage, waitsOf } from '../parts/pipeline.ts';
+import { countWhile, maxOf, runningMax } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
 
 type Row = { readonly key?: string; readonly start: number; readonly sum: number };
-type Event = Operation & { readonly time: number; readonly amount: number };
+type Event = { readonly operation: Operation; readonly time: number; readonly amount: number };
 
 export interface Window {
   readonly name: string;
@@ -17,8 +21,9 @@ export interface Window {
   readonly operations: readonly number[];
   /** When its events were in, and those of every key had passed it. Infinite while it may be open. */
   readonly dueAt: Nanos;
-  /** The sum in each read. */
-  readonly sums: readonly number[];
+  /** The sum in the last read. */
+  readonly sum: number;
+  sumIn(read: Operation): number;
 }
 
 export const rowsOf = (read: Operation): readonly Row[] => (isOk(read) ? (read.completion.output as Row[]) : []);
@@ -38,62 +43,91 @@ export function geometryOf({ window, slide = window, lateness }: Promises) {
   };
 }
 
-export function windowsOf(history: History, promises: Promises, recovery: Nanos) {
+export const eventsOf = ({ operations }: History): Event[] =>
+  operations
+    .filter(({ action }) => action === 'emit')
+    .map((operation) => ({ operation, ...(operation.input as Omit<Event, 'operation'>) }));
+
+export const hasResult = (read: Operation): boolean => rowsOf(read).some(({ sum }) => sum > 0);
+
+/** @param reads the reads to look at. Default: all that succeeded. */
+export function windowsOf(history: History, promises: Promises, reads = successesOf(history, 'results')): Window[] {
   const { length, delay, startsOf, closingTime } = geometryOf(promises);
-  const reads = successesOf(history, 'results');
-  const isKeyed = reads.some((read) => rowsOf(read).some(({ key }) => key !== undefined));
-  const nameOf = (start: number, key?: string): string =>
-    `the window ${isKeyed ? `of ${key} ` : ''}from ${clockOf(start)} (\`start\`: ${start})`;
-  const events = history.operations.flatMap((one) =>
-    one.action === 'emit' ? [{ ...one, ...(one.input as object) } as Event] : [],
-  );
-  const byKey = [...groupBy(events, ({ key }) => key).values()];
   // Before its first result, the processor may not have subscribed to the source.
-  const runningAt = reads.find((read) => rowsOf(read).some(({ sum }) => sum > 0))?.returnedAt ?? Infinity;
+  const firstResult = successesOf(history, 'results').find(hasResult);
+  const isKeyed = firstResult !== undefined && rowsOf(firstResult).some(({ key }) => key !== undefined);
+  const events = eventsOf(history);
+  const newestTime = runningMax(events, ({ time }) => time);
   const allowed = delay + (promises.correctsResults ? 3 * length : 0);
-  const mustCount = (event: Event): boolean =>
-    isOk(event) &&
-    event.calledAt >= runningAt &&
-    !events.some(({ time, calledAt }) => time - event.time > allowed && calledAt < (event.returnedAt as Nanos));
+  const mustCount = ({ operation, time }: Event): boolean =>
+    isOk(operation) &&
+    firstResult !== undefined &&
+    precedes(firstResult, operation) &&
+    newestTime((other) => !precedes(operation, other.operation)) - time <= allowed;
   const shares = events
     .filter(({ amount }) => amount > 0)
-    .flatMap((event) => {
-      const isRequired = mustCount(event);
-      return startsOf(event.time).map((start) => ({ ...event, start, isRequired }));
-    });
-  const expected = groupBy(shares, ({ start, key }) => nameOf(start, key));
-  const shown = reads.map((read) => groupBy(rowsOf(read), ({ start, key }) => nameOf(start, key)));
-  const names = new Set([expected, ...shown].flatMap((byName) => [...byName.keys()]));
-  const windows = [...names].map((name): Window => {
-    const own: typeof shares = expected.get(name) ?? [];
-    const required = own.filter(({ isRequired }) => isRequired);
-    const closing = closingTime(own[0]?.start ?? Infinity);
-    const closers = byKey.map((ofKey) => ofKey.find((event) => event.time >= closing && isOk(event)));
+    .flatMap((event) => startsOf(event.time).map((start) => ({ event, start })));
+  const expected = groupBy(shares, ({ event, start }) => idOf(start, isKeyed ? event.operation.key : undefined));
+  const ids = new Set(expected.keys());
+  for (const read of reads) for (const id of sumsOf(read).keys()) ids.add(id);
+  const advances = [...groupBy(events, ({ operation }) => operation.key).values()].map(advancesOf);
+  const lastRead = reads.at(-1);
+  return [...ids].map((id): Window => {
+    const [start, key] = JSON.parse(id) as [number, string | null];
+    const own = expected.get(id)?.map(({ event }) => event) ?? [];
+    const required = own.filter(mustCount);
+    const closers = advances.map((ofKey) => ofKey[countWhile(ofKey, ({ time }) => time < closingTime(start))]);
+    const sumIn = (read: Operation): number => sumsOf(read).get(id) ?? 0;
     return {
-      name,
-      least: total(required.map(({ amount }) => amount)),
-      most: total(own.filter(({ completion }) => completion.type !== 'fail').map(({ amount }) => amount)),
-      operations: own.map(({ index }) => index),
-      dueAt: Math.max(...[...required, ...closers].map((event) => event?.returnedAt ?? Infinity)),
-      sums: shown.map((rows) => total(rows.get(name)?.map(({ sum }) => sum) ?? [])),
+      name: `the window ${key === null ? '' : `of ${key} `}from ${clockOf(start)} (\`start\`: ${start})`,
+      least: total(required),
+      most: total(own.filter(({ operation }) => operation.completion.type !== 'fail')),
+      operations: own.map(({ operation }) => operation.index),
+      dueAt: maxOf([...required, ...closers].map((event) => event?.operation.returnedAt ?? Infinity)),
+      sum: lastRead === undefined ? 0 : sumIn(lastRead),
+      sumIn,
     };
   });
-  const beforeChanges = reads.filter((_, at) => windows.some(({ sums }) => (sums[at + 1] ?? 0) > (sums[at] ?? 0)));
-  return {
-    windows,
-    reads,
-    ...waitsOf(
-      history,
-      beforeChanges.map(({ calledAt }) => calledAt),
-      recovery,
-    ),
-  };
 }
 
-export const isShort = ({ sums, least }: Window): boolean => (sums.at(-1) ?? 0) < least;
+/** A sum that grows shows that the processors are at work. */
+export function waitsForResults(history: History, recovery: Nanos): ReturnType<typeof waitsOf> {
+  const reads = successesOf(history, 'results');
+  const beforeGrowth = reads.filter((read, position) => {
+    const next = reads[position + 1];
+    return next !== undefined && [...sumsOf(next)].some(([id, sum]) => sum > (sumsOf(read).get(id) ?? 0));
+  });
+  return waitsOf(
+    history,
+    beforeGrowth.map(({ calledAt }) => calledAt),
+    recovery,
+  );
+}
 
-export const mayLose = ({ faults }: History, { delivery }: Promises): boolean =>
-  delivery === 'at-most-once' && faults.length > 0;
+export const isShort = ({ sum, least }: Window): boolean => sum < least;
+
+export const mayLose = (history: History, { delivery }: Promises): boolean =>
+  delivery === 'at-most-once' && injectedFaults(history).some(isOutage);
+
+const idOf = (start: number, key: string | undefined): string => JSON.stringify([start, key]);
+
+const sumsOf = memoized((read: Operation): ReadonlyMap<string, number> => {
+  const sums = new Map<string, number>();
+  for (const { start, key, sum } of rowsOf(read)) {
+    const id = idOf(start, key);
+    sums.set(id, (sums.get(id) ?? 0) + sum);
+  }
+  return sums;
+});
+
+/** The acknowledged events that were newer than all before them. */
+function advancesOf(events: readonly Event[]): Event[] {
+  const advances: Event[] = [];
+  for (const event of events) {
+    if (isOk(event.operation) && event.time > (advances.at(-1)?.time ?? -Infinity)) advances.push(event);
+  }
+  return advances;
+}
 
 /** The time of day in UTC. */
 const clockOf = (time: number): string =>
@@ -101,4 +135,4 @@ const clockOf = (time: number): string =>
     .map((part) => String(Math.floor(part)).padStart(2, '0'))
     .join(':');
 
-const total = (amounts: readonly number[]): number => amounts.reduce((sum, amount) => sum + amount, 0);
+const total = (events: readonly Event[]): number => events.reduce((sum, { amount }) => sum + amount, 0);

@@ -1,23 +1,43 @@
-/** Holds the sum of each window against its events. */
-
+/**
+ * The result of a window is the sum of its events, each counted as often as `delivery` says. It is complete within `emitsWithin`
+ * after the watermark has passed the window. An event behind the watermark may count or not.
+ *
+ * This history fails with `counted-twice`:
+ *
+ *     emit 3 at time 1,000  ok
+ *     kill
+ *     results               the window from 1,000: 6
+ */
 import { formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
 import type { Nanos } from '../../../harness/core/model/types.ts';
-import { type Checker, invalid, measured, unknown, valid } from '../../../harness/core/model/verdict.ts';
+import { abstained, type Checker, invalid, measured, unknown, valid } from '../../../harness/core/model/verdict.ts';
 import { summarizing } from '../parts/anomalies.ts';
+import type { Given } from '../parts/definition.ts';
+import { successesOf } from '../parts/history.ts';
 import { limit, transitMargin } from '../parts/limits.ts';
 import { whyStopped } from '../parts/pipeline.ts';
+import { recoveryTime } from '../parts/restarts.ts';
+import { maxOf } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
-import { isShort, mayLose, type Window, windowsOf } from './windows.ts';
+import { isShort, mayLose, type Window, waitsForResults, windowsOf } from './windows.ts';
+
+export const model = ({ promises, service }: Pick<Given<Promises>, 'promises' | 'service'>): Checker[] => [
+  countsEvents(promises, recoveryTime(service)),
+  emitsInTime(promises, recoveryTime(service)),
+];
 
 const checker = 'delivery';
 
 export const countsEvents = (promises: Promises, recovery: Nanos): Checker => ({
   name: checker,
   check(history) {
-    const { windows, reads, isOverdue } = windowsOf(history, promises, recovery);
+    const reads = successesOf(history, 'results');
+    const windows = windowsOf(history, promises);
+    const { isOverdue } = waitsForResults(history, recovery);
+    const highestSum = ({ sumIn }: Window): number => maxOf(reads.map(sumIn));
     const [last, stopped] = [reads.at(-1), whyStopped(history)];
-    if (last === undefined) return unknown(checker, 'the results were never read');
-    const [short, high] = [windows.filter(isShort), windows.filter(({ sums, most }) => Math.max(...sums) > most)];
+    if (last === undefined) return abstained(checker, 'the results were never read');
+    const [short, high] = [windows.filter(isShort), windows.filter((window) => highestSum(window) > window.most)];
     const owed = mayLose(history, promises) ? [] : short;
     const promised = `\`delivery\`: promised ${promises.delivery}`;
     const anomalyOf = summarizing<Window>(
@@ -28,27 +48,27 @@ export const countsEvents = (promises: Promises, recovery: Nanos): Checker => ({
       ...anomalyOf(
         'lost-events',
         owed.filter(({ dueAt }) => stopped === undefined && isOverdue(dueAt, last.calledAt, promises.emitsWithin)),
-        ({ name, sums, least, dueAt }) =>
-          `Lost events: ${name} had ${sums.at(-1) ? `the sum ${formatCount(sums.at(-1) ?? 0)}` : 'no result'} after it had been closed for ${formatDuration(last.calledAt - dueAt)}, but its acknowledged events add up to ${formatCount(least)}`,
+        ({ name, sum, least, dueAt }) =>
+          `Lost events: ${name} had ${sum ? `the sum ${formatCount(sum)}` : 'no result'} after it had been closed for ${formatDuration(last.calledAt - dueAt)}, but its acknowledged events add up to ${formatCount(least)}`,
       ),
       ...anomalyOf(
         'counted-twice',
         high.filter(({ operations }) => operations.length > 0 && promises.delivery !== 'at-least-once'),
-        ({ name, sums, most }) =>
-          `Counted twice: ${name} had the sum ${formatCount(Math.max(...sums))}, but its events add up to ${formatCount(most)}`,
+        (window) =>
+          `Counted twice: ${window.name} had the sum ${formatCount(highestSum(window))}, but its events add up to ${formatCount(window.most)}`,
       ),
       ...anomalyOf(
         'wrong-window',
         high.filter(({ operations }) => operations.length === 0),
-        ({ name, sums }) =>
-          `Wrong window: ${name} had the sum ${formatCount(Math.max(...sums))}, but no event belongs to it`,
+        (window) =>
+          `Wrong window: ${window.name} had the sum ${formatCount(highestSum(window))}, but no event belongs to it`,
       ),
     ];
     if (anomalies[0] !== undefined) return invalid(checker, anomalies, anomalies[0].because);
     if (owed[0] !== undefined)
       return unknown(checker, stopped ?? `${owed[0].name} may still have been open when the run ended`);
     if (windows.every(({ least }) => least === 0))
-      return unknown(checker, 'no event was acknowledged after the first result');
+      return abstained(checker, 'no event was acknowledged after the first result');
     return measured(
       valid(checker, `${windows.length} windows: ${short.length} too low, ${high.length} too high (${promised}).`),
     );
@@ -63,9 +83,10 @@ export const emitsInTime = (promises: Promises, recovery: Nanos): Checker =>
     unit: 'time',
     anomaly: 'late-result',
     measure(history) {
-      const { windows, reads, waitOf } = windowsOf(history, promises, recovery);
-      return windows.flatMap(({ name, sums, least, dueAt }) => {
-        const lacking = reads[sums.findIndex((sum) => sum >= least) - 1];
+      const reads = successesOf(history, 'results');
+      const { waitOf } = waitsForResults(history, recovery);
+      return windowsOf(history, promises).flatMap(({ name, sumIn, least, dueAt }) => {
+        const lacking = reads[reads.findIndex((read) => sumIn(read) >= least) - 1];
         if (lacking === undefined) return [];
         const wait = waitOf(dueAt, lacking.calledAt);
         const seen =

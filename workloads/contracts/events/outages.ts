@@ -1,0 +1,109 @@
+/** Situations that last: an event that keeps failing, silence after a crash, and a long outage of the broker. */
+
+import { formatDuration } from '../../../harness/core/measure/format.ts';
+import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { InjectedFault } from '../../../harness/core/model/steps.ts';
+import { needsPromise } from '../parts/definition.ts';
+import { type Dependency, degrade, requestsTo } from '../parts/dependency.ts';
+import { isOk } from '../parts/history.ts';
+import { backendsOf, takeDown } from '../parts/pipeline.ts';
+import { survivesKill } from '../parts/promises.ts';
+import { nodesNamed } from '../parts/validation.ts';
+import { amidEvents } from './faults.ts';
+import type { Promises } from './options.ts';
+import { type Bus, keys, scenario } from './scenario.ts';
+
+const needsRedelivery = needsPromise<Promises>('delivery', 'at-least-once', 'exactly-once');
+
+/** More than the usual limits of 3, 5 and 10 attempts. */
+const maxFailures = 11;
+
+const handlerKeepsFailing = scenario({
+  name: 'handler-keeps-failing',
+  about: `The stub fails one event up to ${maxFailures} times in a row, for at most three times \`deliversWithin\`. It must still take effect, or be in \`deadLetters\`.`,
+  needs: [needsPromise('dependency'), needsRedelivery],
+  rounds: 3,
+  async steps(bus) {
+    const { dependency, deliversWithin } = bus.promises;
+    const id = bus.newId();
+    const status = bus.vary(503, 500, 502);
+    const failures = (): number => bus.requestsWith(id).filter(({ outcome }) => outcome === status).length;
+    const fault = await degrade(bus, dependency as Dependency, { status, contains: id, times: maxFailures });
+    await bus.publish('k1', id);
+    await bus.publishToAll();
+    await bus.until(bus.patience, `${id} did not reach the stub`, () => failures() > 0);
+    await bus.within(3 * deliversWithin, () => failures() >= maxFailures);
+    await fault.heal();
+    await bus.catchUp();
+    await bus.drain();
+    return `the stub answered HTTP ${status} to ${failures()} of the attempts for ${id}`;
+  },
+});
+
+const silenceAfterKill = scenario({
+  name: 'silence-after-kill',
+  about:
+    'The consumers are killed with one event in hand, and then with many. No other event follows until those have taken effect.',
+  needs: [needsRedelivery],
+  rounds: 2,
+  async steps(bus) {
+    const owed: number[] = [];
+    for (const count of [1, bus.vary(12, 20, 30)]) {
+      const down = await killWithEvents(bus, count);
+      owed.push((await bus.look()).missing.length);
+      await down.heal();
+      await bus.catchUp();
+    }
+    return `the consumers were killed before ${owed.join(' and then ')} events were seen to take effect, and no other followed`;
+  },
+});
+
+async function killWithEvents(bus: Bus, count: number): Promise<InjectedFault> {
+  const { dependency } = bus.promises;
+  const hang = dependency && (await degrade(bus, dependency, { failure: 'hang' }));
+  const sent = await Promise.all(Array.from({ length: count }, (_, number) => bus.publish(keys[number % keys.length])));
+  if (!sent.some(isOk)) bus.giveUp('no event was acknowledged just before the fault');
+  if (dependency === undefined || hang === undefined) return takeDown(bus, 'kill', bus.consumers);
+  const isHolding = (): boolean =>
+    requestsTo(bus.soFar(), dependency, hang.since).some(({ outcome }) => outcome === undefined);
+  await bus.until(bus.patience, 'no event reached the stub', isHolding);
+  // Time to take as many events as the consumers can handle at once.
+  await bus.sleep(milliseconds(bus.vary(300, 500, 800)));
+  const down = await takeDown(bus, 'kill', bus.consumers);
+  await bus.until(bus.patience, 'the held requests were not closed', () => !isHolding());
+  await hang.heal();
+  return down;
+}
+
+const backendKilled = scenario({
+  name: 'backend-killed',
+  about:
+    'Each broker or database is killed alone, first briefly and then for at least 10 s more than `deliversWithin`. The other nodes must go on by themselves, or have a restart policy.',
+  needs: [
+    survivesKill,
+    {
+      text: 'a broker or a database in `nodes` that is not one of the `consumers`',
+      isMet: ({ service, promises }) =>
+        nodesNamed(service, 'consumers', promises.consumers).length < service.nodes.length,
+    },
+  ],
+  rounds: 5,
+  async steps(bus) {
+    const backends = backendsOf(bus, bus.consumers);
+    // Periodic work comes due, and clients run out of attempts to connect.
+    const long = seconds(bus.vary(10, 12, 15)) + bus.promises.deliversWithin;
+    for (const target of backends) {
+      for (const length of [0, long]) {
+        const down = await amidEvents(bus, () => bus.inject('kill', { target }));
+        await bus.sleep(length);
+        await down.heal();
+        await bus.catchUp();
+        await bus.drain();
+      }
+    }
+    await bus.drainRepeats();
+    return `${backends.join(', then ')} went down alone while events were published, briefly and for ${formatDuration(long)}`;
+  },
+});
+
+export const outages = [handlerKeepsFailing, silenceAfterKill, backendKilled];

@@ -1,0 +1,49 @@
+/**
+ * A log is one sequence of records, on which all appends and polls agree. Its offsets increase, and may have gaps. Only `trim`,
+ * the retention limit and damage may remove an acknowledged record.
+ *
+ * This history fails with `lost-write`:
+ *
+ *     append a  offset 1
+ *     kill
+ *     append b  offset 2
+ *     poll 1    [2: b]
+ */
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import type { History, NodeEvent, NodeId } from '../../../harness/core/model/types.ts';
+import type { Checker } from '../../../harness/core/model/verdict.ts';
+import type { Given } from '../parts/definition.ts';
+import { endOf, injected, isOk } from '../parts/history.ts';
+import { unrepairedNodes } from '../parts/recovery.ts';
+import { runningMax } from '../parts/sorted.ts';
+import { lossPerBitFlip } from './losses.ts';
+import type { Promises } from './options.ts';
+import { appendsOf } from './records.ts';
+import { oneSequence } from './sequence.ts';
+
+export const model = ({ promises, service }: Pick<Given<Promises>, 'promises' | 'service'>): Checker[] => [
+  oneSequence(promises),
+  ...(service.scenario.acceptedCrashes ? [] : [staysUp(promises)]),
+  ...(promises.detectsDamage ? [lossPerBitFlip(promises)] : []),
+];
+
+/** Any power loss during an append may tear its write. */
+export function mayRefuse(history: History, promises: Promises): readonly NodeId[] {
+  const lastEnd = runningMax(
+    appendsOf(history).filter((one) => !isOk(one)),
+    endOf,
+  );
+  const cuts = promises.repairsTornWrites ? [] : injected(history, 'power');
+  const tearing = cuts.filter(({ from, until }) => lastEnd(({ calledAt }) => calledAt < until) >= from);
+  return [...new Set([...unrepairedNodes(history, promises), ...tearing.flatMap(({ nodes }) => nodes)])];
+}
+
+const staysUp = (promises: Promises): Checker => ({
+  name: 'crashes',
+  check(history) {
+    const isRefusal = ({ kind, at }: NodeEvent): boolean =>
+      kind === 'crashed' &&
+      mayRefuse({ ...history, faults: history.faults.filter(({ from }) => from <= at) }, promises).length > 0;
+    return crashes().check({ ...history, events: history.events.filter((event) => !isRefusal(event)) });
+  },
+});
