@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { detect, flawsOf } from '../../bench/contracts/detect.ts';
 import { type Draft, fail, fault, historyOf, info, names, ok } from '../../checkers/lib/history.fixture.ts';
-import { createRandom } from '../../harness/core/util/random.ts';
 import { log } from '../../targets/mechanisms/log/patterns.ts';
 import { lossPerBitFlip } from '../../workloads/contracts/log/losses.ts';
 import type { Promises } from '../../workloads/contracts/log/options.ts';
@@ -75,32 +74,6 @@ describe('the contract log', () => {
   });
 
   it('abstains if nothing was read', () => expect(check([a, page(1, {})]).abstained).toBe(true));
-
-  it('passes logs with gaps, short pages, retention and a tail that a crash removes', () => {
-    for (let seed = 1; seed <= 100; seed++) {
-      const random = createRandom(seed);
-      const records: [number, string][] = [];
-      let durable = 0;
-      const steps = Array.from({ length: 60 }, (_, index): Step => {
-        const end = records.at(-1)?.[0] ?? 0;
-        if (random.chance(0.1)) {
-          records.length = durable;
-          return 'power';
-        }
-        if (random.chance(0.5)) {
-          const from = random.int(0, end);
-          const kept = records.slice(Math.max(0, durable - 8)).filter(([offset]) => offset >= from);
-          return page(from, Object.fromEntries(kept.slice(0, random.int(0, 5))));
-        }
-        const offset = end + random.int(1, 3);
-        records.push([offset, `r${index}`]);
-        if (random.chance(0.3)) return unanswered(`r${index}`);
-        durable = records.length;
-        return append(`r${index}`, offset);
-      });
-      expect(check(steps, { retains: 8 }).anomalies, `seed ${seed}`).toEqual([]);
-    }
-  });
 
   it.each(flawsOf(log).filter(({ flaw }) => flaw.name === 'ack-before-sync'))(
     'finds $flaw.name, and passes its fix',

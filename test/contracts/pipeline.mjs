@@ -17,7 +17,11 @@ const post = (url, body, headers) =>
   fetch(`http://${url}`, { method: 'POST', body: JSON.stringify(body), headers, signal: AbortSignal.timeout(5000) });
 const unread = async () => (await post('broker:8080/read', { from: state.offset })).json();
 
+const attempts = {};
+
 async function mail({ id }) {
+  attempts[id] = (attempts[id] ?? 0) + 1;
+  if (bug === 'gives-up' && attempts[id] > 5) return;
   const response = await post('mail/send', { id }, bug === 'no-key' ? {} : { 'Idempotency-Key': id }).catch((error) => {
     if (bug !== (error.name === 'TimeoutError' ? 'swallows-timeouts' : 'swallows-disconnects')) throw error;
   });
@@ -26,6 +30,9 @@ async function mail({ id }) {
   if (response.status >= ({ 'swallows-errors': 600, 'retries-poison': 400 }[bug] ?? 500)) throw new Error('try again');
 }
 
+let lengthAtStart;
+let lastContact = Date.now();
+
 const work = {
   async api() {
     for (; bug !== 'dual-write' && state.offset < state.log.length; state.offset++)
@@ -33,8 +40,12 @@ const work = {
   },
   async worker() {
     if (state.rewinds) Object.assign(state, { rewinds: false, offset: 0, before: state.offset });
+    if (bug === 'stops-reconnecting' && Date.now() - lastContact > 10_000) return;
     const batch = await unread();
+    lastContact = Date.now();
     const next = state.offset + batch.length;
+    lengthAtStart ??= next;
+    if (bug === 'waits-for-news' && next === lengthAtStart) return;
     if (bug === 'commits-first') save({ ...state, offset: next });
     if (bug === 'replay-in-memory') save({ ...state, offset: Math.max(state.offset, state.before ?? 0) });
     if (bug === 'parallel') await Promise.all(batch.map(mail));

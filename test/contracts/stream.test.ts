@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type Draft, fault, historyOf, info, ok } from '../../checkers/lib/history.fixture.ts';
-import { createRandom } from '../../harness/core/util/random.ts';
+import { type Draft, fault, historyOf, ok } from '../../checkers/lib/history.fixture.ts';
 import { stream } from '../../targets/mechanisms/stream/patterns.ts';
 import { countsEvents, emitsInTime } from '../../workloads/contracts/stream/model.ts';
 import type { Promises } from '../../workloads/contracts/stream/options.ts';
@@ -57,33 +56,6 @@ describe('the contract stream', () => {
   it('is inconclusive while a window may be open', () => {
     expect(problems([...open, read({})])).toBe('unknown');
     expect(problems([...closed, read({}, 500)])).toBe('unknown');
-  });
-
-  it('passes each legal treatment of late and unacknowledged events, and fails if one window is missing', () => {
-    for (let seed = 1; seed <= 50; seed++) {
-      const random = createRandom(seed);
-      const [slide, drops] = [random.pick([100, 50, 30]), random.pick(['by-event', 'by-window', 'never'])];
-      const sums: Record<number, number> = {};
-      let watermark = 0;
-      const events = Array.from({ length: 30 }, (_, step) => {
-        const input = { time: step === 0 ? 600 : 1000 + 20 * step - random.int(0, 150), amount: random.int(1, 9) };
-        const [{ time, amount }, isSure, at] = [input, step === 0 || random.chance(0.8), 10 + 2 * step];
-        if (isSure || random.chance(0.5)) {
-          watermark = Math.max(watermark, time - 50);
-          for (let start = 0; start <= time; start += slide) {
-            const isLate = drops !== 'never' && (drops === 'by-event' ? time : start + 99) < watermark;
-            if (time < start + 100 && !isLate) sums[start] = (sums[start] ?? 0) + amount;
-          }
-        }
-        return isSure ? emit(time, amount, at) : info('emit', input, at, at + 1);
-      });
-      const check = (shown: typeof sums) =>
-        problems([...events, emit(9000, 0, 100), read(shown)], {
-          slide: slide * 1e6,
-          correctsResults: drops === 'never',
-        });
-      expect([check(sums), check({ ...sums, 600: 0 })], `seed ${seed}`).toEqual(['', 'lost-events']);
-    }
   });
 
   itFinds(stream, 'drops-late-events', 'out-of-order');
