@@ -44,6 +44,11 @@ test('every reporter lists every pattern, and a failure shrinks and replays', ()
 test.each([
   ['run kv --list', 0, /leader-in-minority +4 s/],
   ['run kv/log-compaction -w sim', 2, /needs the hook `snapshot`/],
+  ['run kv --list --scenario leader-dies', 0, /each scenario \(1\)/],
+  ['run kv --scenario leader-dyes', 64, /leader-dies/],
+  ['run kv --list --duration 20m', 0, /leader-in-minority +4 s.*generated +1200 s/s],
+  ['run kv/split-brain --duration 5m', 64, /--duration does not apply/],
+  ['replay kv/split-brain --scenario leader-paused --seed 1 -w sim', 1, /stale-read/],
   ['run kv --rate 5', 64, /--rate does not apply/],
 ])('%s exits with %i', (line, status, text) => {
   expect(pitchpole(line)).toEqual({ status, text: expect.stringMatching(text) });
