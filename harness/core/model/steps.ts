@@ -1,7 +1,17 @@
 /** Steps pace a scenario by what the system does, where a fault plan paces it by the clock. */
 import type { Cluster } from '../faults/cluster.ts';
 import type { Random } from '../util/random.ts';
-import type { Completion, History, Invocation, Json, JsonObject, Nanos, NodeId, Operation } from './types.ts';
+import type {
+  Completion,
+  History,
+  Invocation,
+  Json,
+  JsonObject,
+  Nanos,
+  NodeId,
+  NoRecovery,
+  Operation,
+} from './types.ts';
 
 /** Brings about one situation, such as a leader in a minority. The load runs until `run` ends. */
 export interface Steps {
@@ -33,6 +43,8 @@ export interface RecoveryControls extends StepControls {
     isServed?: (operation: Operation) => boolean,
     lacks?: string,
   ): Promise<Operation>;
+  /** Ends the run with `no-recovery`, for a failure that no single request shows. */
+  failRecovery(failure: NoRecovery): never;
 }
 
 /** What a wait polls for. */

@@ -55,6 +55,10 @@ class StaysBroken extends Error {
   }
 }
 
+function failRecovery(failure: NoRecovery): never {
+  throw new StaysBroken(failure);
+}
+
 class LegalRefusal extends Error {}
 
 const firstPause: Nanos = 50_000_000;
@@ -82,7 +86,7 @@ export async function playRecovery(plan: RecoveryPlan, controls: StepControls): 
   let outcome: RecoveryOutcome = { result: 'recovered' };
   try {
     await awaitNodes(phase);
-    await recover({ ...controls, mustServe: (...request) => mustServe(phase, ...request) });
+    await recover({ ...controls, failRecovery, mustServe: (...request) => mustServe(phase, ...request) });
     requireNoExit(phase);
   } catch (error) {
     if (error instanceof StaysBroken) controls.note(noRecoveryNote, error.failure);
@@ -114,7 +118,7 @@ async function awaitNodes(phase: Phase): Promise<void> {
       if (deadline.hasPassed()) {
         const problem = `did not become ready within ${formatDuration(deadline.waited())}`;
         requireFairWait(phase, deadline, `${node} ${problem}`);
-        throw new StaysBroken({ nodes: [node], waited: deadline.waited(), down: problem });
+        failRecovery({ nodes: [node], waited: deadline.waited(), down: problem });
       }
       await sleep(pauseAfter(attempt));
     }
@@ -162,7 +166,7 @@ function endUnserved(
   }
   requireFairWait(phase, deadline, problem);
   const key = attempts.every((attempt) => attempt.key === last.key) ? last.key : undefined;
-  throw new StaysBroken({
+  failRecovery({
     action,
     ...defined({ key }),
     nodes: [...new Set(attempts.map(({ node }) => node))],
@@ -186,7 +190,7 @@ function requireNoExit(phase: Phase): void {
     if (exit === undefined || !mustRun(phase, node)) continue;
     const output = truncate(exit.name ?? 'no output', 300);
     const down = `exited at ${formatDuration(exit.at)}, and has no restart policy that starts it again (${output})`;
-    throw new StaysBroken({ nodes: [node], waited: 0, down });
+    failRecovery({ nodes: [node], waited: 0, down });
   }
 }
 
