@@ -2,14 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { fault, historyOf, ok } from '../../checkers/lib/history.fixture.ts';
 import type { JsonObject, NodeEvent } from '../../harness/core/model/types.ts';
 import { batch } from '../../targets/mechanisms/batch/patterns.ts';
-import {
-  deliversItems,
-  flushesInTime,
-  isolatesBadItems,
-  keepsSize,
-  storesOnce,
-} from '../../workloads/contracts/batch/checkers.ts';
+import { model } from '../../workloads/contracts/batch/model.ts';
 import type { Promises } from '../../workloads/contracts/batch/options.ts';
+import { givenOf } from '../../workloads/contracts/parts/guarded/model.fixture.ts';
 import { exchange, itFinds, outcomeOf } from './traffic.fixture.ts';
 
 const usual: Promises = { dependency: { target: 'db' }, maxWait: 1e9, acknowledges: 'buffered' };
@@ -23,8 +18,8 @@ function problems(events: NodeEvent[], promises: Partial<Promises> = {}, options
     events: [...exchange('key0001', 1, 2), ...events],
     faults: options === undefined ? [] : [fault('dependency', [], 5, 100, { options })],
   });
-  return [deliversItems, flushesInTime, isolatesBadItems, keepsSize, storesOnce]
-    .map((checker) => outcomeOf(checker({ ...usual, ...promises }).check({ ...history, endedAt })))
+  return model(givenOf({ ...usual, ...promises }))
+    .map((checker) => outcomeOf(checker.check({ ...history, endedAt })))
     .filter((outcome) => outcome !== 'valid');
 }
 

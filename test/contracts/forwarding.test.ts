@@ -7,14 +7,10 @@ import type { JsonObject, NodeEvent } from '../../harness/core/model/types.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
 import { proxy } from '../../targets/mechanisms/proxy/patterns.ts';
 import { shadow } from '../../targets/mechanisms/shadow/patterns.ts';
+import { givenOf } from '../../workloads/contracts/parts/guarded/model.fixture.ts';
 import { healthChecks } from '../../workloads/contracts/proxy/health-checks.ts';
 import { passiveChecks, recovers, retriesElsewhere } from '../../workloads/contracts/proxy/outages.ts';
-import {
-  copiesShare,
-  exactCopies,
-  isPlausible,
-  productionUnaffected,
-} from '../../workloads/contracts/shadow/checkers.ts';
+import { isPlausible, model } from '../../workloads/contracts/shadow/model.ts';
 
 type Hop = readonly [host: string, outcome?: StubOutcome, text?: string];
 
@@ -115,7 +111,7 @@ describe('the contract shadow', () => {
     const { call, history } = traffic({ target: 'v2' });
     for (const at of [0, 10]) call(at, [['v1'], ['v2']], 'v1');
     for (let sent = 0; sent < count; sent++) call(1100 + 10 * sent, hops, answer);
-    const verdicts = [copiesShare, exactCopies, productionUnaffected].map((checker) => checker(usual).check(history()));
+    const verdicts = model(givenOf(usual)).map((checker) => checker.check(history()));
     expect(verdicts.flatMap((one) => (one.valid === 'unknown' ? 'unknown' : names(one)))).toEqual(expected);
   });
 

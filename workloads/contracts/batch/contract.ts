@@ -8,7 +8,9 @@ import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
 import { namesIn } from '../parts/keys.ts';
 import { cards } from './cards.ts';
+import { model } from './model.ts';
 import { type BatchOptions, type Promises, promises } from './options.ts';
+import { recover } from './recovery.ts';
 import { badItem, sinkFails, trickleAndBurst } from './scenarios.ts';
 
 /**
@@ -40,6 +42,8 @@ export const definition: ContractDefinition<Promises> = {
   operations: { submit: { returns: keysOrFalse } },
   timeout: ({ maxWait }) => seconds(5) + 2 * maxWait,
   validate,
+  model,
+  recover,
   patterns: [
     {
       ...cards.affectsAll,

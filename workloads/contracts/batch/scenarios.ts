@@ -1,35 +1,26 @@
 /** Situations in which a batcher may delay, lose or repeat items. */
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../harness/core/model/steps.ts';
-import type { Checker } from '../../../harness/core/model/verdict.ts';
 import type { Call, ScenarioDefinition } from '../parts/definition.ts';
 import { degrade, requestsTo } from '../parts/dependency.ts';
 import { createNames, keysOf, requireKey, withKey } from '../parts/keys.ts';
 import { tryOut } from '../parts/try-out.ts';
-import {
-  deliversItems,
-  flushesInTime,
-  hasSettled,
-  isolatesBadItems,
-  keepsSize,
-  neighborsOf,
-  owedItems,
-  storesOnce,
-} from './checkers.ts';
+import { drain, neighborsOf } from './items.ts';
 import type { Promises } from './options.ts';
 
 interface BatchScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
-  readonly checker: (promises: Promises) => Checker;
+  /** The rule that it is about. */
+  readonly shows: string;
   steps(producer: Awaited<ReturnType<typeof openProducer>>, promises: Promises): Promise<string>;
 }
 
-const scenario = ({ checker, steps, ...texts }: BatchScenario): ScenarioDefinition<Promises> => ({
+const scenario = ({ shows, steps, ...texts }: BatchScenario): ScenarioDefinition<Promises> => ({
   ...texts,
   plan: ({ promises }) => ({
     duration: seconds(4) + 8 * promises.maxWait + (promises.redeliversWithin ?? 0),
     nemeses: promises.acknowledges === 'persisted' ? ['dependency', 'kill'] : ['dependency'],
     adapt: (call) => readingAcknowledgements(call, promises),
-    checkers: [deliversItems(promises), keepsSize(promises), checker(promises)],
+    shows: ['maxSize', shows],
     steps: async (controls) => steps(await openProducer(controls, promises), promises),
   }),
 });
@@ -41,17 +32,17 @@ export const trickleAndBurst = scenario({
   name: 'trickle-and-burst',
   about:
     'One item comes alone, and others at short intervals. Then more come than fit in a batch, also while the sink works on one.',
-  checker: flushesInTime,
+  shows: 'maxWait',
   async steps(producer, { dependency, maxWait, maxSize = 10 }) {
-    const { newKeys, submit, drain, batches, giveUp } = producer;
+    const { newKeys, submit, drain, batches, vary, giveUp } = producer;
     const [alone] = await submit(newKeys(1));
     await drain();
     // A timer that each item resets never fires at this pace.
-    await submit(newKeys(10), 0.7 * maxWait);
+    await submit(newKeys(vary(10, 11, 13)), vary(0.7, 0.75, 0.8) * maxWait);
     await drain();
     const fault = await degrade(producer, dependency, slow);
-    await submit(newKeys(2 * maxSize + 2));
-    await submit(newKeys(maxSize + 10), milliseconds(25));
+    await submit(newKeys(2 * maxSize + vary(2, 3, 5)));
+    await submit(newKeys(maxSize + 10), milliseconds(vary(25, 15, 35)));
     await fault.heal();
     await drain();
     if (withKey(batches(), alone?.key).length === 0) giveUp('an item that came alone never reached the sink');
@@ -62,24 +53,27 @@ export const trickleAndBurst = scenario({
 
 export const badItem = scenario({
   name: 'bad-item',
-  about: 'The sink answers HTTP 400 to every batch that has a certain item.',
-  checker: isolatesBadItems,
+  about:
+    'The sink answers HTTP 400 to every batch that has a certain item. With `isolatesBadItems`, such items come in several positions.',
+  shows: 'isolatesBadItems',
   async steps(producer, promises) {
-    const { newKeys, submit, drain, batches, soFar, giveUp } = producer;
+    const { newKeys, submit, drain, batches, soFar, vary, isVaried, giveUp } = producer;
     const neighbors = () => neighborsOf(soFar(), promises);
-    for (let attempt = 0; attempt < 3; attempt++) {
-      const keys = newKeys(6);
-      const bad = keys[2] as string;
+    const refuse = async (position: number): Promise<void> => {
+      const keys = newKeys(vary(6, 7, 8));
+      const bad = keys.at(position) as string;
       await degrade(producer, promises.dependency, { status: 400, contains: bad });
       const delay = await degrade(producer, promises.dependency, slow);
       await submit(keys);
       await producer.within(seconds(3) + promises.maxWait, () => withKey(batches(), bad)[0]?.outcome);
       await delay.heal();
       await drain(() => neighbors().every(({ taken }) => taken.length > 0));
-      if (neighbors().length > 0)
-        return `the sink refused ${bad} together with ${neighbors().length} of the valid items`;
-    }
-    return giveUp('the bad item never shared a batch with another');
+    };
+    for (let attempt = 0; attempt < 3 && neighbors().length === 0; attempt++) await refuse(2);
+    if (neighbors().length === 0) giveUp('the bad item never shared a batch with another');
+    // Without the promise, the first bad item may block all later ones.
+    if (isVaried && promises.isolatesBadItems) for (const position of [vary(0, 1), -1]) await refuse(position);
+    return `the sink refused ${neighbors().length} of the valid items together with a bad one`;
   },
 });
 
@@ -87,24 +81,29 @@ export const sinkFails = scenario({
   name: 'sink-fails',
   about:
     "The answer to one batch is lost, and another gets HTTP 503. With `'persisted'`, the nodes are then killed while the sink hangs.",
-  checker: storesOnce,
+  shows: 'atMostOnce',
   async steps(producer, { dependency, maxWait, acknowledges }) {
     const { newKeys, submit, drain, batches, until, within, inject, giveUp, clientNodes } = producer;
-    for (const [failure, outcome] of [
+    const failures = [
       ['close-reply', 'closed'],
       ['error', 503],
-    ] as const) {
+    ] as const;
+    const met: string[] = [];
+    for (const [failure, outcome] of producer.vary([...failures], failures.toReversed())) {
       const fault = await degrade(producer, dependency, { failure, times: 1 });
       // A breaker may be open for a while.
       const failed = await until(seconds(30) + maxWait, 'no batch reached the failing sink', async () => {
-        await submit(newKeys(3));
+        await submit(newKeys(producer.vary(3, 4, 5)));
         return within(seconds(1) + maxWait, () => batches().find((one) => one.outcome === outcome));
       });
       await fault.heal();
       if (keysOf(failed).length === 0) giveUp('the fault hit a request without items: name the route in `dependency`');
+      met.push(
+        `a batch with ${keysOf(failed).length} of the items ${outcome === 'closed' ? 'lost its answer' : `got HTTP ${outcome}`}`,
+      );
       await drain(() => keysOf(failed).every((key) => withKey(batches(), key).length > 1));
     }
-    const proof = 'one batch lost its answer, and one got HTTP 503';
+    const proof = met.join(', and ');
     if (acknowledges !== 'persisted') return proof;
     const hang = await degrade(producer, dependency, { failure: 'hang' });
     const pending = (await submit(newKeys(3))).filter(({ completion }) => completion.type === 'ok');
@@ -122,7 +121,7 @@ export const sinkFails = scenario({
 });
 
 async function openProducer(controls: StepControls, promises: Promises) {
-  const { send, sleep, soFar, now } = controls;
+  const { send, sleep, soFar } = controls;
   const newKey = createNames('key');
   const itemOf = (key: string) => ({ action: 'submit', key, input: null });
   const producer = {
@@ -131,14 +130,7 @@ async function openProducer(controls: StepControls, promises: Promises) {
     batches: () => requestsTo(soFar(), promises.dependency),
     submit: (keys: readonly string[], interval = 0) =>
       Promise.all(keys.map((key, position) => sleep(position * interval).then(() => send(itemOf(key))))),
-    /** Waits until no item is owed and `isDone` holds, or until nothing more can be expected. */
-    async drain(isDone = () => true): Promise<void> {
-      do await sleep(milliseconds(100));
-      while (
-        !(isDone() && owedItems(soFar(), promises).length === 0) &&
-        !hasSettled(soFar(), promises, now() - seconds(1))
-      );
-    },
+    drain: (isDone?: () => boolean) => drain(controls, promises, isDone),
   };
   // The others fill the first batch, so that a missing timer is not taken for a mistake in the config.
   const [first] = await Promise.all([

@@ -1,5 +1,3 @@
-/** The contract of mechanism M13. */
-import { z } from 'zod';
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
@@ -7,7 +5,10 @@ import { contractOf } from '../parts/contract.ts';
 import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { cards } from './cards.ts';
 import { doubleGrant } from './double-grant.ts';
+import { answer } from './grant.ts';
+import { model } from './model.ts';
 import { type LockOptions, leaseOf, type Promises, promises } from './options.ts';
+import { recover } from './recovery.ts';
 import { deadlock, starvation } from './waiting.ts';
 
 /**
@@ -16,7 +17,7 @@ import { deadlock, starvation } from './waiting.ts';
  * Always checked: a lock has one holder at a time, until that holder releases it or its lease ends. A former holder cannot release it.
  *
  * Scenarios wait for leases to end, so use one of a few seconds. To test `survives`, it must outlast a restart. A lease that never
- * ends fails if `freedWithin` is promised and `acquire` refuses, and is otherwise inconclusive. Renewal and shared locks are not checked.
+ * ends fails if `freedWithin` is promised, and is otherwise inconclusive. Renewal and shared locks are not checked.
  *
  * @example
  * lock({
@@ -31,25 +32,18 @@ import { deadlock, starvation } from './waiting.ts';
  */
 export const lock = (options: LockOptions): Contract => contractOf(definition, options);
 
-/** Strict, so that a body such as `{ acquired: false, token: 7 }` is never taken for a grant. */
-const grant = z
-  .strictObject({ token: z.number().optional(), id: z.string().min(1).optional() })
-  .refine(({ token, id }) => token !== undefined || id !== undefined);
-
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'lock',
   promises,
   operations: {
-    acquire: {
-      returns: z
-        .union([z.boolean(), grant])
-        .describe('true, false, or an object with only a numeric `token`, a string `id` or both'),
-    },
+    acquire: { returns: answer },
     release: {},
     write: { isOptional: true },
   },
   timeout: ({ breaksDeadlockWithin = 0 }) => seconds(5) + breaksDeadlockWithin,
   validate,
+  model,
+  recover,
   patterns: [
     {
       ...cards.doubleGrant,

@@ -5,19 +5,19 @@ import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { Operation } from '../../../harness/core/model/types.ts';
 import { type Need, needsOperation, needsPromise } from '../parts/definition.ts';
 import { survivesKill, survivesPowerLoss } from '../parts/promises.ts';
-import { earliestExpiry, isGrant, isRefusal } from './holds.ts';
+import { earliestExpiry, holderOf, isGrant, isRefusal } from './holds.ts';
 import type { Promises } from './options.ts';
 import { type Locks, mustUse, needsLease, scenario, timeToExpire } from './scenario.ts';
 
-const rivals = 6;
-const rounds = 8;
+const racedLocks = ({ vary }: Locks): number => vary(8, 10, 12);
 
-async function race({ visit, giveUp }: Locks, keys: readonly string[]): Promise<string> {
+async function race({ visit, vary, giveUp }: Locks, keys: readonly string[]): Promise<string> {
+  const rivals = vary(6, 7, 8);
   const answers: Operation[] = [];
   for (const key of keys) answers.push(...(await Promise.all(Array.from({ length: rivals }, () => visit(key)))));
   const grants = answers.filter(isGrant).length;
   if (grants === 0) giveUp('none of the owners who asked at once got the lock');
-  return `${keys.length} races of ${rivals} owners led to ${formatCount(grants)} grants, one at a time`;
+  return `${keys.length} races of ${rivals} owners led to ${formatCount(grants)} grants`;
 }
 
 /** A request that times out was waiting for its turn. Any other error says nothing about the lock. */
@@ -38,7 +38,7 @@ const contention = scenario({
   steps: (locks) =>
     race(
       locks,
-      Array.from({ length: rounds }, locks.newKey).flatMap((key) => [key, key]),
+      Array.from({ length: racedLocks(locks) }, locks.newKey).flatMap((key) => [key, key]),
     ),
 });
 
@@ -54,7 +54,7 @@ const repeatedRelease = scenario({
         `${former.key} was released, but was granted again only when its lease had ended: check \`release\``,
       );
     }
-    await locks.use('release', former);
+    for (let left = locks.vary(1, 2, 3); left > 0; left--) await locks.use('release', former);
     await challenge(locks, holder);
     return `each node was asked for ${holder.key} after a former holder had released it again`;
   },
@@ -67,11 +67,11 @@ const leaseEnds = scenario({
   leases: 3,
   async steps(locks) {
     const { take, sleep, lease, promises } = locks;
-    const abandoned = await Promise.all(Array.from({ length: rounds }, () => take()));
+    const abandoned = await Promise.all(Array.from({ length: racedLocks(locks) }, () => take()));
     const former = await take();
     // A lock for each moment, because a request that waits would take it when the lease ends.
     await Promise.all(
-      [0.25, 0.5, 0.75, 0.9].map(async (share) => {
+      [...locks.vary([0.25, 0.5, 0.75], [0.1, 0.4, 0.7], [0.35, 0.6, 0.8]), 0.9].map(async (share) => {
         const { key, calledAt } = await take();
         await sleep(Math.max(0, calledAt + share * lease - locks.now()));
         await locks.ask(key);
@@ -100,7 +100,7 @@ const lateWrite = scenario({
     await locks.sleep(timeToExpire(locks.promises));
     await mustUse(locks, 'write', await locks.take(former.key));
     await writeLate(locks, former);
-    return `a former holder's write to ${former.key} was refused after the new holder had written`;
+    return `a former holder sent a write to ${former.key} with token ${holderOf(former).token}, after the new holder had written`;
   },
 });
 
@@ -133,7 +133,7 @@ const clockJump = scenario({
   nemeses: ['clock'],
   async steps(locks) {
     const holder = await locks.take();
-    const offsetMs = (10 * locks.lease) / milliseconds(1);
+    const offsetMs = (locks.vary(10, 30, 100) * locks.lease) / milliseconds(1);
     await locks.inject('clock', { target: 'all', direction: 'forwards', offsetMs });
     await challenge(locks, holder);
     return `each node was asked for ${holder.key} after the clocks had jumped past its lease`;
@@ -143,7 +143,8 @@ const clockJump = scenario({
 /** A counter that is restored from the held locks goes back only if the newest grants have been released. */
 async function restartAfterRelease(locks: Locks, nemesis: string): Promise<void> {
   const first = await locks.take();
-  for (let round = 0; round < 3; round++) {
+  const rounds = locks.vary(3, 4, 7);
+  for (let round = 0; round < rounds; round++) {
     const grant = round === 0 ? first : await locks.take(first.key);
     if (locks.canWrite) await mustUse(locks, 'write', grant);
     await mustUse(locks, 'release', grant);
@@ -178,7 +179,7 @@ const restart = (name: string, nemesis: string, happens: string, need: Need<Prom
         locks.giveUp('no request was served between the restart and the end of the lease: test with a longer one');
       }
       if (locks.promises.tokens) await restartAfterRelease(locks, nemesis);
-      return `${holder.key} was held during the restart, and no other owner got it within its lease`;
+      return `${holder.key} was held during the restart, and was asked for ${answers.filter(({ calledAt }) => calledAt < end).length} times within its lease`;
     },
   });
 

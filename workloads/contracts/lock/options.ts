@@ -31,7 +31,7 @@ export type Grant = { readonly token?: number; readonly id?: string };
 export type Holder = Grant & { readonly owner: string };
 
 interface LockClient {
-  /** Asks for the lock `key` for `input.owner`, and may wait. Returns true, `{ token }` or `{ id }` for a grant. False, HTTP 409 and 423 mean that it is taken. */
+  /** Asks for the lock `key` for `input.owner`, and may wait. Returns true, `{ token }` or `{ id }` for a grant, which may have other fields such as a TTL. False, `{ acquired: false }`, HTTP 409 and 423 mean that it is taken. */
   acquire(call: ContractCall<Holder>): Promise<boolean | Grant>;
   /** Releases the lock `key`, at the node that granted it. `input` has the `owner`, and the `token` or `id` of its grant. */
   release(call: ContractCall<Holder>): Promise<unknown>;

@@ -3,12 +3,11 @@ import { formatDuration } from '../../../harness/core/measure/format.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../harness/core/model/steps.ts';
 import type { Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
-import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { Refusal } from '../../../harness/core/util/errors.ts';
 import type { Need, ScenarioDefinition } from '../parts/definition.ts';
 import { tryOut } from '../parts/try-out.ts';
-import { oneHolder } from './checkers.ts';
-import { earliestExpiry, holderOf, isGrant } from './holds.ts';
+import { readingGrants } from './grant.ts';
+import { earliestExpiry, holderOf, holdsOf, isGrant } from './holds.ts';
 import { leaseOf, type Promises } from './options.ts';
 
 export interface Locks extends StepControls {
@@ -34,8 +33,7 @@ interface LockScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
   /** How many leases it waits for. */
   readonly leases?: number;
   readonly nemeses?: readonly string[];
-  /** Default: `oneHolder`. */
-  readonly checkers?: readonly ((promises: Promises) => Checker)[];
+  readonly shows?: readonly string[];
   steps(locks: Locks): Promise<string>;
 }
 
@@ -44,7 +42,7 @@ export const needsLease: Need<Promises> = { text: 'a `lease`', isMet: ({ promise
 export const scenario = ({
   leases = 0,
   nemeses = [],
-  checkers = [oneHolder],
+  shows = [],
   steps,
   ...rest
 }: LockScenario): ScenarioDefinition<Promises> => ({
@@ -52,11 +50,14 @@ export const scenario = ({
   plan: ({ promises, has }) => ({
     duration: seconds(5) + leases * timeToExpire(promises),
     nemeses,
-    checkers: checkers.map((create) => create(promises)),
+    shows,
+    adapt: readingGrants,
     async steps(controls) {
       const locks = locksOf(controls, promises, has('write'));
       await tryOperations(locks);
-      return steps(locks);
+      const proof = await steps(locks);
+      const wasHeld = holdsOf(controls.soFar(), locks.lease).some(({ from, until }) => from < until);
+      return wasHeld ? proof : controls.giveUp('no grant arrived within its lease');
     },
   }),
 });

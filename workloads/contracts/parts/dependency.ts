@@ -8,6 +8,7 @@ import type { History, Invocation, JsonObject, Nanos, Operation } from '../../..
 import { Refusal } from '../../../harness/core/util/errors.ts';
 import type { ContractService } from '../../../harness/service/contracts/contract.ts';
 import { mistake, suggestion } from '../../../harness/service/mistakes.ts';
+import { endOf } from './history.ts';
 import { tryOut } from './try-out.ts';
 
 /** A stub or a group of them, or one of their routes. These are options of the nemesis `dependency`. */
@@ -55,12 +56,20 @@ export const requestsTo = (
     (one) => hostsNamed(target, [one.host]).length > 0 && one.route === (route ?? one.route) && one.startedAt >= since,
   );
 
+/** How many of the requests, which are in order of arrival, came before that time. */
+export function countBefore(requests: readonly StubExchange[], time: Nanos): number {
+  let [low, high] = [0, requests.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if ((requests[middle] as StubExchange).startedAt < time) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
 /** Those that arrived while the operation was open. They are its own if no other was open, so no header is needed. */
-export const requestsDuring = (
-  requests: readonly StubExchange[],
-  { calledAt, returnedAt }: Operation,
-): readonly StubExchange[] =>
-  requests.filter(({ startedAt }) => startedAt >= calledAt && startedAt <= (returnedAt ?? startedAt));
+export const requestsDuring = (requests: readonly StubExchange[], operation: Operation): readonly StubExchange[] =>
+  requests.slice(countBefore(requests, operation.calledAt), countBefore(requests, endOf(operation) + 1));
 
 const met = ({ faults }: History, { startedAt }: StubExchange, failure: string): boolean =>
   faults.some(

@@ -1,11 +1,12 @@
 /** For mechanisms that pass a request on: each call has a key, by which a stub's requests are told from health checks and traced to it. */
-import type { StubExchange } from '../../../harness/core/measure/stub-traffic.ts';
+import { type StubExchange, wasServed } from '../../../harness/core/measure/stub-traffic.ts';
 import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../harness/core/model/steps.ts';
 import type { History, Invocation, Nanos, Operation } from '../../../harness/core/model/types.ts';
-import { groupsOf } from '../../../harness/core/util/groups.ts';
+import { groupBy, groupsOf } from '../../../harness/core/util/groups.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
 import { type Dependency, requestsTo, tryThrough } from './dependency.ts';
+import { isOk } from './history.ts';
 import { createNames, keysOf, requireKey } from './keys.ts';
 import { type Measurement, noiseOf } from './limits.ts';
 
@@ -22,6 +23,18 @@ export function forwardedTo(history: History, which: Dependency, since: Nanos = 
   });
 }
 
+/** Returns a function that finds the requests with a key. One request may have several. */
+export function requestsByKey(requests: readonly StubExchange[]): (key?: string) => StubExchange[] {
+  const mentions = requests.flatMap((request) => keysOf(request).map((key) => ({ key, request })));
+  const byKey = groupBy(mentions, ({ key }) => key);
+  return (key = '') => byKey.get(key)?.map(({ request }) => request) ?? [];
+}
+
+/** Whether the call succeeded with an answer of the dependency. A fallback may answer 200 without one. */
+export const wasServedBy = (history: History, which: Dependency, call: Operation): boolean =>
+  isOk(call) &&
+  forwardedTo(history, which, call.calledAt).some((one) => one.call.index === call.index && wasServed(one));
+
 export const callsOf = (requests: readonly Forwarded[]): readonly Operation[] => [
   ...new Set(requests.map(({ call }) => call)),
 ];
@@ -31,7 +44,7 @@ export const latencyOf = ({ calledAt, returnedAt = calledAt }: Operation): Nanos
 /** The part of a measurement that points to these calls. */
 export const shownBy = (calls: readonly Operation[]): Pick<Measurement, 'from' | 'to' | 'operations'> => ({
   from: calls[0]?.calledAt ?? 0,
-  to: Math.max(0, ...calls.map((call) => call.calledAt + latencyOf(call))),
+  to: calls.reduce((last, call) => Math.max(last, call.calledAt + latencyOf(call)), 0),
   operations: calls.map(({ index }) => index),
 });
 
@@ -55,12 +68,15 @@ const closingTime = milliseconds(50);
 /** The most requests that each node had open at each stub. */
 export const openAtOnce = (history: History, which: Dependency): readonly Measurement[] =>
   groupsOf(forwardedTo(history, which), ({ from, host }) => `${from} ${host}`).map((requests) => {
-    const most = (grace: Nanos): readonly Forwarded[] =>
-      requests
-        .map(({ startedAt: at }) =>
-          requests.filter(({ startedAt, endedAt = history.endedAt }) => startedAt <= at && endedAt > at + grace),
-        )
-        .reduce((a, b) => (b.length > a.length ? b : a));
+    const most = (grace: Nanos): readonly Forwarded[] => {
+      let current: Forwarded[] = [];
+      let largest = current;
+      for (const request of requests) {
+        current = [...current, request].filter(({ endedAt = history.endedAt }) => endedAt > request.startedAt + grace);
+        if (current.length > largest.length) largest = current;
+      }
+      return largest;
+    };
     const open = most(closingTime);
     const shown = shownBy(callsOf(open));
     const noise = open.length - most(closingTime + noiseOf(history, shown)).length;

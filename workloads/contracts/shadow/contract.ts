@@ -8,7 +8,9 @@ import type { ContractDefinition } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
 import { requireLongerTimeout } from '../parts/forwarding.ts';
 import { cards } from './cards.ts';
+import { model } from './model.ts';
 import { type Promises, promises, type ShadowOptions } from './options.ts';
+import { recover } from './recovery.ts';
 import { scenarios } from './scenarios.ts';
 
 /**
@@ -43,6 +45,8 @@ export const definition: ContractDefinition<Promises> = {
       throw mistake('`production` and `shadow` name the same stub.', 'Give each a stub of its own.');
     }
   },
+  model,
+  recover,
   patterns: [
     {
       ...cards.divergence,

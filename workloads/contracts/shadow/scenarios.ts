@@ -1,13 +1,14 @@
 /** Situations in which mirroring may harm production, or report the wrong differences. */
+
+import { formatCount } from '../../../harness/core/measure/format.ts';
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../harness/core/model/steps.ts';
 import type { JsonObject, Nanos, NodeId } from '../../../harness/core/model/types.ts';
-import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { needsHook, type ScenarioDefinition } from '../parts/definition.ts';
 import { type Dependency, degrade } from '../parts/dependency.ts';
-import { callerThrough, callsOf, forwardedTo, openAtOnce } from '../parts/forwarding.ts';
-import { limit, type Measurement, notesOf } from '../parts/limits.ts';
-import { copiesShare, delaysOf, exactCopies, leastCalls, productionUnaffected } from './checkers.ts';
+import { callerThrough, callsOf, forwardedTo, latencyOf } from '../parts/forwarding.ts';
+import { withBackgroundHooks } from '../parts/generated/background.ts';
+import { delaysOf, leastCalls } from './model.ts';
 import type { Promises } from './options.ts';
 
 interface Mirror extends StepControls {
@@ -19,21 +20,27 @@ interface Mirror extends StepControls {
 }
 
 interface MirrorScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
-  checkers(promises: Promises): readonly Checker[];
+  readonly shows?: readonly string[];
   steps(mirror: Mirror): Promise<string>;
 }
 
-const scenario = ({ checkers, steps, ...texts }: MirrorScenario): ScenarioDefinition<Promises> => ({
+const scenario = ({ shows = [], steps, ...texts }: MirrorScenario): ScenarioDefinition<Promises> => ({
   ...texts,
-  plan: ({ promises }) => ({
+  plan: ({ promises, has }) => ({
     duration: seconds(5 + 1 / promises.share),
     // In a shrunk run, no step waits for the last copies.
     settle: seconds(1),
     nemeses: ['dependency'],
-    checkers: checkers(promises),
-    steps: async (controls) => steps(await mirrorOf(controls, promises)),
+    shows,
+    async steps(controls) {
+      const mirror = await mirrorOf(controls, promises);
+      return withBackgroundHooks(controls, has('divergences') ? [() => readReport(controls)] : [], () => steps(mirror));
+    },
   }),
 });
+
+const readReport = ({ hook, clientNodes }: StepControls) =>
+  hook({ action: 'divergences', input: null, node: clientNodes[0] as NodeId });
 
 /** How long a copy or a comparison may wait in a queue. */
 const patience: Nanos = seconds(5);
@@ -46,7 +53,10 @@ async function mirrorOf(controls: StepControls, promises: Promises): Promise<Mir
   const copy: Mirror['copy'] = async (wanted) => {
     const since = now();
     const copies = (): number => callsOf(forwardedTo(soFar(), promises.shadow, since)).length;
-    for (let sent = 0; sent < wanted / promises.share && (sent < leastCalls || !isDelayed()); sent++) await call();
+    for (let sent = 0; sent < wanted / promises.share; sent++) {
+      const isSlow = latencyOf(await call()) > promises.addedDelay;
+      if (isSlow && sent + 1 >= leastCalls && isDelayed()) break;
+    }
     await within(patience, () => copies() > 0);
     for (let seen = 0; seen < Math.min(wanted, copies()); ) {
       seen = copies();
@@ -69,12 +79,13 @@ async function mirrorOf(controls: StepControls, promises: Promises): Promise<Mir
 
 const productionFalters = scenario({
   name: 'production-falters',
-  about: 'Both versions work for 100 calls. Then production is slower than the shadow, and then it fails.',
-  checkers: (promises) => [copiesShare(promises), exactCopies(promises), productionUnaffected(promises)],
-  async steps({ promises: { production, share }, copy, copyWhile, giveUp }) {
-    await copy(100 * share);
+  about: 'Both versions work for at least 100 calls. Then production is slower than the shadow, and then it fails.',
+  shows: ['share', 'exactCopies'],
+  async steps({ promises: { production, share }, copy, copyWhile, vary, giveUp }) {
+    if ((await copy(vary(100, 150, 200) * share)) === 0) giveUp('no call was copied');
     const slow =
-      (await copyWhile(production, { latencyMs: 100 }, 10)) || giveUp('no call was copied while production was slow');
+      (await copyWhile(production, { latencyMs: vary(100, 125, 150) }, 10)) ||
+      giveUp('no call was copied while production was slow');
     return `${slow} calls were copied while production was slow, and ${await copyWhile(production, {}, 5)} while it failed`;
   },
 });
@@ -82,38 +93,35 @@ const productionFalters = scenario({
 const shadowFails = scenario({
   name: 'shadow-fails',
   about: 'The shadow answers with errors, and then closes every connection.',
-  checkers: (promises) => [productionUnaffected(promises)],
-  async steps({ promises: { shadow }, copy, copyWhile, giveUp }) {
-    await copy(5);
-    const errors = (await copyWhile(shadow, {}, 15)) || giveUp('no copy reached the failing shadow');
+  async steps({ promises: { shadow }, copy, copyWhile, vary, giveUp }) {
+    await copy(vary(5, 10, 20));
+    const errors = (await copyWhile(shadow, {}, vary(15, 25, 40))) || giveUp('no copy reached the failing shadow');
     return `${errors} copies got an error, and ${await copyWhile(shadow, { failure: 'close' }, 15)} a closed connection`;
   },
 });
 
+/** More open copies could use up the file descriptors of a mirror that has no limit. */
+const largePool = 300;
+const largeQueue = { copies: 1100, mostCalls: 1500 };
+
 const shadowHangs = scenario({
   name: 'shadow-hangs',
-  about: 'The shadow answers nothing, while enough calls are copied to fill a pool of 100 connections.',
-  checkers: (promises) => [
-    limit({
-      promise: 'addedDelay',
-      atMost: promises.addedDelay,
-      unit: 'time',
-      anomaly: 'late-answer',
-      measure: (history) => delaysOf(history, promises),
-    }),
-    limit({
-      promise: 'maxCopies',
-      atMost: promises.maxCopies,
-      unit: 'requests',
-      anomaly: 'too-many-copies',
-      measure: (history) => openAtOnce(history, promises.shadow),
-    }),
-    productionUnaffected(promises),
-  ],
-  async steps({ promises: { shadow, maxCopies = 0 }, copy, copyWhile, giveUp }) {
-    await copy(10);
-    const copies = await copyWhile(shadow, { failure: 'hang' }, 1.3 * Math.max(100, maxCopies));
-    return copies > 0 ? `${copies} copies got no answer` : giveUp('no copy reached the hanging shadow');
+  about:
+    'The shadow answers nothing, while enough calls are copied to fill a pool of 256 connections. If copies are held back, up to 1,500 more calls fill their queue.',
+  shows: ['addedDelay', 'maxCopies'],
+  async steps(mirror) {
+    const { promises, copy, isVaried, vary, soFar, giveUp } = mirror;
+    const { shadow, share, maxCopies = 0 } = promises;
+    await copy(vary(10, 15, 20));
+    const hang = await degrade(mirror, shadow, { failure: 'hang' });
+    const wanted = Math.max(1.3 * Math.max(100, maxCopies), isVaried ? largePool : 0);
+    let copies = await copy(wanted);
+    const holdsBack = copies < 0.8 * wanted;
+    if (isVaried && holdsBack) copies += await copy(Math.min(largeQueue.copies, share * largeQueue.mostCalls));
+    await hang.heal();
+    if (copies === 0) giveUp('no copy reached the hanging shadow');
+    const calls = soFar().operations.filter(({ calledAt }) => calledAt >= hang.since);
+    return `${formatCount(calls.length)} calls were sent while the shadow hung, and ${copies} copies got no answer`;
   },
 });
 
@@ -121,35 +129,43 @@ const answersDiffer = scenario({
   name: 'answers-differ',
   about: 'The two versions agree, and then the shadow answers with errors. The report is read after each.',
   needs: [needsHook('divergences')],
-  checkers: () =>
-    ['false-divergence', 'missed-divergence'].map((anomaly) =>
-      limit({
-        promise: anomaly,
-        atMost: 0,
-        unit: 'calls',
-        anomaly,
-        measure: (history) => notesOf<Measurement>(history, anomaly),
-      }),
-    ),
-  async steps({ promises: { shadow }, copy, copyWhile, hook, clientNodes, note, now, sleep, within, giveUp }) {
-    const reported = async (): Promise<number> => {
-      await sleep(seconds(0.5));
-      const result = await hook({ action: 'divergences', input: null, node: clientNodes[0] as NodeId });
-      return result.type === 'ok' ? Number(result.output) : giveUp(`\`divergences\` failed (${result.error})`);
-    };
-    // On a busy host, a few copies may time out, which may or may not count as a difference.
-    const record = (anomaly: string, value: number, of: number, what: string): void =>
-      note(anomaly, { from: 0, to: now(), value, noise: of / 2, seen: `${value} of ${of} ${what}` });
-    const atFirst = await reported();
-    const equal = (await copy(15)) || giveUp('no call was copied');
-    const before = await reported();
-    record('false-divergence', before - atFirst, equal, 'calls that both stubs served were reported as different');
-    const errors = (await copyWhile(shadow, { status: 500 }, 15)) || giveUp('no copy reached the failing shadow');
-    const missed = async (): Promise<number> => Math.max(0, before + errors - (await reported()));
-    await within(patience, async () => (await missed()) === 0);
-    record('missed-divergence', await missed(), errors, 'calls that failed only in the shadow were not reported');
+  shows: ['false-divergence', 'missed-divergence'],
+  async steps(mirror) {
+    const { copy, vary, giveUp } = mirror;
+    const atFirst = await reported(mirror);
+    const equal = (await copy(vary(15, 20, 30))) || giveUp('no call was copied');
+    const before = await reported(mirror);
+    record(
+      mirror,
+      'false-divergence',
+      before - atFirst,
+      equal,
+      'calls that both stubs served were reported as different',
+    );
+    const errors = await diverge(mirror, before, { status: 500 }, 'that failed only in the shadow');
     return `the shadow served ${equal} copies and failed ${errors}`;
   },
 });
+
+async function reported(mirror: Mirror): Promise<number> {
+  const { sleep, giveUp } = mirror;
+  await sleep(seconds(0.5));
+  const result = await readReport(mirror);
+  return result.type === 'ok' ? Number(result.output) : giveUp(`\`divergences\` failed (${result.error})`);
+}
+
+/** On a busy host, a few copies may time out, which may or may not count as a difference. */
+const record = ({ note, now }: Mirror, anomaly: string, value: number, of: number, what: string): void =>
+  note(anomaly, { from: 0, to: now(), value, noise: of / 2, seen: `${value} of ${of} ${what}` });
+
+/** Makes the shadow's answers differ, and records how many of them the report lacks. Returns how many there were. */
+async function diverge(mirror: Mirror, before: number, fault: JsonObject, how: string): Promise<number> {
+  const { promises, copyWhile, within, giveUp } = mirror;
+  const copies = (await copyWhile(promises.shadow, fault, 15)) || giveUp('no copy reached the shadow during its fault');
+  const missed = async (): Promise<number> => Math.max(0, before + copies - (await reported(mirror)));
+  await within(patience, async () => (await missed()) === 0);
+  record(mirror, 'missed-divergence', await missed(), copies, `calls ${how} were not reported`);
+  return copies;
+}
 
 export const scenarios = [productionFalters, shadowFails, shadowHangs, answersDiffer];

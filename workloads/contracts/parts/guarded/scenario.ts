@@ -33,6 +33,9 @@ interface Breaker {
 
 export const breakerOf = (service: ContractService): Breaker | undefined => promisesOf(service, 'circuit-breaker');
 
+export const untilHalfOpen = ({ resetTimeout, maxResetTimeout = resetTimeout }: Breaker): Nanos =>
+  1.25 * maxResetTimeout;
+
 /** After this many successes in a row, a circuit counts as closed. */
 export const successesToClose = ({ trials = 0 }: Breaker): number => Math.max(20, trials);
 

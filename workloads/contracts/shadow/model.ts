@@ -1,27 +1,77 @@
-/** Checks that the shadow gets its copies, and that clients and production notice nothing of it. */
+/**
+ * A mirror copies a share of its calls to the shadow, and neither clients nor production notice what the shadow does. Its report has
+ * the calls whose two answers differ, and no others.
+ *
+ * This history is `production-affected`:
+ *
+ *     request to production  → HTTP 503
+ *     copy to the shadow     → { host: 'v2' }
+ *     call                   → { host: 'v2' }
+ */
 import { formatDuration, percent } from '../../../harness/core/measure/format.ts';
 import { hasErrorKind } from '../../../harness/core/measure/outcomes.ts';
 import { wasServed } from '../../../harness/core/measure/stub-traffic.ts';
 import type { History, Operation } from '../../../harness/core/model/types.ts';
-import { type Checker, invalid, measured, unknown, type Verdict, valid } from '../../../harness/core/model/verdict.ts';
+import {
+  abstained,
+  type Checker,
+  invalid,
+  measured,
+  unknown,
+  type Verdict,
+  valid,
+} from '../../../harness/core/model/verdict.ts';
 import { groupBy } from '../../../harness/core/util/groups.ts';
-import { callsOf, type Forwarded, forwardedTo, latencyOf, shownBy } from '../parts/forwarding.ts';
-import { isOk } from '../parts/history.ts';
-import { limit, type Measurement } from '../parts/limits.ts';
+import type { Given } from '../parts/definition.ts';
+import { callsOf, type Forwarded, forwardedTo, latencyOf, openAtOnce, shownBy } from '../parts/forwarding.ts';
+import { injected, isOk } from '../parts/history.ts';
+import { limit, type Measurement, noiseOf, notesOf } from '../parts/limits.ts';
 import type { Promises } from './options.ts';
+
+export const model = ({ promises }: Given<Promises>): readonly Checker[] => [
+  copiesShare(promises),
+  exactCopies(promises),
+  limit({
+    promise: 'addedDelay',
+    atMost: promises.addedDelay,
+    unit: 'time',
+    anomaly: 'late-answer',
+    measure: (history) => delaysOf(history, promises),
+  }),
+  limit({
+    promise: 'maxCopies',
+    atMost: promises.maxCopies,
+    unit: 'requests',
+    anomaly: 'too-many-copies',
+    measure: (history) => openAtOnce(history, promises.shadow),
+  }),
+  productionUnaffected(promises),
+  reports('false-divergence'),
+  reports('missed-divergence'),
+];
+
+/** A history does not have the results of hooks, so the steps note what `divergences` returned. */
+const reports = (anomaly: string): Checker =>
+  limit({
+    promise: anomaly,
+    atMost: 0,
+    unit: 'calls',
+    anomaly,
+    measure: (history) => notesOf<Measurement>(history, anomaly),
+  });
 
 const failure = (checker: string, name: string, because: string, calls: readonly Operation[]): Verdict =>
   invalid(checker, [{ name, because, operations: calls.map(({ index }) => index), at: shownBy(calls).to }], because);
 
 /** The calls before the first fault, without those of the start-up, and the calls during faults of the shadow. */
-function phasesOf({ operations, faults, endedAt }: History, { shadow }: Promises) {
+function phasesOf(history: History, { shadow }: Promises) {
+  const { operations, endedAt } = history;
+  const faults = injected(history, 'dependency');
   const calls = operations.slice(operations.findIndex(isOk) + 1).filter(({ returnedAt }) => returnedAt !== undefined);
   const own = faults.filter(({ options }) => options.target === shadow.target);
   return {
     healthy: calls.filter(({ calledAt }) => calledAt < (faults[0]?.from ?? endedAt)),
-    degraded: calls.filter(({ calledAt }) =>
-      own.some(({ from, until = endedAt }) => calledAt >= from && calledAt < until),
-    ),
+    degraded: calls.filter(({ calledAt }) => own.some(({ from, until }) => calledAt >= from && calledAt < until)),
   };
 }
 
@@ -33,19 +83,20 @@ export function isPlausible(copied: number, calls: number, share: number): boole
   return term(copied, expected) + term(calls - copied, 1 - expected) < Math.log(1e7);
 }
 
-export const copiesShare = (promises: Promises): Checker => ({
+const copiesShare = (promises: Promises): Checker => ({
   name: 'share',
   check(history) {
     const calls = phasesOf(history, promises).healthy.filter(isOk);
-    const { length } = callsOf(forwardedTo(history, promises.shadow)).filter((call) => calls.includes(call));
+    const copied = new Set(callsOf(forwardedTo(history, promises.shadow)));
+    const { length } = calls.filter((call) => copied.has(call));
     const seen = `${promises.shadow.target} got a copy with the key of ${length} of ${calls.length} calls (\`share\`: promised ${percent(promises.share)})`;
     if (!isPlausible(length, calls.length, promises.share))
       return failure('share', 'wrong-share', `Wrong share: ${seen}.`, calls);
-    return length === 0 ? unknown('share', seen) : measured(valid('share', `${seen}.`));
+    return length === 0 ? abstained('share', seen) : measured(valid('share', `${seen}.`));
   },
 });
 
-export const exactCopies = ({ production, shadow, exactCopies: isPromised }: Promises): Checker =>
+const exactCopies = ({ production, shadow, exactCopies: isPromised }: Promises): Checker =>
   limit({
     promise: 'exactCopies',
     atMost: isPromised ? 0 : undefined,
@@ -71,16 +122,24 @@ export const exactCopies = ({ production, shadow, exactCopies: isPromised }: Pro
 /** One slow, failed or repeated call may be the host's doing. */
 export const leastCalls = 3;
 
+/** Among thousands of calls, this share may meet a stall of the host without making the result inconclusive. */
+const stalledShare = 0.01;
+
 export function delaysOf(history: History, promises: Promises): readonly Measurement[] {
   const { healthy, degraded } = phasesOf(history, promises);
-  const slowest = degraded.toSorted((a, b) => latencyOf(b) - latencyOf(a)).slice(0, leastCalls);
+  const usual = healthy.reduce((most, call) => Math.max(most, latencyOf(call)), 0);
+  const metStall = (call: Operation): boolean => latencyOf(call) - usual <= noiseOf(history, shownBy([call]));
+  const slowest = degraded
+    .toSorted((a, b) => latencyOf(b) - latencyOf(a))
+    .filter((call, rank) => rank + 1 > stalledShare * degraded.length || !metStall(call))
+    .slice(0, leastCalls);
   if (healthy.length === 0 || slowest.length < leastCalls) return [];
-  const value = Math.max(0, Math.min(...slowest.map(latencyOf)) - Math.max(...healthy.map(latencyOf)));
-  const seen = `the ${leastCalls} slowest calls took at least ${formatDuration(value)} longer than any with a healthy shadow`;
+  const value = Math.max(0, Math.min(...slowest.map(latencyOf)) - usual);
+  const seen = `${leastCalls} calls took at least ${formatDuration(value)} longer than any with a healthy shadow`;
   return [{ ...shownBy(degraded.filter((call) => slowest.includes(call))), value, seen }];
 }
 
-export const productionUnaffected = (promises: Promises): Checker => ({
+const productionUnaffected = (promises: Promises): Checker => ({
   name: 'production',
   check(history) {
     const { healthy, degraded } = phasesOf(history, promises);
@@ -99,9 +158,9 @@ export const productionUnaffected = (promises: Promises): Checker => ({
       call.completion.type === 'ok'
         ? timesServed(call) === 0
         : !hasErrorKind(call.completion, 'timeout') && !call.completion.error.startsWith('HTTP 429');
-    if (healthy.length === 0 || healthy.some(hasFailed))
-      return unknown('production', 'not every call was served even with a healthy shadow');
-    const usual = Math.max(...healthy.map(timesServed));
+    if (healthy.length === 0) return abstained('production', 'there was no call with a healthy shadow');
+    if (healthy.some(hasFailed)) return unknown('production', 'not every call was served even with a healthy shadow');
+    const usual = healthy.reduce((most, call) => Math.max(most, timesServed(call)), 0);
     const [failed, repeated] = [degraded.filter(hasFailed), degraded.filter((call) => timesServed(call) > usual)];
     if (repeated.length >= leastCalls)
       return affected(repeated, 'were repeated at production while only the shadow had a fault');

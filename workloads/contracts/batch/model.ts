@@ -1,74 +1,52 @@
-/** Follows each item from its `submit` through the requests to the sink. */
-
+/**
+ * A batcher delivers each acknowledged item to its sink once, in time, and in a batch of limited size. A failure may cost or repeat
+ * the items that it meets, unless a promise rules that out.
+ *
+ * With `atMostOnce`, this history is `stored-twice`:
+ *
+ *     batch [a, b, c]  → HTTP 400, because of c
+ *     batch [a, b]     → HTTP 200
+ *     batch [b]        → HTTP 200
+ */
 import { formatDuration } from '../../../harness/core/measure/format.ts';
-import { longestStubText, type StubExchange, wasServed } from '../../../harness/core/measure/stub-traffic.ts';
-import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
-import type { Fault, History, Nanos, Operation } from '../../../harness/core/model/types.ts';
+import { type StubExchange, wasServed } from '../../../harness/core/measure/stub-traffic.ts';
+import { milliseconds } from '../../../harness/core/model/define.ts';
 import { type Checker, invalid, unknown, valid } from '../../../harness/core/model/verdict.ts';
 import { groupsOf } from '../../../harness/core/util/groups.ts';
 import { asOperations, summarizing } from '../parts/anomalies.ts';
-import { requestsTo, wasTaken } from '../parts/dependency.ts';
-import { keysOf, withKey } from '../parts/keys.ts';
+import type { Given } from '../parts/definition.ts';
+import { requestsTo } from '../parts/dependency.ts';
+import { keysOf } from '../parts/keys.ts';
 import { limit, noiseOf, transitMargin } from '../parts/limits.ts';
+import {
+  deliveredAt,
+  disturbancesOf,
+  hasSettled,
+  type Item,
+  isCutOff,
+  isFailure,
+  itemsOf,
+  neighborsOf,
+  owedItems,
+} from './items.ts';
 import type { Promises } from './options.ts';
 
-interface Item extends Operation {
-  readonly batches: readonly StubExchange[];
-  /** The batches that the sink took, even if its answer was lost. */
-  readonly taken: readonly StubExchange[];
-  /** The sink refuses every batch that has it. */
-  readonly isBad: boolean;
-}
+export const model = ({ promises }: Given<Promises>): readonly Checker[] =>
+  [deliversItems, keepsSize, flushesInTime, storesOnce, isolatesBadItems].map((rule) => rule(promises));
 
 const never = Number.POSITIVE_INFINITY;
 
-export function itemsOf(history: History, { dependency }: Promises): Item[] {
-  const requests = requestsTo(history, dependency);
-  return history.operations.map((operation) => {
-    const batches = withKey(requests, operation.key);
-    return {
-      ...operation,
-      batches,
-      taken: batches.filter((batch) => wasTaken(history, batch)),
-      isBad: history.faults.some(({ options }) => options.contains === operation.key),
-    };
-  });
-}
-
-/** The acknowledged items that have yet to reach the sink, except those that a failure may have cost. */
-export function owedItems(history: History, promises: Promises): Item[] {
-  const mayDrop = (fault: Fault): boolean =>
-    fault.options.contains === undefined ? promises.redeliversWithin === undefined : !promises.isolatesBadItems;
-  if (history.faults.filter(isFailure).some(mayDrop)) return [];
-  return itemsOf(history, promises).filter(
-    ({ completion, taken, isBad }) => completion.type === 'ok' && taken.length === 0 && !isBad,
-  );
-}
-
-/** Whether nothing has happened for so long that no more items will arrive. */
-export function hasSettled(history: History, promises: Promises, to: Nanos): boolean {
-  const from = Math.max(
-    ...itemsOf(history, promises).flatMap(({ returnedAt = never, taken }) => [returnedAt, taken[0]?.startedAt ?? 0]),
-    ...history.faults.filter(({ options }) => options.contains === undefined).map(({ until = never }) => until),
-  );
-  return to - from > promises.maxWait + (promises.redeliversWithin ?? 0) + seconds(3) + noiseOf(history, { from, to });
-}
-
-const isFailure = ({ options }: Fault): boolean => options.latencyMs === undefined;
-
-const isCutOff = (history: History, { dependency }: Promises): boolean =>
-  requestsTo(history, dependency).some(({ text }) => text.length >= longestStubText);
-
-export const deliversItems = (promises: Promises): Checker => ({
+const deliversItems = (promises: Promises): Checker => ({
   name: 'items',
   check(history) {
     if (isCutOff(history, promises))
       return unknown('items', 'a batch was too long to record: lower the batch size for the test');
     const items = itemsOf(history, promises);
     const owed = owedItems(history, promises);
-    const repeated = history.faults.some(isFailure)
-      ? []
-      : items.filter(({ taken }) => copiesIn(taken.filter(wasServed)) > 1);
+    const failures = disturbancesOf(history, items).filter(isFailure);
+    const metFailure = ({ calledAt, taken }: Item): boolean =>
+      failures.some(({ from, resumedAt }) => calledAt <= resumedAt && from <= (taken.at(-1)?.startedAt ?? never));
+    const repeated = items.filter((item) => copiesIn(item.taken.filter(wasServed)) > 1 && !metFailure(item));
     // On a busy host, the service may time out on an answer that the sink has sent.
     const isQuiet = noiseOf(history, { from: 0, to: history.endedAt }) < milliseconds(500);
     const anomalies = [
@@ -122,7 +100,7 @@ const copiesIn = (batches: readonly StubExchange[]): number =>
     ),
   );
 
-export const keepsSize = ({ dependency, maxSize }: Promises): Checker =>
+const keepsSize = ({ dependency, maxSize }: Promises): Checker =>
   limit({
     promise: 'maxSize',
     atMost: maxSize,
@@ -135,7 +113,7 @@ export const keepsSize = ({ dependency, maxSize }: Promises): Checker =>
       }),
   });
 
-export const flushesInTime = (promises: Promises): Checker =>
+const flushesInTime = (promises: Promises): Checker =>
   limit({
     promise: 'maxWait',
     atMost: promises.maxWait,
@@ -145,26 +123,19 @@ export const flushesInTime = (promises: Promises): Checker =>
     measure(history) {
       const items = itemsOf(history, promises);
       // The first batch also pays for the start of the service.
-      const warmAt = Math.min(...items.map(({ batches }) => batches[0]?.startedAt ?? never));
+      const warmAt = items.reduce((first, { batches }) => Math.min(first, batches[0]?.startedAt ?? never), never);
+      const disturbances = disturbancesOf(history, items);
       return items.flatMap(({ key, index, calledAt: from, batches: [first] }) => {
         if (first === undefined || from < warmAt) return [];
-        const to = Math.min(first.startedAt, ...history.faults.map((fault) => fault.from));
-        return to < from
-          ? []
-          : [
-              {
-                from,
-                to,
-                value: to - from,
-                seen: `${key} waited ${formatDuration(to - from)} for its batch`,
-                operations: [index],
-              },
-            ];
+        const to = Math.min(first.startedAt, disturbances.find(({ resumedAt }) => from <= resumedAt)?.from ?? never);
+        if (to < from) return [];
+        const seen = `${key} waited ${formatDuration(to - from)} for its batch`;
+        return [{ from, to, value: to - from, seen, operations: [index] }];
       });
     },
   });
 
-export const storesOnce = (promises: Promises): Checker =>
+const storesOnce = (promises: Promises): Checker =>
   limit({
     promise: 'atMostOnce',
     atMost: promises.atMostOnce ? 1 : undefined,
@@ -183,11 +154,7 @@ export const storesOnce = (promises: Promises): Checker =>
       }),
   });
 
-/** The valid items that were in a batch with a bad one. */
-export const neighborsOf = (history: History, promises: Promises): Item[] =>
-  itemsOf(history, promises).filter(({ isBad, batches }) => !isBad && batches.some(({ outcome }) => outcome === 400));
-
-export const isolatesBadItems = (promises: Promises): Checker =>
+const isolatesBadItems = (promises: Promises): Checker =>
   limit({
     promise: 'isolatesBadItems',
     atMost: promises.isolatesBadItems ? 0 : undefined,
@@ -196,8 +163,12 @@ export const isolatesBadItems = (promises: Promises): Checker =>
     measure(history) {
       const neighbors = neighborsOf(history, promises);
       if (neighbors.length === 0 || isCutOff(history, promises)) return [];
-      const operations = neighbors.filter(({ taken }) => taken.length === 0).map(({ index }) => index);
-      const [value, to] = [operations.length, history.endedAt];
+      // Items that were stuck behind a bad one arrive when the sink accepts that too, which is too late.
+      const healedAt =
+        history.faults.findLast(({ options }) => options.contains !== undefined)?.until ?? history.endedAt;
+      const to = hasSettled(history, promises, healedAt) ? healedAt : history.endedAt;
+      const operations = neighbors.filter((item) => deliveredAt(item) > to).map(({ index }) => index);
+      const value = operations.length;
       const seen = `${value} of ${neighbors.length} valid items in a batch with a bad one were not delivered`;
       return [{ from: 0, to, value, seen, operations, noise: hasSettled(history, promises, to) ? 0 : value }];
     },

@@ -1,0 +1,92 @@
+import { longestStubText, type StubExchange } from '../../../harness/core/measure/stub-traffic.ts';
+import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { StepControls } from '../../../harness/core/model/steps.ts';
+import type { Fault, History, Nanos, Operation } from '../../../harness/core/model/types.ts';
+import { requestsTo, wasTaken } from '../parts/dependency.ts';
+import { requestsByKey } from '../parts/forwarding.ts';
+import { endOf, isOk } from '../parts/history.ts';
+import { noiseOf } from '../parts/limits.ts';
+import type { Promises } from './options.ts';
+
+export interface Item extends Operation {
+  readonly batches: readonly StubExchange[];
+  /** The batches that the sink took, even if its answer was lost. */
+  readonly taken: readonly StubExchange[];
+  /** The sink refuses every batch that has it. */
+  readonly isBad: boolean;
+}
+
+/** A fault, which lasts for the service until it delivers a newer item: it may back off, or have an open circuit. */
+export interface Disturbance extends Fault {
+  readonly resumedAt: Nanos;
+}
+
+const never = Number.POSITIVE_INFINITY;
+
+export function itemsOf(history: History, { dependency }: Promises): Item[] {
+  const batchesWith = requestsByKey(requestsTo(history, dependency));
+  const badKeys = new Set(history.faults.map(({ options }) => options.contains));
+  return history.operations.map((operation) => {
+    const batches = batchesWith(operation.key);
+    const taken = batches.filter((batch) => wasTaken(history, batch));
+    return { ...operation, batches, taken, isBad: badKeys.has(operation.key) };
+  });
+}
+
+export const deliveredAt = ({ taken }: Item): Nanos => taken[0]?.startedAt ?? never;
+
+export const disturbancesOf = ({ faults }: History, items: readonly Item[]): Disturbance[] =>
+  faults.map((fault) => {
+    const newer = items.filter(({ calledAt }) => calledAt >= (fault.until ?? never));
+    return { ...fault, resumedAt: newer.reduce((first, item) => Math.min(first, deliveredAt(item)), never) };
+  });
+
+export const isFailure = ({ options }: Fault): boolean => options.latencyMs === undefined;
+
+/** An item that has not arrived after this time without any progress is lost. */
+export const patienceOf = ({ maxWait, redeliversWithin = 0 }: Promises): Nanos =>
+  maxWait + redeliversWithin + seconds(3);
+
+/** The acknowledged items that have yet to reach the sink, except those that a failure may have cost. */
+export function owedItems(history: History, promises: Promises): Item[] {
+  const items = itemsOf(history, promises);
+  const mayDrop = (fault: Fault): boolean =>
+    fault.options.contains === undefined ? promises.redeliversWithin === undefined : !promises.isolatesBadItems;
+  const failures = disturbancesOf(history, items).filter(isFailure).filter(mayDrop);
+  const metFailure = (item: Item): boolean =>
+    failures.some(
+      ({ from, resumedAt }) =>
+        item.calledAt <= resumedAt && (item.batches.length > 0 || from < endOf(item) + patienceOf(promises)),
+    );
+  return items.filter((item) => isOk(item) && item.taken.length === 0 && !item.isBad && !metFailure(item));
+}
+
+/** Whether at that time nothing had happened for so long, and for `spare` more, that no more items would arrive. */
+export function hasSettled(history: History, promises: Promises, at: Nanos, spare: Nanos = 0): boolean {
+  const items = itemsOf(history, promises).filter(({ calledAt }) => calledAt <= at);
+  const faults = history.faults.filter(({ from, options }) => from <= at && options.contains === undefined);
+  const from = [
+    ...items.map(endOf),
+    ...items.map(deliveredAt).filter((time) => time <= at),
+    ...faults.map(({ until = never }) => until),
+  ].reduce((last, time) => Math.max(last, time), 0);
+  const to = at - spare;
+  return to - from > patienceOf(promises) + noiseOf(history, { from, to });
+}
+
+/** Waits until no item is owed and `isDone` holds, or until nothing more can be expected. */
+export async function drain(
+  { sleep, soFar, now }: StepControls,
+  promises: Promises,
+  isDone = () => true,
+): Promise<void> {
+  do await sleep(milliseconds(100));
+  while (!(isDone() && owedItems(soFar(), promises).length === 0) && !hasSettled(soFar(), promises, now(), seconds(1)));
+}
+
+/** The valid items that were in a batch with a bad one. */
+export const neighborsOf = (history: History, promises: Promises): Item[] =>
+  itemsOf(history, promises).filter(({ isBad, batches }) => !isBad && batches.some(({ outcome }) => outcome === 400));
+
+export const isCutOff = (history: History, { dependency }: Promises): boolean =>
+  requestsTo(history, dependency).some(({ text }) => text.length >= longestStubText);

@@ -1,0 +1,96 @@
+import { expect, test } from 'vitest';
+import { type Draft, historyOf, info, ok } from '../../../checkers/lib/history.fixture.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
+import { delayOf, givenOf, problemsOf, seeded } from '../parts/guarded/model.fixture.ts';
+import { answer, readingGrants } from './grant.ts';
+import { holdsOf } from './holds.ts';
+import { model } from './model.ts';
+import { promises } from './options.ts';
+
+const promised = promises.parse({ lease: '1s', freedWithin: '2s', survives: 'nothing', tokens: true });
+const on = { key: 'k' };
+const acquire = (owner: string, output: Json, from: number, to = from + 1) =>
+  ok('acquire', { owner }, output, from, to, on);
+const release = (owner: string, at: number) => ok('release', { owner }, null, at, at + 1, on);
+const write = (token: number, at: number) => ok('write', { token }, null, at, at + 1, on);
+const rules = model(givenOf(promised));
+const found = (operations: readonly Draft[]): string[] => problemsOf(rules, { operations });
+
+test.each<[string, Draft[], string[]]>([
+  ['a grant after the release', [release('a', 10), acquire('b', true, 20)], []],
+  ['a grant after waiting for the lease', [acquire('b', true, 20, 1000)], []],
+  ['a lease that ends early', [acquire('b', true, 900)], ['double-grant']],
+  [
+    'a release by a former holder',
+    [acquire('b', true, 1000), release('a', 1010), acquire('c', true, 1020)],
+    ['double-grant'],
+  ],
+  ['a repeated token', [acquire('b', { token: 1 }, 1000)], ['token-regression']],
+  ['a write with an old token', [write(2, 1100), write(1, 1200)], ['stale-token-write']],
+  [
+    'such a write in the nanosecond in which the newer one returned',
+    [write(2, 1100), write(1, 1101)],
+    ['stale-token-write'],
+  ],
+  ['a second lease that never ends', [acquire('b', true, 1000), acquire('c', false, 4000)], ['stuck-lock']],
+  ['a lease that never ends', [acquire('b', false, 3000)], ['stuck-lock']],
+  [
+    'a refusal that a lost grant explains',
+    [info('acquire', { owner: 'b' }, 2500, 2600, on), acquire('c', false, 3000)],
+    [],
+  ],
+])('checks %s', (_, later, anomalies) => {
+  expect(found([acquire('a', { token: 1 }, 0), ...later])).toEqual(anomalies);
+});
+
+test("shows a former holder's release between two grants", () => {
+  const operations = [release('a', 0), acquire('b', true, 10), release('a', 20), acquire('c', true, 30)];
+  expect(rules[0]?.check(historyOf({ operations })).anomalies).toMatchObject([{ operations: [1, 3, 2] }]);
+});
+
+test('lets a lock be taken from a holder in a deadlock only with `breaksDeadlockWithin`', () => {
+  const operations = [acquire('a', true, 0), { ...acquire('a', false, 10), key: 'other' }, acquire('b', true, 20)];
+  expect(found(operations)).toEqual(['double-grant']);
+  expect(problemsOf(model(givenOf({ ...promised, breaksDeadlockWithin: 1e8 })), { operations })).toEqual([]);
+});
+
+test.each<[Json, Json | undefined]>([
+  [{ token: 7, ttlMs: 1500, owner: 'owner-1' }, { token: 7 }],
+  [{ token: 7, acquired: true }, { token: 7 }],
+  [{ token: 7, acquired: false }, false],
+  [{ token: 7, holder: 'owner-2' }, false],
+  [{ token: 7, acquired: 0 }, undefined],
+  [{ token: 7, status: 'busy' }, undefined],
+  [{ token: 7, lock: { isMine: false } }, undefined],
+])('reads the answer %j as %j', async (body, expected) => {
+  const call = readingGrants(async () => ({ type: 'ok', output: answer.safeParse(body).data as Json }));
+  expect((await call({ action: 'acquire', input: { owner: 'owner-1' } })).output).toEqual(expected);
+});
+
+test.each(['refuses', 'waits'])('accepts a lock that %s under any delay, but not a second holder', (design) =>
+  seeded((random) => {
+    const delay = (): number => delayOf(random, 1500);
+    const operations: Draft[] = [];
+    for (let token = 1, now = 2000, freeAt = 0; token <= 30; token++, now += 1 + delay()) {
+      const owner = `o${token}`;
+      const calledAt = now - delay();
+      if (design === 'waits') now = Math.max(now, freeAt);
+      const answeredAt = now + delay();
+      const isLost = random.chance(0.05);
+      operations.push(
+        isLost
+          ? info('acquire', { owner }, calledAt, answeredAt, on)
+          : acquire(owner, now >= freeAt && { token }, calledAt, answeredAt),
+      );
+      if (now < freeAt) continue;
+      freeAt = now + random.int(1000, 2000);
+      if (isLost || random.chance(0.3)) continue;
+      const releasedAt = answeredAt + delay();
+      operations.push(release(owner, releasedAt));
+      freeAt = Math.min(freeAt, releasedAt + 1);
+    }
+    expect(found(operations)).toEqual([]);
+    const held = random.pick(holdsOf(historyOf({ operations }), 1e9).filter(({ from, until }) => until - from > 2e6));
+    expect(found([...operations, acquire('intruder', true, held.from / 1e6)])).toContain('double-grant');
+  }, 100),
+);
