@@ -4,7 +4,7 @@ import type { NodeEvent } from '../../harness/core/model/types.ts';
 import type { Checker } from '../../harness/core/model/verdict.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
 import { cache } from '../../targets/mechanisms/cache/patterns.ts';
-import { expires, invalidates, ownValues, sharesLoads } from '../../workloads/contracts/cache/checkers.ts';
+import { expires, invalidates, ownValues, sharesLoads } from '../../workloads/contracts/cache/model.ts';
 import { exchange, itFinds, outcomeOf } from './traffic.fixture.ts';
 
 const key = 'key0001';

@@ -3,7 +3,7 @@ import { type Draft, fail, fault, historyOf, ok } from '../../checkers/lib/histo
 import type { Json } from '../../harness/core/model/types.ts';
 import type { Checker } from '../../harness/core/model/verdict.ts';
 import { fanOut } from '../../targets/mechanisms/fan-out/patterns.ts';
-import { keepsDeadline, sameResults, toleratesOneWorker } from '../../workloads/contracts/fan-out/checkers.ts';
+import { keepsDeadline, sameResults, toleratesOneWorker } from '../../workloads/contracts/fan-out/model.ts';
 import { itFinds, outcomeOf } from './traffic.fixture.ts';
 
 const promises = { workers: [], deadline: 1e9 };
@@ -34,8 +34,8 @@ describe('the contract fanOut', () => {
     ]);
   });
 
-  it('is inconclusive without results to compare with', () =>
-    expect(check(sameResults(promises), answer(200, 1), answer(300, 2))).toBe('unknown'));
+  it('reports nothing without results to compare with', () =>
+    expect(check(sameResults(promises), answer(200, 1), answer(300, 2))).toBe('valid'));
 
   it('accepts an error at the deadline, but not long after it', () => {
     expect([1210, 3000].map((to) => check(keepsDeadline(promises), fail('query', null, 200, to)))).toEqual([

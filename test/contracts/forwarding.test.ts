@@ -58,7 +58,7 @@ describe('the contract proxy', () => {
         if (isUp) call(at + 70, [['web-1']]);
       }
       const claiming = (changes: object) =>
-        healthChecks({ ...usual, checkInterval: 1e8, fall, rise, ...changes }).flatMap(({ check }) =>
+        healthChecks({ ...usual, checkInterval: 1e8, fall, rise, ...changes }, 2).flatMap(({ check }) =>
           names(check(history())),
         );
       expect(claiming({}), `seed ${seed}`).toEqual([]);

@@ -4,12 +4,13 @@ import { type Draft, event, fail, historyOf, info, names, ok } from '../../check
 import { createRandom } from '../../harness/core/util/random.ts';
 import { algorithms, createLimit } from '../../targets/mechanisms/rate-limit/limits.ts';
 import { rateLimit } from '../../targets/mechanisms/rate-limit/patterns.ts';
-import { keepsLimit } from '../../workloads/contracts/rate-limit/keeps-limit.ts';
+import { givenOf } from '../../workloads/contracts/parts/guarded/model.fixture.ts';
+import { model } from '../../workloads/contracts/rate-limit/model.ts';
 import type { Promises } from '../../workloads/contracts/rate-limit/options.ts';
 
 const usual: Promises = { algorithm: 'sliding-log', limit: 1, per: 1e9, scope: 'user' };
 const check = (operations: readonly Draft[], promises: Partial<Promises> = {}) =>
-  keepsLimit({ ...usual, ...promises }, ['n1']).check(
+  (model(givenOf({ ...usual, ...promises }))[0] ?? expect.unreachable()).check(
     historyOf({ operations, events: [event('n1', 'started', 50_000)] }),
   );
 const admitted = (at: number, key = 'a', node = 'n1'): Draft => ok('request', null, null, at, at + 1, { key, node });
@@ -37,7 +38,7 @@ describe('the contract rateLimit', () => {
     expect(names(check(operations, promise))).toEqual([anomaly]);
   });
 
-  it('is inconclusive if nothing was rejected', () => expect(check([admitted(0)]).valid).toBe('unknown'));
+  it('abstains if nothing was rejected', () => expect(check([admitted(0)]).abstained).toBe(true));
 
   it.each(algorithms)('passes %s with slow and lost answers, but not with another limit', (design) => {
     const algorithm = design === 'gcra' ? 'token-bucket' : design;

@@ -4,14 +4,8 @@ import type { History } from '../../harness/core/model/types.ts';
 import type { Checker } from '../../harness/core/model/verdict.ts';
 import { createRandom, type Random } from '../../harness/core/util/random.ts';
 import { sampling } from '../../targets/mechanisms/sampling/patterns.ts';
-import {
-  byPeriod,
-  byTraffic,
-  estimates,
-  type Input,
-  unbiased,
-  wholeTraces,
-} from '../../workloads/contracts/sampling/checkers.ts';
+import type { Input } from '../../workloads/contracts/sampling/events.ts';
+import { byPeriod, byTraffic, estimates, unbiased, wholeTraces } from '../../workloads/contracts/sampling/model.ts';
 import type { Promises } from '../../workloads/contracts/sampling/options.ts';
 import { drawSkewed } from '../../workloads/contracts/sampling/scenarios.ts';
 import { eventsFor, falseAlarmRate, rangeOf } from '../../workloads/contracts/sampling/statistics.ts';
@@ -61,7 +55,7 @@ describe('the contract sampling', () => {
     ['a reservoir', { size: 30, visibleWithin: 1e9 }, (events, random) => random.shuffle(events).slice(0, 30)],
   ])('fails %s no more often than its false-alarm rate', (_, promises, sampler) => {
     const histories = runs(100, sampler, 160);
-    for (const checker of [unbiased(promises, 160, byTraffic, 0.1), estimates(promises, 160, 0.1)])
+    for (const checker of [unbiased(promises, byTraffic, 0.1), estimates(promises, 0.1)])
       expect(histories.filter((history) => outcome(checker, history) !== 'valid').length).toBeLessThanOrEqual(10);
   });
 
@@ -79,7 +73,7 @@ describe('the contract sampling', () => {
     const length = eventsFor(half);
     const biased: Sampler = (events, random) => events.filter(({ isError }) => random.chance(isError ? 0.25 : 0.5));
     for (const history of runs(20, biased, length))
-      expect(outcome(unbiased(half, length, byTraffic), history)).toBe('biased-sample');
+      expect(outcome(unbiased(half, byTraffic), history)).toBe('biased-sample');
   });
 
   it('with `keepsErrors`, sends a quiet node as many successes as a quarter of the run needs', () => {
@@ -94,12 +88,12 @@ describe('the contract sampling', () => {
 
   it('names the group with the clearest bias', () => {
     const history = run((events, random) => coin(events, random).filter(({ isError }) => !isError), 1000);
-    expect(unbiased(half, 1000, byTraffic).check(history).summary).toMatch(/has 0 of \d+ errors/);
+    expect(unbiased(half, byTraffic).check(history).summary).toMatch(/has 0 of \d+ errors/);
   });
 
   it('fails a systematic sample only under periodic traffic', () => {
     const history = run(everyOther, 400);
-    expect([byTraffic, byPeriod(half)].map((groups) => outcome(unbiased(half, 400, groups), history))).toEqual([
+    expect([byTraffic, byPeriod(half)].map((groups) => outcome(unbiased(half, groups), history))).toEqual([
       'valid',
       'biased-sample',
     ]);
@@ -108,9 +102,9 @@ describe('the contract sampling', () => {
   it('needs every error with `keepsErrors`, and an estimate that corrects for them', () => {
     const promises = { share: 0.2, visibleWithin: 1e9, keepsErrors: true };
     const history = run((events, random) => events.filter(({ isError }) => isError || random.chance(0.2)), 2000);
-    expect(outcome(unbiased(promises, 2000, byTraffic), history)).toBe('valid');
-    expect(outcome(estimates(promises, 2000), history)).toBe('biased-estimate');
-    expect(outcome(unbiased({ ...half, keepsErrors: true }, 400, byTraffic), run(coin, 400))).toBe('biased-sample');
+    expect(outcome(unbiased(promises, byTraffic), history)).toBe('valid');
+    expect(outcome(estimates(promises), history)).toBe('biased-estimate');
+    expect(outcome(unbiased({ ...half, keepsErrors: true }, byTraffic), run(coin, 400))).toBe('biased-sample');
   });
 
   it('tells whole traces from partial ones', () => {
@@ -121,9 +115,11 @@ describe('the contract sampling', () => {
     ]);
   });
 
-  it('is inconclusive with too few events, an early read or an empty sample', () => {
-    for (const history of [run(coin, 300), run(coin, 400, 1, 500), run(() => [], 400)])
-      expect(outcome(unbiased(half, 400, byTraffic), history)).toBe('unknown');
+  it('abstains if events were left out, after an early read, and with an empty sample', () => {
+    const whole = run(everyOther, 400);
+    const picked = { ...whole, operations: whole.operations.filter(({ index }) => index >= 400 || index % 2 === 0) };
+    for (const history of [picked, run(coin, 400, 1, 500), run(() => [], 400)])
+      expect(unbiased(half).check(history).abstained).toBe(true);
   });
 
   itFinds(sampling, 'modulo', 'periodic-traffic');

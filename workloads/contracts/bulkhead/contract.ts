@@ -4,7 +4,9 @@ import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { contractOf } from '../parts/contract.ts';
 import type { ContractDefinition } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
+import { recover } from '../parts/guarded/recovery.ts';
 import { cards } from './cards.ts';
+import { model } from './model.ts';
 import { type BulkheadOptions, type Promises, promises } from './options.ts';
 import { scenarios } from './scenarios.ts';
 
@@ -33,6 +35,8 @@ export const definition: ContractDefinition<Promises> = {
   operations: { call: {}, callOther: { isOptional: true } },
   timeout: ({ maxWait = 0 }) => seconds(6) + 2 * maxWait,
   validate: ({ service, promises: { dependency } }) => void stubsOf(service, 'dependency', dependency),
+  model,
+  recover,
   patterns: [
     {
       ...cards.exhaustion,

@@ -1,10 +1,8 @@
 /** Situations in which a pool is full. */
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import { type Given, needsOperation } from '../parts/definition.ts';
-import { promisesOf } from '../parts/dependency.ts';
-import { sparesOthers } from '../parts/guarded/isolation.ts';
 import { breakerOf, type Caller, failures, scenario } from '../parts/guarded/scenario.ts';
-import { keepsConcurrency, keepsQueue, keepsWait, returnsPermits } from './checkers.ts';
+import { visibleQueue } from './model.ts';
 import type { Promises } from './options.ts';
 
 const tooMany = ({ concurrency, queue = 0 }: Promises): number => 2 * concurrency + queue + 4;
@@ -14,17 +12,17 @@ const poolRefills = scenario<Promises>({
   about:
     'The dependency hangs under more calls than the pool holds. That is repeated after HTTP 503, HTTP 400, a closed connection and a timeout.',
   duration: ({ timeout, service }) => timeout + 5 * (breakerOf(service)?.resetTimeout ?? 0),
-  checkers: ({ promises, service }) => [keepsConcurrency(promises), returnsPermits(promises, breakerOf(service))],
+  shows: ['concurrency'],
   async steps(caller, given) {
     const { call, during, pause } = caller;
     // The first round lasts until waiting calls are rejected, which may also lose or add a permit.
-    await fill(caller, given, () => pause(milliseconds(100) + (given.promises.maxWait ?? 0)));
-    for (const kind of ['5xx', 'HTTP 400', 'disconnect', 'timeout'] as const) {
+    const calls = await fill(caller, given, () => pause(milliseconds(100) + (given.promises.maxWait ?? 0)));
+    for (const kind of caller.inAnyOrder(['5xx', 'HTTP 400', 'disconnect', 'timeout'] as const)) {
       await closeCircuit(caller, given);
       await during(failures[kind], call);
       await fill(caller, given, () => pause(milliseconds(50)));
     }
-    return `${tooMany(given.promises)} calls filled the pool, and did so again after HTTP 503, HTTP 400, a closed connection and a request without an answer`;
+    return `${calls} calls filled the pool, and it was filled again after HTTP 503, HTTP 400, a closed connection and a request without an answer`;
   },
 });
 
@@ -32,19 +30,14 @@ const queueFills = scenario<Promises>({
   name: 'queue-fills',
   about:
     'More calls arrive than the pool and its queue hold. The dependency hangs briefly, and then for longer than a call may wait.',
-  needs: [
-    {
-      text: 'a service without `retry`, because a call that waits for a retry looks like one in the queue',
-      isMet: ({ service }) => promisesOf(service, 'retry') === undefined,
-    },
-  ],
+  needs: [visibleQueue],
   duration: ({ promises: { maxWait = 0 } }) => seconds(3) + 2 * maxWait,
-  checkers: ({ promises }) => [keepsConcurrency(promises), keepsQueue(promises), keepsWait(promises)],
+  shows: ['concurrency', 'queue', 'maxWait'],
   async steps(caller, given) {
     const { maxWait } = given.promises;
     if (maxWait !== undefined) await fill(caller, given, () => caller.sleep(maxWait / 2));
-    await fill(caller, given, () => caller.pause(seconds(1) + 1.5 * (maxWait ?? 0)));
-    return `${tooMany(given.promises)} calls arrived together and filled the pool`;
+    const calls = await fill(caller, given, () => caller.pause(seconds(1) + 1.5 * (maxWait ?? 0)));
+    return `${calls} calls arrived together and filled the pool`;
   },
 });
 
@@ -53,11 +46,12 @@ const healthyNeighbor = scenario<Promises>({
   about: 'Another endpoint is called while the dependency hangs and its pool is full.',
   needs: [needsOperation('callOther')],
   duration: ({ service }) => seconds(2) + 2 * (breakerOf(service)?.resetTimeout ?? 0),
-  checkers: ({ promises }) => [sparesOthers(promises.dependency), keepsConcurrency(promises)],
+  shows: ['concurrency'],
   async steps(caller, given) {
     await caller.tryOther();
-    for (let round = 0; round < 3; round++) await fill(caller, given, caller.callOther);
-    return 'the other endpoint was called 3 times, each right after the pool had filled';
+    const rounds = caller.vary(3, 4, 5);
+    for (let round = 0; round < rounds; round++) await fill(caller, given, caller.callOther);
+    return `the other endpoint was called ${rounds} times, each right after the pool had filled`;
   },
 });
 
@@ -68,12 +62,14 @@ async function closeCircuit({ recover }: Caller, { service }: Given<Promises>): 
   if (breakerOf(service) !== undefined) await recover();
 }
 
-async function fill(caller: Caller, given: Given<Promises>, meanwhile: () => Promise<unknown>): Promise<void> {
+/** Returns the number of calls. */
+async function fill(caller: Caller, given: Given<Promises>, meanwhile: () => Promise<unknown>): Promise<number> {
   const { concurrency } = given.promises;
   await closeCircuit(caller, given);
   // A permit may be returned after the response.
   await caller.pause(milliseconds(300));
-  const { held } = await caller.hold(tooMany(given.promises), concurrency, meanwhile);
+  const { calls, held } = await caller.hold(tooMany(given.promises) + caller.vary(0, 1, 3), concurrency, meanwhile);
   if (held.length < concurrency)
     caller.giveUp(`only ${held.length} requests were seen open at once, but \`concurrency\` is ${concurrency}`);
+  return calls.length;
 }

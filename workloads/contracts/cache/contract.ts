@@ -8,7 +8,9 @@ import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
 import { namesIn } from '../parts/keys.ts';
 import { cards } from './cards.ts';
+import { model } from './model.ts';
 import { type CacheOptions, type Promises, promises } from './options.ts';
+import { recover } from './recovery.ts';
 import { concurrentMisses, keyRewritten, scan, valueAges } from './scenarios.ts';
 
 /**
@@ -40,6 +42,8 @@ export const definition: ContractDefinition<Promises> = {
   operations: { read: { isRead: true, returns: newestValue }, write: { isOptional: true } },
   timeout: () => seconds(5),
   validate,
+  model,
+  recover,
   patterns: [
     { ...cards.stampede, symptoms: ['cache-stampede'], scenarios: [concurrentMisses] },
     { ...cards.staleData, symptoms: ['too-stale'], scenarios: [valueAges, keyRewritten] },

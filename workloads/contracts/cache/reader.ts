@@ -6,8 +6,8 @@ import type { Given } from '../parts/definition.ts';
 import { degrade } from '../parts/dependency.ts';
 import { createNames, requireKey, withKey } from '../parts/keys.ts';
 import { tryOut } from '../parts/try-out.ts';
-import { loadsOf, valueRead } from './checkers.ts';
 import type { Promises } from './options.ts';
+import { loadsOf, valueRead } from './reads.ts';
 
 export type Reader = Awaited<ReturnType<typeof openReader>>;
 

@@ -1,25 +1,24 @@
 /** Situations in which a cache may load too often, or serve a value for too long. */
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { Operation } from '../../../harness/core/model/types.ts';
-import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { type Given, needsOperation, type ScenarioDefinition } from '../parts/definition.ts';
 import { degrade, promisesOf } from '../parts/dependency.ts';
-import { limit, type Measurement, notesOf } from '../parts/limits.ts';
-import { expires, invalidates, ownValues, sharesLoads, valueRead } from './checkers.ts';
 import type { Promises } from './options.ts';
 import { longestTtl, openReader, type Reader } from './reader.ts';
+import { valueRead } from './reads.ts';
+import { popularKeys, popularReads } from './scans.ts';
 
 interface CacheScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
-  checkers(promises: Promises): readonly Checker[];
+  readonly shows: readonly string[];
   steps(reader: Reader, given: Given<Promises>): Promise<string>;
 }
 
-const scenario = ({ checkers, steps, ...texts }: CacheScenario): ScenarioDefinition<Promises> => ({
+const scenario = ({ shows, steps, ...texts }: CacheScenario): ScenarioDefinition<Promises> => ({
   ...texts,
   plan: (given) => ({
     duration: seconds(3) + 2 * Math.min(longestTtl, given.promises.ttl ?? 0) + (given.promises.invalidatesWithin ?? 0),
     nemeses: ['dependency'],
-    checkers: [ownValues, ...checkers(given.promises)],
+    shows,
     steps: async (controls) => steps(await openReader(controls, given), given),
   }),
 });
@@ -27,16 +26,19 @@ const scenario = ({ checkers, steps, ...texts }: CacheScenario): ScenarioDefinit
 export const concurrentMisses = scenario({
   name: 'concurrent-misses',
   about: 'Many clients read a key while its load is held: first a new key, and then one that has expired.',
-  checkers: (promises) => [sharesLoads(promises)],
-  async steps({ newKey, storedKey, read, readAll, holdLoad, sleep, giveUp, lifetime, clientNodes }, { promises }) {
-    const count = (promises.loadsPerMiss ?? 1) + 4 * clientNodes.length;
+  shows: ['loadsPerMiss'],
+  async steps(
+    { newKey, storedKey, read, readAll, holdLoad, sleep, giveUp, lifetime, clientNodes, vary },
+    { promises },
+  ) {
+    const count = (promises.loadsPerMiss ?? 1) + vary(4, 5, 7) * clientNodes.length;
     const crowd = async (key: string): Promise<void> => {
       const release =
         (await holdLoad(key, count, { failure: 'hang' })) ??
         giveUp(`${key} was not loaded when it was new or due to expire`);
       // A load must be shared with those who come late, but not with the reader of another key.
       const others = Promise.all([readAll(key, count), storedKey().then(read)]);
-      await sleep(milliseconds(600));
+      await sleep(milliseconds(vary(600, 650, 700)));
       await Promise.all([release(), others]);
     };
     await crowd(newKey());
@@ -60,7 +62,7 @@ export const valueAges = scenario({
       isMet: ({ promises: { ttl } }) => ttl !== undefined && ttl <= longestTtl,
     },
   ],
-  checkers: (promises) => [expires(promises)],
+  shows: ['ttl'],
   async steps(reader, { promises, service }) {
     const { newKey, storedKey, read, loads, now, sleep, giveUp, lifetime, pause } = reader;
     const keys = [await storedKey(), newKey()];
@@ -76,7 +78,8 @@ export const valueAges = scenario({
     await round();
     const since = now();
     const areReloaded = (): boolean => keys.every((key) => loads(key, since).length > 0);
-    while (now() < since + (areReloaded() ? 1.5 * lifetime : 2 * lifetime + seconds(3))) await sleep(pause).then(round);
+    while (now() < since + (areReloaded() ? 1.5 * lifetime : 2 * lifetime + seconds(3)))
+      await sleep(reader.vary(1, 0.5, 0.8) * pause).then(round);
     return areReloaded()
       ? `${keys.length} keys were read for longer than the TTL, and each was loaded again`
       : giveUp('a key was never loaded again');
@@ -88,8 +91,11 @@ export const keyRewritten = scenario({
   about:
     'A key is created and replaced after every node has read it. Then a write overtakes a load whose answer is held.',
   needs: [needsOperation('write')],
-  checkers: (promises) => [...invalidates(promises), expires(promises)],
-  async steps({ newKey, storedKey, readAll, write, holdLoad, sleep, within, giveUp, lifetime, pause }, { promises }) {
+  shows: ['invalidatesWithin', 'refusesLateFills', 'ttl'],
+  async steps(
+    { newKey, storedKey, readAll, write, holdLoad, sleep, within, giveUp, lifetime, pause, vary },
+    { promises },
+  ) {
     const watch = async ({ key = '', input }: Operation): Promise<void> => {
       let values: unknown[] = [];
       let freshRounds = 0;
@@ -104,8 +110,8 @@ export const keyRewritten = scenario({
     const key = newKey();
     await readAll(key);
     await sleep(pause);
-    await watch(await write(key));
-    await watch(await write(key));
+    const writes = vary(2, 3, 4);
+    for (let written = 0; written < writes; written++) await watch(await write(key));
 
     // A write-through cache without a TTL loads only keys that it has not written.
     for (const raced of [await storedKey(), newKey()]) {
@@ -115,13 +121,11 @@ export const keyRewritten = scenario({
       const overtook = await Promise.race([writing, sleep(seconds(2))]);
       await release();
       await watch(await writing);
-      return `every node was read after 3 writes, of which the last ${overtook ? 'overtook' : 'did not return during'} a held load`;
+      return `every node was read after ${writes + 1} writes, of which the last ${overtook ? 'overtook' : 'did not return during'} a held load`;
     }
     return giveUp('no load could be held');
   },
 });
-
-const popularKeys = ({ capacity = 0 }: Promises): number => Math.min(10, Math.ceil(capacity / 4));
 
 export const scan = scenario({
   name: 'scan',
@@ -132,16 +136,8 @@ export const scan = scenario({
       isMet: ({ promises: { capacity } }) => capacity !== undefined && capacity <= 200,
     },
   ],
-  checkers: (promises) => [
-    limit({
-      promise: 'resistsScans',
-      atMost: promises.resistsScans ? Math.floor(popularKeys(promises) / 2) : undefined,
-      unit: 'keys',
-      anomaly: 'low-hit-rate',
-      measure: (history) => notesOf<Measurement>(history, 'scan'),
-    }),
-  ],
-  async steps({ storedKey, read, isHit, now, sleep, note, giveUp }, { promises }) {
+  shows: ['resistsScans'],
+  async steps({ storedKey, read, isHit, now, sleep, vary, giveUp }, { promises }) {
     const misses = async (keys: readonly string[]): Promise<number> => {
       const reads: Operation[] = [];
       for (const key of keys) reads.push(await read(key));
@@ -153,7 +149,8 @@ export const scan = scenario({
     const rare = await stored(2 * (promises.capacity ?? 0));
     const from = now();
     const popular = await stored(popularKeys(promises));
-    for (let round = 0; round < 8; round++) await misses(popular);
+    const rounds = popularReads + vary(0, 2, 4);
+    for (let round = 0; round < rounds; round++) await misses(popular);
     await misses(rare);
     const value = await misses(popular);
     const to = now();
@@ -162,13 +159,6 @@ export const scan = scenario({
     const noise = await misses(popular);
     if (noise > 0 && value > popular.length / 2 && value - noise <= popular.length / 2)
       giveUp('values expire in the time of a scan: lower the capacity or raise the TTL for the test');
-    note('scan', {
-      from,
-      to,
-      value,
-      noise,
-      seen: `${value} of ${popular.length} popular keys were loaded again after a scan`,
-    });
-    return `${rare.length} keys were read once each, after ${popular.length} others had been read 8 times`;
+    return `${rare.length} keys were read once each, after ${popular.length} others had been read ${rounds} times`;
   },
 });

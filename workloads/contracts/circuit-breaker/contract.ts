@@ -5,7 +5,9 @@ import { mistake } from '../../../harness/service/mistakes.ts';
 import { contractOf } from '../parts/contract.ts';
 import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
+import { recover } from '../parts/guarded/recovery.ts';
 import { cards } from './cards.ts';
+import { model } from './model.ts';
 import { type CircuitBreakerOptions, type Promises, promises } from './options.ts';
 import { scenarios } from './scenarios.ts';
 
@@ -35,6 +37,8 @@ export const definition: ContractDefinition<Promises> = {
   operations: { call: {}, callOther: { isOptional: true } },
   timeout: () => seconds(10),
   validate,
+  model,
+  recover,
   patterns: [
     {
       ...cards.falsePositives,

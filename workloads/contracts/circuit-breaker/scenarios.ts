@@ -1,22 +1,21 @@
 /** Situations in which a circuit must stay closed, open, or close again. */
+
+import { formatDuration } from '../../../harness/core/measure/format.ts';
 import { wasServed } from '../../../harness/core/measure/stub-traffic.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { Nanos } from '../../../harness/core/model/types.ts';
-import { type Given, type Need, needsOperation, needsPromise } from '../parts/definition.ts';
+import { type Need, needsOperation, needsPromise } from '../parts/definition.ts';
 import { requestsTo } from '../parts/dependency.ts';
 import { wasAnswered, wasRejected } from '../parts/guarded/calls.ts';
-import { sparesOthers } from '../parts/guarded/isolation.ts';
-import { type Caller, failures, scenario } from '../parts/guarded/scenario.ts';
-import { checkersOf, staysOpenAfterSlowCall } from './checkers.ts';
+import { type Caller, failures, scenario, untilHalfOpen } from '../parts/guarded/scenario.ts';
 import type { Promises } from './options.ts';
 import { fewestFailures, mostFailures } from './threshold.ts';
 
 type Kind = Promises['opensOn'][number];
 
-const checkers = ({ promises }: Given<Promises>) => checkersOf(promises);
+const shows = ['failures', 'failureRate', 'resetTimeout', 'maxResetTimeout', 'trials'];
 /** In alphabetical order, timeouts come last. They take longest. */
 const kindsOf = ({ opensOn }: Promises) => opensOn.toSorted() as [Kind, ...Kind[]];
-const untilHalfOpen = ({ resetTimeout, maxResetTimeout = resetTimeout }: Promises): Nanos => 1.25 * maxResetTimeout;
 const untilForgotten = ({ window }: Promises): Nanos => 2.1 * (window?.time ?? 0);
 
 const toleratesOneFailure: Need<Promises> = {
@@ -26,19 +25,20 @@ const toleratesOneFailure: Need<Promises> = {
 
 const briefFailures = scenario<Promises>({
   name: 'brief-failures',
-  about: 'The dependency fails three times, each time just below the threshold.',
+  about: 'The dependency fails several times, each time just below the threshold.',
   needs: [toleratesOneFailure],
   duration: ({ promises }) => seconds(2) + (promises.failures === undefined ? 0 : 2 * untilForgotten(promises)),
-  checkers,
+  shows,
   async steps(caller, { promises }) {
     const { failureRate, window } = promises;
     const times = fewestFailures(promises) - 1;
-    for (let round = 0; round < 3; round++) {
+    const rounds = caller.vary(3, 4);
+    for (let round = 0; round < rounds; round++) {
       if (round > 0 && failureRate === undefined) await caller.sleep(untilForgotten(promises));
       await failBriefly(caller, promises);
       await reach(caller, failureRate === undefined ? (window?.calls ?? 2) : (2 * times) / failureRate);
     }
-    return `every call reached the dependency through 3 runs of ${times} failed requests`;
+    return `${failedSince(caller, promises, 0)} requests failed, in ${rounds} runs of at most ${times}`;
   },
 });
 
@@ -47,9 +47,9 @@ const clientErrors = scenario<Promises>({
   about: 'The dependency answers HTTP 400 more often than the threshold.',
   needs: [needsPromise('ignoresClientErrors')],
   duration: () => seconds(1),
-  checkers,
+  shows,
   async steps(caller, { promises }) {
-    const count = mostFailures(promises, caller.soFar().operations.length) + 2;
+    const count = mostFailures(promises, caller.soFar().operations.length) + caller.vary(2, 5, 10);
     await caller.during(failures['HTTP 400'], () => reach(caller, count));
     return `${count} calls in a row reached the dependency and got HTTP 400`;
   },
@@ -62,14 +62,14 @@ const outage = scenario<Promises>({
   duration: ({ promises }) =>
     untilHalfOpen(promises) +
     promises.opensOn.length * (seconds(2) + untilHalfOpen(promises) + untilForgotten(promises)),
-  checkers,
+  shows,
   async steps(caller, { promises }) {
     const { call, during, hold, recover, sleep, pause, now, giveUp } = caller;
     const { resetTimeout, trials = 1 } = promises;
     const [first, ...others] = kindsOf(promises);
     await during(failures[first], async () => {
       const openedAt = await open(caller, promises, first);
-      for (const share of [0.25, 0.5, 0.75]) {
+      for (const share of [...caller.vary([0.25, 0.5], [0.1, 0.4], [0.05, 0.3, 0.6]), 0.75]) {
         await sleep(openedAt + share * resetTimeout - now());
         await call();
       }
@@ -77,13 +77,13 @@ const outage = scenario<Promises>({
       await open(caller, promises, first);
     });
     await pause(untilHalfOpen(promises));
-    const { held } = await hold(trials + 5, 1, () => pause(milliseconds(80)));
+    const { held } = await hold(trials + caller.vary(5, 7, 9), 1, () => pause(milliseconds(80)));
     await recover();
     if (held.length === 0) giveUp('no trial call was seen waiting at the dependency');
     // The failures from before the circuit closed must no longer count.
     if (promises.window === undefined && !promises.rampsUp && fewestFailures(promises) > 1)
       await failBriefly(caller, promises);
-    for (const kind of others) {
+    for (const kind of caller.inAnyOrder(others)) {
       await sleep(untilForgotten(promises));
       await during(failures[kind], () => open(caller, promises, kind));
       await recover();
@@ -97,14 +97,15 @@ const failsAfterClosing = scenario<Promises>({
   about: 'Right after the circuit has closed, the dependency fails again, just below the threshold.',
   needs: [needsPromise('closesAfter'), toleratesOneFailure],
   duration: ({ promises }) => seconds(2) + untilHalfOpen(promises),
-  checkers,
+  shows,
   async steps(caller, { promises }) {
-    const [kind] = kindsOf(promises);
+    const kind = quickKind(caller, promises);
     await caller.during(failures[kind], () => open(caller, promises, kind));
     await caller.pause(untilHalfOpen(promises));
     await reach(caller, promises.closesAfter ?? 1);
+    const closedAt = caller.now();
     await failBriefly(caller, promises);
-    return `the circuit had just closed, and stayed closed through ${fewestFailures(promises) - 1} failed requests`;
+    return `${failedSince(caller, promises, closedAt)} requests failed right after the trials that close the circuit`;
   },
 });
 
@@ -116,10 +117,9 @@ const lateSuccess = scenario<Promises>({
     { text: "more than 'timeout' in `opensOn`", isMet: ({ promises }) => kindsOf(promises)[0] !== 'timeout' },
   ],
   duration: ({ promises }) => seconds(2) + untilHalfOpen(promises),
-  checkers: ({ promises }) => [staysOpenAfterSlowCall(promises)],
   async steps(caller, { promises }) {
     const { call, during, until, pause, soFar, now, giveUp } = caller;
-    const [kind] = kindsOf(promises);
+    const kind = quickKind(caller, promises);
     const since = now();
     const slowRequest = () => requestsTo(soFar(), promises.dependency, since)[0];
     const { slow, openedAt } = await during({ failure: 'hang', times: 1 }, async () => {
@@ -134,7 +134,7 @@ const lateSuccess = scenario<Promises>({
       giveUp('the slow call ended too late: test with a longer `resetTimeout`');
     await pause(untilHalfOpen(promises));
     await reach(caller, 1);
-    return 'the circuit stayed open after a call from before its opening had succeeded';
+    return `the request of an earlier call was served ${formatDuration(returnedAt - openedAt)} after the circuit opened, and another call followed`;
   },
 });
 
@@ -143,21 +143,30 @@ const healthyNeighbor = scenario<Promises>({
   about: 'Another endpoint is called while the circuit is open.',
   needs: [needsOperation('callOther')],
   duration: () => seconds(2),
-  checkers: ({ promises }) => [sparesOthers(promises.dependency)],
   async steps(caller, { promises }) {
-    const [kind] = kindsOf(promises);
+    const kind = quickKind(caller, promises);
+    const rounds = caller.vary(3, 4, 5);
     await caller.tryOther();
     await caller.during(failures[kind], async () => {
-      for (let round = 0; round < 3; round++) {
+      for (let round = 0; round < rounds; round++) {
         await open(caller, promises, kind);
         await caller.callOther();
       }
     });
-    return 'the other endpoint was called 3 times, each right after a rejected call';
+    return `the other endpoint was called ${rounds} times, each right after a rejected call`;
   },
 });
 
 export const scenarios = [briefFailures, clientErrors, outage, failsAfterClosing, lateSuccess, healthyNeighbor];
+
+/** A timeout only if nothing else opens the circuit. */
+function quickKind({ vary }: Caller, promises: Promises): Kind {
+  const [first, ...others] = kindsOf(promises);
+  return vary(first, ...others.filter((kind) => kind !== 'timeout'));
+}
+
+const failedSince = ({ soFar }: Caller, { dependency }: Promises, since: Nanos): number =>
+  requestsTo(soFar(), dependency, since).filter((request) => !wasServed(request)).length;
 
 async function reach({ call, giveUp }: Caller, count: number): Promise<void> {
   for (let sent = 0; sent < count; sent++)

@@ -25,6 +25,7 @@ export function mostFailures(
 export function mayOpen(promises: Promises, results: readonly Result[]): boolean {
   const { window, failureRate = window === undefined ? 1 : 0 } = promises;
   return results.some((first, start) => {
+    if (!first.mayHaveFailed) return false;
     let [failed, served] = [0, 0];
     for (const { from, mayHaveFailed } of results.slice(start)) {
       // A window that expires in buckets remembers longer than its length.

@@ -6,7 +6,9 @@ import { mistake } from '../../../harness/service/mistakes.ts';
 import { contractOf } from '../parts/contract.ts';
 import type { ContractDefinition } from '../parts/definition.ts';
 import { cards } from './cards.ts';
+import { model } from './model.ts';
 import { type FanOutOptions, type Promises, promises } from './options.ts';
+import { recover } from './recovery.ts';
 import { scenarios, workersOf } from './scenarios.ts';
 
 /**
@@ -42,6 +44,8 @@ export const definition: ContractDefinition<Promises> = {
         'Give the stub `replicas`, or list several stubs or routes.',
       );
   },
+  model,
+  recover,
   patterns: [
     { ...cards.partialResults, symptoms: ['wrong-aggregate', 'late-answer', 'missing-result'], scenarios },
     { ...cards.dispatch, notCheckable: "it needs the exact times of the coordinator's timers" },

@@ -1,11 +1,13 @@
 /** Situations in which a coordinator may miscount its workers' answers, or wait too long for them. */
+
+import { percent } from '../../../harness/core/measure/format.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../harness/core/model/steps.ts';
 import type { JsonObject, Nanos, Operation } from '../../../harness/core/model/types.ts';
 import type { Given, ScenarioDefinition } from '../parts/definition.ts';
 import { type Dependency, degrade, nameOf, promisesOf, requestsTo, stubsOf } from '../parts/dependency.ts';
 import { tryOut } from '../parts/try-out.ts';
-import { isComplete, keepsDeadline, sameResults, toleratesOneWorker } from './checkers.ts';
+import { isComplete } from './model.ts';
 import type { Promises } from './options.ts';
 
 export const workersOf = ({ service, promises }: Given<Promises>): Dependency[] =>
@@ -22,7 +24,7 @@ const scenario = ({ steps, ...texts }: FanOutScenario): ScenarioDefinition<Promi
   plan: (given) => ({
     duration: seconds(2) + (workersOf(given).length + 1) * (given.promises.deadline + 2 * cachedFor(given)),
     nemeses: ['dependency'],
-    checkers: [sameResults(given.promises), keepsDeadline(given.promises), toleratesOneWorker(given.promises)],
+    shows: ['deadline', 'withoutOneWorker'],
     steps: async (controls) => steps(await openCoordinator(controls, given), given.promises),
   }),
 });
@@ -44,8 +46,9 @@ const lateAnswers = scenario({
   about:
     'The workers hold their answers to concurrent queries and to any retries, and then send them one worker after another.',
   async steps(coordinator, { deadline }) {
-    const { workers, ask, recover, reached, sleep, until, now } = coordinator;
-    for (const [round, share] of [0.3, 0.6, 0.9].entries()) {
+    const { workers, ask, recover, reached, sleep, until, now, vary, isVaried } = coordinator;
+    const shares = [0.3, 0.6, 0.9, ...(isVaried ? [vary(0.2, 0.4, 0.5), vary(0.55, 0.7, 0.8)] : [])];
+    for (const [round, share] of shares.entries()) {
       const since = now();
       const faults = await Promise.all(
         workers.map((worker) => degrade(coordinator, worker, { failure: 'hang-reply' })),
@@ -53,27 +56,27 @@ const lateAnswers = scenario({
       const answers = ask();
       await until(seconds(5), 'no query reached a worker', () => reached(workers, since)[0]);
       await sleep(share * deadline);
-      for (const fault of round === 1 ? faults.toReversed() : faults) {
+      for (const fault of round % 2 === 1 ? faults.toReversed() : faults) {
         await fault.heal();
         await sleep((0.2 * deadline) / workers.length);
       }
       await answers;
       await recover();
     }
-    return 'answers were held for at least 30%, 60% and 90% of the deadline';
+    return `answers were held for at least ${shares.map((share) => percent(share)).join(', ')} of the deadline`;
   },
 });
 
 export const scenarios = [workersError, workersHang, lateAnswers];
 
-const cachedFor = ({ service }: Given<Promises>): Nanos =>
+export const cachedFor = ({ service }: Given<Promises>): Nanos =>
   promisesOf<{ readonly ttl?: Nanos }>(service, 'cache')?.ttl ?? 0;
 
 /** Resolves once each query has had its complete result three times. */
 async function openCoordinator(controls: StepControls, given: Given<Promises>) {
   const { send, sleep, until, soFar, now, giveUp } = controls;
   const keys = ['key0001', 'key0002'] as const;
-  const workers = workersOf(given);
+  const workers = controls.isVaried ? controls.random.shuffle(workersOf(given)) : workersOf(given);
   const queryOf = (key: string) => ({ action: 'query', key, input: null });
   const ask = () => Promise.all(keys.map((key) => send(queryOf(key))));
   const reached = (some: readonly Dependency[], since: Nanos) =>
@@ -116,7 +119,7 @@ async function openCoordinator(controls: StepControls, given: Given<Promises>) {
         });
       }
     }
-    const answers = await askWithout(workers, failures[0]);
+    const answers = await askWithout(workers, controls.vary(...failures));
     if (answers === undefined || asked.size === 0)
       return giveUp('repeated queries did not reach the workers: turn off any cache, or add its contract');
     if (answers.every(isComplete))

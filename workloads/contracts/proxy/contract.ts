@@ -8,8 +8,10 @@ import { nameOf, stubsOf } from '../parts/dependency.ts';
 import { requireLongerTimeout } from '../parts/forwarding.ts';
 import { cards } from './cards.ts';
 import { healthFlapping } from './health-flapping.ts';
+import { model } from './model.ts';
 import { type Promises, type ProxyOptions, promises } from './options.ts';
 import { overloadCascade } from './overload-cascade.ts';
+import { recover } from './recovery.ts';
 
 /**
  * A load balancer in front of a group of stubs. It may have active health checks, passive ones, both or none.
@@ -36,6 +38,8 @@ export const definition: ContractDefinition<Promises> = {
   operations: { call: {} },
   timeout: ({ deadline = 0 }) => seconds(3) + deadline,
   validate,
+  model,
+  recover,
   patterns: [
     {
       ...cards.healthFlapping,

@@ -2,13 +2,15 @@
 import { formatDuration } from '../../../harness/core/measure/format.ts';
 import { type StubExchange, wasServed } from '../../../harness/core/measure/stub-traffic.ts';
 import type { History, Nanos } from '../../../harness/core/model/types.ts';
-import type { Checker } from '../../../harness/core/model/verdict.ts';
+import { type Anomaly, type Checker, invalid } from '../../../harness/core/model/verdict.ts';
+import { groupBy } from '../../../harness/core/util/groups.ts';
 import { requestsTo } from '../parts/dependency.ts';
-import { type Forwarded, forwardedTo, shownBy } from '../parts/forwarding.ts';
+import { callsOf, type Forwarded, forwardedTo, shownBy } from '../parts/forwarding.ts';
+import { endOf, injected } from '../parts/history.ts';
 import { keysOf } from '../parts/keys.ts';
 import { limit, noiseOf } from '../parts/limits.ts';
 import type { Promises } from './options.ts';
-import { outagesOf, whileOthersWork } from './outages.ts';
+import { callsPerBackend, outagesOf, whileOthersWork } from './outages.ts';
 
 /** The finished checks of one backend by the node that forwards the calls. */
 export function checksOf(history: History, target: string, since: Nanos = 0): readonly StubExchange[] {
@@ -22,7 +24,8 @@ export function checksOf(history: History, target: string, since: Nanos = 0): re
 export const isRepeated = (check: StubExchange, next: StubExchange | undefined, within: Nanos): boolean =>
   check.outcome === 'closed' && next !== undefined && next.startedAt - check.startedAt < within;
 
-export function healthChecks(promises: Promises): readonly Checker[] {
+/** @param size the number of backends */
+export function healthChecks(promises: Promises, size: number): readonly Checker[] {
   const { checkInterval, checkTimeout = 0, fall = 1, rise = 1 } = promises;
   if (checkInterval === undefined) return [];
   /** For each call to a backend with faults: its results so far, and those that are certain even on a busy host. */
@@ -41,20 +44,27 @@ export function healthChecks(promises: Promises): readonly Checker[] {
     const since = afterRemovals.at(-1) ?? '';
     return since.includes('+') && !since.includes('+'.repeat(rise));
   };
+  const removesInTime = limit({
+    promise: 'fall',
+    atMost: fall,
+    unit: 'checks',
+    anomaly: 'dead-backend',
+    measure: (history) =>
+      decisionsOf(history).map(({ host, shown, likely, certain }) => ({
+        ...shown,
+        value: failuresIn(likely) + 1,
+        noise: failuresIn(likely) - failuresIn(certain),
+        seen: `${host} still got a call after ${failuresIn(likely)} failed checks in a row, so its removal takes at least ${failuresIn(likely) + 1}`,
+      })),
+  });
   return [
-    limit({
-      promise: 'fall',
-      atMost: fall,
-      unit: 'checks',
-      anomaly: 'dead-backend',
-      measure: (history) =>
-        decisionsOf(history).map(({ host, shown, likely, certain }) => ({
-          ...shown,
-          value: failuresIn(likely) + 1,
-          noise: failuresIn(likely) - failuresIn(certain),
-          seen: `${host} still got a call after ${failuresIn(likely)} failed checks in a row, so its removal takes at least ${failuresIn(likely) + 1}`,
-        })),
-    }),
+    {
+      name: 'fall',
+      check(history) {
+        const early = fall > 1 ? earlyRemoval(history, promises, size) : undefined;
+        return early === undefined ? removesInTime.check(history) : invalid('fall', [early], early.because);
+      },
+    },
     limit({
       promise: 'rise',
       atMost: 0,
@@ -86,6 +96,34 @@ export function healthChecks(promises: Promises): readonly Checker[] {
         ),
     }),
   ];
+}
+
+/** A few calls may miss a backend by chance, or because of a slow check. */
+const leastMisses = 3;
+
+/** Finds a backend that again and again got no call between a single failed check and the next one. */
+export function earlyRemoval(history: History, { checkPath, fall }: Promises, size: number): Anomaly | undefined {
+  const faults = injected(history, 'dependency').filter(
+    ({ options }) => options.contains === checkPath && options.times === 1,
+  );
+  for (const [host, tries] of groupBy(faults, ({ options }) => String(options.target))) {
+    const checks = checksOf(history, host);
+    const reached = new Set(callsOf(forwardedTo(history, { target: host })));
+    const misses = tries.flatMap(({ from, until }) => {
+      const position = checks.findIndex((one) => one.startedAt >= from && one.startedAt <= until && !wasServed(one));
+      const [previous, failed, next] = [checks[position - 1], checks[position], checks[position + 1]];
+      if (failed === undefined || next === undefined || (previous !== undefined && !wasServed(previous))) return [];
+      const calls = history.operations.filter(
+        (call) => call.calledAt >= failed.startedAt && endOf(call) < next.startedAt,
+      );
+      return calls.some((call) => reached.has(call)) ? [] : [calls];
+    });
+    const missed = misses.flat();
+    if (misses.length < leastMisses || missed.length < callsPerBackend * size) continue;
+    const because = `Health flapping: ${host} got none of the ${missed.length} calls that followed a single failed check, in ${misses.length} of ${tries.length} tries (\`fall\`: promised ${fall} in a row).`;
+    return { name: 'health-flapping', because, operations: missed.map(({ index }) => index), at: shownBy(missed).to };
+  }
+  return undefined;
 }
 
 /** A `+` for each passed check that the proxy may have known of, and a `-` for each failed one that it had `grace` to act on. */

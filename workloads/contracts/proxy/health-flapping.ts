@@ -2,12 +2,10 @@
 import { type StubExchange, wasServed } from '../../../harness/core/measure/stub-traffic.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { Nanos, Operation } from '../../../harness/core/model/types.ts';
-import { abstained, type Checker, invalid } from '../../../harness/core/model/verdict.ts';
 import { requestsTo } from '../parts/dependency.ts';
 import { latencyOf } from '../parts/forwarding.ts';
-import { notesOf } from '../parts/limits.ts';
-import { checksOf, healthChecks, isRepeated } from './health-checks.ts';
-import { callsPerBackend, passiveChecks, retriesElsewhere } from './outages.ts';
+import { checksOf, earlyRemoval, isRepeated } from './health-checks.ts';
+import { callsPerBackend } from './outages.ts';
 import { ownCheckPath, type Pool, removalTime, scenario } from './scenario.ts';
 
 const backendFails = scenario({
@@ -15,7 +13,7 @@ const backendFails = scenario({
   about:
     'One backend closes every connection. With active checks it later answers with errors, passes too few checks in a row, and hangs.',
   cycles: 4,
-  checkers: (promises) => [...healthChecks(promises), passiveChecks(promises), retriesElsewhere(promises)],
+  shows: ['fall', 'rise', 'checkInterval', 'maxFails', 'retriesElsewhere'],
   async steps(pool) {
     const { promises, busiest, hosts, fail, call, callsAt, keepCalling, untilUsed, giveUp, now } = pool;
     const { maxFails = 1, ejectFor, checkPath } = promises;
@@ -56,30 +54,16 @@ async function failChecks({ promises, busiest, fail, keepCalling, untilUsed }: P
   await untilUsed(busiest);
 }
 
-const removedNote = 'removed-early';
-
-const staysInPool: Checker = {
-  name: 'fall',
-  check(history) {
-    const [found] = notesOf<{ because: string; operations: number[]; at: Nanos }>(history, removedNote);
-    return found === undefined
-      ? abstained('fall', 'no early removal was seen')
-      : invalid('fall', [{ name: 'health-flapping', ...found }], found.because);
-  },
-};
-
 const oneCheckFails = scenario({
   name: 'one-check-fails',
   about:
     'Single health checks of a working backend fail, `fall` times but never in a row. Calls follow each before the next one.',
   needs: [ownCheckPath, { text: 'a `fall` above 1', isMet: ({ promises: { fall = 1 } }) => fall > 1 }],
   cycles: 1,
-  checkers: () => [staysInPool],
   async steps(pool) {
-    const { promises, busiest, hosts, callsAt, untilUsed, note, now, giveUp } = pool;
+    const { promises, busiest, hosts, callsAt, untilUsed, soFar, giveUp } = pool;
     const { fall = 1 } = promises;
-    const missed: Operation[] = [];
-    let [survived, misses] = [0, 0];
+    let survived = 0;
     // Some proxies apply `fall` only to network errors, and take an error status at its word.
     let failure = 'close';
     for (let round = 1; round <= 12 + 3 * fall; round++) {
@@ -92,16 +76,8 @@ const oneCheckFails = scenario({
       }
       // A few calls may miss it by chance.
       if (calls.length >= 3 * hosts.length) survived = 0;
-      missed.push(...calls);
-      if (++misses >= 3 && missed.length >= callsPerBackend * hosts.length) {
-        const seen = `${busiest} got none of the ${missed.length} calls that followed a single failed check, in ${misses} of ${round} tries`;
-        note(removedNote, {
-          because: `Health flapping: ${seen} (\`fall\`: promised ${fall} in a row).`,
-          operations: missed.map(({ index }) => index),
-          at: now(),
-        });
-        return seen;
-      }
+      if (earlyRemoval(soFar(), promises, hosts.length) !== undefined)
+        return `${round} single checks of ${busiest} failed`;
       await untilUsed(busiest);
     }
     return giveUp('too few calls fitted between two checks: check less often, also after a failure');

@@ -1,9 +1,11 @@
 /** Checks where calls went while backends were failing, and afterwards. */
+
+import { precedes } from '../../../harness/core/history/precedes.ts';
 import { formatDuration } from '../../../harness/core/measure/format.ts';
 import { wasServed } from '../../../harness/core/measure/stub-traffic.ts';
 import type { History, Operation } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
-import { requestsTo } from '../parts/dependency.ts';
+import { countBefore, requestsTo } from '../parts/dependency.ts';
 import { callsOf, type Forwarded, forwardedTo, latencyOf, shownBy } from '../parts/forwarding.ts';
 import { limit } from '../parts/limits.ts';
 import type { Promises } from './options.ts';
@@ -11,10 +13,17 @@ import type { Promises } from './options.ts';
 /** By chance, a backend with an equal share misses this many calls for each backend less than once in 100 million times. */
 export const callsPerBackend = 20;
 
-/** The requests to one backend, until another one fails too. From then on, a proxy may prefer a bad backend to none. */
-export function whileOthersWork(history: History, { backends }: Promises, target: string): readonly Forwarded[] {
-  const other = requestsTo(history, backends).find((one) => one.host !== target && !wasServed(one));
-  return forwardedTo(history, { target }).filter(({ startedAt }) => startedAt <= (other?.startedAt ?? startedAt));
+/** The requests to one backend, except while another one may be out too. A proxy may then prefer a bad backend to none. */
+export function whileOthersWork(
+  history: History,
+  { backends, recovery }: Promises,
+  target: string,
+): readonly Forwarded[] {
+  const failures = requestsTo(history, backends).filter((one) => one.host !== target && !wasServed(one));
+  return forwardedTo(history, { target }).filter(({ startedAt }) => {
+    const last = failures[countBefore(failures, startedAt) - 1];
+    return last === undefined || startedAt > (last.endedAt ?? history.endedAt) + 2 * recovery;
+  });
 }
 
 /** The times in which one backend failed every request, with the calls that it got. */
@@ -36,8 +45,8 @@ export function unservedOf(
   { backends }: Promises,
   calls: readonly Operation[],
 ): readonly Operation[] {
-  const served = callsOf(forwardedTo(history, backends).filter(wasServed));
-  return calls.filter((call) => call.returnedAt !== undefined && !served.includes(call));
+  const served = new Set(callsOf(forwardedTo(history, backends).filter(wasServed)));
+  return calls.filter((call) => call.returnedAt !== undefined && !served.has(call));
 }
 
 export const passiveChecks = (promises: Promises): Checker =>
@@ -53,7 +62,8 @@ export const passiveChecks = (promises: Promises): Checker =>
           const end = shownBy(calls).from + (promises.ejectFor ?? history.endedAt);
           const inTurn = calls.filter(
             (call, position) =>
-              call.calledAt + latencyOf(call) < end && call.calledAt >= shownBy(calls.slice(0, position)).to,
+              call.calledAt + latencyOf(call) < end &&
+              calls.slice(0, position).every((earlier) => precedes(earlier, call)),
           );
           return {
             ...shownBy(inTurn),

@@ -1,14 +1,13 @@
-/** What all proxy scenarios share: a pool that is known to work, steady calls, and the check that it recovers. */
+/** What all proxy scenarios share: a pool that is known to work, and steady calls. */
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { InjectedFault, StepControls } from '../../../harness/core/model/steps.ts';
 import type { JsonObject, Nanos, Operation } from '../../../harness/core/model/types.ts';
-import type { Checker } from '../../../harness/core/model/verdict.ts';
-import { groupBy } from '../../../harness/core/util/groups.ts';
+import { groupsOf } from '../../../harness/core/util/groups.ts';
 import type { Need, ScenarioDefinition } from '../parts/definition.ts';
 import { degrade, stubsOf } from '../parts/dependency.ts';
 import { callerThrough, callsOf, forwardedTo } from '../parts/forwarding.ts';
 import type { Promises } from './options.ts';
-import { callsPerBackend, isSpread, recovers } from './outages.ts';
+import { callsPerBackend, isSpread } from './outages.ts';
 
 export interface Pool extends StepControls {
   readonly promises: Promises;
@@ -28,18 +27,18 @@ export interface Pool extends StepControls {
 interface PoolScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
   /** Its usual length, in times that a backend takes to leave and to return. */
   readonly cycles: number;
-  checkers?(promises: Promises): readonly Checker[];
+  readonly shows?: readonly string[];
   steps(pool: Pool): Promise<string>;
 }
 
-export const scenario = ({ cycles, checkers, steps, ...texts }: PoolScenario): ScenarioDefinition<Promises> => ({
+export const scenario = ({ cycles, shows = [], steps, ...texts }: PoolScenario): ScenarioDefinition<Promises> => ({
   ...texts,
   plan({ promises, service }) {
     const hosts = stubsOf(service, 'backends', promises.backends).map(({ host }) => host);
     return {
       duration: seconds(2) + cycles * (removalTime(promises) + promises.recovery),
       nemeses: ['dependency'],
-      checkers: [...(checkers?.(promises) ?? []), recovers(promises, hosts.length)],
+      shows: [...shows, 'recovery'],
       steps: async (controls) => steps(await poolOf(controls, promises, hosts)),
     };
   },
@@ -55,16 +54,18 @@ export const ownCheckPath: Need<Promises> = {
 };
 
 async function poolOf(controls: StepControls, promises: Promises, hosts: readonly string[]): Promise<Pool> {
-  const { soFar, now, sleep, giveUp } = controls;
+  const { soFar, now, sleep, vary, giveUp } = controls;
   const { backends, recovery, checkInterval = 0, rise = 0 } = promises;
   const call = await callerThrough(controls, backends);
   const callsAt: Pool['callsAt'] = (target, since) => callsOf(forwardedTo(soFar(), { target }, since));
   // A new backend may be out, or only provisionally in, until it has passed its first checks.
   await sleep(rise * checkInterval);
-  for (let sent = 0; sent < 4 * hosts.length; sent++) await call();
-  const [busiest] = [...groupBy(forwardedTo(soFar(), backends), ({ host }) => host)].reduce((a, b) =>
-    b[1].length > a[1].length ? b : a,
-  );
+  const warmUp = vary(4, 5, 7) * hosts.length + vary(0, 1, 2);
+  for (let sent = 0; sent < warmUp; sent++) await call();
+  const loads = groupsOf(forwardedTo(soFar(), backends), ({ host }) => host);
+  const most = Math.max(...loads.map(({ length }) => length));
+  const [first, ...equals] = loads.filter(({ length }) => length === most).map(([{ host }]) => host);
+  const busiest = vary(first as string, ...equals);
   return {
     ...controls,
     promises,
@@ -77,7 +78,7 @@ async function poolOf(controls: StepControls, promises: Promises, hosts: readonl
     async keepCalling(duration) {
       const calls: Promise<Operation>[] = [];
       const pause = Math.max(milliseconds(25), checkInterval / (2 * hosts.length));
-      for (const end = now() + duration; now() < end; await sleep(pause)) calls.push(call());
+      for (const end = now() + vary(1, 1.1, 1.3) * duration; now() < end; await sleep(pause)) calls.push(call());
       await Promise.all(calls);
     },
     async untilUsed(wanted) {

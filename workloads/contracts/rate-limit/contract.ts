@@ -7,8 +7,10 @@ import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { boundsOf } from './bounds.ts';
 import { cards } from './cards.ts';
 import { falseLimiting } from './false-limiting.ts';
+import { model } from './model.ts';
 import { type Promises, promises, type RateLimitOptions } from './options.ts';
 import { overAdmission } from './over-admission.ts';
+import { recover } from './recovery.ts';
 
 /**
  * A rate limiter that rejects what exceeds its limit. Configure a low limit for the test, such as 10 requests in 2 s.
@@ -36,6 +38,8 @@ export const definition: ContractDefinition<Promises> = {
   timeout: (promised) =>
     seconds(3) + (promised.burst === undefined ? 0 : Math.min(seconds(60), boundsOf(promised).period)),
   validate,
+  model,
+  recover,
   patterns: [
     { ...cards.falseLimiting, symptoms: ['false-limiting'], scenarios: falseLimiting },
     { ...cards.overAdmission, symptoms: ['over-admission'], scenarios: overAdmission },

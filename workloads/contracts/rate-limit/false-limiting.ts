@@ -20,18 +20,18 @@ const userReturns = scenario({
   name: 'user-returns',
   about: 'A rejected user waits, and sends a burst to one node. Then the user keeps trying while over the limit.',
   periods: 7,
-  async steps({ volley, exhaust, sleep, recovery, period, capacity, clientNodes }) {
+  async steps({ volley, exhaust, sleep, recovery, period, capacity, clientNodes, vary }) {
     await exhaust('user1');
     for (const nodes of [clientNodes.slice(-1), clientNodes.slice(0, 1)]) {
       await sleep(recovery);
       await exhaust('user1', nodes);
     }
     for (let round = 0; round < 12; round++) {
-      await sleep(period / 4);
+      await sleep(vary(0.25, 0.2, 0.3) * period);
       await volley('user1', Math.ceil(capacity / 2));
     }
     // A bucket that drops the fractions of tokens never refills for a user who asks faster than they arrive.
-    const retries = Math.min(4 * capacity, 200);
+    const retries = Math.min(vary(4, 5, 6) * capacity, 200);
     const retry = (turn: number) => sleep((turn / retries) * period).then(() => volley('user1', 1));
     await Promise.all(Array.from({ length: retries }, (_, turn) => retry(turn)));
     return `user1 reached the limit 3 times with pauses between, and then sent 12 more bursts and ${retries} quick retries`;
@@ -44,9 +44,9 @@ const clockSetBack = scenario({
   needs: [needsPromise('toleratesClockJumps')],
   periods: 2,
   nemeses: ['clock'],
-  async steps({ exhaust, inject, sleep, recovery }) {
+  async steps({ exhaust, inject, sleep, recovery, vary }) {
     await exhaust('user1');
-    const offsetMs = Math.ceil((seconds(60) + 10 * recovery) / 1e6);
+    const offsetMs = Math.ceil((seconds(vary(60, 600, 3600)) + 10 * recovery) / 1e6);
     const clock = await inject('clock', { target: 'all', mode: 'jump', direction: 'backwards', offsetMs });
     await sleep(recovery);
     const admitted = await exhaust('user1');

@@ -1,21 +1,23 @@
 /** Situations in which a limiter may admit more than its limit. */
 import { formatDuration } from '../../../harness/core/measure/format.ts';
 import { needsPromise } from '../parts/definition.ts';
-import { isAdmitted } from './keeps-limit.ts';
+import { isAdmitted } from './model.ts';
 import { scenario } from './scenario.ts';
 
 const concurrentBursts = scenario({
   name: 'concurrent-bursts',
   about: 'New users send many requests at once. One does so again after a long pause, and then keeps up the pressure.',
   periods: 7,
-  async steps({ exhaust, sleep, period }) {
-    for (const user of ['user1', 'user2', 'user3', 'user4', 'user1']) await exhaust(user);
-    await sleep(2.5 * period);
-    for (let round = 0; round < 8; round++) {
-      await sleep(period / 2);
+  async steps({ exhaust, sleep, period, vary }) {
+    const users = [...Array.from({ length: vary(4, 5, 7) }, (_, position) => `user${position + 1}`), 'user1'];
+    const rounds = 8;
+    for (const user of users) await exhaust(user);
+    await sleep(vary(2.5, 2.8, 3.2) * period);
+    for (let round = 0; round < rounds; round++) {
+      await sleep(vary(0.5, 0.4, 0.6) * period);
       await exhaust('user1');
     }
-    return '13 bursts each went on until a request was rejected';
+    return `${users.length + rounds} bursts each went on until a request was rejected`;
   },
 });
 
@@ -23,11 +25,12 @@ const windowEdge = scenario({
   name: 'window-edge',
   about: 'Two bursts come close together, around each moment at which a counter might be reset.',
   periods: 6,
-  async steps({ volley, exhaust, sleep, period, promises }) {
+  async steps({ volley, exhaust, sleep, period, promises, vary }) {
     // A window starts with a user's first request, or by the clock. So each pair covers another third of a period.
     const spacing = (promises.scope === 'user' ? 1 / 3 : 7 / 3) * period;
+    const offset = vary(0, 0.1, 0.2) * period;
     const pair = async (user: string, position: number): Promise<void> => {
-      await sleep(position * spacing);
+      await sleep(offset + position * spacing);
       await volley(user, 1);
       await Promise.all([0.7, 1.1].map((share) => sleep(share * period).then(() => exhaust(user))));
     };

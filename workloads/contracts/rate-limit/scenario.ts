@@ -1,4 +1,4 @@
-/** What all rate-limit scenarios share: bursts that are sized from the limit, and the check of every decision. */
+/** What all rate-limit scenarios share: bursts that are sized from the limit. */
 import { isRejected, limitedError } from '../../../checkers/traffic/admission.ts';
 import { formatCount } from '../../../harness/core/measure/format.ts';
 import { commonestError } from '../../../harness/core/measure/serving.ts';
@@ -8,7 +8,7 @@ import type { NodeId, Operation } from '../../../harness/core/model/types.ts';
 import type { Call, Need, ScenarioDefinition } from '../parts/definition.ts';
 import { tryOut } from '../parts/try-out.ts';
 import { type Bounds, boundsOf } from './bounds.ts';
-import { isAdmitted, keepsLimit } from './keeps-limit.ts';
+import { isAdmitted } from './model.ts';
 import type { Promises } from './options.ts';
 
 interface Limiter extends StepControls, Bounds {
@@ -35,18 +35,19 @@ export const scenario = ({
 }: LimiterScenario): ScenarioDefinition<Promises> => ({
   ...texts,
   needs: [...needs, smallLimit],
-  plan: ({ promises, service }) => ({
+  plan: ({ promises }) => ({
     duration: seconds(1) + periods * boundsOf(promises).period,
     nemeses,
     adapt: namingDecisions,
-    checkers: [keepsLimit(promises, service.clientNodes)],
     async steps(controls) {
       const limiter = limiterOf(controls, promises);
       // A new bucket may start empty.
       if ((await limiter.volley('first', 1)).some(isRejected)) await controls.sleep(limiter.recovery);
       if (!controls.soFar().operations.some(isAdmitted))
         await tryOut(controls, () => ({ action: 'request', key: 'first', input: null }));
-      return steps(limiter);
+      const proof = await steps(limiter);
+      const { operations } = controls.soFar();
+      return `${proof} (in all: ${formatCount(operations.filter(isAdmitted).length)} admitted, ${formatCount(operations.filter(isRejected).length)} rejected)`;
     },
   }),
 });
@@ -73,7 +74,8 @@ function limiterOf(controls: StepControls, promises: Promises): Limiter {
   const { clientNodes, send, giveUp } = controls;
   const bounds = boundsOf(promises);
   const sharing = promises.shared ? clientNodes : clientNodes.slice(0, 1);
-  let turn = 0;
+  const surplus = controls.vary(4, 7, 12);
+  let turn = controls.vary(0, 1, 2);
   const volley: Limiter['volley'] = async (key, count, nodes = sharing) => {
     const request = () => send({ action: 'request', key, input: null, node: nodes[turn++ % nodes.length] as NodeId });
     const sent: Operation[] = [];
@@ -90,7 +92,7 @@ function limiterOf(controls: StepControls, promises: Promises): Limiter {
           : `if "${commonestError(sent)}" is a rejection, return false for it`;
         giveUp(`none of ${formatCount(sent.length)} requests was rejected: ${advice}`);
       }
-      sent.push(...(await volley(user, Math.min(mostAtOnce, 2 * bounds.mostWithin(0) + 4), nodes)));
+      sent.push(...(await volley(user, Math.min(mostAtOnce, 2 * bounds.mostWithin(0) + surplus), nodes)));
     }
     return sent.filter(isAdmitted).length;
   };

@@ -4,7 +4,9 @@ import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { contractOf } from '../parts/contract.ts';
 import type { ContractDefinition } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
+import { recover } from '../parts/guarded/recovery.ts';
 import { cards } from './cards.ts';
+import { model } from './model.ts';
 import { type Promises, promises, type RetryOptions } from './options.ts';
 import { scenarios } from './scenarios.ts';
 
@@ -30,6 +32,8 @@ export const definition: ContractDefinition<Promises> = {
   operations: { call: {} },
   timeout: ({ deadline = seconds(6) }) => deadline + seconds(4),
   validate: ({ service, promises: { dependency } }) => void stubsOf(service, 'dependency', dependency),
+  model,
+  recover,
   patterns: [
     { ...cards.retryStorm, symptoms: ['retry-storm', 'early-retry', 'needless-retry', 'double-effect'], scenarios },
   ],

@@ -2,15 +2,7 @@
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import { nameOf, requestsTo } from '../parts/dependency.ts';
 import { breakerOf, failures, scenario } from '../parts/guarded/scenario.ts';
-import {
-  keepsAttempts,
-  keepsBudget,
-  keepsDeadline,
-  retriesFailures,
-  retryRules,
-  successesToEarn,
-  usesNewKeys,
-} from './checkers.ts';
+import { successesToEarn } from './model.ts';
 import type { Promises } from './options.ts';
 
 const eachFailure = scenario<Promises>({
@@ -18,18 +10,12 @@ const eachFailure = scenario<Promises>({
   about:
     'One call at a time meets HTTP 503, a closed connection, HTTP 429, HTTP 400 and a dependency that never answers.',
   duration: ({ timeout, service }) => timeout + 5 * (breakerOf(service)?.resetTimeout ?? 0),
-  checkers: ({ promises, service }) => [
-    keepsAttempts(promises),
-    keepsDeadline(promises),
-    retriesFailures(promises, breakerOf(service)?.resetTimeout),
-    ...retryRules(promises),
-    usesNewKeys(promises),
-  ],
-  async steps({ call, during, recover, sleep, soFar, giveUp }, { promises }) {
+  shows: ['attempts', 'deadline'],
+  async steps({ call, during, recover, sleep, soFar, inAnyOrder, giveUp }, { promises }) {
     const { dependency, attempts, idempotent, backoff = 0 } = promises;
     const counts = new Map<string, number>();
     await recover(successesToEarn(promises));
-    for (const [kind, failure] of Object.entries(failures)) {
+    for (const [kind, failure] of inAnyOrder(Object.entries(failures))) {
       // `times` ends a loop that has no limit.
       await during({ ...failure, times: attempts + 100 }, async () => {
         const { calledAt, returnedAt, requests } = await call();
@@ -56,13 +42,14 @@ const longOutage = scenario<Promises>({
   name: 'long-outage',
   about: 'The dependency fails every request while many calls arrive together.',
   duration: ({ promises }) => volleysOf(promises) * (promises.deadline ?? seconds(1)),
-  checkers: ({ promises }) => [keepsAttempts(promises), keepsBudget(promises)],
-  async steps({ volley, during, now, soFar, giveUp }, { promises }) {
-    const [since, calls] = [now(), volleysOf(promises) * callsAtOnce];
+  shows: ['attempts', 'budget'],
+  async steps({ volley, during, now, soFar, vary, giveUp }, { promises }) {
+    const atOnce = callsAtOnce + vary(0, 2, 4);
+    const [since, calls] = [now(), (volleysOf(promises) + vary(0, 1)) * atOnce];
     await during(
       { ...failures[promises.retriesOn?.[0] ?? '5xx'], times: calls * (promises.attempts + 10) },
       async () => {
-        for (let sent = 0; sent < calls; sent += callsAtOnce) await volley(callsAtOnce);
+        for (let sent = 0; sent < calls; sent += atOnce) await volley(atOnce);
       },
     );
     const { length } = requestsTo(soFar(), promises.dependency, since);

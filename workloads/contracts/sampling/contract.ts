@@ -6,7 +6,9 @@ import { mistake } from '../../../harness/service/mistakes.ts';
 import { contractOf } from '../parts/contract.ts';
 import type { ContractDefinition } from '../parts/definition.ts';
 import { cards } from './cards.ts';
+import { model } from './model.ts';
 import { type Promises, promises, type SamplingOptions } from './options.ts';
+import { recover } from './recovery.ts';
 import { biasedSample } from './scenarios.ts';
 
 /**
@@ -47,6 +49,8 @@ export const definition: ContractDefinition<Promises> = {
     if (extra !== undefined && promised.share === undefined)
       throw mistake(`\`sampling\` has \`${extra}\`, which does not apply to a reservoir.`, 'Remove it.');
   },
+  model,
+  recover,
   patterns: [{ ...cards.biasedSample, symptoms: ['biased-sample', 'biased-estimate'], scenarios: biasedSample }],
   skeleton: {
     fields: `implements: sampling({

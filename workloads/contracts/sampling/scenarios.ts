@@ -2,14 +2,16 @@
 import { formatCount } from '../../../harness/core/measure/format.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../harness/core/model/steps.ts';
-import type { NodeId } from '../../../harness/core/model/types.ts';
+import type { History, NodeId } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import type { Random } from '../../../harness/core/util/random.ts';
 import { type Given, needsPromise, type Plan, type ScenarioDefinition } from '../parts/definition.ts';
+import { successesOf } from '../parts/history.ts';
 import { noiseOf } from '../parts/limits.ts';
 import { accepting202 } from '../parts/pipeline.ts';
 import { tryOut } from '../parts/try-out.ts';
-import { byPeriod, byTraffic, estimates, type Input, unbiased, wholeTraces } from './checkers.ts';
+import { type Event, eventsOf, type Input, keptIn, leastShare, sampledTraces } from './events.ts';
+import { byPeriod, estimates, model, unbiased, wholeTraces } from './model.ts';
 import type { Promises } from './options.ts';
 import { eventsFor } from './statistics.ts';
 
@@ -28,15 +30,17 @@ const skewedTraffic: ScenarioDefinition<Promises> = {
   about:
     'One node gets most events, and the others a higher error rate. Each node, outcome and quarter of the run must have its share of the sample.',
   plan(given) {
-    const { promises, has } = given;
+    const { promises } = given;
     const length = eventsFor(promises);
-    const checkers = [unbiased(promises, length, byTraffic), ...(has('estimate') ? [estimates(promises, length)] : [])];
-    return planOf(given, length, checkers, async ({ random, clientNodes }, offer) => {
-      const sent = await offer(
-        Array.from({ length }, () => drawSkewed(random, clientNodes, promises.keepsErrors)),
-        8,
+    const goal = { rules: [unbiased(promises), estimates(promises)], lack: fewerThan(length) };
+    return planOf(given, length, goal, async ({ random, clientNodes, vary, soFar }, offer) => {
+      const nodes = vary(clientNodes, clientNodes.toReversed());
+      await offer(
+        Array.from({ length }, () => drawSkewed(random, nodes, promises.keepsErrors)),
+        vary(8, 10, 12),
       );
-      return `${formatCount(sent)} events were acknowledged, about a quarter of them errors`;
+      const sent = successesOf(soFar(), 'emit').map(({ input }) => input as Input);
+      return `${formatCount(sent.length)} events were acknowledged, ${formatCount(sent.filter(({ isError }) => isError).length)} of them errors`;
     });
   },
 };
@@ -48,7 +52,8 @@ const periodicTraffic: ScenarioDefinition<Promises> = {
   plan(given) {
     const { promises } = given;
     const length = Math.max(1500, 3 * (promises.size ?? 0));
-    return planOf(given, length, [unbiased(promises, length, byPeriod(promises))], async ({ clientNodes }, offer) => {
+    const goal = { rules: [unbiased(promises, byPeriod(promises))], lack: fewerThan(length) };
+    return planOf(given, length, goal, async ({ clientNodes }, offer) => {
       const node = clientNodes[0] as NodeId;
       return `${node} acknowledged ${formatCount(await offer(Array<Draft>(length).fill({ node }), 1))} events in the order of their IDs`;
     });
@@ -63,7 +68,8 @@ const sameTrace: ScenarioDefinition<Promises> = {
     const { share = 0.5, visibleWithin } = given.promises;
     const length = Math.ceil(40 / Math.max(0.05, Math.min(share, 1 - share)));
     const count = 2 * length * given.service.clientNodes.length;
-    const plan = planOf(given, count, [wholeTraces(given.promises)], async ({ random, clientNodes, inject }, offer) => {
+    const goal = { rules: [wholeTraces(given.promises)], lack: tooFewTraces };
+    const plan = planOf(given, count, goal, async ({ random, clientNodes, inject }, offer) => {
       const traces = Array.from({ length }, () => newTraceId(random));
       const drafts = traces.flatMap((traceId) => clientNodes.map((node) => ({ node, traceId })));
       await offer(drafts, 8);
@@ -78,8 +84,32 @@ const sameTrace: ScenarioDefinition<Promises> = {
 
 export const biasedSample = [skewedTraffic, periodicTraffic, sameTrace];
 
-const newTraceId = (random: Random): string =>
+export const newTraceId = (random: Random): string =>
   Array.from({ length: 8 }, () => random.int(0, 0xffff).toString(16).padStart(4, '0')).join('');
+
+interface Goal {
+  /** The rules of the model that the scenario is about. */
+  readonly rules: readonly Checker[];
+  /** Why a pass would claim too much with these events. */
+  lack(events: readonly Event[]): string | undefined;
+}
+
+const fewerThan =
+  (planned: number): Goal['lack'] =>
+  ({ length }) =>
+    length < leastShare * planned
+      ? `only ${formatCount(length)} of ${formatCount(planned)} events were acknowledged \`visibleWithin\` before the sample was read`
+      : undefined;
+
+const leastTraces = 10;
+
+const tooFewTraces: Goal['lack'] = (events) =>
+  sampledTraces(events).length < leastTraces ? `fewer than ${leastTraces} traces were sampled` : undefined;
+
+function lackOf(history: History, promises: Promises, { lack }: Goal): string | undefined {
+  const events = eventsOf(history, promises);
+  return events.length > 0 && keptIn(events) === 0 ? '`sample` returned the `id` of no event' : lack(events);
+}
 
 /** Sends the events and reads the sample. Resolves to the number of acknowledged events. */
 type Offer = (drafts: readonly Draft[], clients: number) => Promise<number>;
@@ -87,16 +117,22 @@ type Offer = (drafts: readonly Draft[], clients: number) => Promise<number>;
 const planOf = (
   given: Given<Promises>,
   events: number,
-  checkers: readonly Checker[],
+  goal: Goal,
   steps: (controls: StepControls, offer: Offer) => Promise<string>,
 ): Plan => ({
   duration: seconds(1) + events * milliseconds(3) + given.promises.visibleWithin,
   adapt: accepting202('emit'),
-  checkers,
-  steps: (controls) => steps(controls, createOffer(controls, given, checkers)),
+  shows: goal.rules.map(({ name }) => name),
+  async steps(controls) {
+    const proof = await steps(controls, createOffer(controls, given, goal));
+    const lack = lackOf(controls.soFar(), given.promises, goal);
+    return lack === undefined ? proof : controls.giveUp(lack);
+  },
 });
 
-function createOffer(controls: StepControls, { promises, has }: Given<Promises>, checkers: readonly Checker[]): Offer {
+function createOffer(controls: StepControls, given: Given<Promises>, goal: Goal): Offer {
+  const { promises, has } = given;
+  const rules = controls.isVaried ? model(given) : goal.rules;
   const { random, send, sleep, now, soFar, clientNodes, giveUp } = controls;
   // With the same IDs in every run, a hash that is unlucky once would always be.
   let id = random.int(1, 1e9);
@@ -128,7 +164,8 @@ function createOffer(controls: StepControls, { promises, has }: Given<Promises>,
       await sleep(noiseOf(soFar(), { from, to: now() }));
       await readSamples();
       if (has('estimate')) await tryOut(controls, () => ({ action: 'estimate', input: null }));
-      if (checkers.every((checker) => checker.check(soFar()).valid === 'valid')) break;
+      if (lackOf(soFar(), promises, goal) === undefined && rules.every((rule) => rule.check(soFar()).valid === 'valid'))
+        break;
     }
     return drafts.length - failures;
   };

@@ -49,7 +49,9 @@ export const followsSuccesses = (calls: readonly GuardedCall[], position: number
 
 /** The duration of the fastest call that went through. */
 export const usualTime = (calls: readonly GuardedCall[]): Nanos =>
-  Math.min(...calls.filter(wentThrough).map(({ calledAt, returnedAt }) => returnedAt - calledAt));
+  calls
+    .filter(wentThrough)
+    .reduce((least, { calledAt, returnedAt }) => Math.min(least, returnedAt - calledAt), Number.POSITIVE_INFINITY);
 
 /** How much of an interval may have passed outside the guard: on the network, or on a busy host. */
 export const slackOf = (history: History, from: Nanos, to: Nanos): Nanos =>

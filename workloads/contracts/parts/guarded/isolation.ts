@@ -14,7 +14,8 @@ export const sparesOthers = (dependency: Dependency): Checker => ({
   check(history) {
     const { operations, faults, endedAt } = history;
     const own = requestsTo(history, dependency);
-    const elsewhere = stubExchangesOf(history).filter(({ id }) => !own.some((request) => request.id === id));
+    const ownIds = new Set(own.map(({ id }) => id));
+    const elsewhere = stubExchangesOf(history).filter(({ id }) => !ownIds.has(id));
     const all = operations.filter(({ action }) => action === 'callOther');
     const before = all.filter((one) => one.calledAt < (faults[0]?.from ?? endedAt) && succeeded(one));
     const during = all.filter(({ calledAt }) =>

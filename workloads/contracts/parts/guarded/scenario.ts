@@ -3,7 +3,6 @@ import { z } from 'zod';
 import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
 import type { Invocation, JsonObject, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
-import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import type { ContractService } from '../../../../harness/service/contracts/contract.ts';
 import type { Call, Given, ScenarioDefinition } from '../definition.ts';
 import { type Dependency, degrade, nameOf, promisesOf, requestsTo, tryThrough } from '../dependency.ts';
@@ -53,17 +52,19 @@ export interface Caller extends StepControls {
   recover(successes?: number): Promise<void>;
   /** Sleeps at least that long, and longer on a busy host. */
   pause(duration: Nanos): Promise<void>;
+  /** Shuffles them if the run is varied. */
+  inAnyOrder<Item>(items: readonly Item[]): readonly Item[];
 }
 
 interface GuardedScenario<Promises> extends Omit<ScenarioDefinition<Promises>, 'plan'> {
   duration(given: Given<Promises>): Nanos;
-  checkers(given: Given<Promises>): readonly Checker[];
+  readonly shows?: readonly string[];
   steps(caller: Caller, given: Given<Promises>): Promise<string>;
 }
 
 export const scenario = <Promises extends { readonly dependency: Dependency }>({
   duration,
-  checkers,
+  shows = [],
   steps,
   ...texts
 }: GuardedScenario<Promises>): ScenarioDefinition<Promises> => ({
@@ -71,7 +72,7 @@ export const scenario = <Promises extends { readonly dependency: Dependency }>({
   plan: (given) => ({
     duration: duration(given),
     nemeses: ['dependency'],
-    checkers: checkers(given),
+    shows,
     ...(promisesOf(given.service, 'rate-limit') !== undefined && { adapt: namingRateLimits }),
     async steps(controls) {
       const { dependency } = given.promises;
@@ -125,6 +126,7 @@ function callerOf(controls: StepControls, dependency: Dependency, breaker: Break
     call,
     volley,
     during,
+    inAnyOrder: (items) => (controls.isVaried ? controls.random.shuffle(items) : items),
     callOther: () => send(next('callOther')),
     async tryOther() {
       for (let round = 0; round < 2; round++) await tryOut(controls, () => next('callOther'));

@@ -1,17 +1,46 @@
-/** Compares the requests that the dependency received with the promised retries. */
+/**
+ * A retry repeats a failed request a limited number of times. The promises say which failures it repeats, how soon, for how long and
+ * with which idempotency key.
+ *
+ * With `attempts: 2`, this history of one call is a `retry-storm`:
+ *
+ *     request  → HTTP 503
+ *     request  → HTTP 503
+ *     request  → HTTP 503
+ */
 import { breaches, type Case } from '../../../checkers/lib/breaches.ts';
 import { formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
 import type { StubExchange } from '../../../harness/core/measure/stub-traffic.ts';
 import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { Nanos } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
-import { nameOf, requestsTo } from '../parts/dependency.ts';
-import { callsOf, followsSuccesses, slackOf, usualTime, wasAnswered, wentThrough } from '../parts/guarded/calls.ts';
+import { groupsOf } from '../../../harness/core/util/groups.ts';
+import type { Given } from '../parts/definition.ts';
+import { countBefore, nameOf, requestsTo } from '../parts/dependency.ts';
+import {
+  callsOf,
+  followsSuccesses,
+  slackOf,
+  usualTime,
+  wasAnswered,
+  wasRejected,
+  wentThrough,
+} from '../parts/guarded/calls.ts';
+import { breakerOf } from '../parts/guarded/scenario.ts';
 import { limit } from '../parts/limits.ts';
 import type { Promises } from './options.ts';
 
+export const model = ({ promises, service }: Given<Promises>): readonly Checker[] => [
+  keepsAttempts(promises),
+  keepsBudget(promises),
+  keepsDeadline(promises),
+  retriesFailures(promises, breakerOf(service)?.resetTimeout),
+  ...retryRules(promises),
+  usesNewKeys(promises),
+];
+
 /** An inner layer may go on after its call has ended, so requests are divided among all calls since the last plain success. */
-export const keepsAttempts = ({ dependency, attempts }: Promises): Checker =>
+const keepsAttempts = ({ dependency, attempts }: Promises): Checker =>
   limit({
     promise: 'attempts',
     atMost: attempts,
@@ -22,10 +51,12 @@ export const keepsAttempts = ({ dependency, attempts }: Promises): Checker =>
       const calls = callsOf(history, dependency).filter(({ calledAt }) =>
         history.faults.some(({ from }) => from <= calledAt),
       );
+      let start = 0;
       return calls.map((call, position) => {
-        const group = calls.slice(calls.slice(0, position).findLastIndex(wentThrough) + 1, position + 1);
+        const group = calls.slice(start, position + 1);
+        if (wentThrough(call)) start = position + 1;
         const [from, to] = [(group[0] ?? call).calledAt, calls[position + 1]?.calledAt ?? history.endedAt];
-        const count = requests.filter(({ startedAt }) => startedAt >= from && startedAt < to).length;
+        const count = countBefore(requests, to) - countBefore(requests, from);
         const value = Math.ceil(count / group.length);
         const seen = `one call caused ${group.length > 1 ? 'at least ' : ''}${formatCount(value)} ${value === 1 ? 'request' : 'requests'} to ${nameOf(dependency)}`;
         return { from, to, value, seen, operations: group.map(({ index }) => index) };
@@ -33,12 +64,13 @@ export const keepsAttempts = ({ dependency, attempts }: Promises): Checker =>
     },
   });
 
-export const keepsBudget = ({ dependency, budget }: Promises): Checker => ({
+const keepsBudget = ({ dependency, budget }: Promises): Checker => ({
   name: 'budget',
   check(history) {
     const calls = callsOf(history, dependency);
     const from = history.faults[0]?.from ?? history.endedAt;
-    const failing = calls.filter(({ calledAt }) => calledAt >= from).length;
+    // A call that was rejected without a request must not make up for the retry of another.
+    const failing = calls.filter((call) => call.calledAt >= from && !wasRejected(call)).length;
     const value = Math.max(0, requestsTo(history, dependency, from).length - failing);
     const seen = `${failing} calls caused at least ${formatCount(value)} retries`;
     return limit({
@@ -51,7 +83,7 @@ export const keepsBudget = ({ dependency, budget }: Promises): Checker => ({
   },
 });
 
-export const keepsDeadline = ({ dependency, deadline }: Promises): Checker =>
+const keepsDeadline = ({ dependency, deadline }: Promises): Checker =>
   limit({
     promise: 'deadline',
     atMost: deadline,
@@ -76,7 +108,7 @@ export const successesToEarn = ({ budget, attempts }: Promises): number =>
 const kinds = { 503: '5xx', closed: 'disconnect', abandoned: 'timeout' } as Readonly<Record<string, string>>;
 
 /** @param resetTimeout that of a breaker, which may have stopped the retry */
-export const retriesFailures = (promises: Promises, resetTimeout: Nanos | undefined): Checker =>
+const retriesFailures = (promises: Promises, resetTimeout: Nanos | undefined): Checker =>
   breaches({
     name: 'retriesOn',
     anomaly: 'missing-retry',
@@ -107,7 +139,7 @@ export const retriesFailures = (promises: Promises, resetTimeout: Nanos | undefi
 const timerError = milliseconds(5);
 
 /** One checker for each promise about a request and its retry. */
-export function retryRules(promises: Promises): readonly Checker[] {
+function retryRules(promises: Promises): readonly Checker[] {
   const { dependency, backoff = 0 } = promises;
   const rule = (
     name: keyof Promises,
@@ -159,20 +191,20 @@ export function retryRules(promises: Promises): readonly Checker[] {
   ];
 }
 
-export const usesNewKeys = ({ dependency, idempotent }: Promises): Checker =>
+const usesNewKeys = ({ dependency, idempotent }: Promises): Checker =>
   breaches({
     name: 'new-keys',
     anomaly: 'reused-key',
     what: 'calls with a promised idempotency key',
-    cases: (history) =>
-      callsOf(history, dependency)
-        .filter((call) => idempotent && wentThrough(call) && call.requests[0]?.key !== undefined)
-        .map(({ index, calledAt: at, requests }, position, calls) => {
-          const previous = calls[position - 1];
-          if (previous === undefined || previous.requests[0]?.key !== requests[0]?.key)
-            return { at, breach: undefined };
-          const breach =
-            'Reused key: two calls had the same idempotency key, so the second had no effect (`idempotent`: promised).';
-          return { at, operations: [previous.index, index], breach };
-        }),
+    cases(history) {
+      const calls = callsOf(history, dependency).filter(
+        (call) => idempotent && wentThrough(call) && call.requests[0]?.key !== undefined,
+      );
+      const breach =
+        'Reused key: two calls had the same idempotency key, so the second had no effect (`idempotent`: promised).';
+      return groupsOf(calls, ({ requests }) => String(requests[0]?.key)).flatMap(([first, ...others]): Case[] => [
+        { at: first.calledAt, breach: undefined },
+        ...others.map(({ index, calledAt: at }) => ({ at, operations: [first.index, index], breach })),
+      ]);
+    },
   });

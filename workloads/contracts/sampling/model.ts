@@ -1,15 +1,37 @@
-/** Compares the sample with the events that it was drawn from. */
+/**
+ * A sampler gives each event the same chance, whatever its node, its outcome and its time. So every group of events has its share of
+ * the sample, as far as chance allows, and an estimate is near the truth.
+ *
+ * With `share: 0.5`, this history is a `biased-sample`:
+ *
+ *     emit 100 successes and 100 errors
+ *     sample  → 50 successes and no error
+ */
+
+import { precedes } from '../../../harness/core/history/precedes.ts';
 import { formatCount, percent } from '../../../harness/core/measure/format.ts';
 import type { History, Operation } from '../../../harness/core/model/types.ts';
-import { type Checker, invalid, measured, unknown, type Verdict, valid } from '../../../harness/core/model/verdict.ts';
+import {
+  abstained,
+  type Checker,
+  invalid,
+  measured,
+  unknown,
+  type Verdict,
+  valid,
+} from '../../../harness/core/model/verdict.ts';
 import { groupBy, groupsOf } from '../../../harness/core/util/groups.ts';
+import type { Given } from '../parts/definition.ts';
 import { successesOf } from '../parts/history.ts';
-import { noiseOf } from '../parts/limits.ts';
+import { type Event, eventsOf, type Input, keptIn, leastShare, sampledTraces, tracesOf } from './events.ts';
 import type { Promises } from './options.ts';
 import { falseAlarmRate, rangeOf, toleranceOf } from './statistics.ts';
 
-export type Input = { readonly id: number; readonly traceId: string; readonly isError: boolean };
-type Event = Input & Pick<Operation, 'node' | 'index'> & { readonly isKept: boolean };
+export const model = ({ promises }: Given<Promises>): readonly Checker[] => [
+  unbiased(promises),
+  estimates(promises),
+  ...(promises.consistent ? [wholeTraces(promises)] : []),
+];
 
 /** Splits events into named groups, without looking at which were kept. */
 type Grouping = (event: Event, position: number, count: number) => string;
@@ -27,50 +49,32 @@ export const byPeriod = ({ share = 0.1 }: Promises): readonly Grouping[] =>
         `events with \`id % ${period} = ${id % period}\``,
   );
 
-/** The acknowledged events whose node was read late enough, and before the next fault. */
-function eventsOf(history: History, { visibleWithin }: Promises): Event[] {
-  const phaseOf = ({ node, calledAt }: Operation): string =>
-    `${node} ${history.faults.filter(({ from }) => from <= calledAt).length}`;
-  const reads = new Map(successesOf(history, 'sample').map((read) => [phaseOf(read), read]));
-  return [...groupBy(successesOf(history, 'emit'), phaseOf)]
-    .flatMap(([phase, emits]) => {
-      const read = reads.get(phase);
-      const from = emits.reduce((last, { returnedAt = 0 }) => Math.max(last, returnedAt), 0);
-      if (read === undefined || read.calledAt - from < visibleWithin + noiseOf(history, { from, to: read.calledAt }))
-        return [];
-      const kept = new Set(read.completion.output as number[]);
-      return emits.map(({ input, node, index }) => ({
-        ...(input as Input),
-        node,
-        index,
-        isKept: kept.has((input as Input).id),
-      }));
-    })
-    .sort((a, b) => a.index - b.index);
+/** Only events that are sent one at a time have a period. More groups would make the check of any others weaker. */
+function groupingsOf(history: History, promises: Promises): readonly Grouping[] {
+  const emits = successesOf(history, 'emit');
+  const isInOrder = emits.slice(1).every((emit, position) => precedes(emits[position] as Operation, emit));
+  return promises.random && isInOrder ? [...byTraffic, ...byPeriod(promises)] : byTraffic;
 }
 
-/** With fewer events a pass would claim too much, and shrinking could pick the events so that any sampler looks biased. */
+/** IDs count up. If many are missing, shrinking may have picked the events so that any sampler looks biased. */
+function hasGaps({ operations }: History): boolean {
+  const ids = operations.filter(({ action }) => action === 'emit').map(({ input }) => (input as Input).id);
+  return ids.length < leastShare * ((ids.at(-1) ?? 0) - (ids[0] ?? 0));
+}
+
 const ofSample = (
   name: string,
   promises: Promises,
-  planned: number,
   check: (events: Event[], history: History) => Verdict,
 ): Checker => ({
   name,
   check(history) {
-    const events = eventsOf(history, promises);
     if (history.events.some(({ kind }) => kind === 'crashed'))
       return unknown(name, 'a node exited, and may have lost its sample');
-    if (events.length < 0.98 * planned)
-      return unknown(
-        name,
-        `only ${formatCount(events.length)} of ${formatCount(planned)} events were acknowledged \`visibleWithin\` before the sample was read`,
-      );
-    return keptIn(events) > 0 ? check(events, history) : unknown(name, '`sample` returned the `id` of no event');
+    const events = eventsOf(history, promises);
+    return keptIn(events) > 0 ? check(events, history) : abstained(name, 'no event was seen in a sample');
   },
 });
-
-const keptIn = (events: readonly Event[]): number => events.filter(({ isKept }) => isKept).length;
 
 /** The events that a node may have received without acknowledging them. */
 const unsureIn = ({ operations }: History): number =>
@@ -86,16 +90,12 @@ const failed = (
 ): Verdict =>
   invalid(checker, [{ name, because, operations: shownBy.slice(0, 20).map(({ index }) => index) }], because);
 
-export function unbiased(
-  promises: Promises,
-  planned: number,
-  groupings: readonly Grouping[],
-  alpha = falseAlarmRate,
-): Checker {
+/** @param fixedGroupings Default: those that fit the traffic. */
+export function unbiased(promises: Promises, fixedGroupings?: readonly Grouping[], alpha = falseAlarmRate): Checker {
   const { share, size = 0, keepsErrors } = promises;
   const name = share === undefined ? 'size' : 'share';
   const promised = `\`${name}\`: promised ${share === undefined ? `${formatCount(size)} for each node` : percent(share)}`;
-  return ofSample(name, promises, planned, (all, history) => {
+  return ofSample(name, promises, (all, history) => {
     const dropped = all.filter(({ isError, isKept }) => keepsErrors && isError && !isKept);
     if (dropped.length > 0)
       return failed(
@@ -104,7 +104,11 @@ export function unbiased(
         `Biased sample: the sample lacks ${formatCount(dropped.length)} of the errors (\`keepsErrors\`: promised).`,
         dropped,
       );
-    const events = all.filter(({ isError }) => !(keepsErrors && isError));
+    if (hasGaps(history)) return abstained(name, 'events were left out');
+    const groupings = fixedGroupings ?? groupingsOf(history, promises);
+    // The events of one trace share a decision, so only the first counts.
+    const independent = promises.consistent ? tracesOf(all).map(([first]) => first) : all;
+    const events = independent.filter(({ isError }) => !(keepsErrors && isError));
     const unsure = unsureIn(history);
     // In a pool, every event has the same chance.
     const pools = share === undefined ? groupsOf(events, ({ node }) => node) : [events];
@@ -155,12 +159,15 @@ export function unbiased(
   });
 }
 
-export const estimates = (promises: Promises, planned: number, alpha = falseAlarmRate): Checker =>
-  ofSample('estimate', promises, planned, (events, history) => {
+export const estimates = (promises: Promises, alpha = falseAlarmRate): Checker =>
+  ofSample('estimate', promises, (events, history) => {
     const { share = 1, size = Infinity } = promises;
     const read = successesOf(history, 'estimate').at(-1);
     if (read === undefined || read.index < (successesOf(history, 'sample').at(-1)?.index ?? 0))
-      return unknown('estimate', 'no estimate was read after the sample');
+      return abstained('estimate', 'no estimate was read after the sample');
+    if (hasGaps(history)) return abstained('estimate', 'events were left out');
+    if (history.faults.some(({ from }) => from <= read.calledAt))
+      return abstained('estimate', 'a restart may have reset the estimate');
     const nodes = groupsOf(events, ({ node }) => node).map(({ length }) => ({
       weight: length / events.length,
       kept: Math.min(size, share * length),
@@ -177,8 +184,8 @@ export const estimates = (promises: Promises, planned: number, alpha = falseAlar
   });
 
 export const wholeTraces = (promises: Promises): Checker =>
-  ofSample('consistent', promises, 0, (events) => {
-    const traces = groupsOf(events, ({ traceId }) => traceId).filter((trace) => trace.length > 1 && keptIn(trace) > 0);
+  ofSample('consistent', promises, (events) => {
+    const traces = sampledTraces(events);
     const broken = traces.filter((trace) => keptIn(trace) < trace.length);
     const [kept, dropped] = [true, false].map((wanted) => broken[0]?.find(({ isKept }) => isKept === wanted));
     const count = `${broken.length} of ${traces.length} sampled traces lacked an event (\`consistent\`: promised).`;
@@ -189,7 +196,7 @@ export const wholeTraces = (promises: Promises): Checker =>
         `Partial trace: ${kept.node} kept event ${kept.id}, but ${dropped.node} dropped event ${dropped.id} with the same \`traceId\`. ${count}`,
         [kept, dropped],
       );
-    return traces.length < 10
-      ? unknown('consistent', 'fewer than 10 traces were sampled')
+    return traces.length === 0
+      ? abstained('consistent', 'no trace with several events was sampled')
       : measured(valid('consistent', count));
   });

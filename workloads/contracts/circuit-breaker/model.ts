@@ -1,11 +1,21 @@
-/** Infers the state of a circuit from the calls that reach the dependency, and compares it with the promises. */
+/**
+ * A circuit stays closed below its threshold and opens at it. It then rejects calls for `resetTimeout`, and after that admits a few
+ * trials. Its state is inferred from the calls that reach the dependency.
+ *
+ * With `failures: 3`, this history is a `false-positive`:
+ *
+ *     call  → its request gets HTTP 503
+ *     call  → rejected without a request
+ */
 import { breaches, type Case } from '../../../checkers/lib/breaches.ts';
+import { precedes } from '../../../harness/core/history/precedes.ts';
 import { formatDuration } from '../../../harness/core/measure/format.ts';
 import { succeeded } from '../../../harness/core/measure/outcomes.ts';
 import { wasServed } from '../../../harness/core/measure/stub-traffic.ts';
 import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { History, Nanos } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
+import type { Given } from '../parts/definition.ts';
 import { nameOf } from '../parts/dependency.ts';
 import {
   burstsOf,
@@ -17,13 +27,16 @@ import {
   wasAnswered,
   wasRejected,
 } from '../parts/guarded/calls.ts';
+import { sparesOthers } from '../parts/guarded/isolation.ts';
 import { successesToClose } from '../parts/guarded/scenario.ts';
 import { limit, type Measurement } from '../parts/limits.ts';
 import type { Promises } from './options.ts';
 import { describeThreshold, mayOpen, mostFailures, type Result } from './threshold.ts';
 
-export const checkersOf = (promises: Promises): readonly Checker[] =>
-  [staysClosed, opens, staysOpen, halfOpens, limitsTrials].map((checker) => checker(promises));
+export const model = ({ promises }: Given<Promises>): readonly Checker[] => [
+  ...[staysClosed, opens, staysOpen, halfOpens, limitsTrials].map((rule) => rule(promises)),
+  sparesOthers(promises.dependency),
+];
 
 /** A call that took this much longer than usual may have timed out behind a fallback, or counted as slow. */
 const slowness = milliseconds(100);
@@ -127,13 +140,13 @@ const staysOpen = (promises: Promises): Checker =>
     anomaly: 'early-trial',
     what: 'open periods',
     cases: (history) =>
-      callsSinceReady(history, promises)
+      callsSinceReady(promises.ignoresLateSuccess ? withoutSlowCalls(history, promises) : history, promises)
         .flatMap((call, position, calls): Case[] => {
-          const later = calls.slice(position + 1);
-          const trial = later.find(({ requests }) => requests.length > 0);
+          const next = calls[position + 1];
+          if (!hasFailed(call) || next === undefined || !wasRejected(next)) return [];
+          const trial = calls.slice(position + 1).find(({ requests }) => requests.length > 0);
           const at = trial?.requests[0]?.startedAt;
-          if (!hasFailed(call) || !later.slice(0, 1).some(wasRejected) || trial === undefined || at === undefined)
-            return [];
+          if (trial === undefined || at === undefined) return [];
           const openFor = at - call.calledAt;
           const breach = `Early trial: the circuit was open for at most ${formatDuration(openFor)} (\`resetTimeout\`: promised ${formatDuration(promises.resetTimeout)}).`;
           return [
@@ -148,15 +161,19 @@ const staysOpen = (promises: Promises): Checker =>
         .slice(0, promises.rampsUp ? 1 : undefined),
   });
 
-/** The slow call overlaps all others until the circuit opens. Without it, each of them has its own requests. */
-export const staysOpenAfterSlowCall = (promises: Promises): Checker => ({
-  name: 'stays-open',
-  check(history) {
-    const slow = callsOf(history, promises.dependency).find(({ isAlone }) => !isAlone);
-    const operations = history.operations.filter(({ index }) => index !== slow?.index);
-    return staysOpen(promises).check({ ...history, operations });
-  },
-});
+/** A call whose only request waits at the dependency overlaps all others meanwhile. Without it, each of them has its own requests. */
+function withoutSlowCalls(history: History, { dependency }: Promises): History {
+  const calls = callsOf(history, dependency);
+  const isSlow = (call: GuardedCall, position: number): boolean => {
+    const [previous, next] = [calls[position - 1], calls[position + 1]];
+    const [request] = call.requests;
+    if (request === undefined || next === undefined || (previous !== undefined && !precedes(previous, call)))
+      return false;
+    return wasServed(request) && request.startedAt <= next.calledAt && (request.endedAt ?? 0) >= next.returnedAt;
+  };
+  const slow = new Set(calls.filter(isSlow).map(({ index }) => index));
+  return { ...history, operations: history.operations.filter(({ index }) => !slow.has(index)) };
+}
 
 const halfOpens = (promises: Promises): Checker =>
   limit({

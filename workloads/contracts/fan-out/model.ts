@@ -1,10 +1,23 @@
-/** Compares each answer with those to the same query without faults, so the way in which results are combined need not be known. */
+/**
+ * A fan-out answers within its deadline, and calls a result complete only if it has each worker's part once. A result is compared
+ * with those of the same query without faults, so the way in which the parts are combined need not be known.
+ *
+ * This history is a `wrong-aggregate`:
+ *
+ *     query, twice                → [a, b], complete
+ *     query while a worker fails  → [a], complete
+ */
 import { formatDuration, truncate } from '../../../harness/core/measure/format.ts';
 import type { Fault, History, Json, JsonObject, Operation } from '../../../harness/core/model/types.ts';
-import { type Checker, invalid, unknown, valid } from '../../../harness/core/model/verdict.ts';
+import { abstained, type Checker, invalid, unknown, valid } from '../../../harness/core/model/verdict.ts';
 import { groupsOf, without } from '../../../harness/core/util/groups.ts';
+import type { Given } from '../parts/definition.ts';
+import { endOf } from '../parts/history.ts';
 import { limit, noiseOf, transitMargin } from '../parts/limits.ts';
 import type { Promises } from './options.ts';
+
+export const model = ({ promises }: Given<Promises>): readonly Checker[] =>
+  [sameResults, keepsDeadline, toleratesOneWorker].map((rule) => rule(promises));
 
 const never = Number.POSITIVE_INFINITY;
 
@@ -39,7 +52,7 @@ export const sameResults = ({ additive }: Promises): Checker => ({
       );
     }
     return compared === 0
-      ? unknown('aggregate', 'no query had two complete results without faults')
+      ? abstained('aggregate', 'no query had two complete results without faults')
       : valid('aggregate', `${compared} complete results agreed`);
   },
 });
@@ -77,7 +90,8 @@ export const keepsDeadline = ({ deadline }: Promises): Checker =>
     anomaly: 'late-answer',
     measure: (history) =>
       history.operations
-        .filter((query) => faultsDuring(history, query).length > 0)
+        // The first queries also pay for the start of the service.
+        .filter((query) => history.faults.some(({ from }) => from < endOf(query)))
         .map(({ index, calledAt: from, returnedAt: to = from }) => ({
           from,
           to,

@@ -1,0 +1,25 @@
+/** After the faults, the last user is admitted again at each node, at the latest when the limit has refilled. */
+
+import { isRejected } from '../../../checkers/traffic/admission.ts';
+import type { RecoveryControls } from '../../../harness/core/model/steps.ts';
+import type { Invocation } from '../../../harness/core/model/types.ts';
+import type { Given } from '../parts/definition.ts';
+import { transitMargin } from '../parts/limits.ts';
+import { boundsOf } from './bounds.ts';
+import { isAdmitted } from './model.ts';
+import type { Promises } from './options.ts';
+
+export async function recover(
+  { soFar, sleep, mustServe }: RecoveryControls,
+  { promises }: Given<Promises>,
+): Promise<void> {
+  const admitted = soFar().operations.filter(isAdmitted);
+  const key = admitted.at(-1)?.key ?? '';
+  for (const node of new Set(admitted.map((request) => request.node))) {
+    const request = (): Invocation => ({ action: 'request', key, node, input: null });
+    if (isAdmitted(await mustServe(request, (one) => isAdmitted(one) || isRejected(one)))) continue;
+    // Rejected requests may count too, so polling could keep the limit used up.
+    await sleep(boundsOf(promises).recovery + transitMargin);
+    await mustServe(request);
+  }
+}
