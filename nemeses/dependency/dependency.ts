@@ -5,8 +5,9 @@
  * - `target`: The host of a stub, `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `all`.
  * - `failureRate`: Fraction of requests that fail, from 0 to 1. Default: 0; for a stub 1, unless the fault only delays.
  * - `latencyMs`: Response latency, in milliseconds. Default: 0.
- * - `failure`: How a request to a stub fails: `error`, `close` or `hang`; or after it has taken effect, `close-reply` or `hang-reply`. Default: `error`.
+ * - `failure`: How a request to a stub fails: `error`, `close` or `hang`; or after it has taken effect, `close-reply`, `hang-reply` or `alter-reply`. Default: `error`.
  * - `status`: The HTTP status of a stub's `error`. Default: 503.
+ * - `field`: The top-level field of the JSON answer to which `alter-reply` gives another value. Default: none.
  * - `route`: Only affect this route of the stub, such as `POST /charges`. Default: all routes.
  * - `contains`: Only affect requests to the stub that have this text in their path, query or body. Default: all requests.
  * - `every`: Only every Nth request to the stub fails. Default: 1.

@@ -7,7 +7,7 @@ import type { JsonObject } from '../../harness/core/model/types.ts';
 import { choiceOption, durationOption, numberOption, refuse, stringOption } from '../options.ts';
 import { selectionOptions } from '../select-nodes.ts';
 
-export const stubOptions = ['failure', 'status', 'route', 'contains', 'every', 'times', 'capacity'] as const;
+export const stubOptions = ['failure', 'status', 'field', 'route', 'contains', 'every', 'times', 'capacity'] as const;
 
 function read(options: JsonObject) {
   const latency = durationOption(options, 'latencyMs', 0);
@@ -17,6 +17,7 @@ function read(options: JsonObject) {
     rate: Math.min(1, numberOption(options, 'failureRate', onlyDelays ? 0 : 1)),
     failure: choiceOption(options, 'failure', stubFailures, 'error'),
     status: numberOption(options, 'status', 503, 400),
+    field: stringOption(options, 'field', undefined),
     route: stringOption(options, 'route', undefined),
     contains: stringOption(options, 'contains', undefined),
     every: Math.floor(numberOption(options, 'every', 1, 1)),
@@ -29,7 +30,7 @@ const chosenHosts = ({ target = 'all' }: JsonObject, hosts: readonly string[]): 
   target === 'all' ? hosts : hostsNamed(String(target), hosts);
 
 export function validateForStubs(options: JsonObject, stubs: NonNullable<Topology['stubRoutes']>): void {
-  const { route, latency, failure, status } = read(options);
+  const { route, latency, failure, status, field } = read(options);
   const all = stubs.map(({ host }) => host);
   const hosts = chosenHosts(options, all);
   if (hosts.length === 0) refuse('target', options.target, `Give the host of a stub: ${withServices(all).join(', ')}.`);
@@ -40,6 +41,10 @@ export function validateForStubs(options: JsonObject, stubs: NonNullable<Topolog
   if (options.status !== undefined && (failure !== 'error' || status > 599 || !Number.isInteger(status))) {
     refuse('status', status, "Give a status from 400 to 599, and only with `failure: 'error'`.");
   }
+  if (failure === 'alter-reply' && field === undefined)
+    refuse('failure', failure, 'Add `field`, the field of the answer to change.');
+  if (failure !== 'alter-reply' && field !== undefined)
+    refuse('field', field, "Give it only with `failure: 'alter-reply'`.");
   const other = selectionOptions.find((name) => name !== 'target' && options[name] !== undefined);
   if (other !== undefined) refuse(other, options[other], 'Remove it: only `target` selects a stub.');
 }
@@ -48,11 +53,12 @@ export async function injectOnStubs(
   { cluster, random, record, inflict }: FaultContext,
   options: JsonObject,
 ): Promise<void> {
-  const { latency, rate, failure, status, route, contains, every, times, capacity } = read(options);
+  const { latency, rate, failure, status, field, route, contains, every, times, capacity } = read(options);
   const hosts = chosenHosts(options, cluster.stubs?.hosts ?? []);
   let [seen, failed] = [0, 0];
   const fault: StubFault = {
     status,
+    field,
     capacity,
     matches: (host, { route: own, path, query, text }) =>
       hosts.includes(host) &&
@@ -64,6 +70,7 @@ export async function injectOnStubs(
   const parts = [
     rate > 0 &&
       `${failure === 'error' ? `HTTP ${status}` : failure}${rate / every < 1 ? ` for ${percent(rate / every)}` : ''}`,
+    field !== undefined && `another \`${field}\``,
     Number.isFinite(times) && (times === 1 ? 'once' : `up to ${times} times`),
     latency > 0 && `${formatDuration(latency)} latency`,
     Number.isFinite(capacity) && `${capacity} at a time`,

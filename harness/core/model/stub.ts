@@ -80,10 +80,10 @@ export interface ResolvedStub {
 export const unknownHostNote = 'unknown-host';
 
 /**
- * How a request to a stub fails. After `error`, `close` and `hang` its route has not run, and after the other two it has. A hanging
+ * How a request to a stub fails. After `error`, `close` and `hang` its route has not run, and after the others it has. A hanging
  * request goes on when the fault ends, if its caller still waits.
  */
-export const stubFailures = ['error', 'close', 'hang', 'close-reply', 'hang-reply'] as const;
+export const stubFailures = ['error', 'close', 'hang', 'close-reply', 'hang-reply', 'alter-reply'] as const;
 export type StubFailure = (typeof stubFailures)[number];
 
 /** A fault of stubs. It brings its own clock and randomness, so it is the same in every world. */
@@ -93,6 +93,8 @@ export interface StubFault {
   failure(): StubFailure | undefined;
   /** The status of an `error`. */
   readonly status: number;
+  /** The field of the JSON answer that `alter-reply` changes. */
+  readonly field?: string | undefined;
   /** Resolves when a request has been delayed enough. */
   delay?(): Promise<void>;
   /** How many requests to one host are delayed at once. The others wait for their turn. */

@@ -2,7 +2,7 @@
 import type { ActiveFault } from '../../core/faults/cluster.ts';
 import { formatCount } from '../../core/measure/format.ts';
 import type { StubFault, StubRequest, StubResponse } from '../../core/model/stub.ts';
-import { errorResponse } from './messages.ts';
+import { alteredResponse, errorResponse } from './messages.ts';
 
 export interface StubFaults {
   inject(fault: StubFault): ActiveFault;
@@ -57,6 +57,8 @@ export function createStubFaults(): StubFaults {
           return answer().then(async (response) => ((await hit.hold(gone)) ? response : undefined));
         case 'close-reply':
           return answer().then(() => undefined);
+        case 'alter-reply':
+          return answer().then((response) => alteredResponse(response, hit.fault.field ?? ''));
         default:
           return undefined;
       }

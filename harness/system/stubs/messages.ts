@@ -37,6 +37,23 @@ export const errorResponse = (status: number, message: string): StubResponse => 
   body: Buffer.from(JSON.stringify({ error: { message } })),
 });
 
+/** Gives a field of a JSON object another value, or adds it. Any other body is replaced by such an object. */
+export function alteredResponse(response: StubResponse, field: string): StubResponse {
+  const body = jsonOf(Buffer.from(response.body).toString());
+  return { ...response, body: Buffer.from(JSON.stringify({ ...body, [field]: otherThan(body?.[field]) })) };
+}
+
+/** The type stays, so that the service can still parse it. A number changes by more than rounding does. */
+function otherThan(value: Json = null): Json {
+  if (value === null) return 1;
+  if (typeof value === 'number') return 2 * Math.abs(value) + 1;
+  if (typeof value === 'string') return `${value}x`;
+  if (typeof value === 'boolean') return !value;
+  if (Array.isArray(value)) return [...value, otherThan(value[0])];
+  const fields = Object.entries(value).map(([name, inner]) => [name, otherThan(inner)]);
+  return fields.length === 0 ? { altered: true } : Object.fromEntries(fields);
+}
+
 /** The headers, with the length of the whole body in place of any other framing. */
 export const framed = ({ headers, body }: Omit<StubResponse, 'status'>): StubResponse['headers'] => [
   ...headers.filter(([name]) => name !== 'content-length' && name !== 'transfer-encoding'),

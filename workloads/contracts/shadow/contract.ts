@@ -16,10 +16,11 @@ import { scenarios } from './scenarios.ts';
 /**
  * A service that sends each request to production, and a copy to a shadow. Both are stubs.
  *
- * Always checked: the promised share is copied, within what chance allows in 100 calls. A shadow that fails or hangs does not fail,
+ * Always checked: the promised share is copied, within what chance allows in at least 100 calls. A shadow that fails or hangs does not fail,
  * delay or repeat a call. If the stubs are `as: 'backend'` and `call` returns their answer, no client gets that of the shadow.
- * What a real shadow does, such as a write to production's database, is not tested. The only difference that a comparison is given
- * to find is an error status.
+ * After the faults, copies must reach the shadow again within two minutes.
+ * What a real shadow does, such as a write to production's database, is not tested. A comparison must find an error status, and
+ * another value in each field of `compares`.
  *
  * @example
  * shadow({
@@ -38,7 +39,9 @@ export const definition: ContractDefinition<Promises> = {
   operations: { call: { returns: z.unknown().describe('the body of the answer') } },
   hooks: { divergences: { returns: z.int().nonnegative().describe('a whole number'), isRead: true } },
   timeout: ({ addedDelay }) => seconds(3) + addedDelay,
-  validate({ promises: made, service, timeout }) {
+  validate({ promises: made, service, timeout, has }) {
+    if (made.compares !== undefined && !has('divergences'))
+      throw mistake('`shadow` has `compares`, but no `hooks.divergences`.', 'Add it, or remove `compares`.');
     requireLongerTimeout(timeout, 'addedDelay', made.addedDelay);
     const production = stubsOf(service, 'production', made.production);
     if (stubsOf(service, 'shadow', made.shadow).some((stub) => production.includes(stub))) {
@@ -71,6 +74,7 @@ implements: shadow({
   addedDelay: '200ms', // while the shadow hangs
   // exactCopies: true,
   // maxCopies: 20,
+  // compares: ['total'], hooks: { divergences: ({ get }) => get('/differences') },
   client: {
     call: ({ key, post }) => post('/orders', { key }),
   },

@@ -20,6 +20,8 @@ export interface ShadowOptions extends WithHooks<ShadowHooks> {
   readonly exactCopies?: boolean;
   /** The most copies that are open at once. */
   readonly maxCopies?: number;
+  /** The top-level fields of the JSON answer in which a difference is reported, such as `['total']`. Needs the hook `divergences`. */
+  readonly compares?: readonly string[];
   readonly client: ShadowClient | Pick<HttpClient, 'actions'>;
 }
 
@@ -40,6 +42,12 @@ export const promises = z.object({
   addedDelay: duration,
   exactCopies: flag.optional(),
   maxCopies: count.max(500).describe('a whole number from 1 to 500').optional(),
+  compares: z
+    .array(z.string().min(1))
+    .min(1)
+    .max(20)
+    .describe("a list of 1 to 20 fields, such as ['total']")
+    .optional(),
 });
 
 export type Promises = z.output<typeof promises>;

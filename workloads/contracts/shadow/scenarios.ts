@@ -4,7 +4,7 @@ import { formatCount } from '../../../harness/core/measure/format.ts';
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../harness/core/model/steps.ts';
 import type { JsonObject, Nanos, NodeId } from '../../../harness/core/model/types.ts';
-import { needsHook, type ScenarioDefinition } from '../parts/definition.ts';
+import { needsHook, needsPromise, type ScenarioDefinition } from '../parts/definition.ts';
 import { type Dependency, degrade } from '../parts/dependency.ts';
 import { callerThrough, callsOf, forwardedTo, latencyOf } from '../parts/forwarding.ts';
 import { withBackgroundHooks } from '../parts/generated/background.ts';
@@ -147,6 +147,29 @@ const answersDiffer = scenario({
   },
 });
 
+const bodiesDiffer = scenario({
+  name: 'bodies-differ',
+  about:
+    'The shadow answers with the same status, but another value in one compared field at a time. The report is read after each.',
+  needs: [needsHook('divergences'), needsPromise('compares')],
+  shows: ['missed-divergence'],
+  async steps(mirror) {
+    await mirror.copy(mirror.vary(5, 10));
+    const proofs: string[] = [];
+    for (const field of mirror.promises.compares ?? []) {
+      const how = `with another \`${field}\``;
+      const copies = await diverge(
+        mirror,
+        await reported(mirror),
+        { failure: 'alter-reply', field },
+        `${how} in the shadow`,
+      );
+      proofs.push(`${copies} copies ${how}`);
+    }
+    return `the shadow answered ${proofs.join(', and ')}`;
+  },
+});
+
 async function reported(mirror: Mirror): Promise<number> {
   const { sleep, giveUp } = mirror;
   await sleep(seconds(0.5));
@@ -168,4 +191,4 @@ async function diverge(mirror: Mirror, before: number, fault: JsonObject, how: s
   return copies;
 }
 
-export const scenarios = [productionFalters, shadowFails, shadowHangs, answersDiffer];
+export const scenarios = [productionFalters, shadowFails, shadowHangs, answersDiffer, bodiesDiffer];
