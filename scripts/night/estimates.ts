@@ -162,6 +162,7 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/test/contracts/outside/rate-limit': 150,
   'containers/test/contracts/hooks': 80,
   'containers/test/contracts/guarded': 120,
+  'containers/test/contracts/stateless': 60,
   'containers/test/contracts/outside/retry': 60,
   'containers/test/contracts/outside/circuit-breaker': 90,
   'containers/test/contracts/outside/bulkhead': 90,

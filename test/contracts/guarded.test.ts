@@ -39,12 +39,18 @@ describe('the contracts retry, circuitBreaker and bulkhead', () => {
     ['many-trials', 'half-open-herd', 'outage', ['retry', 'breaker']],
     ['keeps-count', 'false-positive', 'fails-after-closing', ['retry', 'breaker']],
     ['closes-on-any-success', 'early-trial', 'late-success', ['breaker']],
-    ['leaks', 'leaked-permits', 'pool-refills', ['breaker', 'bulkhead']],
     ['leaks-on-400', 'leaked-permits', 'pool-refills', ['bulkhead']],
     ['rejection-releases', 'over-capacity', 'pool-refills', ['retry', 'bulkhead']],
     ['waits', 'long-queue', 'queue-fills', ['bulkhead']],
   ])('report the bug %s as %s', async (bug, anomaly, scenario, order) => {
     expect(await problemsOf({ order, bug, scenario })).toEqual([`${scenario}: ${anomaly}`]);
+  });
+
+  it('report that a pool which has leaked all its permits does not recover', async () => {
+    expect(await problemsOf({ order: ['breaker', 'bulkhead'], bug: 'leaks', scenario: 'pool-refills' })).toEqual([
+      'pool-refills: leaked-permits',
+      'pool-refills: no-recovery',
+    ]);
   });
 
   it('are inconclusive if a call never ends', async () => {

@@ -2,6 +2,7 @@
 import type { RecoveryControls } from '../../../harness/core/model/steps.ts';
 import type { Invocation } from '../../../harness/core/model/types.ts';
 import type { Given } from '../parts/definition.ts';
+import { nameOf } from '../parts/dependency.ts';
 import { completeNewWork, unusedKeys } from '../parts/guarded/new-work.ts';
 import { isOk } from '../parts/history.ts';
 import { drain, type Item, isCutOff, itemsOf, owedItems, patienceOf } from './items.ts';
@@ -19,6 +20,10 @@ export async function recover(controls: RecoveryControls, { promises, service }:
   const hasResumed = (): boolean => delivered().some(({ phase }) => phase === 'final');
   await completeNewWork(controls, service, { next, refusedFor: promises.redeliversWithin ?? 0 });
   if (!(await within(patienceOf(promises), hasResumed)))
-    await completeNewWork(controls, service, { next, isServed: hasResumed });
+    await completeNewWork(controls, service, {
+      next,
+      isServed: hasResumed,
+      lacks: `it was acknowledged, but did not reach ${nameOf(promises.dependency)}`,
+    });
   await drain(controls, promises);
 }

@@ -71,7 +71,7 @@ test.each(['refuses', 'waits'])('accepts a lock that %s under any delay, but not
   seeded((random) => {
     const delay = (): number => delayOf(random, 1500);
     const operations: Draft[] = [];
-    for (let token = 1, now = 2000, freeAt = 0; token <= 30; token++, now += 1 + delay()) {
+    for (let token = 1, now = 2000, freeAt = 0; token <= 60; token++, now += 1 + delay()) {
       const owner = `o${token}`;
       const calledAt = now - delay();
       if (design === 'waits') now = Math.max(now, freeAt);
@@ -92,5 +92,5 @@ test.each(['refuses', 'waits'])('accepts a lock that %s under any delay, but not
     expect(found(operations)).toEqual([]);
     const held = random.pick(holdsOf(historyOf({ operations }), 1e9).filter(({ from, until }) => until - from > 2e6));
     expect(found([...operations, acquire('intruder', true, held.from / 1e6)])).toContain('double-grant');
-  }, 100),
+  }),
 );

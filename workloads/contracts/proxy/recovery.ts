@@ -16,6 +16,7 @@ export async function recover(controls: RecoveryControls, { promises, service }:
   await completeNewWork(controls, service, {
     next: () => ({ action: 'call', key: newKey(), input: null }),
     isServed: (call) => wasServedBy(soFar(), backends, call),
+    lacks: 'it was answered, but not by a backend',
     // A call at the very end of the promised time would prove nothing.
     refusedFor: 1.5 * recovery,
   });

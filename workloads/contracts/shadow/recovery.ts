@@ -5,6 +5,7 @@ import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { RecoveryControls } from '../../../harness/core/model/steps.ts';
 import type { Invocation } from '../../../harness/core/model/types.ts';
 import type { Given } from '../parts/definition.ts';
+import { nameOf } from '../parts/dependency.ts';
 import { forwardedTo, wasServedBy } from '../parts/forwarding.ts';
 import { completeNewWork, unusedKeys } from '../parts/guarded/new-work.ts';
 import { isOk } from '../parts/history.ts';
@@ -21,7 +22,11 @@ export async function recover(controls: RecoveryControls, { promises, service }:
   const since = now();
   const newKey = unusedKeys(soFar());
   const next = (): Invocation => ({ action: 'call', key: newKey(), input: null });
-  await completeNewWork(controls, service, { next, isServed: (call) => wasServedBy(soFar(), production, call) });
+  await completeNewWork(controls, service, {
+    next,
+    isServed: (call) => wasServedBy(soFar(), production, call),
+    lacks: `it was answered, but not by ${nameOf(production)}`,
+  });
   if (forwardedTo(soFar(), shadow).length === 0) return;
   // A new copy may wait behind a long queue, so an old one counts too.
   const hasResumed = (): boolean => forwardedTo(soFar(), shadow).some(({ startedAt }) => startedAt >= since);
@@ -31,5 +36,10 @@ export async function recover(controls: RecoveryControls, { promises, service }:
     await sleep(share * timePerCopy);
     return hasResumed();
   });
-  if (!hasResumed()) await completeNewWork(controls, service, { next, isServed: hasResumed });
+  if (!hasResumed())
+    await completeNewWork(controls, service, {
+      next,
+      isServed: hasResumed,
+      lacks: `it was answered, but no copy reached ${nameOf(shadow)}`,
+    });
 }

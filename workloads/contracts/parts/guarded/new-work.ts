@@ -10,6 +10,8 @@ interface NewWork {
   next(): Invocation;
   /** Default: whether it succeeded. */
   isServed?(operation: Operation): boolean;
+  /** What is wrong if it succeeded, but was not served. */
+  readonly lacks?: string;
   /** For how long the promises let the service refuse it. */
   readonly refusedFor?: Nanos;
   /** The mechanism itself may answer HTTP 429. Otherwise that comes from a rate limit, which may last for any time. */
@@ -20,7 +22,7 @@ interface NewWork {
 export async function completeNewWork(
   { clientNodes, send, sleep, mustServe }: RecoveryControls,
   service: ContractService,
-  { next, isServed = isOk, refusedFor = 0, shedsLoad = false }: NewWork,
+  { next, isServed = isOk, lacks, refusedFor = 0, shedsLoad = false }: NewWork,
 ): Promise<void> {
   const invocation = (): Invocation => ({ node: clientNodes[0] as NodeId, ...next() });
   const isDone = (operation: Operation): boolean =>
@@ -28,7 +30,7 @@ export async function completeNewWork(
   if (isDone(await send(invocation()))) return;
   const breaker = breakerOf(service);
   await sleep(refusedFor + (breaker === undefined ? 0 : untilHalfOpen(breaker)));
-  await mustServe(invocation, isDone);
+  await mustServe(invocation, isDone, lacks);
 }
 
 /** Returns a function that gives keys such as `key0001`, which neither an operation nor a fault has named. */

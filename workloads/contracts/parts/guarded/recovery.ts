@@ -3,7 +3,7 @@ import { wasServed } from '../../../../harness/core/measure/stub-traffic.ts';
 import type { RecoveryControls } from '../../../../harness/core/model/steps.ts';
 import type { Invocation, Operation } from '../../../../harness/core/model/types.ts';
 import type { Given } from '../definition.ts';
-import { type Dependency, requestsTo } from '../dependency.ts';
+import { type Dependency, nameOf, requestsTo } from '../dependency.ts';
 import { errorOf, isOk, successesOf } from '../history.ts';
 import { callsOf, rateLimited, wentThrough } from './calls.ts';
 import { completeNewWork } from './new-work.ts';
@@ -18,6 +18,7 @@ export async function recover(
     completeNewWork(controls, service, {
       next: (): Invocation => ({ action, key: `final${++keys}`, input: null }),
       isServed: (operation) => works(operation) || errorOf(operation.completion) === rateLimited,
+      lacks: `it was answered, but not by ${nameOf(dependency)}`,
       shedsLoad: true,
     });
   // Behind a cache that ignores the key, only the first call goes through.

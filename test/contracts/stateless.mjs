@@ -1,0 +1,49 @@
+// A lock, a batcher and a mirror, each with the bugs that BUG selects.
+import { createServer } from 'node:http';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+const { BUG } = process.env;
+const post = (host, key) =>
+  fetch(`http://${host}/${key}`, { method: 'POST', signal: AbortSignal.timeout(1000) })
+    .then(async (response) => ({ status: response.status, body: await response.json() }))
+    .catch(() => ({ status: 502, body: {} }));
+
+const leases = new Map();
+let [copying, queued, differences, isBroken] = [Promise.resolve(), 0, 0, false];
+
+async function compare(key, expected) {
+  const { status, body } = await post('v2', key);
+  if (status !== expected.status || (BUG !== 'status-only' && body.total !== expected.body.total)) differences++;
+  isBroken ||= status === 502 && BUG === 'stops-copying';
+  queued--;
+}
+
+const routes = {
+  async acquire(key) {
+    while (leases.get(key) > performance.now()) await sleep(500);
+    leases.set(key, performance.now() + (BUG === 'never-expires' ? 1e9 : 1000));
+    return { id: key, ttlMs: 1000 };
+  },
+  release: (key) => leases.delete(key),
+  async submit(key) {
+    if (isBroken) return true;
+    if ((await post('v1', key)).status !== 200 && BUG === 'stops-flushing') isBroken = true;
+    return true;
+  },
+  async call(key) {
+    const answer = await post('v1', key);
+    while (queued >= 200 && BUG === 'waits-when-full') await sleep(100);
+    if (queued < 200 && !isBroken) {
+      queued++;
+      copying = copying.then(() => compare(key, answer));
+    }
+    return answer.body;
+  },
+  differences: () => differences,
+};
+
+createServer(async (request, response) => {
+  const [, route, key] = request.url.split('/');
+  response.setHeader('content-type', 'application/json');
+  response.end(JSON.stringify((await routes[route]?.(key)) ?? null));
+}).listen(80);

@@ -1,0 +1,49 @@
+import { expect, test } from 'vitest';
+import { batch, type Contract, type ContractCall, defineService, lock, shadow } from '../../api/index.ts';
+import { problemsIn } from './simulated.ts';
+
+const route =
+  <Result>(name: string) =>
+  ({ key, post }: ContractCall<unknown>) =>
+    post<Result>(`/${name}/${key}`);
+
+const locks = lock({
+  lease: '1s',
+  freedWithin: '2s',
+  survives: 'nothing',
+  client: { acquire: route('acquire'), release: route('release') },
+});
+const batcher = batch({
+  dependency: 'v1',
+  maxWait: '100ms',
+  acknowledges: 'buffered',
+  client: { submit: route('submit') },
+});
+const mirror = shadow({
+  production: 'v1',
+  shadow: 'v2',
+  share: 1,
+  addedDelay: '200ms',
+  compares: ['total'],
+  client: { call: route('call') },
+  hooks: { divergences: route('differences') },
+});
+
+const serviceOf = (contract: Contract, BUG: string) =>
+  defineService({
+    name: 'stateless',
+    programs: { app: { entry: new URL('./stateless.mjs', import.meta.url), ports: [80], environment: { BUG } } },
+    stubs: { v1: { as: 'backend' }, v2: { as: 'backend' } },
+    implements: contract,
+  });
+
+test.each([
+  ['never-expires', 'no-recovery', 'holder-vanishes', locks],
+  ['stops-flushing', 'no-recovery', 'sink-fails', batcher],
+  ['stops-copying', 'no-recovery', 'shadow-fails', mirror],
+  ['waits-when-full', 'late-answer', 'shadow-hangs', mirror],
+  ['status-only', 'missed-divergence', 'bodies-differ', mirror],
+])('reports the bug %s as %s in %s, and passes its fix', async (bug, anomaly, scenario, contract) => {
+  expect(await problemsIn(serviceOf(contract, bug), scenario)).toEqual([`${scenario}: ${anomaly}`]);
+  expect(await problemsIn(serviceOf(contract, 'none'), scenario)).toEqual([]);
+});

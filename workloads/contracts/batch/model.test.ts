@@ -1,0 +1,72 @@
+import { expect, test } from 'vitest';
+import { type Draft, info, ok } from '../../../checkers/lib/history.fixture.ts';
+import type { NodeEvent } from '../../../harness/core/model/types.ts';
+import {
+  delayOf,
+  givenOf,
+  keyAt,
+  type Parts,
+  problemsOf,
+  request,
+  seeded,
+  stubFault,
+} from '../parts/guarded/model.fixture.ts';
+import { model } from './model.ts';
+import type { Promises } from './options.ts';
+
+const usual: Promises = {
+  dependency: { target: 'db' },
+  maxWait: 2e9,
+  maxSize: 5,
+  acknowledges: 'buffered',
+  isolatesBadItems: true,
+  atMostOnce: true,
+};
+const found = (parts: Parts, changes: Partial<Promises> = {}): string[] =>
+  problemsOf(model(givenOf({ ...usual, ...changes })), { ...parts, endedAt: 200_000 });
+const submit = (key: string, from: number, to = from): Draft => ok('submit', null, [], from, to, { key });
+const [a, b, c] = [keyAt(0), keyAt(1), keyAt(2)];
+const withBadItem = (...later: NodeEvent[][]): Parts => ({
+  operations: [a, b, c].map((key) => submit(key, 1)),
+  events: [request(a + b + c, 2, 3, { outcome: 400 }), ...later].flat(),
+  faults: [stubFault(0, 20_000, { status: 400, contains: c })],
+});
+
+test('reports an item that is in both halves of a refused batch', () => {
+  expect(found(withBadItem(request(a + b, 4, 5), request(b, 6, 7)))).toEqual(['stored-twice']);
+});
+
+test('reports items that arrive only when the sink accepts the bad one', () => {
+  expect(found(withBadItem(request(a + b + c, 20_010, 20_011)))).toEqual(['innocent-refused']);
+});
+
+test('allows a failure to cost only the items that it met', () => {
+  const parts = { events: request(b, 201, 202), faults: [stubFault(0, 100)] };
+  const operations = [submit(a, 50), submit(b, 200)];
+  expect(found({ ...parts, operations })).toEqual([]);
+  expect(found({ ...parts, operations: [...operations, submit(c, 300)] })).toEqual(['lost-item']);
+});
+
+test.each(['buffered', 'delivered'] as const)(
+  'accepts %s items under any delay, but no lost or repeated batch',
+  (acknowledges) =>
+    seeded((random) => {
+      const operations: Draft[] = [];
+      const batches = Array.from({ length: 15 }, (_, round) => {
+        const sentAt = 2000 + 500 * round;
+        const keys = Array.from({ length: random.int(1, 5) }, (_, position) => keyAt(5 * round + position));
+        for (const key of keys) {
+          const from = sentAt - delayOf(random, 2000);
+          const to = (acknowledges === 'delivered' ? sentAt : from) + delayOf(random, 3000);
+          operations.push(
+            key !== keys[0] && random.chance(0.1) ? info('submit', null, from, to, { key }) : submit(key, from, to),
+          );
+        }
+        return request(keys.join(), sentAt, sentAt);
+      });
+      const foundWith = (sent: NodeEvent[][]): string[] => found({ operations, events: sent.flat() }, { acknowledges });
+      expect(foundWith(batches)).toEqual([]);
+      expect(foundWith(random.shuffle(batches).slice(1))).toContain('lost-item');
+      expect(foundWith([...batches, request(keyAt(5 * random.int(0, 14)), 20_000, 20_001)])).toEqual(['stored-twice']);
+    }),
+);

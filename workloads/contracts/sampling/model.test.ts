@@ -1,0 +1,69 @@
+import { expect, test } from 'vitest';
+import { type Draft, info, ok } from '../../../checkers/lib/history.fixture.ts';
+import { groupsOf } from '../../../harness/core/util/groups.ts';
+import type { Random } from '../../../harness/core/util/random.ts';
+import { delayOf, givenOf, problemsOf, seeded } from '../parts/guarded/model.fixture.ts';
+import type { Input } from './events.ts';
+import { model } from './model.ts';
+import type { Promises } from './options.ts';
+
+const half: Promises = { share: 0.5, visibleWithin: 1e9 };
+const eventsOf = (length: number, perTrace = 1): Input[] =>
+  Array.from({ length }, (_, id) => ({ id, traceId: `${Math.floor(id / perTrace)}`, isError: id >= length / 2 }));
+
+function found(promises: Promises, emits: readonly Draft[], kept: readonly Input[]): string[] {
+  const read = ok(
+    'sample',
+    null,
+    kept.map(({ id }) => id),
+    9000,
+    9001,
+  );
+  const afterwards = ok('emit', { id: emits.length, traceId: 'last', isError: false }, null, 9001, 9002, {
+    phase: 'final',
+  });
+  return problemsOf(model(givenOf(promises)), { operations: [...emits, read, afterwards] });
+}
+
+test('reports a sample without errors', () => {
+  const events = eventsOf(200);
+  const emits = events.map((event) => ok('emit', event, null, 0, 1));
+  expect(
+    found(
+      half,
+      emits,
+      events.filter(({ id, isError }) => !isError && id % 2 === 0),
+    ),
+  ).toEqual(['biased-sample']);
+});
+
+test.each<[string, Promises, (events: Input[], random: Random) => Input[]]>([
+  ['a coin', { ...half, random: true }, (events, random) => events.filter(() => random.chance(0.5))],
+  ['a counter', half, (events) => events.filter(({ id }) => id % 2 === 0)],
+  [
+    'a hash of the trace',
+    { ...half, consistent: true },
+    (events, random) =>
+      groupsOf(events, ({ traceId }) => traceId)
+        .filter(() => random.chance(0.5))
+        .flat(),
+  ],
+  ['a reservoir', { size: 200, visibleWithin: 1e9 }, (events, random) => random.shuffle(events).slice(0, 200)],
+])('accepts %s under any delay, but not without its errors', (_, promises, sampler) =>
+  seeded((random) => {
+    const events = eventsOf(600, 6);
+    const emits = events.map((event) => {
+      const to = event.id + delayOf(random, 3000);
+      return random.chance(0.01) ? info('emit', event, event.id, to) : ok('emit', event, null, event.id, to);
+    });
+    const kept = sampler(events, random);
+    expect(found(promises, emits, kept)).toEqual([]);
+    expect(
+      found(
+        promises,
+        emits,
+        kept.filter(({ isError }) => !isError),
+      ),
+    ).toEqual(['biased-sample']);
+  }, 5),
+);
