@@ -38,7 +38,7 @@ const serviceOf = (contract: Contract, BUG: string) =>
   });
 
 test.each([
-  ['never-expires', 'no-recovery', 'holder-vanishes', locks],
+  ['never-expires', 'unavailable', 'holder-vanishes', locks],
   ['stops-flushing', 'no-recovery', 'sink-fails', batcher],
   ['stops-copying', 'no-recovery', 'shadow-fails', mirror],
   ['waits-when-full', 'late-answer', 'shadow-hangs', mirror],

@@ -15,7 +15,9 @@ interface Mirror extends StepControls {
   readonly promises: Promises;
   /** Sends calls one after another, enough for about this many copies. Returns how many arrived. */
   copy(wanted: number): Promise<number>;
-  /** The same during a fault. */
+  /** The same, but waits only for the first copy. A queue in front of a hanging shadow may let one through now and then. */
+  flood(wanted: number): Promise<number>;
+  /** `copy` during a fault. */
   copyWhile(which: Dependency, fault: JsonObject, wanted: number): Promise<number>;
 }
 
@@ -50,14 +52,20 @@ async function mirrorOf(controls: StepControls, promises: Promises): Promise<Mir
   const call = await callerThrough(controls, promises.production);
   const isDelayed = (): boolean =>
     delaysOf(soFar(), promises).some(({ value }) => value > promises.addedDelay + seconds(0.25));
-  const copy: Mirror['copy'] = async (wanted) => {
+  const copiesSince = (since: Nanos): number => callsOf(forwardedTo(soFar(), promises.shadow, since)).length;
+  const flood: Mirror['flood'] = async (wanted) => {
     const since = now();
-    const copies = (): number => callsOf(forwardedTo(soFar(), promises.shadow, since)).length;
     for (let sent = 0; sent < wanted / promises.share; sent++) {
       const isSlow = latencyOf(await call()) > promises.addedDelay;
       if (isSlow && sent + 1 >= leastCalls && isDelayed()) break;
     }
-    await within(patience, () => copies() > 0);
+    await within(patience, () => copiesSince(since) > 0);
+    return copiesSince(since);
+  };
+  const copy: Mirror['copy'] = async (wanted) => {
+    const since = now();
+    const copies = (): number => copiesSince(since);
+    await flood(wanted);
     for (let seen = 0; seen < Math.min(wanted, copies()); ) {
       seen = copies();
       await within(seconds(1), () => copies() > seen || seen >= wanted);
@@ -68,6 +76,7 @@ async function mirrorOf(controls: StepControls, promises: Promises): Promise<Mir
     ...controls,
     promises,
     copy,
+    flood,
     async copyWhile(which, options, wanted) {
       const fault = await degrade(controls, which, options);
       const copies = await copy(wanted);
@@ -110,14 +119,20 @@ const shadowHangs = scenario({
     'The shadow answers nothing, while enough calls are copied to fill a pool of 256 connections. If copies are held back, up to 1,500 more calls fill their queue.',
   shows: ['addedDelay', 'maxCopies'],
   async steps(mirror) {
-    const { promises, copy, isVaried, vary, soFar, giveUp } = mirror;
+    const { promises, copy, flood, sleep, isVaried, vary, soFar, giveUp } = mirror;
     const { shadow, share, maxCopies = 0 } = promises;
     await copy(vary(10, 15, 20));
     const hang = await degrade(mirror, shadow, { failure: 'hang' });
-    const wanted = Math.max(1.3 * Math.max(100, maxCopies), isVaried ? largePool : 0);
-    let copies = await copy(wanted);
-    const holdsBack = copies < 0.8 * wanted;
-    if (isVaried && holdsBack) copies += await copy(Math.min(largeQueue.copies, share * largeQueue.mostCalls));
+    const wanted = 1.3 * Math.max(100, maxCopies);
+    if (isVaried) {
+      const pool = Math.max(wanted, largePool);
+      const holdsBack = (await flood(pool)) < 0.8 * pool;
+      if (holdsBack) await flood(Math.min(largeQueue.copies, share * largeQueue.mostCalls));
+      await sleep(seconds(1));
+    } else {
+      await copy(wanted);
+    }
+    const copies = callsOf(forwardedTo(soFar(), shadow, hang.since)).length;
     await hang.heal();
     if (copies === 0) giveUp('no copy reached the hanging shadow');
     const calls = soFar().operations.filter(({ calledAt }) => calledAt >= hang.since);
