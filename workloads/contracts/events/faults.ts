@@ -1,6 +1,6 @@
 import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { InjectedFault } from '../../../harness/core/model/steps.ts';
-import { type Dependency, degrade } from '../parts/dependency.ts';
+import { type Dependency, degrade, requestsTo } from '../parts/dependency.ts';
 import { isOk } from '../parts/history.ts';
 import { takeDown } from '../parts/pipeline.ts';
 import { type Bus, keys } from './scenario.ts';
@@ -44,4 +44,22 @@ export async function amidEvents(bus: Bus, inject: () => Promise<InjectedFault>)
   });
   await Promise.all(producing);
   return fault;
+}
+
+/** Kills the consumers with new events in hand, which the stub holds if there is one. */
+export async function killWithEvents(bus: Bus, count: number): Promise<InjectedFault> {
+  const { dependency } = bus.promises;
+  const hang = dependency && (await degrade(bus, dependency, { failure: 'hang' }));
+  const sent = await Promise.all(Array.from({ length: count }, (_, number) => bus.publish(keys[number % keys.length])));
+  if (!sent.some(isOk)) bus.giveUp('no event was acknowledged just before the fault');
+  if (dependency === undefined || hang === undefined) return takeDown(bus, 'kill', bus.consumers);
+  const isHolding = (): boolean =>
+    requestsTo(bus.soFar(), dependency, hang.since).some(({ outcome }) => outcome === undefined);
+  await bus.until(bus.patience, 'no event reached the stub', isHolding);
+  // Time to take as many events as the consumers can handle at once.
+  await bus.sleep(milliseconds(bus.vary(300, 500, 800)));
+  const down = await takeDown(bus, 'kill', bus.consumers);
+  await bus.until(bus.patience, 'the held requests were not closed', () => !isHolding());
+  await hang.heal();
+  return down;
 }

@@ -4,6 +4,7 @@ import { degrade } from '../parts/dependency.ts';
 import type { FaultChoice } from '../parts/generated/faults.ts';
 import { generate, turnsOn } from '../parts/generated/generate.ts';
 import { eventRateOf, pipelineFaults, pipelineNemeses, takeDown } from '../parts/pipeline.ts';
+import { killWithEvents } from './faults.ts';
 import { type Bus, keys, scenario } from './scenario.ts';
 import { finish, replayOrGiveUp } from './scenarios.ts';
 
@@ -80,7 +81,11 @@ function stubFaults(bus: Bus): FaultChoice[] {
     { status: 503, times: 2 },
     { failure: 'close', times: 1 },
   ];
-  return failures.map((options) => ({ kind: 'dependency', inject: () => degrade(bus, dependency, options) }));
+  return [
+    ...failures.map((options) => ({ kind: 'dependency', inject: () => degrade(bus, dependency, options) })),
+    // The stub answers so quickly that any other kill rarely meets an event.
+    { kind: 'kill while handling', inject: () => killWithEvents(bus, keys.length) },
+  ];
 }
 
 /** This comes last, because the order of effects cannot be checked after it. */

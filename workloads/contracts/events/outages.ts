@@ -1,17 +1,15 @@
 /** Situations that last: an event that keeps failing, silence after a crash, and a long outage of the broker. */
 
 import { formatDuration } from '../../../harness/core/measure/format.ts';
-import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
-import type { InjectedFault } from '../../../harness/core/model/steps.ts';
+import { seconds } from '../../../harness/core/model/define.ts';
 import { needsPromise } from '../parts/definition.ts';
-import { type Dependency, degrade, requestsTo } from '../parts/dependency.ts';
-import { isOk } from '../parts/history.ts';
-import { backendsOf, takeDown } from '../parts/pipeline.ts';
+import { type Dependency, degrade } from '../parts/dependency.ts';
+import { backendsOf } from '../parts/pipeline.ts';
 import { survivesKill } from '../parts/promises.ts';
 import { nodesNamed } from '../parts/validation.ts';
-import { amidEvents } from './faults.ts';
+import { amidEvents, killWithEvents } from './faults.ts';
 import type { Promises } from './options.ts';
-import { type Bus, keys, scenario } from './scenario.ts';
+import { scenario } from './scenario.ts';
 
 const needsRedelivery = needsPromise<Promises>('delivery', 'at-least-once', 'exactly-once');
 
@@ -57,23 +55,6 @@ const silenceAfterKill = scenario({
     return `the consumers were killed before ${owed.join(' and then ')} events were seen to take effect, and no other followed`;
   },
 });
-
-async function killWithEvents(bus: Bus, count: number): Promise<InjectedFault> {
-  const { dependency } = bus.promises;
-  const hang = dependency && (await degrade(bus, dependency, { failure: 'hang' }));
-  const sent = await Promise.all(Array.from({ length: count }, (_, number) => bus.publish(keys[number % keys.length])));
-  if (!sent.some(isOk)) bus.giveUp('no event was acknowledged just before the fault');
-  if (dependency === undefined || hang === undefined) return takeDown(bus, 'kill', bus.consumers);
-  const isHolding = (): boolean =>
-    requestsTo(bus.soFar(), dependency, hang.since).some(({ outcome }) => outcome === undefined);
-  await bus.until(bus.patience, 'no event reached the stub', isHolding);
-  // Time to take as many events as the consumers can handle at once.
-  await bus.sleep(milliseconds(bus.vary(300, 500, 800)));
-  const down = await takeDown(bus, 'kill', bus.consumers);
-  await bus.until(bus.patience, 'the held requests were not closed', () => !isHolding());
-  await hang.heal();
-  return down;
-}
 
 const backendKilled = scenario({
   name: 'backend-killed',

@@ -1,13 +1,15 @@
 /** Situations in which a snapshot may restore a state that never existed, or none at all. */
 
 import { precedes } from '../../../harness/core/history/precedes.ts';
+import { formatDuration } from '../../../harness/core/measure/format.ts';
 import { hasErrorKind } from '../../../harness/core/measure/outcomes.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
-import type { JsonObject } from '../../../harness/core/model/types.ts';
+import type { InjectedFault } from '../../../harness/core/model/steps.ts';
+import type { Completion, JsonObject, Nanos } from '../../../harness/core/model/types.ts';
 import { needsHook, needsPromise } from '../parts/definition.ts';
 import { alongside, withBackgroundHooks } from '../parts/generated/background.ts';
 import { hasExited, isOk } from '../parts/history.ts';
-import { completeHook, crashDuringHook, randomHook } from '../parts/hooks.ts';
+import { callsOf, completeHook, crashDuringHook, randomHook } from '../parts/hooks.ts';
 import { survivesKill, survivesPowerLoss } from '../parts/promises.ts';
 import { insist, tearWrites } from '../parts/restarts.ts';
 import { type Bank, read, scenario } from './bank.ts';
@@ -76,6 +78,50 @@ const tornWrite = scenario({
     return `${proof}, and the balances were read after each`;
   },
 });
+
+const interruptions = 8;
+const slowStepMs = 250;
+const longestSnapshot = seconds(8);
+
+const snapshotInterrupted = scenario({
+  name: 'snapshot-interrupted',
+  about: `All nodes are killed ${interruptions} times during a snapshot on a slow disk, each time at a later point of it.`,
+  needs: [survivesKill, needsHook('snapshot')],
+  nemeses: ['kill', 'disk-slow'],
+  takes: [30, 0],
+  async steps(bank) {
+    const { now, random } = bank;
+    const snapshot = () => bank.hook({ action: 'snapshot', input: null, node: bank.clientNodes[0] ?? '' });
+    /** Resolves to the time until the kill. */
+    async function killAfter(wait: (call: Promise<Completion>) => Promise<unknown>): Promise<Nanos> {
+      await bank.save();
+      await bank.fill(10);
+      const slow = await slowDown(bank);
+      const startedAt = now();
+      const call = snapshot();
+      await wait(call);
+      const waited = now() - startedAt;
+      const kill = await bank.inject('kill', { target: 'all' });
+      await slow?.heal();
+      await Promise.all([kill.heal(), call]);
+      await bank.readBack();
+      return waited;
+    }
+    const length = await killAfter((call) => Promise.race([call, bank.sleep(longestSnapshot)]));
+    const shift = random.unit();
+    for (let point = 0; point < interruptions; point++) {
+      await killAfter(() => bank.sleep((length * (point + shift)) / interruptions));
+    }
+    const unfinished = callsOf(bank.soFar(), 'snapshot').filter(({ outcome }) => outcome === 'info');
+    return `${interruptions} kills were spread over the ${formatDuration(length)} that a snapshot took, and ${unfinished.length} calls of the hook ended with an unknown outcome`;
+  },
+});
+
+/** Otherwise a kill would fall between two steps of a snapshot only by chance. */
+async function slowDown({ cluster, inject }: Bank): Promise<InjectedFault | undefined> {
+  if (!cluster.can.has('disk-slow')) return undefined;
+  return inject('disk-slow', { target: 'all', byMs: slowStepMs });
+}
 
 const diskFills = scenario({
   name: 'disk-fills',
@@ -152,6 +198,7 @@ export const scenarios = [
   fileTruncated,
   restored,
   tornWrite,
+  snapshotInterrupted,
 ];
 
 export async function restoreAfterTransfers(bank: Bank): Promise<void> {
