@@ -9,6 +9,7 @@ import { Refusal } from '../../../harness/core/util/errors.ts';
 import type { ContractService } from '../../../harness/service/contracts/contract.ts';
 import { mistake, suggestion } from '../../../harness/service/mistakes.ts';
 import { endOf } from './history.ts';
+import { countWhile } from './sorted.ts';
 import { tryOut } from './try-out.ts';
 
 /** A stub or a group of them, or one of their routes. These are options of the nemesis `dependency`. */
@@ -57,15 +58,8 @@ export const requestsTo = (
   );
 
 /** How many of the requests, which are in order of arrival, came before that time. */
-export function countBefore(requests: readonly StubExchange[], time: Nanos): number {
-  let [low, high] = [0, requests.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((requests[middle] as StubExchange).startedAt < time) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
+export const countBefore = (requests: readonly StubExchange[], time: Nanos): number =>
+  countWhile(requests, ({ startedAt }) => startedAt < time);
 
 /** Those that arrived while the operation was open. They are its own if no other was open, so no header is needed. */
 export const requestsDuring = (requests: readonly StubExchange[], operation: Operation): readonly StubExchange[] =>

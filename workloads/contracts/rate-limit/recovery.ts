@@ -1,8 +1,9 @@
-/** After the faults, the last user is admitted again at each node, at the latest when the limit has refilled. */
+/** After the faults, each user is admitted again at each node, at the latest when the limit has refilled. */
 
 import { isRejected } from '../../../checkers/traffic/admission.ts';
 import type { RecoveryControls } from '../../../harness/core/model/steps.ts';
 import type { Invocation } from '../../../harness/core/model/types.ts';
+import { groupsOf } from '../../../harness/core/util/groups.ts';
 import type { Given } from '../parts/definition.ts';
 import { transitMargin } from '../parts/limits.ts';
 import { boundsOf } from './bounds.ts';
@@ -14,8 +15,8 @@ export async function recover(
   { promises }: Given<Promises>,
 ): Promise<void> {
   const admitted = soFar().operations.filter(isAdmitted);
-  const key = admitted.at(-1)?.key ?? '';
-  for (const node of new Set(admitted.map((request) => request.node))) {
+  const limits = groupsOf(admitted, ({ node, key }) => (promises.scope === 'user' ? `${node} ${key}` : node));
+  for (const [{ node, key = '' }] of limits) {
     const request = (): Invocation => ({ action: 'request', key, node, input: null });
     if (isAdmitted(await mustServe(request, (one) => isAdmitted(one) || isRejected(one)))) continue;
     // Rejected requests may count too, so polling could keep the limit used up.

@@ -26,6 +26,7 @@ import type { Given } from '../parts/definition.ts';
 import { callsOf, type Forwarded, forwardedTo, latencyOf, openAtOnce, shownBy } from '../parts/forwarding.ts';
 import { injected, isOk } from '../parts/history.ts';
 import { limit, type Measurement, noiseOf, notesOf } from '../parts/limits.ts';
+import { maxOf } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
 
 export const model = ({ promises }: Given<Promises>): readonly Checker[] => [
@@ -127,7 +128,7 @@ const stalledShare = 0.01;
 
 export function delaysOf(history: History, promises: Promises): readonly Measurement[] {
   const { healthy, degraded } = phasesOf(history, promises);
-  const usual = healthy.reduce((most, call) => Math.max(most, latencyOf(call)), 0);
+  const usual = maxOf(healthy.map(latencyOf));
   const metStall = (call: Operation): boolean => latencyOf(call) - usual <= noiseOf(history, shownBy([call]));
   const slowest = degraded
     .toSorted((a, b) => latencyOf(b) - latencyOf(a))
@@ -160,7 +161,7 @@ const productionUnaffected = (promises: Promises): Checker => ({
         : !hasErrorKind(call.completion, 'timeout') && !call.completion.error.startsWith('HTTP 429');
     if (healthy.length === 0) return abstained('production', 'there was no call with a healthy shadow');
     if (healthy.some(hasFailed)) return unknown('production', 'not every call was served even with a healthy shadow');
-    const usual = healthy.reduce((most, call) => Math.max(most, timesServed(call)), 0);
+    const usual = maxOf(healthy.map(timesServed));
     const [failed, repeated] = [degraded.filter(hasFailed), degraded.filter((call) => timesServed(call) > usual)];
     if (repeated.length >= leastCalls)
       return affected(repeated, 'were repeated at production while only the shadow had a fault');
