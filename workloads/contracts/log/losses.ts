@@ -33,22 +33,24 @@ export const lossPerBitFlip = (promises: Promises): Checker =>
       ];
       // Damage may show only after a later flip, so both counts start with the run.
       let bits = 0;
-      return flips.map(({ from, options, nodes }, position) => {
+      const afterEachFlip = flips.map(({ from, options, nodes }, position) => {
         bits += Number(options.bits ?? 1) * nodes.length;
         const to = flips[position + 1]?.from ?? history.endedAt;
         const shown = losses.filter(({ shownBy }) => endOf(shownBy) <= to);
         const lost = new Set(shown.map(({ record }) => record.by.index));
         const seen = `the log dropped ${formatCount(lost.size)} of its records after ${bits === 1 ? '1 bit flip' : `${formatCount(bits)} bit flips`}`;
-        // No number of copies survives any number of flips.
-        const isLastCopy = promises.lossPerBitFlip === 0 && lost.size < bits;
+        // No log survives any number of flips. But if one flip loses nothing, each lost record takes at least two.
+        const hitAllCopies = promises.lossPerBitFlip === 0 && lost.size > 0 && 2 * lost.size <= bits;
         return {
-          value: isLastCopy ? 0 : lost.size / bits,
+          value: hitAllCopies ? 0 : lost.size / bits,
           from,
           to,
-          seen,
+          seen: hitAllCopies ? `${seen}, which may have hit every copy of them` : seen,
           operations: [...lost, ...new Set(shown.map(({ shownBy }) => shownBy.index))],
         };
       });
+      // Of equal values the first is shown, and the latest says the most.
+      return afterEachFlip.reverse();
     },
   });
 

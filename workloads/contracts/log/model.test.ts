@@ -73,7 +73,7 @@ it.each([
   { lost: 3, flips: 1, promised: 3, problems: [] },
   { lost: 1, flips: 1, promised: 0, problems: ['lost-write'] },
   { lost: 1, flips: 2, promised: 0, problems: [] },
-  { lost: 2, flips: 2, promised: 0, problems: ['lost-write'] },
+  { lost: 2, flips: 3, promised: 0, problems: ['lost-write'] },
 ])('holds a lost tail of $lost after $flips flips against $promised', ({ lost, flips, promised, problems }) => {
   const run = createRecording(1);
   for (let offset = 0; offset < lost; offset++) run.alone('append', `r${offset}`, offset);

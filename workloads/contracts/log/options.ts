@@ -12,7 +12,7 @@ export interface LogOptions extends WithHooks<LogHooks>, WithDisk {
   readonly durableReads?: boolean;
   /** A record that was damaged on disk is never served. The log may drop records, answer with an error, or refuse to start. */
   readonly detectsDamage?: boolean;
-  /** A flipped bit makes the log drop at most this many records without an error. With 0, the first bit drops none. Each further bit may drop one, because it may hit the last copy. */
+  /** A flipped bit makes the log drop at most this many records without an error. With 0, it takes at least two bits for each dropped record, since they may hit both of its copies. */
   readonly lossPerBitFlip?: number;
   /** The offset of a record that was lost to damage is not given to another. */
   readonly keepsOffsets?: boolean;

@@ -12,7 +12,7 @@ import { onEach, survivedCrashes } from './generated/faults.ts';
 import { hasExited } from './history.ts';
 import { noiseOf } from './limits.ts';
 import { oneOf } from './promises.ts';
-import { failRecovery, finalExitsOf } from './restarts.ts';
+import { finalExitsOf } from './restarts.ts';
 import { countWhile, runningMax } from './sorted.ts';
 
 export const delivery = oneOf('at-most-once', 'at-least-once', 'exactly-once');
@@ -140,13 +140,13 @@ export async function mustResume(
   if (await within(noiseOf(soFar(), { from, to: now() }), completes)) return;
   const stopped = whyStopped(soFar());
   if (stopped !== undefined) giveUp(stopped);
-  failRecovery(controls, { work, nodes, waited: now() - from });
+  controls.failRecovery({ work, nodes, waited: now() - from });
 }
 
 type Durability = Parameters<typeof survivedCrashes>[0];
 
 export const pipelineNemeses = (promises: Durability): string[] => [
-  ...new Set(['kill', 'partition', ...survivedCrashes(promises)]),
+  ...new Set(['kill', 'pause', 'partition', ...survivedCrashes(promises)]),
 ];
 
 /** The faults of a generated history: on the workers, on their links, on each other service alone, and on all nodes. */
@@ -159,10 +159,12 @@ export function pipelineFaults(
     controls.cluster.nodes.filter((node) => !workers.includes(node)),
     workers,
   );
+  const backends = backendsOf(controls, workers);
   return [
     killing(controls, workers),
     ...onEach(controls, ['kill'], workers.length > 1 ? workers : []),
-    ...backendsOf(controls, workers).map((backend) => ({
+    ...onEach(controls, ['pause'], [...workers, ...backends]),
+    ...backends.map((backend) => ({
       kind: 'partition',
       inject: () => mute(controls, workers, backend),
     })),

@@ -2,9 +2,8 @@
 
 import { isRestarted, lastChangeOf } from '../../../harness/core/measure/deaths.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
-import type { RecoveryControls, StepControls } from '../../../harness/core/model/steps.ts';
-import type { History, Invocation, Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
-import { type NodeEvent, type NoRecovery, noRecoveryNote } from '../../../harness/core/model/types.ts';
+import type { StepControls } from '../../../harness/core/model/steps.ts';
+import type { History, Invocation, Nanos, NodeEvent, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import type { ContractService } from '../../../harness/service/contracts/contract.ts';
 import { hasExited, injected, isOk } from './history.ts';
 
@@ -33,12 +32,6 @@ export const finalExitsOf = (history: History): NodeEvent[] =>
   history.header.nodes
     .flatMap((node) => lastChangeOf(history, node) ?? [])
     .filter((change) => change.kind === 'crashed' && !isRestarted(change));
-
-/** Ends the recovery phase with `no-recovery`, for a failure that `mustServe` cannot see. */
-export function failRecovery({ note, giveUp }: RecoveryControls, failure: NoRecovery): never {
-  note(noRecoveryNote, failure);
-  return giveUp('the service stayed broken');
-}
 
 /** A world that cannot aim at a write tears one only by chance, with a power loss. */
 export const tearingNemesis = ({ cluster }: StepControls): string =>

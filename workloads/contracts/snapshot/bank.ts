@@ -9,7 +9,7 @@ import type { Random } from '../../../harness/core/util/random.ts';
 import type { Given, ScenarioDefinition } from '../parts/definition.ts';
 import { errorOf, injected, isOk } from '../parts/history.ts';
 import { completeHook } from '../parts/hooks.ts';
-import { failRecovery, finalExitsOf, hasWorked, insist, recoveryTime } from '../parts/restarts.ts';
+import { finalExitsOf, hasWorked, insist, recoveryTime } from '../parts/restarts.ts';
 import { tryOut } from '../parts/try-out.ts';
 import { balanceOf, crashes, damage, payees, payers } from './comparisons.ts';
 import type { Promises, Transfer } from './options.ts';
@@ -71,7 +71,7 @@ function requireStart(controls: RecoveryControls, { promises }: Given<Promises>)
   const exit = finalExitsOf(history).find(({ at }) => restart !== undefined && at > restart.from);
   if (exit === undefined || mayRefuse(history, promises).length > 0) return;
   const down = `exited when it was started again (${truncate(exit.name ?? 'no output', 300)})`;
-  failRecovery(controls, { nodes: [exit.node], waited: 0, down });
+  controls.failRecovery({ nodes: [exit.node], waited: 0, down });
 }
 
 export const randomTransfer = (random: Random, from = payers, to = payees): Invocation => ({

@@ -230,18 +230,13 @@ async function crashes(bank: Bank, nemesis: string): Promise<string> {
   return overlap && `, one of them ${overlap}`;
 }
 
-/** Without a matching file the fault still takes effect, as a kill. Only its evidence says whether it changed a file. */
-const wasDamaged = ({ soFar }: Bank): boolean =>
-  soFar()
-    .faults.at(-1)
-    ?.struck.some(({ how }) => /\b(flipped|truncated)\b/.test(how)) === true;
-
 async function damageFiles(bank: Bank, nemesis: string, rounds: readonly JsonObject[]): Promise<string> {
   const { detectsDamageIn: file = '', fallsBack } = bank.promises;
   for (const [round, options] of rounds.entries()) {
     for (let taken = 0; taken < 3; taken++) await bank.save();
-    await (await bank.inject(nemesis, { ...options, file, target: 'all', unbounded: 'yes' })).heal();
-    if (!wasDamaged(bank))
+    const fault = await bank.tryInject(nemesis, { ...options, file, target: 'all', unbounded: 'yes' });
+    await fault?.heal();
+    if (fault === undefined)
       bank.giveUp(`no file in the data folder matches /${file}/: correct \`detectsDamageIn\` or \`dataFolder\``);
     const mustStart = fallsBack && round === 0;
     const last = await insist(bank, read, mustStart ? bank.patience : seconds(15));
