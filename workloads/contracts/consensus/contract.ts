@@ -5,18 +5,25 @@ import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
 import { contractOf } from '../parts/contract.ts';
 import type { ContractDefinition, Given } from '../parts/definition.ts';
+import { generatedPattern } from '../parts/generated/pattern.ts';
+import { survivesPowerLoss } from '../parts/promises.ts';
+import { requireNeeds } from '../parts/validation.ts';
 import { cards } from './cards.ts';
 import { quorumLoss, unsyncedLog } from './durability.ts';
 import { electionStorm } from './election-storm.ts';
+import { generated } from './generated.ts';
 import { logCompaction } from './log-compaction.ts';
+import { model } from './model.ts';
 import { type ConsensusOptions, type Promises, promises } from './options.ts';
+import { recover } from './recovery.ts';
 import { splitBrain } from './split-brain.ts';
 
 /**
  * A key-value store on Raft, Multi-Paxos, Viewstamped Replication or the like. It needs at least three nodes that take requests,
- * and the service's `inspect` and `leads`. A follower may forward a request or refuse it.
+ * and the service's `inspect` and `leads`. A follower may forward a request or refuse it. For a store without a leader, use `quorum`.
  *
- * Always checked: reads and writes are linearizable, terms only grow and have one leader each, and the cluster serves again after the faults.
+ * Always checked: reads and writes are linearizable, terms only grow and have one leader each, no node crashes by itself, and a connected
+ * majority acknowledges a write within the service's `recoverWithin`, even while the other nodes are away.
  *
  * @example
  * consensus({
@@ -48,6 +55,8 @@ export const definition: ContractDefinition<Promises> = {
   hooks: { leave: {}, join: {}, transfer: {}, snapshot: {} },
   timeout: ({ electionTimeout }) => Math.max(seconds(1), electionTimeout),
   validate,
+  model,
+  recover,
   patterns: [
     {
       ...cards.splitBrain,
@@ -55,10 +64,11 @@ export const definition: ContractDefinition<Promises> = {
       scenarios: splitBrain,
     },
     { ...cards.electionStorm, symptoms: ['election-storm', 'slow-failover'], scenarios: electionStorm },
-    { ...cards.logCompaction, symptoms: [...wrongData, 'node-crashed'], scenarios: logCompaction },
-    { ...cards.quorumLoss, symptoms: wrongData, scenarios: quorumLoss },
+    { ...cards.logCompaction, symptoms: [...wrongData, 'node-crashed', 'unavailable'], scenarios: logCompaction },
+    { ...cards.quorumLoss, symptoms: [...wrongData, 'unavailable'], scenarios: quorumLoss },
     { ...cards.unsyncedLog, symptoms: [...wrongData, 'node-crashed'], scenarios: unsyncedLog },
     { ...cards.overload, notCheckable: 'elections under a surge cannot be told from those on a busy host' },
+    generatedPattern('consensus', generated),
   ],
   skeleton: {
     nodes: 3,
@@ -80,10 +90,16 @@ implements: consensus({
   },
 };
 
-function validate({ service: { hasLeads, clientNodes }, has }: Given<Promises>): void {
+function validate(given: Given<Promises>): void {
+  const { hasLeads, clientNodes } = given.service;
+  const { has } = given;
+  requireNeeds('consensus', given, { repairsTornWrites: [survivesPowerLoss] });
   if (!hasLeads) {
     const example = "`inspect: '/status', leads: (state) => state.role === 'leader' && { term: Number(state.term) }`";
-    throw mistake('`consensus` needs `leads`, to aim its faults at the leader.', `Add to the service: ${example}.`);
+    throw mistake(
+      '`consensus` needs `leads`, to aim its faults at the leader.',
+      `Add to the service: ${example}. If it has no leader, use \`quorum\`.`,
+    );
   }
   if (clientNodes.length < 3) {
     throw mistake(

@@ -69,7 +69,7 @@ export const unsyncedLog = [allKilled, powerLoss];
 
 /** If all came back together, one sound copy would hide that the followers do not sync, or that the leader does not. */
 async function crashAll(group: Group, nemesis: string): Promise<string> {
-  for (const absent of ['leader', 'followers']) {
+  for (const absent of group.vary(['leader', 'followers'], ['followers', 'leader'])) {
     const { leader, spare, needed } = await group.roles();
     const away: readonly NodeId[] = absent === 'leader' ? [leader] : needed.slice(0, spare.length);
     const behind = await group.cutOff(spare);
@@ -81,5 +81,5 @@ async function crashAll(group: Group, nemesis: string): Promise<string> {
     await group.readBack(group.except(away));
     await cut.heal();
   }
-  return 'twice, each time right after an acknowledged write';
+  return 'twice while the leader got writes';
 }

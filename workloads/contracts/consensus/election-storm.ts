@@ -1,13 +1,8 @@
 /** Situations that may cause more elections than are needed. Any number is legal, so only a promise can fail here. */
-import { takeoversOf } from '../../../checkers/coordination/leadership.ts';
 import { formatDuration } from '../../../harness/core/measure/format.ts';
-import type { Interval } from '../../../harness/core/measure/phases.ts';
-import type { Nanos, NodeId } from '../../../harness/core/model/types.ts';
-import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { needsPromise } from '../parts/definition.ts';
-import { limit, type Measurement, noiseOf, notesOf } from '../parts/limits.ts';
-import { type Group, names, noCommit } from './group.ts';
-import type { Promises } from './options.ts';
+import { names } from './group.ts';
+import { settlingTimeouts } from './periods.ts';
 import { scenario } from './scenario.ts';
 
 const leaderDies = scenario({
@@ -15,13 +10,14 @@ const leaderDies = scenario({
   about: 'The leader is lost, and the time until the next acknowledged write is measured.',
   timeouts: 3,
   nemeses: ['kill', 'partition'],
-  limit: failoverTime,
+  isUndisturbed: true,
+  shows: ['failoverWithin'],
   async steps(group) {
     const { leader, followers } = await group.roles();
     const down = await group.takeDown([leader]);
-    await measureFailover(group, followers, down.since);
+    const written = await group.commit(followers);
     await down.heal();
-    return `the leader ${leader} was lost and replaced`;
+    return `the leader ${leader} was lost, and ${written.node} then acknowledged a write`;
   },
 });
 
@@ -30,7 +26,8 @@ const candidatesTie = scenario({
   about: 'The followers lose the leader while they are paused, and so stand for election at the same moment.',
   timeouts: 5,
   nemeses: ['slow', 'pause'],
-  limit: failoverTime,
+  isUndisturbed: true,
+  shows: ['failoverWithin'],
   async steps(group) {
     const slow = await group.slowLinks();
     const { leader, followers } = await group.roles();
@@ -40,8 +37,7 @@ const candidatesTie = scenario({
     const paused = await group.onEach('pause', followers);
     await group.wait(1.1);
     await paused.heal();
-    // The tie costs any design one election, which the promise need not cover.
-    await measureFailover(group, followers, group.now() + group.promises.electionTimeout);
+    await group.commit(followers);
     await group.roles(followers);
     await Promise.all([silent.heal(), slow.heal()]);
     return `${names(followers)} resumed together, after more than an election timeout`;
@@ -53,18 +49,17 @@ const followerRejoins = scenario({
   about: 'A follower is cut off for longer than its timeout, and returns to a healthy leader.',
   timeouts: 10,
   nemeses: ['partition'],
-  limit: (promises) => leaderChanges('stableLeader', promises),
+  isUndisturbed: true,
+  shows: ['stableLeader'],
   async steps(group) {
-    const from = group.now();
     const rounds = group.promises.stableLeader ? 3 : 1;
     for (let round = 0; round < rounds; round++) {
       const cut = await group.cutOff((await group.roles()).followers.slice(0, 1));
-      await group.wait(1.5);
+      await group.wait(group.vary(1.5, 2, 2.5));
       await cut.heal();
-      await group.wait(1.5);
+      await group.wait(settlingTimeouts);
     }
     await group.roles();
-    group.note('healthy-majority', { from, to: group.now() });
     return `a follower returned from a partition ${rounds === 1 ? 'once' : `${rounds} times`}`;
   },
 });
@@ -75,7 +70,8 @@ const linksJitter = scenario({
   needs: [needsPromise('toleratedDelay')],
   timeouts: 9,
   nemeses: ['slow'],
-  limit: (promises) => leaderChanges('toleratedDelay', promises),
+  isUndisturbed: true,
+  shows: ['toleratedDelay'],
   async steps(group) {
     const { toleratedDelay = 0 } = group.promises;
     const half = toleratedDelay / 2e6;
@@ -83,48 +79,8 @@ const linksJitter = scenario({
     await group.wait(8);
     await slow.heal();
     await group.roles();
-    group.note('healthy-majority', { from: slow.since, to: group.now() });
     return `packets were delayed by up to ${formatDuration(toleratedDelay)}`;
   },
 });
 
 export const electionStorm = [leaderDies, candidatesTie, followerRejoins, linksJitter];
-
-async function measureFailover(group: Group, among: readonly NodeId[], from: Nanos): Promise<void> {
-  const written = await group.tryCommit(among);
-  const to = written?.returnedAt ?? group.now();
-  const value = to - from - group.retryInterval;
-  const seen = `the failover took ${written ? '' : 'more than '}${formatDuration(value)}`;
-  if (value > 0) group.note('failover', { value, from, to, seen, operations: written ? [written.index] : [] });
-  if (written === undefined) noCommit(group, among);
-}
-
-function failoverTime({ failoverWithin: atMost }: Promises): Checker {
-  return limit({
-    promise: 'failoverWithin',
-    atMost,
-    unit: 'time',
-    anomaly: 'slow-failover',
-    measure: (history) => notesOf<Measurement>(history, 'failover'),
-  });
-}
-
-function leaderChanges(promise: 'stableLeader' | 'toleratedDelay', promises: Promises): Checker {
-  const { electionTimeout } = promises;
-  return limit({
-    promise,
-    atMost: promises[promise] ? 0 : undefined,
-    unit: 'changes',
-    anomaly: 'election-storm',
-    measure: (history) =>
-      notesOf<Interval>(history, 'healthy-majority').map(({ from, to }) => {
-        const changes = takeoversOf(history).filter((at) => at > from);
-        const afterStalls = changes.filter(
-          (at) => noiseOf(history, { from: at - 2 * electionTimeout, to: at }) > electionTimeout / 2,
-        );
-        const seen = `the leader changed ${changes.length === 1 ? 'once' : `${changes.length} times`} while its majority was healthy`;
-        // A stall of one node or its disk is invisible to the controller, so one change is never proof.
-        return { from, to: changes.at(-1) ?? to, seen, value: changes.length, noise: Math.max(1, afterStalls.length) };
-      }),
-  });
-}

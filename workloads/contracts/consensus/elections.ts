@@ -1,6 +1,7 @@
 /** Elections that a voter must decide rightly: against an outdated log, and for only one candidate. */
 import { milliseconds } from '../../../harness/core/model/define.ts';
-import { names } from './group.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
+import { type Group, names } from './group.ts';
 import { scenario } from './scenario.ts';
 
 const followerBehind = scenario({
@@ -9,7 +10,8 @@ const followerBehind = scenario({
   timeouts: 10,
   nemeses: ['partition'],
   async steps(group) {
-    for (let round = 0; round < 3; round++) {
+    const rounds = group.vary(3, 4);
+    for (let round = 0; round < rounds; round++) {
       const { leader, followers, spare, needed } = await group.roles();
       const behind = await group.cutOff(spare);
       await group.commit([leader, ...needed]);
@@ -20,12 +22,16 @@ const followerBehind = scenario({
       await group.readBack(followers);
       await cut.heal();
     }
-    return '3 elections took place while some voters lacked acknowledged writes';
+    return `the leader was lost ${rounds} times while some voters lacked acknowledged writes`;
   },
 });
 
-/** More entries than the majority adds during one election. */
-const strandedWrites = 150;
+/** Sends a leader that is cut off more entries than the majority adds during one election. Returns their number. */
+export function strandWrites(group: Group, leader: NodeId): number {
+  const count = group.vary(150, 200, 300);
+  for (let sent = 0; sent < count; sent++) void group.write(leader);
+  return count;
+}
 
 const deposedLeaderReturns = scenario({
   name: 'deposed-leader-returns',
@@ -37,7 +43,7 @@ const deposedLeaderReturns = scenario({
     const { leader, followers } = await group.roles();
     const quiet = await group.inject('lull');
     const cut = await group.cutOff([leader]);
-    for (let sent = 0; sent < strandedWrites; sent++) void group.write(leader);
+    const strandedWrites = strandWrites(group, leader);
     const { leader: successor } = await group.roles(followers);
     const lost = await group.cutOff([successor]);
     await Promise.all([cut.heal(), quiet.heal()]);

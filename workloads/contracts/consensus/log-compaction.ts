@@ -4,6 +4,7 @@ import type { NodeId } from '../../../harness/core/model/types.ts';
 import { needsHook, needsPromise } from '../parts/definition.ts';
 import { survivesKill } from '../parts/promises.ts';
 import { tryOut } from '../parts/try-out.ts';
+import { strandWrites } from './elections.ts';
 import { type Group, names } from './group.ts';
 import { scenario } from './scenario.ts';
 
@@ -13,10 +14,11 @@ const followerNeedsSnapshot = scenario({
   needs: [needsHook('snapshot')],
   timeouts: 6,
   nemeses: ['partition'],
+  isUndisturbed: true,
   async steps(group) {
     const { leader, followers, spare, needed } = await group.roles();
     const behind = await group.cutOff(spare);
-    await group.wait(0.25);
+    await group.wait(group.vary(0.25, 0.5, 1));
     await snapshot(group, [leader, ...needed]);
     await behind.heal();
     await group.wait(1);
@@ -33,6 +35,29 @@ const followerNeedsSnapshot = scenario({
   },
 });
 
+/** A snapshot either extends a node's log or conflicts with it (Raft, section 7). This is the second case. */
+const deposedLeaderNeedsSnapshot = scenario({
+  name: 'deposed-leader-needs-snapshot',
+  about:
+    'A leader that is cut off gets many writes, and the others compact their logs. It returns, and is then needed for a majority.',
+  needs: [needsHook('snapshot')],
+  timeouts: 6,
+  nemeses: ['partition', 'lull'],
+  isUndisturbed: true,
+  async steps(group) {
+    const { leader, followers, spare } = await group.roles();
+    const quiet = await group.inject('lull');
+    const cut = await group.cutOff([leader]);
+    const strandedWrites = strandWrites(group, leader);
+    await snapshot(group, followers);
+    const away = await group.cutOff(spare);
+    await Promise.all([cut.heal(), quiet.heal()]);
+    await group.readBack(group.except(spare));
+    await away.heal();
+    return `${leader} got ${strandedWrites} writes while it was cut off, and returned after the others' snapshots, without ${names(spare)}`;
+  },
+});
+
 const restartFromSnapshot = scenario({
   name: 'restart-from-snapshot',
   about: 'All nodes are killed after a snapshot, and again while they take one.',
@@ -40,11 +65,12 @@ const restartFromSnapshot = scenario({
   timeouts: 8,
   nemeses: ['kill'],
   restartsAll: true,
+  isUndisturbed: true,
   async steps(group) {
     const took = await snapshot(group, group.clientNodes);
     await group.commit();
     await restartAll(group);
-    for (const share of [0, 0.3, 0.6]) {
+    for (const share of [0, group.vary(0.3, 0.15, 0.45), group.vary(0.6, 0.75, 0.9)]) {
       const asked = group.clientNodes.map((node) => group.hook({ action: 'snapshot', input: null, node }));
       await group.sleep(share * took + milliseconds(1));
       await Promise.all([restartAll(group), ...asked]);
@@ -59,6 +85,7 @@ const repeatAfterSnapshot = scenario({
   needs: [needsHook('snapshot'), survivesKill, needsPromise('deduplicates')],
   timeouts: 3,
   nemeses: ['kill'],
+  isUndisturbed: true,
   async steps(group) {
     const { key = '', input } = await group.commit();
     await tryOut(group, (attempt) => ({ action: 'write', key, input: Number(input) + 1 + attempt }));
@@ -71,7 +98,12 @@ const repeatAfterSnapshot = scenario({
   },
 });
 
-export const logCompaction = [followerNeedsSnapshot, restartFromSnapshot, repeatAfterSnapshot];
+export const logCompaction = [
+  followerNeedsSnapshot,
+  deposedLeaderNeedsSnapshot,
+  restartFromSnapshot,
+  repeatAfterSnapshot,
+];
 
 async function restartAll(group: Group): Promise<void> {
   await (await group.onEach('kill', group.clientNodes)).heal();

@@ -4,10 +4,10 @@ import type { NodeId } from '../../../harness/core/model/types.ts';
 import type { DurationText } from '../../../harness/core/util/duration.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall, WithHooks } from '../parts/client.ts';
-import { duration, flag, type Survives, survives } from '../parts/promises.ts';
+import { diskPromises, duration, flag, type Survives, survives, type WithDisk } from '../parts/promises.ts';
 
 /** The promises, operations and hooks of `consensus`. */
-export interface ConsensusOptions extends WithHooks<ConsensusHooks> {
+export interface ConsensusOptions extends WithHooks<ConsensusHooks>, WithDisk {
   /** The longest time for which a follower waits for its leader. If it is drawn from 1 s to 2 s, give `'2s'`. */
   readonly electionTimeout: DurationText;
   /** What an acknowledged write survives on all nodes at once: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
@@ -45,13 +45,14 @@ interface ConsensusHooks {
   join?(call: ContractCall<NodeId>): Promise<unknown>;
   /** Asks the leader to hand over to the node `input`, or to any other. */
   transfer?(call: ContractCall<NodeId>): Promise<unknown>;
-  /** Makes `node` take a snapshot and discard the log before it, and resolves when that is done. */
+  /** Makes `node` take a snapshot and discard the log before it, and resolves when that is done. It is also called at random, and may then fail. */
   snapshot?(call: ContractCall): Promise<unknown>;
 }
 
 export const promises = z.object({
   electionTimeout: duration,
   survives,
+  ...diskPromises,
   failoverWithin: duration.optional(),
   stepDownWithin: duration.optional(),
   stableLeader: flag.optional(),

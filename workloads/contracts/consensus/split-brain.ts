@@ -1,9 +1,7 @@
 /** Situations in which two nodes may act as leader, or a new leader may lack what an old one acknowledged. */
-import { formatDuration } from '../../../harness/core/measure/format.ts';
 import { hasErrorKind } from '../../../harness/core/measure/outcomes.ts';
-import type { Nanos, NodeId } from '../../../harness/core/model/types.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import { needsHook, needsPromise } from '../parts/definition.ts';
-import { limit, type Measurement, notesOf } from '../parts/limits.ts';
 import { survivesKill } from '../parts/promises.ts';
 import { elections } from './elections.ts';
 import { type Group, names } from './group.ts';
@@ -14,19 +12,12 @@ const leaderInMinority = scenario({
   about: 'The leader is cut off with a minority, and is asked for what the majority writes.',
   timeouts: 4,
   nemeses: ['partition'],
-  limit: ({ stepDownWithin: atMost }) =>
-    limit({
-      promise: 'stepDownWithin',
-      atMost,
-      unit: 'time',
-      anomaly: 'late-step-down',
-      measure: (history) => notesOf<Measurement>(history, 'step-down'),
-    }),
+  shows: ['stepDownWithin'],
   async steps(group) {
     const { leader, followers } = await group.roles();
     const side = [leader, ...followers.slice(0, Math.floor(followers.length / 2) - 1)];
     const cut = await group.cutOff(side);
-    const [proof] = await Promise.all([askDeposed(group, side), measureStepDown(group, leader, cut.since)]);
+    const [proof] = await Promise.all([askDeposed(group, side), awaitStepDown(group, leader)]);
     await cut.heal();
     return proof;
   },
@@ -46,14 +37,15 @@ const votersRestart = scenario({
     await killed.heal();
     const proof = await askDeposed(group, [leader]);
     // After a split vote, voters that forget skip the term that they have already voted in.
-    for (let round = 0; round < 2; round++) {
+    const rounds = group.vary(2, 3);
+    for (let round = 0; round < rounds; round++) {
       await (await group.onEach('kill', followers)).heal();
       await group.roles(followers);
     }
     await group.readBack(followers);
     await group.wait(0.25);
     await cut.heal();
-    return `${names(followers)} restarted 3 times, and ${proof}`;
+    return `${names(followers)} restarted ${rounds + 1} times, and ${proof}`;
   },
 });
 
@@ -65,13 +57,14 @@ const slowTakeover = scenario({
   nemeses: ['slow', 'kill'],
   async steps(group) {
     const slow = await group.slowLinks();
-    for (let round = 0; round < 2; round++) {
+    const rounds = group.vary(2, 3);
+    for (let round = 0; round < rounds; round++) {
       await group.commit();
       await (await group.onEach('kill', group.clientNodes)).heal();
     }
     await group.commit();
     await slow.heal();
-    return 'every node was asked for an older write throughout 2 elections';
+    return `every node was asked for an older write after each of ${rounds} restarts`;
   },
 });
 
@@ -123,7 +116,8 @@ const leaderHandsOver = scenario({
     await group.until(group.patience, `\`transfer\` did not move the lead from ${first.leader}`, async () => {
       return (await group.roles()).leader !== first.leader;
     });
-    for (const delay of [0, 0.1]) {
+    const delays = group.vary([0, 0.1], [0.1, 0], [0, 0.05, 0.1]);
+    for (const delay of delays) {
       const { leader, followers } = await group.roles();
       const slow = await group.slowLinks();
       const asked = group.hook({ action: 'transfer', input: followers[0] as NodeId, node: leader });
@@ -135,7 +129,7 @@ const leaderHandsOver = scenario({
       await askDeposed(group, [leader]);
       await Promise.all([deaf.heal(), (await cut).heal(), asked]);
     }
-    return 'the lead was handed over, and 2 more transfers were interrupted';
+    return `${first.leader} handed over, and the leader was cut off just after each of ${delays.length} more calls of \`transfer\``;
   },
 });
 
@@ -182,21 +176,16 @@ async function askDeposed(group: Group, side: readonly NodeId[]): Promise<string
   return `the old leader ${side[0]} was asked for a write that ${written.node} had acknowledged without it`;
 }
 
-async function measureStepDown(group: Group, leader: NodeId, from: Nanos): Promise<void> {
+async function awaitStepDown(group: Group, leader: NodeId): Promise<void> {
   const { electionTimeout, stepDownWithin = 0 } = group.promises;
-  let to = from;
-  const hasSteppedDown = await group.within(2 * Math.max(stepDownWithin, electionTimeout), async () => {
-    const askedAt = group.now();
+  await group.within(2 * Math.max(stepDownWithin, electionTimeout), async () => {
     const state = await group.cluster.inspect(leader);
-    if (state?.leads !== undefined) to = askedAt;
     return state !== undefined && state.leads === undefined;
   });
-  const seen = `${leader} ${hasSteppedDown ? `had stepped down ${formatDuration(group.now() - from)}` : `still led ${formatDuration(to - from)}`} after the partition was in place`;
-  group.note('step-down', { value: to - from, from, to, seen });
 }
 
 /** A leader may refuse a change for a while, for example until its last one is committed. */
-async function askLeader(group: Group, action: string, input: NodeId): Promise<void> {
+export async function askLeader(group: Group, action: string, input: NodeId): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     const { leader } = await group.roles();
     const outcome = await group.hook({ action, input, node: leader });

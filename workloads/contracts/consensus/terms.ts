@@ -4,6 +4,7 @@ import { formatDuration } from '../../../harness/core/measure/format.ts';
 import type { Operation } from '../../../harness/core/model/types.ts';
 import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../harness/core/model/verdict.ts';
 import { isOk } from '../parts/history.ts';
+import { isUpdate } from './periods.ts';
 
 const name = 'terms';
 
@@ -28,7 +29,7 @@ export const growingTerms: Checker = {
 /** A sample is dated when its answer arrives, so the last one of a reign may describe an earlier moment. */
 const isWriteOf = ({ node, from, until }: Reign, write: Operation): boolean =>
   write.node === node &&
-  write.action !== 'read' &&
+  isUpdate(write) &&
   isOk(write) &&
   write.calledAt > from &&
   Number(write.returnedAt) < (from + until) / 2;

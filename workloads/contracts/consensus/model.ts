@@ -1,0 +1,71 @@
+/**
+ * A consensus group acts as one copy of its data, and serves while a majority of its nodes is connected. So reads and writes are
+ * linearizable, and terms only grow and have one leader each. This history fails with `stale-read`:
+ *
+ *     n1  write k 1  ok
+ *         n1 is cut off
+ *     n2  write k 2  ok
+ *     n1  read k     1
+ */
+import { crashes } from '../../../checkers/availability/crashes.ts';
+import { linearizable } from '../../../checkers/consistency/linearizable.ts';
+import { splitBrain } from '../../../checkers/coordination/split-brain.ts';
+import { serviceOf } from '../../../harness/core/faults/topology.ts';
+import type { History, NodeEvent } from '../../../harness/core/model/types.ts';
+import { abstained, type Checker } from '../../../harness/core/model/verdict.ts';
+import { append } from '../../append.ts';
+import type { Given } from '../parts/definition.ts';
+import { successesOf } from '../parts/history.ts';
+import { hooksOf } from '../parts/rows/timeline.ts';
+import { leaderChanges, stepDownTime } from './leaders.ts';
+import type { Promises } from './options.ts';
+import { failoverTime, majorityServes } from './outages.ts';
+import { growingTerms } from './terms.ts';
+
+export const model = (given: Given<Promises>): Checker[] => [
+  linearizableKeys,
+  linearizableLists,
+  splitBrain({ signs: 2 }),
+  growingTerms,
+  noCrashes(given),
+  majorityServes(given),
+  failoverTime(given),
+  stepDownTime(given),
+  leaderChanges('stableLeader', given),
+  leaderChanges('toleratedDelay', given),
+];
+
+/** Such a history records `list` as `read`, which is what the workload and the report call it. */
+export const hasOnlyLists = ({ header }: History): boolean => header.model === append.model;
+
+const linearizableKeys: Checker = {
+  ...linearizable(),
+  check: (history) => linearizable({ except: hasOnlyLists(history) ? [] : ['append', 'list'] }).check(history),
+};
+
+/** Lists beside registers. */
+const linearizableLists: Checker = {
+  name: 'lists',
+  check(history) {
+    if (successesOf(history, 'list').length === 0) return abstained('lists', 'there were no lists beside registers');
+    const renamed: Readonly<Record<string, string>> = { append: 'append', list: 'read' };
+    const operations = history.operations.map((one) => ({ ...one, action: renamed[one.action] ?? 'other' }));
+    const { check } = linearizable({ model: append.model, except: ['other'] });
+    return { ...check({ ...history, operations }), checker: 'lists' };
+  },
+};
+
+/** A node may exit when it learns of its removal, even from its log after it has joined again. */
+const noCrashes = ({ service }: Given<Promises>): Checker => ({
+  name: 'crashes',
+  check(history) {
+    const { acceptedCrashes = [] } = service.scenario;
+    const removals = hooksOf(history).filter(({ options }) => options.action === 'leave');
+    const mayExit = ({ node, at }: NodeEvent): boolean =>
+      acceptedCrashes.includes(node) ||
+      acceptedCrashes.includes(serviceOf(node)) ||
+      removals.some(({ options, from }) => options.input === node && from <= at);
+    const events = history.events.filter((event) => event.kind !== 'crashed' || !mayExit(event));
+    return crashes().check({ ...history, events });
+  },
+});

@@ -1,0 +1,29 @@
+/** After the faults, the group returns every acknowledged key, and commits a write. */
+import type { RecoveryControls } from '../../../harness/core/model/steps.ts';
+import type { Invocation, NodeId } from '../../../harness/core/model/types.ts';
+import { successesOf } from '../parts/history.ts';
+import { unusedKey } from '../parts/rows/key-names.ts';
+import { hasWorked, inBatches, unusedValue } from '../parts/rows/rows.ts';
+import { onePerKey, readOf } from './group.ts';
+
+export async function recover(controls: RecoveryControls): Promise<void> {
+  const { clientNodes, soFar, mustServe } = controls;
+  const writes = successesOf(soFar(), 'write', 'append');
+  if (writes[0] === undefined) return;
+  // Followers may refuse, so each request starts at the node that served the last one.
+  let lastServing = 0;
+  async function serve(invocationOf: () => Invocation): Promise<void> {
+    const start = lastServing;
+    const nodeOf = (attempt: number): NodeId => clientNodes[(start + attempt) % clientNodes.length] as NodeId;
+    const { node } = await mustServe((attempt) => ({ ...invocationOf(), node: nodeOf(attempt) }));
+    lastServing = clientNodes.indexOf(node);
+  }
+  const working = ['read', 'list'].filter((action) => hasWorked(soFar(), action));
+  const reads = onePerKey(writes).map((write) => readOf(soFar(), write));
+  await inBatches(
+    reads.filter(({ action }) => working.includes(action)),
+    (read) => serve(() => read),
+  );
+  const { action } = writes[0];
+  await serve(() => ({ action, key: unusedKey(controls), input: unusedValue(controls) }));
+}
