@@ -8,7 +8,8 @@ import type { Checker } from '../../../harness/core/model/verdict.ts';
 import type { Given } from '../parts/definition.ts';
 import { injected, isOk } from '../parts/history.ts';
 import { limit, type Measurement, noiseOf } from '../parts/limits.ts';
-import { calledIn, countWhile } from '../parts/rows/timeline.ts';
+import { calledIn } from '../parts/rows/timeline.ts';
+import { countWhile } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
 import {
   disruptionsOf,

@@ -3,7 +3,8 @@ import type { Interval } from '../../../harness/core/measure/phases.ts';
 import type { Fault, History, Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import type { Injected } from '../parts/history.ts';
 import { callsOf, hasSucceeded } from '../parts/hooks.ts';
-import { countWhile, faultsAndHooksOf, isActive, isHook } from '../parts/rows/timeline.ts';
+import { faultsAndHooksOf, isActive, isHook } from '../parts/rows/timeline.ts';
+import { countWhile } from '../parts/sorted.ts';
 
 export interface Period extends Interval {
   readonly faults: readonly Injected[];

@@ -2,8 +2,9 @@
 import type { RecoveryControls } from '../../../harness/core/model/steps.ts';
 import type { Invocation, NodeId } from '../../../harness/core/model/types.ts';
 import { successesOf } from '../parts/history.ts';
+import { hasWorked } from '../parts/restarts.ts';
 import { unusedKey } from '../parts/rows/key-names.ts';
-import { hasWorked, inBatches, unusedValue } from '../parts/rows/rows.ts';
+import { inBatches, unusedValue } from '../parts/rows/rows.ts';
 import { onePerKey, readOf } from './group.ts';
 
 export async function recover(controls: RecoveryControls): Promise<void> {

@@ -4,15 +4,26 @@ import { seconds } from '../../../harness/core/model/define.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
 import { contractOf } from '../parts/contract.ts';
-import { type ContractDefinition, type Given, type Need, needsHook, needsOperation } from '../parts/definition.ts';
-import { flag, survivesKill } from '../parts/promises.ts';
+import {
+  type ContractDefinition,
+  type Given,
+  type Need,
+  needsHook,
+  needsOperation,
+  needsPromise,
+} from '../parts/definition.ts';
+import { generatedPattern } from '../parts/generated/pattern.ts';
+import { flag, survivesKill, survivesPowerLoss } from '../parts/promises.ts';
 import { rowOperations } from '../parts/rows/rows.ts';
 import { requireNeeds, requireNodes } from '../parts/validation.ts';
 import { cards } from './cards.ts';
+import { generated } from './generated.ts';
+import { model } from './model.ts';
 import { crashOf, needsMove, rebalancing, slowMove, sourceHangs } from './moves.ts';
 import { type PartitioningOptions, type Promises, promises } from './options.ts';
-import { shardFails } from './outage.ts';
+import { ownerCutOff, shardFails } from './outage.ts';
 import { manyKeys } from './placement.ts';
+import { recover } from './recovery.ts';
 import { needsTwoShards } from './shards.ts';
 import { transfers } from './transfers.ts';
 
@@ -58,11 +69,13 @@ export const definition: ContractDefinition<Promises> = {
   hooks: { join: {}, leave: {}, copy: {}, move: {} },
   timeout: () => seconds(2),
   validate,
+  model,
+  recover,
   patterns: [
     {
       ...cards.lostOwnership,
       symptoms: ['lost-write', 'stale-read', 'wrong-scan'],
-      scenarios: [slowMove, crashOf('source'), crashOf('target'), sourceHangs],
+      scenarios: [slowMove, crashOf('source'), crashOf('target'), sourceHangs, ownerCutOff],
     },
     { ...cards.hotPartition, symptoms: ['unbalanced'], scenarios: [manyKeys] },
     { ...cards.rebalancingStorm, symptoms: ['moves-too-much', 'long-write-pause'], scenarios: [rebalancing] },
@@ -72,6 +85,7 @@ export const definition: ContractDefinition<Promises> = {
       ...cards.gossipStorm,
       notCheckable: 'it takes more nodes than one host can run, and clients do not see the gossip',
     },
+    generatedPattern('partitioning', generated),
   ],
   skeleton: {
     nodes: 3,
@@ -99,6 +113,8 @@ function validate(given: Given<Promises>): void {
   requireNeeds('partitioning', given, {
     othersServeWithin: [needsTwoShards],
     maxImbalance: [needsTwoShards],
+    spreadsSimilarKeys: [needsPromise('maxImbalance')],
+    repairsTornWrites: [survivesPowerLoss],
     maxMoved: [needsHook('join')],
     maxWritePause: [needsMove],
     completeScans: [needsOperation('scan')],

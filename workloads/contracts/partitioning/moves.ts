@@ -1,33 +1,24 @@
 /** Situations in which keys change their owner while clients write to them. */
 import { formatDuration } from '../../../harness/core/measure/format.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
-import type { Completion, Invocation, Nanos, NodeId } from '../../../harness/core/model/types.ts';
+import type { Completion, Nanos } from '../../../harness/core/model/types.ts';
 import { type Need, needsOperation, type ScenarioDefinition } from '../parts/definition.ts';
 import { successesOf } from '../parts/history.ts';
-import { limit } from '../parts/limits.ts';
 import { survivesKill } from '../parts/promises.ts';
+import { randomKey } from '../parts/rows/key-names.ts';
 import { counted, inBatches } from '../parts/rows/rows.ts';
 import { waitsOf } from '../parts/rows/waits.ts';
+import { createMover, type FirstCall, perform, takesWrites } from './mover.ts';
 import type { Promises } from './options.ts';
-import { movement, sampleSize } from './placement.ts';
-import { keysOn, type Owners, type Shards, scenario, twoOf } from './shards.ts';
-
-type Phase = Invocation & { readonly node: NodeId };
-
-interface Move {
-  readonly source: NodeId;
-  readonly target: NodeId;
-  /** The hooks to call. Empty if there is none for this direction. */
-  readonly phases: readonly Phase[];
-}
+import { sampleSize } from './placement.ts';
+import { type Owners, type Shards, scenario } from './shards.ts';
 
 interface Course {
   /** The hook to use if the user has both. */
   readonly prefers: 'join' | 'move';
   /** Every second one is the way back. */
   readonly moves: number;
-  /** The first call of each hook. */
-  call?(phase: Phase, move: Move): Promise<Completion>;
+  readonly call?: FirstCall;
 }
 
 export const needsMove: Need<Promises> = {
@@ -41,19 +32,12 @@ export const rebalancing = scenario({
   needs: [needsMove],
   nemeses: [],
   duration: () => seconds(8),
-  checkers: (promises) => [
-    movement(promises),
-    limit({
-      promise: 'maxWritePause',
-      atMost: promises.maxWritePause,
-      unit: 'time',
-      anomaly: 'long-write-pause',
-      measure: (history) => waitsOf(history, 'during a move'),
-    }),
-  ],
+  shows: ['maxMoved', 'maxWritePause'],
   async steps(shards, owners) {
     const { maxMoved } = shards.promises;
-    const sample = Array.from({ length: maxMoved === undefined ? 0 : sampleSize(maxMoved) }, shards.newKey);
+    const sample = Array.from({ length: maxMoved === undefined ? 0 : sampleSize(maxMoved) }, () =>
+      randomKey(shards.random),
+    );
     await shards.ownersOf(sample);
     return moveUnderLoad(shards, owners, { prefers: 'join', moves: 2 }, sample);
   },
@@ -66,7 +50,7 @@ export const slowMove = scenario({
   nemeses: ['slow'],
   duration: () => seconds(8),
   async steps(shards, owners) {
-    const slow = await shards.slowLinks();
+    const slow = await shards.slowLinks(shards.vary(20, 30));
     return moveUnderLoad(shards, owners, { prefers: 'move', moves: 2 }).finally(slow.heal);
   },
 });
@@ -111,7 +95,7 @@ function interruption(
           .faults.findLast(({ options, until }) => options.action === action && until !== undefined);
         return (0.2 + 0.6 * random.unit()) * (last?.until === undefined ? milliseconds(400) : last.until - last.from);
       };
-      const call: Course['call'] = async (phase, move) => {
+      const call: FirstCall = async (phase, move) => {
         const delay = delayOf(phase.action);
         const outcomes: Completion[] = [];
         const calling = shards.hook(phase);
@@ -157,67 +141,29 @@ async function moveUnderLoad(
   course: Course,
   sample: readonly string[] = [],
 ): Promise<string> {
-  const { promises, has, random, clientNodes } = shards;
-  const joins = has('join') && (course.prefers === 'join' || !has('move'));
-  const spare = joins || !has('join') ? promises.spare : undefined;
-  let [source, target] = spare === undefined ? twoOf(shards, first) : [random.pick([...first.values()]), spare];
-  const key = random.pick(keysOn(first, source));
+  const { promises, has, random } = shards;
+  const mover = createMover(shards, first, course.prefers);
   const since = shards.now();
   const counts: number[] = [];
-  let [owners, moving] = [first, joins ? [...first.keys()] : [key]];
   let hasResumed = true;
   while (counts.length < course.moves) {
-    const node = clientNodes.find((router) => router !== source && router !== target) ?? shards.router();
-    const actions = joins ? [counts.length % 2 === 0 ? 'join' : 'leave'] : ['copy', 'move'];
-    const details = joins ? { input: spare ?? null } : { key, input: { from: source, to: target } };
-    const move = { source, target, phases: actions.filter(has).map((action) => ({ action, node, ...details })) };
-    const stop = shards.load(milliseconds(20), () => (random.chance(0.5) ? random.pick(moving) : shards.someKey()));
-    const isDone = await perform(shards, move, course, counts.length > 0);
-    if (isDone && !(await takesWrites(shards, moving))) hasResumed = false;
+    const move = mover.next();
+    const stop = shards.load(milliseconds(20), () =>
+      random.chance(0.5) ? random.pick(mover.moving()) : shards.someKey(),
+    );
+    const isDone = await perform(shards, move, course.call);
+    if (isDone && !(await takesWrites(shards, mover.moving()))) hasResumed = false;
     await stop();
     if (!isDone) break;
-    const before = owners;
-    moving = await shards.until(seconds(10), `after \`${actions.at(-1)}\`, \`owner\` changed for no key`, async () => {
-      owners = await shards.ownersOf([...first.keys()]);
-      const moved = [...first.keys()].filter((one) => owners.get(one) !== before.get(one));
-      return moved.length > 0 && moved;
-    });
-    if (counts.push(moving.length) === 1) await shards.ownersOf(sample);
+    await mover.confirm();
+    if (counts.push(mover.moving().length) === 1) await shards.ownersOf(sample);
     // The way back could restore what this move has left behind.
     await shards.sleep(promises.maxStaleness);
     await inBatches(shards.keys(), (one) => shards.ask('read', one));
     if (has('scan')) await shards.ask('scan');
-    const example = moving.includes(key) ? key : random.pick(moving);
-    [source, target] = [owners.get(example) ?? target, before.get(example) ?? source];
+    mover.turnBack();
   }
   const writes = successesOf(shards.soFar(), 'write').filter(({ calledAt }) => calledAt > since).length;
   if (!hasResumed) shards.giveUp('no write was acknowledged after a move');
   return `${counted(counts.length, 'move')} changed the owner of ${counts.join(', then ')} of ${first.size} keys, with ${counted(writes, 'acknowledged write')}`;
-}
-
-/** Routers may learn of a move after its hook has ended, and that time belongs to the pause. */
-function takesWrites({ now, within, patience, soFar }: Shards, keys: readonly string[]): Promise<boolean | undefined> {
-  const since = now();
-  return within(patience, () =>
-    successesOf(soFar(), 'write').some(({ key = '', calledAt }) => calledAt >= since && keys.includes(key)),
-  );
-}
-
-/** Returns false if a later move is not possible. */
-async function perform(
-  shards: Shards,
-  move: Move,
-  { call = shards.hook }: Course,
-  isOptional: boolean,
-): Promise<boolean> {
-  for (const phase of move.phases) {
-    await shards.sleep(milliseconds(300));
-    // After a crash in the first phase, the second must meet writes too.
-    if (phase !== move.phases[0]) await takesWrites(shards, shards.keys());
-    const outcome = await call(phase, move);
-    if (isOptional && outcome.type === 'fail' && outcome.error.endsWith('returned false')) return false;
-    if (outcome.type !== 'ok') await shards.repeatHook(phase);
-  }
-  await shards.sleep(milliseconds(300));
-  return move.phases.length > 0;
 }

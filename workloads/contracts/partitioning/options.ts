@@ -4,10 +4,19 @@ import type { NodeId } from '../../../harness/core/model/types.ts';
 import type { DurationText } from '../../../harness/core/util/duration.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall, WithHooks } from '../parts/client.ts';
-import { count, duration, durationOrNone, flag, type Survives, survives } from '../parts/promises.ts';
+import {
+  count,
+  diskPromises,
+  duration,
+  durationOrNone,
+  flag,
+  type Survives,
+  survives,
+  type WithDisk,
+} from '../parts/promises.ts';
 
 /** The promises, operations and hooks of `partitioning`. */
-export interface PartitioningOptions extends WithHooks<PartitioningHooks> {
+export interface PartitioningOptions extends WithHooks<PartitioningHooks>, WithDisk {
   /** The number of shards that own keys at the start. */
   readonly shards: number;
   /** What an acknowledged write survives at its owner: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
@@ -16,8 +25,10 @@ export interface PartitioningOptions extends WithHooks<PartitioningHooks> {
   readonly maxStaleness: DurationText | 'none';
   /** While one shard hangs or is down, a write to another succeeds within this time. The fault lasts three times as long, and at least 4 s. */
   readonly othersServeWithin?: DurationText;
-  /** No shard owns more than this multiple of an even share of the keys, such as 1.3. */
+  /** No shard owns more than this multiple of an even share of random keys, such as 1.3. */
   readonly maxImbalance?: number;
+  /** `maxImbalance` also holds for keys that share a prefix and count up, as it does with a hash of the whole key. */
+  readonly spreadsSimilarKeys?: boolean;
   /** A `join` moves at most this share of the keys, such as 0.3. */
   readonly maxMoved?: number;
   /** A move without faults refuses or delays the writes to a key for at most this time. */
@@ -34,7 +45,7 @@ export interface PartitioningOptions extends WithHooks<PartitioningHooks> {
 }
 
 interface PartitioningClient {
-  /** Returns the number under `key`, or null if there is none. A key is eight random letters from a to z. */
+  /** Returns the number under `key`, or null if there is none. A key is eight letters from a to z. Some are random, and others share a prefix and count up. */
   read(call: ContractCall): Promise<number | null | undefined>;
   /** Stores `input` under `key`. */
   write(call: ContractCall<number>): Promise<unknown>;
@@ -66,9 +77,11 @@ interface PartitioningHooks {
 export const promises = z.object({
   shards: count,
   survives,
+  ...diskPromises,
   maxStaleness: durationOrNone,
   othersServeWithin: duration.optional(),
   maxImbalance: z.number().min(1).describe('a number of at least 1, such as 1.3').optional(),
+  spreadsSimilarKeys: flag.optional(),
   maxMoved: z.number().min(0.05).lt(1).describe('a share from 0.05 to below 1, such as 0.3').optional(),
   maxWritePause: duration.optional(),
   completeScans: flag.optional(),

@@ -1,10 +1,10 @@
-/** One shard fails, and the others are still asked. */
+/** One shard fails or is cut off, and the others are still asked. */
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { Nanos } from '../../../harness/core/model/types.ts';
-import { limit } from '../parts/limits.ts';
+import { isOk } from '../parts/history.ts';
+import { survivesKill } from '../parts/promises.ts';
 import { counted } from '../parts/rows/rows.ts';
-import { waitsOf } from '../parts/rows/waits.ts';
-import { ofHealthyShards } from './checkers.ts';
+import { calledIn } from '../parts/rows/timeline.ts';
 import type { Promises } from './options.ts';
 import { keysOn, needsTwoShards, scenario, twoOf } from './shards.ts';
 
@@ -17,15 +17,7 @@ export const shardFails = scenario({
   needs: [needsTwoShards],
   nemeses: ['pause', 'crash'],
   duration: (promises) => 2 * failsFor(promises) + seconds(3),
-  checkers: ({ othersServeWithin }) => [
-    limit({
-      promise: 'othersServeWithin',
-      atMost: othersServeWithin,
-      unit: 'time',
-      anomaly: 'spread-failure',
-      measure: (history) => waitsOf(ofHealthyShards(history), 'while another shard was down'),
-    }),
-  ],
+  shows: ['othersServeWithin'],
   async steps(shards, owners) {
     const { promises, clientNodes, random, every } = shards;
     const [one, other] = twoOf(shards, owners);
@@ -54,5 +46,35 @@ export const shardFails = scenario({
         ({ action, key = '', calledAt }) => action === 'write' && calledAt > since && others.includes(key),
       );
     return `${target} hung${crashes ? ' and later crashed' : ''}, while ${node} got requests for it and ${counted(writes.length, 'write')} for other shards`;
+  },
+});
+
+/** Nothing says how soon a store suspects a shard, so this is longer than most failure detectors in a test take. */
+const cutFor = (promises: Promises): Nanos => Math.max(seconds(8), failsFor(promises)) + promises.maxStaleness;
+
+export const ownerCutOff = scenario({
+  name: 'owner-cut-off',
+  about:
+    'A shard is cut off for at least 8 s, so that another may take over its keys. They are read and written through every client node, on both sides.',
+  needs: [needsTwoShards, survivesKill],
+  nemeses: ['partition'],
+  duration: (promises) => cutFor(promises) + seconds(2),
+  async steps(shards, owners) {
+    const { promises, clientNodes, random, now, soFar } = shards;
+    const [owner] = twoOf(shards, owners);
+    const own = keysOn(owners, owner);
+    const needsRouter = clientNodes.length > 1 && !clientNodes.includes(owner);
+    const side = needsRouter ? [owner, shards.router()] : [owner];
+    const cut = await shards.inject('partition', { side });
+    const stops = clientNodes.map((node) => shards.load(milliseconds(100), () => random.pick(own), [node]));
+    await shards.sleep(cutFor(promises));
+    await Promise.all(stops.map((stop) => stop()));
+    const writes = calledIn(soFar().operations, { from: cut.since, to: now() }).filter(
+      ({ action }) => action === 'write',
+    );
+    await cut.heal();
+    // The keys may now move back.
+    await shards.sleep(seconds(2));
+    return `${side.join(' with ')} was cut off while its keys got ${counted(writes.length, 'write')}, of which ${writes.filter(isOk).length} were acknowledged`;
   },
 });

@@ -2,7 +2,7 @@
 import { atLeastProbability } from '../../../checkers/lib/binomial.ts';
 import { formatCount, percent } from '../../../harness/core/measure/format.ts';
 import { milliseconds } from '../../../harness/core/model/define.ts';
-import type { Operation } from '../../../harness/core/model/types.ts';
+import type { Fault, History, Operation } from '../../../harness/core/model/types.ts';
 import {
   abstained,
   type Checker,
@@ -15,26 +15,36 @@ import { groupsOf } from '../../../harness/core/util/groups.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
 import { needsPromise } from '../parts/definition.ts';
 import { successesOf } from '../parts/history.ts';
+import { createSeries, prefixOf, randomKey } from '../parts/rows/key-names.ts';
 import { counted } from '../parts/rows/rows.ts';
+import { calledIn, faultsAndHooksOf } from '../parts/rows/timeline.ts';
+import { ownersIn } from './data.ts';
 import type { Promises } from './options.ts';
 import { needsTwoShards, scenario } from './shards.ts';
 
 const falseAlarmRate = 1e-4;
+const minSample = 200;
 
 /** Puts a share that is a quarter above the limit seven standard deviations away: about four for the alarm, and three to reach it. */
-export const sampleSize = (share: number): number => Math.max(200, Math.ceil(((7 / 0.25) ** 2 * (1 - share)) / share));
+export const sampleSize = (share: number): number =>
+  Math.max(minSample, Math.ceil(((7 / 0.25) ** 2 * (1 - share)) / share));
 
 const largestShare = ({ maxImbalance = 1, shards }: Promises): number => maxImbalance / shards;
 
 export const manyKeys = scenario({
   name: 'many-keys',
-  about: 'The owners of many random keys are counted.',
+  about: 'The owners of many random keys are counted, and those of keys that share a prefix and count up.',
   needs: [needsPromise('maxImbalance'), needsTwoShards],
   nemeses: [],
   duration: (promises) => sampleSize(largestShare(promises)) * milliseconds(3),
-  checkers: (promises) => [balance(promises)],
-  async steps({ promises, ownersOf, newKey }, written) {
-    const owners = await ownersOf(Array.from({ length: sampleSize(largestShare(promises)) }, newKey));
+  shows: ['maxImbalance', 'spreadsSimilarKeys'],
+  async steps({ promises, ownersOf, random, isVaried }, written) {
+    const length = sampleSize(largestShare(promises));
+    const keys = Array.from({ length }, () => randomKey(random));
+    const similar = isVaried
+      ? Array.from({ length: promises.spreadsSimilarKeys ? length : minSample }, createSeries(random))
+      : [];
+    const owners = await ownersOf([...keys, ...similar]);
     const { size } = new Set(owners.values());
     if (size > promises.shards)
       throw mistake(`\`shards\` is ${promises.shards}, but \`owner\` returned ${size} nodes.`, 'Correct one of them.');
@@ -42,31 +52,71 @@ export const manyKeys = scenario({
   },
 });
 
+/** The answers of `owner` before any move or fault, one for each key, grouped by the prefix of the key. */
+function placementOf(history: History): readonly [Operation, ...Operation[]][] {
+  const to = faultsAndHooksOf(history)[0]?.from ?? Number.POSITIVE_INFINITY;
+  const answers = calledIn(successesOf(history, 'owner'), { from: 0, to });
+  return groupsOf([...new Map(answers.map((one) => [one.key, one])).values()], ({ key = '' }) => prefixOf(key));
+}
+
+/** Keys with the same prefix may have the same owner, so only one of them counts. */
 export const balance = (promises: Promises): Checker => ({
   name: 'maxImbalance',
   check(history) {
-    const { shards, maxImbalance } = promises;
-    const sample = [...new Map(successesOf(history, 'owner').map((one) => [one.key, one])).values()];
-    const [most] = groupsOf(sample, ({ completion }) => String(completion.output)).toSorted(
-      (a, b) => b.length - a.length,
+    const estimate = imbalanceOf(
+      placementOf(history).map(([first]) => first),
+      promises,
+      'keys',
     );
-    if (most === undefined) return abstained('maxImbalance', 'nothing to measure');
-    const ratio = ((shards * most.length) / sample.length).toFixed(2);
-    const seen = `${most[0].completion.output} owns ${formatCount(most.length)} of ${counted(sample.length, 'key')}, ${ratio} times an even share`;
-    // Any of the shards could have been the largest.
-    const chance = shards * atLeastProbability(most.length, sample.length, largestShare(promises));
-    return verdictOf('maxImbalance', 'Unbalanced', { seen, promised: `${maxImbalance}`, chance, examples: most });
+    return estimate
+      ? verdictOf('maxImbalance', 'Unbalanced', estimate)
+      : abstained('maxImbalance', 'nothing to measure');
   },
 });
+
+export const balanceOfSimilarKeys = (promises: Promises): Checker => ({
+  name: 'spreadsSimilarKeys',
+  check(history) {
+    const name = 'spreadsSimilarKeys';
+    const series = placementOf(history).find(({ length }) => length >= minSample) ?? [];
+    const estimate = imbalanceOf(series, promises, 'keys that count up');
+    if (estimate === undefined) return abstained(name, 'nothing to measure');
+    if (promises.spreadsSimilarKeys) return verdictOf(name, 'Unbalanced', estimate);
+    return measured(valid(name, `${estimate.seen} (\`${name}\`: not promised).`));
+  },
+});
+
+function imbalanceOf(sample: readonly Operation[], promises: Promises, what: string): Estimate | undefined {
+  const { shards, maxImbalance } = promises;
+  const byOwner = groupsOf(sample, ({ completion }) => String(completion.output));
+  const [most] = byOwner.toSorted((a, b) => b.length - a.length);
+  if (most === undefined || maxImbalance === undefined) return undefined;
+  const ratio = ((shards * most.length) / sample.length).toFixed(2);
+  const seen = `${most[0].completion.output} owns ${formatCount(most.length)} of ${formatCount(sample.length)} ${what}, ${ratio} times an even share`;
+  // Any of the shards could have been the largest.
+  const chance = shards * atLeastProbability(most.length, sample.length, largestShare(promises));
+  return { seen, promised: `${maxImbalance}`, chance, examples: most };
+}
+
+/** The first answers of `owner` after the first `join`, one for each prefix. A shard that fails may lose keys to others too. */
+function ownersAfterJoin(history: History): (Operation & { readonly hasMoved: boolean })[] {
+  const changes = faultsAndHooksOf(history).filter(({ nemesis }) => nemesis !== 'slow');
+  const isJoin = ({ options }: Fault): boolean => options.action === 'join';
+  const join = changes.find(isJoin);
+  if (join === undefined) return [];
+  const to = changes.find((other) => !isJoin(other) && other.until > join.from)?.from ?? Number.POSITIVE_INFINITY;
+  const ownerAt = ownersIn(history);
+  const answers = calledIn(successesOf(history, 'owner'), { from: join.until, to });
+  return groupsOf(answers, ({ key = '' }) => prefixOf(key)).flatMap(([after]) => {
+    const before = ownerAt(after.key ?? '', join.from);
+    return before === undefined ? [] : { ...after, hasMoved: after.completion.output !== before };
+  });
+}
 
 export const movement = ({ maxMoved }: Promises): Checker => ({
   name: 'maxMoved',
   check(history) {
-    const join = history.faults.find(({ options }) => options.action === 'join');
-    const pairs = groupsOf(successesOf(history, 'owner'), ({ key = '' }) => key).flatMap(([before, ...later]) => {
-      const after = join && before.calledAt <= join.from && later.find(({ calledAt }) => calledAt > join.from);
-      return after ? [{ ...after, hasMoved: after.completion.output !== before.completion.output }] : [];
-    });
+    const pairs = ownersAfterJoin(history);
     if (pairs.length === 0) return abstained('maxMoved', 'nothing to measure');
     const examples = pairs.filter(({ hasMoved }) => hasMoved);
     const seen = `\`join\` moved ${percent(examples.length / pairs.length)} of ${counted(pairs.length, 'key')}`;

@@ -2,15 +2,14 @@
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { InjectedFault, StepControls } from '../../../harness/core/model/steps.ts';
 import type { Json, Nanos, NodeId } from '../../../harness/core/model/types.ts';
-import type { Checker } from '../../../harness/core/model/verdict.ts';
 import type { Given, Need, ScenarioDefinition } from '../parts/definition.ts';
+import { survivedCrashes } from '../parts/generated/faults.ts';
 import { isOk } from '../parts/history.ts';
 import { worstCrash } from '../parts/promises.ts';
 import { counted, inBatches, type Rows, rowsOf, withDeletes } from '../parts/rows/rows.ts';
 import { retryInterval } from '../parts/rows/waits.ts';
 import { tryOut } from '../parts/try-out.ts';
 import { requireNodes } from '../parts/validation.ts';
-import { dataCheckers } from './checkers.ts';
 import type { Promises } from './options.ts';
 
 export type Owners = ReadonlyMap<string, NodeId>;
@@ -32,11 +31,11 @@ export interface Shards extends Rows, Given<Promises> {
 }
 
 interface PartitioningScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
-  /** `crash` stands for that of `Shards.crash`. */
+  /** `crash` stands for that of `Shards.crash`, and `crashes` for all that the data is promised to survive. */
   readonly nemeses: readonly string[];
   /** Without the writes before and the reads after. */
   duration(promises: Promises): Nanos;
-  checkers?(promises: Promises): readonly Checker[];
+  readonly shows?: readonly string[];
   /** @param owners of the keys that have been written */
   steps(shards: Shards, owners: Owners): Promise<string>;
 }
@@ -55,7 +54,7 @@ export function twoOf({ random, giveUp }: Shards, owners: Owners): [NodeId, Node
 export const scenario = ({
   nemeses,
   duration,
-  checkers,
+  shows = [],
   steps,
   ...names
 }: PartitioningScenario): ScenarioDefinition<Promises> => ({
@@ -63,13 +62,16 @@ export const scenario = ({
   plan(given) {
     const { promises, has } = given;
     return {
-      nemeses: nemeses.map((name) => (name === 'crash' ? worstCrash(promises.survives) : name)),
+      nemeses: nemeses.flatMap((name) => {
+        if (name === 'crash') return worstCrash(promises.survives);
+        return name === 'crashes' ? survivedCrashes(promises) : name;
+      }),
       duration: duration(promises) + promises.maxStaleness + seconds(2),
       adapt: withDeletes,
-      checkers: [...dataCheckers(promises), ...(checkers?.(promises) ?? [])],
+      shows: ['maxStaleness', ...shows],
       async steps(controls) {
         const shards = shardsOf(controls, given);
-        const keys = await shards.fill(shards.router(), 48, promises.maxStaleness);
+        const keys = await shards.fill(shards.router(), controls.vary(48, 72, 96), promises.maxStaleness);
         for (const action of ['owner', 'scan'].filter(has))
           await tryOut(controls, () => ({ action, key: action === 'owner' ? (keys[0] as string) : '', input: null }));
         const situation = await steps(shards, await shards.ownersOf(keys));

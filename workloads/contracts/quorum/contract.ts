@@ -5,9 +5,14 @@ import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
 import { contractOf } from '../parts/contract.ts';
 import { type ContractDefinition, type Given, needsOperation } from '../parts/definition.ts';
+import { generatedPattern } from '../parts/generated/pattern.ts';
+import { survivesPowerLoss } from '../parts/promises.ts';
 import { requireNeeds } from '../parts/validation.ts';
 import { cards } from './cards.ts';
+import { generated } from './generated.ts';
+import { model } from './model.ts';
 import { type Promises, promises, type QuorumOptions, storageOf } from './options.ts';
+import { recover } from './recovery.ts';
 import { divergence, insufficientReplicas, lostUpdate, sloppyQuorum } from './scenarios.ts';
 
 /**
@@ -54,11 +59,14 @@ export const definition: ContractDefinition<Promises> = {
   hooks: { repair: {} },
   timeout: () => seconds(3),
   validate,
+  model,
+  recover,
   patterns: [
     { ...cards.insufficientReplicas, symptoms: [...missed, 'unavailable'], scenarios: insufficientReplicas },
     { ...cards.sloppyQuorum, symptoms: missed, scenarios: sloppyQuorum },
     { ...cards.lostUpdate, symptoms: ['lost-write', 'not-converged'], scenarios: lostUpdate },
     { ...cards.divergence, symptoms: ['not-converged'], scenarios: divergence },
+    generatedPattern('quorum', generated),
   ],
   skeleton: {
     nodes: 3,
@@ -113,6 +121,7 @@ function validate(given: Given<Promises>): void {
     add: [needsOperation('members')],
     members: [needsOperation('add')],
     repairedWithin: seesReplicas,
+    repairsTornWrites: [survivesPowerLoss],
     repair: seesReplicas,
     availableWithin: [{ text: 'a replica more than the larger quorum', isMet: () => largest < replicas }],
   });

@@ -4,11 +4,21 @@ import type { DurationText } from '../../../harness/core/util/duration.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall, WithHooks } from '../parts/client.ts';
 import type { Given } from '../parts/definition.ts';
-import { count, duration, flag, nodeNames, oneOf, type Survives, survives } from '../parts/promises.ts';
+import {
+  count,
+  diskPromises,
+  duration,
+  flag,
+  nodeNames,
+  oneOf,
+  type Survives,
+  survives,
+  type WithDisk,
+} from '../parts/promises.ts';
 import { nodesNamed } from '../parts/validation.ts';
 
 /** The promises, operations and hooks of `quorum`. */
-export interface QuorumOptions extends WithHooks<QuorumHooks> {
+export interface QuorumOptions extends WithHooks<QuorumHooks>, WithDisk {
   /** N: the number of nodes that store each key. */
   readonly replicas: number;
   /** R: the number of nodes that must answer a read. */
@@ -48,7 +58,7 @@ interface QuorumClient {
 }
 
 interface QuorumHooks {
-  /** Runs anti-entropy on the storage node `node`, and returns when it is complete. It is called for each in turn. */
+  /** Runs anti-entropy on the storage node `node`, and returns when it is complete. It is called for each in turn, and also at random, when it may fail. */
   repair?(call: ContractCall): Promise<unknown>;
 }
 
@@ -58,6 +68,7 @@ export const promises = z.object({
   writeQuorum: count,
   consistency: oneOf('eventual', 'read-after-write', 'linearizable'),
   survives,
+  ...diskPromises,
   availableWithin: duration.optional(),
   repairedWithin: duration.optional(),
   toleratesClockSkew: flag.optional(),

@@ -6,9 +6,9 @@ import { isOk } from '../parts/history.ts';
 import { crashDuringHook } from '../parts/hooks.ts';
 import { survivesKill, worstCrash } from '../parts/promises.ts';
 import { type Promises, storageOf } from './options.ts';
-import { type Request, reads, type Store, scenario, writes } from './store.ts';
+import { type Request, type Store, scenario } from './store.ts';
 
-const largest = ({ readQuorum, writeQuorum }: Promises): number => Math.max(readQuorum, writeQuorum);
+export const largest = ({ readQuorum, writeQuorum }: Promises): number => Math.max(readQuorum, writeQuorum);
 const listOf = (nodes: readonly NodeId[]): string => `{${nodes.toSorted().join(' ')}}`;
 const crashesOf = ({ survives }: Promises): string[] => (survives === 'nothing' ? [] : [worstCrash(survives)]);
 
@@ -24,6 +24,8 @@ const bareQuorums = scenario({
     const {
       storage,
       updates,
+      reads,
+      writes,
       promises: { readQuorum, writeQuorum },
     } = store;
     /** Once a partition ends, TCP may deliver what these nodes have missed before any read arrives. */
@@ -54,11 +56,13 @@ const partialWrites = scenario({
       storage,
       attempt,
       ask,
+      reads,
+      writes,
       promises: { readQuorum, writeQuorum },
     } = store;
     const slow = await store.inject('slow', { target: 'all', meanMs: 30, jitterMs: 30 });
     const repeat = async (action: string): Promise<void> => {
-      for (let sent = 0; sent < 10; sent++) await ask({ action, key: 'k0' });
+      for (let sent = 0; sent < 10; sent++) await ask({ ...writes[0], action });
     };
     await Promise.all(['write', 'write', 'read', 'read', 'read', 'read'].map(repeat));
     await slow.heal();
@@ -78,7 +82,8 @@ const clockAhead = scenario({
   needs: [needsPromise('toleratesClockSkew')],
   nemeses: () => ['clock'],
   timeouts: 0,
-  async steps({ inject, serve, updates, random, clientNodes }) {
+  withRepairs: true,
+  async steps({ inject, serve, writes, updates, random, clientNodes }) {
     const node = random.pick(clientNodes);
     const skew = await inject('clock', { target: node, direction: 'forwards', offsetMs: 60_000 });
     await serve(writes.map((write) => ({ ...write, node })));
@@ -98,7 +103,7 @@ const allCrashed = scenario({
     const situation = await missUpdates(store);
     await crashAll(store);
     // A version counter that starts again from 0 makes these writes lose.
-    await store.serve(writes.slice(6));
+    await store.serve(store.writes.slice(store.writes.length / 2));
     return `${situation}, and read after all nodes had crashed`;
   },
 });
@@ -109,7 +114,7 @@ const tooFewNodes = scenario({
   needs: [needsSeveral],
   nemeses: () => ['partition'],
   timeouts: 3,
-  async steps({ storage, reach, attempt, updates, promises, timeout, now, sleep }) {
+  async steps({ storage, reach, attempt, updates, reads, promises, timeout, now, sleep }) {
     const sizes = [...new Set([promises.writeQuorum - 1, promises.readQuorum - 1])].filter((size) => size > 0);
     for (const size of sizes) {
       await reach(storage.slice(0, size));
@@ -132,7 +137,7 @@ const standIns = scenario({
   ],
   nemeses: () => ['partition'],
   timeouts: 4,
-  async steps({ storage, reach, attempt, promises, timeout, sleep }) {
+  async steps({ storage, reach, attempt, reads, writes, promises, timeout, sleep }) {
     const [first, second] = [storage.slice(0, promises.writeQuorum), storage.slice(promises.writeQuorum)];
     await reach(first);
     // A stand-in may be chosen only after the replica is known to be gone.
@@ -151,6 +156,7 @@ const concurrentAdds = scenario({
   needs: [needsOperation('add')],
   nemeses: () => ['partition'],
   timeouts: 1,
+  withRepairs: true,
   async steps(store) {
     const { storage, clientNodes, promises } = store;
     const adds = ['s0', 's1', 's2'].map((key) => ({ action: 'add', key }));
@@ -225,7 +231,7 @@ async function onQuorum(
 
 /** A write that first reads a version is partial only if the cut comes between its two rounds, so each key is at another stage. */
 async function cutDuringWrites(
-  { inject, ask, sleep, reach, clientNodes }: Store,
+  { inject, ask, sleep, reach, clientNodes, writes }: Store,
   side: readonly NodeId[],
 ): Promise<void> {
   const node = side.find((one) => clientNodes.includes(one));

@@ -1,31 +1,20 @@
 /** What all quorum scenarios share: partitions that leave the clients a chosen set of nodes, and requests for every key. */
-import { linearizable } from '../../../checkers/consistency/linearizable.ts';
-import { formatDuration } from '../../../harness/core/measure/format.ts';
 import { hasErrorKind } from '../../../harness/core/measure/outcomes.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { InjectedFault, StepControls } from '../../../harness/core/model/steps.ts';
-import type { Invocation, Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
-import type { Checker } from '../../../harness/core/model/verdict.ts';
+import type { History, Invocation, Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import { Refusal } from '../../../harness/core/util/errors.ts';
 import type { Call, Given, ScenarioDefinition } from '../parts/definition.ts';
+import { type RandomHook, withBackgroundHooks } from '../parts/generated/background.ts';
 import { errorOf, isOk } from '../parts/history.ts';
 import { completeHook } from '../parts/hooks.ts';
 import { recoveryTime } from '../parts/restarts.ts';
-import { freshReads, writtenValues } from '../parts/rows/reads.ts';
+import { inBatches } from '../parts/rows/rows.ts';
+import { calledIn } from '../parts/rows/timeline.ts';
 import { tryOut } from '../parts/try-out.ts';
-import {
-  addedMembers,
-  availability,
-  divergencesOf,
-  isUpdate,
-  keptMembers,
-  outageNote,
-  quorumSizes,
-  repairedByHook,
-  repairRounds,
-  repairTime,
-} from './checkers.ts';
+import { divergencesOf, repairRounds, repairTime } from './convergence.ts';
 import { type Promises, storageOf } from './options.ts';
+import { availability, inPlaceNote, isUpdate } from './sides.ts';
 
 export type Store = ReturnType<typeof storeOf>;
 
@@ -35,6 +24,8 @@ interface QuorumScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
   readonly timeouts: number;
   /** It ends with the check of each replica, after a repair by the store itself or by the hook. Default: only if reads may be stale. */
   readonly repair?: 'automatic' | 'hook';
+  /** `repair` is called in the background. Most scenarios need their replicas to stay behind. */
+  readonly withRepairs?: true;
   steps(store: Store): Promise<string>;
 }
 
@@ -42,6 +33,7 @@ export const scenario = ({
   nemeses,
   timeouts,
   repair: wanted,
+  withRepairs,
   steps,
   ...rest
 }: QuorumScenario): ScenarioDefinition<Promises> => ({
@@ -55,24 +47,17 @@ export const scenario = ({
       duration: seconds(5) + timeouts * timeout + (repair === 'automatic' ? repairedWithin : 0),
       nemeses: nemeses(promises),
       adapt: withPartialWrites,
-      checkers: [
-        writtenValues,
-        addedMembers,
-        ...(consistency === 'eventual' ? [] : [freshReads, keptMembers]),
-        ...(consistency === 'linearizable' ? [registers] : []),
-        quorumSizes(given),
-
-        availability(promises),
-        ...(repair === undefined ? [] : [(repair === 'hook' ? repairedByHook : repairTime)(given)]),
-      ],
+      shows: ['availableWithin', ...(repair === 'automatic' ? ['repairedWithin'] : [])],
       async steps(controls) {
         const store = storeOf(controls, given);
         await tryAll(store);
-        await store.serve(writes);
-        const situation = await steps(store);
+        await store.serve(store.writes);
+        const situation = await withBackgroundHooks(controls, withRepairs ? repairHooks(store) : [], () =>
+          steps(store),
+        );
         await store.reach(store.storage);
-        if (repair !== undefined) await converge(store, repair);
-        await store.serve(finalReads(store, 'read'));
+        if (repair !== undefined) await converge(store, repair, readsOfUpdates(store.soFar()));
+        await store.serve(atEachNode(store, readsOfUpdates(store.soFar())));
         return situation;
       },
     };
@@ -83,9 +68,10 @@ export const scenario = ({
 export type Request = Pick<Invocation, 'action' | 'key' | 'node'>;
 
 /** Enough that some key has its replicas on each side of a partition. */
-const keys = Array.from({ length: 12 }, (_, number) => `k${number}`);
-export const writes: readonly Request[] = keys.map((key) => ({ action: 'write', key }));
-export const reads: readonly Request[] = keys.map((key) => ({ action: 'read', key }));
+const keyCount = 12;
+const maxConcurrent = 48;
+/** Keeps two updates of a key apart, for clocks that count milliseconds. */
+export const clockTolerance = milliseconds(20);
 
 /** A write that misses its quorum is not rolled back, whatever status reports that. */
 const withPartialWrites =
@@ -96,22 +82,16 @@ const withPartialWrites =
     return isPartial ? { ...completion, type: 'info' } : completion;
   };
 
-const registers: Checker = {
-  name: 'linearizable',
-  check: (history) =>
-    linearizable({ model: 'register', except: ['readCopy', 'add', 'members'] }).check({
-      ...history,
-      operations: history.operations.map((one) => (one.action === 'delete' ? { ...one, action: 'write' } : one)),
-    }),
-};
-
 function storeOf(controls: StepControls, given: Given<Promises>) {
-  const { send, inject, sleep, now, note, random, clientNodes, giveUp } = controls;
+  const { send, inject, sleep, now, note, random, clientNodes, giveUp, vary } = controls;
   const { promises, service } = given;
   const storage = random.shuffle(storageOf(given));
+  const prefix = vary('k', 'user', 'order100');
+  const keys = Array.from({ length: vary(keyCount, keyCount + 3, keyCount + 6) }, (_, number) => `${prefix}${number}`);
+  const writes = keys.map((key): Request => ({ action: 'write', key }));
+  const firstDeleted = vary(0, 1, 2);
   let side = service.nodes;
   let partition: InjectedFault | undefined;
-  let reachedAt = 0;
   let values = 0;
   let turn = 0;
 
@@ -123,20 +103,22 @@ function storeOf(controls: StepControls, given: Given<Promises>) {
     const coordinators = clientNodes.filter((node) => side.includes(node));
     return send({ node: coordinators[turn++ % coordinators.length] as NodeId, ...invocationOf(request) });
   }
-  /** Sends them all at once. The pause keeps two rounds apart for clocks that count milliseconds. */
+  /** Sends them at once, unless they would flood the store. */
   async function attempt(requests: readonly Request[]): Promise<Operation[]> {
-    await sleep(milliseconds(20));
+    await sleep(clockTolerance);
     turn++;
-    return Promise.all(requests.map(ask));
+    return controls.isVaried ? inBatches(requests, ask, maxConcurrent) : Promise.all(requests.map(ask));
   }
-  function noteOutage(failed: Operation | undefined): void {
-    if (partition === undefined) return;
-    const to = failed?.calledAt ?? reachedAt;
-    const seen =
-      failed === undefined
-        ? 'a side with enough replicas served each key at the first attempt'
-        : `\`${failed.action}\` still failed at ${failed.node} after ${formatDuration(to - reachedAt)} with enough replicas`;
-    note(outageNote, { value: to - reachedAt, from: reachedAt, to, seen, operations: failed ? [failed.index] : [] });
+  async function cutOff(nodes: readonly NodeId[]): Promise<InjectedFault> {
+    const { since, heal } = await inject('partition', { side: nodes });
+    note(inPlaceNote, nodes);
+    return {
+      since,
+      heal() {
+        note(inPlaceNote, nodes);
+        return heal();
+      },
+    };
   }
   return {
     ...controls,
@@ -146,9 +128,11 @@ function storeOf(controls: StepControls, given: Given<Promises>) {
     invocationOf,
     ask,
     attempt,
+    writes,
+    reads: keys.map((key): Request => ({ action: 'read', key })),
     /** Overwrites most keys, and deletes the others if it can. */
     updates: writes.map((write, position) =>
-      given.has('delete') && position % 3 === 0 ? { ...write, action: 'delete' } : write,
+      given.has('delete') && position % 3 === firstDeleted ? { ...write, action: 'delete' } : write,
     ),
     /** The fewest storage nodes that include this many replicas of every key. */
     sizeFor: (quorum: number): number => storage.length - promises.replicas + quorum,
@@ -156,9 +140,8 @@ function storeOf(controls: StepControls, given: Given<Promises>) {
     async reach(nodes: readonly NodeId[]): Promise<void> {
       const previous = partition;
       side = service.nodes.filter((node) => nodes.includes(node) || !storage.includes(node));
-      partition = nodes.length < storage.length ? await inject('partition', { side }) : undefined;
+      partition = nodes.length < storage.length ? await cutOff(side) : undefined;
       await previous?.heal();
-      reachedAt = now();
     },
     /** Repeats each request until it succeeds. */
     async serve(requests: readonly Request[]): Promise<void> {
@@ -167,9 +150,8 @@ function storeOf(controls: StepControls, given: Given<Promises>) {
       for (let left = requests; ; await sleep(milliseconds(100) + (now() - startedAt) / 4)) {
         const results = await attempt(left);
         const failed = results.find((one) => !isOk(one));
-        noteOutage(failed);
         if (failed === undefined) return;
-        if (now() - startedAt > patience || availability(promises).check(controls.soFar()).valid === 'invalid')
+        if (now() - startedAt > patience || availability(given).check(controls.soFar()).valid === 'invalid')
           giveUp(
             `\`${failed.action}\` kept failing at ${failed.node}, which could reach ${side.join(', ')} (${errorOf(failed.completion)})`,
           );
@@ -179,26 +161,34 @@ function storeOf(controls: StepControls, given: Given<Promises>) {
   };
 }
 
-/** Asks each node for each key that was updated. */
-function finalReads({ soFar, storage, clientNodes }: Store, read: 'read' | 'readCopy'): Request[] {
-  const actions = new Map(
-    soFar()
-      .operations.filter(isUpdate)
-      .map(({ key = '', action }) => [key, action === 'add' ? 'members' : read]),
-  );
-  return [...actions].flatMap(([key, action]) =>
-    (action === 'readCopy' ? storage : clientNodes).map((node) => ({ action, key, node })),
-  );
+/** One read of each key that was updated since then. */
+export function readsOfUpdates({ operations }: History, from: Nanos = 0): Request[] {
+  const updates = calledIn(operations, { from, to: Number.POSITIVE_INFINITY }).filter(isUpdate);
+  const actions = new Map(updates.map(({ key = '', action }) => [key, action === 'add' ? 'members' : 'read']));
+  return [...actions].map(([key, action]) => ({ action, key }));
 }
 
-async function converge(store: Store, repair: 'automatic' | 'hook'): Promise<void> {
+const atEachNode = ({ storage, clientNodes }: Store, requests: readonly Request[]): Request[] =>
+  requests.flatMap((request) =>
+    (request.action === 'readCopy' ? storage : clientNodes).map((node) => ({ ...request, node })),
+  );
+
+export function repairHooks({ has, hook, random, storage }: Store): RandomHook[] {
+  return has('repair') ? [() => hook({ action: 'repair', input: null, node: random.pick(storage) })] : [];
+}
+
+/** Reads the keys at every replica until they agree, or gives up. */
+export async function converge(store: Store, repair: 'automatic' | 'hook', reads: readonly Request[]): Promise<void> {
   const { storage, promises, now, soFar, sleep, giveUp } = store;
   const startedAt = now();
   const patience: Nanos = (promises.repairedWithin ?? 0) + recoveryTime(store.service);
+  const ofCopies = reads.map((read) =>
+    read.action === 'read' && store.has('readCopy') ? { ...read, action: 'readCopy' } : read,
+  );
   for (let round = 1; ; round++) {
     if (repair === 'hook') for (const node of storage) await completeHook(store, 'repair', node);
     const first = soFar().operations.length;
-    await store.serve(finalReads(store, store.has('readCopy') ? 'readCopy' : 'read'));
+    await store.serve(atEachNode(store, ofCopies));
     if (divergencesOf(soFar(), store).every(({ read }) => read.index < first)) return;
     const isOver =
       repair === 'hook'

@@ -4,6 +4,7 @@ import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
 import { contractOf } from '../parts/contract.ts';
 import { type ContractDefinition, type Given, needsOperation } from '../parts/definition.ts';
+import { generatedPattern } from '../parts/generated/pattern.ts';
 import { flag } from '../parts/promises.ts';
 import { rowOperations } from '../parts/rows/rows.ts';
 import { requireNeeds, requireNodes } from '../parts/validation.ts';
@@ -16,14 +17,16 @@ import {
   primaryRestarts,
   switchover,
 } from './failovers.ts';
-import { type Promises, promises, type ReplicationOptions } from './options.ts';
-import { membersOf } from './replica-set.ts';
+import { generated } from './generated.ts';
+import { model } from './model.ts';
+import { membersOf, type Promises, promises, type ReplicationOptions } from './options.ts';
+import { recover } from './recovery.ts';
 import { needsCopies, replicaCutOff, replicaRestarts } from './replicas.ts';
 
 /**
  * A key-value store with one primary and its replicas, synchronous or not, with automatic or manual failover. Partitions do not
  * affect helpers, so list whatever decides on a failover in `nodes`. A hook that throws is called again, up to five times in all.
- * A former primary comes back only with `rejoins` or `rejoin`.
+ * A former primary comes back only with `rejoins` or `rejoin`. `repairsTornWrites` is tested on replicas.
  *
  * Always checked: every replica ends with the primary's data, a read returns only what was written, and a write is lost only with
  * its primary and before every replica has it. Not checked: session guarantees, and a write that is applied twice.
@@ -54,6 +57,8 @@ export const definition: ContractDefinition<Promises> = {
   hooks: { promote: {}, rejoin: {}, switchover: {} },
   timeout: () => seconds(2),
   validate,
+  model,
+  recover,
   patterns: [
     { ...cards.lagSpike, symptoms: ['stale-read', 'not-converged'], scenarios: [replicaCutOff] },
     { ...cards.splitBrain, symptoms: ['two-primaries', 'split-brain', 'lost-write'], scenarios: [primaryIsolated] },
@@ -63,6 +68,7 @@ export const definition: ContractDefinition<Promises> = {
       symptoms: ['lost-write'],
       scenarios: [primaryDies, lastCandidateBehind, primaryRestarts, switchover],
     },
+    generatedPattern('replication', generated),
   ],
   skeleton: {
     nodes: 3,

@@ -2,13 +2,11 @@
 import { formatDuration } from '../../../harness/core/measure/format.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { InjectedFault } from '../../../harness/core/model/steps.ts';
-import type { History, Nanos, NodeId } from '../../../harness/core/model/types.ts';
+import type { Nanos, NodeId } from '../../../harness/core/model/types.ts';
 import { type Need, needsHook, needsPromise, type ScenarioDefinition } from '../parts/definition.ts';
-import { limit, type Measurement, noiseOf, notesOf } from '../parts/limits.ts';
 import { counted } from '../parts/rows/rows.ts';
-import { onePrimary } from './checkers.ts';
-import type { Promises } from './options.ts';
-import { membersOf, type ReplicaSet, type Roles, scenario } from './replica-set.ts';
+import { membersOf, type Promises } from './options.ts';
+import { type ReplicaSet, type Roles, scenario } from './replica-set.ts';
 
 export const needsFailover: Need<Promises> = {
   text: 'the promise `failoverWithin` or the hook `promote`',
@@ -26,7 +24,7 @@ export const primaryIsolated = scenario({
   needs: [needsFailover],
   nemeses: ['partition'],
   duration: (promises) => Math.max(isolatedFor(promises), promises.failoverWithin ?? 0) + seconds(4),
-  checkers: (promises, members) => [onePrimary(promises, members)],
+  shows: ['fenced'],
   async steps(set, roles) {
     const { primary, replicas } = roles;
     const { promises, gateways } = set;
@@ -34,7 +32,7 @@ export const primaryIsolated = scenario({
     const ownGateway = set.reserveGateway(primary);
     const side = ownGateway === undefined ? [primary] : [primary, ownGateway];
     const stopOld = set.keepWriting(primary, milliseconds(150));
-    await set.sleep(milliseconds(300));
+    await set.sleep(milliseconds(set.vary(300, 600, 1000)));
     const others = set.cluster.nodes.filter((node) => node !== primary && !gateways.includes(node));
     const links = gateways.length === 1 ? others.map((node) => ({ between: [primary, node] })) : [{ side }];
     const cuts = await Promise.all(links.map((link) => set.inject('partition', link)));
@@ -66,16 +64,7 @@ const deathOfPrimary = (behind: 'first' | 'last', names: Omit<ScenarioDefinition
     ...names,
     nemeses: ['partition', 'kill'],
     duration: ({ failoverWithin = 0 }) => failoverWithin + seconds(5),
-    checkers: (promises, members) => [
-      onePrimary(promises, members),
-      limit({
-        promise: 'failoverWithin',
-        atMost: promises.failoverWithin,
-        unit: 'time',
-        anomaly: 'slow-failover',
-        measure: outagesOf,
-      }),
-    ],
+    shows: ['fenced', 'failoverWithin'],
     async steps(set, roles) {
       const { primary, replicas } = roles;
       const since = set.now();
@@ -83,12 +72,11 @@ const deathOfPrimary = (behind: 'first' | 'last', names: Omit<ScenarioDefinition
       const cutFrom = (node: NodeId) => set.inject('partition', { between: [primary, node] });
       await set.until(set.patience, `${primary} acknowledged no write`, () => set.acknowledged(since) > 0);
       const cuts = [await cutFrom(replicas[0])];
-      await set.sleep(milliseconds(500));
+      await set.sleep(milliseconds(set.vary(500, 350, 700)));
       cuts.push(...(await Promise.all(replicas.slice(1).map(cutFrom))));
       await set.sleep(milliseconds(200));
       const killed = await set.inject('kill', { target: primary });
       void stopOld();
-      set.note(killedNote, killed.since);
       await promote(set, behind === 'first' ? replicas : replicas.toReversed());
       const successor = await set.primary(replicas);
       const stopNew = set.keepWriting(successor);
@@ -123,7 +111,8 @@ export const primaryRestarts = scenario({
     const { primary } = roles;
     const since = set.now();
     const stop = set.keepWriting(primary);
-    await set.until(set.patience, `${primary} acknowledged too few writes`, () => set.acknowledged(since) >= 10);
+    const writes = set.vary(10, 20, 40);
+    await set.until(set.patience, `${primary} acknowledged too few writes`, () => set.acknowledged(since) >= writes);
     const killed = await set.inject('kill', { target: primary });
     await Promise.all([stop(), killed.heal()]);
     const next = await writeAtPrimary(set);
@@ -142,7 +131,7 @@ export const switchover = scenario({
   async steps(set, { primary, replicas: [replica] }) {
     const stop = set.keepWriting(primary);
     const cut = await set.inject('partition', { between: [primary, replica] });
-    await set.sleep(milliseconds(300));
+    await set.sleep(milliseconds(set.vary(300, 150)));
     await Promise.all([
       set.repeatHook({ action: 'switchover', node: primary, input: replica }),
       set.sleep(seconds(1)).then(cut.heal),
@@ -154,7 +143,7 @@ export const switchover = scenario({
   },
 });
 
-async function promote({ has, repeatHook }: ReplicaSet, candidates: readonly NodeId[]): Promise<void> {
+export async function promote({ has, repeatHook }: ReplicaSet, candidates: readonly NodeId[]): Promise<void> {
   if (has('promote')) await repeatHook({ action: 'promote', node: candidates[0] as NodeId, input: candidates });
 }
 
@@ -163,7 +152,7 @@ async function untilWritable(set: ReplicaSet, successor: NodeId, since: Nanos): 
   await set.within(set.patience, () => set.acknowledged(since, successor) >= 3);
 }
 
-const writeAtPrimary = (set: ReplicaSet): Promise<NodeId> =>
+export const writeAtPrimary = (set: ReplicaSet): Promise<NodeId> =>
   set.until(set.patience, 'no primary acknowledged a write', async () => {
     const primary = await set.primary();
     return (await set.change(set.entryOf(primary))).completion.type === 'ok' && primary;
@@ -182,26 +171,4 @@ async function bringBack(
   if (has('rejoin')) await set.repeatHook({ action: 'rejoin', node: primary, input: successor });
   else for (let count = 0; count < 3; count++) await set.change(set.entryOf(primary), set.newKey());
   return set.compare();
-}
-
-const killedNote = 'primary-killed';
-
-/** Ends with the last request that proves the outage: a refused write, or a successor that did not lead yet. */
-function outagesOf(history: History): Measurement[] {
-  return notesOf<Nanos>(history, killedNote).map((from) => {
-    const later = history.operations.filter(({ calledAt }) => calledAt > from);
-    const success = later.find(({ action, completion }) => action === 'write' && completion.type === 'ok');
-    const successor = later.find(({ action, completion }) => action === 'isPrimary' && completion.output === true);
-    const refusal = later.findLast(({ action, completion, node, index }) => {
-      if (index > (success?.index ?? index)) return false;
-      if (action === 'write') return completion.type !== 'ok';
-      return completion.output === false && node === (successor?.node ?? node);
-    });
-    const promoted = history.faults.findLast(({ options }) => options.action === 'promote')?.until ?? from;
-    const to = Math.max(refusal?.calledAt ?? from, promoted);
-    const seen = `the failover took at least ${formatDuration(to - from)} after the primary was killed`;
-    // A hook that is slow or throws is no finding against the service.
-    const noise = noiseOf(history, { from, to }) + promoted - from;
-    return { from, to, value: to - from, seen, noise, operations: refusal ? [refusal.index] : [] };
-  });
 }

@@ -4,10 +4,11 @@ import type { NodeId } from '../../../harness/core/model/types.ts';
 import type { DurationText } from '../../../harness/core/util/duration.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall, WithHooks } from '../parts/client.ts';
-import { duration, durationOrNone, flag } from '../parts/promises.ts';
+import type { Given } from '../parts/definition.ts';
+import { diskPromises, duration, durationOrNone, flag, type WithDisk } from '../parts/promises.ts';
 
 /** The promises, operations and hooks of `replication`. */
-export interface ReplicationOptions extends WithHooks<ReplicationHooks> {
+export interface ReplicationOptions extends WithHooks<ReplicationHooks>, WithDisk {
   /** A replica has the primary's data within this time after a write, a restart or the end of a partition. */
   readonly catchUpWithin: DurationText;
   /** The acknowledged writes that may be lost with a primary, even an isolated one: `'none'`, those of a time such as `'5s'`, or `'unbounded'`. */
@@ -60,6 +61,7 @@ export const promises = z.object({
     .describe("'none', 'unbounded', or a duration with a unit, such as '2s'"),
   maxStaleness: durationOrNone.optional(),
   failoverWithin: duration.optional(),
+  ...diskPromises,
   fenced: flag.optional(),
   rejoins: flag.optional(),
   toleratesRestart: flag.optional(),
@@ -73,3 +75,9 @@ export const promises = z.object({
 });
 
 export type Promises = z.output<typeof promises>;
+
+export const membersOf = ({ promises, service }: Given<Promises>): readonly NodeId[] =>
+  promises.members ?? service.clientNodes;
+
+export const canReadCopies = (given: Given<Promises>): boolean =>
+  given.has('readCopy') || membersOf(given).every((member) => given.service.clientNodes.includes(member));

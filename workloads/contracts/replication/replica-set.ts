@@ -1,18 +1,17 @@
 /** What all replication scenarios share: finding the primary, writing to it, and comparing every copy with it. */
-import { splitBrain } from '../../../checkers/coordination/split-brain.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../harness/core/model/steps.ts';
 import type { Nanos, NodeId } from '../../../harness/core/model/types.ts';
-import type { Checker } from '../../../harness/core/model/verdict.ts';
 import type { Given, ScenarioDefinition } from '../parts/definition.ts';
 import { successesOf } from '../parts/history.ts';
 import { noiseOf, transitMargin } from '../parts/limits.ts';
-import { lastReadsOf, writtenValues } from '../parts/rows/reads.ts';
+import { lastReadsOf } from '../parts/rows/reads.ts';
 import { counted, inBatches, type Rows, rowsOf, withDeletes } from '../parts/rows/rows.ts';
 import { retryInterval } from '../parts/rows/waits.ts';
 import { tryOut } from '../parts/try-out.ts';
-import { backoffOf, catchUp, lostWrites, othersServe } from './checkers.ts';
-import type { Promises } from './options.ts';
+import { backoffOf } from './catch-up.ts';
+import { lossesOf } from './losses.ts';
+import { canReadCopies, membersOf, type Promises } from './options.ts';
 
 export interface ReplicaSet extends Rows, Given<Promises> {
   readonly members: readonly NodeId[];
@@ -42,46 +41,43 @@ export interface Roles {
 
 interface ReplicationScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
   readonly nemeses: readonly string[];
+  /** Those that only some promises cover. */
+  moreNemeses?(promises: Promises): readonly string[];
   /** Without the comparisons before and after. */
   duration(promises: Promises): Nanos;
-  checkers?(promises: Promises, members: readonly NodeId[]): readonly Checker[];
+  readonly shows?: readonly string[];
+  /** Its faults also hit gateways and other nodes, so another shard need not serve. */
+  readonly hitsAllNodes?: true;
   steps(set: ReplicaSet, roles: Roles): Promise<string>;
 }
 
-export const membersOf = ({ promises, service }: Given<Promises>): readonly NodeId[] =>
-  promises.members ?? service.clientNodes;
-
-export const canReadCopies = (given: Given<Promises>): boolean =>
-  given.has('readCopy') || membersOf(given).every((member) => given.service.clientNodes.includes(member));
-
 export const scenario = ({
   nemeses,
+  moreNemeses,
   duration,
-  checkers,
+  shows = [],
+  hitsAllNodes,
   steps,
   ...names
 }: ReplicationScenario): ScenarioDefinition<Promises> => ({
   ...names,
   plan(given) {
-    const { promises, service, has } = given;
+    const { promises, has } = given;
     const members = membersOf(given);
     return {
-      nemeses,
+      nemeses: [...nemeses, ...(moreNemeses?.(promises) ?? [])],
       duration: duration(promises) + promises.catchUpWithin + seconds(1),
       adapt: (call) =>
         withDeletes((one) => call(one.action === 'readCopy' && !has('readCopy') ? { ...one, action: 'read' } : one)),
-      checkers: [
-        writtenValues,
-        ...(checkers?.(promises, members) ?? []),
-        lostWrites(promises, members),
-        catchUp(promises),
-        ...(has('writeElsewhere') ? [othersServe(promises)] : []),
-        ...(service.hasLeads ? [splitBrain({ signs: 2 })] : []),
-      ],
+      shows: [...shows, 'maxLoss', 'catchUpWithin', 'othersServeWithin'],
       async steps(controls) {
         const set = replicaSetOf(controls, given);
         for (const node of members) await tryOut(controls, () => ({ action: 'isPrimary', input: null, node }));
-        const [key = ''] = await set.fill(set.entryOf(await set.primary()), 12, promises.catchUpWithin);
+        const [key = ''] = await set.fill(
+          set.entryOf(await set.primary()),
+          controls.vary(12, 24, 48),
+          promises.catchUpWithin,
+        );
         if (canReadCopies(given)) {
           // The first full copy may take longer than catching up does.
           for (const node of members) {
@@ -97,7 +93,7 @@ export const scenario = ({
         const primary = await set.primary();
         const replicas = set.random.shuffle(members.filter((member) => member !== primary));
         const run = () => steps(set, { primary, replicas: replicas as [NodeId, ...NodeId[]] });
-        return has('writeElsewhere') ? whileWritingElsewhere(set, run) : run();
+        return has('writeElsewhere') && !hitsAllNodes ? whileWritingElsewhere(set, run) : run();
       },
     };
   },
@@ -122,7 +118,7 @@ async function whileWritingElsewhere(set: ReplicaSet, run: () => Promise<string>
   return `${proof}; another shard acknowledged ${length} of ${counted(sent, 'write')}`;
 }
 
-function replicaSetOf(controls: StepControls, given: Given<Promises>): ReplicaSet {
+export function replicaSetOf(controls: StepControls, given: Given<Promises>): ReplicaSet {
   const { clientNodes, random, send, sleep, soFar, within, giveUp } = controls;
   const { catchUpWithin, failoverWithin = 0 } = given.promises;
   const members = membersOf(given);
@@ -161,17 +157,20 @@ function replicaSetOf(controls: StepControls, given: Given<Promises>): ReplicaSe
       successesOf(soFar(), 'write').filter(
         ({ calledAt, node }) => calledAt >= since && (member === undefined || entriesOf(member).includes(node)),
       ).length,
-    compare: (among = members) => compare(set, among),
+    compare: (among = members) => compare(set, among, set.keys()),
   };
   return set;
 }
 
-async function compare(set: ReplicaSet, among: readonly NodeId[]): Promise<string> {
+/** See `ReplicaSet.compare`. */
+export async function compare(set: ReplicaSet, among: readonly NodeId[], keys: readonly string[]): Promise<string> {
   const { promises, insist, now, soFar } = set;
   const copies = canReadCopies(set) ? among : [];
   const read = async (action: string, key: string, node: NodeId) =>
     (await insist(() => ({ action, key, input: null, node }))).completion.output;
-  let open = set.keys();
+  // These were waited for in an earlier comparison.
+  const lost = new Set(lossesOf(soFar(), promises, set.members).map(({ write }) => write.index));
+  let open = keys;
   for (let from: Nanos | undefined; open.length > 0; from ??= now()) {
     if (from !== undefined) await set.sleep(promises.catchUpWithin / 4);
     const primary = await set.primary(among);
@@ -180,13 +179,15 @@ async function compare(set: ReplicaSet, among: readonly NodeId[]): Promise<strin
       const values = await Promise.all(copies.map((node) => read('readCopy', key, node)));
       const expected = await read('read', key, set.entryOf(primary));
       return values.every((value) => value === expected) ? [] : [key];
-    }).then((keys) => keys.flat());
+    }).then((lists) => lists.flat());
     const history = soFar();
-    const missing = lastReadsOf(history).flatMap(({ key = '', missed }) => (missed.length > 0 ? [key] : []));
+    const missing = lastReadsOf(history).flatMap(({ key = '', missed }) =>
+      missed.some(({ index }) => !lost.has(index)) ? [key] : [],
+    );
     open = [...new Set([...differing, ...missing])];
     const allowed = promises.catchUpWithin + transitMargin + (differing.length > 0 ? backoffOf(history) : 0);
     if (from !== undefined && to - from > allowed + noiseOf(history, { from, to })) break;
   }
   const where = copies.length > 1 ? `compared on ${copies.toSorted().join(', ')}` : 'read back';
-  return `${counted(set.keys().length, 'key')} were ${where}`;
+  return `${counted(keys.length, 'key')} were ${where}`;
 }

@@ -3,10 +3,9 @@ import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import type { Need } from '../parts/definition.ts';
 import { isOk, successesOf } from '../parts/history.ts';
-import { staleReads } from '../parts/rows/reads.ts';
 import { counted } from '../parts/rows/rows.ts';
-import type { Promises } from './options.ts';
-import { canReadCopies, type ReplicaSet, scenario } from './replica-set.ts';
+import { canReadCopies, type Promises } from './options.ts';
+import { type ReplicaSet, scenario } from './replica-set.ts';
 
 export const needsCopies: Need<Promises> = { text: 'the operation `readCopy` behind a gateway', isMet: canReadCopies };
 
@@ -18,11 +17,11 @@ export const replicaCutOff = scenario({
   needs: [needsCopies],
   nemeses: ['partition'],
   duration: (promises) => cutFor(promises) + seconds(1),
-  checkers: ({ maxStaleness }) => [staleReads(maxStaleness)],
+  shows: ['maxStaleness'],
   async steps(set, { primary, replicas: [replica] }) {
     const time = cutFor(set.promises);
     const cut = await set.inject('partition', { side: [replica] });
-    const stopWriting = set.keepWriting(primary, time / 50);
+    const stopWriting = set.keepWriting(primary, time / set.vary(50, 100));
     const stopReading = keepReading(set, replica, cut.since);
     // A synchronous primary waits for the replica, at least for a while.
     await set.within(time, () => set.acknowledged(cut.since) > 0);
@@ -43,7 +42,7 @@ export const replicaRestarts = scenario({
   needs: [needsCopies],
   nemeses: ['kill'],
   duration: () => seconds(5),
-  checkers: ({ maxStaleness }) => [staleReads(maxStaleness)],
+  shows: ['maxStaleness'],
   async steps(set, { primary, replicas: [replica] }) {
     const since = set.now();
     const stopWriting = set.keepWriting(primary, milliseconds(30));
@@ -51,9 +50,9 @@ export const replicaRestarts = scenario({
     await set.until(set.patience, `${primary} acknowledged too few writes`, () => set.acknowledged(since) >= 10);
     for (const _ of ['while it follows', 'while it catches up']) {
       const killed = await set.inject('kill', { target: replica });
-      await set.sleep(milliseconds(700));
+      await set.sleep(milliseconds(set.vary(700, 300, 1200)));
       await killed.heal();
-      await set.sleep(milliseconds(200));
+      await set.sleep(milliseconds(set.vary(200, 20, 80)));
     }
     await Promise.all([stopWriting(), stopReading()]);
     // Concurrent writes to one key must reach every replica in the primary's order.

@@ -7,7 +7,7 @@ import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
 import { isOk, successesOf } from '../history.ts';
 import { limit } from '../limits.ts';
-import { countWhile } from './timeline.ts';
+import { countWhile } from '../sorted.ts';
 
 export interface Read extends Operation {
   /** The writes that were acknowledged before the read, and are certainly newer than its value. Earliest first. */

@@ -122,10 +122,11 @@ export function rowsOf(controls: StepControls, canDelete: boolean, patience: Nan
 export async function inBatches<Item, Result>(
   items: readonly Item[],
   work: (item: Item) => Promise<Result>,
+  size = 8,
 ): Promise<Result[]> {
   const results: Result[] = [];
   while (results.length < items.length)
-    results.push(...(await Promise.all(items.slice(results.length, results.length + 8).map(work))));
+    results.push(...(await Promise.all(items.slice(results.length, results.length + size).map(work))));
   return results;
 }
 
@@ -138,10 +139,6 @@ export function keysWrittenSince({ operations }: History, from: Nanos): string[]
   const recent = calledIn(operations, { from, to: Number.POSITIVE_INFINITY });
   return [...new Set(recent.filter(({ action }) => action === 'write').map(({ key = '' }) => key))];
 }
-
-/** Whether each action has succeeded. One that never did may be a mistake in the config, so a recovery cannot demand it. */
-export const hasWorked = ({ operations }: History, ...actions: readonly string[]): boolean =>
-  actions.every((action) => operations.some((one) => one.action === action && isOk(one)));
 
 /** No operation has written this value or a larger one, because values count up from 1. */
 export const unusedValue = ({ soFar }: StepControls): number => soFar().operations.length + 1;

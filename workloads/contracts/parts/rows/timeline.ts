@@ -3,18 +3,7 @@ import { type Interval, injectedFaults } from '../../../../harness/core/measure/
 import { hookFault } from '../../../../harness/core/model/steps.ts';
 import type { Fault, History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import type { Injected } from '../history.ts';
-
-/** The length of the prefix whose items pass the test, by binary search. No later item may pass it. */
-export function countWhile<Item>(items: readonly Item[], passes: (item: Item) => boolean): number {
-  let low = 0;
-  let high = items.length;
-  while (low < high) {
-    const middle = Math.floor((low + high) / 2);
-    if (passes(items[middle] as Item)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
+import { countWhile } from '../sorted.ts';
 
 /** The operations that were called in the interval, but not at its end. They must be in the order of the history. */
 export const calledIn = (operations: readonly Operation[], { from, to }: Interval): Operation[] =>

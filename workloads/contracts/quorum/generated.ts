@@ -1,0 +1,99 @@
+/** Generated histories of a quorum store. */
+import { seconds } from '../../../harness/core/model/define.ts';
+import type { InjectedFault } from '../../../harness/core/model/steps.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
+import { type FaultChoice, onEach, survivedCrashes } from '../parts/generated/faults.ts';
+import { type Generation, generate, turnsOn } from '../parts/generated/generate.ts';
+import { createKeyPicker } from '../parts/rows/key-names.ts';
+import { largest } from './scenarios.ts';
+import { clockTolerance, converge, readsOfUpdates, repairHooks, type Store, scenario } from './store.ts';
+
+/** A read returns the whole set, so sets are kept small. */
+const operationsPerSet = 30;
+
+export const generated = scenario({
+  name: 'generated',
+  about:
+    'Thousands of reads, writes and deletes meet partitions, pauses and crashes of each node and of all. `repair` is called at random.',
+  nemeses: (promises) => [
+    'partition',
+    'pause',
+    'slow',
+    ...survivedCrashes(promises),
+    ...(promises.toleratesClockSkew ? ['clock'] : []),
+  ],
+  timeouts: 0,
+  steps(store) {
+    const { promises, has, random, now, soFar } = store;
+    let verifiedAt = 0;
+    return generate(store, {
+      operate: createLoad(store),
+      rate: 80,
+      reactsWithin: promises.availableWithin ?? seconds(2),
+      faults: faultChoices(store),
+      hooks: repairHooks(store),
+      async verify() {
+        const reads = readsOfUpdates(soFar(), verifiedAt);
+        verifiedAt = now();
+        // Otherwise the next fault would never meet a replica that is behind.
+        const repairs = promises.consistency === 'eventual' || random.chance(0.5);
+        if (repairs && promises.repairedWithin !== undefined) await converge(store, 'automatic', reads);
+        else if (repairs && has('repair')) await converge(store, 'hook', reads);
+        await store.serve(reads);
+      },
+    });
+  },
+});
+
+/** Each client keeps its coordinator, so that one that hangs does not hold up all of them. */
+function createLoad({ random, ask, sleep, clientNodes, has }: Store): Generation['operate'] {
+  const nextKey = createKeyPicker(random);
+  const deleteShare = has('delete') && turnsOn(random) ? 0.2 : 0;
+  const setShare = has('add') && turnsOn(random) ? 0.2 : 0;
+  const raceShare = turnsOn(random) ? 0.1 : 0;
+  const coordinators = random.shuffle(clientNodes);
+  const updating = new Set<string>();
+  let setOperations = 0;
+  return async (client) => {
+    const node = coordinators[client % coordinators.length] as NodeId;
+    if (random.chance(setShare)) {
+      const key = `s${Math.floor(setOperations++ / operationsPerSet)}`;
+      return ask({ action: random.pick(['add', 'members']), key, node });
+    }
+    const key = nextKey();
+    if (updating.has(key) || random.chance(0.4)) return ask({ action: 'read', key, node });
+    updating.add(key);
+    const [update] = await Promise.all([
+      ask({ action: random.chance(deleteShare) ? 'delete' : 'write', key, node }),
+      random.chance(raceShare) && ask({ action: 'write', key }),
+    ]);
+    await sleep(clockTolerance);
+    updating.delete(key);
+    return update;
+  };
+}
+
+function faultChoices(store: Store): FaultChoice[] {
+  const { promises, storage, cluster, clientNodes, random, reach, tryInject, now } = store;
+  const enough = store.sizeFor(largest(promises));
+  async function leaveClients(size: number): Promise<InjectedFault> {
+    await reach(random.shuffle(storage).slice(0, size));
+    return {
+      since: now(),
+      async heal() {
+        if (size >= enough && promises.availableWithin !== undefined) await store.serve(store.reads);
+        await reach(storage);
+      },
+    };
+  }
+  const sizes = storage.map((_, position) => position).slice(1);
+  const skewClock = () =>
+    tryInject('clock', { target: random.pick(clientNodes), direction: 'forwards', offsetMs: 60_000 });
+  return [
+    ...[...sizes, ...sizes].map((size) => ({ kind: 'partition', inject: () => leaveClients(size) })),
+    ...onEach(store, survivedCrashes(promises), ['all', ...cluster.nodes]),
+    ...onEach(store, ['pause'], cluster.nodes),
+    { kind: 'slow', inject: () => tryInject('slow', { target: 'all', meanMs: 30, jitterMs: 30 }) },
+    ...(promises.toleratesClockSkew ? [{ kind: 'clock', inject: skewClock }] : []),
+  ];
+}

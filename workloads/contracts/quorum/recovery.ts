@@ -1,0 +1,29 @@
+/** After the faults, the store returns every key, and each coordinator reads and writes again. */
+import type { RecoveryControls } from '../../../harness/core/model/steps.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
+import type { Given } from '../parts/definition.ts';
+import { isOk } from '../parts/history.ts';
+import { unusedKey } from '../parts/rows/key-names.ts';
+import { inBatches, unusedValue } from '../parts/rows/rows.ts';
+import { type Promises, storageOf } from './options.ts';
+import { readsOfUpdates } from './store.ts';
+
+export async function recover(controls: RecoveryControls, given: Given<Promises>): Promise<void> {
+  const { clientNodes, soFar, mustServe } = controls;
+  const history = soFar();
+  const worked = new Set(history.operations.filter(isOk).map(({ action, node }) => `${action} ${node}`));
+  const serving = (action: string, nodes = clientNodes): NodeId[] =>
+    nodes.filter((node) => worked.has(`${action} ${node}`));
+  const reads = readsOfUpdates(history);
+  // Copies come first, because a read may repair them.
+  const requests = [
+    ...reads
+      .filter(({ action }) => action === 'read')
+      .flatMap((read) => serving('readCopy', storageOf(given)).map((node) => ({ ...read, action: 'readCopy', node }))),
+    ...reads.flatMap((read) => serving(read.action).map((node) => ({ ...read, node }))),
+  ];
+  await inBatches(requests, (request) => mustServe(() => ({ ...request, input: null })));
+  for (const node of serving('write')) {
+    await mustServe(() => ({ action: 'write', key: unusedKey(controls), input: unusedValue(controls), node }));
+  }
+}

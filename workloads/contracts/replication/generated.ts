@@ -1,0 +1,157 @@
+/** Generated histories of a primary and its replicas. Each round starts with members that agree, since no promise covers two failures at once. */
+import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { InjectedFault } from '../../../harness/core/model/steps.ts';
+import type { JsonObject, NodeId } from '../../../harness/core/model/types.ts';
+import { type FaultChoice, onEach } from '../parts/generated/faults.ts';
+import { type Generation, generate, turnsOn } from '../parts/generated/generate.ts';
+import { createKeyPicker } from '../parts/rows/key-names.ts';
+import { keysWrittenSince } from '../parts/rows/rows.ts';
+import { backoffOf } from './catch-up.ts';
+import { promote, writeAtPrimary } from './failovers.ts';
+import { canReadCopies, type Promises } from './options.ts';
+import { compare, type ReplicaSet, scenario } from './replica-set.ts';
+
+/** What the clients know. */
+interface Routing {
+  primary: NodeId;
+  /** A primary that is being replaced. An operator keeps readers away from it. */
+  former: NodeId | undefined;
+  /** Whether some clients still write to it. */
+  writesToFormer: boolean;
+}
+
+/** After each round, this many of the keys that it did not change are compared too. */
+const olderKeys = 10;
+
+const tears = ({ repairsTornWrites }: Promises): string[] => (repairsTornWrites ? ['torn-write'] : []);
+
+export const generated = scenario({
+  name: 'generated',
+  about:
+    'Thousands of writes, deletes and reads meet partitions, pauses and kills of one node at a time. The primary is replaced again and again if it can rejoin.',
+  nemeses: ['partition', 'pause', 'kill'],
+  moreNemeses: tears,
+  hitsAllNodes: true,
+  duration: () => 0,
+  steps(set, { primary }) {
+    const { promises, random, now, soFar } = set;
+    const routing: Routing = { primary, former: undefined, writesToFormer: false };
+    let verifiedAt = 0;
+    return generate(set, {
+      operate: createLoad(set, routing),
+      rate: 80,
+      reactsWithin: seconds(1),
+      faults: [...replicaChoices(set, routing), ...primaryChoices(set, routing)],
+      hooks: [],
+      async verify() {
+        const keys = new Set([
+          ...keysWrittenSince(soFar(), verifiedAt),
+          ...random.shuffle(set.keys()).slice(0, olderKeys),
+        ]);
+        verifiedAt = now();
+        if (!canReadCopies(set)) await set.sleep(promises.catchUpWithin + backoffOf(soFar()));
+        await compare(set, set.members, [...keys]);
+        // Equal copies do not show that a replica follows again, if nothing was written while it was away.
+        const since = now();
+        routing.primary = await writeAtPrimary(set);
+        routing.former = undefined;
+        await compare(set, set.members, keysWrittenSince(soFar(), since));
+      },
+    });
+  },
+});
+
+function createLoad(set: ReplicaSet, routing: Routing): Generation['operate'] {
+  const { random, members } = set;
+  const nextKey = createKeyPicker(random, set.keys());
+  const deletes = turnsOn(random);
+  const readShare = canReadCopies(set) ? 0.3 : 0;
+  return (client) => {
+    const { primary, former, writesToFormer } = routing;
+    // Each client reads from one member, so that one that hangs does not hold up all of them.
+    const node = members[client % members.length] as NodeId;
+    if (node !== former && random.chance(readShare))
+      return set.send({ action: 'readCopy', key: nextKey(), input: null, node });
+    // A later write to the same key would hide the loss of this one.
+    if (node === former && writesToFormer) return set.change(set.entryOf(former), set.newKey());
+    return set.change(set.entryOf(primary), nextKey(), deletes);
+  };
+}
+
+const replicasBeside = ({ random, members }: ReplicaSet, primary: NodeId): NodeId[] =>
+  random.shuffle(members.filter((node) => node !== primary));
+
+const aimedAt = (kind: string, node: NodeId): JsonObject =>
+  kind === 'partition' ? { side: [node] } : { target: node };
+
+/** The faults that leave the primary alone. */
+function replicaChoices(set: ReplicaSet, routing: Routing): FaultChoice[] {
+  const { promises, cluster, members, gateways, tryInject } = set;
+  const crashKinds = ['kill', ...tears(promises)];
+  const ofReplicas = ['partition', 'pause', ...crashKinds].flatMap((kind) =>
+    members.slice(1).map((_, position) => ({
+      kind,
+      restarts: crashKinds.includes(kind),
+      inject: () =>
+        tryInject(kind, aimedAt(kind, members.filter((node) => node !== routing.primary)[position] as NodeId)),
+    })),
+  );
+  // Losing what decides on failovers may cause one, after which the former primary must rejoin by itself.
+  const others = promises.rejoins ? cluster.nodes.filter((node) => !members.includes(node)) : gateways;
+  return [...ofReplicas, ...onEach(set, ['pause', 'kill'], others)];
+}
+
+function primaryChoices(set: ReplicaSet, routing: Routing): FaultChoice[] {
+  const { promises, has } = set;
+  const canRejoin = has('rejoin') || promises.rejoins === true;
+  const failsOverByItself = promises.failoverWithin !== undefined && !has('promote');
+  const choices: FaultChoice[] = [];
+  if (canRejoin) {
+    for (const kind of ['kill', 'partition'])
+      choices.push({ kind: 'failover', inject: () => failOver(set, routing, kind) });
+  }
+  if (promises.toleratesRestart && (canRejoin || !failsOverByItself))
+    choices.push({ kind: 'restart', inject: () => restart(set, routing) });
+  if (has('switchover')) choices.push({ kind: 'switchover', inject: () => switchOver(set, routing) });
+  return choices;
+}
+
+async function failOver(set: ReplicaSet, routing: Routing, kind: string): Promise<InjectedFault> {
+  const former = routing.primary;
+  const replicas = replicasBeside(set, former);
+  routing.former = former;
+  routing.writesToFormer = true;
+  const { since, heal } = await set.inject(kind, aimedAt(kind, former));
+  await promote(set, replicas);
+  routing.primary = await set.primary(replicas);
+  return {
+    since,
+    async heal() {
+      routing.writesToFormer = false;
+      await heal();
+      await rejoin(set, former, routing.primary);
+    },
+  };
+}
+
+/** The primary restarts before anybody asks for a failover. */
+async function restart(set: ReplicaSet, routing: Routing): Promise<undefined> {
+  const former = routing.primary;
+  await (await set.inject('kill', { target: former })).heal();
+  routing.primary = await writeAtPrimary(set);
+  if (routing.primary !== former) await rejoin(set, former, routing.primary);
+}
+
+/** The primary hands over to a replica that has just been paused, and so is behind. */
+async function switchOver(set: ReplicaSet, routing: Routing): Promise<undefined> {
+  const successor = set.random.pick(replicasBeside(set, routing.primary));
+  const paused = await set.inject('pause', { target: successor });
+  await set.sleep(milliseconds(100));
+  await paused.heal();
+  await set.repeatHook({ action: 'switchover', node: routing.primary, input: successor });
+  routing.primary = await set.primary([successor]);
+}
+
+async function rejoin({ has, repeatHook }: ReplicaSet, former: NodeId, primary: NodeId): Promise<void> {
+  if (has('rejoin')) await repeatHook({ action: 'rejoin', node: former, input: primary });
+}

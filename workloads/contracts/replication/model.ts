@@ -1,0 +1,43 @@
+/**
+ * One primary orders the writes, and every replica ends with its data. A write is lost only with its primary, before every replica
+ * has it, and within `maxLoss`. This history fails with `lost-write`, whatever was promised:
+ *
+ *     n1  write k 1   ok
+ *         n1, n2 and n3 each return k = 1
+ *         n1 is killed, and n2 becomes the primary
+ *     n2  read k      null, even after `catchUpWithin`
+ */
+import { splitBrain } from '../../../checkers/coordination/split-brain.ts';
+import type { Checker } from '../../../harness/core/model/verdict.ts';
+import type { Given } from '../parts/definition.ts';
+import { limit } from '../parts/limits.ts';
+import { staleReads, writtenValues } from '../parts/rows/reads.ts';
+import { waitsOf } from '../parts/rows/waits.ts';
+import { catchUp } from './catch-up.ts';
+import { lostWrites, onePrimary, possiblyLost } from './losses.ts';
+import { membersOf, type Promises } from './options.ts';
+import { failoverTime } from './primaries.ts';
+
+export function model(given: Given<Promises>): Checker[] {
+  const { promises, service } = given;
+  const members = membersOf(given);
+  return [
+    writtenValues,
+    staleReads(promises.maxStaleness, (history) => possiblyLost(history, promises)),
+    onePrimary(promises, members),
+    failoverTime(given),
+    lostWrites(promises, members),
+    catchUp(promises),
+    othersServe(promises),
+    ...(service.hasLeads ? [splitBrain({ signs: 2 })] : []),
+  ];
+}
+
+export const othersServe = ({ othersServeWithin }: Promises): Checker =>
+  limit({
+    promise: 'othersServeWithin',
+    atMost: othersServeWithin,
+    unit: 'time',
+    anomaly: 'spread-failure',
+    measure: (history) => waitsOf(history, 'in another shard', 'writeElsewhere'),
+  });
