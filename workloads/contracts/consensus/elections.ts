@@ -1,6 +1,8 @@
 /** Elections that a voter must decide rightly: against an outdated log, and for only one candidate. */
 import { milliseconds } from '../../../harness/core/model/define.ts';
+import type { InjectedFault } from '../../../harness/core/model/steps.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
+import { alongside } from '../parts/generated/background.ts';
 import { type Group, names } from './group.ts';
 import { scenario } from './scenario.ts';
 
@@ -26,11 +28,34 @@ const followerBehind = scenario({
   },
 });
 
-/** Sends a leader that is cut off more entries than the majority adds during one election. Returns their number. */
-export function strandWrites(group: Group, leader: NodeId): number {
-  const count = group.vary(150, 200, 300);
-  for (let sent = 0; sent < count; sent++) void group.write(leader);
-  return count;
+interface Stranding extends InjectedFault {
+  /** A clause that says how many writes the leader may have in its log alone. */
+  describe(): string;
+}
+
+/** Cuts the leader off, and sends it more entries than the majority adds during one election. */
+export async function strandWrites(group: Group, leader: NodeId): Promise<Stranding> {
+  const wanted = group.vary(150, 200);
+  let unacknowledged = 0;
+  let refused = 0;
+  async function write(): Promise<void> {
+    unacknowledged++;
+    const { type } = (await group.write(leader)).completion;
+    if (type === 'ok') unacknowledged--;
+    if (type === 'fail') refused++;
+  }
+  function writeUpTo(count: number): void {
+    for (let sent = 0; sent < count && unacknowledged < wanted; sent++) void write();
+  }
+  // On containers, a leader may have stepped down by the time that the partition is confirmed.
+  const early = { pause: () => group.promises.electionTimeout / 100, perform: async () => writeUpTo(4) };
+  const cut = await alongside(group, group.isVaried ? [early] : [], () => group.cutOff([leader]));
+  writeUpTo(wanted);
+  return {
+    ...cut,
+    describe: () =>
+      `${leader} was cut off with ${unacknowledged} unacknowledged writes, of which it refused ${refused}`,
+  };
 }
 
 const deposedLeaderReturns = scenario({
@@ -42,14 +67,13 @@ const deposedLeaderReturns = scenario({
   async steps(group) {
     const { leader, followers } = await group.roles();
     const quiet = await group.inject('lull');
-    const cut = await group.cutOff([leader]);
-    const strandedWrites = strandWrites(group, leader);
+    const cut = await strandWrites(group, leader);
     const { leader: successor } = await group.roles(followers);
     const lost = await group.cutOff([successor]);
     await Promise.all([cut.heal(), quiet.heal()]);
     await group.readBack(group.except([successor]));
     await lost.heal();
-    return `${leader} got ${strandedWrites} writes while it was cut off, and then took part in the election after ${successor}`;
+    return `${cut.describe()}, and then took part in the election after ${successor}`;
   },
 });
 

@@ -11,6 +11,7 @@ import { isOk } from '../parts/history.ts';
 import { createKeyPicker } from '../parts/rows/key-names.ts';
 import { calledIn } from '../parts/rows/timeline.ts';
 import { tryOut } from '../parts/try-out.ts';
+import { strandWrites } from './elections.ts';
 import { type Group, groupOf, onePerKey, snapshotHooks } from './group.ts';
 import type { Promises } from './options.ts';
 import { isUpdate, leaderAt } from './periods.ts';
@@ -150,6 +151,7 @@ function faultChoices(group: Group, transfers: Transfers): FaultChoice[] {
     ...onEach(group, ['pause'], others),
     { kind: 'partition', inject: () => tryInject('partition', { between: [leader(), follower()] }) },
     { kind: 'partition', inject: () => tryInject('partition', { shape: 'one-way', node: leader() }) },
+    { kind: 'partition', inject: () => strandWrites(group, leader()) },
     { kind: 'slow', inject: group.slowLinks },
     ...(promises.toleratesClockJumps ? [{ kind: 'clock', inject: setClockBack }] : []),
   ];

@@ -47,14 +47,13 @@ const deposedLeaderNeedsSnapshot = scenario({
   async steps(group) {
     const { leader, followers, spare } = await group.roles();
     const quiet = await group.inject('lull');
-    const cut = await group.cutOff([leader]);
-    const strandedWrites = strandWrites(group, leader);
+    const cut = await strandWrites(group, leader);
     await snapshot(group, followers);
     const away = await group.cutOff(spare);
     await Promise.all([cut.heal(), quiet.heal()]);
     await group.readBack(group.except(spare));
     await away.heal();
-    return `${leader} got ${strandedWrites} writes while it was cut off, and returned after the others' snapshots, without ${names(spare)}`;
+    return `${cut.describe()}, and returned after the others' snapshots, without ${names(spare)}`;
   },
 });
 

@@ -10,6 +10,7 @@ import { clockTolerance, converge, readsOfUpdates, repairHooks, type Store, scen
 
 /** A read returns the whole set, so sets are kept small. */
 const operationsPerSet = 30;
+const readsAfterSwap = 40;
 
 export const generated = scenario({
   name: 'generated',
@@ -77,11 +78,18 @@ function faultChoices(store: Store): FaultChoice[] {
   const { promises, storage, cluster, clientNodes, random, reach, tryInject, now } = store;
   const enough = store.sizeFor(largest(promises));
   async function leaveClients(size: number): Promise<InjectedFault> {
-    await reach(random.shuffle(storage).slice(0, size));
+    const nodes = random.shuffle(storage);
+    await reach(nodes.slice(0, size));
+    const since = now();
     return {
-      since: now(),
+      since,
       async heal() {
         if (size >= enough && promises.availableWithin !== undefined) await store.serve(store.reads);
+        // Once all nodes are connected, hints and repairs hide which of them had the writes.
+        if (random.chance(0.5)) {
+          await reach(nodes.toReversed().slice(0, store.sizeFor(promises.readQuorum)));
+          await store.attempt(readsOfUpdates(store.soFar(), since).slice(-readsAfterSwap));
+        }
         await reach(storage);
       },
     };
