@@ -5,16 +5,18 @@ import { adapter, client } from '../../bench/contracts/adapters/consensus.ts';
 import { serve } from '../../bench/contracts/serve.ts';
 import { measuresOf } from '../../harness/core/model/verdict.ts';
 import { type Test, testsOf } from '../../harness/core/test/test.ts';
+import { messageWithHint, Refusal } from '../../harness/core/util/errors.ts';
 import { runOnce } from '../../harness/run/run.ts';
 import { combine } from '../../targets/built-ins.ts';
 import { consensus as reference } from '../../targets/mechanisms/consensus/patterns.ts';
 
-function run(name: string, options = {}, switches = {}, sink = (_line: string) => {}) {
+function run(name: string, options = {}, switches = {}, sink = (_line: string) => {}, service = {}) {
   const contract = consensus({ electionTimeout: '600ms', survives: 'power-loss', client, ...options });
   const target = serve(reference, adapter, {
     ...adapter.service(reference.reference, false),
     nodes: 3,
     implements: contract,
+    ...service,
   });
   const { scenario } = target.patterns.flatMap(testsOf).find((test) => test.name === name) as Test;
   const settings = { ...reference.reference, ...switches };
@@ -59,6 +61,26 @@ it.each([
   const pending = run('leader-dies', { client: { ...client, read } }, {}, (line) => lines.push(line));
   await expect(pending).rejects.toThrow(message);
   expect(lines.filter((line) => line.includes('"nemesis"'))).toEqual([]);
+});
+
+it('refuses a service without a leader, and names `quorum`', async () => {
+  const pending = run('leader-dies', {}, {}, undefined, { leads: () => false });
+  await expect(pending).rejects.toBeInstanceOf(Refusal);
+  expect(await pending.catch(messageWithHint)).toContain('`quorum`');
+});
+
+it('refuses `repairsTornWrites` unless the data survives a power loss', () => {
+  expect(() => run('generated', { survives: 'kill', repairsTornWrites: true })).toThrow('`repairsTornWrites`');
+});
+
+it('fails a group that takes no write after the loss of its leader', async () => {
+  let isStuck = false;
+  const write = async (call: ContractCall<number>) => !isStuck && client.write(call);
+  const sink = (line: string): void => {
+    isStuck ||= line.includes('"nemesis":"kill"');
+  };
+  const { anomalies } = await run('leader-dies', { client: { ...client, write } }, {}, sink);
+  expect(anomalies.toSorted()).toEqual(['no-recovery', 'unavailable']);
 });
 
 it('depends only on the seed', async () => {

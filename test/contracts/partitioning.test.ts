@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { partitioning } from '../../api/index.ts';
+import { type ContractCall, partitioning } from '../../api/index.ts';
 import { adapter, client, resize } from '../../bench/contracts/adapters/partitioning.ts';
 import { detect, flawsOf } from '../../bench/contracts/detect.ts';
 import { atLeastProbability } from '../../checkers/lib/binomial.ts';
@@ -88,6 +88,20 @@ it('fails a shard that takes writes after its copy', async () => {
   const flaw = flawsOf(reference).find((one) => one.flaw.name === 'serves-while-it-gives')?.flaw;
   const results = await detect(reference, { seed: 1, scenario: 'slow-move', isBuggy: true, ...(flaw && { flaw }) });
   expect(results).toMatchObject([{ outcome: 'failed', namesPattern: true }]);
+});
+
+it('fails a router that acknowledges writes for an unreachable shard, without any hook', async () => {
+  const known = new Set<string>();
+  const write = (call: ContractCall<number>) =>
+    client.write(call).then(
+      () => known.add(call.key),
+      (error) => known.has(call.key) || Promise.reject(error),
+    );
+  const contract = partitioning({ shards: 3, survives: 'kill', maxStaleness: 'none', client: { ...client, write } });
+  vi.spyOn(adapter, 'service').mockReturnValue({ implements: contract });
+  expect(await detect(reference, { seed: 1, scenario: 'owner-cut-off' })).toMatchObject([
+    { outcome: 'failed', namesPattern: true },
+  ]);
 });
 
 it('interrupts a move in two phases that has no way back', async () => {

@@ -24,7 +24,7 @@ export const resize =
     }
   };
 
-export const client: PartitioningOptions['client'] = {
+export const client: Extract<PartitioningOptions['client'], { readonly owner: unknown }> = {
   read: (call) => ask(call, 'read'),
   write: async (call) => call.input === initial || ask(call, 'write'),
   delete: (call) => ask(call, 'write'),

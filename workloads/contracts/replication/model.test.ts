@@ -1,0 +1,75 @@
+import { expect, it } from 'vitest';
+import { type Draft, fault, type historyOf, ok } from '../../../checkers/lib/history.fixture.ts';
+import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
+import { createRandom } from '../../../harness/core/util/random.ts';
+import { answerAt, givenOf, problemsOf, seeds, threeNodes, trafficOf, writeAt } from '../parts/rows/rows.fixture.ts';
+import { model } from './model.ts';
+import type { Promises } from './options.ts';
+
+const promises: Promises = { catchUpWithin: seconds(1), maxLoss: 'unbounded' };
+const check = (parts: Parameters<typeof historyOf>[0], more: Partial<Promises> = {}): string[] =>
+  problemsOf(model(givenOf({ ...promises, ...more })), parts);
+const rolesAt = (at: number, primary: string): Draft[] =>
+  threeNodes.map((node) => answerAt(at, 'isPrimary', node === primary, node));
+const copiesAt = (at: number, value: Json): Draft[] => threeNodes.map((node) => answerAt(at, 'readCopy', value, node));
+
+it('fails the history that opens the model', () => {
+  const operations = [
+    ...rolesAt(0, 'n1'),
+    writeAt(10, 1),
+    ...copiesAt(20, 1),
+    ...rolesAt(40, 'n2'),
+    answerAt(2000, 'read', null, 'n2'),
+  ];
+  expect(check({ operations, faults: [fault('kill', ['n1'], 30, 3000)] })).toEqual(['lost-write']);
+});
+
+it.each([
+  ['synchronous', 0],
+  ['asynchronous', 200],
+])('passes three %s failovers, until any of them is corrupted', (_, lag) => {
+  const more = { maxLoss: milliseconds(lag), maxStaleness: milliseconds(lag), fenced: true };
+  const successorOf = (round: number): string => threeNodes[(round + 1) % 3] as string;
+  for (const seed of seeds) {
+    const random = createRandom(seed);
+    const faults = threeNodes.map((node, round) =>
+      fault('partition', [node], 10_000 * round + 1100, 10_000 * round + 2000),
+    );
+    const operations = threeNodes.flatMap((primary, round) => {
+      const from = 10_000 * round;
+      const node = successorOf(round);
+      return [
+        ...rolesAt(from, primary),
+        ...trafficOf(random, { from, writers: [primary], readers: threeNodes, read: 'readCopy', lag, deletes: true }),
+        ...(lag > 0 ? [writeAt(from + 1150, from + 1150, primary)] : []),
+        ...[node, primary].map((claiming) => answerAt(from + 1500, 'isPrimary', true, claiming)),
+        ok('write', from + 1600, null, from + 1600, from + 1601, { key: 'other', node }),
+        ok('read', null, from + 1600, from + 2100, from + 2101, { key: 'other', node }),
+        ...copiesAt(from + 2500, from + 1000),
+        ...[2100, 6000].map((at) => answerAt(from + at, 'read', from + 1000, node)),
+      ];
+    });
+    const adding = (...others: Draft[]) => check({ faults, operations: [...operations, ...others] }, more);
+    const round = random.int(0, 2);
+    const from = 10_000 * round;
+    expect(adding(), `seed ${seed}`).toEqual([]);
+    expect(adding(writeAt(from + 1800, -1, threeNodes[round]))).toContain('two-primaries');
+    expect(adding(answerAt(from + 5900, 'readCopy', from))).toContain('not-converged');
+    expect(adding(writeAt(from + 4500, -1, successorOf(round)))).toEqual(['lost-write']);
+  }
+});
+
+it('lets no switchover lose a write, however many there are', () => {
+  const faults = [100, 10_000].map((at, call) =>
+    fault('hook', [`n${call + 1}`], at, at + 10, { options: { action: 'switchover' } }),
+  );
+  const operations = [
+    ...rolesAt(0, 'n1'),
+    ...rolesAt(200, 'n2'),
+    writeAt(9990, 1, 'n2'),
+    ...rolesAt(10_100, 'n3'),
+    answerAt(12_000, 'read', null, 'n3'),
+  ];
+  expect(check({ operations, faults })).toEqual(['lost-write']);
+});
