@@ -21,9 +21,9 @@ export interface ContractDefinition<Promises> {
    * What defines the mechanism, and what was promised, as one checker for each rule. All of them check every history of every
    * scenario, so a rule takes what it needs from the history, and abstains if that has nothing for it.
    */
-  model?(given: Given<Promises>): readonly Checker[];
+  model(given: Given<Promises>): readonly Checker[];
   /** See `Steps.recover`. */
-  recover?(controls: RecoveryControls, given: Given<Promises>): Promise<void>;
+  recover(controls: RecoveryControls, given: Given<Promises>): Promise<void>;
   /** See `Steps.mayRefuse`. Default: `unrepairedNodes`. */
   mayRefuse?(history: History, promises: Promises): readonly NodeId[];
   /** Every pattern of the mechanism. */
@@ -85,7 +85,7 @@ export interface Need<Promises> {
   isMet(given: Given<Promises>): boolean;
 }
 
-type Tuning = 'workloadOptions' | 'concurrency' | 'rate' | 'settle' | 'leastSuccess' | 'checkers' | 'acceptedCrashes';
+type Tuning = 'workloadOptions' | 'concurrency' | 'rate' | 'settle' | 'leastSuccess' | 'acceptedCrashes';
 
 /** A scenario for one set of promises. */
 export interface Plan extends Partial<Pick<Scenario, Tuning>> {

@@ -26,14 +26,13 @@ export function scenarioOf<Promises extends object>(
     steps,
     isOpenEnded,
     shows = [],
-    checkers = [],
     acceptedCrashes = [],
     ...tuning
   } = plan;
-  const model = (definition.model?.(given) ?? []).map((rule) => (shows.includes(rule.name) ? rule : unprinted(rule)));
+  const model = definition.model(given).map((rule) => (shows.includes(rule.name) ? rule : unprinted(rule)));
   const mayRefuse = (history: History): readonly NodeId[] =>
     (definition.mayRefuse ?? unrepairedNodes)(history, promises);
-  const recover = async (controls: RecoveryControls): Promise<void> => definition.recover?.(controls, given);
+  const recover = (controls: RecoveryControls): Promise<void> => definition.recover(controls, given);
   return {
     concurrency: 1,
     rate: 1,
@@ -52,7 +51,6 @@ export function scenarioOf<Promises extends object>(
       situationBeside(service, definition.mechanism),
       usableResults,
       ...model,
-      ...checkers,
       recovered(mayRefuse),
       ...own.checkers,
     ],
