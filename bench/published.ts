@@ -1,0 +1,102 @@
+/**
+ * How many published bugs of other people's software the contracts find, on containers. A bug counts as found if, on most seeds, the
+ * affected release fails with its symptom in a scenario in which the fixed one does not. Any failure of a fixed release is a false
+ * alarm, unless a script confirms it. `--proof` runs those scripts, without pitchpole. It needs npm, pip and go.
+ *
+ *   npm run bench -- published [case ...] [--seeds 1,2,3] [--scenario NAME] [--proof]
+ */
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join, parse } from 'node:path';
+import { parseArgs } from 'node:util';
+import type { SuiteResult } from '../api/index.ts';
+import { provideImages } from '../test/examples/images.ts';
+import { program } from '../test/testing/program.ts';
+import { type Case, type Release, readCases } from './published/case.ts';
+import { install } from './published/install.ts';
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    seeds: { type: 'string', default: '1,2,3' },
+    scenario: { type: 'string' },
+    proof: { type: 'boolean', default: false },
+  },
+});
+const seeds = values.seeds.split(',');
+const all = readCases();
+const unknown = positionals.find((wanted) => !all.some(({ name }) => name === wanted));
+if (unknown !== undefined) {
+  throw new Error(`There is no case \`${unknown}\`. Choose from: ${all.map(({ name }) => name).join(', ')}.`);
+}
+const cases = all.filter(({ name }) => positionals.length === 0 || positionals.includes(name));
+
+if (values.proof) {
+  for (const one of cases) prove(one);
+} else {
+  await provideImages(['node:lts-slim', 'python:3.11-slim', 'postgres:15', 'redis:7'], console.log);
+  const results = cases.map(measure);
+  const found = results.filter(({ isFound }) => isFound).length;
+  const alarms = results.filter(({ hasFalseAlarm }) => hasFalseAlarm).length;
+  console.log(`\n${found} of ${cases.length} found, ${alarms} with a false alarm.`);
+  if (alarms > 0) process.exitCode = 1;
+}
+
+function measure(one: Case): { readonly isFound: boolean; readonly hasFalseAlarm: boolean } {
+  let hits = 0;
+  let hasFalseAlarm = false;
+  for (const seed of seeds) {
+    const affected = failuresOf(one, 'affected', seed);
+    const fixed = one.FIXED.length === 0 ? [] : failuresOf(one, 'fixed', seed);
+    if (affected.some((failure) => one.SYMPTOM.test(failure) && !fixed.includes(failure))) hits++;
+    if (fixed.some((failure) => one.KNOWN?.test(failure) !== true)) hasFalseAlarm = true;
+  }
+  console.log(`${one.name}: found on ${hits} of ${seeds.length} seeds${hasFalseAlarm ? ', FALSE ALARM' : ''}`);
+  return { isFound: hits > seeds.length / 2, hasFalseAlarm };
+}
+
+/** Runs the contract, and prints each scenario that did not pass. Returns the failures as `scenario:anomaly`. */
+function failuresOf(one: Case, release: Release, seed: string): string[] {
+  const { project } = install(one, release);
+  const results = mkdtempSync(join(project, `seed-${seed}-`));
+  const selection = values.scenario === undefined ? [] : ['--scenario', values.scenario];
+  const flags = [...selection, '--seed', seed, '-j', '1', '--reporter', 'list', '--results', results];
+  const { stdout, stderr } = spawnSync(process.execPath, [program, 'run', ...flags], {
+    cwd: project,
+    encoding: 'utf8',
+  });
+  writeFileSync(`${results}.log`, stderr + stdout);
+  const file = join(results, 'result.json');
+  if (!existsSync(file)) throw new Error(`${one.name} gave no result:\n${stderr}`);
+  const { findings, milliseconds, interrupted }: SuiteResult = JSON.parse(readFileSync(file, 'utf8'));
+  if (interrupted) throw new Error('The run was interrupted.');
+
+  const scenarios = findings.flatMap(({ flaws }) => flaws);
+  const failures = scenarios
+    .filter(({ outcome }) => outcome === 'FAIL')
+    .flatMap(({ flaw, fixed }) => (fixed?.anomalies ?? ['failed']).map((anomaly) => `${flaw.name}:${anomaly}`));
+  const undecided = scenarios
+    .filter(({ outcome }) => outcome !== 'FAIL' && outcome !== 'PASS')
+    .map(({ flaw, outcome }) => `${flaw.name} ${outcome}`);
+  const passed = `${scenarios.filter(({ outcome }) => outcome === 'PASS').length} passed`;
+  const label = `${one.name} ${release}, seed ${seed}, ${Math.round(milliseconds / 1000)} s`;
+  console.log(`  ${label}: ${[...failures, ...undecided, passed].join(', ')}`);
+  return failures;
+}
+
+function prove(one: Case): void {
+  const scripts = readdirSync(one.folder).filter((file) => /^(proof|known)\./.test(file));
+  if (scripts.length === 0) console.log(`${one.name}: no script`);
+  const releases: Release[] = one.FIXED.length === 0 ? ['affected'] : ['affected', 'fixed'];
+  for (const script of scripts) {
+    const command = {
+      npm: `node ${script}`,
+      pip: `PYTHONPATH=site python3 ${script}`,
+      go: `./server ${parse(script).name}`,
+    }[one.KIND];
+    for (const release of releases) {
+      const { stdout, stderr } = spawnSync(command, { cwd: install(one, release).app, shell: true, encoding: 'utf8' });
+      console.log(`${one.name} ${release}, ${script}: ${(stdout || stderr).trim().split('\n').at(-1)}`);
+    }
+  }
+}

@@ -1,0 +1,39 @@
+/** A published bug: a folder in `cases` with a small service around the software, its config, and a `case.env`. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { parseEnv } from 'node:util';
+import { z } from 'zod';
+
+const packages = z
+  .string()
+  .default('')
+  .transform((text) => text.split(' ').filter((name) => name !== ''));
+/** Matches failures, which are written as `scenario:anomaly`. */
+const failures = z
+  .string()
+  .min(1)
+  .transform((source) => new RegExp(source));
+
+const fields = z.strictObject({
+  KIND: z.enum(['npm', 'pip', 'go']),
+  AFFECTED: packages,
+  /** Empty while the bug is open. */
+  FIXED: packages,
+  /** What both releases need too. */
+  ALSO: packages,
+  /** The anomaly of the reported bug. */
+  SYMPTOM: failures,
+  /** A true failure of the fixed release, which a script confirms without pitchpole. */
+  KNOWN: failures.optional(),
+});
+
+export type Case = z.output<typeof fields> & { readonly name: string; readonly folder: string };
+export type Release = 'affected' | 'fixed';
+
+const root = fileURLToPath(new URL('./cases/', import.meta.url));
+
+export const readCases = (): Case[] =>
+  readdirSync(root).map((name) => {
+    const folder = `${root}${name}`;
+    return { name, folder, ...fields.parse(parseEnv(readFileSync(`${folder}/case.env`, 'utf8'))) };
+  });

@@ -1,0 +1,75 @@
+// A NATS server with one stream of three replicas, served over HTTP. The arguments are this node and all nodes.
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"log"
+	"net/http"
+	"os"
+	"strconv"
+	"time"
+
+	"github.com/nats-io/nats-server/v2/server"
+	"github.com/nats-io/nats.go"
+)
+
+type record struct {
+	Offset uint64 `json:"offset"`
+	Value  string `json:"value"`
+}
+
+const pageSize = 100
+
+// Only once, so that a stream that was lost is not replaced by an empty one.
+func createStream(js nats.JetStreamContext) {
+	if _, err := os.Stat("/data/created"); err == nil {
+		return
+	}
+	for ; ; time.Sleep(200 * time.Millisecond) {
+		if _, err := js.AddStream(&nats.StreamConfig{Name: "records", Replicas: 3}); err == nil {
+			orExit(os.Create("/data/created"))
+			return
+		}
+	}
+}
+
+func main() {
+	options := &server.Options{ServerName: os.Args[1], JetStream: true, StoreDir: "/data/nats", Cluster: server.ClusterOpts{Name: "test", Port: 6222}}
+	for _, node := range os.Args[2:] {
+		options.Routes = append(options.Routes, server.RoutesFromStr("nats://"+node+":6222")...)
+	}
+	broker := orExit(server.NewServer(options))
+	broker.ConfigureLogger()
+	go broker.Start()
+	broker.ReadyForConnections(time.Minute)
+	js := orExit(orExit(nats.Connect(nats.DefaultURL)).JetStream(nats.MaxWait(time.Second)))
+	if os.Args[1] == os.Args[2] {
+		createStream(js)
+	}
+	serveJSON("POST /records", func(r *http.Request) (any, error) {
+		var sent record
+		json.NewDecoder(r.Body).Decode(&sent)
+		ack, err := js.Publish("records", []byte(sent.Value))
+		if err != nil {
+			return nil, err
+		}
+		return ack.Sequence, nil
+	})
+	serveJSON("GET /records/{from}", func(r *http.Request) (any, error) {
+		from, _ := strconv.ParseUint(r.PathValue("from"), 10, 64)
+		page := []record{}
+		for offset := max(from, 1); len(page) < pageSize; offset++ {
+			message, err := js.GetMsg("records", offset)
+			if errors.Is(err, nats.ErrMsgNotFound) {
+				break
+			}
+			if err != nil {
+				return nil, err
+			}
+			page = append(page, record{offset, string(message.Data)})
+		}
+		return page, nil
+	})
+	log.Fatal(http.ListenAndServe(":8080", nil))
+}

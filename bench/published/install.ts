@@ -1,0 +1,48 @@
+/** Installs one release of a case as a project of its own, which is kept for the next run. */
+import { execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { Case, Release } from './case.ts';
+
+const kit = fileURLToPath(new URL('./kit', import.meta.url));
+
+export interface Installed {
+  /** The service, with its packages. */
+  readonly app: string;
+  /** The folder of `pitchpole.config.ts`. */
+  readonly project: string;
+}
+
+export function install({ name, folder, KIND, AFFECTED, FIXED, ALSO }: Case, release: Release): Installed {
+  const packages = [...(release === 'fixed' ? FIXED : AFFECTED), ...ALSO];
+  const digest = createHash('sha256').update(packages.join(' ')).digest('hex').slice(0, 8);
+  const root = resolve('.pitchpole/bench/published', `${name}-${release}-${digest}`);
+  const app = join(root, 'app');
+  const project = join(root, 'cases', name);
+  mkdirSync(app, { recursive: true });
+  for (const source of [kit, folder]) cpSync(source, app, { recursive: true });
+  cpSync(kit, join(root, 'kit'), { recursive: true });
+  cpSync(folder, project, { recursive: true });
+
+  const run = (program: string, ...args: string[]): void => {
+    execFileSync(program, args, { cwd: app, stdio: 'pipe', env: { ...process.env, CGO_ENABLED: '0' } });
+  };
+  const marker = join(root, 'installed');
+  if (!existsSync(marker)) {
+    if (KIND === 'npm') {
+      writeFileSync(join(app, 'package.json'), '{}\n');
+      run('npm', 'install', '--ignore-scripts', '--no-audit', '--no-fund', '--legacy-peer-deps', ...packages);
+    } else if (KIND === 'pip') {
+      const platform = ['--python-version', '3.11', '--only-binary', ':all:'];
+      run('python3', '-m', 'pip', 'install', '--target', 'site', ...platform, ...packages);
+    } else {
+      if (!existsSync(join(app, 'go.mod'))) run('go', 'mod', 'init', 'service');
+      run('go', 'get', ...packages);
+    }
+    writeFileSync(marker, '');
+  }
+  if (KIND === 'go') run('go', 'build', '-mod=mod', '-buildvcs=false', '-o', 'server', '.');
+  return { app, project };
+}

@@ -1,0 +1,35 @@
+/** What the configs of the cases share. `install.ts` puts the service into `../app`. */
+import { type Config, defineConfig, type SystemContainer, type Target } from 'pitchpole';
+
+const app = {
+  image: 'node:lts-slim',
+  mounts: [{ from: new URL('../app', import.meta.url), to: '/app' }],
+  ports: [8080],
+};
+
+export const node = (...args: string[]): SystemContainer => ({ ...app, command: ['node', '/app/server.mjs', ...args] });
+
+export const go = (...args: string[]): SystemContainer => ({ ...app, command: ['/app/server', ...args] });
+
+export const python = (...args: string[]): SystemContainer => ({
+  ...app,
+  image: 'python:3.11-slim',
+  command: ['python3', '/app/server.py', ...args],
+  environment: { PYTHONPATH: '/app/site', PYTHONUNBUFFERED: '1' },
+});
+
+export const postgres = (): SystemContainer => ({
+  image: 'postgres:15',
+  environment: { POSTGRES_PASSWORD: 'test' },
+  ports: [5432],
+  dataFolder: '/var/lib/postgresql/data',
+  healthCheck: { command: 'pg_isready -h 127.0.0.1' },
+});
+
+export const redis = (): SystemContainer => ({
+  image: 'redis:7',
+  command: ['redis-server', '--protected-mode', 'no', '--appendonly', 'yes', '--appendfsync', 'always'],
+  ports: [6379],
+});
+
+export const only = (target: Target): Config => defineConfig({ targets: [target], builtIn: false, world: 'docker' });
