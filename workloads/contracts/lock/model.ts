@@ -36,7 +36,7 @@ const oneHolder = (promises: Promises): Checker => ({
     const anomalies = kinds.flatMap((found) => found.slice(0, maxReported));
     if (anomalies[0] !== undefined) return invalid(name, anomalies, anomalies[0].because);
     if (!holds.some(({ from, until }) => from < until)) return abstained(name, 'no grant arrived within its lease');
-    return valid(name, `${formatCount(holds.length)} grants, ${anomalies.length} wrong`);
+    return valid(name, `${formatCount(holds.length)} grants were checked`);
   },
 });
 
