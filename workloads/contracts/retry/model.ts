@@ -9,6 +9,7 @@
  *     request  → HTTP 503
  */
 import { breaches, type Case } from '../../../checkers/lib/breaches.ts';
+import { stalledDuring } from '../../../checkers/lib/stalls.ts';
 import { formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
 import type { StubExchange } from '../../../harness/core/measure/stub-traffic.ts';
 import { milliseconds } from '../../../harness/core/model/define.ts';
@@ -94,7 +95,9 @@ const keepsDeadline = ({ dependency, deadline }: Promises): Checker =>
       const usual = usualTime(calls);
       return calls.flatMap(({ index, isAlone, requests, returnedAt: to }) => {
         const from = requests[0]?.startedAt ?? to;
-        const value = to - from - usual - slackOf(history, from, to);
+        // Each attempt may meet a stall of its own, and they add up.
+        const stalled = history.header.world === 'sim' ? stalledDuring(history, { from, to }) : 0;
+        const value = to - from - usual - Math.max(stalled, slackOf(history, from, to));
         const seen = `a call took at least ${formatDuration(value)}`;
         return isAlone && value > 0 ? { from, to, value, seen, operations: [index] } : [];
       });
