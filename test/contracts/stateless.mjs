@@ -1,4 +1,4 @@
-// A lock, a batcher and a mirror, each with the bugs that BUG selects.
+// A lock, a mutex, a batcher and a mirror, each with the bugs that BUG selects.
 import { createServer } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -8,7 +8,7 @@ const post = (host, key) =>
     .then(async (response) => ({ status: response.status, body: await response.json() }))
     .catch(() => ({ status: 502, body: {} }));
 
-const leases = new Map();
+const [leases, queues] = [new Map(), new Map()];
 let [copying, queued, differences, isBroken] = [Promise.resolve(), 0, 0, false];
 
 async function compare(key, expected) {
@@ -25,6 +25,16 @@ const routes = {
     return { id: key, ttlMs: 1000 };
   },
   release: (key) => leases.delete(key),
+  async enter(key) {
+    if (!queues.has(key)) queues.set(key, { waiters: [], handovers: 0 });
+    else await new Promise((resolve) => queues.get(key).waiters.push(resolve));
+    return true;
+  },
+  leave(key) {
+    const queue = queues.get(key);
+    if (queue.waiters.length === 0) queues.delete(key);
+    else if (++queue.handovers < 3 || BUG !== 'loses-wake-up') queue.waiters.shift()();
+  },
   async submit(key) {
     if (isBroken) return true;
     if ((await post('v1', key)).status !== 200 && BUG === 'stops-flushing') isBroken = true;

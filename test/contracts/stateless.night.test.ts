@@ -13,6 +13,11 @@ const locks = lock({
   survives: 'nothing',
   client: { acquire: route('acquire'), release: route('release') },
 });
+const mutex = lock({
+  lease: 'none',
+  survives: 'nothing',
+  client: { acquire: route('enter'), release: route('leave') },
+});
 const batcher = batch({
   dependency: 'v1',
   maxWait: '100ms',
@@ -39,6 +44,7 @@ const serviceOf = (contract: Contract, BUG: string) =>
 
 test.each([
   ['never-expires', 'unavailable', 'holder-vanishes', locks],
+  ['loses-wake-up', 'unavailable', 'contention', mutex],
   ['stops-flushing', 'no-recovery', 'sink-fails', batcher],
   ['stops-copying', 'no-recovery', 'shadow-fails', mirror],
   ['waits-when-full', 'late-answer', 'shadow-hangs', mirror],

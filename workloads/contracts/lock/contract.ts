@@ -15,6 +15,7 @@ import { deadlock, starvation } from './waiting.ts';
  * Named, exclusive locks, on one node or on several. `acquire` may refuse at once or wait.
  *
  * Always checked: a lock has one holder at a time, until that holder releases it or its lease ends. A former holder cannot release it.
+ * At the end, a released lock can be taken again.
  *
  * Scenarios wait for leases to end, so use one of a few seconds. To test `survives`, it must outlast a restart. A lease that never
  * ends fails if `freedWithin` is promised, and is otherwise inconclusive. Renewal and shared locks are not checked.

@@ -2,16 +2,21 @@
 
 import { precedes } from '../../../harness/core/history/precedes.ts';
 import { hasErrorKind } from '../../../harness/core/measure/outcomes.ts';
+import { seconds } from '../../../harness/core/model/define.ts';
 import type { RecoveryControls } from '../../../harness/core/model/steps.ts';
-import type { Invocation, Nanos, Operation } from '../../../harness/core/model/types.ts';
+import type { History, Invocation, Nanos, Operation } from '../../../harness/core/model/types.ts';
+import { groupsOf } from '../../../harness/core/util/groups.ts';
 import type { Given } from '../parts/definition.ts';
-import { injected, isOk } from '../parts/history.ts';
-import { transitMargin } from '../parts/limits.ts';
-import { earliestExpiry, holderOf, holdsOf, isGrant, isRefusal, requestsByLock, rivalsIn } from './holds.ts';
+import { endOf, injected, isOk } from '../parts/history.ts';
+import { noiseOf, transitMargin } from '../parts/limits.ts';
+import { maxOf } from '../parts/sorted.ts';
+import { earliestExpiry, type Hold, holderOf, holdsOf, isGrant, isRefusal, requestsByLock, rivalsIn } from './holds.ts';
 import { leaseOf, type Promises } from './options.ts';
 
 /** Above the number of any lock in a scenario. */
 const firstNewLock = 9000;
+/** A waiter may poll, so a lock counts as idle only after this time, plus this many times the slowest handover. */
+const idle = { time: seconds(2), handovers: 5 };
 
 export async function recover(controls: RecoveryControls, { promises }: Given<Promises>): Promise<void> {
   const { soFar, now, sleep, send, mustServe } = controls;
@@ -30,6 +35,7 @@ export async function recover(controls: RecoveryControls, { promises }: Given<Pr
   function freeAt(requests: readonly Operation[]): Nanos | undefined {
     const isReleased = requests.every((request) => isRefusal(request) || released.has(request));
     if (isReleased && releaseWorks && healedAt === undefined) return 0;
+    if (promises.lease === 'none' && healedAt === undefined && wasLeftIdle(history, holds, requests)) return 0;
     // The heal sets the clocks back, which may extend a lease.
     if (promises.freedWithin === undefined || injected(history, 'clock').length > 0) return undefined;
     const takenBy = requests
@@ -55,3 +61,33 @@ export async function recover(controls: RecoveryControls, { promises }: Given<Pr
   }
   await takeAndRelease(() => `lock-${firstNewLock + owners}`);
 }
+
+/**
+ * Whether the lock had long been released when its first waiter timed out. A waiter who has left may hold a lock without a lease for
+ * good, but that cannot explain why none got it while they all still waited.
+ */
+function wasLeftIdle(history: History, holds: readonly Hold[], requests: readonly Operation[]): boolean {
+  const unanswered = requests.filter((request) => !isGrant(request) && !isRefusal(request));
+  const [first] = unanswered.toSorted((a, b) => endOf(a) - endOf(b));
+  if (first === undefined || !hasErrorKind(first.completion, 'timeout')) return false;
+  const releases = holds
+    .filter(({ grant }) => grant.key === first.key)
+    .map(({ release }) => (release !== undefined && isOk(release) ? endOf(release) : Number.POSITIVE_INFINITY));
+  const [from, to] = [maxOf([first.calledAt, ...releases]), endOf(first)];
+  const handovers = handoversIn(holds);
+  return (
+    handovers.length > 0 && to - from > idle.time + idle.handovers * maxOf(handovers) + noiseOf(history, { from, to })
+  );
+}
+
+/** The times from a release to the grant for an owner who was waiting. */
+const handoversIn = (holds: readonly Hold[]): Nanos[] =>
+  groupsOf(
+    holds.toSorted((a, b) => a.from - b.from),
+    ({ grant }) => grant.key ?? '',
+  ).flatMap((ofLock) =>
+    ofLock.flatMap(({ until }, position) => {
+      const next = ofLock[position + 1];
+      return next !== undefined && next.grant.calledAt < until && until <= next.from ? [next.from - until] : [];
+    }),
+  );
