@@ -8,7 +8,7 @@ import type { Corruption, DiskFault } from '../../harness/core/faults/cluster.ts
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { JsonObject } from '../../harness/core/model/types.ts';
 import { defined } from '../../harness/core/util/defined.ts';
-import { accessedOptions, durationOption, numberOption, patternOption, shareOption } from '../options.ts';
+import { accessedOptions, choiceOption, durationOption, numberOption, patternOption, shareOption } from '../options.ts';
 import { limitToMinority, selectionOptions, selectNodes, validateTarget } from '../select-nodes.ts';
 
 const fileOption = (options: JsonObject): Pick<Corruption, 'file'> =>
@@ -43,6 +43,7 @@ export const diskNemeses = {
    * Every sync takes longer.
    *
    * - `byMs`: Extra time per sync, in milliseconds. Default: 200.
+   * - `metadata`: `yes` also delays each rename, link, removal and truncation. The simulator then skips the fault. Default: `no`.
    * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
    * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
    * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
@@ -52,6 +53,7 @@ export const diskNemeses = {
   'disk-slow': diskFaultNemesis('disk-slow', 'makes every disk sync take longer', (options) => ({
     kind: 'disk-slow',
     by: durationOption(options, 'byMs', 200),
+    ...(choiceOption(options, 'metadata', ['no', 'yes'], 'no') === 'yes' && { metadata: true }),
   })),
   /**
    * Syncs fail with EIO.
@@ -176,6 +178,10 @@ function diskFaultNemesis<const Name extends DiskFault['kind']>(
     validate: validateTarget,
     async inject(context, options) {
       const fault = read(options);
+      if ('metadata' in fault && context.cluster.world === 'sim') {
+        context.skip('`metadata` needs containers: the simulator delays only syncs');
+        return undefined;
+      }
       const nodes = await selectNodes(context, options);
       if (nodes === undefined) return undefined;
       context.record(nodes, `${name} on ${nodes.join(' ')}`);

@@ -28,7 +28,7 @@ export type DiskFault =
   /** Writes fail with EROFS. */
   | { readonly kind: 'disk-read-only' }
   /** Each sync takes `by` nanoseconds longer. */
-  | { readonly kind: 'disk-slow'; readonly by: Nanos }
+  | { readonly kind: 'disk-slow'; readonly by: Nanos; readonly metadata?: true }
   /** Syncs fail with EIO. */
   | { readonly kind: 'disk-error'; readonly share: number }
   /** Syncs report success without making the data durable. */

@@ -120,7 +120,7 @@ const snapshotInterrupted = scenario({
 /** Otherwise a kill would fall between two steps of a snapshot only by chance. */
 async function slowDown({ cluster, inject }: Bank): Promise<InjectedFault | undefined> {
   if (!cluster.can.has('disk-slow')) return undefined;
-  return inject('disk-slow', { target: 'all', byMs: slowStepMs });
+  return inject('disk-slow', { target: 'all', byMs: slowStepMs, metadata: cluster.world === 'docker' ? 'yes' : 'no' });
 }
 
 const diskFills = scenario({

@@ -31,7 +31,7 @@ export function createDiskFaults(context: AgentContext): DiskFaults {
     const faults = faultsOf(node);
     const delay = faults.reduce((sum, disk) => sum + (faultOf(disk).delay?.(disk) ?? 0), 0);
     const overrides = faults.flatMap((disk) => faultOf(disk).overrides?.(disk) ?? []);
-    const policy = { delay, overrides };
+    const policy = { delay, overrides, metadata: faults.some((disk) => disk.kind === 'disk-slow' && disk.metadata) };
     const idle = delay === 0 && overrides.length === 0;
     const pid = await pidOf(node);
     const known = tracers.get(node);

@@ -17,6 +17,7 @@ require('readline').createInterface({ input: process.stdin }).on('line', (line) 
     if (action === 'write') fs.writeSync(files[name], 'x');
     if (action === 'sync') fs.fsyncSync(files[name]);
     if (action === 'close') fs.closeSync(files[name]);
+    if (action === 'remove') fs.unlinkSync(process.argv[1]);
     console.log('done');
   } catch (error) { console.log(error.code); }
 });`;
@@ -74,6 +75,15 @@ describe.skipIf(!canTrace)('a process whose syncs are traced', () => {
       ...['done', 'done', 'EIO', 'done', 'done', 'done'],
     ]);
     expect(await tracer.handle(working)).toMatchObject({ syncs: 1, refused: 1 });
+  });
+
+  test('waits for the removal of a file only if changes of metadata are delayed', async () => {
+    await tracer.handle({ delay: 600, overrides: [] });
+    expect(await send('remove', 'open b')).toEqual(['done', 'done']);
+    await tracer.handle({ delay: 0.2, overrides: [], metadata: true });
+    const startedAt = performance.now();
+    expect(await send('remove')).toEqual(['done']);
+    expect(performance.now() - startedAt).toBeGreaterThanOrEqual(200);
   });
 
   test('still performs synchronous writes when syncs are skipped', async () => {

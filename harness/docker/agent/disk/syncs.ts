@@ -21,6 +21,8 @@ export interface SyncPolicy {
   readonly overrides: readonly { readonly share: number; readonly answer: number }[];
   /** Do not count O_SYNC and O_DSYNC writes as syncs. */
   readonly onlySyncs?: true;
+  /** Also delay each rename, link, removal and truncation. */
+  readonly metadata?: boolean;
 }
 
 /** Totals since the tracer started. */
@@ -73,12 +75,12 @@ export async function traceSyncs(pids: readonly number[], policy: SyncPolicy): P
     pending.shift()?.({ threads, syncs, refused, empty });
   });
   tracer.stdin.on('error', () => {});
-  const handle = ({ delay, overrides, onlySyncs }: SyncPolicy): Promise<SyncCounts> =>
+  const handle = ({ delay, overrides, onlySyncs, metadata }: SyncPolicy): Promise<SyncCounts> =>
     new Promise((resolve, reject) => {
       pending.push(resolve);
       void exited.then((why) => reject(new Error(`the sync tracer exited: ${why}`)));
       const pairs = overrides.flatMap(({ share, answer }) => [share, answer]);
-      tracer.stdin.write(`${[delay, onlySyncs ? 0 : 1, ...pairs].join(' ')}\n`);
+      tracer.stdin.write(`${[delay, onlySyncs ? 0 : 1, metadata ? 1 : 0, ...pairs].join(' ')}\n`);
     });
   const first = await handle(policy);
   return {

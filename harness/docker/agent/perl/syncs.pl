@@ -9,7 +9,9 @@ my %sync = map { $_ => 1 } 74, 75, 277, 306, 162, 26;       # fsync fdatasync sy
 # write pwrite64 writev pwritev pwritev2 sendfile ftruncate fallocate splice copy_file_range: index of the fd argument
 my %write = (1 => 0, 18 => 0, 20 => 0, 296 => 0, 328 => 0, 40 => 0, 77 => 0, 285 => 0, 275 => 2, 326 => 2);
 my %close = (3 => 0, 33 => 1, 292 => 1, 436 => -1);         # close dup2 dup3 close_range
-my ($delay, $writes, $syncs, $refused, $empty, @instead, %answer, @held) = (0, 0, 0, 0, 0);
+# truncate ftruncate rename rmdir link unlink symlink unlinkat renameat linkat symlinkat renameat2
+my %metadata = map { $_ => 1 } 76, 77, 82, 84, 86, 87, 88, 263, 264, 265, 266, 316;
+my ($delay, $writes, $slow_metadata, $syncs, $refused, $empty, @instead, %answer, @held) = (0, 0, 0, 0, 0, 0);
 my (%process, %durable, %lost);
 seize_all(@ARGV);
 sub process { my ($tid) = @_;
@@ -38,6 +40,8 @@ sub enter { my ($tid, $fd, $is_write) = @_; $syncs++;       # $fd is set only fo
   if ($lost{$id} && delete $lost{$id}{process($tid) . " $fd"}) { refuse($tid, -5) }
   elsif ($way) { refuse($tid, $way->[1]); lose($tid, $fd) if $way->[1] < 0 && defined $fd && !$lost{$id} }
   elsif ($lost{$id}) { if (unseen($id)) { delete $lost{$id} } else { $empty++; answer($tid, 0) } }
+  hold($tid) }
+sub hold { my ($tid) = @_;
   return go($tid) unless $delay;
   my $due = clock_gettime(CLOCK_MONOTONIC) + $delay;
   my $at = @held; $at-- while $at && $held[$at - 1][0] > $due; splice @held, $at, 0, [$due, $tid] }
@@ -52,7 +56,8 @@ sub stopped { my ($tid, $signal, $event) = @_;
       return enter($tid, undef, 1) if $writes && (durable($tid, $fd) || $call == 328 && $with[5] & 6) }   # RWF_DSYNC RWF_SYNC
     elsif (defined($at = $close{$call})) { my $pid = process($tid);
       if ($at < 0) { delete $durable{$pid} }
-      else { my $fd = $with[$at] & 0xffffffff; delete $durable{$pid}{$fd}; delete $_->{"$pid $fd"} for values %lost } } }
+      else { my $fd = $with[$at] & 0xffffffff; delete $durable{$pid}{$fd}; delete $_->{"$pid $fd"} for values %lost } }
+    return hold($tid) if $slow_metadata && $metadata{$call} }
   ptrace($POKE, $tid, 80, delete $answer{$tid}) if $op == 2 && defined $answer{$tid};
   go($tid) }
 my $wanted = ''; vec($wanted, fileno(STDIN), 1) = 1; my ($orders, $until) = ('');
@@ -68,7 +73,7 @@ while (1) {
   next if select(my $ready = $wanted, undef, undef, 0.002) <= 0;
   next if defined $until;
   if (!sysread(STDIN, $orders, 4096, length $orders)) { ($delay, @instead) = (0); $until = $now + 0.5; next }
-  while ($orders =~ s/^(.*)\n//) { ($delay, $writes, my @pairs) = map { $_ + 0 } split / /, $1; @instead = ();
+  while ($orders =~ s/^(.*)\n//) { ($delay, $writes, $slow_metadata, my @pairs) = map { $_ + 0 } split / /, $1; @instead = ();
     push @instead, [splice @pairs, 0, 2] while @pairs;
     printf "%d %d %d %d\n", scalar keys %traced, $syncs, $refused, $empty }
 }
