@@ -76,3 +76,16 @@ it('does not pass if `detectsDamageIn` matches no file', async () => {
     expect.stringContaining('no file in the data folder matches /nowhere/'),
   ]);
 });
+
+it('fails if a hook that once worked keeps failing', async () => {
+  let calls = 0;
+  const hooks = { snapshot: async ({ post }: ContractCall) => ++calls <= 2 && post('/snapshot', {}) };
+  const contract = snapshot({ survives: 'kill', loses: '1s', client: posting('transfer', 'read'), hooks });
+  expect(await problemsIn(service('bank', 'none', contract), 'all-killed')).toEqual(['all-killed: no-recovery']);
+});
+
+it('tears writes of a sound bank that promises to repair them', async () => {
+  const client = posting('transfer', 'read');
+  const contract = snapshot({ survives: 'power-loss', loses: '1s', repairsTornWrites: true, client });
+  expect(await problemsIn(service('bank', 'none', contract), 'torn-write')).toEqual([]);
+});

@@ -7,6 +7,7 @@ import { Refusal } from '../../../harness/core/util/errors.ts';
 import type { Given, ScenarioDefinition } from '../parts/definition.ts';
 import { nameOf, requestsTo } from '../parts/dependency.ts';
 import { isOk, successesOf } from '../parts/history.ts';
+import { callsOf, hasSucceeded } from '../parts/hooks.ts';
 import { countUpTo, createNames, withKey } from '../parts/keys.ts';
 import { accepting202, mustResume, requireRunning } from '../parts/pipeline.ts';
 import { hasWorked, recoveryTime } from '../parts/restarts.ts';
@@ -49,6 +50,8 @@ export async function recover(controls: RecoveryControls, given: Given<Promises>
   if (beforeResets.arrivals.size === 0 || !bus.reads.every((action) => hasWorked(soFar(), action))) return;
   if (keepsDelivery(setupOf(given)).check(soFar()).valid === 'invalid') bus.giveUp('the effects were already wrong');
   for (const action of bus.reads) await mustServe(() => ({ action, input: null }));
+  // After a replay that did not succeed, nothing tells which effects are owed.
+  if (callsOf(soFar(), 'replay').map(hasSucceeded).at(-1) === false) return;
   await bus.catchUp();
   const fresh: Operation[] = [];
   const limit = recoveryTime(service) + promises.deliversWithin;

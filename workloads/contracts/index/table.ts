@@ -5,7 +5,7 @@ import type { Invocation, Nanos, Operation } from '../../../harness/core/model/t
 import { Refusal } from '../../../harness/core/util/errors.ts';
 import type { Given, ScenarioDefinition } from '../parts/definition.ts';
 import { errorOf, isOk } from '../parts/history.ts';
-import { callsOf, completeHook, hasSucceeded } from '../parts/hooks.ts';
+import { callsOf, completeHook, hasSucceeded, recoverHook } from '../parts/hooks.ts';
 import { hasWorked, insist, recoveryTime } from '../parts/restarts.ts';
 import { inBatches } from '../parts/rows/rows.ts';
 import { tryOut } from '../parts/try-out.ts';
@@ -52,6 +52,8 @@ export async function recover(controls: RecoveryControls, given: Given<Promises>
   if (!['write', 'read', 'find'].every((action) => hasWorked(soFar(), action))) return;
   const has = (action: string): boolean => hasWorked(soFar(), action);
   const table = tableOf(controls, { ...given, has }, (invocation) => mustServe(() => invocation));
+  await table.readAll();
+  await recoverHook(controls, 'rebuild', recoveryTime(given.service));
   await table.finishRebuild();
   await table.compare();
   await table.succeed(table.newWrite('k0'));

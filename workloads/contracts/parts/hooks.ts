@@ -1,4 +1,6 @@
 /** Calls hooks, also with a crash in the middle, and finds their outcomes in a history. */
+
+import { formatDuration } from '../../../harness/core/measure/format.ts';
 import { hasErrorKind } from '../../../harness/core/measure/outcomes.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import {
@@ -6,6 +8,7 @@ import {
   hookFault,
   hookOutcomeNote,
   type InjectedFault,
+  type RecoveryControls,
   type StepControls,
 } from '../../../harness/core/model/steps.ts';
 import type { Completion, History, Nanos, NodeId } from '../../../harness/core/model/types.ts';
@@ -53,6 +56,24 @@ export async function completeHook(
     if (hasErrorKind(outcome, 'timeout'))
       controls.giveUp(`the hook \`${action}\` timed out (${outcome.error}): raise \`hookTimeout\``);
     if (controls.now() > deadline) controls.giveUp(`the hook \`${action}\` failed (${outcome.error})`);
+  }
+}
+
+/** A hook that once succeeded, but not the last time, must succeed again. What a crash has left behind may block it for good. */
+export async function recoverHook(controls: RecoveryControls, action: string, limit: Nanos): Promise<void> {
+  const { soFar, hook, now, sleep } = controls;
+  const calls = callsOf(soFar(), action);
+  const success = calls.findLast(hasSucceeded);
+  if (success === undefined || success === calls.at(-1)) return;
+  const node = success.nodes[0] as NodeId;
+  for (const startedAt = now(); ; await sleep(seconds(1))) {
+    const outcome = await hook({ action, input: null, node });
+    if (outcome.type === 'ok') return;
+    const waited = now() - startedAt;
+    if (waited < limit) continue;
+    const down = `failed each call of the hook \`${action}\` for ${formatDuration(waited)} (${outcome.error})`;
+    if (hasErrorKind(outcome, 'timeout')) controls.giveUp(`${node} ${down}: raise \`hookTimeout\``);
+    controls.failRecovery({ nodes: [node], waited, down });
   }
 }
 

@@ -8,7 +8,7 @@ import { Refusal } from '../../../harness/core/util/errors.ts';
 import type { Random } from '../../../harness/core/util/random.ts';
 import type { Given, ScenarioDefinition } from '../parts/definition.ts';
 import { errorOf, injected, isOk } from '../parts/history.ts';
-import { completeHook } from '../parts/hooks.ts';
+import { completeHook, recoverHook } from '../parts/hooks.ts';
 import { finalExitsOf, hasWorked, insist, recoveryTime } from '../parts/restarts.ts';
 import { tryOut } from '../parts/try-out.ts';
 import { balanceOf, crashes, damage, payees, payers } from './comparisons.ts';
@@ -61,6 +61,8 @@ export async function recover(controls: RecoveryControls, given: Given<Promises>
   const canRead = hasWorked(soFar(), 'read');
   if (canRead) await mustServe(() => read, isServed);
   if (hasWorked(soFar(), 'transfer')) await mustServe(() => randomTransfer(random));
+  if (mayRefuse(soFar(), given.promises).length === 0)
+    await recoverHook(controls, 'snapshot', recoveryTime(given.service));
   if (canRead) await mustServe(() => read);
 }
 

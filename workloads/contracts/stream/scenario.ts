@@ -6,6 +6,7 @@ import type { Nanos, NodeId, Operation } from '../../../harness/core/model/types
 import { Refusal } from '../../../harness/core/util/errors.ts';
 import type { Given, ScenarioDefinition } from '../parts/definition.ts';
 import { isOk, successesOf } from '../parts/history.ts';
+import { recoverHook } from '../parts/hooks.ts';
 import { noiseOf } from '../parts/limits.ts';
 import { accepting202, mustResume, requireRunning } from '../parts/pipeline.ts';
 import { recoveryTime } from '../parts/restarts.ts';
@@ -56,9 +57,9 @@ export async function recover(controls: RecoveryControls, given: Given<Promises>
   for (const [key, node] of sources) {
     await mustServe(() => ({ action: 'emit', key, node, input: { time: job.time(), amount: 0 } }));
   }
-  if (!mayLose(soFar(), promises)) return job.collect();
-  const limit = recovery + 2 * promises.emitsWithin;
-  await mustResume(controls, { work: 'the output of results', nodes: job.processors, limit }, job.getsResult);
+  const output = { work: 'the output of results', nodes: job.processors, limit: recovery + 2 * promises.emitsWithin };
+  await (mayLose(soFar(), promises) ? mustResume(controls, output, job.getsResult) : job.collect());
+  await recoverHook(controls, 'checkpoint', recovery);
 }
 
 export const checkpointWait = ({ checkpointInterval = 0 }: Promises): Nanos =>
