@@ -79,7 +79,9 @@ it('fails a group that takes no write after the loss of its leader', async () =>
   const sink = (line: string): void => {
     isStuck ||= line.includes('"nemesis":"kill"');
   };
-  const { anomalies } = await run('leader-dies', { client: { ...client, write } }, {}, sink);
+  const { anomalies } = await run('leader-dies', { client: { ...client, write } }, {}, sink, {
+    scenario: { recoverWithin: 5e9 },
+  });
   expect(anomalies.toSorted()).toEqual(['no-recovery', 'unavailable']);
 });
 

@@ -23,7 +23,7 @@ import { splitBrain } from './split-brain.ts';
  * and the service's `inspect` and `leads`. A follower may forward a request or refuse it. For a store without a leader, use `quorum`.
  *
  * Always checked: reads and writes are linearizable, terms only grow and have one leader each, no node crashes by itself, and a connected
- * majority acknowledges a write within the service's `recoverWithin`, even while the other nodes are away.
+ * majority acknowledges a write within the service's `scenario.recoverWithin`, even while the other nodes are away.
  *
  * @example
  * consensus({

@@ -50,7 +50,7 @@ export const majorityServes = (given: Given<Promises>): Checker =>
         const outage = outagesIn(history, period).find(isTooLong);
         if (outage === undefined) return { at: period.from, breach: undefined };
         const { from, to, operations } = outage;
-        const breach = `Unavailable: ${period.majority.join(', ')} were a connected majority, but acknowledged no write for ${formatDuration(to - from)} (limit: ${formatDuration(allowed)}, which \`recoverWithin\` can raise).`;
+        const breach = `Unavailable: ${period.majority.join(', ')} were a connected majority, but acknowledged no write for ${formatDuration(to - from)} (limit: ${formatDuration(allowed)}, which \`scenario.recoverWithin\` can raise).`;
         return { at: from, operations, breach };
       });
     },

@@ -1,14 +1,17 @@
 /** Generated histories of a primary and its replicas. Each round starts with members that agree, since no promise covers two failures at once. */
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { InjectedFault } from '../../../harness/core/model/steps.ts';
-import type { JsonObject, NodeId } from '../../../harness/core/model/types.ts';
+import type { JsonObject, NodeId, Operation } from '../../../harness/core/model/types.ts';
+import { groupsOf } from '../../../harness/core/util/groups.ts';
 import { type FaultChoice, onEach } from '../parts/generated/faults.ts';
 import { type Generation, generate, turnsOn } from '../parts/generated/generate.ts';
 import { createKeyPicker } from '../parts/rows/key-names.ts';
 import { keysWrittenSince } from '../parts/rows/rows.ts';
+import { retryInterval } from '../parts/rows/waits.ts';
 import { backoffOf } from './catch-up.ts';
 import { promote, writeAtPrimary } from './failovers.ts';
 import { canReadCopies, type Promises } from './options.ts';
+import { firstClaimsOf } from './primaries.ts';
 import { compare, type ReplicaSet, scenario } from './replica-set.ts';
 
 /** What the clients know. */
@@ -16,8 +19,9 @@ interface Routing {
   primary: NodeId;
   /** A primary that is being replaced. An operator keeps readers away from it. */
   former: NodeId | undefined;
-  /** Whether some clients still write to it. */
-  writesToFormer: boolean;
+  /** No new request is sent. */
+  isHeld: boolean;
+  inFlight: number;
 }
 
 /** After each round, this many of the keys that it did not change are compared too. */
@@ -35,13 +39,13 @@ export const generated = scenario({
   duration: () => 0,
   steps(set, { primary }) {
     const { promises, random, now, soFar } = set;
-    const routing: Routing = { primary, former: undefined, writesToFormer: false };
+    const routing: Routing = { primary, former: undefined, isHeld: false, inFlight: 0 };
     let verifiedAt = 0;
     return generate(set, {
       operate: createLoad(set, routing),
       rate: 80,
       reactsWithin: seconds(1),
-      faults: [...replicaChoices(set, routing), ...primaryChoices(set, routing)],
+      faults: faultChoices(set, routing),
       hooks: [],
       async verify() {
         const keys = new Set([
@@ -66,15 +70,20 @@ function createLoad(set: ReplicaSet, routing: Routing): Generation['operate'] {
   const nextKey = createKeyPicker(random, set.keys());
   const deletes = turnsOn(random);
   const readShare = canReadCopies(set) ? 0.3 : 0;
-  return (client) => {
-    const { primary, former, writesToFormer } = routing;
+  function operate(client: number): Promise<Operation> {
+    const { primary, former } = routing;
     // Each client reads from one member, so that one that hangs does not hold up all of them.
     const node = members[client % members.length] as NodeId;
     if (node !== former && random.chance(readShare))
       return set.send({ action: 'readCopy', key: nextKey(), input: null, node });
     // A later write to the same key would hide the loss of this one.
-    if (node === former && writesToFormer) return set.change(set.entryOf(former), set.newKey());
+    if (node === former) return set.change(set.entryOf(former), set.newKey());
     return set.change(set.entryOf(primary), nextKey(), deletes);
+  }
+  return async (client) => {
+    while (routing.isHeld) await set.sleep(retryInterval);
+    routing.inFlight++;
+    return operate(client).finally(() => routing.inFlight--);
   };
 }
 
@@ -84,11 +93,30 @@ const replicasBeside = ({ random, members }: ReplicaSet, primary: NodeId): NodeI
 const aimedAt = (kind: string, node: NodeId): JsonObject =>
   kind === 'partition' ? { side: [node] } : { target: node };
 
-/** The faults that leave the primary alone. */
+/**
+ * Without `rejoins`, a member may restart in the role that its config file gives it. So members restart only under the first
+ * primary, which stays until each kind of restart has had its turn.
+ */
+function faultChoices(set: ReplicaSet, routing: Routing): FaultChoice[] {
+  const { promises, cluster, members, gateways, random, soFar } = set;
+  const ofMembers = [...replicaChoices(set, routing), ...primaryChoices(set, routing)];
+  // Losing what decides on failovers may cause one, after which the former primary must rejoin by itself.
+  const others = promises.rejoins ? cluster.nodes.filter((node) => !members.includes(node)) : gateways;
+  const ofOthers = onEach(set, ['pause', 'kill'], others);
+  if (promises.rejoins) return [...ofMembers, ...ofOthers];
+  const isRestart = ({ kind, restarts }: FaultChoice): boolean => restarts === true || kind === 'restart';
+  const waiting = groupsOf(ofMembers.filter(isRestart), ({ kind }) => kind).map((ofKind) => random.pick(ofKind));
+  async function inject(drawn: FaultChoice): Promise<InjectedFault | undefined> {
+    const choice = ['failover', 'switchover'].includes(drawn.kind) ? (waiting.pop() ?? drawn) : drawn;
+    return isRestart(choice) && firstClaimsOf(soFar()).length > 1 ? undefined : choice.inject();
+  }
+  return [...ofMembers.map((choice) => ({ ...choice, inject: () => inject(choice) })), ...ofOthers];
+}
+
 function replicaChoices(set: ReplicaSet, routing: Routing): FaultChoice[] {
-  const { promises, cluster, members, gateways, tryInject } = set;
+  const { promises, members, tryInject } = set;
   const crashKinds = ['kill', ...tears(promises)];
-  const ofReplicas = ['partition', 'pause', ...crashKinds].flatMap((kind) =>
+  return ['partition', 'pause', ...crashKinds].flatMap((kind) =>
     members.slice(1).map((_, position) => ({
       kind,
       restarts: crashKinds.includes(kind),
@@ -96,9 +124,6 @@ function replicaChoices(set: ReplicaSet, routing: Routing): FaultChoice[] {
         tryInject(kind, aimedAt(kind, members.filter((node) => node !== routing.primary)[position] as NodeId)),
     })),
   );
-  // Losing what decides on failovers may cause one, after which the former primary must rejoin by itself.
-  const others = promises.rejoins ? cluster.nodes.filter((node) => !members.includes(node)) : gateways;
-  return [...ofReplicas, ...onEach(set, ['pause', 'kill'], others)];
 }
 
 function primaryChoices(set: ReplicaSet, routing: Routing): FaultChoice[] {
@@ -120,16 +145,18 @@ async function failOver(set: ReplicaSet, routing: Routing, kind: string): Promis
   const former = routing.primary;
   const replicas = replicasBeside(set, former);
   routing.former = former;
-  routing.writesToFormer = true;
   const { since, heal } = await set.inject(kind, aimedAt(kind, former));
   await promote(set, replicas);
   routing.primary = await set.primary(replicas);
   return {
     since,
     async heal() {
-      routing.writesToFormer = false;
+      // An operator lets no write reach a former primary until it has rejoined, not even through a gateway.
+      routing.isHeld = set.has('rejoin');
+      if (routing.isHeld) await set.within(set.patience, () => routing.inFlight === 0);
       await heal();
       await rejoin(set, former, routing.primary);
+      routing.isHeld = false;
     },
   };
 }

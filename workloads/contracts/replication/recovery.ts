@@ -8,6 +8,7 @@ import { hasWorked } from '../parts/restarts.ts';
 import { unusedKey } from '../parts/rows/key-names.ts';
 import { keysWrittenSince, unusedValue } from '../parts/rows/rows.ts';
 import { isCrash } from '../parts/rows/timeline.ts';
+import { model } from './model.ts';
 import type { Promises } from './options.ts';
 import { faultsOfPrimaries, firstClaimsOf } from './primaries.ts';
 import { compare, type ReplicaSet, replicaSetOf } from './replica-set.ts';
@@ -22,6 +23,8 @@ export async function recover(controls: RecoveryControls, given: Given<Promises>
     needsOperator(history, given)
   )
     return;
+  // Members that have diverged may never agree again, and waiting for that would add nothing to the failure.
+  if (model(given).some(({ check }) => check(history).valid === 'invalid')) return;
   const plain = replicaSetOf(controls, given);
   const set: ReplicaSet = { ...plain, insist: mustServe, primary: () => requirePrimary(controls, plain.members) };
   const answering = new Set(
@@ -47,6 +50,7 @@ async function requirePrimary({ mustServe }: RecoveryControls, members: readonly
       answers.set(node, completion.output);
       return answers.size === members.length && claiming().length === 1;
     },
+    'not exactly one member claimed to be the primary',
   );
   return claiming()[0] as NodeId;
 }
