@@ -1,6 +1,6 @@
 /** Situations in which an index may come to disagree with its table. */
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
-import { needsHook, needsPromise } from '../parts/definition.ts';
+import { needsHook, needsPromise, severalNodes } from '../parts/definition.ts';
 import { withBackgroundHooks } from '../parts/generated/background.ts';
 import { endOf, injected, isOk } from '../parts/history.ts';
 import { callsOf, completeHook, crashDuringHook, randomHook } from '../parts/hooks.ts';
@@ -51,7 +51,7 @@ const allKilled = scenario({
 const oneKilled = scenario({
   name: 'one-killed',
   about: 'Each node in turn is down during writes, such as the one with the index, or the worker that updates it.',
-  needs: [survivesKill, { text: 'several `nodes`', isMet: ({ service }) => service.nodes.length > 1 }],
+  needs: [survivesKill, severalNodes],
   nemeses: () => ['kill'],
   takes: ({ promises, service }) => service.nodes.length * (seconds(4) + promises.lag),
   steps: (table) => crashes(table, 'kill', table.vary(table.service.nodes, table.service.nodes.toReversed())),

@@ -3,13 +3,14 @@ import { z } from 'zod';
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { contractOf } from '../parts/contract.ts';
-import { type ContractDefinition, type Given, needsPromise } from '../parts/definition.ts';
+import { type ContractDefinition, type Given, needsPromise, severalNodes } from '../parts/definition.ts';
 import { generatedPattern } from '../parts/generated/pattern.ts';
 import { survivesKill, survivesPowerLoss } from '../parts/promises.ts';
 import { requireNeeds } from '../parts/validation.ts';
 import { cards } from './cards.ts';
 import { corruption } from './corruption.ts';
 import { duplicates } from './duplicates.ts';
+import { failover } from './failover.ts';
 import { generated } from './generated.ts';
 import { mayRefuse, model } from './model.ts';
 import { type LogOptions, type Promises, promises } from './options.ts';
@@ -20,7 +21,7 @@ import { retention } from './retention.ts';
  * One append-only log, such as a write-ahead log or a partition of a topic. Configure small segments for the test, such as 1 KB.
  *
  * Always checked: each offset holds one record, which was appended; offsets increase; and no poll passes over a record. Offsets may
- * have gaps, and a record may become visible late. Faults hit all replicas at once, so failover is not tested.
+ * have gaps, and a record may become visible late. Without `failsOver`, faults hit all replicas at once.
  *
  * @example
  * log({
@@ -59,7 +60,7 @@ export const definition: ContractDefinition<Promises> = {
     {
       ...cards.corruption,
       symptoms: [...gone, 'phantom-read', 'inconsistent-offsets', 'nonmonotonic-send', 'node-crashed'],
-      scenarios: corruption,
+      scenarios: [...corruption, failover],
     },
     { ...cards.duplicates, symptoms: ['duplicate-write'], scenarios: duplicates },
     { ...cards.retention, symptoms: gone, scenarios: retention },
@@ -68,6 +69,7 @@ export const definition: ContractDefinition<Promises> = {
   skeleton: {
     fields: `implements: log({
   survives: 'power-loss', // or 'kill', or 'nothing'
+  // failsOver: true,
   // repairsTornWrites: true,
   // detectsDamage: true,
   // reportsExpiry: true,
@@ -83,6 +85,7 @@ export const definition: ContractDefinition<Promises> = {
 function validate(given: Given<Promises>): void {
   requireNeeds<Promises>('log', given, {
     repairsTornWrites: [survivesPowerLoss],
+    failsOver: [survivesKill, severalNodes],
     durableReads: [survivesKill],
     detectsDamage: [survivesKill],
     lossPerBitFlip: [needsPromise('detectsDamage')],

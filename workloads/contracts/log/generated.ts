@@ -6,6 +6,7 @@ import { generate, turnsOn } from '../parts/generated/generate.ts';
 import { isOk } from '../parts/history.ts';
 import { killingEachTier } from '../parts/pipeline.ts';
 import { maxOf } from '../parts/sorted.ts';
+import { failoverTime, replicaFaults, replicaNemeses } from './failover.ts';
 import { scenario } from './scenario.ts';
 
 const shares = { polls: 0.15, repeats: 0.1 };
@@ -15,8 +16,8 @@ const lookBack = 40;
 export const generated = scenario({
   name: 'generated',
   about:
-    'Thousands of appends and polls, on most seeds with repeats if the log deduplicates. Trims and the crashes that a record survives come at random.',
-  nemeses: survivedCrashes,
+    'Thousands of appends and polls, on most seeds with repeats if the log deduplicates. Trims and the crashes that a record survives come at random, with `failsOver` also faults of single replicas.',
+  nemeses: (promises) => [...new Set([...survivedCrashes(promises), ...(promises.failsOver ? replicaNemeses : [])])],
   steps(log) {
     const { random, promises } = log;
     const repeats = promises.deduplicates !== undefined && turnsOn(random);
@@ -35,9 +36,13 @@ export const generated = scenario({
     return generate(log, {
       operate: () => gate.pass(operate),
       rate: 60,
-      faults: [...crashes, ...(promises.survives === 'nothing' ? [] : killingEachTier(log))],
+      faults: [
+        ...crashes,
+        ...(promises.survives === 'nothing' ? [] : killingEachTier(log)),
+        ...(promises.failsOver ? replicaFaults(log) : []),
+      ],
       hooks: log.hooks.map((hook) => () => gate.pass(hook)),
-      reactsWithin: milliseconds(300),
+      reactsWithin: promises.failsOver ? failoverTime / 2 : milliseconds(300),
       async verify() {
         await log.insist(
           '`poll`',

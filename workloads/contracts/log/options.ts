@@ -8,6 +8,8 @@ import { count, diskPromises, flag, oneOf, type Survives, survives, type WithDis
 export interface LogOptions extends WithHooks<LogHooks>, WithDisk {
   /** What an acknowledged record survives on all nodes at once: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
   readonly survives: Survives;
+  /** No acknowledged record is lost if a replica is killed, paused or cut off, even if it leads. Configure it to fail over within 5 s. */
+  readonly failsOver?: boolean;
   /** A record that a consumer has read survives as much as an acknowledged one. */
   readonly durableReads?: boolean;
   /** A record that was damaged on disk is never served. The log may drop records, answer with an error, or refuse to start. */
@@ -39,6 +41,7 @@ interface LogHooks {
 
 export const promises = z.object({
   survives,
+  failsOver: flag.optional(),
   durableReads: flag.optional(),
   ...diskPromises,
   detectsDamage: flag.optional(),

@@ -137,3 +137,8 @@ export const needsPromise = <Promises>(
   isMet: ({ promises: { [name]: value } }) =>
     values.length === 0 ? value !== undefined && value !== false : values.includes(String(value)),
 });
+
+export const severalNodes: Need<unknown> = {
+  text: 'several `nodes`',
+  isMet: ({ service }) => service.nodes.length > 1,
+};
