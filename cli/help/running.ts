@@ -17,6 +17,7 @@ const notInTest: readonly SettingName[] = [
   'world',
   'workload',
   'grep',
+  'scenario',
   'guided',
   'variant',
   'set',
