@@ -2,6 +2,7 @@
 
 import { hookFault } from '../../../harness/core/model/steps.ts';
 import type { History, Json, Nanos, Operation } from '../../../harness/core/model/types.ts';
+import { memoized } from '../../../harness/core/util/memoized.ts';
 import type { Given } from '../parts/definition.ts';
 import { requestsTo, wasHeld, wasTaken } from '../parts/dependency.ts';
 import { type Injected, injected, isOk, successesOf } from '../parts/history.ts';
@@ -79,12 +80,22 @@ export function ledgerOf(history: History, { promises, has, recovery }: Setup, n
   };
 }
 
+/** Each read repeats all earlier effects, and the steps look at the ledger after every read. */
+const addedSince = memoized((previous: Operation) =>
+  memoized((read: Operation) => {
+    const known = new Set(idsIn(previous));
+    return idsIn(read).filter((id) => !known.has(id));
+  }),
+);
+
 function fromReads(history: History, since: Nanos): Effects {
   const reads = successesOf(history, 'effects').filter(({ calledAt }) => calledAt >= since);
   const arrivals = new Map<Json, Arrival>();
   let after = since;
-  for (const read of reads) {
-    for (const id of idsIn(read)) if (!arrivals.has(id)) arrivals.set(id, { after, by: read.returnedAt as Nanos });
+  for (const [position, read] of reads.entries()) {
+    const previous = reads[position - 1];
+    const added = previous === undefined ? idsIn(read) : addedSince(previous)(read);
+    for (const id of added) if (!arrivals.has(id)) arrivals.set(id, { after, by: read.returnedAt as Nanos });
     after = read.calledAt;
   }
   return { effects: idsIn(reads.at(-1)), arrivals, seenAt: after };

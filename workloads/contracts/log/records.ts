@@ -4,7 +4,7 @@ import { precedes } from '../../../harness/core/history/precedes.ts';
 import { seconds } from '../../../harness/core/model/define.ts';
 import { hookFault } from '../../../harness/core/model/steps.ts';
 import type { History, Json, Nanos, Operation } from '../../../harness/core/model/types.ts';
-import { endOf, injected, isOk } from '../parts/history.ts';
+import { endOf, injected, isOk, successesOf } from '../parts/history.ts';
 import { countWhile, maxOf, runningMax } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
 
@@ -30,9 +30,8 @@ export const pollsOf = ({ operations }: History): Operation[] => operations.filt
 
 /** The offsets of all acknowledged appends, in ascending order. */
 export const offsetsOf = (history: History): number[] =>
-  appendsOf(history)
-    .flatMap(entriesOf)
-    .map(({ offset }) => offset)
+  successesOf(history, 'append')
+    .map(({ completion }) => Number(completion.output))
     .sort((a, b) => a - b);
 
 export function recordsOf(history: History): readonly Placed[] {
