@@ -6,6 +6,7 @@ import (
 	"errors"
 	"log"
 	"net/http"
+	"os"
 	"strconv"
 	"strings"
 
@@ -33,8 +34,16 @@ func add(tx *nutsdb.Tx, account string, amount int) error {
 	return tx.Put(bucket, []byte(account), []byte(strconv.Itoa(balance+amount)), nutsdb.Persistent)
 }
 
+func open(folder string) (*nutsdb.DB, error) {
+	return nutsdb.Open(nutsdb.DefaultOptions, nutsdb.WithDir(folder), nutsdb.WithSegmentSize(16<<10))
+}
+
 func main() {
-	db := orExit(nutsdb.Open(nutsdb.DefaultOptions, nutsdb.WithDir("/data/db"), nutsdb.WithSegmentSize(16<<10)))
+	if len(os.Args) > 1 {
+		showKnown()
+		return
+	}
+	db := orExit(open("/data/db"))
 	serveJSON("POST /transfers", func(r *http.Request) (any, error) {
 		var transfer struct {
 			From, To string
