@@ -22,7 +22,5 @@ export const adapter: Adapter = {
       },
     }),
   }),
-  misses: {
-    'no-checksum': 'in most runs, the bank hangs before a flipped bit changes a balance, which is inconclusive',
-  },
+  misses: {},
 };
