@@ -17,12 +17,13 @@ const hot = { accounts: 3, share: 0.9 };
 export const generated = scenario({
   name: 'generated',
   about:
-    'Thousands of transfers and reads, on most seeds with hot accounts. Snapshots and the crashes that the state survives come at random, and a restore at the end.',
+    'Thousands of transfers and reads, mostly with hot accounts. Snapshots and the crashes that the state survives come at random, and a restore at the end.',
   nemeses: survivedCrashes,
   takes: [0, 0],
   async steps(bank) {
     const { random, promises, clientNodes } = bank;
-    const hasHotAccounts = turnsOn(random);
+    // The opening burst is the only long time without a restart, so it always has them.
+    let hasHotAccounts = true;
     function next(): Invocation {
       if (random.chance(readShare)) return read;
       if (!hasHotAccounts || !random.chance(hot.share)) return randomTransfer(random);
@@ -41,6 +42,7 @@ export const generated = scenario({
       async verify() {
         await bank.readBack();
         await bank.fill(1);
+        hasHotAccounts = turnsOn(random);
       },
     });
     if (!bank.has('restore')) return proof;
