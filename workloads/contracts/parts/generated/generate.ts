@@ -83,7 +83,13 @@ export async function generate(controls: StepControls, generation: Generation): 
     await alongside(controls, loadAt(rate), (stopLoad) => round(waiting.pop(), stopLoad));
     await verify();
   } while (now() < end);
-  return proofOf(controls, faults.length > 0);
+
+  const proof = proofOf(controls, faults.length > 0);
+  const turnedOff = [
+    ...new Set(generation.faults.filter((choice) => !faults.includes(choice)).map(({ kind }) => kind)),
+  ];
+  if (chosenHooks.length < generation.hooks.length) turnedOff.push(chosenHooks.length === 0 ? 'hooks' : 'some hooks');
+  return turnedOff.length === 0 ? proof : `${proof}; left to other seeds: ${turnedOff.join(', ')}`;
 }
 
 /** At least one kind stays. */
