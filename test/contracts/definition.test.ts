@@ -53,5 +53,5 @@ it('skips a scenario whose promise was not made', () => {
 
 it('leaves the tests of `clients` their names', () => {
   const { patterns } = service({ clients: { register: httpClient(client) }, faults: ['overload'] });
-  expect(patterns.map(({ id }) => id).slice(-2)).toEqual(['kv/consensus-overload', 'kv/overload']);
+  expect(patterns.map(({ id }) => id).slice(-3)).toEqual(['kv/consensus-overload', 'kv/generated', 'kv/overload']);
 });

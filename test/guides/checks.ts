@@ -299,7 +299,7 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
     { command: 'npx pitchpole run kv --list', shows: /leader-in-minority +4 s/ },
     { command: 'npx pitchpole run kv/split-brain', exit: 1, shows: /✕ leader-in-minority: Stale read/ },
     { command: 'docker build -t kv .' },
-    { command: 'npx pitchpole run kv', shows: /^4 PASS, 2 SKIPPED/m },
+    { command: 'npx pitchpole run kv', shows: /^5 PASS, 2 SKIPPED/m },
     { command: 'cp -r node_modules/pitchpole/examples/checkout .' },
     {
       command: 'npx pitchpole run --config checkout/pitchpole.config.ts',
