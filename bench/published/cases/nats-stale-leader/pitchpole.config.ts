@@ -7,6 +7,7 @@ const service = defineService({
   container: (node, nodes) => ({ ...go(node, ...nodes), dataFolder: '/data' }),
   implements: log({
     survives: 'kill',
+    failsOver: true,
     client: {
       append: ({ input, post }) => post('/records', { value: input }),
       poll: ({ input, get }) => get(`/records/${input}`),
