@@ -187,6 +187,7 @@ describe('index', () => {
 it.each([
   ['forgets-what-is-under-way', 'read-during-transfers', snapshot],
   ['keeps-old-entries', 'rows-change', index],
+  ['keeps-old-entries', 'emptied', index],
 ])('finds %s with %s, and passes its fix', async (name, scenario, reference) => {
   const attempt = { ...flawsOf(reference).find(({ flaw }) => flaw.name === name), scenario, seed: 1 };
   expect(await detect(reference, { ...attempt, isBuggy: true })).toMatchObject([

@@ -1,6 +1,6 @@
 /** Situations in which an index may come to disagree with its table. */
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
-import { needsHook, needsPromise, severalNodes } from '../parts/definition.ts';
+import { needsHook, needsOperation, needsPromise, severalNodes } from '../parts/definition.ts';
 import { withBackgroundHooks } from '../parts/generated/background.ts';
 import { endOf, injected, isOk } from '../parts/history.ts';
 import { callsOf, completeHook, crashDuringHook, randomHook } from '../parts/hooks.ts';
@@ -119,6 +119,33 @@ const rebuildInterrupted = scenario({
   },
 });
 
+const emptied = scenario({
+  name: 'emptied',
+  about:
+    'All nodes restart with a full table, an empty one, and one with a single row. With `rebuild`, each is also rebuilt and restarted.',
+  needs: [survivesKill, needsOperation('delete')],
+  nemeses: () => ['kill'],
+  takes: ({ promises }) => seconds(12) + 6 * promises.lag,
+  async steps(table) {
+    async function restart(): Promise<void> {
+      await (await table.inject('kill', { target: 'all' })).heal();
+      await table.compare();
+    }
+    async function reopen(): Promise<void> {
+      await restart();
+      if (!table.has('rebuild')) return;
+      await completeHook(table, 'rebuild');
+      await restart();
+    }
+    await reopen();
+    await inBatches(table.random.shuffle(rows), (key) => table.succeed({ action: 'delete', key, input: null }));
+    await reopen();
+    await table.succeed(table.newWrite(table.random.pick(rows)));
+    await reopen();
+    return `the index was compared with the table after ${injected(table.soFar(), 'kill').length} restarts, before and after all rows were deleted`;
+  },
+});
+
 export const scenarios = [
   rowsChange,
   allKilled,
@@ -127,6 +154,7 @@ export const scenarios = [
   rebuiltDuringWrites,
   rebuildInterrupted,
   tornWrite,
+  emptied,
 ];
 
 async function crashes(table: Table, nemesis: string, targets: readonly string[]): Promise<string> {
