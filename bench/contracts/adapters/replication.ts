@@ -1,5 +1,4 @@
 import { type ContractCall, type Json, type ReplicationOptions, replication } from '../../../api/index.ts';
-import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { Adapter } from '../serve.ts';
 
 type Answer = { readonly ok: boolean; readonly value: number | null; readonly error: string };
@@ -34,8 +33,6 @@ export const adapter: Adapter = {
   }),
   service: ({ leaseMs }) => ({
     nodes: 3,
-    // Two primaries of one epoch send each other ever more messages, so a minute of that would take very long to simulate.
-    scenario: { recoverWithin: milliseconds(10 * Number(leaseMs)) },
     implements: replication({
       catchUpWithin: `${4 * Number(leaseMs)}ms`,
       maxLoss: 'none',

@@ -1,7 +1,7 @@
 /** What all replication scenarios share: finding the primary, writing to it, and comparing every copy with it. */
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../harness/core/model/steps.ts';
-import type { Nanos, NodeId } from '../../../harness/core/model/types.ts';
+import type { History, Nanos, NodeId } from '../../../harness/core/model/types.ts';
 import type { Given, ScenarioDefinition } from '../parts/definition.ts';
 import { successesOf } from '../parts/history.ts';
 import { noiseOf, transitMargin } from '../parts/limits.ts';
@@ -168,8 +168,10 @@ export async function compare(set: ReplicaSet, among: readonly NodeId[], keys: r
   const copies = canReadCopies(set) ? among : [];
   const read = async (action: string, key: string, node: NodeId) =>
     (await insist(() => ({ action, key, input: null, node }))).completion.output;
+  const compared = new Set([undefined, ...keys]);
+  const ofKeys = (): History => ({ ...soFar(), operations: soFar().operations.filter(({ key }) => compared.has(key)) });
   // These were waited for in an earlier comparison.
-  const lost = new Set(lossesOf(soFar(), promises, set.members).map(({ write }) => write.index));
+  const lost = new Set(lossesOf(ofKeys(), promises, set.members).map(({ write }) => write.index));
   let open = keys;
   for (let from: Nanos | undefined; open.length > 0; from ??= now()) {
     if (from !== undefined) await set.sleep(promises.catchUpWithin / 4);
@@ -180,7 +182,7 @@ export async function compare(set: ReplicaSet, among: readonly NodeId[], keys: r
       const expected = await read('read', key, set.entryOf(primary));
       return values.every((value) => value === expected) ? [] : [key];
     }).then((lists) => lists.flat());
-    const history = soFar();
+    const history = ofKeys();
     const missing = lastReadsOf(history).flatMap(({ key = '', missed }) =>
       missed.some(({ index }) => !lost.has(index)) ? [key] : [],
     );
