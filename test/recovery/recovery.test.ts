@@ -1,6 +1,6 @@
-/** A service that stays broken fails, under a workload as under actions. */
+/** A service that stays broken fails, under a workload, actions or a contract. */
 import { describe, expect, it } from 'vitest';
-import { atLeastOnce, httpClient, type ServiceInput } from '../../api/index.ts';
+import { atLeastOnce, httpClient, index, type ServiceInput } from '../../api/index.ts';
 import { defineService } from '../../api/wrappers.ts';
 import { testsOf } from '../../harness/core/test/test.ts';
 import { runOnce } from '../../harness/run/run.ts';
@@ -8,6 +8,7 @@ import { runConfigOf } from '../../harness/run/run-config.ts';
 import { whyInconclusive } from '../../harness/suite/results/conclude.ts';
 import { violationOf } from '../../harness/suite/results/runs.ts';
 import { combine } from '../../targets/built-ins.ts';
+import { problemsIn } from '../contracts/simulated.ts';
 
 const entry = new URL('./store.mjs', import.meta.url);
 const scenario = { duration: '4s', rate: 20, recoverWithin: '10s' } as const;
@@ -58,6 +59,7 @@ describe('a workload', () => {
   it.each([
     ['loses-a-key', 'none', /Unavailable: `read` of the key .* \(HTTP 500 gone\)/],
     ['stops-writing', 'none', /Unavailable: `write` no longer succeeds/],
+    ['refuses-writes', 'kill', /No recovery: `write` no longer succeeds/],
     ['exits-at-restart', 'kill', /No recovery: n1 exited .*unexpected end of the journal/],
     ['refuses-a-torn-tail', 'torn-write', /No recovery: n1 exited .*the last line is incomplete/],
     ['hangs-at-restart', 'kill', /No recovery: n1 did not become ready/],
@@ -141,5 +143,28 @@ describe('hooks', () => {
 
   it('are refused if no test calls them', () => {
     expect(() => defineService(store('none', { hooks, faults: ['kill'] }))).toThrow('No test in `faults` calls');
+  });
+});
+
+describe('a contract', () => {
+  const table = index({
+    lag: 'none',
+    survives: 'kill',
+    client: {
+      write: ({ key, input, post }) => post(`/write/${key}/${input}`),
+      delete: ({ key, post }) => post(`/delete/${key}`),
+      read: ({ key, get }) => get(`/read/${key}`),
+      find: ({ input, get }) => get(`/find/${input}`),
+    },
+  });
+
+  it.each([
+    ['none', []],
+    ['refuses-writes', ['all-killed: no-recovery']],
+    ['stops-deleting', ['all-killed: no-recovery']],
+  ])('checks a table with the bug %s', async (BUG, problems) => {
+    const programs = { db: { entry, ports: [80], environment: { BUG } } };
+    const target = defineService({ name: 'table', programs, implements: table });
+    expect(await problemsIn(target, 'all-killed')).toEqual(problems);
   });
 });

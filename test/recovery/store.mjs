@@ -44,8 +44,14 @@ const routes = {
   },
   write(key, value) {
     if (bug === 'stops-writing' && Date.now() - startedAt > 2000) throw new Error('read only');
+    if (bug === 'refuses-writes' && wasRestarted) throw Object.assign(new Error('conflict'), { status: 409 });
     store(key, JSON.parse(value));
   },
+  delete(key) {
+    if (bug === 'stops-deleting' && wasRestarted) throw new Error('no tombstones');
+    store(key, null);
+  },
+  find: (value) => keysWith(Number(value)),
   compact() {
     const kept = bug === 'compacts-too-much' ? [] : [...rows];
     writeFileSync(file, kept.map((row) => `${JSON.stringify(row)}\n`).join(''));
@@ -79,6 +85,6 @@ createServer(({ url }, response) => {
   try {
     response.setHeader('content-type', 'application/json').end(JSON.stringify(routes[route](...parts) ?? null));
   } catch (error) {
-    response.writeHead(500).end(error.message);
+    response.writeHead(error.status ?? 500).end(error.message);
   }
 }).listen(80);

@@ -10,7 +10,7 @@ import {
 } from '../model/types.ts';
 import type { Anomaly } from '../model/verdict.ts';
 import { formatCount, formatDuration } from './format.ts';
-import { succeeded } from './outcomes.ts';
+import { isOk, succeeded } from './outcomes.ts';
 import { injectedFaults, lastHealAt } from './phases.ts';
 
 export const recoveryAnomalies = (history: History): Anomaly[] =>
@@ -38,9 +38,11 @@ function anomalyOf(failure: NoRecovery, history: History): Anomaly {
     const because = `${title}: ${failure.work} did not resume ${place}. ${faults}, and the load was resumed for ${formatDuration(waited)} after the final reads.`;
     return { name, because, operations: [], at };
   }
-  const { attempts, error } = failure;
+  const { attempts } = failure;
+  const isConflict = failure.error === 'precondition';
+  const error = isConflict ? 'refused as a conflict, such as HTTP 409' : failure.error;
   const calls = operationsOf(failure, history.operations);
-  const lastSuccess = Math.max(0, calls.findLastIndex(succeeded));
+  const lastSuccess = Math.max(0, calls.findLastIndex(isConflict ? isOk : succeeded));
   return {
     name,
     because: `${title}: ${describe(failure)} no longer succeeds ${place} (${error}). ${faults}, and at the end all ${formatCount(attempts)} attempts failed, for ${formatDuration(waited)}.`,

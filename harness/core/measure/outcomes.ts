@@ -40,6 +40,8 @@ export const failedPrecondition = ({ completion }: Completed): boolean =>
 export const isUnsupported = ({ completion }: Completed): boolean =>
   completion.type === 'fail' && hasErrorKind(completion, 'unsupported');
 
+export const isOk = ({ completion }: Completed): boolean => completion.type === 'ok';
+
 /** Whether the system handled the request. A compare-and-set that correctly found another value is a success. */
 export const succeeded = (operation: Completed): boolean =>
   operation.completion.type === 'ok' || failedPrecondition(operation);

@@ -35,7 +35,7 @@ export interface RecoveryControls extends StepControls {
    * Repeats a request until it is served, at the client nodes in turn unless it has a `node`. If that takes longer than
    * `recoverWithin`, the run ends and fails with `no-recovery`.
    *
-   * @param isServed Default: whether it succeeded.
+   * @param isServed Default: whether it was `ok`. A conflict, such as HTTP 409, is not.
    * @param lacks describes a success that does not count: "no copy reached v2". Default: what it returned.
    */
   mustServe(

@@ -1,7 +1,7 @@
 /** Lists what worked earlier in a run and has not been seen to work since the last heal. */
 import { isApplication } from '../../core/measure/application.ts';
 import { operationsOf, routeOf } from '../../core/measure/no-recovery.ts';
-import { isAnswered, succeeded } from '../../core/measure/outcomes.ts';
+import { isAnswered, isOk, succeeded } from '../../core/measure/outcomes.ts';
 import { firstFaultAt, lastHealAt } from '../../core/measure/phases.ts';
 import { runsWith } from '../../core/model/revision.ts';
 import type { BackgroundWork } from '../../core/model/target.ts';
@@ -14,6 +14,8 @@ export interface ExpectedAction extends Requests {
   readonly sent: number;
   /** A cautious estimate of the chance that one attempt succeeds in the healthy system. */
   readonly chance: number;
+  /** Whether an attempt shows that it works. */
+  works(attempt: Operation): boolean;
 }
 
 /** Background work that must advance again at one of `nodes`. */
@@ -28,6 +30,10 @@ const minAlternations = 3;
 /** Whether the check also looks for an action that stopped working although there was no fault. */
 export const mayStopWithoutFault = (history: History): boolean =>
   isApplication(history) || runsWith('recoveryPhase', history.header);
+
+/** These writes of the built-in workloads have no precondition, so no state of the data justifies refusing them for good. */
+const isUnconditional = (history: History, action: string): boolean =>
+  runsWith('recoveryPhase', history.header) && !isApplication(history) && ['write', 'add', 'append'].includes(action);
 
 export function expectedActions(history: History, members: readonly NodeId[], routedBy?: string): ExpectedAction[] {
   const [faultAt, healAt] = [firstFaultAt(history), lastHealAt(history)];
@@ -48,16 +54,17 @@ export function expectedActions(history: History, members: readonly NodeId[], ro
     const sample = mayStopWithoutFault(history) ? whole.slice(0, whole.findLastIndex(succeeded) + 1) : whole;
     const chance = sample.filter(succeeded).length / (sample.length + 1);
     if (chance === 0) return [];
+    const works = isUnconditional(history, action) && calls.some(isOk) ? isOk : isAnswered;
     const onNodes = groupsOf(served, members).flatMap((nodes) => {
       const last = calls.findLast(({ node }) => nodes.includes(node));
-      if (last !== undefined && last.calledAt >= healAt && isAnswered(last)) return [];
-      return [{ action, nodes, chance, sent: load.filter(({ node }) => nodes.includes(node)).length }];
+      if (last !== undefined && last.calledAt >= healAt && works(last)) return [];
+      return [{ action, nodes, chance, works, sent: load.filter(({ node }) => nodes.includes(node)).length }];
     });
     const parts = [
       ...hangingKeys(calls, healAt).map((key) => ({ key })),
       ...(routedBy === undefined ? [] : unprovenRoutes(calls, routedBy, healAt).map((route) => ({ route }))),
     ].map((part) => ({ action, ...part, nodes: members }));
-    return [...onNodes, ...parts.map((part) => ({ ...part, chance, sent: operationsOf(part, load).length }))];
+    return [...onNodes, ...parts.map((part) => ({ ...part, chance, works, sent: operationsOf(part, load).length }))];
   });
 }
 

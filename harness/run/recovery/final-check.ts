@@ -132,7 +132,7 @@ async function awaitExpected(
     const isPatient = cluster.now() - start < patience;
     actions = actions.filter((action) => {
       const attempts = operationsOf(action, operations);
-      return attempts.length === 0 ? isPatient && action.sent >= minSent : !attempts.some(isAnswered);
+      return attempts.length === 0 ? isPatient && action.sent >= minSent : !attempts.some(action.works);
     });
     observations.push(...(await observe(cluster, new Set(work.flatMap(({ nodes }) => nodes)))));
     work = work.filter((pending) => !hasResumed(pending, observations));

@@ -7,7 +7,7 @@
 import { serviceOf } from '../../core/faults/topology.ts';
 import { damagedNodes, deathsOf, isRestarted, isReversible, lastChangeOf } from '../../core/measure/deaths.ts';
 import { formatDuration, truncate } from '../../core/measure/format.ts';
-import { succeeded } from '../../core/measure/outcomes.ts';
+import { isOk } from '../../core/measure/outcomes.ts';
 import { firstFaultAt } from '../../core/measure/phases.ts';
 import { commonestError } from '../../core/measure/serving.ts';
 import { runsWith } from '../../core/model/revision.ts';
@@ -130,7 +130,7 @@ const wasRestarted = (history: History, node: NodeId): boolean =>
 
 async function mustServe(
   phase: Phase,
-  ...[invocationOf, isServed = succeeded, lacks]: Parameters<RecoveryControls['mustServe']>
+  ...[invocationOf, isServed = isOk, lacks]: Parameters<RecoveryControls['mustServe']>
 ): Promise<Operation> {
   const { clientNodes, send, sleep } = phase.controls;
   const deadline = phase.patience.deadlineIn(phase.mayRefuse.length > 0 ? limitAfterDamage : phase.limit);

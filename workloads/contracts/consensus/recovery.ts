@@ -10,7 +10,7 @@ import { onePerKey, readOf } from './group.ts';
 export async function recover(controls: RecoveryControls): Promise<void> {
   const { clientNodes, soFar, mustServe } = controls;
   const writes = successesOf(soFar(), 'write', 'append');
-  if (writes[0] === undefined) return;
+  if (writes.length === 0) return;
   // Followers may refuse, so each request starts at the node that served the last one.
   let lastServing = 0;
   async function serve(invocationOf: () => Invocation): Promise<void> {
@@ -25,6 +25,7 @@ export async function recover(controls: RecoveryControls): Promise<void> {
     reads.filter(({ action }) => working.includes(action)),
     (read) => serve(() => read),
   );
-  const { action } = writes[0];
-  await serve(() => ({ action, key: unusedKey(controls), input: unusedValue(controls) }));
+  for (const action of new Set(writes.map((write) => write.action))) {
+    await serve(() => ({ action, key: unusedKey(controls), input: unusedValue(controls) }));
+  }
 }

@@ -7,6 +7,7 @@ import type { Given, ScenarioDefinition } from '../parts/definition.ts';
 import { errorOf, isOk } from '../parts/history.ts';
 import { callsOf, completeHook, hasSucceeded, recoverHook } from '../parts/hooks.ts';
 import { hasWorked, insist, recoveryTime } from '../parts/restarts.ts';
+import { mustDelete } from '../parts/rows/must-delete.ts';
 import { inBatches } from '../parts/rows/rows.ts';
 import { tryOut } from '../parts/try-out.ts';
 import { keysIn, lateWrites, matches } from './mismatches.ts';
@@ -58,6 +59,7 @@ export async function recover(controls: RecoveryControls, given: Given<Promises>
   await table.compare();
   await table.succeed(table.newWrite('k0'));
   await table.compare();
+  await mustDelete(controls, { key: 'k0' });
 }
 
 /** @param mustServe replaces the usual way to repeat an operation, which gives up in the end */

@@ -7,6 +7,7 @@ import { successesOf } from '../parts/history.ts';
 import { callsOf, hasSucceeded } from '../parts/hooks.ts';
 import { hasWorked } from '../parts/restarts.ts';
 import { unusedKey } from '../parts/rows/key-names.ts';
+import { mustDelete } from '../parts/rows/must-delete.ts';
 import { inBatches, unusedValue } from '../parts/rows/rows.ts';
 import { hooksOf } from '../parts/rows/timeline.ts';
 import { openingBalance } from './balances.ts';
@@ -37,6 +38,7 @@ export async function recover(controls: RecoveryControls, { promises }: Given<Pr
   for (const node of new Set(writes.map((write) => write.node))) {
     for (const key of [...examples.values(), unusedKey(controls)]) {
       await mustServe(() => ({ action: 'write', key, input: unusedValue(controls), node }));
+      await mustDelete(controls, { key, node });
     }
   }
 }

@@ -1,7 +1,8 @@
 /** What steps and checkers look up in a history. */
+import { isOk } from '../../../harness/core/measure/outcomes.ts';
 import type { Completion, Fault, History, Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
 
-export const isOk = ({ completion }: Operation): boolean => completion.type === 'ok';
+export { isOk };
 
 export const endOf = ({ returnedAt = Number.POSITIVE_INFINITY }: Operation): Nanos => returnedAt;
 

@@ -4,6 +4,7 @@ import type { NodeId } from '../../../harness/core/model/types.ts';
 import type { Given } from '../parts/definition.ts';
 import { isOk } from '../parts/history.ts';
 import { unusedKey } from '../parts/rows/key-names.ts';
+import { mustDelete } from '../parts/rows/must-delete.ts';
 import { inBatches, unusedValue } from '../parts/rows/rows.ts';
 import { type Promises, storageOf } from './options.ts';
 import { readsOfUpdates } from './store.ts';
@@ -24,6 +25,11 @@ export async function recover(controls: RecoveryControls, given: Given<Promises>
   ];
   await inBatches(requests, (request) => mustServe(() => ({ ...request, input: null })));
   for (const node of serving('write')) {
-    await mustServe(() => ({ action: 'write', key: unusedKey(controls), input: unusedValue(controls), node }));
+    const key = unusedKey(controls);
+    await mustServe(() => ({ action: 'write', key, input: unusedValue(controls), node }));
+    await mustDelete(controls, { key, node });
+  }
+  for (const node of serving('add')) {
+    await mustServe(() => ({ action: 'add', key: unusedKey(controls), input: unusedValue(controls), node }));
   }
 }

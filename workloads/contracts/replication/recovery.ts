@@ -6,6 +6,7 @@ import { successesOf } from '../parts/history.ts';
 import { callsOf, hasSucceeded } from '../parts/hooks.ts';
 import { hasWorked } from '../parts/restarts.ts';
 import { unusedKey } from '../parts/rows/key-names.ts';
+import { mustDelete } from '../parts/rows/must-delete.ts';
 import { keysWrittenSince, unusedValue } from '../parts/rows/rows.ts';
 import { isCrash } from '../parts/rows/timeline.ts';
 import { model } from './model.ts';
@@ -38,6 +39,7 @@ export async function recover(controls: RecoveryControls, given: Given<Promises>
   const key = unusedKey(controls);
   await mustServe(() => ({ action: 'write', key, input: unusedValue(controls), node: set.entryOf(primary) }));
   await compare(set, copies, [key]);
+  await mustDelete(controls, { key, node: set.entryOf(primary) });
 }
 
 /** Fails the run if no member claims to be the primary, or if another one goes on claiming it. */
