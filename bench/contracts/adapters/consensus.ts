@@ -1,4 +1,4 @@
-import { type ContractCall, consensus, type Json } from '../../../api/index.ts';
+import { type ContractCall, consensus, type Json, type JsonObject } from '../../../api/index.ts';
 import type { Adapter } from '../serve.ts';
 
 type Answer<Value> = { readonly ok: boolean; readonly value: Value; readonly error: string };
@@ -9,10 +9,11 @@ async function read<Value>({ key, post }: ContractCall): Promise<Value> {
   throw new Error(error);
 }
 
-async function change({ post }: ContractCall<Json>, request: Json): Promise<boolean> {
-  const { ok, error } = await post<Answer<Json>>('/', request);
+async function change(call: ContractCall<Json>, request: JsonObject): Promise<boolean> {
+  const { ok, error, index } = await call.post<Answer<Json> & { readonly index: number }>('/', request);
   if (error === 'lost-leadership') throw new Error(error);
-  return ok;
+  // Once the reference has dropped old sessions, a new one must say where in the log it begins.
+  return error === 'expired-session' ? change(call, { ...request, begun: index }) : ok;
 }
 
 const update = (op: string) => (call: ContractCall<number>) =>

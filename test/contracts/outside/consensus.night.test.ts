@@ -16,6 +16,8 @@ outside(
     'no pre-vote': planted('-verified-reads -no-pre-vote', 'election-storm'),
     'no sync': planted('-verified-reads -no-sync', 'unsynced-log'),
     'empty snapshots': planted('-verified-reads -empty-snapshots', 'log-compaction', '1'),
+    // A bug of the library: https://github.com/hashicorp/raft/issues/697
+    'no trailing logs': planted('-verified-reads -no-trailing-logs', 'log-compaction', '1'),
   },
 );
 

@@ -34,6 +34,7 @@ var (
 	noPre    = flag.Bool("no-pre-vote", false, "raise the term without asking first")
 	forget   = flag.Bool("forget-votes", false, "keep the term and the vote in memory only")
 	empty    = flag.Bool("empty-snapshots", false, "leave the values out of snapshots")
+	noTail   = flag.Bool("no-trailing-logs", false, "keep no entries from before a snapshot")
 )
 
 type store struct {
@@ -94,7 +95,9 @@ func main() {
 	config := raft.DefaultConfig()
 	config.LocalID = raft.ServerID(*self)
 	config.LogLevel = "INFO"
-	config.TrailingLogs = 0
+	if *noTail {
+		config.TrailingLogs = 0
+	}
 	config.PreVoteDisabled = *noPre
 	state := &store{values: map[string]string{}}
 	disk := must(boltdb.New(boltdb.Options{Path: "/data/raft.db", NoSync: *noSync}))
