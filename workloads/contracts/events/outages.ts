@@ -2,6 +2,8 @@
 
 import { formatDuration } from '../../../harness/core/measure/format.ts';
 import { seconds } from '../../../harness/core/model/define.ts';
+import type { InjectedFault } from '../../../harness/core/model/steps.ts';
+import type { Nanos } from '../../../harness/core/model/types.ts';
 import { needsPromise } from '../parts/definition.ts';
 import { type Dependency, degrade } from '../parts/dependency.ts';
 import { backendsOf } from '../parts/pipeline.ts';
@@ -59,7 +61,7 @@ const silenceAfterKill = scenario({
 const backendKilled = scenario({
   name: 'backend-killed',
   about:
-    'Each broker or database is killed alone, first briefly and then for at least 10 s more than `deliversWithin`. The other nodes must go on by themselves, or have a restart policy.',
+    'Each broker or database is killed alone, first briefly and then for at least 10 s more than `deliversWithin`, with busy and with idle consumers. The other nodes must go on by themselves, or have a restart policy.',
   needs: [
     survivesKill,
     {
@@ -73,17 +75,22 @@ const backendKilled = scenario({
     const backends = backendsOf(bus, bus.consumers);
     // Periodic work comes due, and clients run out of attempts to connect.
     const long = seconds(bus.vary(10, 12, 15)) + bus.promises.deliversWithin;
+    async function keepDown(fault: InjectedFault, length: Nanos): Promise<void> {
+      await bus.sleep(length);
+      await fault.heal();
+      await bus.catchUp();
+      await bus.drain();
+    }
     for (const target of backends) {
-      for (const length of [0, long]) {
-        const down = await amidEvents(bus, () => bus.inject('kill', { target }));
-        await bus.sleep(length);
-        await down.heal();
-        await bus.catchUp();
-        await bus.drain();
-      }
+      const kill = () => bus.inject('kill', { target });
+      await keepDown(await amidEvents(bus, kill), 0);
+      await keepDown(await amidEvents(bus, kill), long);
+      // An idle consumer waits in another call than a busy one.
+      await bus.sleep(seconds(1));
+      await keepDown(await kill(), long);
     }
     await bus.drainRepeats();
-    return `${backends.join(', then ')} went down alone while events were published, briefly and for ${formatDuration(long)}`;
+    return `${backends.join(', then ')} went down alone while events were published, briefly and for ${formatDuration(long)}, and as long again in a silence`;
   },
 });
 
