@@ -21,6 +21,7 @@ import { runScript, type ScriptSetup, type SeededScript } from './seeded-script.
 import { type Opening, serviceOpenings } from './service-script.ts';
 import {
   endedAt,
+  keepEnd,
   keepEvidence,
   removeFaults,
   removeNodes,
@@ -81,7 +82,7 @@ const firstSteps = [removeStalls, resetSettings, keepEvidence];
 const loadFirst = [...firstSteps, shortenLoad, removeFaults, removeOperations, removeNodes, shortenFaults];
 const loadLast = [...firstSteps, removeOperations, removeFaults, removeNodes, shortenFaults, shortenLoad];
 /** Every node of a service has a job of its own, and the load already ends at the anomaly. */
-const serviceSteps = [keepEvidence, removeFaults, removeOperations];
+const serviceSteps = [keepEvidence, keepEnd, removeFaults, removeOperations];
 
 /** Returns undefined if the run no longer fails as a script, on any of a few seeds. */
 export async function shrink(config: ShrinkConfig): Promise<Shrunk | undefined> {

@@ -58,6 +58,22 @@ export const keepEvidence: Step = async ({ setup, anomaly, current, currentRun, 
   }
 };
 
+/** Each run of a longer script is so slow that it is worth guessing at a large cut. */
+const longScript = 300;
+
+/** Drops the earlier operations and faults of a long script. It ends at its anomaly, whose cause is mostly recent. */
+export const keepEnd: Step = async ({ setup, current, fails }) => {
+  const { script, schedule } = current();
+  if (script.operations.length < longScript) return;
+  const opening = script.operations.slice(0, openingOf(setup));
+  const rest = script.operations.slice(opening.length);
+  for (let size = 8; size < rest.length / 2; size *= 4) {
+    const kept = rest.slice(-size);
+    const faults = schedule.filter(({ at, lasts }) => at + lasts >= (kept[0]?.at ?? 0));
+    if (await fails({ ...withOperations(current(), [...opening, ...kept]), schedule: faults })) return;
+  }
+};
+
 /** Ends the load earlier: first at the anomaly, then by bisection. Later faults and operations are dropped. */
 export const shortenLoad: Step = async ({ anomaly, current, currentRun, extraSeeds, fails }) => {
   const duration = (): Nanos => current().script.duration;

@@ -150,6 +150,9 @@ async function crashTrials(context: Context, { seed, count }: TaskOf<'crash-tria
   });
 }
 
+/** Shrinking may always cost this many times the failing run, or a long history would use up the limit with its first script. */
+const minRepeats = 3;
+
 async function shrinkFailure(
   context: Context,
   task: TaskOf<'shrink'>,
@@ -166,7 +169,11 @@ async function shrinkFailure(
   const setup = { ...runConfigOf(named, 'sim', overrides), registries: registry, settings: original.variant };
   const until = failedAt({ history, verdicts }, anomaly);
   const progress = !isSystem(named.target) ? undefined : listener;
-  const optional = defined({ until, maxOperations, progress });
+  const optional = defined({
+    until,
+    maxOperations: maxOperations && Math.max(maxOperations, minRepeats * operations),
+    progress,
+  });
   const shrunk = await shrink({ ...setup, history, verdicts, anomaly, maxRuns, ...optional });
   if (shrunk === undefined) return { kind: 'shrink', lines: [] };
   const { seeded, runs, finished } = shrunk;
