@@ -51,7 +51,10 @@ export async function replay({
   const planned = crossWorldScenario(test, sourceWorld, world, overrides);
   const scenario = {
     ...(settings === undefined ? planned : withoutVariedSettings(planned)),
-    ...(load === undefined ? {} : { recoverWithin: load.recoverWithin ?? 0, failover: load.failover === true }),
+    // The header of a script has neither, but its recovery phase needs the scenario's limit.
+    ...(load === undefined || config.script !== undefined
+      ? {}
+      : { recoverWithin: load.recoverWithin ?? 0, failover: load.failover === true }),
     ...defined({ nodes }),
   };
   let hash = createHash('sha256');

@@ -1,24 +1,29 @@
 /** A service that stays broken fails, under a workload, actions or a contract. */
-import { describe, expect, it } from 'vitest';
+import { assert, describe, expect, it } from 'vitest';
 import { atLeastOnce, httpClient, index, type ServiceInput } from '../../api/index.ts';
 import { defineService } from '../../api/wrappers.ts';
+import type { Target } from '../../harness/core/model/target.ts';
 import { testsOf } from '../../harness/core/test/test.ts';
+import { originOf, replay } from '../../harness/run/replay.ts';
 import { runOnce } from '../../harness/run/run.ts';
 import { runConfigOf } from '../../harness/run/run-config.ts';
 import { whyInconclusive } from '../../harness/suite/results/conclude.ts';
 import { violationOf } from '../../harness/suite/results/runs.ts';
+import { shrink } from '../../harness/suite/shrink/shrink.ts';
 import { combine } from '../../targets/built-ins.ts';
 import { problemsIn } from '../contracts/simulated.ts';
 
 const entry = new URL('./store.mjs', import.meta.url);
 const scenario = { duration: '4s', rate: 20, recoverWithin: '10s' } as const;
 
-/** Runs the service's last test. */
+function lastTestOf(target: Target) {
+  const named = target.patterns.flatMap((pattern) => testsOf(pattern).map((test) => ({ target, pattern, test })));
+  return named.at(-1) as (typeof named)[number];
+}
+
 function run(service: ServiceInput, revision = 1) {
   const target = defineService(service);
-  const named = target.patterns.flatMap((pattern) => testsOf(pattern).map((test) => ({ target, pattern, test })));
-  const last = named.at(-1) as (typeof named)[number];
-  return runOnce({ ...runConfigOf(last, 'sim'), seed: 1, revision, registries: combine([target]) });
+  return runOnce({ ...runConfigOf(lastTestOf(target), 'sim'), seed: 1, revision, registries: combine([target]) });
 }
 
 const store = (BUG: string, fields: Partial<ServiceInput>): ServiceInput => ({
@@ -166,5 +171,21 @@ describe('a contract', () => {
     const programs = { db: { entry, ports: [80], environment: { BUG } } };
     const target = defineService({ name: 'table', programs, implements: table });
     expect(await problemsIn(target, 'all-killed')).toEqual(problems);
+  });
+
+  it('shrinks a generated failure to a short script, whose header replays it with its recovery', async () => {
+    const programs = { db: { entry, ports: [80], environment: { BUG: 'exits-at-restart' } } };
+    const target = defineService({ name: 'table', programs, implements: table });
+    const registries = combine([target]);
+    const config = { ...runConfigOf(lastTestOf(target), 'sim', { duration: 3e9 }), seed: 1, registries };
+    const { history, verdicts } = await runOnce(config);
+    const shrunk = await shrink({ ...config, history, verdicts, anomaly: 'no-recovery', maxRuns: 25 });
+    assert(shrunk);
+    expect(shrunk.seeded.script.operations.length).toBeLessThan(history.operations.length / 2);
+    const again = await replay({
+      ...originOf(shrunk.run.history.header, { ...registries, targets: { table: target } }),
+      registries,
+    });
+    expect(again.run).toMatchObject({ hash: shrunk.run.hash, anomalies: ['no-recovery'] });
   });
 });

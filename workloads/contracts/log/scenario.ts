@@ -80,7 +80,11 @@ function logOf(controls: StepControls, { promises, has }: Pick<Given<Promises>, 
   const keptFrom = (): number => retentionOf(soFar(), promises)(now());
 
   /** Repeats an operation until its result is good, and gives up if it never is. */
-  async function insist(what: string, perform: () => Promise<Operation>, isGood = isOk): Promise<Operation> {
+  async function insist(
+    what: string,
+    perform: () => Promise<Operation>,
+    isGood: (operation: Operation) => boolean = isOk,
+  ): Promise<Operation> {
     for (let attempt = 1, deadline = now() + patience; ; attempt++) {
       const operation = await perform();
       if (isGood(operation)) return operation;
