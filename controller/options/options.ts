@@ -3,7 +3,7 @@
  * environment, which overrides the config file, which overrides the default. `--show-config` prints each value's origin.
  */
 
-import { Option } from 'commander';
+import { InvalidArgumentError, Option } from 'commander';
 import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { shellWord } from '../../harness/core/util/shell.ts';
@@ -47,13 +47,20 @@ export const flagNames = (): string[] =>
 
 /** The visible commander option of a setting. Its value stays a string until `settle` parses it. */
 export function optionOf(name: SettingName, help?: Help): Option {
-  const { flags, about, fallback, fallbackText, many, repeats } = { ...(table[name] as Row<unknown>), ...help };
+  const { flags, about, fallback, fallbackText, many, repeats, once } = { ...(table[name] as Row<unknown>), ...help };
   const shown = fallbackText ?? (fallback === false || fallback === undefined ? '' : String(fallback));
   const text = about.replace(/\.$/, '');
   const option = new Option(flags, `${text}${shown === '' ? '' : ` (default: ${shown})`} [${variableOf(name)}]`);
+  if (once) return option.argParser(refuseRepeat);
   return many || repeats
     ? option.argParser((text: string, previous: readonly string[] | undefined) => [...(previous ?? []), text])
     : option;
+}
+
+function refuseRepeat(text: string, previous: string | undefined): string {
+  if (previous !== undefined)
+    throw new InvalidArgumentError('Give this flag once, and use one command for each value.');
+  return text;
 }
 
 export interface ResolvedSettings {

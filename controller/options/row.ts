@@ -30,6 +30,8 @@ export interface Row<T> {
   readonly many?: boolean;
   /** The flag may be repeated. The parser receives all values together, as a JSON array. Needs `data`. */
   readonly repeats?: boolean;
+  /** A repeated flag is refused, because users would expect both values to apply. Otherwise the last one wins. */
+  readonly once?: boolean;
   /** The config file may hold an object or array, which is passed to the parser as JSON. */
   readonly data?: boolean;
 }

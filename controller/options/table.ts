@@ -31,6 +31,7 @@ const selection = inGroup('Selection', {
     flags: '--scenario <name>',
     about: 'Run only this scenario of a service with `implements`. --list prints their names',
     read: read.word,
+    once: true,
     fallbackText: 'all scenarios',
   }),
   variant: row({

@@ -46,6 +46,7 @@ test.each([
   ['run kv/log-compaction -w sim', 2, /needs the hook `snapshot`/],
   ['run kv --list --scenario leader-dies', 0, /each scenario \(1\)/],
   ['run kv --scenario leader-dyes', 64, /leader-dies/],
+  ['run kv --scenario leader-dies --scenario all-killed', 64, /Give this flag once/],
   ['run kv --list --duration 20m', 0, /leader-in-minority +4 s.*generated +1200 s/s],
   ['run kv/split-brain --duration 5m', 64, /--duration does not apply/],
   ['replay kv/split-brain --scenario leader-paused --seed 1 -w sim', 1, /stale-read/],
