@@ -21,6 +21,7 @@ export function symptomLines(finding: Finding): readonly string[] {
   const result = violationOf(finding);
   if (contract === undefined || result === undefined) return [];
   const situation = `Scenario \`${result.test.name}\`: ${result.test.about}`;
+  if (contract.symptoms.length === 0) return [situation];
   const symptom = finding.tests
     .flatMap(({ shown }) => shown?.anomalies ?? [])
     .find((name) => contract.symptoms.includes(name));

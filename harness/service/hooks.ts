@@ -98,7 +98,11 @@ export const hooksWorked: Checker = {
     const summaries: string[] = [];
     for (const [action, own] of groupBy(calls, ({ options }) => options.action)) {
       const { length } = outcomes.filter((outcome) => outcome.action === action && outcome.type === 'ok');
-      if (length === 0) return unknown('hooks', `\`${action}\` never succeeded (${own[0]?.what}): check its request`);
+      if (length === 0) {
+        // The other calls may have met a node that was down.
+        const telling = own.find(({ what }) => /\bHTTP \d/.test(what)) ?? own[0];
+        return unknown('hooks', `\`${action}\` never succeeded (${telling?.what}): check its request`);
+      }
       summaries.push(`\`${action}\`: ${formatCount(length)} of ${formatCount(own.length)} calls succeeded.`);
     }
     return measured(valid('hooks', summaries.join(' ')));

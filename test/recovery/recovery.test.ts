@@ -143,7 +143,7 @@ describe('hooks', () => {
 
   it('do not pass if one never succeeds', async () => {
     const result = await run(queue('none', { hooks: { typo: ({ post }) => post('/compcat') }, faults: ['hooks'] }));
-    expect(whyInconclusive(result)).toContain('`hooks.typo` never succeeded');
+    expect(whyInconclusive(result)).toMatch(/`hooks.typo` never succeeded.*HTTP 500/);
   });
 
   it('are refused if no test calls them', () => {

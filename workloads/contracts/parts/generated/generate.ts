@@ -7,11 +7,17 @@
 import { formatCount } from '../../../../harness/core/measure/format.ts';
 import { injectedFaults, loadOperations } from '../../../../harness/core/measure/phases.ts';
 import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
-import { hookFault, type StepControls } from '../../../../harness/core/model/steps.ts';
+import {
+  type HookOutcome,
+  hookFault,
+  hookOutcomeNote,
+  type StepControls,
+} from '../../../../harness/core/model/steps.ts';
 import type { Fault, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import { groupBy, groupsOf } from '../../../../harness/core/util/groups.ts';
 import type { Random } from '../../../../harness/core/util/random.ts';
 import { isOk } from '../history.ts';
+import { notesOf } from '../limits.ts';
 import { type Activity, alongside, atRandom, type RandomHook } from './background.ts';
 import type { FaultChoice } from './faults.ts';
 
@@ -117,7 +123,8 @@ function proofOf({ soFar, giveUp }: StepControls, expectsFaults: boolean): strin
   const skipped = soFar().faults.filter((fault) => fault.skipped !== undefined);
   if (expectsFaults && faults.length === 0) giveUp(`every fault was skipped (${skipped[0]?.skipped ?? 'no target'})`);
   const parts = [served, `faults: ${tally(faults) || 'none'}`];
-  if (hooks.length > 0) parts.push(`hooks: ${tally(hooks)}`);
+  const { length: completed } = notesOf<HookOutcome>(soFar(), hookOutcomeNote).filter(({ type }) => type === 'ok');
+  if (hooks.length > 0) parts.push(`hooks: ${tally(hooks)}, of which ${formatCount(completed)} succeeded`);
   if (skipped.length > 0) parts.push(`not possible: ${tally(skipped)}`);
   return parts.join('; ');
 }
