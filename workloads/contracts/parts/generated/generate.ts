@@ -91,9 +91,9 @@ export async function generate(controls: StepControls, generation: Generation): 
   } while (now() < end);
 
   const proof = proofOf(controls, faults.length > 0);
-  const turnedOff = [
-    ...new Set(generation.faults.filter((choice) => !faults.includes(choice)).map(({ kind }) => kind)),
-  ];
+  // One kind of fault may use the nemesis of another, as a takeover on slow links does.
+  const used = [...faults.map(({ kind }) => kind), ...injectedFaults(controls.soFar()).map(({ nemesis }) => nemesis)];
+  const turnedOff = [...new Set(generation.faults.map(({ kind }) => kind))].filter((kind) => !used.includes(kind));
   if (chosenHooks.length < generation.hooks.length) turnedOff.push(chosenHooks.length === 0 ? 'hooks' : 'some hooks');
   return turnedOff.length === 0 ? proof : `${proof}; left to other seeds: ${turnedOff.join(', ')}`;
 }
