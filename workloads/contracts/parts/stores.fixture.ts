@@ -11,8 +11,6 @@ export const seeds = Array.from({ length: 25 }, (_, position) => position + 1);
 export const givenOf = <Promises>(promises: Promises, ...functions: readonly string[]): Given<Promises> =>
   ({ promises, service: { scenario: {} }, has: (name: string) => functions.includes(name) }) as Given<Promises>;
 
-type Recording = ReturnType<typeof createRecording>;
-
 /** Each operation takes effect in the order of the calls here. The seed decides how long requests and answers are delayed. */
 export function createRecording(seed: number) {
   const random = createRandom(seed);
