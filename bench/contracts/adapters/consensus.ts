@@ -67,6 +67,6 @@ export const adapter: Adapter = {
     'never-compacts': 'the size of the log is not visible to clients',
     'cut-before-snapshot': 'the kill must land between two writes to the disk, which it does only in some runs',
     'members-forgotten': 'it takes a cluster that has grown beyond its first members',
-    'no-admission-control': 'overload is not checkable',
+    'no-admission-control': 'overload is not checkable, and shows only if it breaks another promise',
   },
 };
