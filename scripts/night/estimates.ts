@@ -42,7 +42,7 @@ const seconds: Readonly<Record<string, number>> = {
   'crash/stream': 250,
 
   'bugs/closed-gaps': 600,
-  'bugs/contracts': 1200,
+  'bugs/contracts': 2400,
   'bugs/held-out': 300,
   'bugs/published': 450,
   'bugs/subtle': 450,

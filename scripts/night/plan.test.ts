@@ -14,7 +14,7 @@ const rotating = (some: readonly Piece[]): string[] => namesOf(some.filter(({ sc
 const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
 
 describe.each([
-  { count: 1, maxNights: 9 },
+  { count: 1, maxNights: 10 },
   { count: 4, maxNights: 2 },
 ])('with the default budget and $count shards', ({ count, maxNights }) => {
   const shardsOn = (day: number) =>
