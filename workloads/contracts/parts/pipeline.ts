@@ -172,7 +172,7 @@ export function pipelineFaults(
   ];
 }
 
-/** Each read returns all results, and a stub records only so many requests. So a longer run sends its events more slowly. */
+/** Each read returns all results, and the record of a stub has a limit. So a longer run sends its events more slowly. */
 const usualEvents = 4000;
 const eventRates = { least: 2, most: 40 };
 
