@@ -1,9 +1,10 @@
 /**
  * How many published bugs of other people's software the contracts find, on containers. A bug counts as found if, on most seeds, the
  * affected release fails with its symptom in a scenario in which the fixed one does not. Any failure of a fixed release is a false
- * alarm, unless a script confirms it. `--proof` runs those scripts, without pitchpole. It needs npm, pip and go.
+ * alarm, unless a script confirms it. `--proof` runs those scripts, without pitchpole. A case named `current-*` has only
+ * a fixed release. It needs npm, pip, go, mvn and a JDK, and some proofs need a Redis at `REDIS_URL`.
  *
- *   npm run bench -- published [case ...] [--seeds 1,2,3] [--scenario NAME] [--proof]
+ *   npm run bench -- published [case ...] [--seeds 1,2,3] [--scenario NAME] [--release affected|fixed] [--proof]
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -12,7 +13,7 @@ import { parseArgs } from 'node:util';
 import type { SuiteResult } from '../api/index.ts';
 import { provideImages } from '../test/examples/images.ts';
 import { program } from '../test/testing/program.ts';
-import { type Case, type Release, readCases } from './published/case.ts';
+import { type Case, type Release, readCases, releasesOf } from './published/case.ts';
 import { install } from './published/install.ts';
 
 const { values, positionals } = parseArgs({
@@ -20,6 +21,7 @@ const { values, positionals } = parseArgs({
   options: {
     seeds: { type: 'string', default: '1,2,3' },
     scenario: { type: 'string' },
+    release: { type: 'string' },
     proof: { type: 'boolean', default: false },
   },
 });
@@ -38,7 +40,8 @@ if (values.proof) {
   const results = cases.map(measure);
   const found = results.filter(({ isFound }) => isFound).length;
   const alarms = results.filter(({ hasFalseAlarm }) => hasFalseAlarm).length;
-  console.log(`\n${found} of ${cases.length} found, ${alarms} with a false alarm.`);
+  const bugs = cases.filter(({ SYMPTOM }) => SYMPTOM !== undefined).length;
+  console.log(`\n${found} of ${bugs} bugs found. ${alarms} of ${cases.length} cases had a false alarm.`);
   if (alarms > 0) process.exitCode = 1;
 }
 
@@ -47,16 +50,18 @@ function measure(one: Case): { readonly isFound: boolean; readonly hasFalseAlarm
   let hasFalseAlarm = false;
   for (const seed of seeds) {
     const affected = failuresOf(one, 'affected', seed);
-    const fixed = one.FIXED.length === 0 ? [] : failuresOf(one, 'fixed', seed);
-    if (affected.some((failure) => one.SYMPTOM.test(failure) && !fixed.includes(failure))) hits++;
+    const fixed = failuresOf(one, 'fixed', seed);
+    if (affected.some((failure) => one.SYMPTOM?.test(failure) && !fixed.includes(failure))) hits++;
     if (fixed.some((failure) => one.KNOWN?.test(failure) !== true)) hasFalseAlarm = true;
   }
-  console.log(`${one.name}: found on ${hits} of ${seeds.length} seeds${hasFalseAlarm ? ', FALSE ALARM' : ''}`);
+  const found = one.SYMPTOM === undefined ? 'no bug to find' : `found on ${hits} of ${seeds.length} seeds`;
+  console.log(`${one.name}: ${found}${hasFalseAlarm ? ', FALSE ALARM' : ''}`);
   return { isFound: hits > seeds.length / 2, hasFalseAlarm };
 }
 
 /** Runs the contract, and prints each scenario that did not pass. Returns the failures as `scenario:anomaly`. */
 function failuresOf(one: Case, release: Release, seed: string): string[] {
+  if (!releasesOf(one).includes(release) || release !== (values.release ?? release)) return [];
   const { project } = install(one, release);
   const results = mkdtempSync(join(project, `seed-${seed}-`));
   const selection = values.scenario === undefined ? [] : ['--scenario', values.scenario];
@@ -85,16 +90,16 @@ function failuresOf(one: Case, release: Release, seed: string): string[] {
 }
 
 function prove(one: Case): void {
-  const scripts = readdirSync(one.folder).filter((file) => /^(proof|known)\./.test(file));
+  const scripts = readdirSync(one.folder).filter((file) => /^(proof|known)\./i.test(file));
   if (scripts.length === 0) console.log(`${one.name}: no script`);
-  const releases: Release[] = one.FIXED.length === 0 ? ['affected'] : ['affected', 'fixed'];
   for (const script of scripts) {
     const command = {
       npm: `node ${script}`,
       pip: `PYTHONPATH=site python3 ${script}`,
       go: `./server ${parse(script).name}`,
+      maven: `java -cp '.:jars/*' ${parse(script).name}`,
     }[one.KIND];
-    for (const release of releases) {
+    for (const release of releasesOf(one)) {
       const { stdout, stderr } = spawnSync(command, { cwd: install(one, release).app, shell: true, encoding: 'utf8' });
       console.log(`${one.name} ${release}, ${script}: ${(stdout || stderr).trim().split('\n').at(-1)}`);
     }

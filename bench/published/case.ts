@@ -1,4 +1,4 @@
-/** A published bug: a folder in `cases` with a small service around the software, its config, and a `case.env`. */
+/** A published bug or a current release: a folder in `cases` with a small service around the software, its config, and a `case.env`. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parseEnv } from 'node:util';
@@ -15,14 +15,14 @@ const failures = z
   .transform((source) => new RegExp(source));
 
 const fields = z.strictObject({
-  KIND: z.enum(['npm', 'pip', 'go']),
+  KIND: z.enum(['npm', 'pip', 'go', 'maven']),
   AFFECTED: packages,
   /** Empty while the bug is open. */
   FIXED: packages,
   /** What both releases need too. */
   ALSO: packages,
-  /** The anomaly of the reported bug. */
-  SYMPTOM: failures,
+  /** The anomaly of the reported bug. Absent for a current release, which has only `FIXED` and must pass. */
+  SYMPTOM: failures.optional(),
   /** A true failure of the fixed release, which a script confirms without pitchpole. */
   KNOWN: failures.optional(),
 });
@@ -37,3 +37,8 @@ export const readCases = (): Case[] =>
     const folder = `${root}${name}`;
     return { name, folder, ...fields.parse(parseEnv(readFileSync(`${folder}/case.env`, 'utf8'))) };
   });
+
+export const releasesOf = ({ AFFECTED, FIXED }: Case): Release[] => [
+  ...(AFFECTED.length > 0 ? ['affected' as const] : []),
+  ...(FIXED.length > 0 ? ['fixed' as const] : []),
+];

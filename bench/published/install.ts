@@ -1,12 +1,13 @@
 /** Installs one release of a case as a project of its own, which is kept for the next run. */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Case, Release } from './case.ts';
 
 const kit = fileURLToPath(new URL('./kit', import.meta.url));
+const javaModules = 'java.base,java.logging,java.net.http,jdk.httpserver,jdk.unsupported';
 
 export interface Installed {
   /** The service, with its packages. */
@@ -37,6 +38,9 @@ export function install({ name, folder, KIND, AFFECTED, FIXED, ALSO }: Case, rel
     } else if (KIND === 'pip') {
       const platform = ['--python-version', '3.11', '--only-binary', ':all:'];
       run('python3', '-m', 'pip', 'install', '--target', 'site', ...platform, ...packages);
+    } else if (KIND === 'maven') {
+      for (const artifact of packages)
+        run('mvn', '-B', 'dependency:copy', `-Dartifact=${artifact}`, '-DoutputDirectory=jars');
     } else {
       if (!existsSync(join(app, 'go.mod'))) run('go', 'mod', 'init', 'service');
       run('go', 'get', ...packages);
@@ -44,5 +48,10 @@ export function install({ name, folder, KIND, AFFECTED, FIXED, ALSO }: Case, rel
     writeFileSync(marker, '');
   }
   if (KIND === 'go') run('go', 'build', '-mod=mod', '-buildvcs=false', '-o', 'server', '.');
+  if (KIND === 'maven') {
+    const runtime = join(root, '../jre');
+    if (!existsSync(runtime)) run('jlink', '--add-modules', javaModules, '--output', runtime);
+    run('javac', '-nowarn', '-cp', 'jars/*', ...readdirSync(app).filter((file) => file.endsWith('.java')));
+  }
   return { app, project };
 }

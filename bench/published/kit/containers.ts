@@ -18,6 +18,12 @@ export const python = (...args: string[]): SystemContainer => ({
   environment: { PYTHONPATH: '/app/site', PYTHONUNBUFFERED: '1' },
 });
 
+export const java = (): SystemContainer => ({
+  ...app,
+  mounts: [...app.mounts, { from: new URL('../../jre', import.meta.url), to: '/jre' }],
+  command: ['/jre/bin/java', '-XX:TieredStopAtLevel=1', '-cp', '/app:/app/jars/*', 'Server'],
+});
+
 export const postgres = (): SystemContainer => ({
   image: 'postgres:15',
   environment: { POSTGRES_PASSWORD: 'test' },
@@ -30,6 +36,14 @@ export const redis = (): SystemContainer => ({
   image: 'redis:7',
   command: ['redis-server', '--protected-mode', 'no', '--appendonly', 'yes', '--appendfsync', 'always'],
   ports: [6379],
+});
+
+/** Two replicas that share a Redis without a disk. */
+export const replicas = (replica: SystemContainer) => ({
+  nodes: ['redis', 'a', 'b'],
+  clientNodes: ['a', 'b'],
+  container: (name: string): SystemContainer =>
+    name === 'redis' ? { ...redis(), command: ['redis-server', '--protected-mode', 'no'] } : replica,
 });
 
 export const only = (target: Target): Config => defineConfig({ targets: [target], builtIn: false, world: 'docker' });
