@@ -35,12 +35,14 @@ export function symptomLines(finding: Finding): readonly string[] {
   ];
 }
 
-/** The operations that show a violation, for reporters without a timeline. */
+/** The operations that show a violation and the steps that lead to it, for reporters without a timeline. */
 export function proofLines(finding: Finding): readonly string[] {
   const result = finding.pattern.contract && violationOf(finding);
   const history = result?.shown?.history;
   const anomaly = result && firstAnomaly(result.shown, result);
-  return history === undefined || anomaly === undefined ? [] : operationLines(anomaly, history);
+  if (anomaly === undefined) return [];
+  const operations = history === undefined ? [] : operationLines(anomaly, history);
+  return [...operations, ...(anomaly.reproduction ?? []).map(visible)];
 }
 
 function violationOf(finding: Finding): TestResult | undefined {

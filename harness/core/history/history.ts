@@ -168,6 +168,13 @@ export function createLog(header: HistoryHeader) {
   // A field is updated in place, while a variable of a closure would allocate each large number.
   const latest = { at: 0 };
   let complete = false;
+  // Events from containers can arrive out of order.
+  let areEventsSorted = true;
+  const sortedEvents = (): readonly NodeEvent[] => {
+    if (!areEventsSorted) events.sort((a, b) => a.at - b.at);
+    areEventsSorted = true;
+    return events;
+  };
   const advanceTo = (at: Nanos): void => {
     if (at > latest.at) latest.at = at;
   };
@@ -218,6 +225,7 @@ export function createLog(header: HistoryHeader) {
     },
     event(event: NodeEvent): void {
       advanceTo(event.at);
+      if (event.at < (events.at(-1)?.at ?? event.at)) areEventsSorted = false;
       events.push(event);
     },
     message(message: Message): void {
@@ -235,8 +243,7 @@ export function createLog(header: HistoryHeader) {
       operations,
       faults,
       observations,
-      // Events from containers can arrive out of order.
-      events: events.sort((a, b) => a.at - b.at),
+      events: sortedEvents(),
       messages,
       ...(calls.length === 0 ? {} : { calls }),
       endedAt: latest.at,

@@ -37,6 +37,8 @@ export interface Anomaly {
   readonly point?: string;
   /** Names its cause in the same way in every run, for `knownFailures`. */
   readonly id?: string;
+  /** The steps that bring it about, as lines for a person. The first line is their title. */
+  readonly reproduction?: readonly string[];
   readonly comparison?: Comparison;
   readonly counterexample?: Counterexample;
   /** A dependency cycle: each transaction must precede the next, and the last must precede the first (Adya 1999). */
@@ -98,6 +100,21 @@ export interface Verdict {
   readonly measured?: true;
   /** The stages of a failure that develops in steps. The report draws them. */
   readonly stages?: Stages;
+  /** What the service did where its contract has no promise. It does not affect the result. */
+  readonly unpromised?: readonly Unpromised[];
+}
+
+/** A promise that a service did not make, and whether it kept it in one run. */
+export interface Unpromised {
+  /** The name of the contract's option. */
+  readonly promise: string;
+  /** As a config would have it, such as `'300ms'`. */
+  readonly value: Json;
+  readonly isKept: boolean;
+  /** What the run showed. */
+  readonly seen: string;
+  /** Orders the values that several runs have measured. All of them keep the one with the highest number. */
+  readonly weakness: number;
 }
 
 /** The stages of a failure and of its recovery, in order. A stage that was not reached has no time. */

@@ -2,7 +2,7 @@
 import type { z } from 'zod';
 import type { RecoveryControls, StepControls } from '../../../harness/core/model/steps.ts';
 import type { Connection, DocumentCard, Scenario, Workload } from '../../../harness/core/model/target.ts';
-import type { Completion, History, Invocation, Nanos, NodeId } from '../../../harness/core/model/types.ts';
+import type { Completion, History, Invocation, Json, Nanos, NodeId } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import type { ContractService } from '../../../harness/service/contracts/contract.ts';
 
@@ -22,6 +22,8 @@ export interface ContractDefinition<Promises> {
    * scenario, so a rule takes what it needs from the history, and abstains if that has nothing for it.
    */
   model(given: Given<Promises>): readonly Checker[];
+  /** The promises that the service may keep without making them. Those of a `limit` need no entry. */
+  candidates?(given: Given<Promises>, history: History): readonly Candidate[];
   /** See `Steps.recover`. */
   recover(controls: RecoveryControls, given: Given<Promises>): Promise<void>;
   /** See `Steps.mayRefuse`. Default: `unrepairedNodes`. */
@@ -29,6 +31,17 @@ export interface ContractDefinition<Promises> {
   /** Every pattern of the mechanism. */
   readonly patterns: readonly PatternDefinition<Promises>[];
   readonly skeleton: Skeleton;
+}
+
+/** An optional promise to try on a history. A promise with several values has one for each. */
+export interface Candidate {
+  readonly promise: string;
+  /** As a user writes it. */
+  readonly value: Json;
+  /** The rule that checks it, which must abstain unless the history put the promise to the test. Default: the one of its name. */
+  readonly rule?: string;
+  /** See `Unpromised.weakness`. Default: 0. */
+  readonly weakness?: number;
 }
 
 /** What is expected of an operation or a hook. */
@@ -93,6 +106,8 @@ export interface Plan extends Partial<Pick<Scenario, Tuning>> {
   readonly workload?: Workload;
   /** Turns an operation of the history into calls of the user's functions. Default: the one of its name. */
   adapt?(call: Call, connection: Connection): Call;
+  /** Wraps each rule of the model. */
+  adaptRule?(rule: Checker): Checker;
   /** How long the steps usually take. */
   readonly duration: Nanos;
   /** See `Steps.isOpenEnded`. */

@@ -6,6 +6,8 @@ import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import { hostStallNote } from '../../../harness/core/model/steps.ts';
 import type { History, Nanos } from '../../../harness/core/model/types.ts';
 import { abstained, type Checker, invalid, measured, unknown, valid } from '../../../harness/core/model/verdict.ts';
+import { countWhile } from './sorted.ts';
+import { limitAbove } from './unpromised.ts';
 
 export interface Limit {
   /** The name of the promise, and of the checker. */
@@ -42,8 +44,11 @@ export const limit = ({ promise, atMost, margin = 0, unit, anomaly, measure }: L
     const [largest] = all;
     if (largest === undefined) return abstained(promise, 'nothing to measure');
     const details = { promised: atMost ?? null, measured: largest.value, unit };
-    if (atMost === undefined)
-      return measured(valid(promise, `${largest.seen} (\`${promise}\`: not promised).`, details));
+    if (atMost === undefined) {
+      const { seen, value } = largest;
+      const unpromised = [{ promise, value: limitAbove(value, unit), weakness: value, isKept: true, seen }];
+      return { ...measured(valid(promise, `${seen} (\`${promise}\`: not promised).`, details)), unpromised };
+    }
     const amount = unit === 'time' ? formatDuration(atMost) : `${formatCount(atMost)} ${unit}`;
     const extra = margin > 0 ? `, plus ${formatDuration(margin)} in transit` : '';
     const allowed = atMost + margin === 0 ? 'the promise allows none' : `promised at most ${amount}${extra}`;
@@ -64,25 +69,41 @@ const leastNoise = milliseconds(50);
 /** The controller sees only its own stalls. A request also waits for the service and the engine's proxy, on the same host. */
 const stalledProcesses = 3;
 
+/** A stall delays what happens this long before or after it. */
+export const stallReach = seconds(1);
+
 /** How much longer something may have taken in this interval because the host was busy, or the simulator stalled a node. */
 export function noiseOf(history: History, { from, to }: Interval): Nanos {
-  const isNear = (stall: Interval): boolean => stall.from <= to + seconds(1) && stall.to >= from - seconds(1);
-  const longest = (stalls: readonly Interval[]): Nanos =>
-    stalls.filter(isNear).reduce((most, stall) => Math.max(most, stall.to - stall.from), 0);
-  if (history.header.world === 'sim') return longest(stallsOf(history));
-  return leastNoise + stalledProcesses * longest(hostStallsOf(history));
+  const { byStart, longest } = allStallsOf(history);
+  const first = countWhile(byStart, (stall) => stall.from < from - stallReach - longest);
+  const end = countWhile(byStart, (stall) => stall.from <= to + stallReach);
+  const near = longestOf(byStart.slice(first, end).filter((stall) => stall.to >= from - stallReach));
+  return history.header.world === 'sim' ? near : leastNoise + stalledProcesses * near;
 }
 
-const hostStalls = new WeakMap<History, readonly Interval[]>();
+interface Stalls {
+  readonly byStart: readonly Interval[];
+  readonly longest: Nanos;
+}
 
-function hostStallsOf(history: History): readonly Interval[] {
-  const known = hostStalls.get(history);
+const knownStalls = new WeakMap<History, Stalls>();
+
+function allStallsOf(history: History): Stalls {
+  const known = knownStalls.get(history);
   if (known !== undefined) return known;
-  const notes = history.events.filter(({ kind, name }) => kind === 'note' && name === hostStallNote);
-  const stalls = notes.map(({ at, data }) => ({ from: at - Number(data), to: at }));
-  hostStalls.set(history, stalls);
+  const all = history.header.world === 'sim' ? stallsOf(history) : hostStallsOf(history);
+  const stalls = { byStart: all.toSorted((a, b) => a.from - b.from), longest: longestOf(all) };
+  knownStalls.set(history, stalls);
   return stalls;
 }
+
+const hostStallsOf = ({ events }: History): readonly Interval[] =>
+  events
+    .filter(({ kind, name }) => kind === 'note' && name === hostStallNote)
+    .map(({ at, data }) => ({ from: at - Number(data), to: at }));
+
+const longestOf = (stalls: readonly Interval[]): Nanos =>
+  stalls.reduce((most, { from, to }) => Math.max(most, to - from), 0);
 
 /** The data of the notes that the steps recorded under this name. */
 export const notesOf = <Data>({ events }: History, name: string): Data[] =>

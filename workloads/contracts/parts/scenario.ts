@@ -10,6 +10,7 @@ import type { ContractService } from '../../../harness/service/contracts/contrac
 import { usableResults } from './client.ts';
 import { type ContractDefinition, functionNameOf, type Given, type Plan } from './definition.ts';
 import { recovered, unrepairedNodes } from './recovery.ts';
+import { triesCandidates, withValidProposal } from './unpromised.ts';
 
 export function scenarioOf<Promises extends object>(
   definition: ContractDefinition<Promises>,
@@ -22,6 +23,7 @@ export function scenarioOf<Promises extends object>(
   const {
     workload: load,
     adapt: _,
+    adaptRule = (rule) => rule,
     nemeses = [],
     steps,
     isOpenEnded,
@@ -29,7 +31,10 @@ export function scenarioOf<Promises extends object>(
     acceptedCrashes = [],
     ...tuning
   } = plan;
-  const model = definition.model(given).map((rule) => (shows.includes(rule.name) ? rule : unprinted(rule)));
+  const model = definition
+    .model(given)
+    .map((rule) => withValidProposal(adaptRule(rule), definition, given))
+    .map((rule) => (shows.includes(rule.name) ? rule : unprinted(rule)));
   const mayRefuse = (history: History): readonly NodeId[] =>
     (definition.mayRefuse ?? unrepairedNodes)(history, promises);
   const recover = (controls: RecoveryControls): Promise<void> => definition.recover(controls, given);
@@ -51,6 +56,7 @@ export function scenarioOf<Promises extends object>(
       situationBeside(service, definition.mechanism),
       usableResults,
       ...model,
+      ...(definition.candidates === undefined ? [] : [triesCandidates(definition, given)]),
       recovered(mayRefuse),
       ...own.checkers,
     ],

@@ -7,6 +7,7 @@ import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { boundsOf } from './bounds.ts';
 import { cards } from './cards.ts';
 import { falseLimiting } from './false-limiting.ts';
+import { generated } from './generated.ts';
 import { model } from './model.ts';
 import { type Promises, promises, type RateLimitOptions } from './options.ts';
 import { overAdmission } from './over-admission.ts';
@@ -43,6 +44,7 @@ export const definition: ContractDefinition<Promises> = {
   patterns: [
     { ...cards.falseLimiting, symptoms: ['false-limiting'], scenarios: falseLimiting },
     { ...cards.overAdmission, symptoms: ['over-admission'], scenarios: overAdmission },
+    generated,
   ],
   skeleton: {
     fields: `implements: rateLimit({

@@ -58,7 +58,7 @@ const smallLimit: Need<Promises> = {
 };
 
 /** Only a clear rejection counts as one. Any other error may have come after the request was counted. */
-const namingDecisions =
+export const namingDecisions =
   (call: Call): Call =>
   async (invocation) => {
     const completion = await call(invocation);

@@ -1,0 +1,46 @@
+/** Says what a service did where nothing was promised, with the lines that would pin it. */
+import type { Finding } from '../harness/core/model/finding.ts';
+import type { Unpromised } from '../harness/core/model/verdict.ts';
+import { groupsOf } from '../harness/core/util/groups.ts';
+import { visible } from './text.ts';
+
+/** A paragraph for each contract of each service, over the shown runs of all its scenarios. */
+export function unpromisedLines(findings: readonly Finding[]): string[] {
+  const contracts = groupsOf(findings, ({ target, pattern }) => `${target} ${pattern.contract?.mechanism}`);
+  return contracts.flatMap((own) => {
+    const [{ target, pattern }] = own;
+    const verdicts = own.flatMap(({ tests }) => tests).flatMap(({ shown }) => shown?.verdicts ?? []);
+    const observed = verdicts.flatMap(({ unpromised = [] }) => unpromised);
+    const promises = groupsOf(observed, ({ promise }) => promise).map(weakestKept);
+    const owner = `${target} (${pattern.contract?.mechanism})`;
+    return [
+      ...paragraph(
+        `${owner} would fail with these promises. If its docs make one, add the line:`,
+        promises.filter(({ isKept }) => !isKept),
+      ),
+      ...paragraph(
+        `${owner} kept these promises without making them. To have them checked, add the lines:`,
+        promises.filter(({ isKept }) => isKept),
+      ),
+    ];
+  });
+}
+
+/** The value that held in every run, or else a breach. */
+function weakestKept(observed: readonly [Unpromised, ...Unpromised[]]): Unpromised {
+  const breaches = observed.filter(({ isKept }) => !isKept);
+  const broken = new Set(breaches.map(sourceOf));
+  const [weakest] = observed.filter((one) => !broken.has(sourceOf(one))).sort((a, b) => b.weakness - a.weakness);
+  return weakest ?? breaches[0] ?? observed[0];
+}
+
+function paragraph(title: string, promises: readonly Unpromised[]): string[] {
+  if (promises.length === 0) return [];
+  return ['', title, ...promises.map((one) => visible(`    ${sourceOf(one)}, // ${factOf(one)}`))];
+}
+
+const sourceOf = ({ promise, value }: Unpromised): string =>
+  `${promise}: ${JSON.stringify(value).replaceAll('"', "'").replaceAll(',', ', ')}`;
+
+/** A rule ends its sentence with the promise, which was not made. */
+const factOf = ({ seen }: Unpromised): string => seen.replace(/( \(`\w+`: [^()]*\))?\.?$/, '');

@@ -1,0 +1,44 @@
+/** What a contract contributes to generated sequences. */
+import type { StepControls } from '../../../../harness/core/model/steps.ts';
+import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
+import type { Plan } from '../definition.ts';
+import type { Palette } from './draw.ts';
+
+export interface Sequences<Move> extends Pick<Plan, 'adapt' | 'nemeses' | 'shows'> {
+  /** The promised times, such as a window or a lease. Those that are too long to wait for are left out. */
+  readonly times: readonly (Nanos | undefined)[];
+  /** See `Scale.count`. */
+  readonly count: number;
+  /** The length of a sequence, as a multiple of the longest time. Default: 4. */
+  readonly periods?: number;
+  /** The anomalies that a slow host could cause. They count only if they recur. */
+  readonly timingAnomalies: readonly string[];
+  readonly palette: Palette<Move>;
+  /** For the report: "renew", "the next load fails". */
+  describe(move: Move): string;
+  /** Sees each operation succeed, once for the run. */
+  prepare(controls: StepControls, newKey: () => string): Promise<Stage<Move>>;
+}
+
+/** The running service. */
+export interface Stage<Move> {
+  /** How many sequences it takes at once. 1 if its state is not kept by key, as that of a breaker. */
+  readonly lanes: number;
+  /**
+   * Starts a sequence. The model also checks it without the rest of the history, so it takes its keys from `newKey`, and first waits
+   * for any shared state to be as new. With several lanes, its faults name their key in `contains`.
+   */
+  begin(newKey: () => string): Promise<Player<Move>>;
+  /** What the sequences reached, with counts: "40 requests were rejected". Gives up if that is too little for a pass. */
+  reached(history: History): string;
+}
+
+export interface Player<Move> {
+  /** Is called on time, even while earlier moves are open. Any other move may have been removed. Resolves with what it sent. */
+  play(move: Move): Promise<readonly Operation[]>;
+  /** After the last move has returned: heals the faults, and waits for or asks for what the service still owes. */
+  finish?(): Promise<void>;
+}
+
+/** With more, the sequences would slow each other down on a small host. */
+export const usualLanes = 8;

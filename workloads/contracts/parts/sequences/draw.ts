@@ -1,0 +1,97 @@
+/** Draws a sequence: bursts, steady paces, pauses and the edges of a window, all in units of the promises. */
+import { milliseconds } from '../../../../harness/core/model/define.ts';
+import type { Nanos } from '../../../../harness/core/model/types.ts';
+import type { Random } from '../../../../harness/core/util/random.ts';
+
+export interface Step<Move> {
+  /** From the start of the sequence. */
+  readonly at: Nanos;
+  /** A call, or a fault of the dependency. */
+  readonly move: Move;
+}
+
+/** In order of time. */
+export type Sequence<Move> = readonly Step<Move>[];
+
+export interface Scale {
+  /** The promised times, such as a window or a lease. */
+  readonly times: readonly Nanos[];
+  /** The number of moves at which the mechanism acts, such as a limit. Bursts are smaller and larger. */
+  readonly count: number;
+  /** No step comes later. */
+  readonly length: Nanos;
+}
+
+/** Chooses a mix of moves for one stretch of a sequence. The result draws from that mix. */
+export type Palette<Move> = (random: Random) => () => Move;
+
+const shapes = ['burst', 'steady', 'pause', 'edge'] as const;
+type Shape = (typeof shapes)[number];
+
+/** Evenly spaced steps. */
+interface Stretch {
+  readonly from: Nanos;
+  readonly size: number;
+  readonly gap: Nanos;
+}
+
+const maxSteps = 100;
+/** More at once could overflow a listen queue. */
+const maxStretch = 32;
+/** These are shares of a promised time. */
+const paces = [0.02, 0.05, 0.12, 0.25, 0.45, 0.8];
+const pauses = [0.3, 0.6, 0.9, 1.1, 1.5];
+const afterStretch = 0.02;
+/** Clocks and timers tick in milliseconds, and requests take a few to arrive. */
+const edgeGaps = [0.5, 1, 1, 3].map(milliseconds);
+
+/** About half of the items, and at least one. One kind of move can hide the bug that another would show. */
+export function someOf<Item>(random: Random, items: readonly Item[]): Item[] {
+  const chosen = items.filter(() => random.chance(0.5));
+  return chosen.length > 0 ? chosen : [random.pick(items)];
+}
+
+export function drawSequence<Move>(random: Random, scale: Scale, palette: Palette<Move>): Sequence<Move> {
+  const chosen = someOf(random, shapes);
+  const steps: Step<Move>[] = [];
+  // A window, a lease or a timer is most likely to have started with one of these.
+  const anchors: Nanos[] = [];
+  let now = 0;
+  while (now < scale.length && steps.length < maxSteps) {
+    const time = random.pick(scale.times);
+    const shape = steps.length === 0 ? random.pick<Shape>(['burst', 'steady']) : random.pick(chosen);
+    const edges = anchors.map((anchor) => anchor + time).filter((edge) => edge > now);
+    const { from, size, gap } = stretchOf(random, shape, { now, time, edges, count: scale.count });
+    const nextMove = palette(random);
+    for (let position = 0; position < size; position++) {
+      now = Math.round(from + position * gap);
+      if (now >= scale.length) break;
+      steps.push({ at: now, move: nextMove() });
+    }
+    anchors.push(shape === 'edge' ? (from + now) / 2 : from);
+    now += afterStretch * time;
+  }
+  return steps;
+}
+
+interface Position {
+  readonly now: Nanos;
+  readonly time: Nanos;
+  readonly count: number;
+  /** When something that began earlier may expire, the earliest first. */
+  readonly edges: readonly Nanos[];
+}
+
+function stretchOf(random: Random, shape: Shape, { now, time, count, edges }: Position): Stretch {
+  const size = random.int(1, Math.min(maxStretch, 2 * count));
+  if (shape === 'burst') return { from: now, size, gap: 0 };
+  if (shape === 'steady') return { from: now, size, gap: random.pick(paces) * time };
+  const [nextEdge] = edges;
+  if (shape === 'pause' || nextEdge === undefined) {
+    return { from: now + random.pick(pauses) * time, size: random.pick([1, size]), gap: 0 };
+  }
+  const edge = random.pick([nextEdge, random.pick(edges)]);
+  const gap = random.pick(edgeGaps);
+  const onEachSide = random.int(2, 8);
+  return { from: Math.max(now, edge - onEachSide * gap), size: 2 * onEachSide, gap };
+}

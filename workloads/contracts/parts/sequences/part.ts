@@ -1,0 +1,63 @@
+/** Separates the part of a history that belongs to one sequence. Operations keep their `index`. */
+import type { StubArrival } from '../../../../harness/core/measure/stub-traffic.ts';
+import { stubNotes } from '../../../../harness/core/model/stub.ts';
+import type { Fault, History, Nanos, NodeEvent, Operation } from '../../../../harness/core/model/types.ts';
+import { namesIn } from '../keys.ts';
+import { stallReach } from '../limits.ts';
+import { countWhile } from '../sorted.ts';
+
+export type Part = {
+  readonly from: Nanos;
+  readonly to: Nanos;
+  /** Absent if no other sequence could run beside it, so that everything in that time is its own. */
+  readonly keys?: readonly string[];
+};
+
+export function only(history: History, part: Part): History {
+  const { operations, faults, traffic } = contentOf(history, part);
+  const own = new Set(traffic);
+  const nearby = between(history.events, ({ at }) => at, part.from - stallReach, part.to + stallReach);
+  const events = nearby.filter((event) => own.has(event) || !isTraffic(event));
+  return { ...history, operations, faults, events, endedAt: part.to };
+}
+
+export function without(history: History, parts: readonly Part[]): History {
+  if (parts.length === 0) return history;
+  const removed = new Set<unknown>(parts.flatMap((part) => Object.values(contentOf(history, part)).flat()));
+  const removedRequests = new Set(history.events.filter((event) => removed.has(event)).map(requestIdOf));
+  return {
+    ...history,
+    operations: history.operations.filter((operation) => !removed.has(operation)),
+    faults: history.faults.filter((fault) => !removed.has(fault)),
+    events: history.events.filter((event) => !(isTraffic(event) && removedRequests.has(requestIdOf(event)))),
+  };
+}
+
+interface Content {
+  readonly operations: readonly Operation[];
+  readonly faults: readonly Fault[];
+  /** The starts and ends of the requests to stubs. */
+  readonly traffic: readonly NodeEvent[];
+}
+
+function contentOf(history: History, { from, to, keys }: Part): Content {
+  const ownKeys = new Set(keys);
+  const isOwn = (text = ''): boolean => keys === undefined || namesIn('key', text).some((key) => ownKeys.has(key));
+  const traffic = between(history.events, ({ at }) => at, from, to).filter(isTraffic);
+  const arrivals = traffic.filter(({ name }) => name === stubNotes.start).map(({ data }) => data as StubArrival);
+  const requests = new Set(arrivals.filter(({ path, text }) => isOwn(`${path} ${text}`)).map(({ id }) => id));
+  return {
+    operations: between(history.operations, ({ calledAt }) => calledAt, from, to).filter(({ key }) => isOwn(key)),
+    faults: history.faults.filter((one) => from <= one.from && one.from <= to && isOwn(String(one.options.contains))),
+    traffic: traffic.filter((event) => requests.has(requestIdOf(event))),
+  };
+}
+
+const isTraffic = ({ name }: NodeEvent): boolean => name === stubNotes.start || name === stubNotes.end;
+const requestIdOf = ({ data }: NodeEvent): string => (data as StubArrival).id;
+
+function between<Item>(sorted: readonly Item[], timeOf: (item: Item) => Nanos, from: Nanos, to: Nanos): Item[] {
+  const first = countWhile(sorted, (item) => timeOf(item) < from);
+  const end = countWhile(sorted, (item) => timeOf(item) <= to);
+  return sorted.slice(first, end);
+}

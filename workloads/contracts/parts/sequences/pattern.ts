@@ -1,0 +1,56 @@
+/** The pattern `generated` of a mechanism that acts on single calls: many short sequences, in place of one long history. */
+import { formatDuration } from '../../../../harness/core/measure/format.ts';
+import { seconds } from '../../../../harness/core/model/define.ts';
+import type { Nanos } from '../../../../harness/core/model/types.ts';
+import type { Checker } from '../../../../harness/core/model/verdict.ts';
+import { defined } from '../../../../harness/core/util/defined.ts';
+import type { ContractDefinition, Given, PatternDefinition, Plan, ScenarioDefinition } from '../definition.ts';
+import type { Sequences } from './definition.ts';
+import { searchSequences } from './search.ts';
+import { withRepetitions } from './verdict.ts';
+
+interface SequencesScenario<Promises, Move>
+  extends Pick<ScenarioDefinition<Promises>, 'about' | 'needs'>,
+    Pick<ContractDefinition<Promises>, 'mechanism' | 'model'> {
+  sequences(given: Given<Promises>): Sequences<Move>;
+}
+
+const defaultDuration = seconds(30);
+/** A sequence lasts several times as long, and may have to be repeated. */
+const longestTime = seconds(10);
+/** Paces the sequences if no promise does. */
+const defaultTime = seconds(1);
+
+export const sequencesPattern = <Promises, Move>({
+  mechanism,
+  model,
+  sequences,
+  ...texts
+}: SequencesScenario<Promises, Move>): PatternDefinition<Promises> => ({
+  id: `${mechanism}/generated`,
+  title: 'Generated sequences',
+  card: {
+    section: 'Generated sequences',
+    symptoms: 'A promise is broken only at an unusual pace, after a pause, or in the moment when a time runs out.',
+    detection: 'Search further with --seeds or --duration.',
+  },
+  symptoms: [],
+  scenarios: [{ name: 'generated', ...texts, plan: (given) => planOf(sequences(given), model(given)) }],
+});
+
+function planOf<Move>(sequences: Sequences<Move>, model: readonly Checker[]): Plan {
+  const { adapt, nemeses, shows, count, periods = 4, timingAnomalies } = sequences;
+  const promised = sequences.times.filter((time): time is Nanos => time !== undefined && time > 0);
+  const short = promised.filter((time) => time <= longestTime);
+  const times = short.length > 0 ? short : [defaultTime];
+  const scale = { times, count, length: periods * Math.max(...times) };
+  const tooLong = promised.find((time) => time > longestTime);
+  const gap = tooLong === undefined ? '' : `; none waited for the promised ${formatDuration(tooLong)}`;
+  return {
+    ...defined({ adapt, nemeses, shows }),
+    duration: Math.max(defaultDuration, scale.length),
+    isOpenEnded: true,
+    adaptRule: (rule) => withRepetitions(rule, timingAnomalies),
+    steps: async (controls) => `${await searchSequences(controls, sequences, scale, model)}${gap}`,
+  };
+}

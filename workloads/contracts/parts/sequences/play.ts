@@ -1,0 +1,77 @@
+/** Plays sequences side by side on fresh keys, and has the model check each. */
+import { milliseconds } from '../../../../harness/core/model/define.ts';
+import type { StepControls } from '../../../../harness/core/model/steps.ts';
+import type { Nanos, Operation } from '../../../../harness/core/model/types.ts';
+import type { Anomaly, Checker } from '../../../../harness/core/model/verdict.ts';
+import { groupBy } from '../../../../harness/core/util/groups.ts';
+import type { Stage } from './definition.ts';
+import type { Sequence, Step } from './draw.ts';
+import { only, type Part } from './part.ts';
+
+/** One execution of a sequence. */
+export interface Play<Move> {
+  readonly sequence: Sequence<Move>;
+  readonly part: Part;
+  /** The time of its first step. */
+  readonly startedAt: Nanos;
+  readonly sent: ReadonlyMap<Step<Move>, readonly Operation[]>;
+  readonly problems: readonly Problem[];
+}
+
+export interface Problem {
+  readonly rule: Checker;
+  /** Absent if the rule could not decide. */
+  readonly anomaly?: Anomaly;
+}
+
+export const problemLike = ({ rule, anomaly }: Problem, { problems }: Play<unknown>): Problem | undefined =>
+  problems.find((other) => other.rule === rule && other.anomaly?.name === anomaly?.name);
+
+/** Takes at most `Stage.lanes` sequences. */
+export type PlayRound<Move> = (sequences: readonly Sequence<Move>[]) => Promise<readonly Play<Move>[]>;
+
+/** Keeps the bursts of different sequences apart. */
+const laneOffset = milliseconds(43);
+
+export function createRounds<Move>(
+  { now, sleep, soFar }: StepControls,
+  stage: Stage<Move>,
+  model: readonly Checker[],
+  newKey: () => string,
+): PlayRound<Move> {
+  async function play(sequence: Sequence<Move>, lane: number): Promise<Omit<Play<Move>, 'problems'>> {
+    await sleep((lane + 1) * laneOffset);
+    const from = now();
+    const keys: string[] = [];
+    const player = await stage.begin(() => {
+      const key = newKey();
+      keys.push(key);
+      return key;
+    });
+    const startedAt = now();
+    const sent = new Map<Step<Move>, readonly Operation[]>();
+    // One timer for each moment keeps its steps in order.
+    const moments = [...groupBy(sequence, ({ at }) => at)].map(async ([at, steps]) => {
+      await sleep(at);
+      await Promise.all(steps.map(async (step) => sent.set(step, await player.play(step.move))));
+    });
+    await Promise.all(moments);
+    await player.finish?.();
+    const to = Math.max(now(), soFar().endedAt);
+    return { sequence, startedAt, sent, part: stage.lanes > 1 ? { from, to, keys } : { from, to } };
+  }
+
+  function problemsIn(part: Part): Problem[] {
+    const history = only(soFar(), part);
+    return model.flatMap((rule): Problem[] => {
+      const { valid, anomalies } = rule.check(history);
+      return valid === 'unknown' ? [{ rule }] : anomalies.map((anomaly) => ({ rule, anomaly }));
+    });
+  }
+
+  return async (sequences) => {
+    // Checking blocks the timers of the other sequences, so it waits for all of them.
+    const plays = await Promise.all(sequences.map(play));
+    return plays.map((one) => ({ ...one, problems: problemsIn(one.part) }));
+  };
+}
