@@ -1,8 +1,8 @@
-/** The steps of generated sequences: plays rounds of them until one fails, confirms a timing failure, and shrinks the sequence. */
+/** The steps of generated sequences: plays rounds of them, confirms timing failures, and shrinks what failed. */
 import { formatCount, formatDuration } from '../../../../harness/core/measure/format.ts';
 import { seconds } from '../../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
-import type { Checker } from '../../../../harness/core/model/verdict.ts';
+import type { Checker, Verdict } from '../../../../harness/core/model/verdict.ts';
 import { groupsOf } from '../../../../harness/core/util/groups.ts';
 import { createNames } from '../keys.ts';
 import type { Sequences } from './definition.ts';
@@ -12,7 +12,7 @@ import { createRounds, type Play, type PlayRound, type Problem, problemLike } fr
 import { shrink } from './shrink.ts';
 import { type Failing, failingNote, type Unconfirmed, unconfirmedNote } from './verdict.ts';
 
-export const shrinkTime = seconds(35);
+const shrinkTime = seconds(35);
 /** A timing failure counts once it has recurred in this many rounds, and is dropped once it has not in as many. */
 const roundsToDecide = 2;
 /** A failure may also need a race, so each of those rounds plays a few copies. */
@@ -23,6 +23,8 @@ interface Search<Move> {
   readonly sequences: Sequences<Move>;
   readonly lanes: number;
   readonly playRound: PlayRound<Move>;
+  /** The first of each kind. */
+  readonly failures: Map<string, Suspect<Move>>;
 }
 
 interface Suspect<Move> {
@@ -40,75 +42,83 @@ export async function searchSequences<Move>(
   const { now, soFar, giveUp } = controls;
   const newKey = createNames('key');
   const stage = await sequences.prepare(controls, newKey);
-  const search = { controls, sequences, lanes: stage.lanes, playRound: createRounds(controls, stage, model, newKey) };
+  const playRound = createRounds(controls, stage, model, newKey);
+  const search: Search<Move> = { controls, sequences, lanes: stage.lanes, playRound, failures: new Map() };
   const random = controls.random.split('sequences');
   const end = now() + controls.duration;
   const counts = { played: 0, unconfirmed: 0 };
+  // A failure does not end the search, or a known one would hide all others.
   do {
     const drawn = Array.from({ length: stage.lanes }, () => drawSequence(random, scale, sequences.palette));
     const plays = await search.playRound(drawn);
+    const unconfirmed = await examine(search, plays);
     counts.played += plays.length;
-    const { failure, unconfirmed } = await examine(search, plays);
-    if (failure !== undefined) {
-      await reportSmallest(search, failure);
-      return `sequence ${formatCount(counts.played)} was the last before the search stopped at a failure`;
-    }
-    counts.unconfirmed += plays.filter((play) => unconfirmed.has(play)).length;
+    counts.unconfirmed += plays.filter((play) => unconfirmed.includes(play)).length;
   } while (now() < end);
 
   const played = `${formatCount(counts.played)} ${counts.played === 1 ? 'sequence' : 'sequences'}`;
+  if (search.failures.size > 0) {
+    await shrinkFailures(search);
+    return `the search played ${played}`;
+  }
   const dropped = `${formatCount(counts.unconfirmed)} of ${played} had a timing failure that did not recur`;
   if (counts.unconfirmed > counts.played / 2) giveUp(`${dropped}: use a quieter host, or longer times`);
   const reached = `in ${played}, ${stage.reached(soFar())}`;
   return counts.unconfirmed === 0 ? reached : `${reached}; ${dropped}`;
 }
 
-interface Examined<Move> {
-  readonly failure?: Suspect<Move>;
-  readonly unconfirmed: ReadonlySet<Play<Move>>;
-}
-
-async function examine<Move>(search: Search<Move>, round: readonly Play<Move>[]): Promise<Examined<Move>> {
-  const { controls, sequences } = search;
+/** Records the new failures of a round. Resolves with the plays whose problem did not recur. */
+async function examine<Move>(search: Search<Move>, round: readonly Play<Move>[]): Promise<Play<Move>[]> {
+  const { controls, sequences, failures } = search;
   const isCertain = ({ problem: { anomaly } }: Suspect<Move>): boolean =>
     anomaly !== undefined && !sequences.timingAnomalies.includes(anomaly.name);
-  const suspects = suspectsIn(round, controls);
-  const undecided = new Set<Checker>();
-  const unconfirmed = new Set<Play<Move>>();
+  const record = (failure: Suspect<Move>): void => {
+    if (failures.has(kindOf(failure))) return;
+    failures.set(kindOf(failure), failure);
+    // The bug may have broken the service for good, so that the steps end before the shrinking.
+    report(search, failure, 'The sequence that failed:');
+  };
+  const suspects = newSuspectsIn(round, search);
+  suspects.filter(isCertain).forEach(record);
 
-  for (const suspect of oneOfEachKind(suspects)) {
-    if (suspects.some(isCertain)) break;
+  const recurring = new Set<Checker>();
+  for (const suspect of oneOfEachKind(suspects.filter((one) => !isCertain(one)))) {
+    const { rule, anomaly } = suspect.problem;
+    if (anomaly === undefined && failures.size > 0) continue;
     const { recurs, repeats } = await repeat(search, suspect);
-    if (recurs && suspect.problem.anomaly !== undefined) return { failure: suspect, unconfirmed };
-    if (recurs) undecided.add(suspect.problem.rule);
-    suspects.push(...suspectsIn(repeats, controls));
+    if (recurs) recurring.add(rule);
+    if (recurs && anomaly !== undefined) record(suspect);
+    suspects.push(...newSuspectsIn(repeats, search));
+    suspects.filter(isCertain).forEach(record);
   }
-  const failure = suspects.find(isCertain);
-  if (failure !== undefined) return { failure, unconfirmed };
 
-  for (const { play, problem } of suspects.filter((suspect) => !undecided.has(suspect.problem.rule))) {
+  const unconfirmed = suspects.filter((one) => !isCertain(one) && !recurring.has(one.problem.rule));
+  for (const { play, problem } of unconfirmed) {
     controls.note(unconfirmedNote, { rule: problem.rule.name, part: play.part } satisfies Unconfirmed);
-    unconfirmed.add(play);
   }
-  return { unconfirmed };
+  return unconfirmed.map(({ play }) => play);
 }
 
 /** The shortest sequence comes first. What the rest of the history explains is no problem. */
-function suspectsIn<Move>(plays: readonly Play<Move>[], { soFar }: StepControls): Suspect<Move>[] {
+function newSuspectsIn<Move>(plays: readonly Play<Move>[], { controls, failures }: Search<Move>): Suspect<Move>[] {
   const suspects = plays
     .toSorted((a, b) => a.sequence.length - b.sequence.length)
-    .flatMap((play) => oneOfEachKind(play.problems.map((problem) => ({ play, problem }))));
+    .flatMap((play) => oneOfEachKind(play.problems.map((problem) => ({ play, problem }))))
+    .filter((suspect) => !failures.has(kindOf(suspect)));
   const rules = new Set(suspects.map(({ problem }) => problem.rule));
-  const verdicts = new Map([...rules].map((rule) => [rule, rule.check(soFar()).valid]));
+  const verdicts = new Map([...rules].map((rule) => [rule, rule.check(controls.soFar())]));
   return suspects.flatMap(({ play, problem }) => {
-    const verdict = verdicts.get(problem.rule);
-    if (verdict === 'valid') return [];
-    return { play, problem: verdict === 'unknown' ? { rule: problem.rule } : problem };
+    const { valid, anomalies } = verdicts.get(problem.rule) as Verdict;
+    if (valid === 'valid') return [];
+    const isProven = anomalies.some(({ name }) => name === problem.anomaly?.name);
+    return { play, problem: isProven ? problem : { rule: problem.rule } };
   });
 }
 
+const kindOf = ({ problem }: Suspect<unknown>): string => `${problem.rule.name} ${problem.anomaly?.name}`;
+
 const oneOfEachKind = <Move>(suspects: readonly Suspect<Move>[]): Suspect<Move>[] =>
-  groupsOf(suspects, ({ problem }) => `${problem.rule.name} ${problem.anomaly?.name}`).map(([first]) => first);
+  groupsOf(suspects, kindOf).map(([first]) => first);
 
 /** Plays the sequence again without the others, whose load may have been the cause. */
 async function repeat<Move>(
@@ -131,17 +141,22 @@ async function repeat<Move>(
   return { recurs: hits === roundsToDecide, repeats };
 }
 
-async function reportSmallest<Move>(search: Search<Move>, { play, problem }: Suspect<Move>): Promise<void> {
-  const { now, note } = search.controls;
-  const report = ({ sequence, part }: Play<Move>, title: string): void => {
-    const reproduction = [title, ...linesOf(sequence, search.sequences.describe)];
-    const anomaly = problem.anomaly?.name ?? '';
-    note(failingNote, { rule: problem.rule.name, anomaly, part, reproduction } satisfies Failing);
-  };
-  // The bug may have broken the service for good, so that shrinking gives up.
-  report(play, 'The sequence that failed:');
+async function shrinkFailures<Move>(search: Search<Move>): Promise<void> {
+  const { now } = search.controls;
   const end = now() + shrinkTime;
-  const smallest = await shrink(play, problem, { ...search, timeLeft: () => end - now() });
-  const size = `${smallest.sequence.length} of ${play.sequence.length} steps`;
-  report(smallest, `The smallest sequence that failed within ${formatDuration(shrinkTime)} of shrinking (${size}):`);
+  for (const { play, problem } of search.failures.values()) {
+    const smallest = await shrink(play, problem, { ...search, timeLeft: () => end - now() });
+    const size = `${smallest.sequence.length} of ${play.sequence.length} steps`;
+    const title = `The smallest sequence that failed within ${formatDuration(shrinkTime)} of shrinking (${size}):`;
+    report(search, { play: smallest, problem }, title);
+  }
+}
+
+function report<Move>({ controls, sequences }: Search<Move>, { play, problem }: Suspect<Move>, title: string): void {
+  controls.note(failingNote, {
+    rule: problem.rule.name,
+    anomaly: problem.anomaly?.name ?? '',
+    part: play.part,
+    reproduction: [title, ...linesOf(play.sequence, sequences.describe)],
+  } satisfies Failing);
 }

@@ -1,6 +1,6 @@
 /** Brings into a rule's verdict what the search found out by playing sequences again. It reads only the history. */
 import { lineageOf } from '../../../../harness/core/codec/header.ts';
-import { type Checker, invalid, unknown, type Verdict } from '../../../../harness/core/model/verdict.ts';
+import { type Checker, invalid, unknown } from '../../../../harness/core/model/verdict.ts';
 import { notesOf } from '../limits.ts';
 import { only, type Part, without } from './part.ts';
 
@@ -20,21 +20,20 @@ export const withRepetitions = (rule: Checker, timingAnomalies: readonly string[
     const unconfirmed = notesOf<Unconfirmed>(history, unconfirmedNote).filter(isOwn);
     const parts = unconfirmed.map(({ part }) => part);
     const verdict = rule.check(without(history, parts));
-    if (verdict.valid !== 'invalid') return verdict;
+    const failures = notesOf<Failing>(history, failingNote).filter(isOwn);
+    const smallest = new Map(failures.map((failure) => [failure.anomaly, failure]));
+    const reproduced = [...smallest.values()].flatMap(({ part, anomaly, reproduction }) => {
+      const shown = rule.check(only(history, part)).anomalies.find(({ name }) => name === anomaly);
+      return shown === undefined ? [] : { ...shown, reproduction };
+    });
+    const others = verdict.anomalies.filter(
+      ({ name }) => !timingAnomalies.includes(name) && !reproduced.some((shown) => shown.name === name),
+    );
 
-    const failing = notesOf<Failing>(history, failingNote).findLast(isOwn);
-    if (failing === undefined) return withoutTiming(verdict, timingAnomalies);
-    const { part, anomaly, reproduction } = failing;
-    const shown = rule.check(only(history, part)).anomalies.find(({ name }) => name === anomaly);
-    if (shown === undefined) return verdict;
-    const others = verdict.anomalies.filter(({ name }) => name !== anomaly && !timingAnomalies.includes(name));
-    return invalid(rule.name, [{ ...shown, reproduction }, ...others], shown.because, verdict.details);
+    const anomalies = [...reproduced, ...others];
+    if (anomalies[0] !== undefined) return invalid(rule.name, anomalies, anomalies[0].because, verdict.details);
+    if (verdict.valid !== 'invalid') return verdict;
+    const doubt = 'A busy host could explain that, and it was not seen to recur';
+    return unknown(rule.name, `${verdict.summary} ${doubt}`, verdict.details);
   },
 });
-
-function withoutTiming(verdict: Verdict, timingAnomalies: readonly string[]): Verdict {
-  const { checker, anomalies, summary, details } = verdict;
-  const certain = anomalies.filter(({ name }) => !timingAnomalies.includes(name));
-  if (certain[0] !== undefined) return invalid(checker, certain, certain[0].because, details);
-  return unknown(checker, `${summary} A busy host could explain that, and it was not tried again`, details);
-}
