@@ -12,28 +12,28 @@ export interface Bounds {
   readonly recovery: Nanos;
   /** The most requests that may be admitted within `span`. */
   mostWithin(span: Nanos): number;
-  /** The fewest requests within the last `span` that justify a rejection. */
-  leastWithin(span: Nanos): number;
+  /** The longest span that is less than that many `per` on the limiter's clock. */
+  surelyWithin(windows: number): Nanos;
+  /** The shortest span that is more. */
+  surelyAfter(windows: number): Nanos;
+  /** In tokens per nanosecond. */
+  readonly fastestRefill: number;
+  readonly slowestRefill: number;
 }
 
 /** Limiters round their timestamps and the interval between two tokens. */
-const rounding = { time: milliseconds(5), share: 0.01 };
+export const rounding = { time: milliseconds(5), share: 0.01 };
 
 export function boundsOf({ algorithm, limit, per, burst = limit, tolerance = 0, tick = 0 }: Promises): Bounds {
   const period = (burst / limit) * per;
   const errorOf = (span: Nanos): Nanos => tick + rounding.time + rounding.share * span;
-  const never = Number.POSITIVE_INFINITY;
   const bucket = (windows: number): number => burst + Math.floor(limit * windows);
-  const window = (windows: number): number => (windows <= 1 ? limit : never);
-  const { most, least } = {
-    'token-bucket': { most: bucket, least: bucket },
-    'fixed-window': { most: (windows: number) => limit * Math.floor(windows + 2), least: window },
-    'sliding-log': { most: (windows: number) => limit * Math.floor(windows + 1), least: window },
+  const most = {
+    'token-bucket': bucket,
+    'fixed-window': (windows: number) => limit * Math.floor(windows + 2),
+    'sliding-log': (windows: number) => limit * Math.floor(windows + 1),
     // The weighted count may be rounded either way.
-    'sliding-counter': {
-      most: (windows: number) => bucket(windows) + 1,
-      least: (windows: number) => window(windows / 2),
-    },
+    'sliding-counter': (windows: number) => bucket(windows) + 1,
   }[algorithm];
   const memory = algorithm === 'sliding-counter' ? 2 * period : period;
   return {
@@ -41,6 +41,9 @@ export function boundsOf({ algorithm, limit, per, burst = limit, tolerance = 0, 
     period,
     recovery: memory + 2 * errorOf(memory),
     mostWithin: (span) => most((span + errorOf(span)) / per) + tolerance,
-    leastWithin: (span) => least(Math.max(0, span - errorOf(span)) / per) - tolerance,
+    surelyWithin: (windows) => (windows * per - errorOf(0)) / (1 + rounding.share) - 1,
+    surelyAfter: (windows) => (windows * per + errorOf(0)) / (1 - rounding.share),
+    fastestRefill: (limit / per) * (1 + rounding.share),
+    slowestRefill: (limit / per) * (1 - rounding.share),
   };
 }

@@ -1,9 +1,11 @@
 /** The contract of mechanism M15. */
+import { z } from 'zod';
 import { seconds } from '../../../harness/core/model/define.ts';
+import type { History } from '../../../harness/core/model/types.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
 import { contractOf } from '../parts/contract.ts';
-import type { ContractDefinition, Given } from '../parts/definition.ts';
+import type { Candidate, ContractDefinition, Given } from '../parts/definition.ts';
 import { boundsOf } from './bounds.ts';
 import { cards } from './cards.ts';
 import { falseLimiting } from './false-limiting.ts';
@@ -14,11 +16,12 @@ import { overAdmission } from './over-admission.ts';
 import { recover } from './recovery.ts';
 
 /**
- * A rate limiter that rejects what exceeds its limit. Configure a low limit for the test, such as 10 requests in 2 s.
+ * A rate limiter that rejects what exceeds its limit. Configure a short window for the test, such as 10 requests in 2 s.
+ * With `consume`, any limit can be reached.
  *
  * Always checked: no interval has more admitted requests than the algorithm allows, and without faults no request is rejected
- * below the limit. A new bucket may start empty. A fixed window may admit twice its limit around a boundary, so a small excess
- * goes unnoticed there. Turn off bans that outlast the window: they count as false limiting.
+ * below the limit. A fixed window may admit twice its limit around a boundary, so a small excess goes unnoticed without
+ * `startsAtFirstRequest`. Turn off bans that outlast the window: they count as false limiting.
  *
  * @example
  * rateLimit({
@@ -31,15 +34,28 @@ import { recover } from './recovery.ts';
  */
 export const rateLimit = (options: RateLimitOptions): Contract => contractOf(definition, options);
 
+/** A bucket holds fractions, and a counter may have passed its limit. */
+const wholeTokens = z
+  .number()
+  .transform((tokens) => Math.max(0, Math.floor(tokens)))
+  .describe('a number of requests');
+
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'rate-limit',
   promises,
-  operations: { request: {} },
+  operations: {
+    request: {},
+    consume: { isOptional: true },
+    remaining: { isOptional: true, isRead: true, returns: wholeTokens },
+    retryAfter: { isOptional: true, returns: z.number().nullable().describe('a number of seconds, or null') },
+    reset: { isOptional: true },
+  },
   // A leaky bucket may hold a request until its turn.
   timeout: (promised) =>
     seconds(3) + (promised.burst === undefined ? 0 : Math.min(seconds(60), boundsOf(promised).period)),
   validate,
   model,
+  candidates,
   recover,
   patterns: [
     { ...cards.falseLimiting, symptoms: ['false-limiting'], scenarios: falseLimiting },
@@ -52,25 +68,40 @@ export const definition: ContractDefinition<Promises> = {
   limit: 5,
   per: '1s',
   burst: 10, // only for a token bucket
+  startsFull: true, // only for a token bucket
+  // startsAtFirstRequest: true, // for most fixed windows
   scope: 'user', // or 'global'
   // tick: '1s', // if tokens are added in steps
   // shared: true, // with several nodes
   client: {
     request: ({ key, get }) => get('/', { 'x-user': key }), // HTTP 429 is a rejection
+    // consume: ({ key, input, get }) => get('/?cost=' + input, { 'x-user': key }),
   },
 }),`,
   },
 };
 
-function validate({
-  promises: { algorithm, burst, shared, failsClosed },
-  service: { nodes, clientNodes },
-}: Given<Promises>): void {
+function candidates({ promises: { algorithm } }: Given<Promises>, { operations }: History): Candidate[] {
+  const hasCosts = operations.some(({ action }) => action === 'consume');
+  const names = {
+    'token-bucket': ['startsFull'],
+    'fixed-window': ['startsAtFirstRequest', ...(hasCosts ? ['ignoresRejected'] : [])],
+    'sliding-log': ['ignoresRejected'],
+    'sliding-counter': ['ignoresRejected'],
+  }[algorithm];
+  return names.map((promise) => ({ promise, value: true, rule: 'limit' }));
+}
+
+const onlyFor = { burst: 'token-bucket', startsFull: 'token-bucket', startsAtFirstRequest: 'fixed-window' } as const;
+
+function validate({ promises: promised, service: { nodes, clientNodes } }: Given<Promises>): void {
+  const { algorithm, burst, shared, failsClosed } = promised;
   if (algorithm === 'token-bucket' && burst === undefined) {
     throw mistake('`rateLimit` needs the promise `burst` for a token bucket.', 'Give the size of the bucket.');
   }
-  if (algorithm !== 'token-bucket' && burst !== undefined) {
-    throw mistake(`\`rateLimit\` has \`burst\`, which does not apply to '${algorithm}'.`, 'Remove it.');
+  for (const [name, fitting] of Object.entries(onlyFor)) {
+    if (algorithm === fitting || promised[name as keyof Promises] === undefined) continue;
+    throw mistake(`\`rateLimit\` has \`${name}\`, which does not apply to '${algorithm}'.`, 'Remove it.');
   }
   if (clientNodes.length > 1 && shared === undefined) {
     throw mistake(

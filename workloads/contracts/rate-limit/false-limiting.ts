@@ -1,7 +1,9 @@
 /** Situations in which a limiter may reject a user who is below the limit. */
-import { seconds } from '../../../harness/core/model/define.ts';
-import { needsPromise } from '../parts/definition.ts';
-import { scenario } from './scenario.ts';
+import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import { needsOperation, needsPromise } from '../parts/definition.ts';
+import { tryOut } from '../parts/try-out.ts';
+import { dueAfter, longestWait, waitOf } from './retry-after.ts';
+import { type Limiter, scenario } from './scenario.ts';
 
 const heavyNeighbor = scenario({
   name: 'heavy-neighbor',
@@ -38,6 +40,89 @@ const userReturns = scenario({
   },
 });
 
+/** Up to this limit, many users can exhaust theirs side by side. */
+const crowdLimit = 50;
+
+/** Lets as many users as the limit allows do the same, spread over one period. */
+function forUsers<Result>(
+  { promises, capacity, period, sleep }: Limiter,
+  most: number,
+  act: (user: string) => Promise<Result>,
+): Promise<Result[]> {
+  const length = promises.scope === 'user' && capacity <= crowdLimit ? most : 1;
+  const users = Array.from({ length }, async (_, position) => {
+    await sleep((position / length) * period);
+    return act(`user${position + 1}`);
+  });
+  return Promise.all(users);
+}
+
+/** In milliseconds from the end of a window, as the client sees it. The limiter's own end is a little later. */
+const aroundExpiry = [-2, -1, 0, 1, 2, 3, 4, 5];
+
+const windowExpires = scenario({
+  name: 'window-expires',
+  about: 'Users send a request in each millisecond around the end of their first window, and go on in the next two.',
+  periods: 4,
+  async steps(limiter) {
+    const { volley, sleep, now, random, capacity, period, recovery } = limiter;
+    const users = await forUsers(limiter, 16, async (user) => {
+      const end = now() + period;
+      await volley(user, 1);
+      await volley(user, random.int(Math.ceil(capacity / 2), capacity));
+      await Promise.all(aroundExpiry.map((ms) => sleep(end + milliseconds(ms) - now()).then(() => volley(user, 1))));
+      await sleep(period / 2);
+      await volley(user, capacity);
+      await sleep(recovery + period / 4);
+      await volley(user, capacity);
+    });
+    return `${users.length * aroundExpiry.length} requests were timed for the end of a window`;
+  },
+});
+
+const waitsAsTold = scenario({
+  name: 'waits-as-told',
+  about: 'Rejected users ask how long to wait, and try again after that time.',
+  needs: [needsOperation('retryAfter')],
+  periods: 4,
+  async steps(limiter) {
+    const { volley, exhaust, send, sleep, soFar, now, random, giveUp, period, promises } = limiter;
+    await tryOut(limiter, () => ({ action: 'retryAfter', key: 'first', input: null }));
+    let waits = 0;
+    await forUsers(limiter, 6, async (key) => {
+      await volley(key, 1);
+      for (let round = 0; round < 3; round++) {
+        await sleep((random.unit() * period) / 2);
+        await exhaust(key);
+        const told = await send({ action: 'retryAfter', key, input: null });
+        const wait = waitOf(told);
+        if (wait === undefined || wait > longestWait(promises)) continue;
+        while (now() <= dueAfter(soFar(), told, promises)) await sleep(dueAfter(soFar(), told, promises) - now() + 1);
+        await send({ action: 'request', key, input: null });
+        waits++;
+      }
+    });
+    return waits > 0 ? `users waited as told ${waits} times` : giveUp('`retryAfter` named no wait after a rejection');
+  },
+});
+
+const userIsReset = scenario({
+  name: 'user-is-reset',
+  about: 'A rejected user is reset, and sends a burst. So does a rejected user with a similar name, who was not reset.',
+  needs: [needsOperation('reset')],
+  periods: 1,
+  async steps(limiter) {
+    const { exhaust } = limiter;
+    const admitted: number[] = [];
+    for (let round = 0; round < 3; round++) {
+      await Promise.all([exhaust('user1'), exhaust('user10')]);
+      await tryOut(limiter, () => ({ action: 'reset', key: 'user1', input: null }));
+      admitted.push(await exhaust('user1'));
+    }
+    return `user1 had ${admitted.join(', ')} requests admitted after its resets`;
+  },
+});
+
 const clockSetBack = scenario({
   name: 'clock-set-back',
   about: 'The wall clocks go back while a user waits for the limit to refill, and later forward again.',
@@ -56,4 +141,4 @@ const clockSetBack = scenario({
   },
 });
 
-export const falseLimiting = [heavyNeighbor, userReturns, clockSetBack];
+export const falseLimiting = [heavyNeighbor, userReturns, windowExpires, waitsAsTold, userIsReset, clockSetBack];

@@ -1,48 +1,99 @@
 /** Each sequence is one user. */
 import { isRejected } from '../../../checkers/traffic/admission.ts';
 import { formatCount } from '../../../harness/core/measure/format.ts';
+import { commonestError } from '../../../harness/core/measure/serving.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
 import type { Given } from '../parts/definition.ts';
-import { type Sequences, usualLanes } from '../parts/sequences/definition.ts';
-import { someOf } from '../parts/sequences/draw.ts';
+import { isOk } from '../parts/history.ts';
+import { type Player, type Sequences, usualLanes } from '../parts/sequences/definition.ts';
+import { type Palette, someOf } from '../parts/sequences/draw.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
-import { tryOut } from '../parts/try-out.ts';
 import { boundsOf } from './bounds.ts';
-import { isAdmitted, model } from './model.ts';
+import { decisionsIn, model } from './model.ts';
 import type { Promises } from './options.ts';
-import { namingDecisions } from './scenario.ts';
+import { type Limiter, namingDecisions, prepareLimiter, reachableLimit, shortPeriod } from './scenario.ts';
 
 export const generated = sequencesPattern({
   mechanism: 'rate-limit',
   about: 'Users send bursts and steady streams, pause, and return in the moment when a window ends.',
+  needs: [reachableLimit],
   model,
   sequences,
 });
 
-function sequences({ promises, service }: Given<Promises>): Sequences<{ readonly node: NodeId }> {
+interface Move {
+  readonly action: 'request' | 'consume' | 'remaining' | 'reset' | 'exhaust';
+  readonly node: NodeId;
+  readonly cost?: number;
+}
+
+/** Single steps reach a limit up to this one. */
+const smallLimit = 20;
+/** Above this limit, one user who exhausts it keeps the host busy. */
+const largeLimit = 100;
+/** The chance of a move that undoes what the others have built up. */
+const rarely = 0.05;
+/** An error leaves open whether its request counted, so many of them would hide any wrong decision. */
+const maxErrorShare = 0.25;
+
+function sequences(given: Given<Promises>): Sequences<Move> {
+  const { promises, service, has } = given;
   const { period, capacity, recovery } = boundsOf(promises);
+  const hasRoomForUsers = promises.scope === 'user' && (capacity <= largeLimit || has('consume'));
   return {
-    times: [period],
+    times: [period, promises.per],
     count: capacity,
     timingAnomalies: [],
     adapt: namingDecisions,
-    palette(random) {
-      const nodes = someOf(random, service.clientNodes);
-      return () => ({ node: random.pick(nodes) });
+    palette: paletteOf(given),
+    describe({ action, cost, node }) {
+      const what = action === 'exhaust' ? 'request until rejected' : action;
+      const where = service.clientNodes.length > 1 ? ` at ${node}` : '';
+      return cost === undefined ? `${what}${where}` : `${what} ${formatCount(cost)}${where}`;
     },
-    describe: ({ node }) => `request at ${node}`,
-    async prepare(controls, newKey) {
-      await tryOut(controls, () => ({ action: 'request', key: newKey(), input: null }));
+    async prepare(controls) {
+      const limiter = await prepareLimiter(controls, given);
+      await limiter.exhaust('first');
       return {
-        lanes: promises.scope === 'user' ? usualLanes : 1,
+        lanes: hasRoomForUsers ? usualLanes : 1,
         async begin(newUser) {
-          if (promises.scope === 'global') await controls.sleep(recovery);
-          const key = newUser();
-          return { play: async ({ node }) => [await controls.send({ action: 'request', key, node, input: null })] };
+          if (promises.scope === 'global' && shortPeriod.isMet(given)) await controls.sleep(recovery);
+          return playerOf(limiter, newUser());
         },
-        reached: ({ operations }) =>
-          `${formatCount(operations.filter(isAdmitted).length)} requests were admitted and ${formatCount(operations.filter(isRejected).length)} rejected`,
+        reached(history) {
+          const { operations } = history;
+          const errors = operations.filter((one) => !isOk(one) && !isRejected(one));
+          if (errors.length === 0) return decisionsIn(history);
+          const failed = `${formatCount(errors.length)} failed (${commonestError(errors)})`;
+          if (errors.length > maxErrorShare * operations.length)
+            controls.giveUp(`${decisionsIn(history)}, but ${failed}`);
+          return `${decisionsIn(history)}, and ${failed}`;
+        },
       };
     },
+  };
+}
+
+const paletteOf =
+  ({ promises, service, has }: Given<Promises>): Palette<Move> =>
+  (random) => {
+    const { capacity } = boundsOf(promises);
+    const nodes = someOf(random, service.clientNodes);
+    const usual = someOf(random, (['request', 'request', 'consume', 'remaining'] as const).filter(has));
+    const rare: Move['action'][] = [];
+    if (has('reset')) rare.push('reset');
+    if (capacity > smallLimit && !has('consume')) rare.push('exhaust');
+    const small = random.int(1, Math.ceil(capacity / 4));
+    const costs = someOf(random, [small, small + 1, random.int(1, capacity), random.int(capacity, capacity + 1)]);
+    return () => {
+      const action = random.pick(rare.length > 0 && random.chance(rarely) ? rare : usual);
+      return { action, node: random.pick(nodes), ...(action === 'consume' && { cost: random.pick(costs) }) };
+    };
+  };
+
+function playerOf({ send, flood }: Limiter, key: string): Player<Move> {
+  return {
+    play: async ({ action, node, cost = null }) =>
+      action === 'exhaust' ? flood(key, [node]) : [await send({ action, key, node, input: cost })],
   };
 }

@@ -1,5 +1,6 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { type Draft, fail, fault, info, ok } from '../../../checkers/lib/history.fixture.ts';
+import type { Random } from '../../../harness/core/util/random.ts';
 import { delayOf, givenOf, type Parts, problemsOf, seeded } from '../parts/guarded/model.fixture.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
@@ -41,3 +42,84 @@ test.each<[Promises['algorithm'], (earlier: number, now: number) => boolean]>([
     ]);
   }),
 );
+
+/** Each returns what is left at a time in milliseconds, and a function that uses some of it. */
+const designs = {
+  'token-bucket': (limit: number) => {
+    let [tokens, last] = [limit, 0];
+    return (now: number) => {
+      tokens = Math.min(limit, tokens + ((now - last) * limit) / 1000);
+      last = now;
+      return { left: Math.floor(tokens), use: (cost: number) => (tokens -= cost) };
+    };
+  },
+  'fixed-window': (limit: number) => {
+    let [used, end] = [0, 0];
+    return (now: number) => {
+      if (now >= end) used = 0;
+      const use = (cost: number) => {
+        if (used === 0) end = now + 1000;
+        used += cost;
+      };
+      return { left: limit - used, use };
+    };
+  },
+  'sliding-log': (limit: number) => {
+    const log: { at: number; cost: number }[] = [];
+    return (now: number) => ({
+      left: log.filter(({ at }) => now - at < 1000).reduce((left, { cost }) => left - cost, limit),
+      use: (cost: number) => log.push({ at: now, cost }),
+    });
+  },
+};
+
+type Bug = 'ignores the cost' | 'counts rejections' | 'ignores resets' | 'reports one more' | 'allows one more';
+
+function historyOf(algorithm: keyof typeof designs, random: Random, bug?: Bug): Draft[] {
+  const create = () => designs[algorithm](bug === 'allows one more' ? 7 : 6);
+  let limiter = create();
+  let now = 1000;
+  return Array.from({ length: 400 }, () => {
+    now += 1 + delayOf(random, 1500);
+    const delay = () => (bug === undefined ? delayOf(random, 600) : 0);
+    const times = [now - delay(), now + delay()] as const;
+    const { left, use } = limiter(now);
+    if (random.chance(0.04)) {
+      if (bug !== 'ignores resets') limiter = create();
+      return ok('reset', null, null, ...times);
+    }
+    if (random.chance(0.2))
+      return ok('remaining', null, Math.max(0, left) + Number(bug === 'reports one more'), ...times);
+    const cost = random.pick([1, 1, 1, 2, 5, 7]);
+    if (cost <= left || bug === 'counts rejections') use(bug === 'ignores the cost' ? 1 : cost);
+    if (bug === undefined && random.chance(0.002)) return info('consume', cost, ...times);
+    return cost <= left ? ok('consume', cost, null, ...times) : fail('consume', cost, ...times, {}, 'limited');
+  });
+}
+
+describe.each([
+  { algorithm: 'token-bucket', burst: 6, startsFull: true },
+  { algorithm: 'fixed-window', startsAtFirstRequest: true },
+  { algorithm: 'sliding-log' },
+] as const)('a $algorithm with costs, resets and `remaining`', (promised) => {
+  const problems = (random: Random, bug?: Bug) =>
+    found({ operations: historyOf(promised.algorithm, random, bug) }, { ...promised, limit: 6, ignoresRejected: true });
+
+  test('passes under any delay', () => seeded((random) => expect(problems(random)).toEqual([])));
+
+  test.each<[Bug, string]>([
+    ['ignores the cost', 'over-admission'],
+    ['allows one more', 'over-admission'],
+    ['counts rejections', 'false-limiting'],
+    ['ignores resets', 'false-limiting'],
+    ['reports one more', 'wrong-remaining'],
+  ])('fails if it %s', (bug, anomaly) => seeded((random) => expect(problems(random, bug)).toContain(anomaly)));
+});
+
+test('holds a limiter to the wait that it named, unless another request came between', () => {
+  const told = (wait: number): Draft[] => [admitted(0), ok('retryAfter', null, wait, 100, 101)];
+  expect(found({ operations: [...told(0.9), admitted(1100)] })).toEqual([]);
+  expect(found({ operations: [...told(0.2), rejected(500)] })).toEqual(['wrong-retry-after']);
+  expect(found({ operations: [...told(0.2), rejected(200), rejected(500)] })).toEqual([]);
+  expect(found({ operations: told(900) })).toEqual(['wrong-retry-after']);
+});

@@ -1,7 +1,9 @@
 /** Situations in which a limiter may admit more than its limit. */
-import { formatDuration } from '../../../harness/core/measure/format.ts';
-import { needsPromise } from '../parts/definition.ts';
-import { isAdmitted } from './model.ts';
+import { formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
+import type { Json } from '../../../harness/core/model/types.ts';
+import { needsOperation, needsPromise } from '../parts/definition.ts';
+import { tryOut } from '../parts/try-out.ts';
+import { isAdmitted } from './counters.ts';
 import { scenario } from './scenario.ts';
 
 const concurrentBursts = scenario({
@@ -36,6 +38,43 @@ const windowEdge = scenario({
     };
     await Promise.all(['user1', 'user2', 'user3'].map(pair));
     return '3 pairs of bursts reached the limit';
+  },
+});
+
+const costlyRequests = scenario({
+  name: 'costly-requests',
+  about: 'Users send one request with a high cost, and then cheap ones until they are rejected.',
+  needs: [needsOperation('consume')],
+  periods: 4,
+  async steps({ send, volley, exhaust, sleep, capacity, recovery, promises }) {
+    const costs = [Math.ceil(capacity / 2), capacity, capacity + 1];
+    for (const [position, input] of costs.entries()) {
+      const key = `user${position + 1}`;
+      if (promises.scope === 'global') await sleep(recovery);
+      await send({ action: 'consume', key, input });
+      await volley(key, 1);
+      await exhaust(key);
+    }
+    return `cheap requests followed costs of ${costs.map(formatCount).join(', ')}`;
+  },
+});
+
+const countsDown = scenario({
+  name: 'counts-down',
+  about: 'A user asks what remains of the limit while using it up, and while it refills.',
+  needs: [needsOperation('remaining')],
+  periods: 3,
+  async steps(limiter) {
+    const { volley, sleep, capacity, recovery } = limiter;
+    const answers: Json[] = [];
+    const use = (): Promise<unknown> => volley('user1', Math.ceil(capacity / 3));
+    const wait = (): Promise<unknown> => sleep(0.6 * recovery);
+    for (const act of [use, use, use, use, wait, wait, use]) {
+      await act();
+      const { completion } = await tryOut(limiter, () => ({ action: 'remaining', key: 'user1', input: null }));
+      answers.push(completion.output ?? null);
+    }
+    return `\`remaining\` returned ${answers.join(', ')}`;
   },
 });
 
@@ -77,4 +116,4 @@ const storeDown = scenario({
   },
 });
 
-export const overAdmission = [concurrentBursts, windowEdge, limitersRestart, storeDown];
+export const overAdmission = [concurrentBursts, windowEdge, costlyRequests, countsDown, limitersRestart, storeDown];

@@ -7,18 +7,18 @@ import { groupsOf } from '../../../harness/core/util/groups.ts';
 import type { Given } from '../parts/definition.ts';
 import { transitMargin } from '../parts/limits.ts';
 import { boundsOf } from './bounds.ts';
-import { isAdmitted } from './model.ts';
+import { isAdmitted } from './counters.ts';
 import type { Promises } from './options.ts';
+import { shortPeriod } from './scenario.ts';
 
-export async function recover(
-  { soFar, sleep, mustServe }: RecoveryControls,
-  { promises }: Given<Promises>,
-): Promise<void> {
+export async function recover({ soFar, sleep, mustServe }: RecoveryControls, given: Given<Promises>): Promise<void> {
+  const { promises } = given;
   const admitted = soFar().operations.filter(isAdmitted);
   const limits = groupsOf(admitted, ({ node, key }) => (promises.scope === 'user' ? `${node} ${key}` : node));
   for (const [{ node, key = '' }] of limits) {
     const request = (): Invocation => ({ action: 'request', key, node, input: null });
-    if (isAdmitted(await mustServe(request, (one) => isAdmitted(one) || isRejected(one)))) continue;
+    const answer = await mustServe(request, (one) => isAdmitted(one) || isRejected(one));
+    if (isAdmitted(answer) || !shortPeriod.isMet(given)) continue;
     // Rejected requests may count too, so polling could keep the limit used up.
     await sleep(boundsOf(promises).recovery + transitMargin);
     await mustServe(request);

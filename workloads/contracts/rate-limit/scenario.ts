@@ -5,17 +5,20 @@ import { commonestError } from '../../../harness/core/measure/serving.ts';
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../harness/core/model/steps.ts';
 import type { NodeId, Operation } from '../../../harness/core/model/types.ts';
-import type { Call, Need, ScenarioDefinition } from '../parts/definition.ts';
+import type { Call, Given, Need, ScenarioDefinition } from '../parts/definition.ts';
+import { isOk } from '../parts/history.ts';
 import { tryOut } from '../parts/try-out.ts';
 import { type Bounds, boundsOf } from './bounds.ts';
-import { isAdmitted } from './model.ts';
+import { isAdmitted } from './counters.ts';
 import type { Promises } from './options.ts';
 
-interface Limiter extends StepControls, Bounds {
+export interface Limiter extends StepControls, Bounds {
   readonly promises: Promises;
-  /** Sends requests at once, to the nodes in turn. Default: to all that share a limit. */
+  /** Sends requests at once, to the nodes in turn. Default: to all that share a limit. A high count is bundled with `consume`. */
   volley(user: string, count: number, nodes?: readonly NodeId[]): Promise<readonly Operation[]>;
-  /** Sends volleys until a request is rejected, and returns how many were admitted. */
+  /** Sends volleys until a request is rejected, or several times the limit. */
+  flood(user: string, nodes?: readonly NodeId[]): Promise<readonly Operation[]>;
+  /** The same, but gives up without a rejection. Returns how many were admitted. */
   exhaust(user: string, nodes?: readonly NodeId[]): Promise<number>;
 }
 
@@ -34,27 +37,36 @@ export const scenario = ({
   ...texts
 }: LimiterScenario): ScenarioDefinition<Promises> => ({
   ...texts,
-  needs: [...needs, smallLimit],
-  plan: ({ promises }) => ({
-    duration: seconds(1) + periods * boundsOf(promises).period,
+  needs: [...needs, reachableLimit, shortPeriod],
+  plan: (given) => ({
+    duration: seconds(1) + periods * boundsOf(given.promises).period,
     nemeses,
     adapt: namingDecisions,
     async steps(controls) {
-      const limiter = limiterOf(controls, promises);
-      // A new bucket may start empty.
-      if ((await limiter.volley('first', 1)).some(isRejected)) await controls.sleep(limiter.recovery);
-      if (!controls.soFar().operations.some(isAdmitted))
-        await tryOut(controls, () => ({ action: 'request', key: 'first', input: null }));
-      const proof = await steps(limiter);
+      const proof = await steps(await prepareLimiter(controls, given));
       const { operations } = controls.soFar();
       return `${proof} (in all: ${formatCount(operations.filter(isAdmitted).length)} admitted, ${formatCount(operations.filter(isRejected).length)} rejected)`;
     },
   }),
 });
 
-const smallLimit: Need<Promises> = {
-  text: 'a lower limit for the test: at most 1,000 requests at once, which are available again within a minute',
-  isMet: ({ promises }) => boundsOf(promises).capacity <= 1000 && boundsOf(promises).period <= seconds(60),
+/** What single requests can use up on a small host: that many in a burst, or more at a pace that outruns the refill. */
+const reach = { burst: 1000, total: 20_000, perSecond: 500 };
+
+export const reachableLimit: Need<Promises> = {
+  text: `the operation \`consume\` or a lower limit: at most ${formatCount(reach.total)} requests, and ${reach.perSecond} per second`,
+  isMet({ promises, has }) {
+    const { capacity } = boundsOf(promises);
+    const perSecond = promises.limit / (promises.per / seconds(1));
+    return has('consume') || capacity <= reach.burst || (capacity <= reach.total && perSecond <= reach.perSecond);
+  },
+};
+
+const longestPeriod = seconds(60);
+
+export const shortPeriod: Need<Promises> = {
+  text: 'a limit that is available again within a minute',
+  isMet: ({ promises }) => boundsOf(promises).period <= longestPeriod,
 };
 
 /** Only a clear rejection counts as one. Any other error may have come after the request was counted. */
@@ -62,39 +74,63 @@ export const namingDecisions =
   (call: Call): Call =>
   async (invocation) => {
     const completion = await call(invocation);
+    if (invocation.action !== 'request' && invocation.action !== 'consume') return completion;
     if (completion.type === 'ok') return { ...completion, output: 'admitted' };
-    if (!/^HTTP 429\b|^`request` returned false/.test(completion.error)) return completion;
+    if (!/^HTTP 429\b|^`\w+` returned false/.test(completion.error)) return completion;
     return { type: 'fail', error: limitedError };
   };
 
 /** More could overflow a listen queue. */
 const mostAtOnce = 48;
 
-function limiterOf(controls: StepControls, promises: Promises): Limiter {
+/** Sees each operation succeed. */
+export async function prepareLimiter(controls: StepControls, given: Given<Promises>): Promise<Limiter> {
+  const limiter = limiterOf(controls, given);
+  const refill = (): Promise<void> => controls.sleep(Math.min(limiter.recovery, 3 * longestPeriod));
+  // A new bucket may start empty.
+  if ((await limiter.volley('first', 1)).some(isRejected)) await refill();
+  if (!controls.soFar().operations.some(isAdmitted)) {
+    await tryOut(controls, () => ({ action: 'request', key: 'first', input: null }));
+  }
+  for (const action of ['consume', 'remaining', 'reset'].filter(given.has)) {
+    const invocation = { action, key: 'first', input: action === 'consume' ? 1 : null };
+    const operation = await controls.send(invocation);
+    if (!isOk(operation) && !isRejected(operation)) await tryOut(controls, () => invocation);
+  }
+  return limiter;
+}
+
+function limiterOf(controls: StepControls, { promises, has }: Given<Promises>): Limiter {
   const { clientNodes, send, giveUp } = controls;
   const bounds = boundsOf(promises);
   const sharing = promises.shared ? clientNodes : clientNodes.slice(0, 1);
   const surplus = controls.vary(4, 7, 12);
+  const bundle = has('consume') ? Math.ceil(bounds.capacity / mostAtOnce) : 1;
   let turn = controls.vary(0, 1, 2);
   const volley: Limiter['volley'] = async (key, count, nodes = sharing) => {
-    const request = () => send({ action: 'request', key, input: null, node: nodes[turn++ % nodes.length] as NodeId });
+    const cost = Math.max(1, Math.min(bundle, count));
+    const call = cost === 1 ? { action: 'request', input: null } : { action: 'consume', input: cost };
+    const request = () => send({ ...call, key, node: nodes[turn++ % nodes.length] as NodeId });
     const sent: Operation[] = [];
-    while (sent.length < count)
-      sent.push(...(await Promise.all(Array.from({ length: Math.min(mostAtOnce, count - sent.length) }, request))));
+    for (let left = Math.ceil(count / cost); left > 0; left -= mostAtOnce) {
+      sent.push(...(await Promise.all(Array.from({ length: Math.min(mostAtOnce, left) }, request))));
+    }
+    return sent;
+  };
+  const flood: Limiter['flood'] = async (user, nodes) => {
+    const sent: Operation[] = [];
+    while (!sent.some(isRejected) && sent.length <= 4 * (bounds.mostWithin(0) / bundle + mostAtOnce)) {
+      sent.push(...(await volley(user, Math.min(bundle * mostAtOnce, 2 * bounds.mostWithin(0) + surplus), nodes)));
+    }
     return sent;
   };
   const exhaust: Limiter['exhaust'] = async (user, nodes) => {
-    const sent: Operation[] = [];
-    while (!sent.some(isRejected)) {
-      if (sent.length > 4 * (bounds.mostWithin(0) + mostAtOnce)) {
-        const advice = sent.every(isAdmitted)
-          ? 'lower the limit for the test'
-          : `if "${commonestError(sent)}" is a rejection, return false for it`;
-        giveUp(`none of ${formatCount(sent.length)} requests was rejected: ${advice}`);
-      }
-      sent.push(...(await volley(user, Math.min(mostAtOnce, 2 * bounds.mostWithin(0) + surplus), nodes)));
-    }
-    return sent.filter(isAdmitted).length;
+    const sent = await flood(user, nodes);
+    if (sent.some(isRejected)) return sent.filter(isAdmitted).length;
+    const advice = sent.every(isAdmitted)
+      ? 'lower the limit for the test'
+      : `if "${commonestError(sent)}" is a rejection, return false for it`;
+    return giveUp(`none of ${formatCount(sent.length)} requests was rejected: ${advice}`);
   };
-  return { ...controls, ...bounds, promises, volley, exhaust };
+  return { ...controls, ...bounds, promises, volley, flood, exhaust };
 }

@@ -1,0 +1,24 @@
+import { defineService, rateLimit } from 'pitchpole';
+import { node, only, replicas } from '../../kit/containers.ts';
+
+export default only(
+  defineService({
+    name: 'service',
+    ...replicas(node()),
+    implements: rateLimit({
+      algorithm: 'fixed-window',
+      limit: 10,
+      per: '2s',
+      scope: 'user',
+      shared: true,
+      startsAtFirstRequest: true,
+      client: {
+        request: ({ key, post }) => post(`/consume/${key}/1`),
+        consume: ({ key, input, post }) => post(`/consume/${key}/${input}`),
+        remaining: ({ key, get }) => get(`/remaining/${key}`),
+        retryAfter: ({ key, get }) => get(`/wait/${key}`),
+        reset: ({ key, post }) => post(`/reset/${key}`),
+      },
+    }),
+  }),
+);

@@ -1,0 +1,21 @@
+import { defineService, rateLimit } from 'pitchpole';
+import { only, python, replicas } from '../../kit/containers.ts';
+
+export default only(
+  defineService({
+    name: 'service',
+    ...replicas(python()),
+    implements: rateLimit({
+      algorithm: 'sliding-log',
+      limit: 10,
+      per: '2s',
+      scope: 'user',
+      shared: true,
+      ignoresRejected: true,
+      client: {
+        request: ({ key, get }) => get(`/${key}/1`),
+        consume: ({ key, input, get }) => get(`/${key}/${input}`),
+      },
+    }),
+  }),
+);
