@@ -153,6 +153,7 @@ test.each<[JsonObject, string[], number]>([
   [{ status: 429, every: 2 }, ['200', '429', '200'], 2],
   [{ failure: 'close', times: 1 }, ['ECONNRESET', '200', '200'], 2],
   [{ failure: 'close-reply', contains: 'c' }, ['200', '200', 'ECONNRESET'], 3],
+  [{ answers: [{}, { status: 429, latencyMs: 5 }] }, ['200', '429', '200'], 2],
   [{ route: 'POST /a' }, ['503', '200', '200'], 2],
 ])('`dependency` with %j', async (options, statuses, effects) => {
   const { world, log, call, history } = await start({ 'POST /a': () => ({}), as: 'sink' });
@@ -165,6 +166,16 @@ test.each<[JsonObject, string[], number]>([
   expect(stubExchangesOf(history()).map(({ outcome }) => outcome)).toEqual(
     statuses.map((status) => Number(status) || 'closed'),
   );
+});
+
+test('lists of answers are used in turn, and a date in `Retry-After` follows the simulated clock', async () => {
+  const { world, call } = await start({ as: 'sink' });
+  const replies = await during(world, async () => {
+    await degrade(world, { answers: [{ retryAfter: 2 }, { status: 429, retryAfterAs: 'none' }] });
+    await degrade(world, { answers: [{ retryAfter: 600, retryAfterAs: 'date', latencyMs: 5 }] });
+    return [await call('/'), await call('/'), await call('/')];
+  });
+  expect(replies?.join('\n')).toMatch(/^503 .*after 2\)\n429 .*}\n503 .*Wed, 01 Jan 2025 00:10:\d\d GMT\)$/);
 });
 
 test('a stub with a capacity serves in turn, and a hanging request ends with its fault', async () => {
@@ -194,10 +205,17 @@ test('a store returns what was put, and a group is told apart by port whatever t
   expect(replies).toEqual(['404 ', '200 {}', '200 7', '200 {"host":"web-2"}']);
 });
 
-test.each([{ target: 'pay' }, { route: 'GET /' }, { capacity: 2 }, { status: 200 }, { failure: 'slow' }, { count: 2 }])(
-  '`dependency` refuses %j',
-  (options) => {
-    const topology = { roles: {}, stubRoutes: [{ host: 'pay.example', routes: ['* /*'] }] };
-    expect(() => nemeses.dependency.validate(options as never, topology)).toThrow(`\`${Object.keys(options)[0]}\``);
-  },
-);
+test.each([
+  { target: 'pay' },
+  { route: 'GET /' },
+  { capacity: 2 },
+  { status: 200 },
+  { failure: 'slow' },
+  { count: 2 },
+  { retryAfter: 0.5 },
+  { answers: [{ times: 1 }] },
+  { status: 500, answers: [{}] },
+])('`dependency` refuses %j', (options) => {
+  const topology = { roles: {}, stubRoutes: [{ host: 'pay.example', routes: ['* /*'] }] };
+  expect(() => nemeses.dependency.validate(options as never, topology)).toThrow(`\`${Object.keys(options)[0]}\``);
+});

@@ -7,6 +7,9 @@
  * - `latencyMs`: Response latency, in milliseconds. Default: 0.
  * - `failure`: How a request to a stub fails: `error`, `close` or `hang`; or after it has taken effect, `close-reply`, `hang-reply` or `alter-reply`. Default: `error`.
  * - `status`: The HTTP status of a stub's `error`. Default: 503.
+ * - `retryAfter`: The `Retry-After` header of a stub's `error`, in whole seconds. Default: 1 for HTTP 429, and otherwise no header.
+ * - `retryAfterAs`: The form of that header: `seconds`, `date` (rounded up to a whole second), or `none` to leave it out. Default: `seconds`.
+ * - `answers`: One answer for each of the next requests to the stub, such as `[{ status: 503 }, {}, { latencyMs: 200 }]`. Each takes `failure`, `status`, `retryAfter`, `retryAfterAs`, `field` and `latencyMs`. `{}` and all later requests are served as usual. Default: none.
  * - `field`: The top-level field of the JSON answer to which `alter-reply` gives another value. Default: none.
  * - `route`: Only affect this route of the stub, such as `POST /charges`. Default: all routes.
  * - `contains`: Only affect requests to the stub that have this text in their path, query or body. Default: all requests.

@@ -1,5 +1,5 @@
 /** Reads from a history the requests that its stubs received. */
-import { stubNotes } from '../model/stub.ts';
+import { type RetryAfter, type StubFailure, stubNotes } from '../model/stub.ts';
 import type { History, Nanos, NodeId } from '../model/types.ts';
 
 /** A body is recorded up to this many characters. */
@@ -17,6 +17,12 @@ export type StubArrival = {
   readonly text: string;
   /** Equal for requests with the same idempotency key. Absent if there is none. */
   readonly key?: number;
+  /** The names of its headers, separated by spaces. This and the next two fields are absent in runs of 0.9.0. */
+  readonly headers?: string;
+  /** What a fault does to it. */
+  readonly failure?: StubFailure | 'none';
+  /** Absent unless the fault has set it. */
+  readonly retryAfter?: RetryAfter;
 };
 
 /** The status of the answer, or who closed the connection without one. */
@@ -36,7 +42,8 @@ export function stubExchangesOf({ events }: Pick<History, 'events'>): readonly S
     if (name !== stubNotes.start && name !== stubNotes.end) continue;
     const note = data as StubArrival;
     const known = exchanges.get(note.id);
-    exchanges.set(note.id, known === undefined ? { ...note, startedAt: at } : { ...known, ...note, endedAt: at });
+    if (known !== undefined) exchanges.set(note.id, { ...known, ...note, endedAt: at });
+    else if (name === stubNotes.start) exchanges.set(note.id, { ...note, startedAt: at });
   }
   return [...exchanges.values()];
 }

@@ -86,13 +86,20 @@ export const unknownHostNote = 'unknown-host';
 export const stubFailures = ['error', 'close', 'hang', 'close-reply', 'hang-reply', 'alter-reply'] as const;
 export type StubFailure = (typeof stubFailures)[number];
 
+/** The `Retry-After` header of an error. A date is rounded up to a whole second, and `none` leaves the header out. */
+export type RetryAfter = { readonly seconds: number; readonly as: 'seconds' | 'date' | 'none' };
+
 /** A fault of stubs. It brings its own clock and randomness, so it is the same in every world. */
 export interface StubFault {
   matches(host: string, request: StubRequest): boolean;
+  /** The faults that take its place, each for one request. A request takes its answer from the oldest list that has one left. */
+  readonly answers?: readonly StubFault[];
   /** Decides about the next request that matches. */
   failure(): StubFailure | undefined;
   /** The status of an `error`. */
   readonly status: number;
+  /** Default: one second for HTTP 429, and otherwise none. */
+  readonly retryAfter?: RetryAfter | undefined;
   /** The field of the JSON answer that `alter-reply` changes. */
   readonly field?: string | undefined;
   /** Resolves when a request has been delayed enough. */

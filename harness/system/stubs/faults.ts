@@ -1,11 +1,18 @@
 /** Applies the active faults to each request that a stub receives. */
 import type { ActiveFault } from '../../core/faults/cluster.ts';
 import { formatCount } from '../../core/measure/format.ts';
-import type { StubFault, StubRequest, StubResponse } from '../../core/model/stub.ts';
+import type { RetryAfter, StubFailure, StubFault, StubRequest, StubResponse } from '../../core/model/stub.ts';
 import { alteredResponse, errorResponse } from './messages.ts';
 
 export interface StubFaults {
   inject(fault: StubFault): ActiveFault;
+  decide(host: string, request: StubRequest): Decision;
+}
+
+/** What the faults do to one request. */
+export interface Decision {
+  readonly failure: StubFailure | undefined;
+  readonly retryAfter?: RetryAfter | undefined;
   /**
    * Resolves to undefined if the connection is to be closed without an answer.
    *
@@ -13,8 +20,6 @@ export interface StubFaults {
    * @param gone resolves if the caller closes its connection
    */
   apply(
-    host: string,
-    request: StubRequest,
     answer: (fault?: StubResponse) => Promise<StubResponse>,
     gone: Promise<void>,
   ): Promise<StubResponse | undefined>;
@@ -23,8 +28,8 @@ export interface StubFaults {
 /** Like a full listen queue, this bounds the memory of a retry storm. */
 const maxWaiting = 5000;
 
-export const injectedError = (status: number): StubResponse =>
-  errorResponse(status, 'Injected by pitchpole. Try again.');
+export const injectedError = (status: number, retryAfter?: RetryAfter): StubResponse =>
+  errorResponse(status, 'Injected by pitchpole. Try again.', retryAfter);
 
 export function createStubFaults(): StubFaults {
   const active = new Set<Running>();
@@ -41,16 +46,29 @@ export function createStubFaults(): StubFaults {
         },
       };
     },
-    async apply(host, request, answer, gone) {
-      const faults = [...active].filter(({ fault }) => fault.matches(host, request));
-      if (faults.some(({ isFull }) => isFull())) return undefined;
-      const hit = faults.map((running) => ({ ...running, failure: running.decide() })).find(({ failure }) => failure);
+    decide(host, request) {
+      const matching = [...active].filter(({ fault }) => fault.matches(host, request));
+      if (matching.some(({ isFull }) => isFull())) return { failure: 'close', apply: async () => undefined };
+      const list = matching.find(({ hasAnswers }) => hasAnswers());
+      const faults = matching.filter((running) => running.fault.answers === undefined || running === list);
+      return decisionOf(host, faults);
+    },
+  };
+}
+
+function decisionOf(host: string, faults: readonly Running[]): Decision {
+  const decided = faults.map((running) => ({ ...running, ...running.decide() }));
+  const hit = decided.find(({ failure }) => failure);
+  return {
+    failure: hit?.failure,
+    retryAfter: hit?.fault.retryAfter,
+    async apply(answer, gone) {
       // As in a real service, delayed work is done even if its caller has left.
-      for (const { delay } of faults) await delay(host);
+      for (const { delay, fault } of decided) await delay(host, fault);
       if (hit === undefined) return answer();
       switch (hit.failure) {
         case 'error':
-          return answer(injectedError(hit.fault.status));
+          return answer(injectedError(hit.fault.status, hit.fault.retryAfter));
         case 'hang':
           return (await hit.hold(gone)) ? answer() : undefined;
         case 'hang-reply':
@@ -69,24 +87,27 @@ export function createStubFaults(): StubFaults {
 type Running = ReturnType<typeof start>;
 
 function start(fault: StubFault) {
+  const answers = [...(fault.answers ?? [])];
   const held = new Set<() => void>();
   const hosts = new Map<string, { busy: number; readonly queue: (() => void)[] }>();
   let [affected, delayed, isOver] = [0, 0, false];
   return {
     fault,
     isFull: (): boolean => held.size + delayed >= maxWaiting,
+    hasAnswers: (): boolean => answers.length > 0,
     decide() {
-      const failure = fault.failure();
-      if ((failure ?? fault.delay) !== undefined) affected++;
-      return failure;
+      const next = answers.shift() ?? fault;
+      const failure = next.failure();
+      if ((failure ?? next.delay) !== undefined) affected++;
+      return { fault: next, failure };
     },
-    async delay(host: string): Promise<void> {
-      if (fault.delay === undefined || isOver) return;
+    async delay(host: string, next: StubFault): Promise<void> {
+      if (next.delay === undefined || isOver) return;
       const workers = hosts.get(host) ?? { busy: 0, queue: [] };
       hosts.set(host, workers);
       delayed++;
       if (workers.busy++ >= fault.capacity) await new Promise<void>((resolve) => workers.queue.push(resolve));
-      if (!isOver) await fault.delay();
+      if (!isOver) await next.delay();
       delayed--;
       workers.busy--;
       workers.queue.shift()?.();

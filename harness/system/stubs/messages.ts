@@ -1,7 +1,7 @@
 /** Converts between Node's HTTP messages, what a route sees, and the bytes that the decoder of calls reads. */
 import { type IncomingMessage, STATUS_CODES } from 'node:http';
 import { parseExactly, withPlainDigits } from '../../core/history/exact-json.ts';
-import type { StubRequest, StubResponse } from '../../core/model/stub.ts';
+import type { RetryAfter, StubRequest, StubResponse } from '../../core/model/stub.ts';
 import type { Json, JsonObject } from '../../core/model/types.ts';
 
 export function contentOf(
@@ -31,11 +31,22 @@ function jsonOf(text: string): JsonObject | undefined {
   }
 }
 
-export const errorResponse = (status: number, message: string): StubResponse => ({
+export const errorResponse = (
+  status: number,
+  message: string,
+  retryAfter: RetryAfter = { seconds: 1, as: status === 429 ? 'seconds' : 'none' },
+): StubResponse => ({
   status,
-  headers: [['content-type', 'application/json'], ...(status === 429 ? [['retry-after', '1'] as const] : [])],
+  headers: [['content-type', 'application/json'], ...retryHeaders(retryAfter)],
   body: Buffer.from(JSON.stringify({ error: { message } })),
 });
+
+function retryHeaders({ seconds, as }: RetryAfter): StubResponse['headers'] {
+  if (as === 'none') return [];
+  if (as === 'seconds') return [['retry-after', String(seconds)]];
+  // In the simulator, a stub reads the simulated clock.
+  return [['retry-after', new Date(1000 * Math.ceil(Date.now() / 1000 + seconds)).toUTCString()]];
+}
 
 /** Gives a field of a JSON object another value, or adds it. Any other body is replaced by such an object. */
 export function alteredResponse(response: StubResponse, field: string): StubResponse {

@@ -91,9 +91,10 @@ export function createStubServer(options: StubServerOptions): StubServer {
       );
     }
     const request = { id: `req_${++requests}`, from: flow.from, ...content, ...match };
-    const end = notes.begin(stub, request);
+    const decision = faults.decide(stub.host, request);
+    const end = notes.begin(stub, request, decision);
     void gone.then(() => end('abandoned'));
-    const reply = await faults.apply(stub.host, request, (fault = refusal) => answer(request, at, fault), gone);
+    const reply = await decision.apply((fault = refusal) => answer(request, at, fault), gone);
     end(reply?.status ?? 'closed');
     return reply;
   };

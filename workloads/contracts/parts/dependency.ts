@@ -48,14 +48,16 @@ export function stubsOf(
 }
 
 /** The requests that the dependency has received, in order of arrival. */
-export const requestsTo = (
-  history: History,
+export function requestsTo(
+  { events }: History,
   { target, route }: Dependency,
   since: Nanos = 0,
-): readonly StubExchange[] =>
-  stubExchangesOf(history).filter(
-    (one) => hostsNamed(target, [one.host]).length > 0 && one.route === (route ?? one.route) && one.startedAt >= since,
+): readonly StubExchange[] {
+  const recent = events.slice(countWhile(events, ({ at }) => at < since));
+  return stubExchangesOf({ events: recent }).filter(
+    (one) => hostsNamed(target, [one.host]).length > 0 && one.route === (route ?? one.route),
   );
+}
 
 /** How many of the requests, which are in order of arrival, came before that time. */
 export const countBefore = (requests: readonly StubExchange[], time: Nanos): number =>
@@ -65,10 +67,12 @@ export const countBefore = (requests: readonly StubExchange[], time: Nanos): num
 export const requestsDuring = (requests: readonly StubExchange[], operation: Operation): readonly StubExchange[] =>
   requests.slice(countBefore(requests, operation.calledAt), countBefore(requests, endOf(operation) + 1));
 
-const met = ({ faults }: History, { startedAt }: StubExchange, failure: string): boolean =>
-  faults.some(
+function met({ faults }: History, { startedAt, failure: recorded }: StubExchange, failure: string): boolean {
+  if (recorded !== undefined) return recorded === failure;
+  return faults.some(
     ({ from, until = startedAt, options }) => options.failure === failure && from <= startedAt && startedAt <= until,
   );
+}
 
 /** Whether it arrived while the stub held requests back, before their effect. */
 export const wasHeld = (history: History, request: StubExchange): boolean => met(history, request, 'hang');
