@@ -39,6 +39,13 @@ export function withScenario(
     matching.push({ ...selected, pattern });
   }
   if (matching.length > 0) return matching;
+  const owner = chosen
+    .flatMap(({ target }) => target.patterns)
+    .find(({ contract, controls = [] }) => contract !== undefined && [...controls, ...contract.skipped].some(isWanted));
+  if (owner !== undefined) {
+    const message = `The scenario \`${wanted}\` belongs to \`${owner.id}\`, which was not chosen.`;
+    throw new HarnessError({ code: 'bad-usage', message, hint: 'Name that pattern, or only its service.' });
+  }
   if (names.length > 0) throw noSuch('scenario', wanted, [...new Set(names)]);
   throw new HarnessError({
     code: 'bad-usage',

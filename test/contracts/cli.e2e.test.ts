@@ -45,6 +45,7 @@ test.each([
   ['run kv --list', 0, /leader-in-minority +4 s/],
   ['run kv/log-compaction -w sim', 2, /needs the hook `snapshot`/],
   ['run kv --list --scenario leader-dies', 0, /each scenario \(1\)/],
+  ['run kv/split-brain --scenario generated', 64, /belongs to `kv\/generated`/],
   ['run kv --scenario leader-dyes', 64, /leader-dies/],
   ['run kv --scenario leader-dies --scenario all-killed', 64, /Give this flag once/],
   ['run kv --list --duration 20m', 0, /leader-in-minority +4 s.*generated +1200 s/s],
