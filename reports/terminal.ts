@@ -52,7 +52,7 @@ import {
   statusMeaning,
 } from './status.ts';
 import { cycleLines, durationText, plural, visible } from './text.ts';
-import { unpromisedLines } from './unpromised.ts';
+import { unpromisedOf } from './unpromised.ts';
 
 export interface TerminalOptions {
   readonly screen: Screen;
@@ -179,7 +179,11 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
       erase();
       // These targets have patterns that were skipped or left to other shards.
       for (const name of [...(targets?.keys() ?? [])]) printTarget(name);
-      for (const line of unpromisedLines(suite.findings)) print(line);
+      for (const { title, lines } of unpromisedOf(suite.findings)) {
+        print('');
+        print(title);
+        for (const line of lines) print(`    ${line}`);
+      }
       const bad = suite.findings.filter((finding) => needsAttention(displayStatus(finding)));
       const { configuration } = suite;
       // The answers about a configuration say why it does not start.

@@ -4,8 +4,14 @@ import type { Unpromised } from '../harness/core/model/verdict.ts';
 import { groupsOf } from '../harness/core/util/groups.ts';
 import { visible } from './text.ts';
 
-/** A paragraph for each contract of each service, over the shown runs of all its scenarios. */
-export function unpromisedLines(findings: readonly Finding[]): string[] {
+export interface Proposal {
+  readonly title: string;
+  /** For the config, each with a comment that says what was seen. */
+  readonly lines: readonly string[];
+}
+
+/** Up to two for each contract of each service, over the shown runs of all its scenarios. */
+export function unpromisedOf(findings: readonly Finding[]): Proposal[] {
   const contracts = groupsOf(findings, ({ target, pattern }) => `${target} ${pattern.contract?.mechanism}`);
   return contracts.flatMap((own) => {
     const [{ target, pattern }] = own;
@@ -14,11 +20,11 @@ export function unpromisedLines(findings: readonly Finding[]): string[] {
     const promises = groupsOf(observed, ({ promise }) => promise).map(weakestKept);
     const owner = `${target} (${pattern.contract?.mechanism})`;
     return [
-      ...paragraph(
+      ...proposal(
         `${owner} would fail with these promises. If its docs make one, add the line:`,
         promises.filter(({ isKept }) => !isKept),
       ),
-      ...paragraph(
+      ...proposal(
         `${owner} kept these promises without making them. To have them checked, add the lines:`,
         promises.filter(({ isKept }) => isKept),
       ),
@@ -34,9 +40,9 @@ function weakestKept(observed: readonly [Unpromised, ...Unpromised[]]): Unpromis
   return weakest ?? breaches[0] ?? observed[0];
 }
 
-function paragraph(title: string, promises: readonly Unpromised[]): string[] {
+function proposal(title: string, promises: readonly Unpromised[]): Proposal[] {
   if (promises.length === 0) return [];
-  return ['', title, ...promises.map((one) => visible(`    ${sourceOf(one)}, // ${factOf(one)}`))];
+  return [{ title, lines: promises.map((one) => visible(`${sourceOf(one)}, // ${factOf(one)}`)) }];
 }
 
 const sourceOf = ({ promise, value }: Unpromised): string =>

@@ -31,6 +31,7 @@ import {
   statusMeaning,
 } from '../../status.ts';
 import { durationText, plural } from '../../text.ts';
+import { type Proposal, unpromisedOf } from '../../unpromised.ts';
 import { withCode } from './code.ts';
 import { ConfigurationSections } from './configuration.ts';
 
@@ -75,6 +76,7 @@ export function IndexPage({
       (mechanism) => html`<section class="mechanism"><h2>${mechanism}</h2><ul class="tiles">
       ${suite.findings.filter((finding) => mechanismOf(finding) === mechanism).map((finding) => tile(finding, suite, previous))}</ul></section>`,
     )}
+    ${unpromisedSection(unpromisedOf(suite.findings))}
     ${(suite.coverage ?? []).map(coverageSection)}
     ${suite.faultCoverage && faultCoverageSection(suite.faultCoverage)}
     ${
@@ -99,6 +101,12 @@ function Changes({ suite, previous }: { suite: SuiteResult; previous: PreviousSt
   });
   if (items.length === 0) return html`<p class="changes">No new failures since the last run.</p>` as VNode;
   return html`<div class="changes">Since the last run:<ul class="plain">${items}</ul></div>` as VNode;
+}
+
+function unpromisedSection(proposals: readonly Proposal[]): VNode | null {
+  if (proposals.length === 0) return null;
+  const blocks = proposals.map(({ title, lines }) => html`<p>${title}</p><pre tabindex="0">${lines.join('\n')}</pre>`);
+  return html`<section><h2>Not promised</h2>${blocks}</section>` as VNode;
 }
 
 /** How much the suite tested. */

@@ -6,6 +6,7 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useMemo } from 'preact/hooks';
+import type { Anomaly } from '../../../harness/core/model/verdict.ts';
 import type { FlawPage } from '../../finding-page.ts';
 import { statusClass, statusGlyph, statusLabel } from '../../status.ts';
 import type { Shown } from '../../text.ts';
@@ -31,10 +32,10 @@ export function Page(props: ViewProps): VNode {
   return html`${page.flaws.map((flaw, position) => {
     const goodput = html`<${Goodput} flaw=${flaw} position=${position} width=${state.width} />
         ${flaw.stability === undefined ? null : html`<${Stability} map=${flaw.stability} />`}`;
-    const findings = flaw[flaw.primary]?.verdicts
-      .flatMap(({ anomalies }) => anomalies)
-      .map((anomaly) => html`<${ComparisonSection} anomaly=${anomaly} />`);
+    const anomalies = flaw[flaw.primary]?.verdicts.flatMap((verdict) => verdict.anomalies) ?? [];
+    const findings = anomalies.map((anomaly) => html`<${ComparisonSection} anomaly=${anomaly} />`);
     const excerpt = html`${findings}<${SummarySection} ...${props} flaw=${flaw} position=${position} />
+        ${anomalies.map(reproductionOf)}
         <${Counterexample} flaw=${flaw} variant=${position === state.flaw ? state.variant : firstRun(flaw)} />`;
     // Show the failure first.
     const isGoodputFailure = flaw[flaw.primary]?.verdicts.some(
@@ -59,6 +60,12 @@ export function Page(props: ViewProps): VNode {
     ${hasDescription(page) ? html`<${PatternCard} page=${page} flaw=${open} />` : null}
     ${evidence}
     ${state.help ? html`<${Help} close=${() => actions.set({ help: false })} />` : null}` as unknown as VNode;
+}
+
+function reproductionOf({ name, reproduction }: Anomaly): VNode | null {
+  if (reproduction === undefined) return null;
+  const [title, ...steps] = reproduction;
+  return html`<section><h3>Steps to ${name}</h3><p>${title}</p><pre tabindex="0">${steps.join('\n')}</pre></section>` as VNode;
 }
 
 /** The counterexample of the shrunk run while that is displayed, otherwise that of the primary variant. */

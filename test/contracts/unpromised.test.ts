@@ -1,0 +1,54 @@
+/** From the histories of a service to the lines that a run proposes. */
+import { expect, test } from 'vitest';
+import { fail, historyOf, ok } from '../../checkers/lib/history.fixture.ts';
+import type { Finding } from '../../harness/core/model/finding.ts';
+import type { Verdict } from '../../harness/core/model/verdict.ts';
+import { unpromisedOf } from '../../reports/unpromised.ts';
+import { givenOf } from '../../workloads/contracts/parts/guarded/model.fixture.ts';
+import { limit } from '../../workloads/contracts/parts/limits.ts';
+import { triesCandidates, withValidProposal } from '../../workloads/contracts/parts/unpromised.ts';
+import { definition } from '../../workloads/contracts/rate-limit/contract.ts';
+import type { Promises } from '../../workloads/contracts/rate-limit/options.ts';
+
+const usual: Promises = { algorithm: 'fixed-window', limit: 1, per: 1e9, scope: 'user' };
+
+function printed(...verdicts: Verdict[]): string {
+  const tests = verdicts.map((verdict) => ({ shown: { verdicts: [verdict] } }));
+  const finding = { target: 'api', pattern: { contract: { mechanism: 'rate-limit' } }, tests } as unknown as Finding;
+  return unpromisedOf([finding])
+    .flatMap(({ title, lines }) => [title, ...lines])
+    .join('\n');
+}
+
+function admitting(count: number, changes: Partial<Promises> = {}): Verdict {
+  const admitted = Array.from({ length: count }, (_, at) => ok('request', null, null, at, at));
+  const operations = [...admitted, fail('request', null, 10, 10, {}, 'limited')];
+  return triesCandidates(definition, givenOf({ ...usual, ...changes })).check(historyOf({ operations }));
+}
+
+function measuring(promise: string, ms: number): Verdict {
+  const measure = () => [{ from: 0, to: 0, value: ms * 1e6, seen: `it took ${ms} ms` }];
+  const rule = limit({ promise, atMost: undefined, unit: 'time', anomaly: 'late', measure });
+  return withValidProposal(rule, definition, givenOf(usual)).check(historyOf({}));
+}
+
+test('proposes a promise that every scenario kept', () => {
+  expect(printed(admitting(1), admitting(1))).toMatch(/kept these promises.*\nstartsAtFirstRequest: true,/);
+});
+
+test('shows the breach if one scenario broke it, and still passes', () => {
+  expect(printed(admitting(1), admitting(2))).toMatch(
+    /^api .* would fail.*\nstartsAtFirstRequest: true, \/\/ Over-admission: 2 .*$/,
+  );
+  expect(admitting(2).valid).toBe('valid');
+});
+
+test('says nothing about a promise that the user has turned off, or a run that fails anyway', () => {
+  expect(printed(admitting(2, { startsAtFirstRequest: false }))).toBe('');
+  expect(printed(admitting(3))).toBe('');
+});
+
+test('proposes a time above the worst measurement, if the contract takes it', () => {
+  expect(printed(measuring('tick', 100), measuring('tick', 610))).toContain("tick: '1000ms', // it took 610 ms");
+  expect(printed(measuring('tolerance', 100), measuring('unknown', 100))).toBe('');
+});
