@@ -47,7 +47,7 @@ const costlyRequests = scenario({
   needs: [needsOperation('consume')],
   periods: 4,
   async steps({ send, volley, exhaust, sleep, capacity, recovery, promises }) {
-    const costs = [Math.ceil(capacity / 2), capacity, capacity + 1];
+    const costs = [Math.ceil(capacity / 2), Math.max(1, capacity - 1), capacity];
     for (const [position, input] of costs.entries()) {
       const key = `user${position + 1}`;
       if (promises.scope === 'global') await sleep(recovery);
@@ -56,6 +56,18 @@ const costlyRequests = scenario({
       await exhaust(key);
     }
     return `cheap requests followed costs of ${costs.map(formatCount).join(', ')}`;
+  },
+});
+
+const costAboveLimit = scenario({
+  name: 'cost-above-limit',
+  about: 'A new user sends a request that costs more than the whole limit, and then cheap ones.',
+  needs: [needsOperation('consume')],
+  periods: 0,
+  async steps({ send, exhaust, mostWithin }) {
+    const input = 2 * mostWithin(0);
+    await send({ action: 'consume', key: 'user1', input });
+    return `${await exhaust('user1')} requests were admitted after one with a cost of ${formatCount(input)}`;
   },
 });
 
@@ -116,4 +128,12 @@ const storeDown = scenario({
   },
 });
 
-export const overAdmission = [concurrentBursts, windowEdge, costlyRequests, countsDown, limitersRestart, storeDown];
+export const overAdmission = [
+  concurrentBursts,
+  windowEdge,
+  costlyRequests,
+  costAboveLimit,
+  countsDown,
+  limitersRestart,
+  storeDown,
+];
