@@ -2,12 +2,12 @@
 import { createServer } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-const { order, counting, bug } = JSON.parse(process.env.DESIGN);
+const { order, counting, bug, passesKey } = JSON.parse(process.env.DESIGN);
 
 async function charge(key) {
   const headers = { 'idempotency-key': { 'new-key': crypto.randomUUID(), 'one-key': 'k' }[bug] ?? key };
   const signal = bug === 'no-timeout' ? undefined : AbortSignal.timeout(400);
-  const response = await fetch('http://pay.example/', { method: 'POST', headers, signal });
+  const response = await fetch(`http://pay.example${passesKey ? key : '/'}`, { method: 'POST', headers, signal });
   await response.text();
   if (response.status >= ({ 'throws-on-400': 400, 'ignores-status': 600 }[bug] ?? 500)) throw new Error('failed');
   return response.status;

@@ -16,6 +16,8 @@ export interface Design {
   readonly order: readonly ('retry' | 'breaker' | 'bulkhead')[];
   readonly counting?: keyof typeof thresholds;
   readonly bug?: string;
+  /** The request to the dependency has the call's key in its path. */
+  readonly passesKey?: boolean;
   /** Default: all. */
   readonly scenario?: string;
 }
@@ -30,7 +32,7 @@ const kinds = ['5xx', 'disconnect', 'timeout'] as const;
 export const problemsOf = (design: Design, seed = 1): Promise<string[]> =>
   problemsIn(guardedShop(design), design.scenario, seed);
 
-export function guardedShop({ order, counting = 'in-a-row', bug }: Design): Target {
+export function guardedShop({ order, counting = 'in-a-row', bug, passesKey }: Design): Target {
   const contracts = {
     retry: retry({
       ...common,
@@ -53,7 +55,7 @@ export function guardedShop({ order, counting = 'in-a-row', bug }: Design): Targ
     }),
     bulkhead: bulkhead({ ...common, concurrency: 3, queue: 0 }),
   };
-  const environment = { DESIGN: JSON.stringify({ order, counting, bug }) };
+  const environment = { DESIGN: JSON.stringify({ order, counting, bug, passesKey }) };
   return defineService({
     name: 'shop',
     programs: { api: { entry: new URL('./guarded-shop.mjs', import.meta.url), ports: [8080], environment } },

@@ -12,6 +12,6 @@ const orders: Design['order'][] = guards.flatMap((first) => {
 
 describe.each(Object.keys(thresholds) as (keyof typeof thresholds)[])('with a breaker that counts %s', (counting) => {
   it.each(orders.map((order, seed) => ({ order, seed })))('the order $order passes', async ({ order, seed }) => {
-    expect(await problemsOf({ order, counting }, seed)).toEqual([]);
+    expect(await problemsOf({ order, counting, passesKey: seed % 2 === 1 }, seed)).toEqual([]);
   });
 });

@@ -1,12 +1,15 @@
 /** The contract of mechanism M10. */
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
+import { mistake } from '../../../harness/service/mistakes.ts';
 import { contractOf } from '../parts/contract.ts';
-import type { ContractDefinition } from '../parts/definition.ts';
+import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
 import { recover } from '../parts/guarded/recovery.ts';
+import { requireNeeds } from '../parts/validation.ts';
 import { cards } from './cards.ts';
-import { model } from './model.ts';
+import { generated } from './generated.ts';
+import { candidates, model, onlyGuard } from './model.ts';
 import { type BulkheadOptions, type Promises, promises } from './options.ts';
 import { scenarios } from './scenarios.ts';
 
@@ -16,6 +19,7 @@ import { scenarios } from './scenarios.ts';
  * Always checked: the dependency never has more than `concurrency` requests open, and the whole pool is available again after errors,
  * timeouts and rejections. A request is open until it is answered or its connection is closed, so a timeout must cancel it. A limit that
  * adapts to latency does not fit. Only the first client node is called. If the endpoint also has retries or a breaker, list them too.
+ * If the service passes `key` on to the dependency, it is also checked that only a full pool rejects a call. `minWait` and `fifo` need that.
  *
  * @example
  * bulkhead({
@@ -32,10 +36,11 @@ export const bulkhead = (options: BulkheadOptions): Contract => contractOf(defin
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'bulkhead',
   promises,
-  operations: { call: {}, callOther: { isOptional: true } },
+  operations: { call: {}, callAndCancel: { isOptional: true }, callOther: { isOptional: true } },
   timeout: ({ maxWait = 0 }) => seconds(6) + 2 * maxWait,
-  validate: ({ service, promises: { dependency } }) => void stubsOf(service, 'dependency', dependency),
+  validate,
   model,
+  candidates,
   recover,
   patterns: [
     {
@@ -43,14 +48,18 @@ export const definition: ContractDefinition<Promises> = {
       symptoms: ['over-capacity', 'spread-failure', 'leaked-permits', 'long-queue', 'late-answer'],
       scenarios,
     },
+    generated,
   ],
   skeleton: {
     fields: `stubs: { 'pay.example': { as: 'sink' } },
 implements: bulkhead({
   dependency: 'pay.example',
   concurrency: 4,
+  admitsWithin: '100ms',
   // queue: 0,
   // maxWait: '500ms',
+  // minWait: '500ms',
+  // fifo: true,
   client: {
     call: ({ key, post }) => post('/checkout', { order: key }),
     callOther: ({ get }) => get('/products'), // must work while the pool is full
@@ -58,3 +67,10 @@ implements: bulkhead({
 }),`,
   },
 };
+
+function validate(given: Given<Promises>): void {
+  const { dependency, minWait = 0, maxWait = minWait } = given.promises;
+  stubsOf(given.service, 'dependency', dependency);
+  requireNeeds('bulkhead', given, { minWait: [onlyGuard], admitsWithin: [onlyGuard], fifo: [onlyGuard] });
+  if (minWait > maxWait) throw mistake('`bulkhead` has a `minWait` above its `maxWait`.', 'Lower or remove it.');
+}

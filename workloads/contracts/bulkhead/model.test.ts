@@ -11,6 +11,7 @@ import {
   seeded,
   stubFault,
 } from '../parts/guarded/model.fixture.ts';
+import { type Arrived, createTimeline } from '../parts/guarded/timeline.fixture.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
 
@@ -47,4 +48,75 @@ test.each([0, 3])('accepts a pool with a queue of %d under any delay, but not on
     expect(found(pool(random, [4, 3], queue), 4, queue)).toEqual(['leaked-permits']);
     expect(found(pool(random, [4, 4], queue + 1), 4, queue)).toEqual(['long-queue']);
   }),
+);
+
+const everything: Promises = {
+  dependency: { target: 'db' },
+  concurrency: 2,
+  queue: 3,
+  maxWait: 1e9,
+  minWait: 1e9,
+  admitsWithin: 1e8,
+  fifo: true,
+};
+
+/** Calls come at any pace, between two bursts that fill the pool. */
+function busyPool(random: Random, design: string, calls = 200): Parts {
+  const { call, after, run } = createTimeline(random, 15);
+  const room = { 'short-queue': 2, 'long-queue': 9 }[design] ?? 3;
+  const patience = { 'short-wait': 500, 'long-wait': 3000 }[design] ?? 1000;
+  const queue: (() => void)[] = [];
+  let free = 2;
+  function release(): void {
+    const next = design === 'lifo' ? queue.pop() : queue.shift();
+    if (next === undefined) free++;
+    else after(design === 'late-wakeup' ? 800 : 0, next);
+  }
+  function enter({ ask, end }: Arrived, latency: number): void {
+    const start = (): void =>
+      ask({}, latency, () => {
+        end(true);
+        after(design === 'releases-after-answer' ? 50 : 0, release);
+      });
+    function giveUp(): void {
+      if (!queue.includes(start)) return;
+      queue.splice(queue.indexOf(start), 1);
+      if (design === 'timeout-releases') release();
+      end(false);
+    }
+    if (queue.length === room || (design === 'rejects-at-random' && latency === 0)) end(false);
+    else if (free === 0) {
+      queue.push(start);
+      after(patience, giveUp);
+    } else {
+      free--;
+      start();
+    }
+  }
+  let at = 5000;
+  for (let sent = 0; sent < calls; sent++) {
+    at += random.chance(0.1) ? 4000 : random.pick([0, 50, 200]);
+    call(at, (arrived) => enter(arrived, random.pick([0, 300, 1500])));
+  }
+  const fills = [1000, at + 10_000];
+  call(0, (arrived) => enter(arrived, 1));
+  for (const from of [...fills, ...fills]) call(from, (arrived) => enter(arrived, 1000));
+  return { ...run(), faults: fills.map(hang) };
+}
+
+test.each(['plain', 'releases-after-answer'])('accepts the design %s at any pace', (design) =>
+  seeded((random) => expect(problemsOf(model(givenOf(everything)), busyPool(random, design))).toEqual([]), 10),
+);
+
+test.each([
+  ['short-queue', 'early-rejection'],
+  ['short-wait', 'early-rejection'],
+  ['long-queue', 'long-queue'],
+  ['long-wait', 'late-answer'],
+  ['lifo', 'unfair-order'],
+  ['late-wakeup', 'idle-permit'],
+  ['timeout-releases', 'over-capacity'],
+  ['rejects-at-random', 'needless-rejection'],
+])('reports the bug %s as %s', (design, anomaly) =>
+  seeded((random) => expect(problemsOf(model(givenOf(everything)), busyPool(random, design))).toContain(anomaly), 3),
 );

@@ -4,7 +4,7 @@ import type { DurationText } from '../../../harness/core/util/duration.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall } from '../parts/client.ts';
 import { dependency } from '../parts/dependency.ts';
-import { duration } from '../parts/promises.ts';
+import { duration, flag } from '../parts/promises.ts';
 
 /** The promises and the operations of `bulkhead`. */
 export interface BulkheadOptions {
@@ -16,12 +16,20 @@ export interface BulkheadOptions {
   readonly queue?: number;
   /** The longest time for which a call waits for the pool. */
   readonly maxWait?: DurationText;
+  /** A call waits at least this long before it is rejected, unless `queue` calls are already waiting. */
+  readonly minWait?: DurationText;
+  /** While a permit is free, no call waits for longer than this. */
+  readonly admitsWithin?: DurationText;
+  /** Calls get their permits in the order of their arrival. */
+  readonly fifo?: boolean;
   readonly client: BulkheadClient | Pick<HttpClient, 'actions'>;
 }
 
 interface BulkheadClient {
   /** Makes the service send one request to the dependency, and waits for the result. `key` is new each time. */
   call(call: ContractCall): Promise<unknown>;
+  /** The same, but the service cancels the call after `input` milliseconds, as with an abort signal or a context. */
+  callAndCancel?(call: ContractCall<number>): Promise<unknown>;
   /** Calls an endpoint that must work while this pool is full, such as one with another dependency. */
   callOther?(call: ContractCall): Promise<unknown>;
 }
@@ -36,6 +44,9 @@ export const promises = z.object({
     .describe('a whole number from 0 to 200, and configure that length for the test')
     .optional(),
   maxWait: duration.optional(),
+  minWait: duration.optional(),
+  admitsWithin: duration.optional(),
+  fifo: flag.optional(),
 });
 
 export type Promises = z.output<typeof promises>;

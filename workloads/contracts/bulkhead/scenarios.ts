@@ -1,11 +1,13 @@
-/** Situations in which a pool is full. */
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import { type Given, needsOperation } from '../parts/definition.ts';
+import { delayed, served } from '../parts/guarded/answers.ts';
+import { requestsOf } from '../parts/guarded/calls.ts';
 import { breakerOf, type Caller, failures, scenario } from '../parts/guarded/scenario.ts';
-import { visibleQueue } from './model.ts';
+import { releaseTime } from './admission.ts';
+import { onlyGuard, visibleQueue } from './model.ts';
 import type { Promises } from './options.ts';
 
-const tooMany = ({ concurrency, queue = 0 }: Promises): number => 2 * concurrency + queue + 4;
+export const tooMany = ({ concurrency, queue = 0 }: Promises): number => 2 * concurrency + queue + 4;
 
 const poolRefills = scenario<Promises>({
   name: 'pool-refills',
@@ -55,10 +57,57 @@ const healthyNeighbor = scenario<Promises>({
   },
 });
 
-export const scenarios = [poolRefills, queueFills, healthyNeighbor];
+const queueDrains = scenario<Promises>({
+  name: 'queue-drains',
+  about:
+    'Calls join the queue one after another. Then a single permit is returned, after a success or a failure, and passes from call to call.',
+  needs: [onlyGuard],
+  duration: () => seconds(6),
+  shows: ['concurrency', 'admitsWithin'],
+  async steps(caller, given) {
+    const { meet, sleep, pause, passesKeys, giveUp } = caller;
+    const { concurrency, maxWait = seconds(1), minWait, fifo } = given.promises;
+    if (!passesKeys && (fifo || minWait !== undefined))
+      giveUp('`fifo` and `minWait` need a service that passes `key` on to the dependency');
+    // Each call gets its permit after less than three of these.
+    const gap = Math.min(milliseconds(200), maxWait / 4);
+    await fill(caller, given, () => pause(0));
+    for (const answer of [served, failures['5xx']]) {
+      await pause(releaseTime);
+      const holders = Array.from({ length: concurrency - 1 }, () => meet([delayed(served, seconds(1) + 3 * gap)]));
+      const waiters = [1, 2, 3].map((turn) => sleep(turn * gap).then(() => meet([delayed(answer, gap)])));
+      await Promise.all([...holders, meet([delayed(answer, 3.5 * gap)]), ...waiters]);
+    }
+    await fill(caller, given, () => pause(0));
+    return 'three calls came to a full pool before a permit was returned, and that twice';
+  },
+});
+
+const canceledCalls = scenario<Promises>({
+  name: 'canceled-calls',
+  about: 'Calls are canceled while they hold a permit or wait for one. Then the pool is filled again.',
+  needs: [needsOperation('callAndCancel')],
+  duration: () => seconds(3),
+  shows: ['concurrency'],
+  async steps(caller, given) {
+    const { meet, pause, giveUp } = caller;
+    const { concurrency, maxWait = seconds(1) } = given.promises;
+    await fill(caller, given, () => pause(0));
+    await closeCircuit(caller, given);
+    await pause(releaseTime);
+    const holders = Array.from({ length: concurrency }, () => meet([failures.timeout], 600));
+    await pause(milliseconds(100));
+    await Promise.all([0, 1, Math.min(100, Math.floor(maxWait / 2e6))].map((afterMs) => meet([], afterMs)));
+    if (requestsOf(await Promise.all(holders)).length === 0) giveUp('`callAndCancel` did not reach the dependency');
+    await fill(caller, given, () => pause(milliseconds(100)));
+    return 'the pool was filled again after calls had been canceled in it and in front of it';
+  },
+});
+
+export const scenarios = [poolRefills, queueFills, queueDrains, canceledCalls, healthyNeighbor];
 
 /** A breaker around the pool may count its rejections as failures. */
-async function closeCircuit({ recover }: Caller, { service }: Given<Promises>): Promise<void> {
+export async function closeCircuit({ recover }: Caller, { service }: Given<Promises>): Promise<void> {
   if (breakerOf(service) !== undefined) await recover();
 }
 
@@ -66,8 +115,7 @@ async function closeCircuit({ recover }: Caller, { service }: Given<Promises>): 
 async function fill(caller: Caller, given: Given<Promises>, meanwhile: () => Promise<unknown>): Promise<number> {
   const { concurrency } = given.promises;
   await closeCircuit(caller, given);
-  // A permit may be returned after the response.
-  await caller.pause(milliseconds(300));
+  await caller.pause(releaseTime);
   const { calls, held } = await caller.hold(tooMany(given.promises) + caller.vary(0, 1, 3), concurrency, meanwhile);
   if (held.length < concurrency)
     caller.giveUp(`only ${held.length} requests were seen open at once, but \`concurrency\` is ${concurrency}`);

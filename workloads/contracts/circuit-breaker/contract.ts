@@ -7,7 +7,9 @@ import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
 import { recover } from '../parts/guarded/recovery.ts';
 import { cards } from './cards.ts';
-import { model } from './model.ts';
+import { generated } from './generated.ts';
+import { halfOpenScenarios } from './half-open.ts';
+import { candidates, model } from './model.ts';
 import { type CircuitBreakerOptions, type Promises, promises } from './options.ts';
 import { scenarios } from './scenarios.ts';
 
@@ -16,6 +18,7 @@ import { scenarios } from './scenarios.ts';
  * stub, so a fallback may answer 200. Configure a short `resetTimeout` and `window` for the test.
  *
  * Always checked: the circuit stays closed below its threshold, opens at it, stays open for `resetTimeout`, and then admits a call.
+ * It recovers however its trials end: slowly, with an error that does not count, or canceled.
  * Libraries differ in when a trial closes the circuit, and in what a slow call does to it: see `closesAfter` and `ignoresLateSuccess`.
  * Retries may be inside or outside the breaker. A window of time may restart at any moment, so twice the threshold may pass there.
  * Thresholds for slow calls are not checked. Only the first client node is called, and it must have one circuit, not one per worker.
@@ -34,17 +37,19 @@ export const circuitBreaker = (options: CircuitBreakerOptions): Contract => cont
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'circuit-breaker',
   promises,
-  operations: { call: {}, callOther: { isOptional: true } },
+  operations: { call: {}, callAndCancel: { isOptional: true }, callOther: { isOptional: true } },
   timeout: () => seconds(10),
   validate,
   model,
+  candidates,
   recover,
   patterns: [
     {
       ...cards.falsePositives,
       symptoms: ['false-positive', 'stuck-open', 'half-open-herd', 'spread-failure'],
-      scenarios,
+      scenarios: [...scenarios, ...halfOpenScenarios],
     },
+    generated,
   ],
   skeleton: {
     fields: `stubs: { 'pay.example': { as: 'sink' } },
@@ -53,8 +58,9 @@ implements: circuitBreaker({
   opensOn: ['5xx', 'disconnect'], // and 'timeout'
   failures: 5, // in a row; or failureRate: 0.5, minimumCalls: 10, window: '2s'
   resetTimeout: '2s',
-  // trials: 1,
-  // closesAfter: 1,
+  trials: 1,
+  closesAfter: 1,
+  reopensAtOnce: true,
   // ignoresLateSuccess: true,
   // ignoresClientErrors: true,
   client: {
@@ -79,8 +85,8 @@ function validate({ service, promises: promised }: Given<Promises>): void {
       `\`circuitBreaker\` has a \`window\` of ${window.calls} calls, which is below its threshold.`,
       "For a time, add a unit: '2s'.",
     );
-  if (promised.closesAfter !== undefined && (window !== undefined || promised.rampsUp))
-    throw mistake('`circuitBreaker` cannot check `closesAfter` with a `window` or `rampsUp`.', 'Remove it.');
+  if (promised.closesAfter !== undefined && promised.rampsUp)
+    throw mistake('`circuitBreaker` cannot check `closesAfter` with `rampsUp`.', 'Remove it.');
   if (maxResetTimeout !== undefined && maxResetTimeout < resetTimeout)
     throw mistake('`circuitBreaker` has a `maxResetTimeout` below its `resetTimeout`.', 'Raise or remove it.');
 }

@@ -11,6 +11,7 @@ import {
   seeded,
   stubFault,
 } from '../parts/guarded/model.fixture.ts';
+import { createTimeline } from '../parts/guarded/timeline.fixture.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
 
@@ -57,4 +58,104 @@ test.each([false, true])(
       expect(found(breaker(random, hasFallback, { openFor: 300 }))).toContain('early-trial');
       expect(found(breaker(random, hasFallback, { openFor: 3000 }))).toContain('stuck-open');
     }),
+);
+
+interface Design {
+  /** It opens at three failures in a row, or at half of the last six calls. */
+  readonly isRate: boolean;
+  /** It waits for all three trials, and lets the majority decide. */
+  readonly awaitsTrials: boolean;
+  /** HTTP 400 is a success, instead of no result at all. */
+  readonly countsClientErrors: boolean;
+  /** The result of a call counts in whichever state it ends. */
+  readonly countsLateResults: boolean;
+  readonly bug?: string;
+}
+
+/** Returns a function that admits a call, and then returns one that takes its status. */
+function circuitOf(design: Design, now: () => number): () => ((status: number) => void) | undefined {
+  const { isRate, awaitsTrials, countsClientErrors, countsLateResults, bug } = design;
+  let state: { failed: boolean[]; until?: number; trials: number } = { failed: [], trials: 0 };
+  function record(hasFailed: boolean): void {
+    state.failed =
+      !hasFailed && bug === 'success-resets' && !state.until
+        ? []
+        : [...state.failed, hasFailed].slice(isRate ? -6 : -3);
+    const [calls, failures] = [state.failed.length, state.failed.filter(Boolean).length];
+    const trialsFailed = awaitsTrials || bug === 'tolerates-trial' ? calls === 3 && failures >= 2 : hasFailed;
+    if (state.until ? trialsFailed : failures >= 3 && (!isRate || calls === 6))
+      state = { failed: [], until: now() + 1000, trials: 0 };
+    else if (state.until && calls === 3)
+      state = { failed: bug === 'keeps-window' ? Array(5).fill(true) : [], trials: 0 };
+  }
+  return () => {
+    const own = state;
+    if (own.until && (now() < own.until || own.trials === 3)) return undefined;
+    own.trials++;
+    return (status) => {
+      if (own !== state && (!countsLateResults || now() < (state.until ?? 0))) return;
+      if (status !== 400 || countsClientErrors) record(status === 503);
+      else if (bug !== 'loses-trial') own.trials--;
+    };
+  };
+}
+
+/** Stretches of twenty calls, each with its own pace and mix of answers. */
+function mixedCalls(random: Random, design: Design, transit: number, stretches = 20): Parts {
+  const { call, now, run } = createTimeline(random, transit, random.chance(0.5));
+  const admit = circuitOf(design, now);
+  let at = 0;
+  for (let stretch = 0; stretch < stretches; stretch++) {
+    // The first meets a circuit that is known to be closed.
+    const statuses = stretch === 0 ? [200, 503, 503] : random.pick([[200], [503], [200, 503], [200, 400, 503]]);
+    const gaps = stretch === 0 ? [60] : random.pick([[60], [200], [0, 0, 200], [60, 60, 990]]);
+    const slowShare = stretch === 0 ? 0 : random.pick([0, 0, 0.15]);
+    for (let sent = 0; sent < 20; sent++) {
+      at += random.pick(gaps);
+      call(at, ({ ask, end }) => {
+        const [record, outcome] = [admit(), random.pick(statuses)];
+        if (record === undefined) return end(false);
+        ask({ outcome }, random.chance(slowShare) ? random.int(100, 1500) : 0, () => {
+          record(outcome);
+          end(outcome === 200);
+        });
+      });
+    }
+  }
+  return run();
+}
+
+const promisesOf = ({ isRate, awaitsTrials, countsLateResults }: Design): Promises => ({
+  ...usual,
+  ...(isRate && { failures: undefined, failureRate: 0.5, minimumCalls: 6, window: { calls: 6, time: undefined } }),
+  trials: 3,
+  closesAfter: 3,
+  reopensAtOnce: !awaitsTrials,
+  ignoresLateSuccess: !countsLateResults,
+  ignoresClientErrors: true,
+});
+
+test('accepts each design under slow, ignored and overlapping calls', () =>
+  seeded((random) => {
+    const either = (): boolean => random.chance(0.5);
+    const design = {
+      isRate: either(),
+      awaitsTrials: either(),
+      countsClientErrors: either(),
+      countsLateResults: either(),
+    };
+    const parts = mixedCalls(random, design, random.pick([3, 30, 300]));
+    expect(problemsOf(model(givenOf(promisesOf(design))), parts), JSON.stringify(design)).toEqual([]);
+  }, 30));
+
+test.each([
+  ['loses-trial', 'stuck-open'],
+  ['keeps-window', 'false-positive'],
+  ['success-resets', 'stuck-closed'],
+  ['tolerates-trial', 'stuck-closed'],
+])('reports the bug %s as %s', (bug, anomaly) =>
+  seeded((random) => {
+    const design = { isRate: true, awaitsTrials: false, countsClientErrors: false, countsLateResults: false, bug };
+    expect(problemsOf(model(givenOf(promisesOf(design))), mixedCalls(random, design, 3, 80))).toContain(anomaly);
+  }, 2),
 );

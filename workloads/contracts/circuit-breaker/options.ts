@@ -27,8 +27,10 @@ export interface CircuitBreakerOptions {
   readonly maxResetTimeout?: DurationText;
   /** The most calls that a half-open circuit admits before one has succeeded. */
   readonly trials?: number;
-  /** After this many successful trials, the circuit is closed and has forgotten its failures. Not with `window` or `rampsUp`. */
+  /** After this many successful trials, the circuit is closed and has forgotten its failures. Not with `rampsUp`. */
   readonly closesAfter?: number;
+  /** One failed trial opens the circuit again, even if there are more `trials`, or some of `closesAfter` have succeeded. */
+  readonly reopensAtOnce?: boolean;
   /** A call that began before the circuit opened does not close it by succeeding. Calls must be able to overlap. */
   readonly ignoresLateSuccess?: boolean;
   /** After a successful trial, some calls may still be rejected for a few seconds. */
@@ -41,6 +43,8 @@ export interface CircuitBreakerOptions {
 interface CircuitBreakerClient {
   /** Makes the service send one request to the dependency, and waits for the result. `key` is new each time. */
   call(call: ContractCall): Promise<unknown>;
+  /** The same, but the service cancels the call after `input` milliseconds, as with an abort signal or a context. */
+  callAndCancel?(call: ContractCall<number>): Promise<unknown>;
   /** Calls an endpoint that must work while this circuit is open, such as one with another dependency. */
   callOther?(call: ContractCall): Promise<unknown>;
 }
@@ -63,6 +67,7 @@ export const promises = z.object({
   trials: count.optional(),
   closesAfter: count.optional(),
   ignoresLateSuccess: flag.optional(),
+  reopensAtOnce: flag.optional(),
   rampsUp: flag.optional(),
   ignoresClientErrors: flag.optional(),
 });

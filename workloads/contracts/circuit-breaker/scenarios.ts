@@ -7,15 +7,15 @@ import type { Nanos } from '../../../harness/core/model/types.ts';
 import { type Need, needsOperation, needsPromise } from '../parts/definition.ts';
 import { requestsTo } from '../parts/dependency.ts';
 import { wasAnswered, wasRejected } from '../parts/guarded/calls.ts';
-import { type Caller, failures, scenario, untilHalfOpen } from '../parts/guarded/scenario.ts';
+import { type Caller, failures, forEachAttempt, scenario, untilHalfOpen } from '../parts/guarded/scenario.ts';
 import type { Promises } from './options.ts';
 import { fewestFailures, mostFailures } from './threshold.ts';
 
 type Kind = Promises['opensOn'][number];
 
-const shows = ['failures', 'failureRate', 'resetTimeout', 'maxResetTimeout', 'trials'];
+export const shows = ['failures', 'failureRate', 'resetTimeout', 'maxResetTimeout', 'trials'];
 /** In alphabetical order, timeouts come last. They take longest. */
-const kindsOf = ({ opensOn }: Promises) => opensOn.toSorted() as [Kind, ...Kind[]];
+export const kindsOf = ({ opensOn }: Promises) => opensOn.toSorted() as [Kind, ...Kind[]];
 const untilForgotten = ({ window }: Promises): Nanos => 2.1 * (window?.time ?? 0);
 
 const toleratesOneFailure: Need<Promises> = {
@@ -157,7 +157,36 @@ const healthyNeighbor = scenario<Promises>({
   },
 });
 
-export const scenarios = [briefFailures, clientErrors, outage, failsAfterClosing, lateSuccess, healthyNeighbor];
+const mixedFailures = scenario<Promises>({
+  name: 'mixed-failures',
+  about: 'More calls fail than `failureRate` allows, but some succeed between them.',
+  needs: [needsPromise('failureRate')],
+  duration: ({ promises }) => seconds(2) + untilHalfOpen(promises),
+  async steps({ meet, call, now }, { promises, service }) {
+    const { failureRate = 0, window } = promises;
+    // A window of time may restart, so it takes a higher rate to prove that it must open.
+    const inRow = Math.floor(((window?.time === undefined ? 1 : 3) * failureRate) / (1 - failureRate)) + 1;
+    const most = 3 * (window?.calls ?? mostFailures(promises, 4));
+    const failing = forEachAttempt(service, failures[kindsOf(promises)[0]]);
+    const end = now() + seconds(20);
+    let sent = 0;
+    while (sent < most && now() < end) {
+      const one = await (++sent % (inRow + 1) === 0 ? call() : meet(failing));
+      if (wasRejected(one)) return `call ${sent} was rejected, with a success after every ${inRow} failures`;
+    }
+    return `${sent} calls were admitted, with a success after every ${inRow} failures`;
+  },
+});
+
+export const scenarios = [
+  briefFailures,
+  mixedFailures,
+  clientErrors,
+  outage,
+  failsAfterClosing,
+  lateSuccess,
+  healthyNeighbor,
+];
 
 /** A timeout only if nothing else opens the circuit. */
 function quickKind({ vary }: Caller, promises: Promises): Kind {
@@ -185,7 +214,11 @@ function failBriefly(caller: Caller, promises: Promises): Promise<void> {
 }
 
 /** Calls the failing dependency until a call is rejected, and returns when that was sent. */
-async function open({ call, volley, soFar, now, giveUp }: Caller, promises: Promises, kind: Kind): Promise<Nanos> {
+export async function open(
+  { call, volley, soFar, now, giveUp }: Caller,
+  promises: Promises,
+  kind: Kind,
+): Promise<Nanos> {
   const isTimed = promises.window?.time !== undefined;
   const remembered = requestsTo(soFar(), promises.dependency, isTimed ? now() - untilForgotten(promises) : 0);
   const threshold = mostFailures(promises, remembered.length);

@@ -27,11 +27,12 @@ export function mayOpen(promises: Promises, results: readonly Result[]): boolean
   return results.some((first, start) => {
     if (!first.mayHaveFailed) return false;
     let [failed, served] = [0, 0];
-    for (const { from, mayHaveFailed } of results.slice(start)) {
+    for (let position = start; position < results.length; position++) {
+      const { from, mayHaveFailed } = results[position] as Result;
       // A window that expires in buckets remembers longer than its length.
       if (window?.time !== undefined && from - first.to > 2 * window.time) break;
       if (mayHaveFailed) failed++;
-      else if (++served === window?.calls) break;
+      else if (window === undefined || ++served === window.calls) break;
       if (failed >= fewestFailures(promises) && failed / (failed + served) >= failureRate) return true;
     }
     return false;

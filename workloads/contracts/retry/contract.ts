@@ -2,20 +2,24 @@
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { contractOf } from '../parts/contract.ts';
-import type { ContractDefinition } from '../parts/definition.ts';
+import { type ContractDefinition, needsPromise } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
 import { recover } from '../parts/guarded/recovery.ts';
+import { requireNeeds } from '../parts/validation.ts';
 import { cards } from './cards.ts';
-import { model } from './model.ts';
+import { independentCalls } from './decisions.ts';
+import { generated } from './generated.ts';
+import { candidates, model } from './model.ts';
 import { type Promises, promises, type RetryOptions } from './options.ts';
 import { scenarios } from './scenarios.ts';
 
 /**
  * An endpoint that retries its request to a dependency, for which a stub stands in. Configure short timeouts for the test.
  *
- * Always checked: no call causes more than `attempts` requests, through however many layers. If no failure is retried at all, the
- * result is inconclusive. Jitter and `Retry-After` are not checked, nor are retries from a job queue. Only the first client node is
- * called. If the endpoint also has a breaker, list `circuitBreaker` too.
+ * Always checked: no call causes more than `attempts` requests, through however many layers, and a retry that is served ends its call
+ * with success. If no failure is retried at all, the result is inconclusive. Calls that overlap are told apart only if the service
+ * passes `key` on to the dependency. Retries from a job queue are not checked. Only the first client node is called. If the endpoint
+ * also has a breaker, list `circuitBreaker` too.
  *
  * @example
  * retry({
@@ -29,21 +33,39 @@ export const retry = (options: RetryOptions): Contract => contractOf(definition,
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'retry',
   promises,
-  operations: { call: {} },
-  timeout: ({ deadline = seconds(6) }) => deadline + seconds(4),
-  validate: ({ service, promises: { dependency } }) => void stubsOf(service, 'dependency', dependency),
+  operations: { call: {}, callAndCancel: { isOptional: true } },
+  timeout: ({ attempts, delays, maxBackoff = delays?.at(-1)?.most ?? 0, maxRetryAfter = 0, deadline }) =>
+    seconds(4) + (deadline ?? seconds(6) + (attempts - 1) * maxBackoff + maxRetryAfter),
+  validate(given) {
+    stubsOf(given.service, 'dependency', given.promises.dependency);
+    requireNeeds('retry', given, {
+      usesAllAttempts: [independentCalls],
+      maxRetryAfter: [needsPromise('retryAfter', 'honored', 'seconds')],
+    });
+  },
   model,
+  candidates,
   recover,
   patterns: [
-    { ...cards.retryStorm, symptoms: ['retry-storm', 'early-retry', 'needless-retry', 'double-effect'], scenarios },
+    {
+      ...cards.retryStorm,
+      symptoms: ['retry-storm', 'early-retry', 'needless-retry', 'double-effect', 'missing-jitter'],
+      scenarios,
+    },
+    generated,
   ],
   skeleton: {
     fields: `stubs: { 'pay.example': { as: 'sink' } },
 implements: retry({
   dependency: 'pay.example',
   attempts: 3, // including the first
-  // retriesOn: ['5xx', 'disconnect', 'timeout'],
-  // backoff: '100ms',
+  usesAllAttempts: true,
+  sameRequest: true,
+  retriesOn: ['5xx', 'disconnect'], // and '429', 'timeout'
+  skipsClientErrors: true,
+  givesUpWithin: '100ms',
+  // retryAfter: 'honored', // or 'ignored'
+  // delays: ['100ms', '200ms'], // or backoff, maxBackoff and jitter
   // deadline: '2s',
   client: {
     call: ({ key, post }) => post('/checkout', { order: key }),

@@ -3,42 +3,74 @@ import { hasErrorKind, succeeded } from '../../../../harness/core/measure/outcom
 import { type StubExchange, wasServed } from '../../../../harness/core/measure/stub-traffic.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
+import { groupBy } from '../../../../harness/core/util/groups.ts';
 import { type Dependency, requestsDuring, requestsTo } from '../dependency.ts';
+import { keysOf, namesIn } from '../keys.ts';
 import { noiseOf } from '../limits.ts';
+import { countWhile } from '../sorted.ts';
+import { remembered } from './remembered.ts';
 
 export interface GuardedCall extends Operation {
   readonly returnedAt: Nanos;
-  /** Those that arrived while it was open. */
+  /** Those with its key, and those without a key that arrived while it was open. */
   readonly requests: readonly StubExchange[];
   /** No other call was open, so the requests are its own. */
   readonly isAlone: boolean;
+  /** The service passes keys on, and each of the requests has this one. So they are its own, whatever else was open. */
+  readonly isKeyed: boolean;
 }
 
-export function callsOf(history: History, dependency: Dependency): readonly GuardedCall[] {
-  const requests = requestsTo(history, dependency);
+export const callsOf = remembered(findCalls);
+
+function findCalls(history: History, dependency: Dependency): readonly GuardedCall[] {
+  const operations = history.operations.filter(({ action }) => action === 'call' || action === 'callAndCancel');
+  const keys = new Set(operations.flatMap(({ key = '' }) => namesIn('key', key)));
+  const byKey = groupBy(requestsTo(history, dependency), (request) => keysOf(request).find((key) => keys.has(key)));
+  const withoutKey = byKey.get(undefined) ?? [];
+  byKey.delete(undefined);
   let busyUntil = 0;
-  return history.operations
-    .filter(({ action }) => action === 'call')
-    .map((operation, position, all) => {
-      const { calledAt, returnedAt = history.endedAt } = operation;
-      const isAlone = busyUntil <= calledAt && returnedAt <= (all[position + 1]?.calledAt ?? returnedAt);
-      busyUntil = Math.max(busyUntil, returnedAt);
-      return { ...operation, returnedAt, isAlone, requests: requestsDuring(requests, { ...operation, returnedAt }) };
-    });
+  return operations.map((operation, position): GuardedCall => {
+    const { key = '', calledAt, returnedAt = history.endedAt } = operation;
+    const isAlone = busyUntil <= calledAt && returnedAt <= (operations[position + 1]?.calledAt ?? returnedAt);
+    busyUntil = Math.max(busyUntil, returnedAt);
+    const others = requestsDuring(withoutKey, { ...operation, returnedAt });
+    const requests = [...(byKey.get(key) ?? []), ...others].sort(byArrival);
+    const isKeyed = byKey.size > 0 && keys.has(key) && others.length === 0;
+    return { ...operation, returnedAt, isAlone, isKeyed, requests };
+  });
 }
+
+const byArrival = (a: StubExchange, b: StubExchange): number => a.startedAt - b.startedAt;
+
+export const requestsOf = (calls: readonly GuardedCall[]): StubExchange[] =>
+  [...new Set(calls.flatMap(({ requests }) => requests))].sort(byArrival);
+
+export const indicesOf = (calls: readonly Operation[]): number[] => calls.map(({ index }) => index);
+
+/** An anomaly cites at most this many of the calls that led to it. */
+export const mostCited = 30;
+
+/** The position of the first call that was sent at or after that time. */
+export const positionAt = (calls: readonly GuardedCall[], time: Nanos): number =>
+  countWhile(calls, ({ calledAt }) => calledAt < time);
 
 /** The error of a call that the service's rate limiter may have stopped. */
 export const rateLimited = 'rate limited';
 
-/** The guard has decided. A client's timeout or a lost connection says nothing about it. */
-export const wasAnswered = ({ completion }: Operation): boolean =>
-  completion.type === 'ok' ||
-  /^HTTP \d/.test(completion.error) ||
-  !(hasErrorKind(completion, 'timeout') || completion.error === rateLimited || hasErrorKind(completion, 'unreachable'));
+/** The guard has decided. A cancellation, a client's timeout or a lost connection says nothing about it. */
+export function wasAnswered({ action, completion }: Operation): boolean {
+  if (action === 'callAndCancel') return false;
+  if (completion.type === 'ok' || /^HTTP \d/.test(completion.error)) return true;
+  return !(
+    hasErrorKind(completion, 'timeout') ||
+    completion.error === rateLimited ||
+    hasErrorKind(completion, 'unreachable')
+  );
+}
 
 /** Its status does not matter, because a fallback may answer 200. */
 export const wasRejected = (call: GuardedCall): boolean =>
-  call.isAlone && call.requests.length === 0 && wasAnswered(call);
+  (call.isAlone || call.isKeyed) && call.requests.length === 0 && wasAnswered(call);
 
 export const wentThrough = (call: GuardedCall): boolean =>
   call.isAlone && succeeded(call) && call.requests.length === 1 && call.requests.every(wasServed);
@@ -72,13 +104,13 @@ export interface Burst {
 
 export const burstsOf = (history: History, all: readonly GuardedCall[]): readonly Burst[] =>
   history.faults.flatMap(({ options, from: since, until = history.endedAt }) => {
-    const calls = all.filter(({ calledAt }) => calledAt >= since && calledAt < until);
+    const calls = options.failure === 'hang' ? all.slice(positionAt(all, since), positionAt(all, until)) : [];
     const from = calls.at(-1)?.calledAt;
-    if (options.failure !== 'hang' || from === undefined) return [];
-    const requests = [...new Set(calls.flatMap((call) => call.requests))];
+    if (from === undefined) return [];
+    const requests = requestsOf(calls);
     const to = Math.min(until, ...requests.map(({ endedAt = until }) => endedAt));
     // The stub may learn of a closed connection only after the request that took its place.
     const margin = requests.some(({ outcome }) => outcome === 'abandoned') ? slackOf(history, from, to) : 0;
     const held = requests.filter(({ startedAt }) => startedAt < to - margin).slice(0, calls.length);
-    return { calls, operations: calls.map(({ index }) => index), requests, from, to, held };
+    return { calls, operations: indicesOf(calls), requests, from, to, held };
   });

@@ -1,11 +1,13 @@
 /** The steps that a retry, a breaker and a bulkhead share. Each allows for the other two on the same endpoint. */
 import { z } from 'zod';
+import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
 import type { Invocation, JsonObject, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import type { ContractService } from '../../../../harness/service/contracts/contract.ts';
-import type { Call, Given, ScenarioDefinition } from '../definition.ts';
+import type { Call, Given, Plan, ScenarioDefinition } from '../definition.ts';
 import { type Dependency, degrade, nameOf, promisesOf, requestsTo, tryThrough } from '../dependency.ts';
+import { createNames, keysOf } from '../keys.ts';
 import { tryOut } from '../try-out.ts';
 import { type Burst, burstsOf, callsOf, type GuardedCall, rateLimited, slackOf, wentThrough } from './calls.ts';
 
@@ -38,8 +40,20 @@ export const untilHalfOpen = ({ resetTimeout, maxResetTimeout = resetTimeout }: 
 /** After this many successes in a row, a circuit counts as closed. */
 export const successesToClose = ({ trials = 0 }: Breaker): number => Math.max(20, trials);
 
+/** Whether one of these contracts guards the service too. */
+export const hasAny = (service: ContractService, ...mechanisms: readonly string[]): boolean =>
+  mechanisms.some((mechanism) => promisesOf(service, mechanism) !== undefined);
+
+/** The answer for each attempt of a call, if the service has retries. */
+export const forEachAttempt = (service: ContractService, answer: JsonObject): JsonObject[] =>
+  Array(promisesOf<{ readonly attempts: number }>(service, 'retry')?.attempts ?? 1).fill(answer);
+
 export interface Caller extends StepControls {
+  /** Whether the service passes `key` on to the dependency. If not, calls that overlap may get each other's answers. */
+  readonly passesKeys: boolean;
   call(): Promise<GuardedCall>;
+  /** Sends a call whose requests get these answers in turn. With `cancelAfterMs`, that is `callAndCancel`. */
+  meet(answers: readonly JsonObject[], cancelAfterMs?: number): Promise<GuardedCall>;
   /** Sends calls at once. */
   volley(count: number): Promise<unknown>;
   callOther(): Promise<Operation>;
@@ -50,6 +64,8 @@ export interface Caller extends StepControls {
   hold(count: number, expected: number, meanwhile?: () => Promise<unknown>): Promise<Burst>;
   /** Calls until that many in a row go through, and any circuit is closed. */
   recover(successes?: number): Promise<void>;
+  /** The same, but resolves to false instead of giving up. */
+  tryToRecover(successes?: number): Promise<boolean>;
   /** Sleeps at least that long, and longer on a busy host. */
   pause(duration: Nanos): Promise<void>;
   /** Shuffles them if the run is varied. */
@@ -71,23 +87,35 @@ export const scenario = <Promises extends { readonly dependency: Dependency }>({
   ...texts,
   plan: (given) => ({
     duration: duration(given),
-    nemeses: ['dependency'],
+    ...setupOf(given.service),
     shows,
-    ...(promisesOf(given.service, 'rate-limit') !== undefined && { adapt: namingRateLimits }),
-    async steps(controls) {
-      const { dependency } = given.promises;
-      const caller = callerOf(controls, dependency, breakerOf(given.service));
-      await tryThrough(controls, dependency, (attempt) => invocation(controls, 'call', `first${attempt}`));
-      for (let left = 3; !wentThrough(await caller.call()); left--) {
-        if (left > 0) continue;
-        controls.giveUp(
-          `without faults, a call must succeed with exactly one request to ${nameOf(dependency)}: name a route in \`dependency\`, and use \`key\` to avoid a cache`,
-        );
-      }
-      return steps(caller, given);
-    },
+    steps: async (controls) => steps(await startCalling(controls, given), given),
   }),
 });
+
+export const setupOf = (service: ContractService): Pick<Plan, 'nemeses' | 'adapt'> => ({
+  nemeses: ['dependency'],
+  ...(hasAny(service, 'rate-limit') && { adapt: namingRateLimits }),
+});
+
+/** Sees a call go through without faults. */
+export async function startCalling(
+  controls: StepControls,
+  { promises: { dependency }, service }: Given<{ readonly dependency: Dependency }>,
+): Promise<Caller> {
+  let keys = 0;
+  const newKey = controls.isVaried ? createNames('key') : (): string => `k${++keys}`;
+  const target = { dependency, breaker: breakerOf(service), newKey, passesKeys: false };
+  await tryThrough(controls, dependency, (attempt) => invocation(controls, 'call', `first${attempt}`));
+  for (let left = 4; left > 0; left--) {
+    const call = await callerOf(controls, target).call();
+    const passesKeys = call.requests.flatMap(keysOf).includes(call.key ?? '');
+    if (wentThrough(call)) return callerOf(controls, { ...target, passesKeys });
+  }
+  return controls.giveUp(
+    `without faults, a call must succeed with exactly one request to ${nameOf(dependency)}: name a route in \`dependency\`, and use \`key\` to avoid a cache`,
+  );
+}
 
 /** Each node may have a guard of its own, so only one is called. */
 const invocation = ({ clientNodes }: StepControls, action: string, key: string): Invocation => ({
@@ -106,24 +134,53 @@ const namingRateLimits =
       : completion;
   };
 
-function callerOf(controls: StepControls, dependency: Dependency, breaker: Breaker | undefined): Caller {
-  const { send, soFar, now, sleep, within, until } = controls;
-  let keys = 0;
-  const next = (action: string): Invocation => invocation(controls, action, `k${++keys}`);
+interface Endpoint extends Pick<Caller, 'passesKeys'> {
+  readonly dependency: Dependency;
+  readonly breaker: Breaker | undefined;
+  newKey(): string;
+}
+
+function callerOf(controls: StepControls, { dependency, breaker, newKey, passesKeys }: Endpoint): Caller {
+  const { send, soFar, now, sleep, within, giveUp } = controls;
+  const next = (action: string): Invocation => invocation(controls, action, newKey());
   const volley: Caller['volley'] = (length) => Promise.all(Array.from({ length }, () => send(next('call'))));
-  const call: Caller['call'] = async () => {
-    const operation = await send(next('call'));
-    return { ...operation, isAlone: true, requests: requestsTo(soFar(), dependency, operation.calledAt) };
+  const perform = async (invoked: Invocation): Promise<GuardedCall> => {
+    const operation = await send(invoked);
+    const requests = requestsTo(soFar(), dependency, operation.calledAt).filter(
+      (request) => !passesKeys || keysOf(request).every((key) => key === invoked.key),
+    );
+    return { ...operation, isAlone: true, isKeyed: passesKeys, requests };
   };
+  const call: Caller['call'] = () => perform(next('call'));
   const during: Caller['during'] = async (failure, act) => {
     const fault = await degrade(controls, dependency, failure);
     const result = await act();
     await fault.heal();
     return result;
   };
+  const reset = breaker?.maxResetTimeout ?? breaker?.resetTimeout ?? 0;
+  const recoveryTime = seconds(5) + 3 * reset;
+  const tryToRecover: Caller['tryToRecover'] = async (successes = 1) => {
+    const needed = Math.max(successes, breaker === undefined ? 0 : successesToClose(breaker));
+    const hasRecovered = await within(recoveryTime, async () => {
+      let inRow = 0;
+      while (inRow < needed && wentThrough(await call())) inRow++;
+      if (inRow < needed) await sleep(milliseconds(100) + 1.25 * reset);
+      return inRow === needed;
+    });
+    return hasRecovered === true;
+  };
   return {
     ...controls,
+    passesKeys,
     call,
+    meet(answers, cancelAfterMs) {
+      const invoked = cancelAfterMs === undefined ? next('call') : { ...next('callAndCancel'), input: cancelAfterMs };
+      if (answers.length === 0) return perform(invoked);
+      return during({ answers: [...answers], ...(passesKeys && { contains: invoked.key ?? '' }) }, () =>
+        perform(invoked),
+      );
+    },
     volley,
     during,
     inAnyOrder: (items) => (controls.isVaried ? controls.random.shuffle(items) : items),
@@ -141,15 +198,10 @@ function callerOf(controls: StepControls, dependency: Dependency, breaker: Break
       await answers;
       return burstsOf(soFar(), callsOf(soFar(), dependency)).at(-1) as Burst;
     },
-    async recover(successes = 1) {
-      const needed = Math.max(successes, breaker === undefined ? 0 : successesToClose(breaker));
-      const reset = breaker?.maxResetTimeout ?? breaker?.resetTimeout ?? 0;
-      await until(seconds(5) + 3 * reset, 'the calls did not go through again', async () => {
-        let inRow = 0;
-        while (inRow < needed && wentThrough(await call())) inRow++;
-        if (inRow < needed) await sleep(milliseconds(100) + 1.25 * reset);
-        return inRow === needed;
-      });
+    tryToRecover,
+    async recover(successes) {
+      if (!(await tryToRecover(successes)))
+        giveUp(`the calls did not go through again within ${formatDuration(recoveryTime)}`);
     },
   };
 }

@@ -1,0 +1,104 @@
+import { formatCount } from '../../../harness/core/measure/format.ts';
+import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { JsonObject, Nanos } from '../../../harness/core/model/types.ts';
+import type { Random } from '../../../harness/core/util/random.ts';
+import type { Given } from '../parts/definition.ts';
+import { requestsTo } from '../parts/dependency.ts';
+import { delayed, describeAnswer, served } from '../parts/guarded/answers.ts';
+import { callsOf } from '../parts/guarded/calls.ts';
+import { type Caller, failures, setupOf, startCalling } from '../parts/guarded/scenario.ts';
+import type { Player, Sequences } from '../parts/sequences/definition.ts';
+import { someOf } from '../parts/sequences/draw.ts';
+import { sequencesPattern } from '../parts/sequences/pattern.ts';
+import { releaseTime } from './admission.ts';
+import { model } from './model.ts';
+import type { Promises } from './options.ts';
+import { closeCircuit, tooMany } from './scenarios.ts';
+
+export const generated = sequencesPattern({
+  mechanism: 'bulkhead',
+  about:
+    'Calls come in bursts and steady streams, and hold their permits for different times. Some fail, and some end in the moment when a wait runs out.',
+  model,
+  sequences,
+});
+
+interface Move {
+  readonly answer: JsonObject;
+  readonly cancelAfterMs?: number;
+}
+
+/** Paces the sequences if calls may wait for any time, or for longer. */
+const longestWait = seconds(1);
+/** A full queue must drain within the client's timeout. */
+const longestBacklog = seconds(2);
+
+function sequences(given: Given<Promises>): Sequences<Move> {
+  const { promises, service, has } = given;
+  const { dependency, concurrency, queue = 0, maxWait = longestWait / 2 } = promises;
+  const time = Math.min(maxWait, longestWait);
+  return {
+    ...setupOf(service),
+    times: [time, longestWait / 2],
+    count: concurrency + queue + 1,
+    shows: ['concurrency', 'queue', 'maxWait', 'admitsWithin'],
+    timingAnomalies: [
+      'late-answer',
+      'long-queue',
+      'idle-permit',
+      'unfair-order',
+      'needless-rejection',
+      'early-rejection',
+    ],
+    palette: (random) => paletteOf(random, time, has('callAndCancel')),
+    describe: ({ answer, cancelAfterMs }) =>
+      `call with ${describeAnswer(answer)}${cancelAfterMs === undefined ? '' : `, canceled after ${cancelAfterMs} ms`}`,
+    async prepare(controls) {
+      const caller = await startCalling(controls, given);
+      const countPermits = async (): Promise<number> => {
+        await closeCircuit(caller, given);
+        await caller.pause(releaseTime);
+        return (await caller.hold(concurrency + 1, concurrency, () => caller.pause(0))).held.length;
+      };
+      return {
+        lanes: 1,
+        async begin() {
+          await caller.call();
+          const permits = await countPermits();
+          if (permits !== concurrency)
+            caller.giveUp(`${permits} requests were seen open at once, but \`concurrency\` is ${concurrency}`);
+          return { ...playerOf(caller, promises), finish: async () => void (await countPermits()) };
+        },
+        reached: (history) =>
+          `${formatCount(callsOf(history, dependency).length)} calls sent ${formatCount(requestsTo(history, dependency).length)} requests, and the pool was filled between the sequences`,
+      };
+    },
+  };
+}
+
+function paletteOf(random: Random, time: Nanos, canCancel: boolean): () => Move {
+  const answers = someOf<JsonObject>(random, [served, failures['5xx'], failures['HTTP 400'], failures.disconnect]);
+  // With about the whole time, a permit is returned just as a call of the same burst stops waiting.
+  const shares = someOf(random, [0, 0.1, 0.5, 0.99, 1, 1.5]);
+  const cancels = canCancel && random.chance(0.5);
+  return () => ({
+    answer: delayed(random.pick(answers), random.pick(shares) * time),
+    ...(cancels && random.chance(0.5) && { cancelAfterMs: Math.round((random.pick(shares) * time) / 1e6) }),
+  });
+}
+
+function playerOf({ meet }: Caller, promises: Promises): Player<Move> {
+  let [open, backlog] = [0, 0];
+  return {
+    async play({ answer, cancelAfterMs }) {
+      if (open >= tooMany(promises) || (promises.maxWait === undefined && backlog >= longestBacklog)) return [];
+      const cost = milliseconds(Number(answer.latencyMs)) / promises.concurrency;
+      open++;
+      backlog += cost;
+      const call = await meet([answer], cancelAfterMs);
+      open--;
+      backlog -= cost;
+      return [call];
+    },
+  };
+}

@@ -1,0 +1,134 @@
+import { formatCount } from '../../../harness/core/measure/format.ts';
+import { milliseconds } from '../../../harness/core/model/define.ts';
+import type { JsonObject, Nanos } from '../../../harness/core/model/types.ts';
+import type { Random } from '../../../harness/core/util/random.ts';
+import type { Given } from '../parts/definition.ts';
+import { delayed, describeAnswer, served } from '../parts/guarded/answers.ts';
+import { callsOf, type GuardedCall, wasRejected } from '../parts/guarded/calls.ts';
+import {
+  type Caller,
+  failures,
+  forEachAttempt,
+  setupOf,
+  startCalling,
+  successesToClose,
+} from '../parts/guarded/scenario.ts';
+import type { Player, Sequences } from '../parts/sequences/definition.ts';
+import { someOf } from '../parts/sequences/draw.ts';
+import { sequencesPattern } from '../parts/sequences/pattern.ts';
+import { longestAnswer, trip } from './half-open.ts';
+import { model } from './model.ts';
+import type { Promises } from './options.ts';
+import { kindsOf, shows } from './scenarios.ts';
+import { fewestFailures, mostFailures } from './threshold.ts';
+
+export const generated = sequencesPattern({
+  mechanism: 'circuit-breaker',
+  about:
+    'Calls succeed, fail, get HTTP 400 or answer slowly while the circuit is closed, open and half open, one by one and together.',
+  model,
+  sequences,
+});
+
+interface Move {
+  readonly answer: JsonObject;
+  /** It is repeated this often, or until a call is rejected. */
+  readonly times: number;
+  /** It waits for earlier such moves. Most can be proved about a call that is alone. */
+  readonly isInTurn: boolean;
+}
+
+function sequences(given: Given<Promises>): Sequences<Move> {
+  const { promises, service } = given;
+  return {
+    ...setupOf(service),
+    times: [promises.resetTimeout],
+    count: fewestFailures(promises) + 1,
+    periods: 3,
+    shows,
+    timingAnomalies: ['stuck-closed'],
+    palette: (random) => paletteOf(random, promises),
+    describe: ({ answer, times, isInTurn }) =>
+      `${times > 1 ? `up to ${times} calls` : 'call'}${isInTurn ? ' in turn' : ''}, with ${describeAnswer(answer)}`,
+    async prepare(controls) {
+      const caller = await startCalling(controls, given);
+      await trip(caller, promises);
+      await caller.recover();
+      let isClosed = true;
+      return {
+        lanes: 1,
+        async begin() {
+          if (!isClosed) caller.giveUp('the circuit did not close again');
+          await caller.call();
+          return {
+            ...playerOf(caller, given),
+            async finish() {
+              isClosed = await caller.tryToRecover();
+            },
+          };
+        },
+        reached(history) {
+          if (!isClosed) caller.giveUp('the circuit did not close again');
+          const calls = callsOf(history, promises.dependency);
+          return `at least ${formatCount(calls.filter(wasRejected).length)} of ${formatCount(calls.length)} calls were rejected, and the circuit closed again each time`;
+        },
+      };
+    },
+  };
+}
+
+function paletteOf(random: Random, promises: Promises): () => Move {
+  const failure = failures[kindsOf(promises)[0]];
+  const latency = Math.min(longestAnswer, random.pick([0.1, 0.3, 1.2]) * promises.resetTimeout);
+  const quick = someOf<JsonObject>(random, [
+    served,
+    served,
+    failures['HTTP 400'],
+    failures['5xx'],
+    failures.disconnect,
+  ]);
+  const slow = [
+    ...quick.map((answer) => delayed(answer, latency)),
+    ...(promises.opensOn.includes('timeout') ? [failures.timeout] : []),
+  ];
+  const slowShare = random.pick([0, 0, 0.1, 0.5]);
+  const isInTurn = random.chance(0.7);
+  // Single failures would seldom outweigh the successes that closed the circuit.
+  const outage = { answer: failure, times: mostFailures(promises, successesToClose(promises)) + 1, isInTurn: true };
+  const opening = random.chance(0.35) ? [outage] : [];
+  return () =>
+    opening.pop() ??
+    (random.chance(slowShare)
+      ? { answer: random.pick(slow), times: 1, isInTurn: false }
+      : { answer: random.pick(quick), times: 1, isInTurn });
+}
+
+function playerOf({ meet, now }: Caller, { service }: Given<Promises>): Player<Move> {
+  let turn: Promise<unknown> = Promise.resolve();
+  let backlog = 0;
+
+  async function repeat({ answer, times }: Move, dueAt: Nanos): Promise<GuardedCall[]> {
+    const calls: GuardedCall[] = [];
+    while (calls.length < times && !calls.slice(-1).some(wasRejected) && now() < dueAt + longestAnswer)
+      calls.push(await meet(forEachAttempt(service, answer)));
+    return calls;
+  }
+
+  return {
+    async play(move) {
+      const dueAt = now();
+      if (move.isInTurn) {
+        const calls = turn.then(() => repeat(move, dueAt));
+        turn = calls;
+        return calls;
+      }
+      // Some breakers hold a lock during a call. All calls must then still end within the client's timeout.
+      const cost = move.answer === failures.timeout ? longestAnswer : milliseconds(Number(move.answer.latencyMs ?? 0));
+      if (backlog >= longestAnswer && cost > 0) return [];
+      backlog += cost;
+      const calls = await repeat(move, dueAt);
+      backlog -= cost;
+      return calls;
+    },
+  };
+}

@@ -1,0 +1,142 @@
+import { succeeded } from '../../../harness/core/measure/outcomes.ts';
+import type { Interval } from '../../../harness/core/measure/phases.ts';
+import { type StubExchange, wasServed } from '../../../harness/core/measure/stub-traffic.ts';
+import { milliseconds } from '../../../harness/core/model/define.ts';
+import type { History, Nanos } from '../../../harness/core/model/types.ts';
+import {
+  callsOf,
+  type GuardedCall,
+  indicesOf,
+  mostCited,
+  requestsOf,
+  slackOf,
+  usualTime,
+  wasAnswered,
+  wasRejected,
+  wentThrough,
+} from '../parts/guarded/calls.ts';
+import { remembered } from '../parts/guarded/remembered.ts';
+import { successesToClose } from '../parts/guarded/scenario.ts';
+import { maxOf } from '../parts/sorted.ts';
+import type { Promises } from './options.ts';
+import { fewestFailures, type Result } from './threshold.ts';
+
+/** One call, or several that overlap. */
+export interface Round extends Interval {
+  readonly calls: readonly GuardedCall[];
+  readonly requests: readonly StubExchange[];
+  /** Only a call that was alone counts as `rejected` or `served`. Others may have met a limit on concurrent calls. */
+  readonly outcome: 'rejected' | 'served' | 'failed' | 'unclear';
+  /** The circuit may have been open since it was last known to be closed. Otherwise an admitted call is no trial. */
+  readonly mayBeTrial: boolean;
+  /** The circuit may have closed, and still reject some calls. */
+  readonly mayRamp: boolean;
+  /** The successes up to this one have closed the circuit. `afresh`: it has also forgotten its failures. */
+  readonly closes: 'afresh' | 'yes' | 'no';
+}
+
+/** A service that is still starting may answer without its dependency. */
+export function callsSinceReady(history: History, { dependency }: Promises): readonly GuardedCall[] {
+  const calls = callsOf(history, dependency);
+  const first = calls.findIndex(({ requests }) => requests.length > 0);
+  return first < 0 || history.faults.length === 0 ? [] : calls.slice(first);
+}
+
+/** A call that took this much longer than usual may have timed out behind a fallback, or counted as slow. */
+const slowness = milliseconds(100);
+
+export function resultsOf(call: GuardedCall, usual: Nanos, promises: Promises): readonly Result[] {
+  const { calledAt: from, returnedAt: to, requests, isAlone } = call;
+  const failure = { from, to, mayHaveFailed: true };
+  // A limit on concurrent calls may have failed any number of its attempts.
+  if (!isAlone) return Array(fewestFailures(promises)).fill(failure);
+  if (requests.length === 0) return wasRejected(call) ? [] : [failure];
+  return requests.flatMap((request, position) => {
+    const slowFrom = (position === 0 ? from : request.startedAt) + usual + slowness;
+    const isIgnored = request.outcome === 400 && promises.ignoresClientErrors;
+    // Some breakers count it as a success, and others not at all.
+    if (isIgnored && (requests[position + 1]?.startedAt ?? to) <= slowFrom) return [];
+    return { from, to, mayHaveFailed: to > slowFrom || !wasServed(request) || !succeeded(call) };
+  });
+}
+
+export const roundsOf = remembered(findRounds);
+
+function findRounds(history: History, promises: Promises): readonly Round[] {
+  const { closesAfter, window, rampsUp = false } = promises;
+  const all = callsSinceReady(history, promises);
+  const usual = usualTime(all);
+  const state = { mayBeTrial: false, mayRamp: false };
+  let hasFailures = false;
+  let successes = 0;
+  let followsRejection = false;
+  let previous: Round | undefined;
+  return overlapping(all).map((calls) => {
+    const from = calls[0]?.calledAt ?? 0;
+    const seen = { calls, requests: requestsOf(calls), from, to: maxOf(calls.map(({ returnedAt }) => returnedAt)) };
+    const outcome = outcomeOf(calls, usual, promises);
+    state.mayBeTrial ||= hasFailures && previous !== undefined && mayHaveWaited(history, previous, seen, promises);
+    hasFailures ||= outcome !== 'served';
+    successes = outcome === 'served' ? successes + 1 : 0;
+    if (outcome !== 'served') followsRejection = outcome === 'rejected';
+
+    let closes: Round['closes'] = 'no';
+    if (!rampsUp && successes >= successesToClose(promises)) closes = window === undefined ? 'afresh' : 'yes';
+    if (successes === closesAfter && (window === undefined || followsRejection)) closes = 'afresh';
+    previous = { ...seen, ...state, outcome, closes };
+
+    state.mayBeTrial =
+      closes === 'no' && (state.mayBeTrial || outcome === 'rejected' || (calls.length > 1 && outcome === 'unclear'));
+    state.mayRamp ||= rampsUp && state.mayBeTrial && (outcome === 'served' || outcome === 'unclear');
+    if (closes !== 'no') hasFailures = false;
+    return previous;
+  });
+}
+
+type Seen = Pick<Round, 'calls' | 'requests' | 'from' | 'to'>;
+
+/** Whether the circuit may have opened in one round, and been half open for a call of the next. */
+export function mayHaveWaited(history: History, earlier: Seen, later: Seen, { resetTimeout }: Promises): boolean {
+  const lastEnd = Math.min(earlier.to, earlier.requests.at(-1)?.endedAt ?? earlier.to);
+  const openedAt = earlier.calls.length > 1 ? earlier.from : lastEnd;
+  const admittedAt = later.requests.at(later.calls.length > 1 ? -1 : 0)?.startedAt ?? later.to;
+  return admittedAt - openedAt + slackOf(history, openedAt, later.to) >= earliestTrial * resetTimeout;
+}
+
+/** As a share of `resetTimeout`. */
+export const earliestTrial = 0.9;
+
+function overlapping(calls: readonly GuardedCall[]): GuardedCall[][] {
+  const groups: GuardedCall[][] = [];
+  let busyUntil = 0;
+  for (const call of calls) {
+    if (call.calledAt >= busyUntil) groups.push([]);
+    groups.at(-1)?.push(call);
+    busyUntil = Math.max(busyUntil, call.returnedAt);
+  }
+  return groups;
+}
+
+function outcomeOf(calls: readonly GuardedCall[], usual: Nanos, promises: Promises): Round['outcome'] {
+  if (calls.every((call) => hasFailed(call, promises))) return 'failed';
+  if (calls.every((call) => call.isAlone && wasRejected(call))) return 'rejected';
+  const isQuick = ({ calledAt, returnedAt }: GuardedCall): boolean => returnedAt - calledAt <= usual + slowness;
+  return calls.every((call) => wentThrough(call) && isQuick(call)) ? 'served' : 'unclear';
+}
+
+/** Whether the breaker must count it as a failure. */
+function hasFailed(call: GuardedCall, { opensOn }: Promises): boolean {
+  const counts = ({ outcome, startedAt, endedAt = Number.POSITIVE_INFINITY }: StubExchange): boolean => {
+    if (outcome === 'abandoned' || endedAt > call.returnedAt) return opensOn.includes('timeout');
+    if (outcome === 'closed') return opensOn.includes('disconnect');
+    const mayBeIgnoredTimeout = endedAt - startedAt > slowness && !opensOn.includes('timeout');
+    return Number(outcome) >= 500 && opensOn.includes('5xx') && !mayBeIgnoredTimeout;
+  };
+  return (call.isAlone || call.isKeyed) && wasAnswered(call) && call.requests.length > 0 && call.requests.every(counts);
+}
+
+/** The calls of the rounds that end at this position. */
+export const citedUpTo = (rounds: readonly Round[], position: number, count = mostCited): number[] =>
+  rounds
+    .slice(Math.max(0, position + 1 - count), position + 1)
+    .flatMap(({ calls }) => indicesOf(calls.slice(-mostCited)));

@@ -1,0 +1,101 @@
+import { formatCount } from '../../../harness/core/measure/format.ts';
+import { milliseconds } from '../../../harness/core/model/define.ts';
+import type { JsonObject } from '../../../harness/core/model/types.ts';
+import type { Random } from '../../../harness/core/util/random.ts';
+import type { Given } from '../parts/definition.ts';
+import { delayed, describeAnswer, served } from '../parts/guarded/answers.ts';
+import { callsOf } from '../parts/guarded/calls.ts';
+import { type Caller, failures, setupOf, startCalling } from '../parts/guarded/scenario.ts';
+import type { Player, Sequences } from '../parts/sequences/definition.ts';
+import { someOf } from '../parts/sequences/draw.ts';
+import { sequencesPattern } from '../parts/sequences/pattern.ts';
+import { retriesOf } from './attempts.ts';
+import { independentCalls } from './decisions.ts';
+import { model } from './model.ts';
+import { type Promises, retriedKinds } from './options.ts';
+import { failureOf, meetInTurn, quickFailure } from './scenarios.ts';
+
+export const generated = sequencesPattern({
+  mechanism: 'retry',
+  about:
+    'Calls come in bursts and steady streams. Each attempt gets another answer: an error, a wait, a slow one, none, or a success.',
+  model,
+  sequences,
+});
+
+/** The answers to one call. */
+type Move = readonly JsonObject[];
+
+const slowness = milliseconds(170);
+/** A service with few workers must still answer them all in time. */
+const mostOpenCalls = 12;
+
+function sequences(given: Given<Promises>): Sequences<Move> {
+  const { promises, service } = given;
+  return {
+    ...setupOf(service),
+    times: [promises.backoff, milliseconds(500)],
+    count: 4,
+    shows: ['attempts'],
+    timingAnomalies: ['late-answer', 'late-retry', 'early-retry', 'missing-retry', 'needless-retry', 'ignored-success'],
+    palette: (random) => paletteOf(random, promises),
+    describe: (answers) => `call, which meets ${answers.map(describeAnswer).join(', then ')}`,
+    async prepare(controls) {
+      const caller = await startCalling(controls, given);
+      // The sequences may lack the only kind of failure that the service retries.
+      for (const kind of promises.retriesOn ?? retriedKinds) {
+        const [call] = await meetInTurn(caller, promises, [[failureOf(kind)]]);
+        if (call?.requests[1] !== undefined) break;
+      }
+      return {
+        // Calls may share a budget or a pool of connections.
+        lanes: 1,
+        async begin() {
+          await caller.recover();
+          return playerOf(caller, given);
+        },
+        reached(history) {
+          const calls = callsOf(history, promises.dependency);
+          const retries = retriesOf(history, promises).length;
+          if (retries === 0 && promises.attempts > 1) caller.giveUp('no failure was retried');
+          const overlap = caller.passesKeys ? '' : ', one call at a time because no request had its `key`';
+          return `${formatCount(calls.length)} calls made ${formatCount(retries)} retries${overlap}`;
+        },
+      };
+    },
+  };
+}
+
+function paletteOf(random: Random, promises: Promises): () => Move {
+  const quick = [
+    quickFailure(promises),
+    ...someOf(random, [failures['5xx'], failures.disconnect, failureOf('429'), delayed(failures['5xx'], slowness)]),
+  ];
+  const status = random.pick([429, 503]);
+  const long = someOf<JsonObject>(random, [
+    { status, retryAfter: random.int(0, 2) },
+    { status, retryAfter: 1, retryAfterAs: 'date' },
+    // Without a timeout, each such call would last until the client gives up.
+    ...(promises.retriesOn?.includes('timeout') || promises.deadline ? [failures.timeout] : []),
+  ]);
+  const endings = someOf(random, [served, delayed(served, slowness), failures['HTTP 400']]);
+  return () => {
+    const answers = Array.from({ length: random.int(0, promises.attempts) }, () => random.pick(quick));
+    if (answers.length > 0 && random.chance(0.3)) answers[random.int(0, answers.length - 1)] = random.pick(long);
+    return [...answers, random.pick(endings)];
+  };
+}
+
+function playerOf(caller: Caller, given: Given<Promises>): Player<Move> {
+  const mayOverlap = caller.passesKeys && independentCalls.isMet(given);
+  let open = 0;
+  return {
+    async play(answers) {
+      if (open >= (mayOverlap ? mostOpenCalls : 1)) return [];
+      open++;
+      const calls = mayOverlap ? [await caller.meet(answers)] : await meetInTurn(caller, given.promises, [answers]);
+      open--;
+      return calls;
+    },
+  };
+}
