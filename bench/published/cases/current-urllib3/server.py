@@ -1,0 +1,13 @@
+import urllib3
+from serve import DEPENDENCY, serve
+
+retries = urllib3.Retry(total=3, status_forcelist=[429, 503], backoff_factor=0.25, backoff_jitter=0.3, backoff_max=1, retry_after_max=2)
+http = urllib3.PoolManager(retries=retries, timeout=1, maxsize=50)
+
+
+def handle(method, path, body):
+    response = http.request('PUT', f'{DEPENDENCY}/orders/{path[1]}', body=f'{{"key":"{path[1]}"}}')
+    return 200 if response.status < 400 else 502, {}
+
+
+serve(handle)
