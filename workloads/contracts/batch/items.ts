@@ -1,11 +1,15 @@
+import type { Interval } from '../../../harness/core/measure/phases.ts';
 import { longestStubText, type StubExchange } from '../../../harness/core/measure/stub-traffic.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../harness/core/model/steps.ts';
-import type { Fault, History, Nanos, Operation } from '../../../harness/core/model/types.ts';
+import type { Fault, History, JsonObject, Nanos, Operation } from '../../../harness/core/model/types.ts';
+import { groupBy } from '../../../harness/core/util/groups.ts';
 import { requestsTo, wasTaken } from '../parts/dependency.ts';
 import { requestsByKey } from '../parts/forwarding.ts';
 import { endOf, isOk } from '../parts/history.ts';
 import { noiseOf } from '../parts/limits.ts';
+import { runningMax } from '../parts/sorted.ts';
+import { faultSpanOf, never, overlapsAny } from '../parts/traffic/overlap.ts';
 import type { Promises } from './options.ts';
 
 export interface Item extends Operation {
@@ -17,31 +21,60 @@ export interface Item extends Operation {
 }
 
 /** A fault, which lasts for the service until it delivers a newer item: it may back off, or have an open circuit. */
-export interface Disturbance extends Fault {
-  readonly resumedAt: Nanos;
+export interface Disturbance extends Fault, Interval {
+  /** False if the sink was only slow, and the service waited for it. */
+  readonly hasFailed: boolean;
 }
 
-const never = Number.POSITIVE_INFINITY;
+export interface Batch extends StubExchange {
+  /** The items that it was the first to have, in the order of their calls. */
+  readonly members: readonly [Item, ...Item[]];
+}
 
 export function itemsOf(history: History, { dependency }: Promises): Item[] {
   const batchesWith = requestsByKey(requestsTo(history, dependency));
   const badKeys = new Set(history.faults.map(({ options }) => options.contains));
-  return history.operations.map((operation) => {
-    const batches = batchesWith(operation.key);
-    const taken = batches.filter((batch) => wasTaken(history, batch));
-    return { ...operation, batches, taken, isBad: badKeys.has(operation.key) };
-  });
+  return history.operations
+    .filter(({ action }) => action === 'submit')
+    .map((operation) => {
+      const batches = batchesWith(operation.key);
+      const taken = batches.filter((batch) => wasTaken(history, batch));
+      return { ...operation, batches, taken, isBad: badKeys.has(operation.key) };
+    });
 }
 
 export const deliveredAt = ({ taken }: Item): Nanos => taken[0]?.startedAt ?? never;
 
-export const disturbancesOf = ({ faults }: History, items: readonly Item[]): Disturbance[] =>
-  faults.map((fault) => {
-    const newer = items.filter(({ calledAt }) => calledAt >= (fault.until ?? never));
-    return { ...fault, resumedAt: newer.reduce((first, item) => Math.min(first, deliveredAt(item)), never) };
-  });
+/** In order of arrival, without retries. */
+export const batchesOf = (items: readonly Item[]): Batch[] =>
+  [...groupBy(items, ({ batches }) => batches[0])]
+    .flatMap(([request, members]) => (request === undefined ? [] : [{ ...request, members }]))
+    .sort((a, b) => a.startedAt - b.startedAt);
 
-export const isFailure = ({ options }: Fault): boolean => options.latencyMs === undefined;
+/** Each may have a batcher of its own. */
+export const routeOf = ({ from, host, route }: StubExchange): string => `${from} ${host} ${route}`;
+
+/** No service is expected to time out on this latency. */
+export const harmlessLatencyMs = 100;
+
+export function disturbancesOf({ faults }: History, items: readonly Item[]): Disturbance[] {
+  const earliestDelivery = runningMax(items.toReversed(), (item) => -deliveredAt(item));
+  const givenUp = items.flatMap(({ batches }) =>
+    batches.filter(({ outcome }) => outcome === 'abandoned' || batches.length > 1),
+  );
+  const hasTimeout = overlapsAny(givenUp.map(({ startedAt }) => ({ from: startedAt, to: startedAt })));
+  return faults.map((fault) => {
+    const {
+      until = never,
+      options: { latencyMs },
+    } = fault;
+    const hasFailed =
+      latencyMs === undefined || (Number(latencyMs) > harmlessLatencyMs && hasTimeout(faultSpanOf(fault)));
+    return { ...fault, to: -earliestDelivery(({ calledAt }) => calledAt >= until), hasFailed };
+  });
+}
+
+export const isFailure = ({ hasFailed }: Disturbance): boolean => hasFailed;
 
 /** An item that has not arrived after this time without any progress is lost. */
 export const patienceOf = ({ maxWait, redeliversWithin = 0 }: Promises): Nanos =>
@@ -52,12 +85,9 @@ export function owedItems(history: History, promises: Promises): Item[] {
   const items = itemsOf(history, promises);
   const mayDrop = (fault: Fault): boolean =>
     fault.options.contains === undefined ? promises.redeliversWithin === undefined : !promises.isolatesBadItems;
-  const failures = disturbancesOf(history, items).filter(isFailure).filter(mayDrop);
+  const hasFailure = overlapsAny(disturbancesOf(history, items).filter(isFailure).filter(mayDrop));
   const metFailure = (item: Item): boolean =>
-    failures.some(
-      ({ from, resumedAt }) =>
-        item.calledAt <= resumedAt && (item.batches.length > 0 || from < endOf(item) + patienceOf(promises)),
-    );
+    hasFailure({ from: item.calledAt, to: item.batches.length > 0 ? never : endOf(item) + patienceOf(promises) });
   return items.filter((item) => isOk(item) && item.taken.length === 0 && !item.isBad && !metFailure(item));
 }
 
@@ -68,11 +98,15 @@ export function hasSettled(history: History, promises: Promises, at: Nanos, spar
   const from = [
     ...items.map(endOf),
     ...items.map(deliveredAt).filter((time) => time <= at),
-    ...faults.map(({ until = never }) => until),
+    ...faults.map(({ until = never, options }) => until + lastingDelayOf(options)),
   ].reduce((last, time) => Math.max(last, time), 0);
   const to = at - spare;
   return to - from > patienceOf(promises) + noiseOf(history, { from, to });
 }
+
+/** A batch that arrives at the end of a fault still has its whole latency. The patience covers a harmless one. */
+const lastingDelayOf = ({ latencyMs = 0 }: JsonObject): Nanos =>
+  milliseconds(Math.max(0, Number(latencyMs) - harmlessLatencyMs));
 
 /** Waits until no item is owed and `isDone` holds, or until nothing more can be expected. */
 export async function drain(

@@ -8,6 +8,8 @@
  *     batch [a, b]     → HTTP 200
  *     batch [b]        → HTTP 200
  */
+
+import { precedes } from '../../../harness/core/history/precedes.ts';
 import { formatDuration } from '../../../harness/core/measure/format.ts';
 import { type StubExchange, wasServed } from '../../../harness/core/measure/stub-traffic.ts';
 import { milliseconds } from '../../../harness/core/model/define.ts';
@@ -16,9 +18,14 @@ import { groupsOf } from '../../../harness/core/util/groups.ts';
 import { asOperations, summarizing } from '../parts/anomalies.ts';
 import type { Given } from '../parts/definition.ts';
 import { requestsTo } from '../parts/dependency.ts';
+import { shownBy } from '../parts/forwarding.ts';
+import { isOk } from '../parts/history.ts';
 import { keysOf } from '../parts/keys.ts';
-import { limit, noiseOf, transitMargin } from '../parts/limits.ts';
+import { limit, noiseOf } from '../parts/limits.ts';
+import { mostOpen, never, overlapsAny } from '../parts/traffic/overlap.ts';
+import { proposedIfReached } from '../parts/traffic/proposals.ts';
 import {
+  batchesOf,
   deliveredAt,
   disturbancesOf,
   hasSettled,
@@ -28,13 +35,25 @@ import {
   itemsOf,
   neighborsOf,
   owedItems,
+  routeOf,
 } from './items.ts';
 import type { Promises } from './options.ts';
+import { answersCalls, collectsItems, flushesInTime, flushesOnRequest, flushesWhenFull } from './timing.ts';
 
 export const model = ({ promises }: Given<Promises>): readonly Checker[] =>
-  [deliversItems, keepsSize, flushesInTime, storesOnce, isolatesBadItems].map((rule) => rule(promises));
-
-const never = Number.POSITIVE_INFINITY;
+  [
+    deliversItems,
+    keepsSize,
+    flushesInTime,
+    storesOnce,
+    isolatesBadItems,
+    flushesWhenFull,
+    collectsItems,
+    flushesOnRequest,
+    answersCalls,
+    limitsOpenBatches,
+    keepsOrder,
+  ].map((rule) => rule(promises));
 
 const deliversItems = (promises: Promises): Checker => ({
   name: 'items',
@@ -43,9 +62,9 @@ const deliversItems = (promises: Promises): Checker => ({
       return unknown('items', 'a batch was too long to record: lower the batch size for the test');
     const items = itemsOf(history, promises);
     const owed = owedItems(history, promises);
-    const failures = disturbancesOf(history, items).filter(isFailure);
+    const hasFailure = overlapsAny(disturbancesOf(history, items).filter(isFailure));
     const metFailure = ({ calledAt, taken }: Item): boolean =>
-      failures.some(({ from, resumedAt }) => calledAt <= resumedAt && from <= (taken.at(-1)?.startedAt ?? never));
+      hasFailure({ from: calledAt, to: taken.at(-1)?.startedAt ?? never });
     const repeated = items.filter((item) => copiesIn(item.taken.filter(wasServed)) > 1 && !metFailure(item));
     // On a busy host, the service may time out on an answer that the sink has sent.
     const isQuiet = noiseOf(history, { from: 0, to: history.endedAt }) < milliseconds(500);
@@ -100,39 +119,61 @@ const copiesIn = (batches: readonly StubExchange[]): number =>
     ),
   );
 
-const keepsSize = ({ dependency, maxSize }: Promises): Checker =>
-  limit({
-    promise: 'maxSize',
-    atMost: maxSize,
-    unit: 'items',
-    anomaly: 'oversized-batch',
-    measure: (history) =>
-      requestsTo(history, dependency).map((request) => {
-        const value = keysOf(request).length;
-        return { from: request.startedAt, to: request.startedAt, value, seen: `a batch had ${value} items` };
-      }),
-  });
+const keepsSize = (promises: Promises): Checker =>
+  proposedIfReached(
+    limit({
+      promise: 'maxSize',
+      atMost: promises.maxSize,
+      unit: 'items',
+      anomaly: 'oversized-batch',
+      measure(history) {
+        const indices = new Map(history.operations.map(({ key, index }) => [key, index]));
+        return requestsTo(history, promises.dependency).map((request) => {
+          const keys = keysOf(request);
+          const operations = keys.flatMap((key) => indices.get(key) ?? []);
+          const seen = `a batch had ${keys.length} items`;
+          return { from: request.startedAt, to: request.startedAt, value: keys.length, seen, operations };
+        });
+      },
+    }),
+  );
 
-const flushesInTime = (promises: Promises): Checker =>
+const limitsOpenBatches = (promises: Promises): Checker =>
+  proposedIfReached(
+    limit({
+      promise: 'maxInFlight',
+      atMost: promises.maxInFlight,
+      unit: 'batches',
+      anomaly: 'too-many-batches',
+      measure: (history) =>
+        groupsOf(batchesOf(itemsOf(history, promises)), routeOf).map((batches) => {
+          const { open, noise } = mostOpen(history, batches);
+          const seen = `the sink had ${open.length} of the batches open at once`;
+          return { ...shownBy(open.flatMap(({ members }) => members)), value: open.length, noise, seen };
+        }),
+    }),
+  );
+
+const keepsOrder = (promises: Promises): Checker =>
   limit({
-    promise: 'maxWait',
-    atMost: promises.maxWait,
-    margin: transitMargin,
-    unit: 'time',
-    anomaly: 'late-flush',
-    measure(history) {
-      const items = itemsOf(history, promises);
-      // The first batch also pays for the start of the service.
-      const warmAt = items.reduce((first, { batches }) => Math.min(first, batches[0]?.startedAt ?? never), never);
-      const disturbances = disturbancesOf(history, items);
-      return items.flatMap(({ key, index, calledAt: from, batches: [first] }) => {
-        if (first === undefined || from < warmAt) return [];
-        const to = Math.min(first.startedAt, disturbances.find(({ resumedAt }) => from <= resumedAt)?.from ?? never);
-        if (to < from) return [];
-        const seen = `${key} waited ${formatDuration(to - from)} for its batch`;
-        return [{ from, to, value: to - from, seen, operations: [index] }];
-      });
-    },
+    promise: 'ordered',
+    atMost: promises.ordered ? 0 : undefined,
+    unit: 'items',
+    anomaly: 'reordered-item',
+    measure: (history) =>
+      groupsOf(batchesOf(itemsOf(history, promises)), routeOf).map((batches) => {
+        const arrivals = batches.flatMap((batch) =>
+          keysOf(batch).flatMap((key) => batch.members.filter((item) => item.key === key)),
+        );
+        let [newest] = arrivals;
+        for (const item of arrivals) {
+          if (newest === undefined || item.index > newest.index) newest = item;
+          if (!isOk(item) || !precedes(item, newest)) continue;
+          const seen = `${item.key} was acknowledged before ${newest.key} was submitted, but was sent after it`;
+          return { ...shownBy([item, newest]), to: item.batches[0]?.startedAt ?? 0, value: 1, seen };
+        }
+        return { ...shownBy([]), value: 0, seen: `${arrivals.length} items were sent in order` };
+      }),
   });
 
 const storesOnce = (promises: Promises): Checker =>

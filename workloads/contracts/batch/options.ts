@@ -6,14 +6,22 @@ import type { ContractCall } from '../parts/client.ts';
 import { dependency } from '../parts/dependency.ts';
 import { count, duration, flag, oneOf } from '../parts/promises.ts';
 
-/** The promises and the operation of `batch`. */
+/** The promises and the operations of `batch`. */
 export interface BatchOptions {
   /** The stub that receives the batches, such as `'sink'`, or one of its routes: `'sink POST /bulk'`. */
   readonly dependency: string;
-  /** The longest time that an item waits for its batch to be sent, while the sink is fast. An excess of up to 250 ms goes unnoticed. */
+  /** The longest time that an item waits for its batch to be sent, while the sink is fast. After a slow batch, it counts from the sink's answer. An excess of up to 250 ms goes unnoticed. */
   readonly maxWait: DurationText;
-  /** The most items in one batch. Leave it out if your size only triggers a flush. */
+  /** The most items in one batch. If your size only triggers a flush, give it as `flushesAt` instead. */
   readonly maxSize?: number;
+  /** A batch with this many items is sent without waiting for the timer, once the sink has answered the earlier ones. Configure a `maxWait` of 1 s or more to see the difference. */
+  readonly flushesAt?: number;
+  /** Items are collected: batches that are not full are at least this far apart, unless `flush` is called. Give the interval or linger time. A batch is full with `flushesAt` items, or else `maxSize`. */
+  readonly minInterval?: DurationText;
+  /** The most batches that wait for the sink's answer at once, not counting retries. */
+  readonly maxInFlight?: number;
+  /** An item that was acknowledged before another was submitted is sent before it, not counting retries. Needs `maxInFlight: 1`. */
+  readonly ordered?: boolean;
   /** What a successful `submit` means: the item is `'buffered'` in memory, `'persisted'` so that it survives `kill -9`, or `'delivered'` to the sink. */
   readonly acknowledges: 'buffered' | 'persisted' | 'delivered';
   /** After a batch has failed once, or after a restart, acknowledged items are sent again within this time. Required for `'persisted'`. */
@@ -30,12 +38,18 @@ export interface BatchOptions {
 interface BatchClient {
   /** Submits one item that contains the text `key`. Return false for an answer that is no acknowledgement, such as a fallback. */
   submit(call: ContractCall): Promise<unknown>;
+  /** Sends all acknowledged items now, and returns when the sink has answered their batches. Leave it out if your flush does not wait, or sends only one batch. */
+  flush?(call: ContractCall): Promise<unknown>;
 }
 
 export const promises = z.object({
   dependency,
   maxWait: duration,
   maxSize: count.optional(),
+  flushesAt: count.max(100).describe('a whole number from 1 to 100, and configure that size for the test').optional(),
+  minInterval: duration.optional(),
+  maxInFlight: count.max(10).describe('a whole number from 1 to 10, and configure that limit for the test').optional(),
+  ordered: flag.optional(),
   acknowledges: oneOf('buffered', 'persisted', 'delivered'),
   redeliversWithin: duration.optional(),
   isolatesBadItems: flag.optional(),

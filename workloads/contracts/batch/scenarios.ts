@@ -1,17 +1,31 @@
 /** Situations in which a batcher may delay, lose or repeat items. */
+
+import { formatDuration } from '../../../harness/core/measure/format.ts';
+import { wasServed } from '../../../harness/core/measure/stub-traffic.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
-import type { StepControls } from '../../../harness/core/model/steps.ts';
-import type { Call, ScenarioDefinition } from '../parts/definition.ts';
-import { degrade, requestsTo } from '../parts/dependency.ts';
-import { createNames, keysOf, requireKey, withKey } from '../parts/keys.ts';
+import type { Nanos } from '../../../harness/core/model/types.ts';
+import type { ScenarioDefinition } from '../parts/definition.ts';
+import { needsOperation, needsPromise } from '../parts/definition.ts';
+import { degrade } from '../parts/dependency.ts';
+import { successesOf } from '../parts/history.ts';
+import { keysOf, withKey } from '../parts/keys.ts';
+import { noteOverload } from '../parts/traffic/proposals.ts';
 import { tryOut } from '../parts/try-out.ts';
-import { drain, neighborsOf } from './items.ts';
+import { harmlessLatencyMs, neighborsOf, owedItems, patienceOf } from './items.ts';
 import type { Promises } from './options.ts';
+import {
+  flushCall,
+  fullSizeOf,
+  longestDelay,
+  openProducer,
+  type Producer,
+  readingAcknowledgements,
+} from './producer.ts';
 
 interface BatchScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
   /** The rule that it is about. */
   readonly shows: string;
-  steps(producer: Awaited<ReturnType<typeof openProducer>>, promises: Promises): Promise<string>;
+  steps(producer: Producer, promises: Promises): Promise<string>;
 }
 
 const scenario = ({ shows, steps, ...texts }: BatchScenario): ScenarioDefinition<Promises> => ({
@@ -26,7 +40,10 @@ const scenario = ({ shows, steps, ...texts }: BatchScenario): ScenarioDefinition
 });
 
 /** Some designs collect items only while another batch is on its way. */
-const slow = { latencyMs: 100 };
+const slow = { latencyMs: harmlessLatencyMs };
+
+/** Can be told from the time in transit. */
+const clearDelay = milliseconds(400);
 
 export const trickleAndBurst = scenario({
   name: 'trickle-and-burst',
@@ -41,6 +58,7 @@ export const trickleAndBurst = scenario({
     await submit(newKeys(vary(10, 11, 13)), vary(0.7, 0.75, 0.8) * maxWait);
     await drain();
     const fault = await degrade(producer, dependency, slow);
+    noteOverload(producer, 'maxSize', maxSize + 1);
     await submit(newKeys(2 * maxSize + vary(2, 3, 5)));
     await submit(newKeys(maxSize + 10), milliseconds(vary(25, 15, 35)));
     await fault.heal();
@@ -120,36 +138,114 @@ export const sinkFails = scenario({
   },
 });
 
-async function openProducer(controls: StepControls, promises: Promises) {
-  const { send, sleep, soFar } = controls;
-  const newKey = createNames('key');
-  const itemOf = (key: string) => ({ action: 'submit', key, input: null });
-  const producer = {
-    ...controls,
-    newKeys: (length: number) => Array.from({ length }, newKey),
-    batches: () => requestsTo(soFar(), promises.dependency),
-    submit: (keys: readonly string[], interval = 0) =>
-      Promise.all(keys.map((key, position) => sleep(position * interval).then(() => send(itemOf(key))))),
-    drain: (isDone?: () => boolean) => drain(controls, promises, isDone),
-  };
-  // The others fill the first batch, so that a missing timer is not taken for a mistake in the config.
-  const [first] = await Promise.all([
-    tryOut(controls, () => itemOf(newKey())),
-    producer.submit(producer.newKeys((promises.maxSize ?? 1) - 1)),
-  ]);
-  await requireKey(controls, promises.dependency, first, promises.maxWait);
-  await producer.drain();
-  return producer;
-}
+export const slowFlush = scenario({
+  name: 'slow-flush',
+  about:
+    'The sink is slower than `maxWait` for one batch. Meanwhile one item comes, and then nothing more. That is repeated with a shorter delay, and with enough items for two batches.',
+  shows: 'maxInFlight',
+  async steps(producer, promises) {
+    const { newKeys, submit, sleep } = producer;
+    const wait = Math.min(promises.maxWait, longestDelay);
+    const long = wait + clearDelay;
+    await duringFlush(producer, promises, long, () => submit(newKeys(1)));
+    await duringFlush(producer, promises, wait / 2, () => submit(newKeys(1)));
+    await duringFlush(producer, promises, long, async () => {
+      const fault = await degrade(producer, promises.dependency, { latencyMs: clearDelay / 1e6 });
+      const batches = Math.max(2, promises.maxInFlight ?? 0);
+      await Promise.all([submit(newKeys(batches * fullSizeOf(promises))), sleep(long).then(() => fault.heal())]);
+    });
+    const hasWaited = producer.batches().every(({ outcome }) => outcome !== 'abandoned');
+    if (hasWaited && wait === promises.maxWait) noteOverload(producer, 'maxInFlight', 2);
+    return `items came during three batches that the sink delayed by up to ${formatDuration(long)}`;
+  },
+});
 
-/** HTTP 202 is the usual answer for an item that is not yet delivered. */
-const readingAcknowledgements =
-  (call: Call, { acknowledges }: Promises): Call =>
-  async (invocation) => {
-    const completion = await call(invocation);
-    if (completion.type === 'ok')
-      return completion.output === false ? { type: 'info', error: '`submit` returned false' } : completion;
-    return acknowledges !== 'delivered' && completion.error.startsWith('HTTP 202')
-      ? { type: 'ok', output: [] }
-      : completion;
-  };
+export const failsWithBacklog = scenario({
+  name: 'fails-with-backlog',
+  about: 'A slow batch gets HTTP 503 after enough items for the next one have come.',
+  needs: [needsPromise('redeliversWithin')],
+  shows: 'atMostOnce',
+  async steps(producer, promises) {
+    const { newKeys, submit, batches, giveUp } = producer;
+    const fault = await degrade(producer, promises.dependency, { failure: 'error', times: 1 });
+    await duringFlush(producer, promises, clearDelay, async () => {
+      await fault.heal();
+      await submit(newKeys(fullSizeOf(promises)));
+    });
+    if (batches().every(wasServed)) giveUp('no batch failed');
+    return `${fullSizeOf(promises)} items came during a batch that then failed`;
+  },
+});
+
+export const fullBatches = scenario({
+  name: 'full-batches',
+  about:
+    'Exactly as many items come as fill a batch, then one more, one fewer and twice as many. A stream follows that is too slow to fill one.',
+  needs: [
+    {
+      text: 'the promise `flushesAt`, `maxSize` or `minInterval`',
+      isMet: ({ promises }) => (promises.flushesAt ?? promises.maxSize ?? promises.minInterval) !== undefined,
+    },
+  ],
+  shows: 'flushesAt',
+  async steps({ newKeys, submit, drain, batches }, promises) {
+    const size = fullSizeOf(promises);
+    for (const length of [size, size, size + 1, size - 1, 2 * size]) {
+      await submit(newKeys(length));
+      await drain();
+    }
+    await submit(newKeys(14), 0.3 * (promises.minInterval ?? promises.maxWait));
+    await drain();
+    return `${batches().filter((batch) => keysOf(batch).length >= size).length} of ${batches().length} batches had at least ${size} items`;
+  },
+});
+
+export const explicitFlush = scenario({
+  name: 'explicit-flush',
+  about:
+    '`flush` is called with no item, with one and with several batches, twice at once, and while the sink works on a batch. A last item must be sent without it.',
+  needs: [needsOperation('flush')],
+  shows: 'flush',
+  async steps(producer, promises) {
+    const { newKeys, submit, send, drain, soFar, giveUp } = producer;
+    const first = await tryOut(producer, () => flushCall);
+    const flushAfter = async (items: number, callers: number): Promise<void> => {
+      await submit(newKeys(items));
+      await Promise.all(Array.from({ length: callers }, () => send(flushCall)));
+    };
+    const fault = await degrade(producer, promises.dependency, slow);
+    for (const callers of [1, 2]) {
+      await flushAfter(1, callers);
+      await flushAfter(2 * fullSizeOf(promises) + 1, callers);
+    }
+    await fault.heal();
+    for (const items of [0, 1]) await duringFlush(producer, promises, clearDelay, () => flushAfter(items, 1));
+    await submit(newKeys(1));
+    await drain();
+    const { length } = successesOf(soFar(), 'flush').filter(({ index }) => index > first.index);
+    return length > 0 ? `\`flush\` succeeded ${length} times` : giveUp('`flush` never succeeded with items');
+  },
+});
+
+/** Has the sink delay one batch, acts as soon as that has arrived, and waits for all items. */
+async function duringFlush(
+  producer: Producer,
+  promises: Promises,
+  delay: Nanos,
+  act: () => Promise<unknown>,
+): Promise<void> {
+  const { newKeys, submit, batches, until, within, sleep, drain, soFar } = producer;
+  // A new item could flush those that are stuck, and so hide them from the model.
+  if (owedItems(soFar(), promises).length > 0) return;
+  const fault = await degrade(producer, promises.dependency, { latencyMs: Math.ceil(delay / 1e6) });
+  const submitted: Promise<unknown>[] = [];
+  // A breaker may be open for a while.
+  await until(seconds(30) + promises.maxWait, 'no batch reached the slow sink', () => {
+    const keys = newKeys(1);
+    submitted.push(submit(keys));
+    return within(patienceOf(promises), () => withKey(batches(), keys[0])[0]);
+  });
+  await fault.heal();
+  await Promise.all([...submitted, act(), sleep(delay)]);
+  await drain();
+}

@@ -1,15 +1,19 @@
 /** The contract of mechanism M4. */
 import { z } from 'zod';
 import { seconds } from '../../../harness/core/model/define.ts';
+import type { History } from '../../../harness/core/model/types.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
 import { contractOf } from '../parts/contract.ts';
-import type { ContractDefinition } from '../parts/definition.ts';
+import type { Candidate, ContractDefinition, Given } from '../parts/definition.ts';
+import { isOk } from '../parts/history.ts';
 import { cards } from './cards.ts';
-import { model } from './model.ts';
+import { workersOf } from './coordinator.ts';
+import { generated } from './generated.ts';
+import { isComplete, model } from './model.ts';
 import { type FanOutOptions, type Promises, promises } from './options.ts';
 import { recover } from './recovery.ts';
-import { scenarios, workersOf } from './scenarios.ts';
+import { scenarios } from './scenarios.ts';
 
 /**
  * A service that sends each query to several stubs and combines their answers. Give the workers different answers, so that a missing or
@@ -43,19 +47,42 @@ export const definition: ContractDefinition<Promises> = {
         '`fanOut` has only one stub as `workers`.',
         'Give the stub `replicas`, or list several stubs or routes.',
       );
+    const { failsFast, withoutOneWorker, minConcurrency = 0, maxConcurrency = minConcurrency } = given.promises;
+    if (failsFast && withoutOneWorker !== undefined)
+      throw mistake('`fanOut` has both `failsFast` and `withoutOneWorker`.', 'Remove one of them.');
+    if (minConcurrency > maxConcurrency)
+      throw mistake('`fanOut` has a `minConcurrency` above its `maxConcurrency`.', 'Lower or remove it.');
   },
   model,
+  candidates,
   recover,
   patterns: [
-    { ...cards.partialResults, symptoms: ['wrong-aggregate', 'late-answer', 'missing-result'], scenarios },
+    {
+      ...cards.partialResults,
+      symptoms: [
+        'wrong-aggregate',
+        'late-answer',
+        'missing-result',
+        'reordered-result',
+        'too-many-requests',
+        'late-request',
+        'leftover-request',
+      ],
+      scenarios,
+    },
     { ...cards.dispatch, notCheckable: "it needs the exact times of the coordinator's timers" },
+    generated,
   ],
   skeleton: {
     fields: `stubs: { shard: { as: 'backend', replicas: 3 } }, // shard-1, shard-2 and shard-3
 implements: fanOut({
   workers: 'shard',
   deadline: '1s',
+  minConcurrency: 3, // all workers are asked at once
+  maxConcurrency: 3,
+  ordered: true, // unless results are listed as they arrive
   // withoutOneWorker: 'partial', // or 'complete', if another worker takes over
+  // failsFast: true, stopsDispatch: true, cancels: true, // if the first error ends the query
   client: {
     async query({ key, get }) {
       const { hits, partial } = await get<{ hits: unknown[]; partial?: boolean }>(\`/search?q=\${key}\`);
@@ -65,3 +92,13 @@ implements: fanOut({
 }),`,
   },
 };
+
+function candidates(given: Given<Promises>, { operations }: History): Candidate[] {
+  const hasPartial = operations.some((query) => isOk(query) && !isComplete(query));
+  return [
+    { promise: 'withoutOneWorker', value: 'partial' },
+    { promise: 'minConcurrency', value: given.promises.maxConcurrency ?? workersOf(given).length },
+    ...['ordered', 'failsFast', 'stopsDispatch', 'cancels'].map((promise) => ({ promise, value: true })),
+    ...(hasPartial ? [{ promise: 'additive', value: true, rule: 'aggregate' }] : []),
+  ];
+}

@@ -8,18 +8,21 @@
  *     query while a worker fails  → [a], complete
  */
 import { formatDuration, truncate } from '../../../harness/core/measure/format.ts';
+import { wasServed } from '../../../harness/core/measure/stub-traffic.ts';
 import type { Fault, History, Json, JsonObject, Operation } from '../../../harness/core/model/types.ts';
 import { abstained, type Checker, invalid, unknown, valid } from '../../../harness/core/model/verdict.ts';
 import { groupsOf, without } from '../../../harness/core/util/groups.ts';
 import type { Given } from '../parts/definition.ts';
-import { endOf } from '../parts/history.ts';
+import { countBefore, type Dependency, requestsTo } from '../parts/dependency.ts';
+import { shownBy } from '../parts/forwarding.ts';
+import { endOf, errorOf } from '../parts/history.ts';
 import { limit, noiseOf, transitMargin } from '../parts/limits.ts';
+import { calledIn, faultSpanOf, never, overlapsAny, spanOf } from '../parts/traffic/overlap.ts';
+import { dispatchRules } from './dispatch.ts';
 import type { Promises } from './options.ts';
 
 export const model = ({ promises }: Given<Promises>): readonly Checker[] =>
-  [sameResults, keepsDeadline, toleratesOneWorker].map((rule) => rule(promises));
-
-const never = Number.POSITIVE_INFINITY;
+  [sameResults, keepsDeadline, toleratesOneWorker, keepsOrder, ...dispatchRules].map((rule) => rule(promises));
 
 export const isComplete = ({ completion }: Operation): boolean =>
   completion.type === 'ok' && (completion.output as JsonObject).complete === true;
@@ -27,7 +30,7 @@ export const isComplete = ({ completion }: Operation): boolean =>
 export const sameResults = ({ additive }: Promises): Checker => ({
   name: 'aggregate',
   check({ operations, faults }) {
-    const isBaseline = ({ returnedAt = never }: Operation): boolean => faults.every(({ from }) => returnedAt <= from);
+    const isBaseline = ({ returnedAt = never }: Operation): boolean => returnedAt <= (faults[0]?.from ?? never);
     const partial = operations.filter((query) => additive && query.completion.type === 'ok' && !isComplete(query));
     let compared = 0;
     for (const queries of groupsOf(operations.filter(isComplete), ({ key = '' }) => key)) {
@@ -57,6 +60,25 @@ export const sameResults = ({ additive }: Promises): Checker => ({
   },
 });
 
+const keepsOrder = ({ ordered }: Promises): Checker =>
+  limit({
+    promise: 'ordered',
+    atMost: ordered ? 0 : undefined,
+    unit: 'results',
+    anomaly: 'reordered-result',
+    measure: ({ operations }) =>
+      groupsOf(operations.filter(isComplete), (query) => `${query.key} ${textOf(query)}`).flatMap((queries) => {
+        const inOrder = (query: Operation): string => canonical(resultOf(query), true);
+        const [first] = queries;
+        if (!inOrder(first).includes('[')) return [];
+        const other = queries.find((query) => inOrder(query) !== inOrder(first));
+        if (other === undefined)
+          return { ...shownBy([]), value: 0, seen: `${queries.length} results had the same order` };
+        const seen = `the same query returned ${truncate(inOrder(first), 150)} and ${truncate(inOrder(other), 150)}`;
+        return { ...shownBy([first, other]), value: 1, seen };
+      }),
+  });
+
 const resultOf = ({ completion }: Operation): Json => (completion.output as JsonObject).result ?? null;
 
 const textOf = (query: Operation): string => canonical(resultOf(query));
@@ -64,22 +86,51 @@ const textOf = (query: Operation): string => canonical(resultOf(query));
 function exceeds(part: Json, whole: Json = null): boolean {
   if (typeof part === 'number' && typeof whole === 'number')
     return part > whole && canonical(part) !== canonical(whole);
-  if (Array.isArray(part) && Array.isArray(whole)) return without(part.map(canonical), whole.map(canonical)).length > 0;
+  if (Array.isArray(part) && Array.isArray(whole))
+    return (
+      without(
+        part.map((one) => canonical(one)),
+        whole.map((one) => canonical(one)),
+      ).length > 0
+    );
   if (typeof part !== 'object' || part === null || whole === null) return false;
   return Object.entries(part).some(([name, field]) => exceeds(field ?? null, (whole as JsonObject)[name]));
 }
 
 /** The order of the workers' answers may change that of a list, and the rounding of a sum. */
-function canonical(value: Json): string {
+function canonical(value: Json, isOrdered = false): string {
   if (typeof value === 'number' && !Number.isInteger(value)) return String(Number(value.toPrecision(10)));
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
-  if (Array.isArray(value)) return `[${value.map(canonical).sort()}]`;
-  const fields = Object.entries(value).map(([name, field]) => `${JSON.stringify(name)}:${canonical(field ?? null)}`);
+  if (Array.isArray(value)) {
+    const elements = value.map((one) => canonical(one, isOrdered));
+    return `[${isOrdered ? elements : elements.sort()}]`;
+  }
+  const fields = Object.entries(value).map(
+    ([name, field]) => `${JSON.stringify(name)}:${canonical(field ?? null, isOrdered)}`,
+  );
   return `{${fields.sort()}}`;
 }
 
-const faultsDuring = ({ faults }: History, { calledAt, returnedAt = never }: Operation): Fault[] =>
-  faults.filter(({ from, until = never }) => from < returnedAt && until > calledAt);
+/** For each fault, the queries that began during it while all other workers were in use. A worker may stay ejected after its fault. */
+function singleFaultsOf(history: History): { readonly fault: Fault; readonly queries: readonly Operation[] }[] {
+  const workerOf = ({ options }: Fault): string => `${options.target} ${options.route}`;
+  const outages = groupsOf(history.faults, workerOf).map((faults) => {
+    const served = requestsTo(history, faults[0].options as Dependency).filter(wasServed);
+    const spans = faults.map(({ from, until = never }) => ({
+      from,
+      to: served[countBefore(served, until)]?.startedAt ?? never,
+    }));
+    return { worker: workerOf(faults[0]), overlaps: overlapsAny(spans) };
+  });
+  return history.faults.map((fault) => {
+    const others = outages.filter(({ worker }) => worker !== workerOf(fault));
+    const queries = calledIn(history.operations, faultSpanOf(fault))
+      .filter((query) => query.returnedAt !== undefined && !others.some(({ overlaps }) => overlaps(spanOf(query))))
+      // A rate limiter may stand in front.
+      .filter(({ completion }) => !errorOf(completion).startsWith('HTTP 429'));
+    return { fault, queries };
+  });
+}
 
 export const keepsDeadline = ({ deadline }: Promises): Checker =>
   limit({
@@ -91,7 +142,7 @@ export const keepsDeadline = ({ deadline }: Promises): Checker =>
     measure: (history) =>
       history.operations
         // The first queries also pay for the start of the service.
-        .filter((query) => history.faults.some(({ from }) => from < endOf(query)))
+        .filter((query) => (history.faults[0]?.from ?? never) < endOf(query))
         .map(({ index, calledAt: from, returnedAt: to = from }) => ({
           from,
           to,
@@ -108,13 +159,7 @@ export const toleratesOneWorker = ({ withoutOneWorker, deadline }: Promises): Ch
     unit: 'queries',
     anomaly: 'missing-result',
     measure: (history) =>
-      history.faults.flatMap((fault) => {
-        const queries = history.operations.filter((query) => {
-          const [only, other] = faultsDuring(history, query);
-          // A rate limiter may stand in front.
-          const isLimited = query.completion.type !== 'ok' && query.completion.error.startsWith('HTTP 429');
-          return only === fault && other === undefined && query.returnedAt !== undefined && !isLimited;
-        });
+      singleFaultsOf(history).flatMap(({ fault, queries }) => {
         if (queries.length === 0) return [];
         const needsAll = withoutOneWorker === 'complete';
         const operations = queries

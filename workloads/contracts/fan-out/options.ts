@@ -4,7 +4,7 @@ import type { DurationText } from '../../../harness/core/util/duration.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall } from '../parts/client.ts';
 import { dependency } from '../parts/dependency.ts';
-import { duration, flag, oneOf } from '../parts/promises.ts';
+import { count, duration, flag, oneOf } from '../parts/promises.ts';
 
 /** The promises and the operation of `fanOut`. */
 export interface FanOutOptions {
@@ -16,6 +16,18 @@ export interface FanOutOptions {
   readonly withoutOneWorker?: 'partial' | 'complete';
   /** Each worker only adds to the result, as to a count or a full list. So a partial result has no larger number and no other element than the complete one. */
   readonly additive?: boolean;
+  /** The lists in a complete result have the same order, whichever worker answers first. */
+  readonly ordered?: boolean;
+  /** The most requests that one query has open at once. */
+  readonly maxConcurrency?: number;
+  /** No request of a query waits while fewer than this many are open. Give the limit, or else the number of workers. Leave it out if slow requests are hedged. */
+  readonly minConcurrency?: number;
+  /** A query returns as soon as one worker answers with an error, without waiting for the others. */
+  readonly failsFast?: boolean;
+  /** A query that has returned starts no further request. */
+  readonly stopsDispatch?: boolean;
+  /** A query that has returned closes its open requests. */
+  readonly cancels?: boolean;
   readonly client: FanOutClient | HttpClient;
 }
 
@@ -31,6 +43,12 @@ export const promises = z.object({
   deadline: duration,
   withoutOneWorker: oneOf('partial', 'complete').optional(),
   additive: flag.optional(),
+  ordered: flag.optional(),
+  maxConcurrency: count.optional(),
+  minConcurrency: count.optional(),
+  failsFast: flag.optional(),
+  stopsDispatch: flag.optional(),
+  cancels: flag.optional(),
 });
 
 export type Promises = z.output<typeof promises>;

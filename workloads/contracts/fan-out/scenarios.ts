@@ -1,30 +1,31 @@
 /** Situations in which a coordinator may miscount its workers' answers, or wait too long for them. */
 
 import { percent } from '../../../harness/core/measure/format.ts';
-import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
-import type { StepControls } from '../../../harness/core/model/steps.ts';
-import type { JsonObject, Nanos, Operation } from '../../../harness/core/model/types.ts';
-import type { Given, ScenarioDefinition } from '../parts/definition.ts';
-import { type Dependency, degrade, nameOf, promisesOf, requestsTo, stubsOf } from '../parts/dependency.ts';
-import { tryOut } from '../parts/try-out.ts';
-import { isComplete } from './model.ts';
+import { seconds } from '../../../harness/core/model/define.ts';
+import type { JsonObject, Nanos } from '../../../harness/core/model/types.ts';
+import type { ScenarioDefinition } from '../parts/definition.ts';
+import { type Dependency, degrade, requestsTo } from '../parts/dependency.ts';
+import { transitMargin } from '../parts/limits.ts';
+import { noteOverload } from '../parts/traffic/proposals.ts';
+import { type Coordinator, cachedFor, openCoordinator, queryKeys, queryOf, workersOf } from './coordinator.ts';
+import { quietTime } from './dispatch.ts';
 import type { Promises } from './options.ts';
 
-export const workersOf = ({ service, promises }: Given<Promises>): Dependency[] =>
-  promises.workers.flatMap((named) =>
-    stubsOf(service, 'workers', named).map(({ host }) => ({ ...named, target: host })),
-  );
-
 interface FanOutScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
-  steps(coordinator: Awaited<ReturnType<typeof openCoordinator>>, promises: Promises): Promise<string>;
+  readonly shows?: readonly string[];
+  steps(coordinator: Coordinator, promises: Promises): Promise<string>;
 }
 
-const scenario = ({ steps, ...texts }: FanOutScenario): ScenarioDefinition<Promises> => ({
+const scenario = ({
+  shows = ['deadline', 'withoutOneWorker'],
+  steps,
+  ...texts
+}: FanOutScenario): ScenarioDefinition<Promises> => ({
   ...texts,
   plan: (given) => ({
     duration: seconds(2) + (workersOf(given).length + 1) * (given.promises.deadline + 2 * cachedFor(given)),
     nemeses: ['dependency'],
-    shows: ['deadline', 'withoutOneWorker'],
+    shows,
     steps: async (controls) => steps(await openCoordinator(controls, given), given.promises),
   }),
 });
@@ -67,68 +68,68 @@ const lateAnswers = scenario({
   },
 });
 
-export const scenarios = [workersError, workersHang, lateAnswers];
+/** More workers in turn would only take longer. */
+const mostTurns = 6;
 
-export const cachedFor = ({ service }: Given<Promises>): Nanos =>
-  promisesOf<{ readonly ttl?: Nanos }>(service, 'cache')?.ttl ?? 0;
+const slowWorkers = scenario({
+  name: 'slow-workers',
+  about: 'One query runs at a time. All workers are slow, and then each in turn answers last.',
+  shows: ['maxConcurrency', 'minConcurrency', 'ordered'],
+  async steps(coordinator, { deadline }) {
+    const workers = coordinator.reached(coordinator.workers, 0);
+    const latencyMs = Math.ceil(deadline / (workers.length + 1) / 1e6);
+    await askAlone(coordinator, workers.map(holding), deadline / 2);
+    await askAlone(
+      coordinator,
+      workers.map((worker) => ({ ...worker, latencyMs })),
+      deadline,
+    );
+    const turns = workers.slice(0, mostTurns);
+    for (const worker of turns) await askAlone(coordinator, [holding(worker)], 0.6 * deadline);
+    noteOverload(coordinator, 'maxConcurrency', workers.length);
+    return `a query met ${workers.length} slow workers, and then ${turns.length} of them were slow alone`;
+  },
+});
 
-/** Resolves once each query has had its complete result three times. */
-async function openCoordinator(controls: StepControls, given: Given<Promises>) {
-  const { send, sleep, until, soFar, now, giveUp } = controls;
-  const keys = ['key0001', 'key0002'] as const;
-  const workers = controls.isVaried ? controls.random.shuffle(workersOf(given)) : workersOf(given);
-  const queryOf = (key: string) => ({ action: 'query', key, input: null });
-  const ask = () => Promise.all(keys.map((key) => send(queryOf(key))));
-  const reached = (some: readonly Dependency[], since: Nanos) =>
-    some.filter((worker) => requestsTo(soFar(), worker, since).length > 0);
+/** By then, the other requests of the query have arrived. */
+const failsAfterMs = 80;
 
-  /** Waits out open breakers and cached results, so that each fault meets a healthy service. */
-  async function recover(): Promise<void> {
-    for (const key of keys) {
-      await until(
-        seconds(30),
-        'with healthy workers, no result was complete',
-        async () => isComplete(await send(queryOf(key))) || sleep(milliseconds(200)).then(() => false),
-      );
+const failureAmongSlow = scenario({
+  name: 'failure-among-slow',
+  about:
+    'One query runs at a time. Each worker in turn answers HTTP 503 while the others hold their answers. At last all hold them beyond the deadline.',
+  shows: ['failsFast', 'stopsDispatch', 'cancels'],
+  async steps(coordinator, { deadline }) {
+    const { soFar, reached } = coordinator;
+    // With a limit on concurrency, only the first workers are asked while the others hold their answers.
+    const askedAt = (worker: Dependency): Nanos => requestsTo(soFar(), worker)[0]?.startedAt ?? 0;
+    const workers = reached(coordinator.workers, 0).sort((a, b) => askedAt(a) - askedAt(b));
+    const turns = workers.slice(0, mostTurns);
+    for (const worker of turns) {
+      const others = workers.filter((other) => other !== worker).map(holding);
+      const failing = { ...worker, failure: 'error', latencyMs: failsAfterMs };
+      await askAlone(coordinator, [failing, ...others], Math.max(0.7 * deadline, 3 * transitMargin));
     }
-    await sleep(cachedFor(given));
-  }
+    await askAlone(coordinator, workers.map(holding), deadline + 3 * transitMargin);
+    return `${turns.length} workers failed in turn while the others held their answers`;
+  },
+});
 
-  /** Resolves to undefined if none of these workers was asked. */
-  async function askWithout(some: readonly Dependency[], options: JsonObject): Promise<Operation[] | undefined> {
-    const since = now();
-    const faults = await Promise.all(some.map((worker) => degrade(controls, worker, options)));
-    const answers = await ask();
-    const wasAsked = reached(some, since).length > 0;
-    await Promise.all(faults.map((fault) => fault.heal()));
-    return wasAsked ? answers : undefined;
-  }
+export const scenarios = [workersError, workersHang, lateAnswers, slowWorkers, failureAmongSlow];
 
-  async function eachThenAll(failures: readonly [JsonObject, ...JsonObject[]], verb: string): Promise<string> {
-    const asked = new Set<string>();
-    for (const worker of reached(workers, 0)) {
-      for (const options of failures) {
-        if (await askWithout([worker], options)) asked.add(nameOf(worker));
-        const healedAt = now();
-        await recover();
-        // Results may be complete while this worker is still ejected, and the next fault would then make two.
-        if (given.promises.withoutOneWorker !== 'complete') continue;
-        await until(seconds(30), `${nameOf(worker)} was not asked again`, async () => {
-          await sleep(milliseconds(200)).then(recover);
-          return reached([worker], healedAt)[0];
-        });
-      }
-    }
-    const answers = await askWithout(workers, controls.vary(...failures));
-    if (answers === undefined || asked.size === 0)
-      return giveUp('repeated queries did not reach the workers: turn off any cache, or add its contract');
-    if (answers.every(isComplete))
-      giveUp(`results were complete while every worker ${verb}: return \`complete: false\` for a fallback`);
-    return `queries reached ${[...asked].join(', ')} while each ${verb} alone, and then all workers ${verb}`;
-  }
+const holding = (worker: Dependency): JsonObject => ({ ...worker, failure: 'hang-reply' });
 
-  await tryOut(controls, () => queryOf(keys[0]));
-  for (let round = 0; round < 3; round++) await recover();
-  if (reached(workers, 0).length < 2) giveUp('the queries reached fewer than two of `workers`');
-  return { ...controls, workers, ask, reached, recover, eachThenAll };
+/** Sends one query during the faults. The pauses around it show which requests are its own. */
+async function askAlone(coordinator: Coordinator, faults: readonly JsonObject[], lasts: Nanos): Promise<void> {
+  const { workers, inject, send, sleep, recover, reached, giveUp } = coordinator;
+  await sleep(2 * quietTime);
+  const active = await Promise.all(faults.map((options) => inject('dependency', options)));
+  const answer = send(queryOf(queryKeys[0]));
+  await sleep(lasts);
+  await Promise.all(active.map((fault) => fault.heal()));
+  const { calledAt } = await answer;
+  await sleep(2 * quietTime);
+  await recover();
+  if (reached(workers, calledAt).length === 0)
+    giveUp('repeated queries did not reach the workers: turn off any cache, or add its contract');
 }

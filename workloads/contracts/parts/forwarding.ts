@@ -1,6 +1,5 @@
 /** For mechanisms that pass a request on: each call has a key, by which a stub's requests are told from health checks and traced to it. */
 import { type StubExchange, wasServed } from '../../../harness/core/measure/stub-traffic.ts';
-import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../harness/core/model/steps.ts';
 import type { History, Invocation, Nanos, Operation } from '../../../harness/core/model/types.ts';
 import { groupBy, groupsOf } from '../../../harness/core/util/groups.ts';
@@ -8,7 +7,9 @@ import { mistake } from '../../../harness/service/mistakes.ts';
 import { type Dependency, requestsTo, tryThrough } from './dependency.ts';
 import { isOk } from './history.ts';
 import { createNames, keysOf, requireKey } from './keys.ts';
-import { type Measurement, noiseOf } from './limits.ts';
+import type { Measurement } from './limits.ts';
+import { countWhile } from './sorted.ts';
+import { mostOpen } from './traffic/overlap.ts';
 
 export interface Forwarded extends StubExchange {
   readonly call: Operation;
@@ -16,9 +17,10 @@ export interface Forwarded extends StubExchange {
 
 /** The requests that calls have caused, in order of arrival. */
 export function forwardedTo(history: History, which: Dependency, since: Nanos = 0): readonly Forwarded[] {
-  const calls = new Map(history.operations.map((call) => [call.key, call]));
+  const calls = groupBy(history.operations, ({ key }) => key);
   return requestsTo(history, which).flatMap((request) => {
-    const call = calls.get(keysOf(request)[0] ?? '');
+    const sameKey = calls.get(keysOf(request)[0] ?? '') ?? [];
+    const call = sameKey[countWhile(sameKey, ({ calledAt }) => calledAt <= request.startedAt) - 1];
     return call === undefined || call.calledAt < since ? [] : [{ ...request, call }];
   });
 }
@@ -62,26 +64,12 @@ export function requireLongerTimeout(timeout: Nanos, promise: string, promised: 
     throw mistake(`The client's \`timeoutMs\` is not longer than \`${promise}\`.`, 'Raise or remove it.');
 }
 
-/** A stub may see a new connection before it sees that the previous one was closed. */
-const closingTime = milliseconds(50);
-
 /** The most requests that each node had open at each stub. */
 export const openAtOnce = (history: History, which: Dependency): readonly Measurement[] =>
   groupsOf(forwardedTo(history, which), ({ from, host }) => `${from} ${host}`).map((requests) => {
-    const most = (grace: Nanos): readonly Forwarded[] => {
-      let current: Forwarded[] = [];
-      let largest = current;
-      for (const request of requests) {
-        current = [...current, request].filter(({ endedAt = history.endedAt }) => endedAt > request.startedAt + grace);
-        if (current.length > largest.length) largest = current;
-      }
-      return largest;
-    };
-    const open = most(closingTime);
-    const shown = shownBy(callsOf(open));
-    const noise = open.length - most(closingTime + noiseOf(history, shown)).length;
+    const { open, noise } = mostOpen(history, requests);
     return {
-      ...shown,
+      ...shownBy(callsOf(open)),
       value: open.length,
       noise,
       seen: `${requests[0].host} had ${open.length} requests open at once`,

@@ -1,0 +1,112 @@
+/** All items share the batches, so one sequence runs at a time. */
+
+import { formatCount } from '../../../harness/core/measure/format.ts';
+import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { Random } from '../../../harness/core/util/random.ts';
+import type { Given } from '../parts/definition.ts';
+import type { Player, Sequences } from '../parts/sequences/definition.ts';
+import { sequencesPattern } from '../parts/sequences/pattern.ts';
+import { describeMove, type Move, paletteOf, playFault, type TimedFault } from '../parts/traffic/moves.ts';
+import { never } from '../parts/traffic/overlap.ts';
+import { tryOut } from '../parts/try-out.ts';
+import { batchesOf, disturbancesOf, itemsOf, owedItems } from './items.ts';
+import { model } from './model.ts';
+import type { Promises } from './options.ts';
+import {
+  flushCall,
+  fullSizeOf,
+  longestDelay,
+  openProducer,
+  type Producer,
+  readingAcknowledgements,
+} from './producer.ts';
+
+export const generated = sequencesPattern({
+  mechanism: 'batch',
+  about:
+    'Items come in bursts, in steady streams and in the moment of a flush, while the sink is fast, slow or failing.',
+  model,
+  sequences,
+});
+
+/** The share of failures among the faults. It is small, because little is promised about the items near one. */
+const failureShare = 0.15;
+/** A breaker may be open for a while. */
+const longestBackoff = seconds(60);
+
+function sequences({ promises, has }: Given<Promises>): Sequences<Move> {
+  return {
+    times: [promises.maxWait],
+    count: fullSizeOf(promises),
+    timingAnomalies: ['late-flush', 'early-flush', 'unanswered-call', 'too-many-batches'],
+    nemeses: ['dependency'],
+    adapt: (call) => readingAcknowledgements(call, promises),
+    palette(random) {
+      const next = paletteOf(['submit'], () => drawFault(random, promises))(random);
+      const flushShare = has('flush') ? random.pick([0, 0, 0.2]) : 0;
+      return () => (random.chance(flushShare) ? 'flush' : next());
+    },
+    describe: describeMove,
+    async prepare(controls, newKey) {
+      const producer = await openProducer(controls, promises, newKey);
+      if (has('flush')) await tryOut(controls, () => flushCall);
+      return {
+        lanes: 1,
+        begin: async () => createPlayer(producer, promises),
+        reached(history) {
+          const items = itemsOf(history, promises).filter(({ taken }) => taken.length > 0);
+          if (items.length === 0) controls.giveUp('the sink took no item');
+          return `${formatCount(items.length)} items reached the sink in ${formatCount(batchesOf(items).length)} batches, with ${history.faults.length} faults`;
+        },
+      };
+    },
+  };
+}
+
+function drawFault(random: Random, { dependency, maxWait }: Promises): TimedFault {
+  const lasts = random.pick([0.3, 1.1, 1.6]) * Math.min(maxWait, longestDelay);
+  if (random.chance(failureShare)) {
+    const failure = random.pick(['error', 'close-reply']);
+    const text = `one batch may ${failure === 'error' ? 'get HTTP 503' : 'lose its answer'}`;
+    return { text, options: { ...dependency, failure, times: 1 }, lasts };
+  }
+  const latencyMs = Math.ceil((random.pick([0.3, 0.9]) * lasts) / 1e6);
+  return { text: `the sink takes ${latencyMs} ms per batch`, options: { ...dependency, latencyMs }, lasts };
+}
+
+function createPlayer(producer: Producer, promises: Promises): Player<Move> {
+  const { submit, newKeys, send, drain, soFar, now, until, sleep } = producer;
+  const since = now();
+  let hasFailed = false;
+  let slowUntil = 0;
+  let backlog = 0;
+  const hasResumed = (): boolean =>
+    disturbancesOf(soFar(), itemsOf(soFar(), promises)).every(({ from, to }) => from < since || to < never);
+  return {
+    async play(move) {
+      if (move === 'flush') return [await send(flushCall)];
+      if (typeof move === 'string') {
+        // A queue may drop what it has no room for.
+        backlog = now() < slowUntil ? backlog + 1 : 0;
+        return backlog > 2 * fullSizeOf(promises) ? [] : submit(newKeys(1));
+      }
+      const { latencyMs } = move.options;
+      // Latencies would add up, and `redeliversWithin` is about a batch that has failed once.
+      if (latencyMs === undefined ? hasFailed : now() < slowUntil) return [];
+      if (latencyMs === undefined) hasFailed = true;
+      else slowUntil = now() + move.lasts + milliseconds(Number(latencyMs));
+      return playFault(producer, move);
+    },
+    async finish() {
+      await sleep(Math.max(0, slowUntil - now()));
+      await drain();
+      // A new item could flush those that are stuck, and so hide them from the model.
+      if (owedItems(soFar(), promises).length > 0 || hasResumed()) return;
+      await until(longestBackoff, 'no new item reached the sink after a fault', async () => {
+        await submit(newKeys(1));
+        await drain(hasResumed);
+        return hasResumed();
+      });
+    },
+  };
+}

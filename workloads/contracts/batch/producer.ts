@@ -1,0 +1,65 @@
+/** What all batch scenarios share: a batcher that is known to work, and ways to give it items. */
+
+import type { StubExchange } from '../../../harness/core/measure/stub-traffic.ts';
+import { seconds } from '../../../harness/core/model/define.ts';
+import type { StepControls } from '../../../harness/core/model/steps.ts';
+import type { Invocation, Nanos, Operation } from '../../../harness/core/model/types.ts';
+import type { Call } from '../parts/definition.ts';
+import { requestsTo } from '../parts/dependency.ts';
+import { createNames, requireKey } from '../parts/keys.ts';
+import { tryOut } from '../parts/try-out.ts';
+import { drain } from './items.ts';
+import type { Promises } from './options.ts';
+
+export interface Producer extends StepControls {
+  newKeys(length: number): string[];
+  batches(): readonly StubExchange[];
+  submit(keys: readonly string[], interval?: Nanos): Promise<Operation[]>;
+  drain(isDone?: () => boolean): Promise<void>;
+}
+
+export const flushCall: Invocation = { action: 'flush', input: null };
+
+/** Most services time out on a sink that is much slower. */
+export const longestDelay = seconds(3);
+
+/** The number of items that fill a batch, or a guess. */
+export const fullSizeOf = ({ flushesAt, maxSize }: Promises): number => flushesAt ?? maxSize ?? 10;
+
+export async function openProducer(
+  controls: StepControls,
+  promises: Promises,
+  newKey = createNames('key'),
+): Promise<Producer> {
+  const { send, sleep, soFar } = controls;
+  const itemOf = (key: string) => ({ action: 'submit', key, input: null });
+  const producer = {
+    ...controls,
+    newKeys: (length: number) => Array.from({ length }, newKey),
+    batches: () => requestsTo(soFar(), promises.dependency),
+    submit: (keys: readonly string[], interval = 0) =>
+      Promise.all(keys.map((key, position) => sleep(position * interval).then(() => send(itemOf(key))))),
+    drain: (isDone?: () => boolean) => drain(controls, promises, isDone),
+  };
+  // The others fill the first batch, so that a missing timer is not taken for a mistake in the config.
+  const [first] = await Promise.all([
+    tryOut(controls, () => itemOf(newKey())),
+    producer.submit(producer.newKeys((promises.maxSize ?? 1) - 1)),
+  ]);
+  await requireKey(controls, promises.dependency, first, promises.maxWait);
+  await producer.drain();
+  return producer;
+}
+
+/** HTTP 202 is the usual answer for an item that is not yet delivered. */
+export const readingAcknowledgements =
+  (call: Call, { acknowledges }: Promises): Call =>
+  async (invocation) => {
+    const completion = await call(invocation);
+    if (invocation.action !== 'submit') return completion;
+    if (completion.type === 'ok')
+      return completion.output === false ? { type: 'info', error: '`submit` returned false' } : completion;
+    return acknowledges !== 'delivered' && completion.error.startsWith('HTTP 202')
+      ? { type: 'ok', output: [] }
+      : completion;
+  };
