@@ -2,14 +2,16 @@
 
 import { formatCount } from '../../../harness/core/measure/format.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { History } from '../../../harness/core/model/types.ts';
 import type { Random } from '../../../harness/core/util/random.ts';
 import type { Given } from '../parts/definition.ts';
 import type { Player, Sequences } from '../parts/sequences/definition.ts';
+import { only } from '../parts/sequences/part.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
 import { describeMove, type Move, paletteOf, playFault, type TimedFault } from '../parts/traffic/moves.ts';
 import { never } from '../parts/traffic/overlap.ts';
 import { tryOut } from '../parts/try-out.ts';
-import { batchesOf, disturbancesOf, itemsOf, owedItems } from './items.ts';
+import { batchesOf, disturbancesOf, drain, itemsOf, owedItems } from './items.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
 import {
@@ -75,13 +77,14 @@ function drawFault(random: Random, { dependency, maxWait }: Promises): TimedFaul
 }
 
 function createPlayer(producer: Producer, promises: Promises): Player<Move> {
-  const { submit, newKeys, send, drain, soFar, now, until, sleep } = producer;
-  const since = now();
+  const { submit, newKeys, send, now, until, sleep } = producer;
+  const from = now();
+  // Polling the whole history would slow down a long run.
+  const soFar = (): History => only(producer.soFar(), { from, to: now() });
   let hasFailed = false;
   let slowUntil = 0;
   let backlog = 0;
-  const hasResumed = (): boolean =>
-    disturbancesOf(soFar(), itemsOf(soFar(), promises)).every(({ from, to }) => from < since || to < never);
+  const hasResumed = (): boolean => disturbancesOf(soFar(), itemsOf(soFar(), promises)).every(({ to }) => to < never);
   return {
     async play(move) {
       if (move === 'flush') return [await send(flushCall)];
@@ -99,12 +102,12 @@ function createPlayer(producer: Producer, promises: Promises): Player<Move> {
     },
     async finish() {
       await sleep(Math.max(0, slowUntil - now()));
-      await drain();
+      await drain({ ...producer, soFar }, promises);
       // A new item could flush those that are stuck, and so hide them from the model.
       if (owedItems(soFar(), promises).length > 0 || hasResumed()) return;
       await until(longestBackoff, 'no new item reached the sink after a fault', async () => {
         await submit(newKeys(1));
-        await drain(hasResumed);
+        await drain({ ...producer, soFar }, promises, hasResumed);
         return hasResumed();
       });
     },

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { type Draft, info, ok } from '../../../checkers/lib/history.fixture.ts';
 import type { NodeEvent } from '../../../harness/core/model/types.ts';
+import type { Random } from '../../../harness/core/util/random.ts';
 import {
   delayOf,
   givenOf,
@@ -70,3 +71,50 @@ test.each(['buffered', 'delivered'] as const)(
       expect(foundWith([...batches, request(keyAt(5 * random.int(0, 14)), 20_000, 20_001)])).toEqual(['stored-twice']);
     }),
 );
+
+/** Sends one batch at a time to a slow sink. Every fifth is full, and a flush follows the last. */
+function serialBatcher(random: Random, bug = ''): Parts {
+  const operations: Draft[] = [];
+  const events: NodeEvent[] = [];
+  let now = 0;
+  for (let round = 0; round < 15; round++) {
+    const isFull = round % 5 === 4;
+    const keys = Array.from({ length: isFull ? 5 : random.int(2, 4) }, (_, position) => keyAt(5 * round + position));
+    operations.push(...keys.map((key, position) => submit(key, now + position)));
+    const waits = bug === 'late-flush' || (!isFull && bug !== 'early-flush');
+    const sentAt = now + 5 + (waits ? 2000 : 0) + delayOf(random, 200);
+    now = sentAt + 100 + delayOf(random, 3000);
+    const endedAt = bug === 'too-many-batches' && round === 0 ? now + 3000 : now;
+    events.push(...request((bug === 'reordered-item' ? keys.toReversed() : keys).join(), sentAt, endedAt));
+  }
+  operations.push(
+    bug === 'unanswered-call'
+      ? { ...info('flush', null, now, now + 9000), completion: { type: 'info', error: 'timeout' } }
+      : ok('flush', null, null, now - 90, bug === 'incomplete-flush' ? now - 80 : now + delayOf(random, 3000)),
+  );
+  return { operations, events };
+}
+
+test('accepts a serial batcher under any latency of the sink, and names each bug', () =>
+  seeded((random) => {
+    const promised = { flushesAt: 5, minInterval: 2e9, maxInFlight: 1, ordered: true };
+    expect(found(serialBatcher(random), promised)).toEqual([]);
+    for (const bug of [
+      'late-flush',
+      'early-flush',
+      'too-many-batches',
+      'reordered-item',
+      'incomplete-flush',
+      'unanswered-call',
+    ])
+      expect(found(serialBatcher(random, bug), promised)).toEqual([bug]);
+  }, 6));
+
+test('counts the wait of an item from the end of a slow batch', () => {
+  const sentAt = (time: number): Parts => ({
+    operations: [submit(a, 0), submit(b, 20)],
+    events: [...request(a, 10, 3010), ...request(b, time, time)],
+    faults: [stubFault(0, 15, { latencyMs: 3000 })],
+  });
+  expect([30, 5000, 5500].map((time) => found(sentAt(time)))).toEqual([[], [], ['late-flush']]);
+});

@@ -9,7 +9,7 @@ import { isOk } from './history.ts';
 import { createNames, keysOf, requireKey } from './keys.ts';
 import type { Measurement } from './limits.ts';
 import { countWhile } from './sorted.ts';
-import { mostOpen } from './traffic/overlap.ts';
+import { calledIn, mostOpen, never } from './traffic/overlap.ts';
 
 export interface Forwarded extends StubExchange {
   readonly call: Operation;
@@ -17,11 +17,11 @@ export interface Forwarded extends StubExchange {
 
 /** The requests that calls have caused, in order of arrival. */
 export function forwardedTo(history: History, which: Dependency, since: Nanos = 0): readonly Forwarded[] {
-  const calls = groupBy(history.operations, ({ key }) => key);
-  return requestsTo(history, which).flatMap((request) => {
+  const calls = groupBy(calledIn(history.operations, { from: since, to: never }), ({ key }) => key);
+  return requestsTo(history, which, since).flatMap((request) => {
     const sameKey = calls.get(keysOf(request)[0] ?? '') ?? [];
     const call = sameKey[countWhile(sameKey, ({ calledAt }) => calledAt <= request.startedAt) - 1];
-    return call === undefined || call.calledAt < since ? [] : [{ ...request, call }];
+    return call === undefined ? [] : [{ ...request, call }];
   });
 }
 
@@ -51,8 +51,11 @@ export const shownBy = (calls: readonly Operation[]): Pick<Measurement, 'from' |
 });
 
 /** Sees a call succeed and its key arrive. Returns a function that sends the next one. */
-export async function callerThrough(controls: StepControls, which: Dependency): Promise<() => Promise<Operation>> {
-  const nextKey = createNames('key');
+export async function callerThrough(
+  controls: StepControls,
+  which: Dependency,
+  nextKey = createNames('key'),
+): Promise<() => Promise<Operation>> {
   const next = (): Invocation => ({ action: 'call', key: nextKey(), input: null });
   await requireKey(controls, which, await tryThrough(controls, which, next));
   return () => controls.send(next());

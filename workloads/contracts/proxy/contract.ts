@@ -7,11 +7,13 @@ import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { nameOf, stubsOf } from '../parts/dependency.ts';
 import { requireLongerTimeout } from '../parts/forwarding.ts';
 import { cards } from './cards.ts';
+import { generated } from './generated.ts';
 import { healthFlapping } from './health-flapping.ts';
 import { model } from './model.ts';
 import { type Promises, type ProxyOptions, promises } from './options.ts';
 import { overloadCascade } from './overload-cascade.ts';
 import { recover } from './recovery.ts';
+import { routingRules } from './routing-rules.ts';
 
 /**
  * A load balancer in front of a group of stubs. It may have active health checks, passive ones, both or none.
@@ -39,6 +41,7 @@ export const definition: ContractDefinition<Promises> = {
   timeout: ({ deadline = 0 }) => seconds(3) + deadline,
   validate,
   model,
+  candidates: () => [{ promise: 'retriesElsewhere', value: true }],
   recover,
   patterns: [
     {
@@ -48,18 +51,22 @@ export const definition: ContractDefinition<Promises> = {
     },
     {
       ...cards.overloadCascade,
-      symptoms: ['overloaded-backend', 'late-answer', 'goodput-collapse', 'slow-recovery'],
+      symptoms: ['overloaded-backend', 'late-answer', 'goodput-collapse', 'too-many-attempts', 'slow-recovery'],
       scenarios: overloadCascade,
     },
     { ...cards.handshakes, notCheckable: 'the cost of handshakes cannot be told from a busy host' },
     { ...cards.bottleneck, notCheckable: 'the proxy, its clients and its backends share the cores of one host' },
-    { ...cards.routingRules, notCheckable: 'the right backend for a call depends on exact times inside the proxy' },
+    { ...cards.routingRules, symptoms: ['unbalanced-load', 'lost-affinity'], scenarios: routingRules },
+    generated,
   ],
   skeleton: {
     fields: `stubs: { web: { as: 'backend', replicas: 3, port: 8001 } }, // web-1:8001, web-2:8002 and web-3:8003
 implements: proxy({
   backends: 'web',
   recovery: '2s', // until a backend that works again gets calls
+  weights: [1, 1, 1], // 0 for a standby
+  // retriesElsewhere: true, maxAttempts: 2,
+  // sticky: true, // if a consistent hash of the key selects the backend
   // checkPath: '/health', checkInterval: '500ms', fall: 3, rise: 2, // active checks
   // maxFails: 3, ejectFor: '1s', // passive checks
   // maxRequests: 10, deadline: '2s',
@@ -75,12 +82,15 @@ const passive = ['maxFails', 'ejectFor'] as const;
 
 function validate({ promises: made, service, timeout }: Given<Promises>): void {
   requireLongerTimeout(timeout, 'deadline', made.deadline);
-  if (stubsOf(service, 'backends', made.backends).length < 2 || made.backends.route !== undefined) {
+  const { length: size } = stubsOf(service, 'backends', made.backends);
+  if (size < 2 || made.backends.route !== undefined) {
     throw mistake(
       `\`backends\` is \`${nameOf(made.backends)}\`, which is not a group of stubs.`,
       "Name a stub with at least two `replicas`, such as `web: { as: 'backend', replicas: 3, port: 8001 }`.",
     );
   }
+  if (made.weights !== undefined && made.weights.length !== size)
+    throw mistake(`\`proxy\` has ${made.weights.length} \`weights\` for ${size} backends.`, 'Give one for each.');
   for (const [needed, extras] of [
     [active, ['checkTimeout', 'failsOpen']],
     [passive, []],

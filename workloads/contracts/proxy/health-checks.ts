@@ -4,7 +4,7 @@ import { type StubExchange, wasServed } from '../../../harness/core/measure/stub
 import type { History, Nanos } from '../../../harness/core/model/types.ts';
 import { type Anomaly, type Checker, invalid } from '../../../harness/core/model/verdict.ts';
 import { groupBy } from '../../../harness/core/util/groups.ts';
-import { requestsTo } from '../parts/dependency.ts';
+import { countBefore, requestsTo } from '../parts/dependency.ts';
 import { callsOf, type Forwarded, forwardedTo, shownBy } from '../parts/forwarding.ts';
 import { endOf, injected } from '../parts/history.ts';
 import { keysOf } from '../parts/keys.ts';
@@ -24,6 +24,9 @@ export function checksOf(history: History, target: string, since: Nanos = 0): re
 export const isRepeated = (check: StubExchange, next: StubExchange | undefined, within: Nanos): boolean =>
   check.outcome === 'closed' && next !== undefined && next.startedAt - check.startedAt < within;
 
+/** Older results are not looked at, so that the work for each call does not grow with the history. */
+const spareChecks = 20;
+
 /** @param size the number of backends */
 export function healthChecks(promises: Promises, size: number): readonly Checker[] {
   const { checkInterval, checkTimeout = 0, fall = 1, rise = 1 } = promises;
@@ -34,7 +37,9 @@ export function healthChecks(promises: Promises, size: number): readonly Checker
       const checks = checksOf(history, host);
       return whileOthersWork(history, promises, host).map((request) => {
         const shown = shownBy([request.call]);
-        const known = (noise: Nanos): string => resultsBefore(request, checks, checkInterval / 2 + noise);
+        const next = countBefore(checks, request.startedAt + 1);
+        const recent = checks.slice(Math.max(0, next - fall - rise - spareChecks), next + 1);
+        const known = (noise: Nanos): string => resultsBefore(request, recent, checkInterval / 2 + noise);
         return { host, shown, likely: known(0), certain: known(noiseOf(history, shown)) };
       });
     });
@@ -85,15 +90,22 @@ export function healthChecks(promises: Promises, size: number): readonly Checker
       unit: 'time',
       anomaly: 'dead-backend',
       measure: (history) =>
-        outagesOf(history, promises).flatMap(({ host, from, failure, calls }) =>
-          calls.slice(-1).map((call) => {
-            const { length } = checksOf(history, host, from).filter(({ endedAt = 0 }) => endedAt <= call.calledAt);
-            // A spare interval allows for timers that drift.
-            const value = Math.max(0, (call.calledAt - from) / (length + 2) - (failure === 'hang' ? checkTimeout : 0));
-            const seen = `${host} still got a call ${formatDuration(call.calledAt - from)} after it began to ${failure === 'hang' ? 'hang' : 'fail'}, and ${length} checks had ended, which is a pause of at least ${formatDuration(value)}`;
-            return { ...shownBy([call]), from, value, seen };
-          }),
-        ),
+        [...groupBy(outagesOf(history, promises), ({ host }) => host)].flatMap(([host, outages]) => {
+          const checks = checksOf(history, host);
+          return outages.flatMap(({ from, failure, calls }) =>
+            calls.slice(-1).map((call) => {
+              const begun = checks.slice(countBefore(checks, from), countBefore(checks, call.calledAt + 1));
+              const { length } = begun.filter(({ endedAt = 0 }) => endedAt <= call.calledAt);
+              // A spare interval allows for timers that drift.
+              const value = Math.max(
+                0,
+                (call.calledAt - from) / (length + 2) - (failure === 'hang' ? checkTimeout : 0),
+              );
+              const seen = `${host} still got a call ${formatDuration(call.calledAt - from)} after it began to ${failure === 'hang' ? 'hang' : 'fail'}, and ${length} checks had ended, which is a pause of at least ${formatDuration(value)}`;
+              return { ...shownBy([call]), from, value, seen };
+            }),
+          );
+        }),
     }),
   ];
 }

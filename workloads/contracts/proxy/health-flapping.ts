@@ -2,6 +2,7 @@
 import { type StubExchange, wasServed } from '../../../harness/core/measure/stub-traffic.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { Nanos, Operation } from '../../../harness/core/model/types.ts';
+import { needsPromise } from '../parts/definition.ts';
 import { requestsTo } from '../parts/dependency.ts';
 import { latencyOf } from '../parts/forwarding.ts';
 import { checksOf, earlyRemoval, isRepeated } from './health-checks.ts';
@@ -122,4 +123,26 @@ const poolFails = scenario({
   },
 });
 
-export const healthFlapping = [backendFails, oneCheckFails, poolFails];
+const failsAgain = scenario({
+  name: 'fails-again',
+  about:
+    'A backend closes every connection until it is ejected. After it has returned and worked for a while, it does so again.',
+  needs: [needsPromise('maxFails')],
+  cycles: 2,
+  shows: ['maxFails'],
+  async steps({ promises, busiest, hosts, fail, call, callsAt, keepCalling, untilUsed, giveUp }) {
+    const { maxFails = 1, ejectFor = 0 } = promises;
+    const eject = async (): Promise<number> => {
+      const outage = await fail(busiest, { failure: 'close' });
+      for (let sent = 0; sent < (maxFails + callsPerBackend) * hosts.length; sent++) await call();
+      await outage.heal();
+      return callsAt(busiest, outage.since).length || giveUp(`${busiest} got no call while it failed`);
+    };
+    const first = await eject();
+    await untilUsed(busiest);
+    await keepCalling(ejectFor);
+    return `${busiest} closed the connections of ${first} calls, and of ${await eject()} after its return`;
+  },
+});
+
+export const healthFlapping = [backendFails, oneCheckFails, poolFails, failsAgain];

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { ok } from '../../../checkers/lib/history.fixture.ts';
 import type { NodeEvent } from '../../../harness/core/model/types.ts';
+import type { Random } from '../../../harness/core/util/random.ts';
 import {
   delayOf,
   givenOf,
@@ -65,3 +66,32 @@ test('accepts any `fall` and `rise` under any delay, but not a later removal or 
     expect(found(balancer(results, fall + 2, rise, delay), { fall, rise })).toContain('dead-backend');
     expect(found(balancer(results, fall, 1, delay), { fall, rise })).toEqual(['health-flapping']);
   }, 6));
+
+/** Sends 400 calls one after another. `route` gives the numbers of the backends that each goes to. */
+function routed(random: Random, keys: number, route: (position: number) => number[]): Parts {
+  const events: NodeEvent[] = [];
+  const operations = Array.from({ length: 400 }, (_, position) => {
+    const key = keyAt(position % keys);
+    const at = 1000 * position + delayOf(random, 900);
+    events.push(...route(position).flatMap((backend) => request(key, at, at, { host: `web-${backend}` })));
+    return ok('call', null, null, 1000 * position, at, { key });
+  });
+  return { operations, events };
+}
+
+test('accepts weights by turn, by chance and by hash, but no other share, moved key or extra attempt', () =>
+  seeded((random) => {
+    const inTurn = (position: number): number[] => [position % 4 === 0 ? 2 : 1];
+    const byChance = (): number[] => [random.chance(0.25) ? 2 : 1];
+    const promised = { weights: [3, 1], sticky: true, maxAttempts: 1 };
+    for (const parts of [routed(random, 400, inTurn), routed(random, 400, byChance), routed(random, 40, inTurn)])
+      expect(found(parts, promised)).toEqual([]);
+    expect(found(routed(random, 400, inTurn), { weights: [1, 1] })).toEqual(['unbalanced-load']);
+    expect(found(routed(random, 40, byChance), promised)).toEqual(['lost-affinity']);
+    expect(
+      found(
+        routed(random, 400, () => [1, 2]),
+        { maxAttempts: 1 },
+      ),
+    ).toEqual(['too-many-attempts']);
+  }, 3));

@@ -10,26 +10,35 @@
  */
 import { formatDuration } from '../../../harness/core/measure/format.ts';
 import { hasErrorKind } from '../../../harness/core/measure/outcomes.ts';
+import { wasServed } from '../../../harness/core/measure/stub-traffic.ts';
 import type { Fault } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
+import { groupBy } from '../../../harness/core/util/groups.ts';
 import type { Given } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
-import { latencyOf, openAtOnce, shownBy } from '../parts/forwarding.ts';
+import { forwardedTo, latencyOf, openAtOnce, shownBy } from '../parts/forwarding.ts';
 import { limit, transitMargin } from '../parts/limits.ts';
+import { never } from '../parts/traffic/overlap.ts';
+import { proposedIfReached } from '../parts/traffic/proposals.ts';
 import { healthChecks } from './health-checks.ts';
 import type { Promises } from './options.ts';
 import { passiveChecks, recovers, retriesElsewhere, unservedOf } from './outages.ts';
+import { followsWeights, keepsAffinity } from './routing.ts';
 
 export function model({ promises, service }: Given<Promises>): readonly Checker[] {
-  const { length: size } = stubsOf(service, 'backends', promises.backends);
+  const hosts = stubsOf(service, 'backends', promises.backends).map(({ host }) => host);
+  const size = hosts.length;
   return [
     ...healthChecks(promises, size),
     passiveChecks(promises),
     retriesElsewhere(promises),
-    limitsRequests(promises),
-    keepsDeadline(promises),
+    proposedIfReached(limitsRequests(promises)),
+    proposedIfReached(keepsDeadline(promises)),
     failsOpen(promises),
     recovers(promises, size),
+    limitsAttempts(promises),
+    followsWeights(promises, hosts),
+    keepsAffinity(promises),
   ];
 }
 
@@ -42,6 +51,28 @@ const limitsRequests = ({ backends, maxRequests }: Promises): Checker =>
     measure: (history) => openAtOnce(history, backends),
   });
 
+const limitsAttempts = ({ backends, maxAttempts }: Promises): Checker =>
+  limit({
+    promise: 'maxAttempts',
+    atMost: maxAttempts,
+    unit: 'requests',
+    anomaly: 'too-many-attempts',
+    measure: (history) =>
+      [...groupBy(forwardedTo(history, backends), ({ call }) => call)]
+        .filter(([, requests]) => requests.length > 1 || !wasServed(requests[0]))
+        .map(([call, requests]) => {
+          // An HTTP client may repeat a request by itself if a connection that it has used before is closed.
+          const { length } = requests.filter(
+            ({ outcome, host }, position) => outcome !== 'closed' || requests[position + 1]?.host !== host,
+          );
+          return {
+            ...shownBy([call]),
+            value: length,
+            seen: `a call was forwarded ${length === 1 ? 'once' : `${length} times`}`,
+          };
+        }),
+  });
+
 const keepsDeadline = ({ deadline }: Promises): Checker =>
   limit({
     promise: 'deadline',
@@ -51,7 +82,7 @@ const keepsDeadline = ({ deadline }: Promises): Checker =>
     anomaly: 'late-answer',
     measure: ({ operations, faults }) =>
       operations
-        .filter(({ calledAt }) => faults.some(({ from }) => from <= calledAt))
+        .filter(({ calledAt }) => (faults[0]?.from ?? never) <= calledAt)
         .map((call) => ({
           ...shownBy([call]),
           value: latencyOf(call),

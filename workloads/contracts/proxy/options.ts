@@ -10,7 +10,7 @@ import { count, duration, flag } from '../parts/promises.ts';
 export interface ProxyOptions {
   /** The name of a stub with at least two `replicas`. */
   readonly backends: string;
-  /** A backend that works again gets its share of the calls within this time. Include ejections, slow start and any circuit breaker. */
+  /** A backend that works again gets its share of the calls within this time. Include the longest ejection after repeated failures, slow start and any circuit breaker. */
   readonly recovery: DurationText;
   /** The path of the active health checks, such as `/health`. Needs `checkInterval`, `fall` and `rise`. */
   readonly checkPath?: string;
@@ -34,6 +34,12 @@ export interface ProxyOptions {
   readonly maxRequests?: number;
   /** Each call is answered within this time, including queueing and retries, even if all backends hang. */
   readonly deadline?: DurationText;
+  /** One call is sent to the backends at most this often, including retries. */
+  readonly maxAttempts?: number;
+  /** The weight of each backend, such as `[1, 1, 1]`, with 0 for a standby. Calls that come one after another are shared like this, as far as chance allows in 600 calls. */
+  readonly weights?: readonly number[];
+  /** Calls with the same `key` go to the same backend as long as that works, even while another one fails. Consistent hashing does that. */
+  readonly sticky?: boolean;
   readonly client: ProxyClient | Pick<HttpClient, 'actions'>;
 }
 
@@ -60,6 +66,13 @@ export const promises = z.object({
   failsOpen: flag.optional(),
   maxRequests: count.optional(),
   deadline: duration.optional(),
+  maxAttempts: count.optional(),
+  weights: z
+    .array(z.number().nonnegative())
+    .refine((weights) => weights.some((weight) => weight > 0))
+    .describe('a number for each backend, such as [2, 1, 1]')
+    .optional(),
+  sticky: flag.optional(),
 });
 
 export type Promises = z.output<typeof promises>;

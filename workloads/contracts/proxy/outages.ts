@@ -1,13 +1,16 @@
 /** Checks where calls went while backends were failing, and afterwards. */
 
-import { precedes } from '../../../harness/core/history/precedes.ts';
 import { formatDuration } from '../../../harness/core/measure/format.ts';
 import { wasServed } from '../../../harness/core/measure/stub-traffic.ts';
-import type { History, Operation } from '../../../harness/core/model/types.ts';
+import type { Fault, History, Json, Nanos, Operation } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
+import { groupBy } from '../../../harness/core/util/groups.ts';
 import { countBefore, requestsTo } from '../parts/dependency.ts';
-import { callsOf, type Forwarded, forwardedTo, latencyOf, shownBy } from '../parts/forwarding.ts';
+import { callsOf, type Forwarded, forwardedTo, shownBy } from '../parts/forwarding.ts';
+import { endOf } from '../parts/history.ts';
 import { limit } from '../parts/limits.ts';
+import { countWhile } from '../parts/sorted.ts';
+import { ascending, calledIn, faultSpanOf, loneCalls, overlapsAny } from '../parts/traffic/overlap.ts';
 import type { Promises } from './options.ts';
 
 /** By chance, a backend with an equal share misses this many calls for each backend less than once in 100 million times. */
@@ -26,18 +29,28 @@ export function whileOthersWork(
   });
 }
 
-/** The times in which one backend failed every request, with the calls that it got. */
-export const outagesOf = (history: History, promises: Promises) =>
-  history.faults
-    .filter(
-      ({ nemesis, options }) =>
-        nemesis === 'dependency' && options.target !== promises.backends.target && !options.contains,
-    )
-    .map(({ options: { target, failure }, from, until = history.endedAt }) => {
-      const requests = whileOthersWork(history, promises, String(target));
-      const calls = callsOf(requests.filter(({ call, startedAt }) => call.calledAt >= from && startedAt < until));
-      return { host: String(target), failure, from, calls };
+/** A time in which one backend failed every request. */
+interface Outage {
+  readonly host: string;
+  readonly failure: Json | undefined;
+  readonly from: Nanos;
+  /** Those that it got. */
+  readonly calls: readonly Operation[];
+}
+
+export function outagesOf(history: History, promises: Promises): Outage[] {
+  const faults = history.faults.filter(
+    ({ nemesis, options }) =>
+      nemesis === 'dependency' && options.target !== promises.backends.target && !options.contains,
+  );
+  return [...groupBy(faults, ({ options }) => String(options.target))].flatMap(([host, own]) => {
+    const requests = whileOthersWork(history, promises, host);
+    return own.map(({ options: { failure }, from, until = history.endedAt }) => {
+      const during = requests.slice(countBefore(requests, from), countBefore(requests, until));
+      return { host, failure, from, calls: callsOf(during).filter(({ calledAt }) => calledAt >= from) };
     });
+  });
+}
 
 /** A fallback may answer with 200, so only the stubs know. */
 export function unservedOf(
@@ -55,25 +68,25 @@ export const passiveChecks = (promises: Promises): Checker =>
     atMost: promises.maxFails,
     unit: 'calls',
     anomaly: 'dead-backend',
-    measure: (history) =>
-      outagesOf(history, promises)
-        .filter(({ failure }) => failure === 'close')
+    measure(history) {
+      const { ejectFor = history.endedAt } = promises;
+      // An earlier failure may have started a window that ends in the middle of the count.
+      const hadFault = overlapsAny(history.faults.map(faultSpanOf));
+      return outagesOf(history, promises)
+        .filter(({ failure, from }) => failure === 'close' && !hadFault({ from: from - ejectFor, to: from - 1 }))
         .map(({ host, calls }) => {
-          const end = shownBy(calls).from + (promises.ejectFor ?? history.endedAt);
-          const inTurn = calls.filter(
-            (call, position) =>
-              call.calledAt + latencyOf(call) < end &&
-              calls.slice(0, position).every((earlier) => precedes(earlier, call)),
-          );
+          const end = shownBy(calls).from + ejectFor;
+          const inTurn = loneCalls(calls.toSorted((a, b) => a.index - b.index)).filter((call) => endOf(call) < end);
           return {
             ...shownBy(inTurn),
             value: inTurn.length,
             seen: `${host} got ${inTurn.length} calls, one after another, while it closed every connection`,
           };
-        }),
+        });
+    },
   });
 
-/** Later calls may find a retry budget used up. */
+/** Later calls may find a retry budget used up, and a burst may find the other backends full. */
 export const retriesElsewhere = (promises: Promises): Checker =>
   limit({
     promise: 'retriesElsewhere',
@@ -82,7 +95,8 @@ export const retriesElsewhere = (promises: Promises): Checker =>
     anomaly: 'dead-backend',
     measure: (history) =>
       outagesOf(history, promises)
-        .filter(({ failure, calls }) => failure === 'close' && calls.length > 0)
+        .filter(({ failure, from }) => failure === 'close' && from === history.faults[0]?.from)
+        .filter(({ calls }) => loneCalls(history.operations).some((call) => call === calls[0]))
         .map(({ host, calls }) => {
           const first = calls.slice(0, 1);
           const value = unservedOf(history, promises, first).length;
@@ -112,13 +126,21 @@ export const recovers = (promises: Promises, size: number): Checker =>
     atMost: promises.recovery,
     unit: 'time',
     anomaly: 'slow-recovery',
-    measure: (history) =>
-      history.faults.flatMap(({ options, until: from = history.endedAt }, position) => {
-        const target = isSpread(history, promises) ? String(options.target) : promises.backends.target;
-        const back = forwardedTo(history, { target }, from)[0]?.call.calledAt ?? history.endedAt;
+    measure(history) {
+      const spreads = isSpread(history, promises);
+      const targetOf = ({ options }: Fault): string => (spreads ? String(options.target) : promises.backends.target);
+      const targets = [...new Set(history.faults.map(targetOf))];
+      const callTimes = new Map(
+        targets.map((target) => [target, ascending(forwardedTo(history, { target }).map(({ call }) => call.calledAt))]),
+      );
+      return history.faults.flatMap((fault, position) => {
+        const { until: from = history.endedAt } = fault;
+        const target = targetOf(fault);
+        const times = callTimes.get(target) ?? [];
+        const back = times[countWhile(times, (time) => time < from)] ?? history.endedAt;
         const end = Math.min(back, history.faults[position + 1]?.from ?? back);
-        const missed = history.operations.filter(
-          ({ calledAt, returnedAt }) => returnedAt !== undefined && calledAt >= from && calledAt < end,
+        const missed = calledIn(history.operations, { from, to: end }).filter(
+          ({ returnedAt }) => returnedAt !== undefined,
         );
         const needed = target === promises.backends.target ? 1 : callsPerBackend * size;
         const value = (missed.at(-needed)?.calledAt ?? from) - from;
@@ -129,5 +151,6 @@ export const recovers = (promises: Promises, size: number): Checker =>
         return value === 0 && (end < back || back === history.endedAt)
           ? []
           : [{ ...shownBy(missed.slice(-needed)), from, value, seen }];
-      }),
+      });
+    },
   });

@@ -1,4 +1,6 @@
+import { hasErrorKind } from '../../../harness/core/measure/outcomes.ts';
 import { needsPromise } from '../parts/definition.ts';
+import { noteOverload } from '../parts/traffic/proposals.ts';
 import { checksOf } from './health-checks.ts';
 import { ownCheckPath, removalTime, scenario } from './scenario.ts';
 
@@ -13,23 +15,19 @@ const backendsHang = scenario({
   ],
   cycles: 1,
   shows: ['maxRequests', 'deadline'],
-  async steps({
-    promises: {
+  async steps(pool) {
+    const { promises, hosts, fail, volley, callsAt, untilUsed, vary, giveUp } = pool;
+    const {
       backends: { target },
       maxRequests = 5,
-    },
-    hosts,
-    fail,
-    volley,
-    callsAt,
-    untilUsed,
-    vary,
-    giveUp,
-  }) {
+    } = promises;
     const hang = await fail(target, { failure: 'hang', contains: 'key' });
     const sent = await volley((maxRequests + vary(3, 4, 6)) * hosts.length);
     const { length } = callsAt(target, hang.since);
     if (length === 0) giveUp('no call reached a hanging backend');
+    noteOverload(pool, 'maxRequests', sent.length / hosts.length);
+    if (!sent.some(({ completion }) => hasErrorKind(completion, 'timeout')))
+      noteOverload(pool, 'deadline', Number.MAX_SAFE_INTEGER);
     await hang.heal();
     await untilUsed(target);
     return `${sent.length} calls were sent at once, and ${length} of them hung at a backend`;

@@ -53,7 +53,7 @@ export const ownCheckPath: Need<Promises> = {
   isMet: ({ promises: { checkPath = '/' } }) => checkPath !== '/',
 };
 
-async function poolOf(controls: StepControls, promises: Promises, hosts: readonly string[]): Promise<Pool> {
+export async function poolOf(controls: StepControls, promises: Promises, hosts: readonly string[]): Promise<Pool> {
   const { soFar, now, sleep, vary, giveUp } = controls;
   const { backends, recovery, checkInterval = 0, rise = 0 } = promises;
   const call = await callerThrough(controls, backends);

@@ -6,6 +6,8 @@ import { mistake } from '../../../harness/service/mistakes.ts';
 import { contractOf } from '../parts/contract.ts';
 import type { ContractDefinition } from '../parts/definition.ts';
 import { cards } from './cards.ts';
+import { eventsOf } from './events.ts';
+import { generated } from './generated.ts';
 import { model } from './model.ts';
 import { type Promises, promises, type SamplingOptions } from './options.ts';
 import { recover } from './recovery.ts';
@@ -15,7 +17,7 @@ import { biasedSample } from './scenarios.ts';
  * A service that keeps a fixed share of its events, or a reservoir of them. Rate-limited, adaptive and time-decaying samplers are not supported.
  *
  * Always checked: an event's chance does not depend on its node, its outcome or its time. Each statistical check fails a correct sampler in at most
- * one run of a million. With `share`, the run has enough events that a quarter of the traffic with half its share is found in 99% of runs.
+ * one run of a million. With a `share` of 0.05 or more, a quarter of the traffic with half its share is found in 99% of runs.
  * A smaller bias may pass. A reservoir needs a `size` of about 1,000 for the same; one of 100 shows only a group that is nearly absent.
  *
  * @example
@@ -45,19 +47,27 @@ export const definition: ContractDefinition<Promises> = {
         '`sampling` needs either the promise `share` or the promise `size`.',
         'Give `share` for a fixed chance, or `size` for a reservoir.',
       );
-    const extra = (['keepsErrors', 'consistent'] as const).find((name) => promised[name]);
+    const extra = (['keepsErrors', 'consistent', 'followsParent'] as const).find((name) => promised[name]);
     if (extra !== undefined && promised.share === undefined)
       throw mistake(`\`sampling\` has \`${extra}\`, which does not apply to a reservoir.`, 'Remove it.');
   },
   model,
+  candidates: ({ promises: promised }, history) =>
+    eventsOf(history, promised).some(({ isError, isKept }) => isError && !isKept)
+      ? [{ promise: 'keepsErrors', value: true, rule: 'share' }]
+      : [],
   recover,
-  patterns: [{ ...cards.biasedSample, symptoms: ['biased-sample', 'biased-estimate'], scenarios: biasedSample }],
+  patterns: [
+    { ...cards.biasedSample, symptoms: ['biased-sample', 'biased-estimate'], scenarios: biasedSample },
+    generated,
+  ],
   skeleton: {
     fields: `implements: sampling({
   share: 0.25, // or \`size: 1000\` for a reservoir
   visibleWithin: '1s',
-  // random: true, // unless every fourth event is kept
-  // consistent: true, // if the trace ID decides
+  random: true, // unless every fourth event is kept
+  consistent: true, // if the trace ID decides
+  // followsParent: true, // if \`input.parentSampled\` decides
   // keepsErrors: true,
   client: {
     emit: ({ input, post }) => post('/events', input), // { id, traceId, isError }

@@ -7,7 +7,12 @@ import { successesOf } from '../parts/history.ts';
 import { noiseOf } from '../parts/limits.ts';
 import type { Promises } from './options.ts';
 
-export type Input = { readonly id: number; readonly traceId: string; readonly isError: boolean };
+export type Input = {
+  readonly id: number;
+  readonly traceId: string;
+  readonly isError: boolean;
+  readonly parentSampled?: boolean;
+};
 export type Event = Input & Pick<Operation, 'node' | 'index'> & { readonly isKept: boolean };
 
 /** The share of the events that a statistical check needs. */
@@ -35,6 +40,8 @@ export function eventsOf(history: History, { visibleWithin }: Promises): Event[]
     })
     .sort((a, b) => a.index - b.index);
 }
+
+export const hasParent = ({ parentSampled }: Input): boolean => parentSampled !== undefined;
 
 export const keptIn = (events: readonly Event[]): number => events.filter(({ isKept }) => isKept).length;
 

@@ -67,3 +67,30 @@ test.each<[string, Promises, (events: Input[], random: Random) => Input[]]>([
     ).toEqual(['biased-sample']);
   }, 5),
 );
+
+test('accepts a share of 0.1%, but not ten times as much or nothing', () => {
+  const events = eventsOf(20_000);
+  const emits = events.map((event) => ok('emit', event, null, 0, 1));
+  seeded((random) => {
+    const foundWith = (chance: number): string[] =>
+      found(
+        { ...half, share: 0.001 },
+        emits,
+        events.filter(() => random.chance(chance)),
+      );
+    expect([0.001, 0.01, 0].map(foundWith)).toEqual([[], ['biased-sample'], ['biased-sample']]);
+  }, 1);
+});
+
+test("accepts a parent's decision beside the share, but not a second chance", () =>
+  seeded((random) => {
+    const events: Input[] = eventsOf(300).map((event) => ({
+      ...event,
+      ...(random.chance(0.6) && { parentSampled: random.chance(0.1) }),
+    }));
+    const emits = events.map((event) => ok('emit', event, null, 0, delayOf(random, 3000)));
+    const foundWith = (keeps: (event: Input) => boolean): string[] =>
+      found({ ...half, followsParent: true }, emits, events.filter(keeps));
+    expect(foundWith(({ parentSampled }) => parentSampled ?? random.chance(0.5))).toEqual([]);
+    expect(foundWith(({ parentSampled }) => parentSampled || random.chance(0.5))).toEqual(['partial-trace']);
+  }, 5));

@@ -23,14 +23,15 @@ import {
 import { groupBy, groupsOf } from '../../../harness/core/util/groups.ts';
 import type { Given } from '../parts/definition.ts';
 import { successesOf } from '../parts/history.ts';
-import { type Event, eventsOf, type Input, keptIn, leastShare, sampledTraces, tracesOf } from './events.ts';
+import { type Event, eventsOf, hasParent, type Input, keptIn, leastShare, sampledTraces, tracesOf } from './events.ts';
 import type { Promises } from './options.ts';
-import { falseAlarmRate, rangeOf, toleranceOf } from './statistics.ts';
+import { falseAlarmRate, isSmall, rangeOf, toleranceOf } from './statistics.ts';
 
 export const model = ({ promises }: Given<Promises>): readonly Checker[] => [
   unbiased(promises),
   estimates(promises),
   ...(promises.consistent ? [wholeTraces(promises)] : []),
+  ...(promises.followsParent ? [followsParent(promises)] : []),
 ];
 
 /** Splits events into named groups, without looking at which were kept. */
@@ -43,7 +44,7 @@ export const byTraffic: readonly Grouping[] = [
 ];
 
 export const byPeriod = ({ share = 0.1 }: Promises): readonly Grouping[] =>
-  [...new Set([2, 3, 5, Math.round(1 / share), 100])].map(
+  [...new Set([2, 3, 5, Math.round(1 / share), 100])].filter(Number.isFinite).map(
     (period) =>
       ({ id }) =>
         `events with \`id % ${period} = ${id % period}\``,
@@ -62,6 +63,9 @@ function hasGaps({ operations }: History): boolean {
   return ids.length < leastShare * ((ids.at(-1) ?? 0) - (ids[0] ?? 0));
 }
 
+/** Above 0 for the part of a history that belongs to one sequence. */
+const offsetOf = ({ operations }: History): number => operations[0]?.index ?? 0;
+
 const ofSample = (
   name: string,
   promises: Promises,
@@ -72,7 +76,12 @@ const ofSample = (
     if (history.events.some(({ kind }) => kind === 'crashed'))
       return unknown(name, 'a node exited, and may have lost its sample');
     const events = eventsOf(history, promises);
-    return keptIn(events) > 0 ? check(events, history) : abstained(name, 'no event was seen in a sample');
+    // An empty sample is most likely a mistake in the config, unless the share is small enough to be rounded to 0.
+    const isReadable = isSmall(promises.share) ? events.length > 0 : keptIn(events) > 0;
+    if (!isReadable) return abstained(name, 'no event was seen in a sample');
+    const verdict = check(events, history);
+    const at = successesOf(history, 'sample').at(-1)?.returnedAt ?? history.endedAt;
+    return { ...verdict, anomalies: verdict.anomalies.map((anomaly) => ({ ...anomaly, at })) };
   },
 });
 
@@ -91,7 +100,7 @@ const failed = (
   invalid(checker, [{ name, because, operations: shownBy.slice(0, 20).map(({ index }) => index) }], because);
 
 /** @param fixedGroupings Default: those that fit the traffic. */
-export function unbiased(promises: Promises, fixedGroupings?: readonly Grouping[], alpha = falseAlarmRate): Checker {
+export function unbiased(promises: Promises, fixedGroupings?: readonly Grouping[], rate = falseAlarmRate): Checker {
   const { share, size = 0, keepsErrors } = promises;
   const name = share === undefined ? 'size' : 'share';
   const promised = `\`${name}\`: promised ${share === undefined ? `${formatCount(size)} for each node` : percent(share)}`;
@@ -105,10 +114,15 @@ export function unbiased(promises: Promises, fixedGroupings?: readonly Grouping[
         dropped,
       );
     if (hasGaps(history)) return abstained(name, 'events were left out');
+    if (share === undefined && offsetOf(history) > 0)
+      return abstained(name, 'a reservoir depends on all earlier events');
+    // However many sequences are checked, their rates add up to less than that of the whole history.
+    const alpha = rate / (1 + offsetOf(history)) ** 2;
     const groupings = fixedGroupings ?? groupingsOf(history, promises);
     // The events of one trace share a decision, so only the first counts.
     const independent = promises.consistent ? tracesOf(all).map(([first]) => first) : all;
-    const events = independent.filter(({ isError }) => !(keepsErrors && isError));
+    const events = independent.filter((event) => !(keepsErrors && event.isError) && !hasParent(event));
+    if (events.length === 0) return abstained(name, 'no event was left to chance');
     const unsure = unsureIn(history);
     // In a pool, every event has the same chance.
     const pools = share === undefined ? groupsOf(events, ({ node }) => node) : [events];
@@ -133,7 +147,7 @@ export function unbiased(promises: Promises, fixedGroupings?: readonly Grouping[
       const kept = keptIn(members);
       if (kept >= least && kept <= most) continue;
       const expected =
-        least === members.length
+        least === members.length && share === undefined
           ? 'it has room for all'
           : `chance explains only ${formatCount(least)} to ${formatCount(most)}`;
       const facts = `the sample has ${formatCount(kept)} of ${formatCount(members.length)} ${label}, but ${expected}`;
@@ -165,7 +179,8 @@ export const estimates = (promises: Promises, alpha = falseAlarmRate): Checker =
     const read = successesOf(history, 'estimate').at(-1);
     if (read === undefined || read.index < (successesOf(history, 'sample').at(-1)?.index ?? 0))
       return abstained('estimate', 'no estimate was read after the sample');
-    if (hasGaps(history)) return abstained('estimate', 'events were left out');
+    if (hasGaps(history) || offsetOf(history) > 0) return abstained('estimate', 'events were left out');
+    if (keptIn(events) === 0 || events.some(hasParent)) return abstained('estimate', 'there was no random sample');
     if (history.faults.some(({ from }) => from <= read.calledAt))
       return abstained('estimate', 'a restart may have reset the estimate');
     const nodes = groupsOf(events, ({ node }) => node).map(({ length }) => ({
@@ -199,4 +214,16 @@ export const wholeTraces = (promises: Promises): Checker =>
     return traces.length === 0
       ? abstained('consistent', 'no trace with several events was sampled')
       : measured(valid('consistent', count));
+  });
+
+export const followsParent = (promises: Promises): Checker =>
+  ofSample('followsParent', promises, (events) => {
+    const children = events.filter(hasParent);
+    if (children.length === 0) return abstained('followsParent', 'no event had a parent');
+    const wrong = children.filter(({ isKept, parentSampled }) => isKept !== parentSampled);
+    const count = `${wrong.length} of ${children.length} events differed from their parent (\`followsParent\`: promised).`;
+    if (wrong[0] === undefined) return measured(valid('followsParent', count));
+    const { node, isKept, id } = wrong[0];
+    const because = `Partial trace: ${node} ${isKept ? 'kept' : 'dropped'} event ${id} with \`parentSampled: ${!isKept}\`. ${count}`;
+    return failed('followsParent', 'partial-trace', because, wrong);
   });

@@ -7,7 +7,7 @@ import { duration, flag } from '../parts/promises.ts';
 
 /** The promises and operations of `sampling`. Give either `share` or `size`. */
 export interface SamplingOptions {
-  /** The chance that an event is kept. Configure 0.05 or more for the test: a smaller share needs more events. */
+  /** The chance that an event is kept. From 0 to 1. Below 0.05, a run has 20,000 events: it finds a share of 0.01 that is halved, and one of 0.001 that is tripled or rounded to 0. Below that, it finds only a share that is too large. */
   readonly share?: number;
   /** Each client node keeps a reservoir of this many of its events, from 100 to 2,000. For a shared reservoir, list only one client node. */
   readonly size?: number;
@@ -19,12 +19,16 @@ export interface SamplingOptions {
   readonly random?: boolean;
   /** Events with the same `traceId` are all kept or all dropped, on every node and after a restart. */
   readonly consistent?: boolean;
+  /** An event with `parentSampled` is kept if that is true, and dropped if it is false. `share` applies to the events without it. */
+  readonly followsParent?: boolean;
   readonly client: SamplingClient | HttpClient;
 }
 
 interface SamplingClient {
-  /** Sends one event. `id` counts up, and `traceId` has 32 random hexadecimal digits. It must also succeed for an error. */
-  emit(call: ContractCall<{ id: number; traceId: string; isError: boolean }>): Promise<unknown>;
+  /** Sends one event. `id` counts up, and `traceId` has 32 random hexadecimal digits. It must also succeed for an error. With `followsParent`, some events have the decision of their caller as `parentSampled`. */
+  emit(
+    call: ContractCall<{ id: number; traceId: string; isError: boolean; parentSampled?: boolean }>,
+  ): Promise<unknown>;
   /** Returns the `id` of each event that `node` has kept. It may include those of other nodes. */
   sample(call: ContractCall): Promise<readonly number[]>;
   /** Returns the estimated share of errors among the events of all nodes, from 0 to 1. */
@@ -32,12 +36,7 @@ interface SamplingClient {
 }
 
 export const promises = z.object({
-  share: z
-    .number()
-    .min(0.05)
-    .lt(1)
-    .describe('a number from 0.05 to below 1, and configure that share for the test')
-    .optional(),
+  share: z.number().min(0).max(1).describe('a number from 0 to 1').optional(),
   size: z
     .int()
     .min(100)
@@ -48,6 +47,7 @@ export const promises = z.object({
   keepsErrors: flag.optional(),
   random: flag.optional(),
   consistent: flag.optional(),
+  followsParent: flag.optional(),
 });
 
 export type Promises = z.output<typeof promises>;

@@ -5,17 +5,15 @@ import type { StepControls } from '../../../harness/core/model/steps.ts';
 import type { History, NodeId } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import type { Random } from '../../../harness/core/util/random.ts';
-import { type Given, needsPromise, type Plan, type ScenarioDefinition } from '../parts/definition.ts';
+import { type Given, type Need, needsPromise, type Plan, type ScenarioDefinition } from '../parts/definition.ts';
 import { successesOf } from '../parts/history.ts';
-import { noiseOf } from '../parts/limits.ts';
 import { accepting202 } from '../parts/pipeline.ts';
 import { tryOut } from '../parts/try-out.ts';
+import { createEmitter, type Draft, newTraceId } from './emitter.ts';
 import { type Event, eventsOf, type Input, keptIn, leastShare, sampledTraces } from './events.ts';
-import { byPeriod, estimates, model, unbiased, wholeTraces } from './model.ts';
+import { byPeriod, estimates, followsParent, model, unbiased, wholeTraces } from './model.ts';
 import type { Promises } from './options.ts';
-import { eventsFor } from './statistics.ts';
-
-type Draft = Partial<Omit<Input, 'id'>> & { readonly node: NodeId };
+import { eventsFor, isSmall } from './statistics.ts';
 
 /** A quarter of the events are errors. They are commonest at the quiet nodes, so that an unweighted estimate is far off. */
 export function drawSkewed(random: Random, [busy, ...quiet]: readonly NodeId[], keepsErrors = false): Draft {
@@ -45,13 +43,22 @@ const skewedTraffic: ScenarioDefinition<Promises> = {
   },
 };
 
+/** Below it, a run keeps too few events to compare them with each other. */
+const comparableShare: Need<Promises> = {
+  text: 'a `share` of at least 0.001',
+  isMet: ({ promises: { share = 1 } }) => share >= 0.001,
+};
+
+/** Chance does not explain that the same position is kept in this many long cycles. */
+const leastCycles = 5;
+
 const periodicTraffic: ScenarioDefinition<Promises> = {
   name: 'periodic-traffic',
   about: 'Events reach one node one at a time. Each position in a cycle must have its share of the sample.',
-  needs: [needsPromise('random')],
+  needs: [needsPromise('random'), comparableShare],
   plan(given) {
     const { promises } = given;
-    const length = Math.max(1500, 3 * (promises.size ?? 0));
+    const length = Math.max(1500, 3 * (promises.size ?? 0), Math.ceil(leastCycles / (promises.share ?? 1)));
     const goal = { rules: [unbiased(promises, byPeriod(promises))], lack: fewerThan(length) };
     return planOf(given, length, goal, async ({ clientNodes }, offer) => {
       const node = clientNodes[0] as NodeId;
@@ -63,12 +70,13 @@ const periodicTraffic: ScenarioDefinition<Promises> = {
 const sameTrace: ScenarioDefinition<Promises> = {
   name: 'same-trace',
   about: 'Each node gets an event of the same traces, and another after a restart.',
-  needs: [needsPromise('consistent')],
+  needs: [needsPromise('consistent'), comparableShare],
   plan(given) {
     const { share = 0.5, visibleWithin } = given.promises;
+    if (isSmall(share)) return rareTracesPlan(given, share);
     const length = Math.ceil(40 / Math.max(0.05, Math.min(share, 1 - share)));
     const count = 2 * length * given.service.clientNodes.length;
-    const goal = { rules: [wholeTraces(given.promises)], lack: tooFewTraces };
+    const goal = { rules: [wholeTraces(given.promises)], lack: fewerTracesThan(10) };
     const plan = planOf(given, count, goal, async ({ random, clientNodes, inject }, offer) => {
       const traces = Array.from({ length }, () => newTraceId(random));
       const drafts = traces.flatMap((traceId) => clientNodes.map((node) => ({ node, traceId })));
@@ -82,10 +90,41 @@ const sameTrace: ScenarioDefinition<Promises> = {
   },
 };
 
-export const biasedSample = [skewedTraffic, periodicTraffic, sameTrace];
+/** With a small share, it takes so many traces to have a few kept that only those are sent again. */
+function rareTracesPlan(given: Given<Promises>, share: number): Plan {
+  const { promises } = given;
+  const length = Math.ceil(15 / share);
+  const goal = { rules: [wholeTraces(promises)], lack: fewerTracesThan(2) };
+  const plan = planOf(given, length, goal, async ({ random, clientNodes, inject, soFar }, offer) => {
+    await offer(
+      Array.from({ length }, () => ({ node: random.pick(clientNodes) })),
+      8,
+    );
+    const kept = eventsOf(soFar(), promises).filter(({ isKept }) => isKept);
+    const drafts = kept.flatMap(({ traceId }) => clientNodes.map((node) => ({ node, traceId })));
+    await (await inject('kill', { target: 'all' })).heal();
+    await offer(drafts, 8);
+    return `${kept.length} of ${formatCount(length)} traces were kept, and sent to each client node after a restart`;
+  });
+  return { ...plan, nemeses: ['kill'], duration: plan.duration + promises.visibleWithin + seconds(10) };
+}
 
-export const newTraceId = (random: Random): string =>
-  Array.from({ length: 8 }, () => random.int(0, 0xffff).toString(16).padStart(4, '0')).join('');
+const parentDecides: ScenarioDefinition<Promises> = {
+  name: 'parent-decides',
+  about: 'Events with a sampled parent, with a dropped parent and without one come in random order.',
+  needs: [needsPromise('followsParent')],
+  plan(given) {
+    const length = 900;
+    const goal = { rules: [followsParent(given.promises)], lack: fewerThan(length) };
+    return planOf(given, length, goal, async ({ random, clientNodes }, offer) => {
+      const parents = [{}, { parentSampled: true }, { parentSampled: false }];
+      const drafts = Array.from({ length }, () => ({ node: random.pick(clientNodes), ...random.pick(parents) }));
+      return `${await offer(drafts, 8)} events were acknowledged, about two thirds of them with a parent`;
+    });
+  },
+};
+
+export const biasedSample = [skewedTraffic, periodicTraffic, sameTrace, parentDecides];
 
 interface Goal {
   /** The rules of the model that the scenario is about. */
@@ -101,14 +140,15 @@ const fewerThan =
       ? `only ${formatCount(length)} of ${formatCount(planned)} events were acknowledged \`visibleWithin\` before the sample was read`
       : undefined;
 
-const leastTraces = 10;
-
-const tooFewTraces: Goal['lack'] = (events) =>
-  sampledTraces(events).length < leastTraces ? `fewer than ${leastTraces} traces were sampled` : undefined;
+const fewerTracesThan =
+  (least: number): Goal['lack'] =>
+  (events) =>
+    sampledTraces(events).length < least ? `fewer than ${least} traces were sampled` : undefined;
 
 function lackOf(history: History, promises: Promises, { lack }: Goal): string | undefined {
   const events = eventsOf(history, promises);
-  return events.length > 0 && keptIn(events) === 0 ? '`sample` returned the `id` of no event' : lack(events);
+  const isEmpty = events.length > 0 && keptIn(events) === 0;
+  return isEmpty && !isSmall(promises.share) ? '`sample` returned the `id` of no event' : lack(events);
 }
 
 /** Sends the events and reads the sample. Resolves to the number of acknowledged events. */
@@ -133,20 +173,10 @@ const planOf = (
 function createOffer(controls: StepControls, given: Given<Promises>, goal: Goal): Offer {
   const { promises, has } = given;
   const rules = controls.isVaried ? model(given) : goal.rules;
-  const { random, send, sleep, now, soFar, clientNodes, giveUp } = controls;
-  // With the same IDs in every run, a hash that is unlucky once would always be.
-  let id = random.int(1, 1e9);
-  const eventOf = ({ node, traceId = newTraceId(random), isError = false }: Draft) => ({
-    action: 'emit',
-    node,
-    input: { id: id++, traceId, isError },
-  });
-  const readSamples = () =>
-    Promise.all(clientNodes.map((node) => tryOut(controls, () => ({ action: 'sample', input: null, node }))));
+  const { send, soFar, giveUp } = controls;
+  const { eventOf, tryOperations, readUntil } = createEmitter(controls, promises);
   return async (drafts, clients) => {
-    await readSamples();
-    for (const isError of [false, true])
-      await tryOut(controls, () => eventOf({ node: clientNodes[0] as NodeId, isError }));
+    await tryOperations();
     const queue = drafts.values();
     let failures = 0;
     const produce = async (): Promise<void> => {
@@ -157,16 +187,12 @@ function createOffer(controls: StepControls, given: Given<Promises>, goal: Goal)
       }
     };
     await Promise.all(Array.from({ length: clients }, produce));
-    const from = now();
-    // A slow exporter looks like a bias against the last events, so a failure must outlast a second wait.
-    for (const margin of [milliseconds(500), seconds(5)]) {
-      await sleep(promises.visibleWithin + margin);
-      await sleep(noiseOf(soFar(), { from, to: now() }));
-      await readSamples();
+    await readUntil(async () => {
       if (has('estimate')) await tryOut(controls, () => ({ action: 'estimate', input: null }));
-      if (lackOf(soFar(), promises, goal) === undefined && rules.every((rule) => rule.check(soFar()).valid === 'valid'))
-        break;
-    }
+      return (
+        lackOf(soFar(), promises, goal) === undefined && rules.every((rule) => rule.check(soFar()).valid === 'valid')
+      );
+    });
     return drafts.length - failures;
   };
 }

@@ -16,6 +16,10 @@ export function rangeOf(events: number, chance: number, alpha: number): readonly
   return [least, most];
 }
 
+/** Such a share would need too many events for the usual power, so it gets a fixed number. */
+export const isSmall = (share = 1): boolean => share < 0.05;
+const eventsForSmallShare = 20_000;
+
 /** Enough for the groups of 25 nodes. */
 const mostGroups = 32;
 
@@ -25,6 +29,7 @@ const mostGroups = 32;
  */
 export function eventsFor({ share, size = 0, keepsErrors }: Promises): number {
   if (share === undefined) return 6 * size;
+  if (isSmall(share)) return eventsForSmallShare;
   let quarter = 250;
   while (atLeastProbability(rangeOf(quarter, share, falseAlarmRate / mostGroups)[0], quarter, share / 2) > 0.01)
     quarter += 50;

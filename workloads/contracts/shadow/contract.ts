@@ -8,6 +8,7 @@ import type { ContractDefinition } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
 import { requireLongerTimeout } from '../parts/forwarding.ts';
 import { cards } from './cards.ts';
+import { generated } from './generated.ts';
 import { model } from './model.ts';
 import { type Promises, promises, type ShadowOptions } from './options.ts';
 import { recover } from './recovery.ts';
@@ -49,6 +50,10 @@ export const definition: ContractDefinition<Promises> = {
     }
   },
   model,
+  candidates: () => [
+    { promise: 'exactCopies', value: true },
+    { promise: 'copiesOnce', value: true },
+  ],
   recover,
   patterns: [
     {
@@ -56,6 +61,7 @@ export const definition: ContractDefinition<Promises> = {
       symptoms: [
         'wrong-share',
         'altered-copy',
+        'repeated-copy',
         'production-affected',
         'late-answer',
         'too-many-copies',
@@ -64,6 +70,7 @@ export const definition: ContractDefinition<Promises> = {
       ],
       scenarios,
     },
+    generated,
   ],
   skeleton: {
     fields: `stubs: { v1: { as: 'backend', port: 8001 }, v2: { as: 'backend', port: 8002 } },
@@ -72,7 +79,8 @@ implements: shadow({
   shadow: 'v2',
   share: 1, // of the calls are copied
   addedDelay: '200ms', // while the shadow hangs
-  // exactCopies: true,
+  exactCopies: true, // unless the path or the body is rewritten
+  // copiesOnce: true, // if a failed copy is not retried
   // maxCopies: 20,
   // compares: ['total'], hooks: { divergences: ({ get }) => get('/differences') },
   client: {

@@ -12,7 +12,7 @@ import {
   seeded,
   stubFault,
 } from '../parts/guarded/model.fixture.ts';
-import { model } from './model.ts';
+import { isPlausible, model } from './model.ts';
 import type { Promises } from './options.ts';
 
 const usual: Promises = {
@@ -21,6 +21,7 @@ const usual: Promises = {
   share: 1,
   addedDelay: 1e8,
   exactCopies: true,
+  copiesOnce: true,
 };
 const found = (parts: Parts, share = 1): string[] => problemsOf(model(givenOf({ ...usual, share })), parts);
 
@@ -45,6 +46,7 @@ function mirror(random: Random, share: number, bug = ''): Parts {
           outcome: fails ? 503 : 200,
         }),
       );
+    if (fails && bug === 'repeated-copy') events.push(...request(key, copiedAt + 1, copiedAt + 1, { host: 'v2' }));
     if (fails && bug === 'production-affected') return fail('call', null, at, at + 1, { key });
     const waited = bug === 'late-answer' && position > 195 ? 500 : delayOf(random, 100);
     return ok('call', null, { host: 'v1' }, at, at + waited, { key });
@@ -55,7 +57,9 @@ function mirror(random: Random, share: number, bug = ''): Parts {
 test.each([0.5, 1])('accepts a share of %d with copies that are late, and names each bug', (share) =>
   seeded((random) => {
     expect(found(mirror(random, share), share)).toEqual([]);
-    for (const bug of ['wrong-share', 'altered-copy', 'production-affected', 'late-answer'])
+    for (const bug of ['wrong-share', 'altered-copy', 'repeated-copy', 'production-affected', 'late-answer'])
       expect(found(mirror(random, share, bug), share)).toEqual([bug]);
   }, 4),
 );
+
+test('accepts that each of very many calls is copied', () => expect(isPlausible(10_000, 10_000, 1)).toBe(true));

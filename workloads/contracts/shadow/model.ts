@@ -11,7 +11,8 @@
 import { formatDuration, percent } from '../../../harness/core/measure/format.ts';
 import { hasErrorKind } from '../../../harness/core/measure/outcomes.ts';
 import { wasServed } from '../../../harness/core/measure/stub-traffic.ts';
-import type { History, Operation } from '../../../harness/core/model/types.ts';
+import { seconds } from '../../../harness/core/model/define.ts';
+import type { Fault, History, Operation } from '../../../harness/core/model/types.ts';
 import {
   abstained,
   type Checker,
@@ -21,12 +22,14 @@ import {
   type Verdict,
   valid,
 } from '../../../harness/core/model/verdict.ts';
-import { groupBy } from '../../../harness/core/util/groups.ts';
+import { groupBy, groupsOf } from '../../../harness/core/util/groups.ts';
 import type { Given } from '../parts/definition.ts';
 import { callsOf, type Forwarded, forwardedTo, latencyOf, openAtOnce, shownBy } from '../parts/forwarding.ts';
 import { injected, isOk } from '../parts/history.ts';
 import { limit, type Measurement, noiseOf, notesOf } from '../parts/limits.ts';
 import { maxOf } from '../parts/sorted.ts';
+import { loneCalls, overlapsAny, spanOf } from '../parts/traffic/overlap.ts';
+import { proposedIfReached } from '../parts/traffic/proposals.ts';
 import type { Promises } from './options.ts';
 
 export const model = ({ promises }: Given<Promises>): readonly Checker[] => [
@@ -39,16 +42,19 @@ export const model = ({ promises }: Given<Promises>): readonly Checker[] => [
     anomaly: 'late-answer',
     measure: (history) => delaysOf(history, promises),
   }),
-  limit({
-    promise: 'maxCopies',
-    atMost: promises.maxCopies,
-    unit: 'requests',
-    anomaly: 'too-many-copies',
-    measure: (history) => openAtOnce(history, promises.shadow),
-  }),
+  proposedIfReached(
+    limit({
+      promise: 'maxCopies',
+      atMost: promises.maxCopies,
+      unit: 'requests',
+      anomaly: 'too-many-copies',
+      measure: (history) => openAtOnce(history, promises.shadow),
+    }),
+  ),
   productionUnaffected(promises),
   reports('false-divergence'),
   reports('missed-divergence'),
+  copiesOnce(promises),
 ];
 
 /** A history does not have the results of hooks, so the steps note what `divergences` returned. */
@@ -64,21 +70,35 @@ const reports = (anomaly: string): Checker =>
 const failure = (checker: string, name: string, because: string, calls: readonly Operation[]): Verdict =>
   invalid(checker, [{ name, because, operations: calls.map(({ index }) => index), at: shownBy(calls).to }], because);
 
-/** The calls before the first fault, without those of the start-up, and the calls during faults of the shadow. */
+/** Calls may still queue for this long after production was slow. */
+const backlogTime = seconds(1);
+
+/** The calls before the first fault, without those of the start-up, and the calls during faults of the shadow alone. */
 function phasesOf(history: History, { shadow }: Promises) {
   const { operations, endedAt } = history;
   const faults = injected(history, 'dependency');
   const calls = operations.slice(operations.findIndex(isOk) + 1).filter(({ returnedAt }) => returnedAt !== undefined);
-  const own = faults.filter(({ options }) => options.target === shadow.target);
+  const isOwn = ({ options }: Fault): boolean => options.target === shadow.target;
+  const metOwn = overlapsAny(faults.filter(isOwn).map(({ from, until }) => ({ from, to: Math.max(from, until - 1) })));
+  const metOther = overlapsAny(
+    faults.filter((fault) => !isOwn(fault)).map(({ from, until }) => ({ from, to: until + backlogTime })),
+  );
   return {
     healthy: calls.filter(({ calledAt }) => calledAt < (faults[0]?.from ?? endedAt)),
-    degraded: calls.filter(({ calledAt }) => own.some(({ from, until }) => calledAt >= from && calledAt < until)),
+    degraded: calls.filter((call) => metOwn({ from: call.calledAt, to: call.calledAt }) && !metOther(spanOf(call))),
   };
 }
 
-/** Chernoff's bound, at one in ten million. Mirroring is best effort, so even a share of 1 may lose a few copies. */
+/** Even a share of 1 may lose a few copies. */
+const bestEffort = 0.99;
+
+/** Such a share takes too many calls to send them one after another. */
+export const isSmall = (share: number): boolean => share < 0.1;
+
+/** Chernoff's bound, at one in ten million. */
 export function isPlausible(copied: number, calls: number, share: number): boolean {
-  const expected = Math.min(share, 0.99);
+  const expected = Math.min(share, bestEffort);
+  if (copied >= expected * calls && share >= bestEffort) return true;
   const term = (count: number, chance: number): number =>
     count === 0 ? 0 : count * Math.log(count / (calls * chance));
   return term(copied, expected) + term(calls - copied, 1 - expected) < Math.log(1e7);
@@ -91,7 +111,11 @@ const copiesShare = (promises: Promises): Checker => ({
     const copied = new Set(callsOf(forwardedTo(history, promises.shadow)));
     const { length } = calls.filter((call) => copied.has(call));
     const seen = `${promises.shadow.target} got a copy with the key of ${length} of ${calls.length} calls (\`share\`: promised ${percent(promises.share)})`;
-    if (!isPlausible(length, calls.length, promises.share))
+    // A burst may fill the queue of copies, so those of overlapping calls may be missing.
+    const lone = new Set(loneCalls(history.operations));
+    const shed = isSmall(promises.share) ? 0 : calls.filter((call) => !lone.has(call) && !copied.has(call)).length;
+    const likeliest = Math.max(length, Math.min(length + shed, promises.share * calls.length));
+    if (!isPlausible(likeliest, calls.length, promises.share))
       return failure('share', 'wrong-share', `Wrong share: ${seen}.`, calls);
     return length === 0 ? abstained('share', seen) : measured(valid('share', `${seen}.`));
   },
@@ -120,6 +144,28 @@ const exactCopies = ({ production, shadow, exactCopies: isPromised }: Promises):
     },
   });
 
+const copiesOnce = ({ production, shadow, copiesOnce: isPromised }: Promises): Checker =>
+  limit({
+    promise: 'copiesOnce',
+    atMost: isPromised ? 0 : undefined,
+    unit: 'copies',
+    anomaly: 'repeated-copy',
+    measure(history) {
+      const originals = groupBy(forwardedTo(history, production), ({ call }) => call);
+      return groupsOf(forwardedTo(history, shadow), ({ call, host }) => `${call.index} ${host}`).map((copies) => {
+        const [{ call, host }] = copies;
+        // An HTTP client may repeat a request whose connection was closed.
+        const { length } = copies.filter(({ outcome }) => outcome !== 'closed');
+        const value = Math.max(0, length - (originals.get(call)?.length ?? 1));
+        return {
+          ...shownBy([call]),
+          value,
+          seen: value > 0 ? `${host} got ${length} copies of ${call.key}` : 'no copy was repeated',
+        };
+      });
+    },
+  });
+
 /** One slow, failed or repeated call may be the host's doing. */
 export const leastCalls = 3;
 
@@ -130,7 +176,12 @@ export function delaysOf(history: History, promises: Promises): readonly Measure
   const { healthy, degraded } = phasesOf(history, promises);
   const usual = maxOf(healthy.map(latencyOf));
   const metStall = (call: Operation): boolean => latencyOf(call) - usual <= noiseOf(history, shownBy([call]));
+  // One stall delays all the calls of a burst, so their number proves nothing.
+  const lone = new Set(loneCalls(history.operations));
+  const isClearlyLate = (call: Operation): boolean =>
+    latencyOf(call) - usual > promises.addedDelay + noiseOf(history, shownBy([call]));
   const slowest = degraded
+    .filter((call) => lone.has(call) || isClearlyLate(call))
     .toSorted((a, b) => latencyOf(b) - latencyOf(a))
     .filter((call, rank) => rank + 1 > stalledShare * degraded.length || !metStall(call))
     .slice(0, leastCalls);
@@ -152,13 +203,17 @@ const productionUnaffected = (promises: Promises): Checker => ({
       ),
     );
     if (leaked.length > 0) return affected(leaked, "returned the shadow's answer");
-    const served = groupBy(forwardedTo(history, promises.production).filter(wasServed), ({ call }) => call);
+    const requests = forwardedTo(history, promises.production);
+    // A limit on concurrency may refuse the rest.
+    const admitted = new Set([...loneCalls(history.operations), ...callsOf(requests)]);
+    const served = groupBy(requests.filter(wasServed), ({ call }) => call);
     const timesServed = (call: Operation): number => served.get(call)?.length ?? 0;
     // A timeout is a matter for `addedDelay`, and a rate limit has nothing to do with the shadow.
     const hasFailed = (call: Operation): boolean =>
-      call.completion.type === 'ok'
+      admitted.has(call) &&
+      (call.completion.type === 'ok'
         ? timesServed(call) === 0
-        : !hasErrorKind(call.completion, 'timeout') && !call.completion.error.startsWith('HTTP 429');
+        : !hasErrorKind(call.completion, 'timeout') && !call.completion.error.startsWith('HTTP 429'));
     if (healthy.length === 0) return abstained('production', 'there was no call with a healthy shadow');
     if (healthy.some(hasFailed)) return unknown('production', 'not every call was served even with a healthy shadow');
     const usual = maxOf(healthy.map(timesServed));

@@ -12,12 +12,14 @@ export interface ShadowOptions extends WithHooks<ShadowHooks> {
   readonly production: string;
   /** The host of the stub that gets the copies. */
   readonly shadow: string;
-  /** The share of the calls that are copied, from 0.1 to 1. Raise a smaller one for the test. */
+  /** The share of the calls that are copied, from 0.001 to 1. Below 0.1, calls are sent 16 at a time, a share that is off by less than a factor of 3 may pass, and the copies may not fill a pool. */
   readonly share: number;
   /** A shadow that hangs delays a call by at most this time. */
   readonly addedDelay: DurationText;
   /** A copy has the method, path, query and body of the request to production. */
   readonly exactCopies?: boolean;
+  /** No call is copied more often than it is sent to production, even if its copy fails. */
+  readonly copiesOnce?: boolean;
   /** The most copies that are open at once. */
   readonly maxCopies?: number;
   /** The top-level fields of the JSON answer in which a difference is reported, such as `['total']`. Needs the hook `divergences`. */
@@ -38,9 +40,10 @@ interface ShadowHooks {
 export const promises = z.object({
   production: dependency,
   shadow: dependency,
-  share: z.number().min(0.1).max(1).describe('a number from 0.1 to 1'),
+  share: z.number().min(0.001).max(1).describe('a number from 0.001 to 1'),
   addedDelay: duration,
   exactCopies: flag.optional(),
+  copiesOnce: flag.optional(),
   maxCopies: count.max(500).describe('a whole number from 1 to 500').optional(),
   compares: z
     .array(z.string().min(1))

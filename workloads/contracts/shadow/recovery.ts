@@ -9,6 +9,8 @@ import { nameOf } from '../parts/dependency.ts';
 import { forwardedTo, wasServedBy } from '../parts/forwarding.ts';
 import { completeNewWork, unusedKeys } from '../parts/guarded/new-work.ts';
 import { isOk } from '../parts/history.ts';
+import { callInBulk } from './bulk.ts';
+import { isSmall } from './model.ts';
 import type { Promises } from './options.ts';
 
 /** A mirror may leave a failed shadow alone for a while. */
@@ -31,11 +33,14 @@ export async function recover(controls: RecoveryControls, { promises, service }:
   // A new copy may wait behind a long queue, so an old one counts too.
   const hasResumed = (): boolean => forwardedTo(soFar(), shadow).some(({ startedAt }) => startedAt >= since);
   // A small share needs more calls than `mustServe` sends.
+  const tryInBulk = (): Promise<void> => callInBulk(() => send(next()), share, hasResumed);
+  if (isSmall(share)) await tryInBulk();
   await within(longestBackoff, async () => {
     await send(next());
     await sleep(share * timePerCopy);
     return hasResumed();
   });
+  if (isSmall(share)) await tryInBulk();
   if (!hasResumed())
     await completeNewWork(controls, service, {
       next,

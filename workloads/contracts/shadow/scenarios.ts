@@ -3,17 +3,20 @@
 import { formatCount } from '../../../harness/core/measure/format.ts';
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../harness/core/model/steps.ts';
-import type { JsonObject, Nanos, NodeId } from '../../../harness/core/model/types.ts';
+import type { JsonObject, Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import { needsHook, needsPromise, type ScenarioDefinition } from '../parts/definition.ts';
 import { type Dependency, degrade } from '../parts/dependency.ts';
 import { callerThrough, callsOf, forwardedTo, latencyOf } from '../parts/forwarding.ts';
 import { withBackgroundHooks } from '../parts/generated/background.ts';
-import { delaysOf, leastCalls } from './model.ts';
+import { noteOverload } from '../parts/traffic/proposals.ts';
+import { callInBulk } from './bulk.ts';
+import { delaysOf, isSmall, leastCalls } from './model.ts';
 import type { Promises } from './options.ts';
 
 interface Mirror extends StepControls {
   readonly promises: Promises;
-  /** Sends calls one after another, enough for about this many copies. Returns how many arrived. */
+  call(): Promise<Operation>;
+  /** Sends enough calls for about this many copies. Returns how many arrived. */
   copy(wanted: number): Promise<number>;
   /** The same, but waits only for the first copy. A queue in front of a hanging shadow may let one through now and then. */
   flood(wanted: number): Promise<number>;
@@ -29,7 +32,7 @@ interface MirrorScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
 const scenario = ({ shows = [], steps, ...texts }: MirrorScenario): ScenarioDefinition<Promises> => ({
   ...texts,
   plan: ({ promises, has }) => ({
-    duration: seconds(5 + 1 / promises.share),
+    duration: seconds(5 + Math.min(60, 1 / promises.share)),
     // In a shrunk run, no step waits for the last copies.
     settle: seconds(1),
     nemeses: ['dependency'],
@@ -47,6 +50,9 @@ const readReport = ({ hook, clientNodes }: StepControls) =>
 /** How long a copy or a comparison may wait in a queue. */
 const patience: Nanos = seconds(5);
 
+/** With a small share, one step sends about this many calls, unless that gives too few copies. */
+const usualCalls = 2000;
+
 async function mirrorOf(controls: StepControls, promises: Promises): Promise<Mirror> {
   const { soFar, now, within } = controls;
   const call = await callerThrough(controls, promises.production);
@@ -55,9 +61,14 @@ async function mirrorOf(controls: StepControls, promises: Promises): Promise<Mir
   const copiesSince = (since: Nanos): number => callsOf(forwardedTo(soFar(), promises.shadow, since)).length;
   const flood: Mirror['flood'] = async (wanted) => {
     const since = now();
-    for (let sent = 0; sent < wanted / promises.share; sent++) {
-      const isSlow = latencyOf(await call()) > promises.addedDelay;
-      if (isSlow && sent + 1 >= leastCalls && isDelayed()) break;
+    if (isSmall(promises.share)) {
+      const affordable = Math.min(wanted, Math.max(leastCalls + 1, usualCalls * promises.share));
+      await callInBulk(call, promises.share, () => copiesSince(since) >= affordable || isDelayed());
+    } else {
+      for (let sent = 0; sent < wanted / promises.share; sent++) {
+        const isSlow = latencyOf(await call()) > promises.addedDelay;
+        if (isSlow && sent + 1 >= leastCalls && isDelayed()) break;
+      }
     }
     await within(patience, () => copiesSince(since) > 0);
     return copiesSince(since);
@@ -75,6 +86,7 @@ async function mirrorOf(controls: StepControls, promises: Promises): Promise<Mir
   return {
     ...controls,
     promises,
+    call,
     copy,
     flood,
     async copyWhile(which, options, wanted) {
@@ -90,7 +102,8 @@ const productionFalters = scenario({
   name: 'production-falters',
   about: 'Both versions work for at least 100 calls. Then production is slower than the shadow, and then it fails.',
   shows: ['share', 'exactCopies'],
-  async steps({ promises: { production, share }, copy, copyWhile, vary, giveUp }) {
+  async steps({ promises: { production, share }, call, copy, copyWhile, vary, giveUp }) {
+    if (isSmall(share)) await callInBulk(call, share, () => false);
     if ((await copy(vary(100, 150, 200) * share)) === 0) giveUp('no call was copied');
     const slow =
       (await copyWhile(production, { latencyMs: vary(100, 125, 150) }, 10)) ||
@@ -126,13 +139,17 @@ const shadowHangs = scenario({
     const wanted = 1.3 * Math.max(100, maxCopies);
     if (isVaried) {
       const pool = Math.max(wanted, largePool);
-      const holdsBack = (await flood(pool)) < 0.8 * pool;
+      const holdsBack = (await flood(pool)) < 0.8 * pool && !isSmall(share);
       if (holdsBack) await flood(Math.min(largeQueue.copies, share * largeQueue.mostCalls));
       await sleep(seconds(1));
     } else {
       await copy(wanted);
     }
-    const copies = callsOf(forwardedTo(soFar(), shadow, hang.since)).length;
+    const held = forwardedTo(soFar(), shadow, hang.since);
+    const copies = callsOf(held).length;
+    // A timeout would also keep the number of open copies low.
+    if (!isSmall(share) && held.every(({ outcome }) => outcome === undefined))
+      noteOverload(mirror, 'maxCopies', largePool / 2);
     await hang.heal();
     if (copies === 0) giveUp('no copy reached the hanging shadow');
     const calls = soFar().operations.filter(({ calledAt }) => calledAt >= hang.since);

@@ -42,6 +42,8 @@ const balancer = defineService({
     fall: 3,
     rise: 2,
     retriesElsewhere: true,
+    maxAttempts: 2,
+    weights: [1, 1, 1],
     maxRequests: 4,
     deadline: '2s',
     client: { call: ({ key, get }) => get(`/items/${key}`) },
