@@ -1,24 +1,30 @@
+import { z } from 'zod';
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
 import { contractOf } from '../parts/contract.ts';
 import type { ContractDefinition, Given } from '../parts/definition.ts';
+import { transitMargin } from '../parts/limits.ts';
+import { candidates } from './candidates.ts';
 import { cards } from './cards.ts';
 import { doubleGrant } from './double-grant.ts';
+import { generated } from './generated.ts';
 import { answer } from './grant.ts';
 import { model } from './model.ts';
 import { type LockOptions, leaseOf, type Promises, promises } from './options.ts';
 import { recover } from './recovery.ts';
+import { renewals } from './renewals.ts';
 import { deadlock, starvation } from './waiting.ts';
 
 /**
  * Named, exclusive locks, on one node or on several. `acquire` may refuse at once or wait.
  *
  * Always checked: a lock has one holder at a time, until that holder releases it or its lease ends. A former holder cannot release it.
+ * With `renew` and `isHeld`, the holder is never turned down within its lease, and a former holder is while another has the lock.
  * At the end, a released lock can be taken again.
  *
  * Scenarios wait for leases to end, so use one of a few seconds. To test `survives`, it must outlast a restart. A lease that never
- * ends fails if `freedWithin` is promised, and is otherwise inconclusive. Renewal and shared locks are not checked.
+ * ends fails if `freedWithin` is promised, and is otherwise inconclusive. Re-entrant and shared locks are not checked.
  *
  * @example
  * lock({
@@ -39,39 +45,48 @@ export const definition: ContractDefinition<Promises> = {
   operations: {
     acquire: { returns: answer },
     release: {},
+    renew: { isOptional: true },
+    isHeld: { isOptional: true, isRead: true, returns: z.boolean().describe('true or false') },
     write: { isOptional: true },
   },
-  timeout: ({ breaksDeadlockWithin = 0 }) => seconds(5) + breaksDeadlockWithin,
+  timeout: ({ breaksDeadlockWithin = 0, minWait = 0, maxWait = minWait }) =>
+    seconds(5) + breaksDeadlockWithin + maxWait,
   validate,
   model,
+  candidates,
   recover,
   patterns: [
     {
       ...cards.doubleGrant,
       symptoms: ['double-grant', 'token-regression', 'stale-token-write'],
-      scenarios: doubleGrant,
+      scenarios: [...doubleGrant, ...renewals],
     },
     { ...cards.starvation, symptoms: ['starvation'], scenarios: starvation },
     { ...cards.deadlock, symptoms: ['deadlock', 'stuck-lock'], scenarios: deadlock },
     { ...cards.staleRequests, notCheckable: 'it needs control of single messages between the nodes' },
+    generated,
   ],
   skeleton: {
     fields: `implements: lock({
   lease: '3s', // the shortest time for which a grant lasts, or 'none'
   freedWithin: '4s', // a lock that is never released is free by then
   survives: 'nothing', // or 'kill', or 'power-loss'
+  grantsWhenFree: true, // a lone request for a free lock is not refused
+  handsOverWithin: '500ms', // from a release to the grant for an owner who waits
+  // maxWait: '1s', // if acquire gives up
   // tokens: true,
   // fair: true,
   client: {
     acquire: ({ key, input, post }) => post(\`/locks/\${key}/acquire\`, input), // true, false or { token }
     release: ({ key, input, post }) => post(\`/locks/\${key}/release\`, input), // input is { owner, token }
+    // renew: ({ key, input, post }) => post(\`/locks/\${key}/renew\`, input), // false if the lock is lost
   },
 }),`,
   },
 };
 
 function validate({ promises: given, has, timeout }: Given<Promises>): void {
-  const { freedWithin, breaksDeadlockWithin = 0, tokens } = given;
+  const { freedWithin, breaksDeadlockWithin = 0, tokens, minWait = 0, maxWait = minWait } = given;
   if (freedWithin !== undefined && freedWithin < leaseOf(given)) {
     throw mistake(
       '`lock` has a `freedWithin` that ends before its `lease`.',
@@ -84,6 +99,11 @@ function validate({ promises: given, has, timeout }: Given<Promises>): void {
       'Use a `lease` that is twice as long, and a longer `timeoutMs`.',
     );
   }
+  if (minWait > maxWait) throw mistake('`lock` has a `minWait` above its `maxWait`.', 'Lower it, or raise `maxWait`.');
+  if (maxWait > 0 && maxWait + transitMargin >= timeout)
+    throw mistake('`lock` cannot check the wait, because a request would end first.', 'Use a longer `timeoutMs`.');
+  if (has('renew') && given.lease === 'none')
+    throw mistake("`lock` has `renew`, but its `lease` is 'none'.", 'Give the lease, or remove `renew`.');
   if (has('write') && !tokens)
     throw mistake('`lock` has `write`, but not the promise `tokens`.', 'Add `tokens: true`.');
 }

@@ -88,6 +88,36 @@ const leaseEnds = scenario({
   },
 });
 
+const takeover = { locks: 48, rivals: 8, within: seconds(8), gaps: [0, 0, 1].map(milliseconds) };
+
+const takeovers = scenario({
+  name: 'takeovers',
+  about: 'Up to 48 locks expire. Eight owners race for each, at once or a millisecond apart.',
+  needs: [needsLease],
+  leases: 2,
+  async steps({ take, ask, newKey, visit, sleep, now, random, promises, giveUp }) {
+    const keys = [(await take()).key, (await take()).key];
+    for (const end = now() + takeover.within / 4; keys.length < takeover.locks && now() < end; ) {
+      const key = newKey();
+      if (!isGrant(await ask(key))) break;
+      keys.push(key);
+    }
+    await sleep(timeToExpire(promises));
+    // Without `freedWithin`, only a grant shows that the leases are over.
+    await take(keys.pop());
+    const end = now() + takeover.within;
+    let races = 0;
+    for (const key of keys) {
+      if (now() >= end) break;
+      const gap = random.pick(takeover.gaps);
+      const rivals = Array.from({ length: takeover.rivals }, (_, turn) => sleep(turn * gap).then(() => visit(key)));
+      if ((await Promise.all(rivals)).some(isGrant)) races++;
+    }
+    if (races === 0) giveUp('none of the owners who asked at once got the lock');
+    return `${takeover.rivals} owners raced for each of ${races} expired locks`;
+  },
+});
+
 const lateWrite = scenario({
   name: 'late-write',
   about: 'A former holder writes with its token, after the new holder has written.',
@@ -192,4 +222,5 @@ export const doubleGrant = [
   clockJump,
   restart('all-killed', 'kill', 'are killed', survivesKill),
   restart('power-loss', 'power', 'lose power', survivesPowerLoss),
+  takeovers,
 ];

@@ -1,13 +1,16 @@
 /** Reads from a history who held which lock, and when that is certain. */
 import { numberIn } from '../../../checkers/coordination/fields.ts';
 import { precedes } from '../../../harness/core/history/precedes.ts';
+import type { Interval } from '../../../harness/core/measure/phases.ts';
 import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { History, Nanos, Operation } from '../../../harness/core/model/types.ts';
 import { groupBy, groupsOf } from '../../../harness/core/util/groups.ts';
-import { endOf } from '../parts/history.ts';
+import { endOf, isOk } from '../parts/history.ts';
+import { firstAfter, largestSoFar, never } from '../parts/keyed/intervals.ts';
 import type { Grant, Holder } from './options.ts';
 
 export interface Hold extends Holder {
+  /** The answer that proves it: that of `acquire`, `renew` or `isHeld`. */
   readonly grant: Operation;
   readonly release: Operation | undefined;
   /** Its owner's request for a second lock. */
@@ -39,36 +42,91 @@ export const requestsByLock = ({ operations }: History): readonly [Operation, ..
     ({ key = '' }) => key,
   );
 
-export function holdsOf({ operations }: History, lease: Nanos): Hold[] {
-  const releases = groupBy(
-    operations.filter(({ action }) => action === 'release'),
-    ({ key }) => key,
+/** The holds that began with `acquire`. */
+export const holdsOf = (history: History, lease: Nanos): Hold[] =>
+  holdsFrom(history.operations.filter(isGrant), history, lease);
+
+/** Also those that a renewal or `isHeld` has confirmed. */
+export function confirmedHoldsOf(history: History, lease: Nanos): Hold[] {
+  const granted = new Set(history.operations.filter(isGrant).map(identityOf));
+  const answers = history.operations.filter(
+    (one) => isGrant(one) || (isConfirmation(one) && granted.has(identityOf(one))),
   );
-  const requests = groupBy(
-    operations.filter(({ action }) => action === 'acquire'),
-    (request) => holderOf(request).owner,
-  );
-  return operations.filter(isGrant).map((grant) => {
-    const holder = holderOf(grant);
-    const release = releases.get(grant.key)?.find((one) => mayEnd(one, grant));
-    const until = Math.min(earliestExpiry(grant, lease), release?.calledAt ?? Number.POSITIVE_INFINITY);
-    const nextRequest = requests.get(holder.owner)?.find(({ index, key }) => index > grant.index && key !== grant.key);
-    return { ...holder, grant, release, nextRequest, from: endOf(grant), until };
-  });
+  return holdsFrom(answers, history, lease);
 }
 
-/** A shrunk run repeats the recorded token or ID, which may then be that of another owner. */
-function mayEnd(release: Operation, grant: Operation): boolean {
-  if (release.completion.type !== 'info' && precedes(release, grant)) return false;
-  const [one, other] = [holderOf(release), holderOf(grant)];
-  return (['owner', 'token', 'id'] as const).some((field) => one[field] !== undefined && one[field] === other[field]);
-}
+export const asksToConfirm = ({ action }: Operation): boolean => action === 'renew' || action === 'isHeld';
+
+export const isConfirmation = (one: Operation): boolean =>
+  asksToConfirm(one) && isOk(one) && one.completion.output !== false;
+
+export const mayHaveRenewed = ({ action, completion }: Operation): boolean =>
+  action === 'renew' && completion.type !== 'fail';
+
+/** Equal for a grant and for what its owner does with it. */
+export const identityOf = (operation: Operation): string => credentialsOf(operation).join();
 
 /** Whether `one` began before `other` can have ended. If so, it did not come after it. */
 export const cannotFollow = (one: Hold, other: Hold): boolean => one.from < other.until;
 
-/** The holds of one lock by two owners, in both orders. */
-export const rivalsIn = (holds: readonly Hold[]): (readonly [Hold, Hold])[] =>
-  groupsOf(holds, ({ grant }) => grant.key ?? '').flatMap((ofLock) =>
-    ofLock.flatMap((one) => ofLock.filter(({ owner }) => owner !== one.owner).map((other) => [one, other] as const)),
-  );
+export const certainSpan = ({ from, until }: Hold): Interval => ({ from, to: until });
+
+/** During and after a fault, a lock may be slow, or refuse in order to be safe. */
+export const beforeFaults = ({ operations, faults }: History): Operation[] =>
+  operations.filter((one) => endOf(one) < (faults[0]?.from ?? never));
+
+export const byLock = (holds: readonly Hold[]): readonly [Hold, ...Hold[]][] =>
+  groupsOf(holds, ({ grant }) => grant.key ?? '');
+
+function holdsFrom(answers: readonly Operation[], { operations }: History, lease: Nanos): Hold[] {
+  const releaseOf = releaseFinder(operations.filter(({ action }) => action === 'release'));
+  const nextRequests = requestsForOtherLocks(operations);
+  return answers.map((grant) => {
+    const release = releaseOf(grant);
+    const expiry = grant.action === 'isHeld' ? grant.calledAt : earliestExpiry(grant, lease);
+    const until = Math.min(expiry, release?.calledAt ?? never);
+    return { ...holderOf(grant), grant, release, nextRequest: nextRequests.get(grant), from: endOf(grant), until };
+  });
+}
+
+function credentialsOf(operation: Operation): string[] {
+  const holder = holderOf(operation);
+  const fields = (['owner', 'token', 'id'] as const).filter((field) => holder[field] !== undefined);
+  return fields.map((field) => `${operation.key} ${field} ${holder[field]}`);
+}
+
+/**
+ * Returns a function that gives the first release that may end a grant. One matching credential is enough: a shrunk run repeats the
+ * recorded token or ID, which may then be that of another owner.
+ */
+function releaseFinder(releases: readonly Operation[]): (grant: Operation) => Operation | undefined {
+  const isPending = ({ completion }: Operation): boolean => completion.type === 'info';
+  const uses = releases.flatMap((release) => credentialsOf(release).map((credential) => ({ credential, release })));
+  const lastToEnd = new Map<string, Operation[]>();
+  for (const [credential, same] of groupBy(uses, (use) => use.credential)) {
+    const own = same.map(({ release }) => release);
+    lastToEnd.set(
+      credential,
+      largestSoFar(own, (one) => (isPending(one) ? never : endOf(one))),
+    );
+  }
+  return (grant) => {
+    const isOver = (release: Operation): boolean => !isPending(release) && precedes(release, grant);
+    return credentialsOf(grant)
+      .flatMap((credential) => firstAfter(lastToEnd.get(credential) ?? [], isOver) ?? [])
+      .sort((a, b) => a.index - b.index)[0];
+  };
+}
+
+/** For each request, the next one of its owner for another lock. */
+function requestsForOtherLocks(operations: readonly Operation[]): Map<Operation, Operation | undefined> {
+  const found = new Map<Operation, Operation | undefined>();
+  const nextByOwner = new Map<string, Operation>();
+  for (const request of operations.filter(({ action }) => action === 'acquire').reverse()) {
+    const { owner } = holderOf(request);
+    const next = nextByOwner.get(owner);
+    if (next !== undefined) found.set(request, next.key === request.key ? found.get(next) : next);
+    nextByOwner.set(owner, request);
+  }
+  return found;
+}

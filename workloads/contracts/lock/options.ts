@@ -11,8 +11,16 @@ export interface LockOptions {
   readonly lease: DurationText | 'none';
   /** What grants, the order of tokens and the newest token that `write` has seen survive on all nodes at once: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
   readonly survives: Survives;
-  /** A lock that is never released is free again within this time after its grant. After a restart, twice this time is allowed. */
+  /** A lock that is never released is free again within this time after its grant or its last renewal. After a restart, twice this time is allowed. */
   readonly freedWithin?: DurationText;
+  /** A request for a lock that is new, released or past `freedWithin` is granted, unless another owner asks at the same time. */
+  readonly grantsWhenFree?: boolean;
+  /** The longest time for which a lock stays free while an owner waits for it. Include the pause between two polls. */
+  readonly handsOverWithin?: DurationText;
+  /** `acquire` waits at least this long before it says that the lock is taken. */
+  readonly minWait?: DurationText;
+  /** `acquire` waits at most this long for a lock that is taken. */
+  readonly maxWait?: DurationText;
   /** Each grant of a lock has a greater `token` than the one before. */
   readonly tokens?: boolean;
   /** `acquire` waits, and those who wait at one node get the lock in the order in which they asked. */
@@ -35,6 +43,10 @@ interface LockClient {
   acquire(call: ContractCall<Holder>): Promise<boolean | Grant>;
   /** Releases the lock `key`, at the node that granted it. `input` has the `owner`, and the `token` or `id` of its grant. */
   release(call: ContractCall<Holder>): Promise<unknown>;
+  /** Starts the lease of `input.owner` again, in place of what is left of it. Must return false or get HTTP 4xx if that owner has lost the lock. */
+  renew?(call: ContractCall<Holder>): Promise<unknown>;
+  /** Returns whether `input.owner` still holds the lock `key`. */
+  isHeld?(call: ContractCall<Holder>): Promise<boolean>;
   /** Writes to what the lock `key` guards, with `input.token`. Returns false or throws if that is refused. */
   write?(call: ContractCall<Holder>): Promise<unknown>;
 }
@@ -43,6 +55,10 @@ export const promises = z.object({
   lease: z.union([z.literal('none'), duration]).describe("a duration with a unit, such as '2s', or 'none'"),
   survives,
   freedWithin: duration.optional(),
+  grantsWhenFree: flag.optional(),
+  handsOverWithin: duration.optional(),
+  minWait: duration.optional(),
+  maxWait: duration.optional(),
   tokens: flag.optional(),
   fair: flag.optional(),
   breaksDeadlockWithin: duration.optional(),

@@ -9,8 +9,8 @@ import { groupsOf } from '../../../harness/core/util/groups.ts';
 import type { Given } from '../parts/definition.ts';
 import { endOf, injected, isOk } from '../parts/history.ts';
 import { noiseOf, transitMargin } from '../parts/limits.ts';
-import { maxOf } from '../parts/sorted.ts';
-import { earliestExpiry, type Hold, holderOf, holdsOf, isGrant, isRefusal, requestsByLock, rivalsIn } from './holds.ts';
+import { maxOf, runningMax } from '../parts/sorted.ts';
+import { byLock, earliestExpiry, type Hold, holderOf, holdsOf, isGrant, isRefusal, requestsByLock } from './holds.ts';
 import { leaseOf, type Promises } from './options.ts';
 
 /** Above the number of any lock in a scenario. */
@@ -24,9 +24,7 @@ export async function recover(controls: RecoveryControls, { promises }: Given<Pr
   const holds = holdsOf(history, leaseOf(promises));
   if (holds.length === 0) return;
   const healedAt = history.faults.at(-1)?.until;
-  const releaseWorks = rivalsIn(holds).some(
-    ([first, next]) => precedes(first.grant, next.grant) && next.from < earliestExpiry(first.grant, leaseOf(promises)),
-  );
+  const releaseWorks = byLock(holds).some((ofLock) => wasGrantedWithinLease(ofLock, leaseOf(promises)));
   const released = new Set(
     holds.filter(({ release }) => release !== undefined && isOk(release)).map(({ grant }) => grant),
   );
@@ -60,6 +58,12 @@ export async function recover(controls: RecoveryControls, { promises }: Given<Pr
     await takeAndRelease(() => requests[0].key ?? '');
   }
   await takeAndRelease(() => `lock-${firstNewLock + owners}`);
+}
+
+function wasGrantedWithinLease(ofLock: readonly Hold[], lease: Nanos): boolean {
+  const grants = ofLock.map(({ grant }) => grant).sort((a, b) => endOf(a) - endOf(b));
+  const lastExpiry = runningMax(grants, (grant) => earliestExpiry(grant, lease));
+  return grants.some((next) => endOf(next) < lastExpiry((first) => precedes(first, next)));
 }
 
 /**

@@ -10,6 +10,9 @@ import { readingGrants } from './grant.ts';
 import { earliestExpiry, holderOf, holdsOf, isGrant } from './holds.ts';
 import { leaseOf, type Promises } from './options.ts';
 
+/** What an owner can do with a grant. */
+export type Use = 'release' | 'write' | 'renew' | 'isHeld';
+
 export interface Locks extends StepControls {
   readonly promises: Promises;
   /** Infinite if there is none. */
@@ -22,7 +25,7 @@ export interface Locks extends StepControls {
   /** Asks until the lock is granted. Default: a new lock for each attempt. */
   take(key?: string): Promise<Operation & { readonly key: string }>;
   /** Acts as the owner of the grant. */
-  use(action: 'release' | 'write', grant: Operation): Promise<Operation>;
+  use(action: Use, grant: Operation): Promise<Operation>;
   /** Asks once. Keeps a grant for a moment, and then releases it. */
   visit(key: string, node?: NodeId): Promise<Operation>;
   /** Gives up if the lease may be over, because a second grant would then be legal. */
@@ -65,7 +68,7 @@ export const scenario = ({
 export const timeToExpire = ({ lease, freedWithin }: Promises): Nanos =>
   lease === 'none' ? 0 : (freedWithin ?? lease);
 
-async function tryOperations(locks: Locks): Promise<void> {
+export async function tryOperations(locks: Locks): Promise<void> {
   await tryOut(locks, (attempt) => ({ action: 'acquire', key: locks.newKey(), input: { owner: `first-${attempt}` } }));
   const grant = await locks.take();
   if (locks.promises.tokens && holderOf(grant).token === undefined) {
@@ -74,12 +77,12 @@ async function tryOperations(locks: Locks): Promise<void> {
   await mustUse(locks, 'release', grant);
 }
 
-export async function mustUse({ use, giveUp }: Locks, action: 'release' | 'write', grant: Operation): Promise<void> {
+export async function mustUse({ use, giveUp }: Locks, action: Use, grant: Operation): Promise<void> {
   const { completion } = await use(action, grant);
   if (completion.type !== 'ok') giveUp(`the holder's \`${action}\` did not succeed (${completion.error})`);
 }
 
-function locksOf(controls: StepControls, promises: Promises, canWrite: boolean): Locks {
+export function locksOf(controls: StepControls, promises: Promises, canWrite: boolean): Locks {
   const { clientNodes, send, sleep, until, now, giveUp } = controls;
   const lease = leaseOf(promises);
   /** Some designs let a lease last twice as long, and then keep the lock closed for a while. */

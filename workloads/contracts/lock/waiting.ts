@@ -2,9 +2,10 @@
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { Operation } from '../../../harness/core/model/types.ts';
 import { needsPromise } from '../parts/definition.ts';
+import { transitMargin } from '../parts/limits.ts';
 import { survivesKill } from '../parts/promises.ts';
-import { earliestExpiry, holderOf, isGrant } from './holds.ts';
-import { queueSpacing } from './model.ts';
+import { earliestExpiry, holderOf, isGrant, isRefusal } from './holds.ts';
+import { queueSpacing } from './queues.ts';
 import { needsLease, scenario, timeToExpire } from './scenario.ts';
 
 const waiters = 3;
@@ -33,7 +34,32 @@ const queue = scenario({
   },
 });
 
-export const starvation = [queue];
+const maxWaiters = 8;
+
+const waitersGiveUp = scenario({
+  name: 'waiters-give-up',
+  about:
+    'Owners wait for a held lock until they are refused. It is released while another still waits, and is then asked for again.',
+  needs: [needsPromise('maxWait')],
+  leases: 1,
+  shows: ['maxWait', 'minWait', 'handsOverWithin', 'grantsWhenFree'],
+  async steps({ take, ask, visit, use, sleep, lease, promises: { maxWait = 0 }, giveUp }) {
+    const holder = await take();
+    // If the wait is longer than a lease, some of them get the lock, and keep the others waiting.
+    const length = Math.min(maxWaiters, waiters + Math.floor(maxWait / lease));
+    const latecomer = sleep(0.6 * maxWait).then(() => visit(holder.key));
+    const answers = await Promise.all(Array.from({ length }, () => ask(holder.key)));
+    for (const grant of [holder, ...answers.filter(isGrant)]) await use('release', grant);
+    await latecomer;
+    await sleep(transitMargin);
+    await visit(holder.key);
+    const refusals = answers.filter(isRefusal).length;
+    if (refusals === 0) giveUp('no owner was refused: test with a wait that is shorter than the lease');
+    return `${holder.key} was released and asked for again, after ${refusals} owners had been refused`;
+  },
+});
+
+export const starvation = [queue, waitersGiveUp];
 
 const holderVanishes = scenario({
   name: 'holder-vanishes',

@@ -1,0 +1,147 @@
+/** Each sequence is one lock. */
+
+import { formatCount } from '../../../harness/core/measure/format.ts';
+import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { History, Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
+import type { Given } from '../parts/definition.ts';
+import { successesOf } from '../parts/history.ts';
+import { namesIn } from '../parts/keys.ts';
+import { transitMargin } from '../parts/limits.ts';
+import type { Player, Sequences } from '../parts/sequences/definition.ts';
+import { usualLanes } from '../parts/sequences/definition.ts';
+import { someOf } from '../parts/sequences/draw.ts';
+import { sequencesPattern } from '../parts/sequences/pattern.ts';
+import { readingGrants } from './grant.ts';
+import { isGrant, isRefusal } from './holds.ts';
+import { model } from './model.ts';
+import type { Promises } from './options.ts';
+import { waitsIn } from './queues.ts';
+import type { Locks, Use } from './scenario.ts';
+import { locksOf, tryOperations } from './scenario.ts';
+
+export const generated = sequencesPattern({
+  mechanism: 'lock',
+  about:
+    'Owners ask for a lock in bursts, at a steady pace and in the moment when its lease ends. Holders and former holders release it, renew it, or let it expire.',
+  model,
+  sequences,
+});
+
+type Move =
+  | { readonly action: 'acquire'; readonly node: NodeId; readonly keeps: boolean }
+  | { readonly action: Use; readonly by: 'latest' | 'previous' };
+
+/** Paces the sequences of a lock without a lease. */
+const holdTime = milliseconds(600);
+/** Long enough for a second grant to show. */
+const shortHold = milliseconds(20);
+/** Each waiter may block a thread of the service. With too many, none would be left for the release. */
+const loads = { waits: { lanes: 2, maxOpen: 4 }, refuses: { lanes: usualLanes, maxOpen: 8 } };
+
+function sequences({ promises, service, has, timeout }: Given<Promises>): Sequences<Move> {
+  const { lease, freedWithin, maxWait } = promises;
+  const uses = (['release', 'renew', 'isHeld', 'write'] as const).filter(has);
+  const others = uses.flatMap((action): Move[] => [
+    { action, by: 'latest' },
+    { action, by: 'previous' },
+  ]);
+  return {
+    times: [lease === 'none' ? holdTime : lease, freedWithin, maxWait],
+    count: 5,
+    periods: 3,
+    timingAnomalies: ['stuck-lock', 'late-answer'],
+    adapt: readingGrants,
+    shows: ['grantsWhenFree', 'handsOverWithin'],
+    palette(random) {
+      const nodes = someOf(random, service.clientNodes);
+      const keeps = someOf(random, [true, false]);
+      const chosen = someOf(random, others);
+      const requestShare = random.pick([0.3, 0.6, 1]);
+      return () =>
+        random.chance(requestShare)
+          ? { action: 'acquire', node: random.pick(nodes), keeps: random.pick(keeps) }
+          : random.pick(chosen);
+    },
+    describe: (move) =>
+      move.action === 'acquire'
+        ? `acquire${move.keeps ? '' : ' and release'} at ${move.node}`
+        : `${move.action} by the ${move.by} holder`,
+    async prepare(controls) {
+      const locks = locksOf(controls, promises, has('write'));
+      await tryOperations(locks);
+      const { lanes, maxOpen } = (await refusesSoon(locks)) ? loads.refuses : loads.waits;
+      return {
+        lanes,
+        begin: async (newKey) => playerOf(locks, newKey(), maxOpen, timeout / 2),
+        reached: (history) => reached(history, locks),
+      };
+    },
+  };
+}
+
+async function refusesSoon({ take, visit, use, sleep }: Locks): Promise<boolean> {
+  const holder = await take();
+  const rival = visit(holder.key);
+  await Promise.race([rival, sleep(seconds(1) + transitMargin)]);
+  await use('release', holder);
+  return isRefusal(await rival);
+}
+
+/** @param patience after this wait, the holders make way, because nothing is known about a lock once a request has timed out */
+function playerOf({ ask, use, visit, sleep }: Locks, key: string, maxOpen: number, patience: Nanos): Player<Move> {
+  const grants: Operation[] = [];
+  const unreleased = new Set<Operation>();
+  const lastCalls = new Map<Operation, Promise<Operation>>();
+  let open = 0;
+  let overdue = 0;
+
+  /** An owner makes one call at a time, as the libraries expect. */
+  function act(action: Use, grant: Operation): Promise<Operation> {
+    if (action === 'release') unreleased.delete(grant);
+    const call = Promise.resolve(lastCalls.get(grant)).then(() => use(action, grant));
+    lastCalls.set(grant, call);
+    return call;
+  }
+  const releaseAll = (): Promise<Operation[]> => Promise.all([...unreleased].map((grant) => act('release', grant)));
+
+  async function acquire(node: NodeId, keeps: boolean): Promise<Operation[]> {
+    open++;
+    const request = ask(key, node);
+    if ((await Promise.race([request, sleep(patience)])) === undefined) {
+      overdue++;
+      await Promise.all([releaseAll(), request]);
+      overdue--;
+    }
+    open--;
+    const answer = await request;
+    if (!isGrant(answer)) return [answer];
+    grants.push(answer);
+    unreleased.add(answer);
+    if (keeps && overdue === 0) return [answer];
+    await sleep(shortHold);
+    return [answer, await act('release', answer)];
+  }
+
+  return {
+    async play(move) {
+      if (move.action === 'acquire') return open < maxOpen ? acquire(move.node, move.keeps) : [];
+      const grant = grants.at(move.by === 'latest' ? -1 : -2);
+      return grant === undefined ? [] : [await act(move.action, grant)];
+    },
+    async finish() {
+      await releaseAll();
+      await visit(key, grants[0]?.node);
+    },
+  };
+}
+
+function reached(history: History, { promises, giveUp }: Locks): string {
+  const inSequences = (operations: readonly Operation[]): number =>
+    operations.filter(({ key = '' }) => namesIn('key', key).length > 0).length;
+  const grants = inSequences(history.operations.filter(isGrant));
+  const waits = inSequences(waitsIn(history, promises));
+  const renewed = inSequences(successesOf(history, 'renew'));
+  if (waits === 0) giveUp('no owner asked for a lock that was held');
+  const proof = `${formatCount(grants)} requests were granted and ${formatCount(waits)} met a held lock`;
+  return renewed === 0 ? proof : `${proof}, with ${formatCount(renewed)} renewals`;
+}
