@@ -9,7 +9,7 @@ import { survivesPowerLoss } from '../parts/promises.ts';
 import { requireNeeds } from '../parts/validation.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';
-import { model } from './model.ts';
+import { candidates, model } from './model.ts';
 import { type IndexOptions, type Promises, promises } from './options.ts';
 import { scenarios } from './scenarios.ts';
 import { recover } from './table.ts';
@@ -46,6 +46,10 @@ export const definition: ContractDefinition<Promises> = {
   operations: {
     write: {},
     delete: { isOptional: true },
+    writeMany: { isOptional: true },
+    deleteMany: { isOptional: true },
+    clear: { isOptional: true },
+    rollBack: { isOptional: true },
     read: { isRead: true, returns: z.number().nullable().describe('a number, or null') },
     find: { isRead: true, returns: keys },
     range: { isRead: true, isOptional: true, returns: keys },
@@ -58,6 +62,7 @@ export const definition: ContractDefinition<Promises> = {
       repairsTornWrites: [survivesPowerLoss],
     }),
   model,
+  candidates,
   recover,
   patterns: [
     {
@@ -77,6 +82,8 @@ export const definition: ContractDefinition<Promises> = {
     delete: (call) => call.delete(\`/items/\${call.key}\`),
     read: ({ key, get }) => get(\`/items/\${key}/price\`), // a number, or null
     find: ({ input, get }) => get(\`/items?price=\${input}\`), // ['k1', 'k7', …]
+    // writeMany: ({ input, put }) => put('/items', input), // [{ key, value }, …]
+    // deleteMany: ({ input, post }) => post('/items/delete', input), // ['k1', 'k7', …]
     // range: ({ input, get }) => get(\`/items?from=\${input.from}&to=\${input.to}\`),
   },
   // hooks: { rebuild: ({ post }) => post('/reindex') },

@@ -6,13 +6,13 @@ import { generate, turnsOn } from '../parts/generated/generate.ts';
 import { randomHook } from '../parts/hooks.ts';
 import { rows, scenario } from './table.ts';
 
-const shares = { searches: 0.15, reads: 0.1, hotRows: 0.7, roundsWithRebuilds: 0.4 };
+const shares = { searches: 0.15, reads: 0.1, bulks: 0.03, hotRows: 0.7, roundsWithRebuilds: 0.4 };
 const hotRows = rows.slice(0, 4);
 
 export const generated = scenario({
   name: 'generated',
   about:
-    'Thousands of writes, deletes, reads and searches, on most seeds with hot rows. Rebuilds and the crashes that a write survives come at random, on all nodes and on each alone.',
+    'Thousands of writes, deletes, reads and searches, on most seeds with hot rows. Some change many rows at once. Rebuilds and the crashes that a write survives come at random, on all nodes and on each alone.',
   nemeses: survivedCrashes,
   takes: () => 0,
   steps(table) {
@@ -20,6 +20,7 @@ export const generated = scenario({
     const hasHotRows = turnsOn(random);
     const countsUp = turnsOn(random);
     const deleteShare = turnsOn(random) ? random.pick([0.1, 0.3, 0.6]) : 0;
+    const bulks = (['writeMany', 'deleteMany'] as const).filter(table.has);
     let position = 0;
     function nextKey(): string {
       if (hasHotRows && random.chance(shares.hotRows)) return random.pick(hotRows);
@@ -31,6 +32,7 @@ export const generated = scenario({
       operate() {
         if (random.chance(shares.searches)) return ask(random.pick(table.searches));
         if (random.chance(shares.reads)) return ask({ action: 'read', key: random.pick(rows), input: null });
+        if (bulks.length > 0 && random.chance(shares.bulks)) return ask(table.newBulk(random.pick(bulks)));
         return table.change(nextKey(), deleteShare);
       },
       rate: 100,

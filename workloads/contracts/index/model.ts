@@ -12,22 +12,30 @@
 import { formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
 import type { History, Nanos, Operation } from '../../../harness/core/model/types.ts';
 import { abstained, type Checker, invalid, valid } from '../../../harness/core/model/verdict.ts';
-import type { Given } from '../parts/definition.ts';
+import type { Candidate, Given } from '../parts/definition.ts';
 import { endOf, injected, isOk } from '../parts/history.ts';
 import { callsOf, hasSucceeded } from '../parts/hooks.ts';
 import { limit, transitMargin } from '../parts/limits.ts';
 import { recoveryTime } from '../parts/restarts.ts';
 import { freshReads, writtenValues } from '../parts/rows/reads.ts';
 import { countWhile, runningMax } from '../parts/sorted.ts';
+import { rowByRow } from './bulk.ts';
 import { mismatchesOf } from './mismatches.ts';
 import type { Promises } from './options.ts';
 
-export const model = ({ promises, service }: Pick<Given<Promises>, 'promises' | 'service'>): Checker[] => [
-  entries(promises),
-  ...(promises.lag > 0 ? [indexLag(promises, recoveryTime(service))] : []),
-  writtenValues,
-  freshReads,
-];
+export const model = ({ promises, service }: Pick<Given<Promises>, 'promises' | 'service'>): Checker[] =>
+  [
+    entries(promises),
+    ...(promises.lag > 0 ? [indexLag(promises, recoveryTime(service))] : []),
+    writtenValues,
+    freshReads,
+  ].map((rule) => ({ ...rule, check: (history) => rule.check(rowByRow(history)) }));
+
+export function candidates({ promises }: Given<Promises>, history: History): Candidate[] {
+  const all = searchesOf(history, { ...promises, searchableDuringRebuild: true });
+  const metRebuild = all.length > searchesOf(history, promises).length;
+  return metRebuild ? [{ promise: 'searchableDuringRebuild', value: true, rule: promises.lag > 0 ? 'lag' : name }] : [];
+}
 
 const name = 'entries';
 

@@ -18,11 +18,21 @@ export interface IndexOptions extends WithHooks<IndexHooks>, WithDisk {
 
 export type Range = { readonly from: number; readonly to: number };
 
+export type IndexedRow = { readonly key: string; readonly value: number };
+
 interface IndexClient {
   /** Inserts or updates the row `key`, with the number `input` in the indexed field. Several rows may have the same number. */
   write(call: ContractCall<number>): Promise<unknown>;
   /** Deletes the row `key`. */
   delete?(call: ContractCall): Promise<unknown>;
+  /** Inserts or updates the rows `input`, each a `{ key, value }` with a different key, in one call. That need not be atomic. */
+  writeMany?(call: ContractCall<readonly IndexedRow[]>): Promise<unknown>;
+  /** Deletes the rows with the keys `input` in one call. Some may not exist. */
+  deleteMany?(call: ContractCall<readonly string[]>): Promise<unknown>;
+  /** Deletes all rows, and keeps the index. */
+  clear?(call: ContractCall): Promise<unknown>;
+  /** Writes the rows `input` in a transaction, and rolls it back. Nothing else runs meanwhile. */
+  rollBack?(call: ContractCall<readonly IndexedRow[]>): Promise<unknown>;
   /** Returns the current number of the row `key` without using the index, or null if there is no such row. */
   read(call: ContractCall): Promise<number | null | undefined>;
   /** Returns the keys of all rows with the number `input`, from the index and in any order. There are at most 48 rows. */

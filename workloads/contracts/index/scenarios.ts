@@ -1,5 +1,6 @@
 /** Situations in which an index may come to disagree with its table. */
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { ScenarioDefinition } from '../parts/definition.ts';
 import { needsHook, needsOperation, needsPromise, severalNodes } from '../parts/definition.ts';
 import { withBackgroundHooks } from '../parts/generated/background.ts';
 import { endOf, injected, isOk } from '../parts/history.ts';
@@ -7,6 +8,9 @@ import { callsOf, completeHook, crashDuringHook, randomHook } from '../parts/hoo
 import { survivesKill, survivesPowerLoss, worstCrash } from '../parts/promises.ts';
 import { tearWrites } from '../parts/restarts.ts';
 import { inBatches } from '../parts/rows/rows.ts';
+import { tryOut } from '../parts/try-out.ts';
+import type { Promises } from './options.ts';
+import type { BulkAction } from './table.ts';
 import { rows, scenario, type Table } from './table.ts';
 
 const rowsChange = scenario({
@@ -146,6 +150,28 @@ const emptied = scenario({
   },
 });
 
+const bulk = { rounds: 12, roundsWithLag: 3, changesBetween: 12 };
+
+const inBulk = (name: string, action: BulkAction, happens: string): ScenarioDefinition<Promises> =>
+  scenario({
+    name,
+    about: `${happens}, in turn with changes to single rows.`,
+    needs: [needsOperation(action)],
+    takes: ({ promises }) => seconds(5) + 2 * bulk.roundsWithLag * promises.lag,
+    async steps(table) {
+      const { newBulk, change, compare, random, promises } = table;
+      const rounds = promises.lag > 0 ? bulk.roundsWithLag : bulk.rounds;
+      for (let round = 0; round < rounds; round++) {
+        await (round === 0 ? tryOut(table, () => newBulk(action)) : table.succeed(newBulk(action)));
+        // A search may bring a lazy index up to date, so some writes come before it.
+        if (round % 3 !== 2) await compare();
+        await inBatches(random.shuffle(rows).slice(0, bulk.changesBetween), (key) => change(key));
+        await compare();
+      }
+      return `the index was compared with the table after each of ${rounds} calls of \`${action}\``;
+    },
+  });
+
 export const scenarios = [
   rowsChange,
   allKilled,
@@ -155,6 +181,10 @@ export const scenarios = [
   rebuildInterrupted,
   tornWrite,
   emptied,
+  inBulk('bulk-writes', 'writeMany', 'Up to 40 rows are written in one call'),
+  inBulk('bulk-deletes', 'deleteMany', 'Up to 40 rows are deleted in one call'),
+  inBulk('table-cleared', 'clear', 'The table is cleared'),
+  inBulk('rolled-back', 'rollBack', 'Writes to up to 40 rows are rolled back'),
 ];
 
 async function crashes(table: Table, nemesis: string, targets: readonly string[]): Promise<string> {

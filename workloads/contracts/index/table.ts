@@ -47,6 +47,10 @@ const ranges = [
   { from: 11, to: 11 },
 ];
 const clients = 6;
+/** Libraries take another path above some size, such as building the index again. */
+const bulkSizes = [1, 2, 3, 5, 8, 16, 40];
+
+export type BulkAction = 'writeMany' | 'deleteMany' | 'clear' | 'rollBack';
 
 export async function recover(controls: RecoveryControls, given: Given<Promises>): Promise<void> {
   const { soFar, mustServe } = controls;
@@ -79,6 +83,14 @@ function tableOf(
   const change = (key: string, deleteShare = 0.25): Promise<Operation> =>
     ask(has('delete') && random.chance(deleteShare) ? { action: 'delete', key, input: null } : newWrite(key));
 
+  function newBulk(action: BulkAction): Invocation {
+    if (action === 'clear') return { action, input: null };
+    const keys = random.shuffle(rows).slice(0, random.pick(bulkSizes));
+    if (action === 'deleteMany') return { action, input: keys };
+    const values = random.pick([numbers, [random.pick(numbers)]]);
+    return { action, input: keys.map((key) => ({ key, value: random.pick(values) })) };
+  }
+
   async function succeed(invocation: Invocation): Promise<Operation> {
     if (mustServe !== undefined) return mustServe(invocation);
     const first = await ask(invocation);
@@ -101,6 +113,7 @@ function tableOf(
     searches,
     ask,
     newWrite,
+    newBulk,
     change,
     succeed,
     readAll,
