@@ -4,7 +4,9 @@ import type { NodeEvent } from '../../harness/core/model/types.ts';
 import type { Checker } from '../../harness/core/model/verdict.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
 import { cache } from '../../targets/mechanisms/cache/patterns.ts';
-import { expires, invalidates, ownValues, sharesLoads } from '../../workloads/contracts/cache/model.ts';
+import { ownValues } from '../../workloads/contracts/cache/model.ts';
+import { expires, invalidates } from '../../workloads/contracts/cache/staleness.ts';
+import { sharesLoads } from '../../workloads/contracts/cache/stampede.ts';
 import { exchange, itFinds, outcomeOf } from './traffic.fixture.ts';
 
 const key = 'key0001';

@@ -40,7 +40,8 @@ function cache(random: Random, onWrite: string): Parts {
   const events: NodeEvent[] = [];
   let [now, expiry, stored, cached] = [0, 0, '', ''];
   const operations = Array.from({ length: 60 }, (_, position) => {
-    const from = now;
+    // A write right after a load may overtake its fill.
+    const from = position % 5 === 0 ? now + 30 : now;
     const at = from + delayOf(random, 600);
     now = at + 1 + delayOf(random, 600);
     if (position % 5 === 0) {

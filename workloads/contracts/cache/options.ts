@@ -12,14 +12,32 @@ export interface CacheOptions {
   readonly dependency: string;
   /** The longest time for which a value or an error is served after it was loaded, while the store works. Include all tiers, jitter, stale-while-revalidate and delayed writes. */
   readonly ttl?: DurationText;
-  /** The most loads of one key that all nodes together have open at once, if a load takes up to 1 s. */
+  /** The shortest time for which a node keeps a value that it has loaded, unless the key changes. Subtract jitter and the resolution of the cache's clock. It is checked until half of `capacity`, or else 200 keys, are in use. */
+  readonly keepsFor?: DurationText;
+  /** A write puts its value into the cache, and starts `keepsFor` again. */
+  readonly keepsWrites?: boolean;
+  /** A read of a value that is older than this starts a load, at least in the background. */
+  readonly refreshesAfter?: DurationText;
+  /** For this long after `keepsFor`, no read waits for a refresh: not even the one that starts it. */
+  readonly staleWhileRevalidate?: DurationText;
+  /** For this long after `keepsFor`, reads get the old value if its refresh fails. */
+  readonly staleIfError?: DurationText;
+  /** While loads succeed within 1 s, every read succeeds, and returns a value if its key has one. */
+  readonly readsThrough?: boolean;
+  /** The error of a load is not cached: a later read gets a value, or asks the store again. */
+  readonly forgetsFailures?: boolean;
+  /** The most loads of one key that all nodes together have open at once, if a load takes up to 1 s. Refreshes in the background are counted separately. */
   readonly loadsPerMiss?: number;
   /** How long after a write any node may still return the old value. Give `'0s'` if none may. */
   readonly invalidatesWithin?: DurationText;
   /** `invalidatesWithin` also holds if the write overtakes a load. Deleting the key after the write is not enough for that. */
   readonly refusesLateFills?: boolean;
-  /** The number of values that fit. It sets the size of a scan, and is not checked. */
+  /** The number of values that fit. It sets the size of a scan, and is checked only with the next two promises. */
   readonly capacity?: number;
+  /** No more than `capacity` keys stay cached for longer than a moment. */
+  readonly staysWithinCapacity?: boolean;
+  /** The `capacity` keys that were used last are not evicted within `keepsFor`, as with an exact LRU. */
+  readonly evictsLeastRecent?: boolean;
   /** Keys that are read only once evict at most half of the popular ones, as with TinyLFU, but not with LRU. */
   readonly resistsScans?: boolean;
   readonly client: CacheClient | HttpClient;
@@ -30,11 +48,24 @@ interface CacheClient {
   read(call: ContractCall): Promise<unknown>;
   /** Creates or replaces `key`, with the text `input` as its value. Without it, the stub must have a value for every key. */
   write?(call: ContractCall<string>): Promise<unknown>;
+  /** Removes `key` from the cache of `node`, but not from the store. */
+  invalidate?(call: ContractCall): Promise<unknown>;
+  /** Has `node` load `key` again, even if its value is fresh. */
+  refresh?(call: ContractCall): Promise<unknown>;
+  /** Removes all keys from the cache of `node`. */
+  clear?(call: ContractCall): Promise<unknown>;
 }
 
 export const promises = z.object({
   dependency,
   ttl: duration.optional(),
+  keepsFor: duration.optional(),
+  keepsWrites: flag.optional(),
+  refreshesAfter: duration.optional(),
+  staleWhileRevalidate: duration.optional(),
+  staleIfError: duration.optional(),
+  readsThrough: flag.optional(),
+  forgetsFailures: flag.optional(),
   loadsPerMiss: count.optional(),
   invalidatesWithin: z
     .string()
@@ -44,6 +75,8 @@ export const promises = z.object({
     .optional(),
   refusesLateFills: flag.optional(),
   capacity: count.optional(),
+  staysWithinCapacity: flag.optional(),
+  evictsLeastRecent: flag.optional(),
   resistsScans: flag.optional(),
 });
 

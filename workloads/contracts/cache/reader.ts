@@ -15,10 +15,14 @@ export type Reader = Awaited<ReturnType<typeof openReader>>;
 export const longestTtl = seconds(30);
 
 /** Resolves once it has seen a miss and a hit. */
-export async function openReader(controls: StepControls, { promises, has }: Given<Promises>) {
+export async function openReader(
+  controls: StepControls,
+  { promises, has }: Given<Promises>,
+  newKey = createNames('key'),
+) {
   const { clientNodes, send, within, until, now, soFar } = controls;
   const { dependency, ttl = Number.POSITIVE_INFINITY } = promises;
-  const [newKey, newValue] = [createNames('key'), createNames('value')];
+  const newValue = createNames('value');
   const lifetime = ttl <= longestTtl ? ttl : 0;
   const pause = Math.max(milliseconds(100), lifetime / 10);
   const loads = (key: string, since: Nanos) => withKey(loadsOf(soFar(), promises, since), key);
@@ -66,5 +70,5 @@ export async function openReader(controls: StepControls, { promises, has }: Give
       async () => valueRead(await read(first)) ?? undefined,
     );
   await until(seconds(5), 'no repeated read was answered without a load', async () => isHit(await read(first)));
-  return { ...controls, lifetime, pause, newKey, storedKey, loads, read, readAll, write, isHit, holdLoad };
+  return { ...controls, lifetime, pause, newKey, newValue, storedKey, loads, read, readAll, write, isHit, holdLoad };
 }

@@ -17,7 +17,9 @@ export async function recover(controls: RecoveryControls, { promises, service }:
   // The error of a load may be cached for as long as a value.
   const mayStayFailed = (key: string): boolean =>
     ttl > longestTtl && history.faults.some(({ options }) => options.contains === key);
-  const keys = [...new Set(history.operations.slice(history.operations.findIndex(isOk)).map(({ key = '' }) => key))];
+  const keys = [
+    ...new Set(history.operations.slice(history.operations.findIndex(isOk)).flatMap(({ key }) => key ?? [])),
+  ];
   for (const key of keys.filter((one) => !mayStayFailed(one)).slice(-latestKeys))
     await completeNewWork(controls, service, { next: () => ({ action: 'read', key, input: null }), refusedFor });
   const newKey = unusedKeys(history);

@@ -8,6 +8,7 @@ import { requestsDuring } from '../parts/dependency.ts';
 import { requestsByKey } from '../parts/forwarding.ts';
 import { endOf, successesOf } from '../parts/history.ts';
 import { limit, type Measurement } from '../parts/limits.ts';
+import { countWhile } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
 import { loadsOf } from './reads.ts';
 
@@ -30,11 +31,12 @@ function evictionsOf(history: History, promises: Promises): Measurement[] {
   const reads = successesOf(history, 'read');
   const loadsWith = requestsByKey(loadsOf(history, promises));
   const isMiss = (read: Operation): boolean => requestsDuring(loadsWith(read.key), read).length > 0;
-  const readsByKey = groupsOf(reads, ({ key = '' }) => key);
+  const readsByKey = groupsOf(reads, ({ key = '' }) => key).filter(({ length }) => length > popularReads);
   return scanEndsOf(reads, promises).flatMap((end) => {
     const popular = readsByKey.flatMap((ofKey) => {
-      const [after, control] = ofKey.filter((read) => precedes(end, read));
-      if (after === undefined || control === undefined || ofKey.indexOf(after) < popularReads) return [];
+      const before = countWhile(ofKey, (read) => !precedes(end, read));
+      const [after, control] = ofKey.slice(before, before + 2);
+      if (after === undefined || control === undefined || before < popularReads) return [];
       const hasWaited = control.calledAt - endOf(after) >= after.calledAt - ofKey[0].calledAt;
       return { after, mayHaveExpired: !hasWaited || isMiss(control) };
     });

@@ -1,8 +1,13 @@
 /** Situations in which a cache may load too often, or serve a value for too long. */
+
+import { formatCount } from '../../../harness/core/measure/format.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { Operation } from '../../../harness/core/model/types.ts';
+import type { Need } from '../parts/definition.ts';
 import { type Given, needsOperation, type ScenarioDefinition } from '../parts/definition.ts';
 import { degrade, promisesOf } from '../parts/dependency.ts';
+import { isOk } from '../parts/history.ts';
+import { transitMargin } from '../parts/limits.ts';
 import type { Promises } from './options.ts';
 import { longestTtl, openReader, type Reader } from './reader.ts';
 import { valueRead } from './reads.ts';
@@ -13,7 +18,7 @@ interface CacheScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
   steps(reader: Reader, given: Given<Promises>): Promise<string>;
 }
 
-const scenario = ({ shows, steps, ...texts }: CacheScenario): ScenarioDefinition<Promises> => ({
+export const scenario = ({ shows, steps, ...texts }: CacheScenario): ScenarioDefinition<Promises> => ({
   ...texts,
   plan: (given) => ({
     duration: seconds(3) + 2 * Math.min(longestTtl, given.promises.ttl ?? 0) + (given.promises.invalidatesWithin ?? 0),
@@ -127,15 +132,15 @@ export const keyRewritten = scenario({
   },
 });
 
+const needsCapacity: Need<Promises> = {
+  text: 'the promise `capacity`, of at most 200',
+  isMet: ({ promises: { capacity } }) => capacity !== undefined && capacity <= 200,
+};
+
 export const scan = scenario({
   name: 'scan',
   about: 'A few keys are read often. Then twice as many keys as fit are read once each.',
-  needs: [
-    {
-      text: 'the promise `capacity`, of at most 200',
-      isMet: ({ promises: { capacity } }) => capacity !== undefined && capacity <= 200,
-    },
-  ],
+  needs: [needsCapacity],
   shows: ['resistsScans'],
   async steps({ storedKey, read, isHit, now, sleep, vary, giveUp }, { promises }) {
     const misses = async (keys: readonly string[]): Promise<number> => {
@@ -160,5 +165,35 @@ export const scan = scenario({
     if (noise > 0 && value > popular.length / 2 && value - noise <= popular.length / 2)
       giveUp('values expire in the time of a scan: lower the capacity or raise the TTL for the test');
     return `${rare.length} keys were read once each, after ${popular.length} others had been read ${rounds} times`;
+  },
+});
+
+const churn = { leastUses: 150, usesPerKey: 2, changeShare: 0.15 };
+
+export const keysChurn = scenario({
+  name: 'keys-churn',
+  about:
+    'Half again as many keys as fit are read, written and invalidated at random, before and after their values expire.',
+  needs: [needsCapacity],
+  shows: ['staysWithinCapacity', 'evictsLeastRecent'],
+  async steps({ storedKey, newValue, send, read, sleep, random, lifetime, giveUp }, { promises, has }) {
+    const keys: string[] = [];
+    while (keys.length < 1.5 * (promises.capacity ?? 0)) keys.push(await storedKey());
+    const changes = ['write', 'invalidate'].filter(has);
+    const uses = Math.max(churn.leastUses, churn.usesPerKey * keys.length);
+    for (const pause of [0, lifetime]) {
+      await sleep(pause);
+      for (let left = uses; left > 0; left--) {
+        const action = changes.length > 0 && random.chance(churn.changeShare) ? random.pick(changes) : 'read';
+        await send({ action, key: random.pick(keys), input: action === 'write' ? newValue() : null });
+      }
+      for (const key of keys) await read(key);
+      await sleep(2 * transitMargin);
+      // With the newest first, no miss evicts a value before it has been counted.
+      const counted: Operation[] = [];
+      for (const key of keys.toReversed()) counted.push(await read(key));
+      if (!counted.some(isOk)) giveUp('the reads failed without any fault');
+    }
+    return `${keys.length} keys were used ${formatCount(2 * uses)} times at random, and the cached ones were counted twice`;
   },
 });

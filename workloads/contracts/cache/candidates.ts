@@ -1,0 +1,56 @@
+/** The promises that a cache may keep without making them. */
+
+import { seconds } from '../../../harness/core/model/define.ts';
+import type { History, Nanos } from '../../../harness/core/model/types.ts';
+import type { Candidate, Given } from '../parts/definition.ts';
+import { firstAfter } from '../parts/keyed/intervals.ts';
+import { transitMargin } from '../parts/limits.ts';
+import { durationText } from '../parts/unpromised.ts';
+import type { Promises } from './options.ts';
+import type { Timeline } from './timeline.ts';
+import { timelinesOf } from './timeline.ts';
+
+/** Shares of the TTL. Jitter and a time for stale values make a value's life shorter. */
+const keptShares = [0.25, 0.5, 1];
+const withoutTtl = seconds(1);
+
+export function candidates({ promises, service }: Given<Promises>, history: History): Candidate[] {
+  const { ttl, keepsFor, staleWhileRevalidate } = promises;
+  const timelines = timelinesOf(history, promises);
+  const text = (time: Nanos): string => durationText(time, Math.floor);
+  const flags = [
+    'readsThrough',
+    'forgetsFailures',
+    'refusesLateFills',
+    'resistsScans',
+    'staysWithinCapacity',
+    'evictsLeastRecent',
+  ];
+  const found: Candidate[] = [
+    ...flags.map((promise) => ({ promise, value: true })),
+    { promise: 'invalidatesWithin', value: '0s' },
+    // Of the values that hold, the one with the greatest `weakness` is shown.
+    ...keptShares.map((share) => ({ promise: 'keepsFor', value: text(share * (ttl ?? withoutTtl)), weakness: share })),
+  ];
+  if (timelines.some(hasReadDuringLoad)) {
+    for (const value of new Set([1, service.clientNodes.length]))
+      found.push({ promise: 'loadsPerMiss', value, weakness: -value });
+  }
+  if (keepsFor === undefined) return found;
+  if (timelines.some(({ writes }) => writes.length > 1))
+    found.push({ promise: 'keepsWrites', value: true, rule: 'keepsFor' });
+  const staleFor = ttl === undefined ? withoutTtl : ttl - keepsFor;
+  found.push(
+    { promise: 'staleWhileRevalidate', value: text(staleFor) },
+    { promise: 'staleIfError', value: text(staleFor || withoutTtl) },
+  );
+  if (staleWhileRevalidate !== undefined)
+    found.push({ promise: 'refreshesAfter', value: durationText(keepsFor, Math.ceil) });
+  return found;
+}
+
+const hasReadDuringLoad = ({ reads, loads }: Timeline): boolean =>
+  loads.some(({ startedAt, endedAt }) => {
+    const next = firstAfter(reads, ({ calledAt }) => calledAt <= startedAt);
+    return next !== undefined && next.calledAt + transitMargin < endedAt;
+  });

@@ -1,0 +1,85 @@
+/** Finds the times in which a cache certainly had a value of a key. */
+
+import { wasServed } from '../../../harness/core/measure/stub-traffic.ts';
+import type { History, Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
+import { groupBy } from '../../../harness/core/util/groups.ts';
+import type { Given } from '../parts/definition.ts';
+import { endOf, isOk } from '../parts/history.ts';
+import { lastWhile, never } from '../parts/keyed/intervals.ts';
+import type { Promises } from './options.ts';
+import type { Load, Timeline } from './timeline.ts';
+import { slackAt, timelinesOf } from './timeline.ts';
+
+export interface Entry {
+  readonly node: NodeId;
+  /** The read or write that brought it. */
+  readonly source: Operation | undefined;
+  /** The earliest time from which its age can count. */
+  readonly bornAt: Nanos;
+  /** It was in the cache by then. */
+  readonly filledAt: Nanos;
+  /** From then on, a write, a removal or a full cache may have dropped it. */
+  readonly safeUntil: Nanos;
+}
+
+/** Gives the newest entry that a node had at a time. */
+export type EntryAt = (node: NodeId, time: Nanos) => Entry | undefined;
+
+export function entriesOf(history: History, { promises, has }: Given<Promises>): (readonly [Timeline, EntryAt])[] {
+  const fullAt = mayBeFullAt(history, promises);
+  const { invalidatesWithin = 0, keepsWrites } = promises;
+  return timelinesOf(history, promises).map((timeline) => {
+    // "Not found" is often not cached.
+    const storedAt = has('write') ? (timeline.writes.find(isOk)?.returnedAt ?? never) : -never;
+    const loaded = firstLoadsOf(timeline)
+      .filter(({ startedAt }) => startedAt >= storedAt)
+      .map(({ from, read, missedAt, settledAt }) => ({
+        node: from,
+        source: read,
+        bornAt: missedAt,
+        filledAt: settledAt,
+        safeUntil: timeline.nextChange(missedAt - invalidatesWithin),
+      }));
+    const entries = [...loaded, ...(keepsWrites ? writtenEntries(history, timeline) : [])]
+      .map((entry) => ({ ...entry, safeUntil: Math.min(entry.safeUntil, fullAt) }))
+      .sort((a, b) => a.filledAt - b.filledAt);
+    const byNode = groupBy(entries, ({ node }) => node);
+    return [timeline, (node, time) => lastWhile(byNode.get(node) ?? [], ({ filledAt }) => filledAt <= time)];
+  });
+}
+
+/** Of loads that overlap, only the first certainly starts a lifetime, and only if they all succeed: they may be parts of one value. */
+function firstLoadsOf({ loads }: Timeline): Load[] {
+  const groups: [Load, ...Load[]][] = [];
+  let busyUntil = -never;
+  for (const load of loads) {
+    if (load.missedAt < busyUntil) groups.at(-1)?.push(load);
+    else groups.push([load]);
+    busyUntil = Math.max(busyUntil, load.settledAt);
+  }
+  const succeeded = (load: Load): boolean => wasServed(load) && (load.read === undefined || isOk(load.read));
+  return groups.filter((group) => group.every(succeeded)).map(([first]) => first);
+}
+
+function writtenEntries(history: History, { writes, nextChange, loadingUntil }: Timeline): Entry[] {
+  const isAlone = (write: Operation): boolean =>
+    nextChange(write.calledAt) === write.calledAt && loadingUntil(endOf(write)) < write.calledAt;
+  return writes
+    .filter((write) => isOk(write) && isAlone(write))
+    .map((write) => ({
+      node: write.node,
+      source: write,
+      bornAt: write.calledAt - slackAt(history, write.calledAt),
+      filledAt: endOf(write),
+      safeUntil: nextChange(endOf(write)),
+    }));
+}
+
+/** What is taken to fit if the config does not say. */
+const defaultCapacity = 400;
+
+/** A cache with shards or generations evicts before it is full, so half of its capacity is safe. */
+function mayBeFullAt({ operations }: History, { capacity = defaultCapacity }: Promises): Nanos {
+  const keys = new Set<string | undefined>();
+  return operations.find(({ key }) => keys.add(key).size > capacity / 2)?.calledAt ?? never;
+}

@@ -1,0 +1,147 @@
+/** Each sequence is one key that has a value. */
+
+import { formatCount } from '../../../harness/core/measure/format.ts';
+import { milliseconds } from '../../../harness/core/model/define.ts';
+import type { InjectedFault, StepControls } from '../../../harness/core/model/steps.ts';
+import type { History, NodeId } from '../../../harness/core/model/types.ts';
+import type { Given } from '../parts/definition.ts';
+import { degrade, promisesOf, requestsTo } from '../parts/dependency.ts';
+import { isOk } from '../parts/history.ts';
+import { never } from '../parts/keyed/intervals.ts';
+import { keysOf } from '../parts/keys.ts';
+import { transitMargin } from '../parts/limits.ts';
+import type { Player, Sequences } from '../parts/sequences/definition.ts';
+import { usualLanes } from '../parts/sequences/definition.ts';
+import { someOf } from '../parts/sequences/draw.ts';
+import { sequencesPattern } from '../parts/sequences/pattern.ts';
+import { model } from './model.ts';
+import type { Promises } from './options.ts';
+import type { Reader } from './reader.ts';
+import { openReader } from './reader.ts';
+import { isLoad, loadsOf } from './reads.ts';
+import { hasFailed } from './timeline.ts';
+
+export const generated = sequencesPattern({
+  mechanism: 'cache',
+  about:
+    'Keys are read in bursts, at a steady pace, after a pause and in the moment when they expire. Writes, removals, and slow or failing loads come in between.',
+  model,
+  sequences,
+});
+
+const changes = ['write', 'invalidate', 'refresh'] as const;
+const faults = {
+  slow: 'the next load is slow',
+  fails: 'the next load fails',
+  failsSlowly: 'the next load fails slowly',
+  held: 'a load that starts now gets its value, but a late answer',
+};
+type LoadFault = keyof typeof faults;
+
+type Move =
+  | { readonly action: 'read' | (typeof changes)[number]; readonly node: NodeId }
+  | { readonly fault: LoadFault };
+
+/** Two such delays stay within the time for which `loadsPerMiss` holds. */
+const slowLoad = milliseconds(450);
+/** More reads that wait for a load could take all threads of the service. */
+const maxOpenReads = 8;
+
+function sequences(given: Given<Promises>): Sequences<Move> {
+  const { promises, service, has } = given;
+  // An open breaker would look like a cached error.
+  const allFaults = promisesOf(service, 'circuit-breaker') === undefined ? (Object.keys(faults) as LoadFault[]) : [];
+  return {
+    times: [promises.ttl, promises.keepsFor, promises.refreshesAfter],
+    count: 5,
+    periods: 3,
+    timingAnomalies: ['too-stale', 'cache-stampede', 'needless-load', 'blocked-read', 'cached-failure'],
+    nemeses: ['dependency'],
+    shows: ['keepsFor', 'readsThrough', 'forgetsFailures'],
+    palette(random) {
+      const nodes = someOf(random, service.clientNodes);
+      const others = someOf<Move>(random, [
+        { action: 'read', node: random.pick(nodes) },
+        ...changes.filter(has).map((action) => ({ action, node: random.pick(nodes) })),
+        ...allFaults.map((fault) => ({ fault })),
+      ]);
+      const readShare = random.pick([0.5, 0.8, 1]);
+      return () => (random.chance(readShare) ? { action: 'read', node: random.pick(nodes) } : random.pick(others));
+    },
+    describe: (move) => ('fault' in move ? faults[move.fault] : `${move.action} at ${move.node}`),
+    async prepare(controls, newKey) {
+      const reader = await openReader(controls, given, newKey);
+      const route = loadRouteOf(controls.soFar(), promises);
+      return {
+        lanes: usualLanes,
+        async begin(ownKey) {
+          const key = ownKey();
+          if (has('write')) await reader.write(key);
+          await controls.sleep(transitMargin);
+          return playerOf(reader, promises, key, route);
+        },
+        reached: (history) => reached(history, promises, controls),
+      };
+    },
+  };
+}
+
+/** Undefined if writes use it too. A fault must spare those, because nothing is known about a key after a failed write. */
+function loadRouteOf(history: History, { dependency }: Promises): string | undefined {
+  const requests = requestsTo(history, dependency).filter((request) => keysOf(request).length > 0);
+  const route = requests.find(isLoad)?.route;
+  return requests.some((request) => request.route === route && !isLoad(request)) ? undefined : route;
+}
+
+function playerOf(
+  reader: Reader,
+  { dependency, ttl = never }: Promises,
+  key: string,
+  route: string | undefined,
+): Player<Move> {
+  const { send, sleep, newValue } = reader;
+  const delay = Math.min(slowLoad, ttl / 4);
+  const latencyMs = Math.ceil(delay / milliseconds(1));
+  const answers = { slow: { latencyMs }, fails: { status: 503 }, failsSlowly: { status: 503, latencyMs } };
+  let pending: Promise<InjectedFault> | undefined;
+  const open = { reads: 0, changes: 0 };
+
+  async function inject(fault: LoadFault): Promise<void> {
+    if (route === undefined) return;
+    const scope = { route, contains: key };
+    if (fault === 'held') {
+      const held = await degrade(reader, dependency, { ...scope, failure: 'hang-reply', times: 1 });
+      return sleep(delay).then(held.heal);
+    }
+    const replaced = pending;
+    pending = degrade(reader, dependency, { ...scope, answers: [answers[fault]] });
+    await Promise.all([pending, replaced?.then(({ heal }) => heal())]);
+  }
+
+  return {
+    async play(move) {
+      if ('fault' in move) return inject(move.fault).then(() => []);
+      // Changes that overlap may reach the store and the cache in different orders.
+      const [kind, most] = move.action === 'read' ? (['reads', maxOpenReads] as const) : (['changes', 1] as const);
+      if (open[kind] >= most) return [];
+      open[kind]++;
+      const operation = await send({ ...move, key, input: move.action === 'write' ? newValue() : null });
+      open[kind]--;
+      return [operation];
+    },
+    async finish() {
+      await (await pending)?.heal();
+      // A refresh in the background belongs to this sequence too.
+      await sleep(delay + transitMargin);
+    },
+  };
+}
+
+function reached(history: History, promises: Promises, { giveUp }: StepControls): string {
+  const reads = history.operations.filter(({ action }) => action === 'read');
+  const answered = reads.filter(isOk).length;
+  const loads = loadsOf(history, promises);
+  if (answered < reads.length / 10) giveUp('nearly all reads failed');
+  const failed = formatCount(loads.filter(hasFailed).length);
+  return `${formatCount(answered)} reads were answered with ${formatCount(loads.length)} loads, of which ${failed} failed`;
+}

@@ -1,0 +1,179 @@
+/** Situations around the end of a value's life: its expiry, its refresh, and its removal. */
+
+import { formatCount } from '../../../harness/core/measure/format.ts';
+import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { JsonObject, Nanos, Operation } from '../../../harness/core/model/types.ts';
+import type { Checker } from '../../../harness/core/model/verdict.ts';
+import type { Need, ScenarioDefinition } from '../parts/definition.ts';
+import { needsOperation, needsPromise } from '../parts/definition.ts';
+import { degrade } from '../parts/dependency.ts';
+import { endOf } from '../parts/history.ts';
+import { never } from '../parts/keyed/intervals.ts';
+import { transitMargin } from '../parts/limits.ts';
+import { tryOut } from '../parts/try-out.ts';
+import { keepsValues, servesAfterFailure, servesDuringRefresh } from './keeping.ts';
+import type { Promises } from './options.ts';
+import type { Reader } from './reader.ts';
+import { scenario } from './scenarios.ts';
+import { reloads } from './staleness.ts';
+import type { removals } from './timeline.ts';
+
+/** Longer times are not waited for. */
+const longestWait = seconds(10);
+
+const needsShort = (name: 'ttl' | 'keepsFor'): Need<Promises> => ({
+  text: `the promise \`${name}\`, of at most 10 s`,
+  isMet: ({ promises }) => (promises[name] ?? never) <= longestWait,
+});
+
+const readPause = milliseconds(100);
+
+/** Does not wait for one read before it sends the next. */
+async function readFor({ read, sleep, now }: Reader, key: string, time: Nanos): Promise<void> {
+  const reads: Promise<Operation>[] = [];
+  for (const end = now() + time; now() < end; await sleep(readPause)) reads.push(read(key));
+  await Promise.all(reads);
+}
+
+/** A key whose first load does not overlap its write. */
+async function settledKey({ storedKey, sleep }: Reader, { invalidatesWithin = 0 }: Promises): Promise<string> {
+  const key = await storedKey();
+  await sleep(transitMargin + invalidatesWithin);
+  return key;
+}
+
+/** Gives up unless the history has put the rule to the test. */
+function requireCases({ soFar, giveUp }: Reader, rule: Checker, otherwise: string): void {
+  if (rule.check(soFar()).abstained) giveUp(otherwise);
+}
+
+export const valueKept = scenario({
+  name: 'value-kept',
+  about:
+    'Keys are read for three lifetimes: one steadily, one after a pause, and one that is written in the middle of a lifetime.',
+  needs: [needsShort('keepsFor')],
+  shows: ['keepsFor', 'refreshesAfter'],
+  async steps(reader, given) {
+    const { sleep, write, vary } = reader;
+    const { keepsFor = 0 } = given.promises;
+    async function play(interrupt: (key: string) => Promise<unknown>): Promise<void> {
+      const key = await settledKey(reader, given.promises);
+      await readFor(reader, key, vary(0.4, 0.3, 0.6) * keepsFor);
+      await interrupt(key);
+      await sleep(transitMargin);
+      await readFor(reader, key, 2.5 * keepsFor);
+    }
+    const interruptions = [() => sleep(0), () => sleep(keepsFor), ...(given.has('write') ? [write] : [])];
+    await Promise.all(interruptions.map(play));
+    requireCases(
+      reader,
+      keepsValues(given),
+      'no value was certain to be kept: raise `keepsFor` or `capacity` for the test',
+    );
+    return `${interruptions.length} keys were read for three times \`keepsFor\``;
+  },
+});
+
+/** Reads a key from its first load until a while after the fault on its refreshes has ended. */
+async function refreshUnder(reader: Reader, promises: Promises, fault: JsonObject, staleFor: Nanos = 0): Promise<void> {
+  const { dependency, keepsFor = 0 } = promises;
+  const key = await settledKey(reader, promises);
+  // A cache that keeps what was written loads the key only when that has expired.
+  for (const end = reader.now() + 2 * keepsFor; reader.isHit(await reader.read(key)) && reader.now() < end; ) {
+    const since = reader.now() - readPause;
+    await reader.sleep(readPause);
+    if (reader.loads(key, since).length > 0) break;
+  }
+  const injected = await degrade(reader, dependency, { ...fault, contains: key });
+  await readFor(reader, key, keepsFor + Math.min(staleFor, seconds(2)));
+  await injected.heal();
+  await readFor(reader, key, keepsFor + seconds(1));
+}
+
+export const slowRefresh = scenario({
+  name: 'slow-refresh',
+  about: 'A key is read steadily while its refresh is slow.',
+  needs: [needsShort('keepsFor'), needsPromise('staleWhileRevalidate')],
+  shows: ['staleWhileRevalidate'],
+  async steps(reader, given) {
+    await refreshUnder(reader, given.promises, { latencyMs: 900 }, given.promises.staleWhileRevalidate);
+    requireCases(
+      reader,
+      servesDuringRefresh(given),
+      'no read met a refresh in time: raise `staleWhileRevalidate` for the test',
+    );
+    return 'a key was read before, during and after a slow refresh';
+  },
+});
+
+export const failedRefresh = scenario({
+  name: 'failed-refresh',
+  about: 'A key is read steadily while its refreshes fail, and afterwards.',
+  needs: [needsShort('keepsFor'), needsPromise('staleIfError')],
+  shows: ['staleIfError'],
+  async steps(reader, given) {
+    await refreshUnder(reader, given.promises, {}, given.promises.staleIfError);
+    requireCases(reader, servesAfterFailure(given), 'no refresh failed in time: raise `staleIfError` for the test');
+    return 'a key was read before, during and after failed refreshes';
+  },
+});
+
+const edges = { keys: 100, time: seconds(20), lead: milliseconds(3), reads: 12 };
+
+export const readsAtExpiry = scenario({
+  name: 'reads-at-expiry',
+  about: 'For 20 s, up to 100 keys are each read without a pause in the milliseconds in which their values expire.',
+  needs: [needsShort('ttl'), needsPromise('readsThrough')],
+  shows: ['readsThrough'],
+  async steps({ storedKey, read, isHit, sleep, now, lifetime, giveUp }, { promises: { capacity = never } }) {
+    const length = Math.min(edges.keys, Math.ceil(capacity / 2));
+    const end = now() + lifetime + edges.time;
+    let expiries = 0;
+    async function follow(position: number): Promise<void> {
+      await sleep((position / length) * lifetime);
+      const key = await storedKey();
+      let last = await read(key);
+      while (now() + lifetime < end) {
+        await sleep(endOf(last) + lifetime - edges.lead - now());
+        let left = edges.reads;
+        do last = await read(key);
+        while (isHit(last) && --left > 0);
+        expiries++;
+      }
+    }
+    await Promise.all(Array.from({ length }, (_, position) => follow(position)));
+    if (expiries === 0) giveUp('the reads were too slow to meet an expiry');
+    return `keys were read at the end of ${formatCount(expiries)} lifetimes`;
+  },
+});
+
+const removal = (name: string, action: (typeof removals)[number]): ScenarioDefinition<Promises> =>
+  scenario({
+    name,
+    about: `\`${action}\` is called for a cached key, and again during a load. The key is read steadily after each.`,
+    needs: [needsOperation(action)],
+    shows: ['removals'],
+    async steps(reader, { promises }) {
+      const { dependency, invalidatesWithin = 0, keepsFor = 0 } = promises;
+      const key = await settledKey(reader, promises);
+      const remove = (): Promise<Operation> =>
+        tryOut(reader, () => ({ action, input: null, ...(action !== 'clear' && { key }) }));
+      const watch = (): Promise<void> =>
+        readFor(reader, key, invalidatesWithin + Math.min(keepsFor, seconds(2)) + transitMargin);
+      await readFor(reader, key, 2 * transitMargin);
+      await remove();
+      await reader.sleep(transitMargin);
+      await watch();
+      await degrade(reader, dependency, { contains: key, answers: [{ latencyMs: 500 }] });
+      await Promise.all([remove().then(watch), reader.sleep(transitMargin).then(remove)]);
+      await watch();
+      requireCases(reader, reloads(promises), `no read succeeded after \`${action}\``);
+      return `${key} was read after each of 3 calls of \`${action}\``;
+    },
+  });
+
+export const valueRemoved = [
+  removal('key-invalidated', 'invalidate'),
+  removal('key-refreshed', 'refresh'),
+  removal('all-cleared', 'clear'),
+];
