@@ -1,4 +1,4 @@
-// A lock, a mutex, a batcher and a mirror, each with the bugs that BUG selects.
+// A lock, a mutex, a cache, a batcher and a mirror, each with the bugs that BUG selects.
 import { createServer } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -18,12 +18,35 @@ async function compare(key, expected) {
   queued--;
 }
 
+const owners = new Map();
+const loads = new Map();
+
 const routes = {
+  async read(key) {
+    if (!(loads.get(key)?.expiry > performance.now()))
+      loads.set(key, { answer: post('v1', key), expiry: performance.now() + 2000 });
+    const load = loads.get(key);
+    if ((await load.answer).status === 200) return true;
+    if (BUG !== 'keeps-errors') load.expiry = 0;
+    throw new Error('The load failed.');
+  },
   async acquire(key) {
     while (leases.get(key) > performance.now()) await sleep(500);
     leases.set(key, performance.now() + (BUG === 'never-expires' ? 1e9 : 1000));
     return { id: key, ttlMs: 1000 };
   },
+  tryAcquire(key, owner) {
+    if (leases.get(key) > performance.now()) return false;
+    leases.set(key, performance.now() + 2000);
+    owners.set(key, owner);
+    return true;
+  },
+  renew(key, owner) {
+    if (owners.get(key) !== owner || !leases.has(key)) return false;
+    if (BUG !== 'forgets-renewal') leases.set(key, performance.now() + 2000);
+    return true;
+  },
+  releaseOwn: (key, owner) => owners.get(key) === owner && leases.delete(key),
   release: (key) => leases.delete(key),
   async enter(key) {
     if (!queues.has(key)) queues.set(key, { waiters: [], handovers: 0 });
@@ -53,7 +76,11 @@ const routes = {
 };
 
 createServer(async (request, response) => {
-  const [, route, key] = request.url.split('/');
+  const [, route, key, owner] = request.url.split('/');
   response.setHeader('content-type', 'application/json');
-  response.end(JSON.stringify((await routes[route]?.(key)) ?? null));
+  try {
+    response.end(JSON.stringify((await routes[route]?.(key, owner)) ?? null));
+  } catch {
+    response.writeHead(502).end();
+  }
 }).listen(80);

@@ -1,11 +1,7 @@
 import { expect, test } from 'vitest';
-import { batch, type Contract, type ContractCall, defineService, lock, shadow } from '../../api/index.ts';
+import { batch, lock, shadow } from '../../api/index.ts';
 import { problemsIn } from './simulated.ts';
-
-const route =
-  <Result>(name: string) =>
-  ({ key, post }: ContractCall<unknown>) =>
-    post<Result>(`/${name}/${key}`);
+import { route, serviceOf } from './stateless.fixture.ts';
 
 const locks = lock({
   lease: '1s',
@@ -33,14 +29,6 @@ const mirror = shadow({
   client: { call: route('call') },
   hooks: { divergences: route('differences') },
 });
-
-const serviceOf = (contract: Contract, BUG: string) =>
-  defineService({
-    name: 'stateless',
-    programs: { app: { entry: new URL('./stateless.mjs', import.meta.url), ports: [80], environment: { BUG } } },
-    stubs: { v1: { as: 'backend' }, v2: { as: 'backend' } },
-    implements: contract,
-  });
 
 test.each([
   ['never-expires', 'unavailable', 'holder-vanishes', locks],

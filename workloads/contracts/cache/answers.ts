@@ -8,7 +8,7 @@ import { wasServed } from '../../../harness/core/measure/stub-traffic.ts';
 import type { History, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { endOf, isOk, successesOf } from '../parts/history.ts';
-import { lastWhile, never, spanOf } from '../parts/keyed/intervals.ts';
+import { largestSoFar, lastWhile, never, spanOf } from '../parts/keyed/intervals.ts';
 import { noiseOf } from '../parts/limits.ts';
 import type { Promises } from './options.ts';
 import { firstAtEachNode, hasValue, indicesOf, isLoad, isServerError, outcomeOf } from './reads.ts';

@@ -5,7 +5,7 @@ import type { History, Nanos, NodeId, Operation } from '../../../harness/core/mo
 import { groupBy } from '../../../harness/core/util/groups.ts';
 import type { Given } from '../parts/definition.ts';
 import { endOf, isOk } from '../parts/history.ts';
-import { lastWhile, never } from '../parts/keyed/intervals.ts';
+import { lastWhile, never, overlapCounter, spanOf } from '../parts/keyed/intervals.ts';
 import type { Promises } from './options.ts';
 import type { Load, Timeline } from './timeline.ts';
 import { slackAt, timelinesOf } from './timeline.ts';
@@ -61,9 +61,10 @@ function firstLoadsOf({ loads }: Timeline): Load[] {
   return groups.filter((group) => group.every(succeeded)).map(([first]) => first);
 }
 
-function writtenEntries(history: History, { writes, nextChange, loadingUntil }: Timeline): Entry[] {
+function writtenEntries(history: History, { writes, changes, nextChange, loadingUntil }: Timeline): Entry[] {
+  const changesDuring = overlapCounter(changes.map(spanOf));
   const isAlone = (write: Operation): boolean =>
-    nextChange(write.calledAt) === write.calledAt && loadingUntil(endOf(write)) < write.calledAt;
+    changesDuring(spanOf(write)) === 1 && loadingUntil(endOf(write)) < write.calledAt;
   return writes
     .filter((write) => isOk(write) && isAlone(write))
     .map((write) => ({

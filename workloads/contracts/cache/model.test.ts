@@ -3,6 +3,7 @@ import { type Draft, info, ok } from '../../../checkers/lib/history.fixture.ts';
 import type { NodeEvent } from '../../../harness/core/model/types.ts';
 import type { Random } from '../../../harness/core/util/random.ts';
 import { delayOf, givenOf, keyAt, type Parts, problemsOf, request, seeded } from '../parts/guarded/model.fixture.ts';
+import { type Design, play } from './designs.fixture.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
 
@@ -65,4 +66,72 @@ test.each([
   ['keeps', ['too-stale']],
 ])('under any delay, a write that %s the cached value gives %j', (onWrite, anomalies) =>
   seeded((random) => expect(found(cache(random, onWrite))).toEqual(anomalies)),
+);
+
+function problemsIn(design: Design, random: Random, calls?: number): string[] {
+  const staleFor = design.staleFor * 1e6;
+  const promises: Promises = {
+    ...usual,
+    capacity: 10,
+    ttl: 1e9 + staleFor,
+    keepsFor: 1e9,
+    refreshesAfter: 1e9,
+    keepsWrites: design.writesThrough,
+    refusesLateFills: true,
+    readsThrough: true,
+    forgetsFailures: true,
+    ...(staleFor > 0 && { staleWhileRevalidate: staleFor, staleIfError: staleFor }),
+  };
+  return problemsOf(model(givenOf(promises)), play(random, design, calls));
+}
+
+test.each<Design>([
+  { staleFor: 0 },
+  { staleFor: 0, agesFromMiss: true, writesThrough: true },
+  { staleFor: 1000 },
+  { staleFor: 1000, writesThrough: true },
+])('accepts %j under concurrent calls, and slow and failing loads', (design) =>
+  seeded((random) => expect(problemsIn(design, random)).toEqual([]), 10),
+);
+
+test.each<[Design, string]>([
+  [{ staleFor: 0, bug: 'expires-early' }, 'needless-load'],
+  [{ staleFor: 0, bug: 'keeps-age', writesThrough: true }, 'needless-load'],
+  [{ staleFor: 0, bug: 'keeps-error' }, 'cached-failure'],
+  [{ staleFor: 0, bug: 'returns-null' }, 'missing-value'],
+  [{ staleFor: 0, bug: 'ignores-removal' }, 'too-stale'],
+  [{ staleFor: 1000, bug: 'blocks' }, 'blocked-read'],
+  [{ staleFor: 1000, bug: 'drops-on-error' }, 'missing-value'],
+  [{ staleFor: 1000, bug: 'refreshes-late' }, 'too-stale'],
+])('reports %j as %s', (design, anomaly) =>
+  seeded((random) => expect(problemsIn(design, random, 1000)).toContain(anomaly), 2),
+);
+
+test.each([
+  ['LRU', 4, []],
+  ['LRU', 3, ['low-hit-rate']],
+  ['FIFO', 4, ['low-hit-rate']],
+  ['LRU', 5, ['over-capacity']],
+])('with a capacity of 4, %s with %i places gives %j', (policy, places, anomalies) =>
+  seeded((random) => {
+    const events: NodeEvent[] = [];
+    let cached: string[] = [];
+    let now = 0;
+    const operations = Array.from({ length: 150 }, () => {
+      const used = keyAt(random.int(1, 6));
+      now += 5 + delayOf(random, 2000);
+      const isHit = cached.includes(used);
+      if (!isHit) events.push(...request(used, now + 1, now + 2));
+      if (!isHit || policy === 'LRU') cached = [...cached.filter((other) => other !== used), used].slice(-places);
+      return { ...read(null, now, now + 3), key: used };
+    });
+    const promises = {
+      dependency: usual.dependency,
+      capacity: 4,
+      keepsFor: 1e12,
+      staysWithinCapacity: true,
+      evictsLeastRecent: true,
+    };
+    expect(problemsOf(model(givenOf(promises)), { operations, events })).toEqual(anomalies);
+  }, 5),
 );

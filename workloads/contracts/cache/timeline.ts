@@ -22,6 +22,8 @@ export interface Timeline {
   readonly key: string;
   readonly reads: readonly Operation[];
   readonly writes: readonly Operation[];
+  /** Writes and removals, apart from `clear`. */
+  readonly changes: readonly Operation[];
   readonly loads: readonly Load[];
   /** Loads and writes, as the store saw them. */
   readonly requests: readonly StubExchange[];
@@ -71,13 +73,15 @@ function readTimelines(history: History, store: Dependency): Timeline[] {
     const reads = operations.filter(({ action }) => action === 'read');
     const requests = requestsWith(key);
     const loads = withReads(history, requests.filter(isLoad), reads);
-    const nextOwn = nextAmong(operations.filter(({ action }) => action !== 'read'));
+    const changes = operations.filter(({ action }) => action !== 'read');
+    const nextOwn = nextAmong(changes);
     const busyUntil = (some: readonly Load[]): ((time: Nanos) => Nanos) =>
       latestEnd(some.map(({ startedAt, settledAt }) => ({ from: startedAt, to: settledAt })));
     return {
       key,
       reads,
       writes: operations.filter(({ action }) => action === 'write'),
+      changes,
       loads,
       requests,
       nextChange: (after) => Math.min(nextOwn(after), nextClear(after)),

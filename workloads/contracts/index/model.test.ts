@@ -48,6 +48,30 @@ it('fails its opening example', () => {
   expect(run.problems(modelOf(0))).toEqual(['stale-entry']);
 });
 
+it.each<[string, Json, string[], string[], string]>([
+  [
+    'writeMany',
+    [
+      { key: 'k', value: 2 },
+      { key: 'new', value: 1 },
+    ],
+    ['new'],
+    ['k', 'new'],
+    'stale-entry',
+  ],
+  ['deleteMany', ['k', 'absent'], [], ['k'], 'stale-entry'],
+  ['clear', null, [], ['k'], 'stale-entry'],
+  ['rollBack', [{ key: 'k', value: 2 }], ['k'], [], 'missing-entry'],
+])('checks a search after `%s`', (action, input, right, wrong, anomaly) => {
+  const run = createRecording(1);
+  run.alone('write', 1);
+  run.alone(action, input);
+  run.alone('find', 1, right);
+  expect(run.problems(modelOf(0))).toEqual([]);
+  run.alone('find', 1, wrong);
+  expect(run.problems(modelOf(0))).toEqual([anomaly]);
+});
+
 describe.each(designs)('an index %s', (design) => {
   it('passes', () => {
     for (const seed of seeds) expect(problemsOf(seed, design), `seed ${seed}`).toEqual([]);

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { type Draft, historyOf, info, ok } from '../../../checkers/lib/history.fixture.ts';
 import type { Json } from '../../../harness/core/model/types.ts';
 import { delayOf, givenOf, problemsOf, seeded } from '../parts/guarded/model.fixture.ts';
+import { type Design, flawedDesigns, play, soundDesigns } from './designs.fixture.ts';
 import { answer, readingGrants } from './grant.ts';
 import { holdsOf } from './holds.ts';
 import { model } from './model.ts';
@@ -94,3 +95,35 @@ test.each(['refuses', 'waits'])('accepts a lock that %s under any delay, but not
     expect(found([...operations, acquire('intruder', true, held.from / 1e6)])).toContain('double-grant');
   }),
 );
+
+const twoSided = { ...promised, freedWithin: 1e9, grantsWhenFree: true, handsOverWithin: 4e8 };
+
+test.each(soundDesigns)('accepts a lock that %s under any delay', (design) =>
+  seeded(
+    (random) => expect(problemsOf(model(givenOf(twoSided)), { operations: play(random, design) })).toEqual([]),
+    10,
+  ),
+);
+
+test.each(Object.entries(flawedDesigns))('reports a lock that %s as %s', (design, anomaly) =>
+  seeded((random) => {
+    expect(problemsOf(model(givenOf(twoSided)), { operations: play(random, design as Design) })).toContain(anomaly);
+  }, 3),
+);
+
+test.each<[string, Draft[], string[]]>([
+  ['is refused in time', [acquire('b', false, 10, 910)], []],
+  ['is refused early', [acquire('b', false, 10, 300)], ['early-refusal']],
+  ['is refused late', [acquire('b', false, 10, 1300)], ['late-answer']],
+  ['gets the lock at its next poll', [acquire('b', true, 10, 450), release('a', 50)], []],
+  ['misses the release', [acquire('b', false, 10, 910), release('a', 50)], ['stuck-lock']],
+  ['loses to another', [acquire('b', false, 10, 910), release('a', 50), acquire('c', true, 60)], []],
+  [
+    'keeps the lock after its refusal',
+    [acquire('b', false, 10, 910), release('a', 920), acquire('c', false, 930)],
+    ['false-refusal'],
+  ],
+])('checks a waiter who %s', (_, later, anomalies) => {
+  const waiting = model(givenOf({ ...twoSided, minWait: 9e8, maxWait: 9e8 }));
+  expect(problemsOf(waiting, { operations: [acquire('a', true, 0), ...later] })).toEqual(anomalies);
+});
