@@ -1,0 +1,20 @@
+import { defineService, index } from 'pitchpole';
+import { node, only } from '../../kit/containers.ts';
+
+export default only(
+  defineService({
+    name: 'service',
+    nodes: 1,
+    container: () => node(),
+    implements: index({
+      lag: 'none',
+      survives: 'nothing',
+      client: {
+        write: ({ key, input, put }) => put(`/items/${key}`, { price: input }),
+        delete: (call) => call.delete(`/items/${call.key}`),
+        read: ({ key, get }) => get(`/items/${key}`),
+        find: ({ input, get }) => get(`/items?price=${input}`),
+      },
+    }),
+  }),
+);

@@ -1,0 +1,20 @@
+import { defineService, lock } from 'pitchpole';
+import { node, only } from '../../kit/containers.ts';
+
+export default only(
+  defineService({
+    name: 'service',
+    nodes: 1,
+    container: () => node(),
+    implements: lock({
+      lease: '3s',
+      freedWithin: '4s',
+      grantsWhenFree: true,
+      survives: 'nothing',
+      client: {
+        acquire: ({ key, input, post }) => post(`/${key}/acquire/${input.owner}`),
+        release: ({ key, input, post }) => post(`/${key}/release/${input.owner}`),
+      },
+    }),
+  }),
+);
