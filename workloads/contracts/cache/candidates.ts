@@ -39,6 +39,10 @@ export function candidates({ promises, service }: Given<Promises>, history: Hist
   if (keepsFor === undefined) return found;
   if (timelines.some(({ writes }) => writes.length > 1))
     found.push({ promise: 'keepsWrites', value: true, rule: 'keepsFor' });
+  if (timelines.some(({ reads, loads }) => reads.length > 1 && loads[0]?.outcome === 404))
+    found.push({ promise: 'keepsNotFound', value: true, rule: 'keepsFor' });
+  // With a `ttl`, the user has promised that hits do not extend it.
+  if (ttl === undefined) found.push({ promise: 'extendsOnRead', value: true, rule: 'keepsFor' });
   const staleFor = ttl === undefined ? withoutTtl : ttl - keepsFor;
   found.push(
     { promise: 'staleWhileRevalidate', value: text(staleFor) },

@@ -91,6 +91,15 @@ implements: cache({
   },
 };
 
+const basedOnKeepsFor = [
+  'keepsWrites',
+  'keepsNotFound',
+  'extendsOnRead',
+  'staleWhileRevalidate',
+  'staleIfError',
+  'evictsLeastRecent',
+] as const;
+
 function validate({ promises: promised, service, has }: Given<Promises>): void {
   stubsOf(service, 'dependency', promised.dependency);
   const invalidates = promised.invalidatesWithin !== undefined;
@@ -101,7 +110,7 @@ function validate({ promises: promised, service, has }: Given<Promises>): void {
   if (promised.keepsWrites && !has('write')) throw lacking('keepsWrites', 'client.write');
   for (const name of ['resistsScans', 'staysWithinCapacity', 'evictsLeastRecent'] as const)
     if (promised[name] && promised.capacity === undefined) throw lacking(name, 'capacity');
-  for (const name of ['keepsWrites', 'staleWhileRevalidate', 'staleIfError', 'evictsLeastRecent'] as const)
+  for (const name of basedOnKeepsFor)
     if (promised[name] && promised.keepsFor === undefined) throw lacking(name, 'keepsFor');
   const { ttl = never, keepsFor = 0, staleWhileRevalidate = 0, refreshesAfter = never } = promised;
   if (keepsFor + staleWhileRevalidate > ttl)

@@ -9,6 +9,7 @@ export interface Design {
   readonly staleFor: number;
   readonly writesThrough?: boolean;
   readonly agesFromMiss?: boolean;
+  readonly slides?: boolean;
   readonly bug?:
     | 'expires-early'
     | 'blocks'
@@ -30,7 +31,7 @@ interface Fill {
 const on = { key: keyAt(0) };
 
 export function play(random: Random, design: Design, calls = 300): Parts {
-  const { staleFor, writesThrough, agesFromMiss, bug } = design;
+  const { staleFor, writesThrough, agesFromMiss, slides, bug } = design;
   const freshFor = bug === 'expires-early' ? 700 : 1000;
   const operations: Draft[] = [ok('write', 'value0', null, 0, 1, on)];
   const events: NodeEvent[] = [];
@@ -51,6 +52,8 @@ export function play(random: Random, design: Design, calls = 300): Parts {
     loading = undefined;
   }
   function read(now: number): Fill {
+    if (slides && bug !== 'keeps-age' && cached !== undefined && now < cached.bornAt + freshFor)
+      cached = { ...cached, bornAt: now };
     if (cached !== undefined && now < cached.bornAt + freshFor + (bug === 'refreshes-late' ? staleFor : 0))
       return cached;
     const mayWait = bug === 'blocks' && loading !== undefined;

@@ -8,7 +8,7 @@ import { endOf, isOk } from '../parts/history.ts';
 import { lastWhile, never, overlapCounter, spanOf } from '../parts/keyed/intervals.ts';
 import type { Promises } from './options.ts';
 import type { Load, Timeline } from './timeline.ts';
-import { slackAt, timelinesOf } from './timeline.ts';
+import { hasFailed, slackAt, timelinesOf } from './timeline.ts';
 
 export interface Entry {
   readonly node: NodeId;
@@ -27,12 +27,12 @@ export type EntryAt = (node: NodeId, time: Nanos) => Entry | undefined;
 
 export function entriesOf(history: History, { promises, has }: Given<Promises>): (readonly [Timeline, EntryAt])[] {
   const fullAt = mayBeFullAt(history, promises);
-  const { invalidatesWithin = 0, keepsWrites } = promises;
+  const { invalidatesWithin = 0, keepsFor = 0, keepsWrites, keepsNotFound, extendsOnRead } = promises;
   return timelinesOf(history, promises).map((timeline) => {
     // "Not found" is often not cached.
     const storedAt = has('write') ? (timeline.writes.find(isOk)?.returnedAt ?? never) : -never;
     const loaded = firstLoadsOf(timeline)
-      .filter(({ startedAt }) => startedAt >= storedAt)
+      .filter((load) => keepsNotFound || (wasServed(load) && load.startedAt >= storedAt))
       .map(({ from, read, missedAt, settledAt }) => ({
         node: from,
         source: read,
@@ -40,12 +40,38 @@ export function entriesOf(history: History, { promises, has }: Given<Promises>):
         filledAt: settledAt,
         safeUntil: timeline.nextChange(missedAt - invalidatesWithin),
       }));
-    const entries = [...loaded, ...(keepsWrites ? writtenEntries(history, timeline) : [])]
-      .map((entry) => ({ ...entry, safeUntil: Math.min(entry.safeUntil, fullAt) }))
-      .sort((a, b) => a.filledAt - b.filledAt);
-    const byNode = groupBy(entries, ({ node }) => node);
-    return [timeline, (node, time) => lastWhile(byNode.get(node) ?? [], ({ filledAt }) => filledAt <= time)];
+    const entries = [...loaded, ...(keepsWrites ? writtenEntries(history, timeline) : [])].map((entry) => ({
+      ...entry,
+      safeUntil: Math.min(entry.safeUntil, fullAt),
+    }));
+    return [timeline, finderOf(extendsOnRead ? withExtensions(history, timeline, entries, keepsFor) : entries)];
   });
+}
+
+function finderOf(entries: readonly Entry[]): EntryAt {
+  const byNode = groupBy(
+    entries.toSorted((a, b) => a.filledAt - b.filledAt),
+    ({ node }) => node,
+  );
+  return (node, time) => lastWhile(byNode.get(node) ?? [], ({ filledAt }) => filledAt <= time);
+}
+
+export const isFresh = (entry: Entry | undefined, time: Nanos, keepsFor: Nanos): entry is Entry =>
+  entry !== undefined && time < Math.min(entry.safeUntil, entry.bornAt + keepsFor);
+
+/** Adds an entry for each read that had to be a hit. */
+function withExtensions(history: History, { reads }: Timeline, entries: readonly Entry[], keepsFor: Nanos): Entry[] {
+  const entryAt = finderOf(entries);
+  const extended = new Map<NodeId, Entry>();
+  const extensions = reads.filter(isOk).flatMap((read) => {
+    const { node, calledAt } = read;
+    const hit = [entryAt(node, calledAt), extended.get(node)].find((entry) => isFresh(entry, endOf(read), keepsFor));
+    if (hit === undefined) return [];
+    const entry = { ...hit, bornAt: calledAt - slackAt(history, calledAt), filledAt: endOf(read) };
+    extended.set(node, entry);
+    return entry;
+  });
+  return [...entries, ...extensions];
 }
 
 /** Of loads that overlap, only the first certainly starts a lifetime, and only if they all succeed: they may be parts of one value. */
@@ -57,7 +83,7 @@ function firstLoadsOf({ loads }: Timeline): Load[] {
     else groups.push([load]);
     busyUntil = Math.max(busyUntil, load.settledAt);
   }
-  const succeeded = (load: Load): boolean => wasServed(load) && (load.read === undefined || isOk(load.read));
+  const succeeded = (load: Load): boolean => !hasFailed(load) && (load.read === undefined || isOk(load.read));
   return groups.filter((group) => group.every(succeeded)).map(([first]) => first);
 }
 

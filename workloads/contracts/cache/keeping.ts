@@ -10,7 +10,7 @@ import { endOf, isOk } from '../parts/history.ts';
 import { lastWhile, spanOf, timeOf } from '../parts/keyed/intervals.ts';
 import { noiseOf, transitMargin } from '../parts/limits.ts';
 import type { Entry } from './entries.ts';
-import { entriesOf } from './entries.ts';
+import { entriesOf, isFresh } from './entries.ts';
 import type { Promises } from './options.ts';
 import { hasValue, indicesOf, isServerError, outcomeOf } from './reads.ts';
 import type { Timeline } from './timeline.ts';
@@ -23,17 +23,17 @@ export const keepsValues = (given: Given<Promises>): Checker =>
     cases(history) {
       const { keepsFor } = given.promises;
       if (keepsFor === undefined) return [];
-      const isFresh = (entry: Entry | undefined, time: Nanos): entry is Entry =>
-        entry !== undefined && time < Math.min(entry.safeUntil, entry.bornAt + keepsFor);
       return entriesOf(history, given).flatMap(([{ key, reads, loads }, entryAt]) => {
         // A hit on a young value says little about the promise.
         const lateReads = reads.filter(({ node, calledAt }) => {
           const entry = entryAt(node, calledAt);
-          return isFresh(entry, calledAt) && calledAt > entry.bornAt + keepsFor / 2;
+          return (
+            isFresh(entry, calledAt, keepsFor) && calledAt > (entry.source?.calledAt ?? entry.bornAt) + keepsFor / 2
+          );
         });
         const needless = loads.flatMap(({ from, missedAt, startedAt, read }): Case[] => {
           const entry = entryAt(from, missedAt);
-          if (!isFresh(entry, startedAt)) return [];
+          if (!isFresh(entry, startedAt, keepsFor)) return [];
           const breach = `Needless load: ${from} loaded ${key} although its value was at most ${formatDuration(startedAt - entry.bornAt)} old (\`keepsFor\`: promised at least ${formatDuration(keepsFor)}).`;
           return [{ at: startedAt, operations: indicesOf(entry.source, read), breach }];
         });
@@ -70,7 +70,8 @@ export const servesAfterFailure = (given: Given<Promises>): Checker =>
     cases: (history) =>
       readsOfEntries(history, given, given.promises.staleIfError).flatMap(({ read, entry, timeline, until }) => {
         if (endOf(read) > until || timeline.failingUntil(endOf(read)) <= entry.filledAt) return [];
-        const isLost = isServerError(read) || (isOk(read) && timeline.writes.length > 0 && !hasValue(read));
+        const hadValue = entry.source !== undefined && (entry.source.action === 'write' || hasValue(entry.source));
+        const isLost = isServerError(read) || (isOk(read) && hadValue && !hasValue(read));
         const breach = `Missing value: a read of ${read.key} ${outcomeOf(read)} after a failed refresh, although ${read.node} had a value that it may serve.`;
         return { at: endOf(read), operations: indicesOf(entry.source, read), breach: isLost ? breach : undefined };
       }),

@@ -50,7 +50,7 @@ function requireCases({ soFar, giveUp }: Reader, rule: Checker, otherwise: strin
 export const valueKept = scenario({
   name: 'value-kept',
   about:
-    'Keys are read for three lifetimes: one steadily, one after a pause, and one that is written in the middle of a lifetime.',
+    'Keys are read for three lifetimes: one steadily, one after a pause, one that is written in the middle of a lifetime, and one without a value.',
   needs: [needsShort('keepsFor')],
   shows: ['keepsFor', 'refreshesAfter'],
   async steps(reader, given) {
@@ -64,13 +64,13 @@ export const valueKept = scenario({
       await readFor(reader, key, 2.5 * keepsFor);
     }
     const interruptions = [() => sleep(0), () => sleep(keepsFor), ...(given.has('write') ? [write] : [])];
-    await Promise.all(interruptions.map(play));
+    await Promise.all([...interruptions.map(play), readFor(reader, reader.newKey(), 3 * keepsFor)]);
     requireCases(
       reader,
       keepsValues(given),
       'no value was certain to be kept: raise `keepsFor` or `capacity` for the test',
     );
-    return `${interruptions.length} keys were read for three times \`keepsFor\``;
+    return `${interruptions.length + 1} keys were read for three times \`keepsFor\``;
   },
 });
 

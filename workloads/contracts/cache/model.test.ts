@@ -75,7 +75,8 @@ function problemsIn(design: Design, random: Random, calls?: number): string[] {
     capacity: 10,
     ttl: 1e9 + staleFor,
     keepsFor: 1e9,
-    refreshesAfter: 1e9,
+    refreshesAfter: design.slides ? undefined : 1e9,
+    extendsOnRead: design.slides,
     keepsWrites: design.writesThrough,
     refusesLateFills: true,
     readsThrough: true,
@@ -88,6 +89,7 @@ function problemsIn(design: Design, random: Random, calls?: number): string[] {
 test.each<Design>([
   { staleFor: 0 },
   { staleFor: 0, agesFromMiss: true, writesThrough: true },
+  { staleFor: 0, slides: true },
   { staleFor: 1000 },
   { staleFor: 1000, writesThrough: true },
 ])('accepts %j under concurrent calls, and slow and failing loads', (design) =>
@@ -97,6 +99,7 @@ test.each<Design>([
 test.each<[Design, string]>([
   [{ staleFor: 0, bug: 'expires-early' }, 'needless-load'],
   [{ staleFor: 0, bug: 'keeps-age', writesThrough: true }, 'needless-load'],
+  [{ staleFor: 0, bug: 'keeps-age', slides: true }, 'needless-load'],
   [{ staleFor: 0, bug: 'keeps-error' }, 'cached-failure'],
   [{ staleFor: 0, bug: 'returns-null' }, 'missing-value'],
   [{ staleFor: 0, bug: 'ignores-removal' }, 'too-stale'],
@@ -135,3 +138,10 @@ test.each([
     expect(problemsOf(model(givenOf(promises)), { operations, events })).toEqual(anomalies);
   }, 5),
 );
+
+test('lets "not found" be loaded again, unless `keepsNotFound` is promised', () => {
+  const events = [0, 500].flatMap((at) => request(key, at, at + 1, { outcome: 404 }));
+  const problemsWith = (keepsNotFound: boolean): string[] =>
+    problemsOf(model(givenOf({ ...usual, keepsFor: 1e9, keepsNotFound })), { events });
+  expect([false, true].map(problemsWith)).toEqual([[], ['needless-load']]);
+});

@@ -16,6 +16,10 @@ export interface CacheOptions {
   readonly keepsFor?: DurationText;
   /** A write puts its value into the cache, and starts `keepsFor` again. */
   readonly keepsWrites?: boolean;
+  /** `keepsFor` also holds for the answer that a key has no value. */
+  readonly keepsNotFound?: boolean;
+  /** Each hit starts `ttl` and `keepsFor` again (sliding expiration). */
+  readonly extendsOnRead?: boolean;
   /** A read of a value that is older than this starts a load, at least in the background. */
   readonly refreshesAfter?: DurationText;
   /** For this long after `keepsFor`, no read waits for a refresh: not even the one that starts it. */
@@ -61,6 +65,8 @@ export const promises = z.object({
   ttl: duration.optional(),
   keepsFor: duration.optional(),
   keepsWrites: flag.optional(),
+  keepsNotFound: flag.optional(),
+  extendsOnRead: flag.optional(),
   refreshesAfter: duration.optional(),
   staleWhileRevalidate: duration.optional(),
   staleIfError: duration.optional(),

@@ -51,7 +51,7 @@ export const concurrentMisses = scenario({
     if (lifetime === 0) return proof;
     const key = await storedKey();
     await readAll(key);
-    await sleep(lifetime);
+    await sleep(promises.extendsOnRead ? lifetime + transitMargin : lifetime);
     await crowd(key);
     return `${proof}, and as many for an expired one`;
   },
@@ -85,6 +85,7 @@ export const valueAges = scenario({
     const areReloaded = (): boolean => keys.every((key) => loads(key, since).length > 0);
     while (now() < since + (areReloaded() ? 1.5 * lifetime : 2 * lifetime + seconds(3)))
       await sleep(reader.vary(1, 0.5, 0.8) * pause).then(round);
+    if (promises.extendsOnRead) await sleep(lifetime + seconds(1)).then(round);
     return areReloaded()
       ? `${keys.length} keys were read for longer than the TTL, and each was loaded again`
       : giveUp('a key was never loaded again');

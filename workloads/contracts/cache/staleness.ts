@@ -9,7 +9,7 @@ import type { History, Nanos, Operation } from '../../../harness/core/model/type
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { groupBy } from '../../../harness/core/util/groups.ts';
 import { countBefore } from '../parts/dependency.ts';
-import { endOf, isOk, successesOf } from '../parts/history.ts';
+import { endOf, errorOf, isOk, successesOf } from '../parts/history.ts';
 import { firstAfter, lastWhile, latestEnd, never, timeOf } from '../parts/keyed/intervals.ts';
 import type { Measurement } from '../parts/limits.ts';
 import { limit, transitMargin } from '../parts/limits.ts';
@@ -27,10 +27,11 @@ export const expires = (promises: Promises): Checker =>
     unit: 'time',
     anomaly: 'too-stale',
     measure: (history) =>
-      timelinesOf(history, promises).flatMap((timeline) => [
-        ...ages(timeline, servedBy(timeline)),
-        ...readsAfterWrites(history, timeline),
-      ]),
+      timelinesOf(history, promises).flatMap((timeline) =>
+        promises.extendsOnRead
+          ? idleTimes(timeline)
+          : [...ages(timeline, servedBy(timeline)), ...readsAfterWrites(history, timeline)],
+      ),
   });
 
 export const refreshes = (promises: Promises): Checker =>
@@ -87,7 +88,8 @@ function ages({ key, reads, writes, requests }: Timeline, askedBy: (read: Operat
     const last = lastWhile(requests, isEarlier);
     // No value for a written key is a fallback, which has no age.
     const isServed = isOk(read) && (hasValue(read) || writes.length === 0);
-    if (last === undefined || (!isServed && last.outcome !== 503)) return [];
+    const isLimited = errorOf(read.completion).startsWith('HTTP 429');
+    if (last === undefined || isLimited || (!isServed && last.outcome !== 503)) return [];
     const from = Math.max(
       lastAnswer(isEarlier),
       lastWrite((write) => !precedes(read, write)),
@@ -97,6 +99,23 @@ function ages({ key, reads, writes, requests }: Timeline, askedBy: (read: Operat
     const seen = `a read of ${key} ${isOk(read) ? 'was answered' : 'still failed'} ${formatDuration(to - from)} after the store was last asked for it`;
     const loader = lastWhile(reads, ({ calledAt }) => calledAt <= last.startedAt);
     return { from, to, value: to - from, seen, operations: indicesOf(loader, read) };
+  });
+}
+
+/** The same for a cache in which each hit starts the TTL again. */
+function idleTimes(timeline: Timeline): Measurement[] {
+  const { key, reads } = timeline;
+  const lastRead = runningMax(reads, endOf);
+  return ages(timeline, servedBy(timeline)).map((age) => {
+    const from = Math.min(
+      age.to,
+      Math.max(
+        age.from,
+        lastRead(({ calledAt }) => calledAt < age.to),
+      ),
+    );
+    const seen = `a read of ${key} was answered without a load ${formatDuration(age.to - from)} after its last use`;
+    return { ...age, from, value: age.to - from, seen };
   });
 }
 
