@@ -24,7 +24,7 @@ const loads = new Map();
 const routes = {
   async read(key) {
     if (!(loads.get(key)?.expiry > performance.now()))
-      loads.set(key, { answer: post('v1', key), expiry: performance.now() + 2000 });
+      loads.set(key, { answer: post('v1', key), expiry: performance.now() + (BUG === 'expires-early' ? 1500 : 2000) });
     const load = loads.get(key);
     if ((await load.answer).status === 200) return true;
     if (BUG !== 'keeps-errors') load.expiry = 0;
@@ -42,7 +42,8 @@ const routes = {
     return true;
   },
   renew(key, owner) {
-    if (owners.get(key) !== owner || !leases.has(key)) return false;
+    if (BUG === 'refuses-renewal') return false;
+    if ((owners.get(key) !== owner && BUG !== 'anyone-renews') || !leases.has(key)) return false;
     if (BUG !== 'forgets-renewal') leases.set(key, performance.now() + 2000);
     return true;
   },

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { batch, lock, shadow } from '../../api/index.ts';
 import { problemsIn } from './simulated.ts';
-import { route, serviceOf } from './stateless.fixture.ts';
+import { items, leases, route, serviceOf } from './stateless.fixture.ts';
 
 const locks = lock({
   lease: '1s',
@@ -33,6 +33,10 @@ const mirror = shadow({
 test.each([
   ['never-expires', 'unavailable', 'holder-vanishes', locks],
   ['loses-wake-up', 'unavailable', 'contention', mutex],
+  ['refuses-renewal', 'lost-lock', 'lease-renewed', leases],
+  ['anyone-renews', 'double-grant', 'late-renewal', leases],
+  ['keeps-errors', 'cached-failure', 'value-ages', items],
+  ['expires-early', 'needless-load', 'value-kept', items],
   ['stops-flushing', 'no-recovery', 'sink-fails', batcher],
   ['stops-copying', 'no-recovery', 'shadow-fails', mirror],
   ['waits-when-full', 'late-answer', 'shadow-hangs', mirror],

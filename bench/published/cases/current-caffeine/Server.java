@@ -11,7 +11,7 @@ import java.util.concurrent.Executors;
 class Server {
   static final byte[] NOTHING = "null".getBytes();
   static final LoadingCache<String, byte[]> cache = Caffeine.newBuilder()
-      .maximumSize(100)
+      .maximumSize(40)
       .refreshAfterWrite(Duration.ofSeconds(1))
       .expireAfterWrite(Duration.ofSeconds(2))
       .executor(Executors.newCachedThreadPool())

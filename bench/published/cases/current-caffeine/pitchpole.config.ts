@@ -20,7 +20,7 @@ export default only(
       refusesLateFills: true,
       readsThrough: true,
       forgetsFailures: true,
-      capacity: 100,
+      capacity: 40,
       staysWithinCapacity: true,
       client: {
         read: ({ key, get }) => get(`/read/${key}`),

@@ -18,7 +18,7 @@ export default only(
       refusesLateFills: true,
       readsThrough: true,
       forgetsFailures: true,
-      capacity: 100,
+      capacity: 40,
       staysWithinCapacity: true,
       client: {
         read: ({ key, get }) => get(`/read/${key}`),

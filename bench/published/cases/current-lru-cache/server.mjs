@@ -7,7 +7,7 @@ async function ask(key, request) {
   return { item: response.ok ? await response.json() : null };
 }
 
-const cache = new LRUCache({ max: 100, ttl: 2000, fetchMethod: (key) => ask(key) });
+const cache = new LRUCache({ max: 40, ttl: 2000, fetchMethod: (key) => ask(key) });
 
 serve(async ({ path: [action, key], body }) => {
   if (action === 'read') return [200, (await cache.fetch(key))?.item ?? null];
