@@ -6,7 +6,7 @@ import type { Given } from '../parts/definition.ts';
 import { requestsTo } from '../parts/dependency.ts';
 import { delayed, describeAnswer, served } from '../parts/guarded/answers.ts';
 import { callsOf } from '../parts/guarded/calls.ts';
-import { type Caller, failures, setupOf, startCalling } from '../parts/guarded/scenario.ts';
+import { type Caller, failures, manyCalls, startCalling } from '../parts/guarded/scenario.ts';
 import type { Player, Sequences } from '../parts/sequences/definition.ts';
 import { someOf } from '../parts/sequences/draw.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
@@ -19,6 +19,7 @@ export const generated = sequencesPattern({
   mechanism: 'bulkhead',
   about:
     'Calls come in bursts and steady streams, and hold their permits for different times. Some fail, and some end in the moment when a wait runs out.',
+  needs: [manyCalls],
   model,
   sequences,
 });
@@ -34,11 +35,11 @@ const longestWait = seconds(1);
 const longestBacklog = seconds(2);
 
 function sequences(given: Given<Promises>): Sequences<Move> {
-  const { promises, service, has } = given;
+  const { promises, has } = given;
   const { dependency, concurrency, queue = 0, maxWait = longestWait / 2 } = promises;
   const time = Math.min(maxWait, longestWait);
   return {
-    ...setupOf(service),
+    nemeses: ['dependency'],
     times: [time, longestWait / 2],
     count: concurrency + queue + 1,
     shows: ['concurrency', 'queue', 'maxWait', 'admitsWithin'],

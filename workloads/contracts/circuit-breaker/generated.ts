@@ -9,7 +9,7 @@ import {
   type Caller,
   failures,
   forEachAttempt,
-  setupOf,
+  manyCalls,
   startCalling,
   successesToClose,
 } from '../parts/guarded/scenario.ts';
@@ -26,6 +26,7 @@ export const generated = sequencesPattern({
   mechanism: 'circuit-breaker',
   about:
     'Calls succeed, fail, get HTTP 400 or answer slowly while the circuit is closed, open and half open, one by one and together.',
+  needs: [manyCalls],
   model,
   sequences,
 });
@@ -39,9 +40,9 @@ interface Move {
 }
 
 function sequences(given: Given<Promises>): Sequences<Move> {
-  const { promises, service } = given;
+  const { promises } = given;
   return {
-    ...setupOf(service),
+    nemeses: ['dependency'],
     times: [promises.resetTimeout],
     count: fewestFailures(promises) + 1,
     periods: 3,

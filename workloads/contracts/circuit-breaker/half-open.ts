@@ -3,14 +3,22 @@ import type { JsonObject } from '../../../harness/core/model/types.ts';
 import { needsOperation } from '../parts/definition.ts';
 import { delayed, served } from '../parts/guarded/answers.ts';
 import { wasRejected } from '../parts/guarded/calls.ts';
-import { type Caller, failures, forEachAttempt, scenario, untilHalfOpen } from '../parts/guarded/scenario.ts';
+import {
+  type Caller,
+  failures,
+  forEachAttempt,
+  manyCalls,
+  scenario,
+  untilHalfOpen,
+} from '../parts/guarded/scenario.ts';
 import type { Promises } from './options.ts';
-import { kindsOf, open, shows } from './scenarios.ts';
+import { failsQuickly, kindsOf, open, shows } from './scenarios.ts';
 
 const unusualTrials = scenario<Promises>({
   name: 'unusual-trials',
   about:
     'The trials get HTTP 400, a slow answer, a closed connection, a timeout, or a success and then a failure. Each time, the circuit must recover.',
+  needs: [manyCalls],
   duration: ({ promises }) => seconds(4) + 8 * untilHalfOpen(promises),
   shows,
   async steps(caller, { promises, service }) {
@@ -36,7 +44,7 @@ const lateResults = scenario<Promises>({
   name: 'late-results',
   about:
     'A call from before the circuit opened fails while it is open. Others end while it is half open, and many calls follow.',
-  needs: [{ text: "more than 'timeout' in `opensOn`", isMet: ({ promises }) => kindsOf(promises)[0] !== 'timeout' }],
+  needs: [manyCalls, failsQuickly],
   duration: ({ promises }) => seconds(3) + 6 * untilHalfOpen(promises),
   shows,
   async steps(caller, { promises }) {

@@ -131,7 +131,7 @@ const herdsOf = (history: History, promises: Promises): (Measurement & { readonl
     const open = calls.filter((call) => call.returnedAt >= lastArrival && (call.requests[0]?.startedAt ?? to) < to);
     const value = Math.min(held.length, open.length);
     const seen = `the half-open circuit admitted ${value} of ${calls.length} calls at once`;
-    const isLimited = calls.some(({ returnedAt }) => from < returnedAt && returnedAt < to);
+    const isLimited = calls.filter((call) => call.returnedAt > from && call.calledAt < to - slack).length > value;
     return { from, to: lastArrival, value, seen, isLimited, operations: citedUpTo(rounds, position) };
   });
 

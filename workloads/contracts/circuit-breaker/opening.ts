@@ -16,7 +16,7 @@ export const staysClosed = (promises: Promises): Checker =>
   breaches({
     name: 'stays-closed',
     anomaly: 'false-positive',
-    what: 'times that the circuit opened',
+    what: 'openings of the circuit',
     cases(history) {
       const usual = usualTime(callsSinceReady(history, promises));
       let results: Result[] = [];

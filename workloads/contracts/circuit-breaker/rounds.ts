@@ -73,7 +73,7 @@ function findRounds(history: History, promises: Promises): readonly Round[] {
   let previous: Round | undefined;
   return overlapping(all).map((calls) => {
     const from = calls[0]?.calledAt ?? 0;
-    const seen = { calls, requests: requestsOf(calls), from, to: maxOf(calls.map(({ returnedAt }) => returnedAt)) };
+    const seen = { calls, requests: requestsOf(calls), from, to: maxOf(calls.map(lastEffectOf)) };
     const outcome = outcomeOf(calls, usual, promises);
     state.mayBeTrial ||= hasFailures && previous !== undefined && mayHaveWaited(history, previous, seen, promises);
     hasFailures ||= outcome !== 'served';
@@ -97,7 +97,7 @@ type Seen = Pick<Round, 'calls' | 'requests' | 'from' | 'to'>;
 
 /** Whether the circuit may have opened in one round, and been half open for a call of the next. */
 export function mayHaveWaited(history: History, earlier: Seen, later: Seen, { resetTimeout }: Promises): boolean {
-  const lastEnd = Math.min(earlier.to, earlier.requests.at(-1)?.endedAt ?? earlier.to);
+  const lastEnd = Math.min(earlier.calls[0]?.returnedAt ?? earlier.to, earlier.requests.at(-1)?.endedAt ?? earlier.to);
   const openedAt = earlier.calls.length > 1 ? earlier.from : lastEnd;
   const admittedAt = later.requests.at(later.calls.length > 1 ? -1 : 0)?.startedAt ?? later.to;
   return admittedAt - openedAt + slackOf(history, openedAt, later.to) >= earliestTrial * resetTimeout;
@@ -106,15 +106,24 @@ export function mayHaveWaited(history: History, earlier: Seen, later: Seen, { re
 /** As a share of `resetTimeout`. */
 export const earliestTrial = 0.9;
 
+/** If a timeout outside the breaker ends a call, the breaker may still count its slow answer. */
+const lastEffectOf = ({ returnedAt, requests }: GuardedCall): Nanos =>
+  maxOf([
+    returnedAt,
+    ...requests
+      .filter(({ failure }) => failure !== undefined && !failure.startsWith('hang'))
+      .map(({ endedAt = 0 }) => endedAt),
+  ]);
+
 function overlapping(calls: readonly GuardedCall[]): GuardedCall[][] {
   const groups: GuardedCall[][] = [];
   let busyUntil = 0;
   for (const call of calls) {
     if (call.calledAt >= busyUntil) groups.push([]);
     groups.at(-1)?.push(call);
-    busyUntil = Math.max(busyUntil, call.returnedAt);
+    busyUntil = Math.max(busyUntil, lastEffectOf(call));
   }
-  return groups;
+  return groups.map((group) => (group.length === 1 ? group : group.map((call) => ({ ...call, isAlone: false }))));
 }
 
 function outcomeOf(calls: readonly GuardedCall[], usual: Nanos, promises: Promises): Round['outcome'] {

@@ -23,6 +23,11 @@ const toleratesOneFailure: Need<Promises> = {
   isMet: ({ promises }) => fewestFailures(promises) > 1,
 };
 
+export const failsQuickly: Need<Promises> = {
+  text: "more than 'timeout' in `opensOn`",
+  isMet: ({ promises }) => kindsOf(promises)[0] !== 'timeout',
+};
+
 const briefFailures = scenario<Promises>({
   name: 'brief-failures',
   about: 'The dependency fails several times, each time just below the threshold.',
@@ -112,10 +117,7 @@ const failsAfterClosing = scenario<Promises>({
 const lateSuccess = scenario<Promises>({
   name: 'late-success',
   about: 'One call waits at the dependency while others open the circuit. Then it succeeds.',
-  needs: [
-    needsPromise('ignoresLateSuccess'),
-    { text: "more than 'timeout' in `opensOn`", isMet: ({ promises }) => kindsOf(promises)[0] !== 'timeout' },
-  ],
+  needs: [needsPromise('ignoresLateSuccess'), failsQuickly],
   duration: ({ promises }) => seconds(2) + untilHalfOpen(promises),
   async steps(caller, { promises }) {
     const { call, during, until, pause, soFar, now, giveUp } = caller;

@@ -5,7 +5,7 @@ import type { Random } from '../../../harness/core/util/random.ts';
 import type { Given } from '../parts/definition.ts';
 import { delayed, describeAnswer, served } from '../parts/guarded/answers.ts';
 import { callsOf } from '../parts/guarded/calls.ts';
-import { type Caller, failures, setupOf, startCalling } from '../parts/guarded/scenario.ts';
+import { type Caller, failures, manyCalls, startCalling } from '../parts/guarded/scenario.ts';
 import type { Player, Sequences } from '../parts/sequences/definition.ts';
 import { someOf } from '../parts/sequences/draw.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
@@ -19,6 +19,7 @@ export const generated = sequencesPattern({
   mechanism: 'retry',
   about:
     'Calls come in bursts and steady streams. Each attempt gets another answer: an error, a wait, a slow one, none, or a success.',
+  needs: [manyCalls],
   model,
   sequences,
 });
@@ -31,9 +32,9 @@ const slowness = milliseconds(170);
 const mostOpenCalls = 12;
 
 function sequences(given: Given<Promises>): Sequences<Move> {
-  const { promises, service } = given;
+  const { promises } = given;
   return {
-    ...setupOf(service),
+    nemeses: ['dependency'],
     times: [promises.backoff, milliseconds(500)],
     count: 4,
     shows: ['attempts'],

@@ -5,7 +5,7 @@ import { needsOperation, needsPromise } from '../parts/definition.ts';
 import { nameOf, requestsTo } from '../parts/dependency.ts';
 import { delayed } from '../parts/guarded/answers.ts';
 import type { GuardedCall } from '../parts/guarded/calls.ts';
-import { breakerOf, type Caller, failures, scenario } from '../parts/guarded/scenario.ts';
+import { breakerOf, type Caller, failures, manyCalls, scenario } from '../parts/guarded/scenario.ts';
 import { askedWait, honoredWait, retriesOf } from './attempts.ts';
 import { independentCalls, successesToEarn } from './decisions.ts';
 import type { Kind, Promises } from './options.ts';
@@ -67,6 +67,7 @@ const longOutage = scenario<Promises>({
 const retryAfter = scenario<Promises>({
   name: 'retry-after',
   about: 'HTTP 429 and 503 ask for a wait, in seconds and with a date, on the first attempt and on a later one.',
+  needs: [manyCalls],
   duration: ({ promises }) => seconds(15) + 2 * backoffSample * (promises.backoff ?? 0),
   async steps(caller, { promises }) {
     const plain = quickFailure(promises);

@@ -5,7 +5,7 @@ import { milliseconds, seconds } from '../../../../harness/core/model/define.ts'
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
 import type { Invocation, JsonObject, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import type { ContractService } from '../../../../harness/service/contracts/contract.ts';
-import type { Call, Given, Plan, ScenarioDefinition } from '../definition.ts';
+import type { Call, Given, Need, ScenarioDefinition } from '../definition.ts';
 import { type Dependency, degrade, nameOf, promisesOf, requestsTo, tryThrough } from '../dependency.ts';
 import { createNames, keysOf } from '../keys.ts';
 import { tryOut } from '../try-out.ts';
@@ -43,6 +43,11 @@ export const successesToClose = ({ trials = 0 }: Breaker): number => Math.max(20
 /** Whether one of these contracts guards the service too. */
 export const hasAny = (service: ContractService, ...mechanisms: readonly string[]): boolean =>
   mechanisms.some((mechanism) => promisesOf(service, mechanism) !== undefined);
+
+export const manyCalls: Need<unknown> = {
+  text: 'a service without `rateLimit`, because it sends many calls',
+  isMet: ({ service }) => !hasAny(service, 'rate-limit'),
+};
 
 /** The answer for each attempt of a call, if the service has retries. */
 export const forEachAttempt = (service: ContractService, answer: JsonObject): JsonObject[] =>
@@ -87,15 +92,11 @@ export const scenario = <Promises extends { readonly dependency: Dependency }>({
   ...texts,
   plan: (given) => ({
     duration: duration(given),
-    ...setupOf(given.service),
+    nemeses: ['dependency'],
     shows,
+    ...(hasAny(given.service, 'rate-limit') && { adapt: namingRateLimits }),
     steps: async (controls) => steps(await startCalling(controls, given), given),
   }),
-});
-
-export const setupOf = (service: ContractService): Pick<Plan, 'nemeses' | 'adapt'> => ({
-  nemeses: ['dependency'],
-  ...(hasAny(service, 'rate-limit') && { adapt: namingRateLimits }),
 });
 
 /** Sees a call go through without faults. */
