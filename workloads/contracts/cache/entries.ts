@@ -106,7 +106,7 @@ function writtenEntries(history: History, { writes, changes, nextChange, loading
 const defaultCapacity = 400;
 
 /** A cache with shards or generations evicts before it is full, so half of its capacity is safe. */
-function mayBeFullAt({ operations }: History, { capacity = defaultCapacity }: Promises): Nanos {
+export function mayBeFullAt({ operations }: History, { capacity = defaultCapacity }: Promises): Nanos {
   const keys = new Set<string | undefined>();
   return operations.find(({ key }) => keys.add(key).size > capacity / 2)?.calledAt ?? never;
 }

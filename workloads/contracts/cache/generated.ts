@@ -14,6 +14,7 @@ import type { Player, Sequences } from '../parts/sequences/definition.ts';
 import { usualLanes } from '../parts/sequences/definition.ts';
 import { someOf } from '../parts/sequences/draw.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
+import { mayBeFullAt } from './entries.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
 import type { Reader } from './reader.ts';
@@ -44,8 +45,8 @@ type Move =
 
 /** Two such delays stay within the time for which `loadsPerMiss` holds. */
 const slowLoad = milliseconds(450);
-/** More reads that wait for a load could take all threads of the service. */
-const maxOpenReads = 8;
+/** More waiting reads could take all threads of the service. Changes that overlap may reach the store and the cache in different orders. */
+const maxOpen = { reads: 8, changes: 1 };
 
 function sequences(given: Given<Promises>): Sequences<Move> {
   const { promises, service, has } = given;
@@ -57,7 +58,7 @@ function sequences(given: Given<Promises>): Sequences<Move> {
     periods: 3,
     timingAnomalies: ['too-stale', 'cache-stampede', 'needless-load', 'blocked-read', 'cached-failure'],
     nemeses: ['dependency'],
-    shows: ['keepsFor', 'readsThrough', 'forgetsFailures'],
+    shows: ['ttl'],
     palette(random) {
       const nodes = someOf(random, service.clientNodes);
       const others = someOf<Move>(random, [
@@ -121,9 +122,8 @@ function playerOf(
   return {
     async play(move) {
       if ('fault' in move) return inject(move.fault).then(() => []);
-      // Changes that overlap may reach the store and the cache in different orders.
-      const [kind, most] = move.action === 'read' ? (['reads', maxOpenReads] as const) : (['changes', 1] as const);
-      if (open[kind] >= most) return [];
+      const kind = move.action === 'read' ? 'reads' : 'changes';
+      if (open[kind] >= maxOpen[kind]) return [];
       open[kind]++;
       const operation = await send({ ...move, key, input: move.action === 'write' ? newValue() : null });
       open[kind]--;
@@ -143,5 +143,7 @@ function reached(history: History, promises: Promises, { giveUp }: StepControls)
   const loads = loadsOf(history, promises);
   if (answered < reads.length / 10) giveUp('nearly all reads failed');
   const failed = formatCount(loads.filter(hasFailed).length);
-  return `${formatCount(answered)} reads were answered with ${formatCount(loads.length)} loads, of which ${failed} failed`;
+  const proof = `${formatCount(answered)} reads were answered with ${formatCount(loads.length)} loads, of which ${failed} failed`;
+  const mayBeFull = promises.keepsFor !== undefined && mayBeFullAt(history, promises) < never;
+  return mayBeFull ? `${proof}; later ones did not check \`keepsFor\`, because the cache may have been full` : proof;
 }

@@ -27,6 +27,9 @@ const needsShort = (name: 'ttl' | 'keepsFor'): Need<Promises> => ({
 });
 
 const readPause = milliseconds(100);
+/** Both stay within the time for which `loadsPerMiss` holds. */
+const slowRefreshMs = 900;
+const slowLoadMs = 500;
 
 /** Does not wait for one read before it sends the next. */
 async function readFor({ read, sleep, now }: Reader, key: string, time: Nanos): Promise<void> {
@@ -79,11 +82,11 @@ async function refreshUnder(reader: Reader, promises: Promises, fault: JsonObjec
   const { dependency, keepsFor = 0 } = promises;
   const key = await settledKey(reader, promises);
   // A cache that keeps what was written loads the key only when that has expired.
-  for (const end = reader.now() + 2 * keepsFor; reader.isHit(await reader.read(key)) && reader.now() < end; ) {
-    const since = reader.now() - readPause;
-    await reader.sleep(readPause);
-    if (reader.loads(key, since).length > 0) break;
-  }
+  const since = reader.now();
+  await reader.within(2 * keepsFor, async () => {
+    await readFor(reader, key, readPause);
+    return reader.loads(key, since).length > 0;
+  });
   const injected = await degrade(reader, dependency, { ...fault, contains: key });
   await readFor(reader, key, keepsFor + Math.min(staleFor, seconds(2)));
   await injected.heal();
@@ -96,7 +99,7 @@ export const slowRefresh = scenario({
   needs: [needsShort('keepsFor'), needsPromise('staleWhileRevalidate')],
   shows: ['staleWhileRevalidate'],
   async steps(reader, given) {
-    await refreshUnder(reader, given.promises, { latencyMs: 900 }, given.promises.staleWhileRevalidate);
+    await refreshUnder(reader, given.promises, { latencyMs: slowRefreshMs }, given.promises.staleWhileRevalidate);
     requireCases(
       reader,
       servesDuringRefresh(given),
@@ -125,6 +128,7 @@ export const readsAtExpiry = scenario({
   about: 'For 20 s, up to 100 keys are each read without a pause in the milliseconds in which their values expire.',
   needs: [needsShort('ttl'), needsPromise('readsThrough')],
   shows: ['readsThrough'],
+  extraTime: edges.time,
   async steps({ storedKey, read, isHit, sleep, now, lifetime, giveUp }, { promises: { capacity = never } }) {
     const length = Math.min(edges.keys, Math.ceil(capacity / 2));
     const end = now() + lifetime + edges.time;
@@ -135,9 +139,8 @@ export const readsAtExpiry = scenario({
       let last = await read(key);
       while (now() + lifetime < end) {
         await sleep(endOf(last) + lifetime - edges.lead - now());
-        let left = edges.reads;
-        do last = await read(key);
-        while (isHit(last) && --left > 0);
+        last = await read(key);
+        for (let count = 1; count < edges.reads && isHit(last); count++) last = await read(key);
         expiries++;
       }
     }
@@ -164,7 +167,7 @@ const removal = (name: string, action: (typeof removals)[number]): ScenarioDefin
       await remove();
       await reader.sleep(transitMargin);
       await watch();
-      await degrade(reader, dependency, { contains: key, answers: [{ latencyMs: 500 }] });
+      await degrade(reader, dependency, { contains: key, answers: [{ latencyMs: slowLoadMs }] });
       await Promise.all([remove().then(watch), reader.sleep(transitMargin).then(remove)]);
       await watch();
       requireCases(reader, reloads(promises), `no read succeeded after \`${action}\``);

@@ -1,3 +1,4 @@
+/** Tells loads from writes, and what a read has returned. */
 import type { StubExchange } from '../../../harness/core/measure/stub-traffic.ts';
 import type { History, Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import { requestsTo } from '../parts/dependency.ts';

@@ -2,7 +2,7 @@
 
 import { formatCount } from '../../../harness/core/measure/format.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
-import type { Operation } from '../../../harness/core/model/types.ts';
+import type { Nanos, Operation } from '../../../harness/core/model/types.ts';
 import type { Need } from '../parts/definition.ts';
 import { type Given, needsOperation, type ScenarioDefinition } from '../parts/definition.ts';
 import { degrade, promisesOf } from '../parts/dependency.ts';
@@ -15,13 +15,20 @@ import { popularKeys, popularReads } from './scans.ts';
 
 interface CacheScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
   readonly shows: readonly string[];
+  /** Beside two lifetimes. Default: 3 s. */
+  readonly extraTime?: Nanos;
   steps(reader: Reader, given: Given<Promises>): Promise<string>;
 }
 
-export const scenario = ({ shows, steps, ...texts }: CacheScenario): ScenarioDefinition<Promises> => ({
+export const scenario = ({
+  shows,
+  extraTime = seconds(3),
+  steps,
+  ...texts
+}: CacheScenario): ScenarioDefinition<Promises> => ({
   ...texts,
   plan: (given) => ({
-    duration: seconds(3) + 2 * Math.min(longestTtl, given.promises.ttl ?? 0) + (given.promises.invalidatesWithin ?? 0),
+    duration: extraTime + 2 * Math.min(longestTtl, given.promises.ttl ?? 0) + (given.promises.invalidatesWithin ?? 0),
     nemeses: ['dependency'],
     shows,
     steps: async (controls) => steps(await openReader(controls, given), given),

@@ -72,7 +72,8 @@ const leastTimeout = milliseconds(50);
 /** Returns a function that gives the latest start of a request whose answer a read can have returned. */
 function servedBy({ requests }: Timeline): (read: Operation) => Nanos {
   return (read) => {
-    const [own, another] = [0, 1].map((offset) => requests[countBefore(requests, read.calledAt) + offset]);
+    const earlier = countBefore(requests, read.calledAt);
+    const [own, another] = requests.slice(earlier, earlier + 2);
     const isRefresh = (own?.endedAt ?? never) > endOf(read) && (another?.startedAt ?? never) > endOf(read);
     return isRefresh && timeOf(read) < leastTimeout && hasValue(read) ? read.calledAt - 1 : endOf(read);
   };

@@ -151,7 +151,7 @@ function claimsByLock(history: History, { freedWithin = never }: Promises): read
     const claim = { ...spanOf(request), request, operations: [request.index] };
     if (isRefusal(request) || request.completion.type === 'fail') return claim;
     if (!isOk(request)) return { ...claim, to: never };
-    const due = endOf(request) + freedWithin;
+    const due = endOf(request) + freedWithin + transitMargin;
     const expiry = due + noiseOf(history, { from: due, to: due });
     const release = firstAfter(releases.get(identityOf(request)) ?? [], (one) => !precedes(request, one));
     if (release === undefined) return { ...claim, to: expiry };

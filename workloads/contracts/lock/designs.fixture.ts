@@ -35,11 +35,15 @@ export function play(random: Random, design: Design, calls = 300): Draft[] {
     if (action === 'renew') return renew(owner);
     if (action === 'isHeld') return now < expiry && (owner === holder || design === 'confirms any owner');
     if (action === 'release') {
-      if (owner === holder && design !== 'ignores a release') [holder, expiry] = [undefined, 0];
+      if (owner === holder && design !== 'ignores a release') {
+        holder = undefined;
+        expiry = 0;
+      }
       return true;
     }
     if (now < expiry) return false;
-    [holder, expiry] = [owner, now + lease];
+    holder = owner;
+    expiry = now + lease;
     owners.push(owner);
     return true;
   }
