@@ -23,7 +23,7 @@ test.each<[Flow, string, number?]>([
 test.each<[Flow, string, string, string, number?]>([
   ['batch', 'no-timer-while-busy', 'lost-item', 'slow-flush'],
   ['batch', 'one-item-late', 'late-flush', 'full-batches'],
-  ['batch', 'short-timer', 'early-flush', 'generated'],
+  ['batch', 'no-timer-while-busy', 'lost-item', 'generated'],
   ['batch', 'short-timer', 'early-flush', 'full-batches'],
   ['batch', 'flush-skips-open-batch', 'incomplete-flush', 'explicit-flush'],
   ['fanOut', 'arrival-order', 'reordered-result', 'slow-workers'],
