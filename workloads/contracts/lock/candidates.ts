@@ -1,6 +1,6 @@
 /** The promises that a lock may keep without making them. */
 
-import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import { seconds } from '../../../harness/core/model/define.ts';
 import type { History } from '../../../harness/core/model/types.ts';
 import type { Candidate, Given } from '../parts/definition.ts';
 import { never, timeOf } from '../parts/keyed/intervals.ts';
@@ -8,14 +8,12 @@ import { durationText } from '../parts/unpromised.ts';
 import { byLock, holdsOf, isRefusal } from './holds.ts';
 import type { Promises } from './options.ts';
 import { leaseOf } from './options.ts';
-import { queuedIn, waitsIn } from './queues.ts';
+import { leastWait, queuedIn, waitsIn } from './queues.ts';
 
-/** Fewer waiters may be served in order by chance. */
-const leastQueued = 10;
+/** In fewer queues, owners who poll may be served in order by chance. */
+const leastQueues = 8;
 /** The scenario `queue` needs owners who wait this long. */
 const queueTime = seconds(2);
-/** A quicker refusal may have been slow without any wait. */
-const leastWait = milliseconds(400);
 const leastRefusals = 3;
 
 export function candidates({ promises }: Given<Promises>, history: History): Candidate[] {
@@ -27,8 +25,8 @@ export function candidates({ promises }: Given<Promises>, history: History): Can
 
   const refusalTimes = waitsIn(history, promises).filter(isRefusal).map(timeOf);
   const quickest = refusalTimes.reduce((least, time) => Math.min(least, time), never);
-  if (quickest >= queueTime && queuedIn(history, promises).length >= leastQueued)
-    found.push({ promise: 'fair', value: true });
+  const queues = byLock(queuedIn(history, promises).map(({ late }) => late));
+  if (quickest >= queueTime && queues.length >= leastQueues) found.push({ promise: 'fair', value: true });
   if (quickest >= leastWait && refusalTimes.length >= leastRefusals)
     found.push({ promise: 'minWait', value: durationText(quickest / 2, Math.floor), weakness: -quickest });
   return found;

@@ -5,6 +5,7 @@ import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { History, Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import type { Given } from '../parts/definition.ts';
 import { successesOf } from '../parts/history.ts';
+import { never } from '../parts/keyed/intervals.ts';
 import { namesIn } from '../parts/keys.ts';
 import { transitMargin } from '../parts/limits.ts';
 import type { Player, Sequences } from '../parts/sequences/definition.ts';
@@ -36,7 +37,10 @@ const holdTime = milliseconds(600);
 /** Long enough for a second grant to show. */
 const shortHold = milliseconds(20);
 /** Each waiter may block a thread of the service. With too many, none would be left for the release. */
-const loads = { waits: { lanes: 2, maxOpen: 4 }, refuses: { lanes: usualLanes, maxOpen: 8 } };
+const maxWaiters = 8;
+/** For one lock. */
+const maxOpen = { waits: 4, refuses: 8 };
+const longestPatience = milliseconds(2500);
 
 function sequences({ promises, service, has, timeout }: Given<Promises>): Sequences<Move> {
   const { lease, freedWithin, maxWait } = promises;
@@ -46,7 +50,7 @@ function sequences({ promises, service, has, timeout }: Given<Promises>): Sequen
     { action, by: 'previous' },
   ]);
   return {
-    times: [lease === 'none' ? holdTime : lease, freedWithin, maxWait],
+    times: [lease === 'none' ? holdTime : lease, freedWithin, maxWait && Math.min(maxWait, longestPatience)],
     count: 5,
     periods: 3,
     timingAnomalies: ['stuck-lock', 'late-answer'],
@@ -69,10 +73,11 @@ function sequences({ promises, service, has, timeout }: Given<Promises>): Sequen
     async prepare(controls) {
       const locks = locksOf(controls, promises, has('write'));
       await tryOperations(locks);
-      const { lanes, maxOpen } = (await refusesSoon(locks)) ? loads.refuses : loads.waits;
+      const waits = !(await refusesSoon(locks));
+      const room = { perLock: waits ? maxOpen.waits : maxOpen.refuses, left: waits ? maxWaiters : never };
       return {
-        lanes,
-        begin: async (newKey) => playerOf(locks, newKey(), maxOpen, timeout / 2),
+        lanes: usualLanes,
+        begin: async (newKey) => playerOf(locks, newKey(), room, Math.min(longestPatience, timeout / 2)),
         reached: (history) => reached(history, locks),
       };
     },
@@ -87,8 +92,14 @@ async function refusesSoon({ take, visit, use, sleep }: Locks): Promise<boolean>
   return isRefusal(await rival);
 }
 
+/** How many requests may be open. All sequences share it. */
+interface Room {
+  readonly perLock: number;
+  left: number;
+}
+
 /** @param patience after this wait, the holders make way, because nothing is known about a lock once a request has timed out */
-function playerOf({ ask, use, visit, sleep }: Locks, key: string, maxOpen: number, patience: Nanos): Player<Move> {
+function playerOf({ ask, use, visit, sleep }: Locks, key: string, room: Room, patience: Nanos): Player<Move> {
   const grants: Operation[] = [];
   const unreleased = new Set<Operation>();
   const lastCalls = new Map<Operation, Promise<Operation>>();
@@ -106,6 +117,7 @@ function playerOf({ ask, use, visit, sleep }: Locks, key: string, maxOpen: numbe
 
   async function acquire(node: NodeId, keeps: boolean): Promise<Operation[]> {
     open++;
+    room.left--;
     const request = ask(key, node);
     if ((await Promise.race([request, sleep(patience)])) === undefined) {
       overdue++;
@@ -113,6 +125,7 @@ function playerOf({ ask, use, visit, sleep }: Locks, key: string, maxOpen: numbe
       overdue--;
     }
     open--;
+    room.left++;
     const answer = await request;
     if (!isGrant(answer)) return [answer];
     grants.push(answer);
@@ -124,7 +137,7 @@ function playerOf({ ask, use, visit, sleep }: Locks, key: string, maxOpen: numbe
 
   return {
     async play(move) {
-      if (move.action === 'acquire') return open < maxOpen ? acquire(move.node, move.keeps) : [];
+      if (move.action === 'acquire') return open < room.perLock && room.left > 0 ? acquire(move.node, move.keeps) : [];
       const grant = grants.at(move.by === 'latest' ? -1 : -2);
       return grant === undefined ? [] : [await act(move.action, grant)];
     },

@@ -110,6 +110,9 @@ export function waitsIn(history: History, promises: Promises): Operation[] {
     .filter(({ key, calledAt }) => calledAt < (heldUntil.get(key)?.(calledAt) ?? 0));
 }
 
+/** A quicker refusal may have been slow without any wait. */
+export const leastWait = milliseconds(400);
+
 export const longestWait = (promises: Promises): Checker =>
   limit({
     promise: 'maxWait',
@@ -119,8 +122,8 @@ export const longestWait = (promises: Promises): Checker =>
     anomaly: 'late-answer',
     measure(history) {
       const waits = waitsIn(history, promises);
-      // Without a refusal, nothing suggests that the wait has a limit.
-      if (promises.maxWait === undefined && !waits.some(isRefusal)) return [];
+      // Without a refusal after a wait, nothing suggests that the wait has a limit.
+      if (promises.maxWait === undefined && !waits.some((one) => isRefusal(one) && timeOf(one) >= leastWait)) return [];
       return waits.map((request) => {
         const value = timeOf(request);
         const seen = `a request for ${request.key} waited for ${formatDuration(value)}`;
