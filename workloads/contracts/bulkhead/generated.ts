@@ -89,7 +89,8 @@ function paletteOf(random: Random, time: Nanos, canCancel: boolean): () => Move 
 }
 
 function playerOf({ meet }: Caller, promises: Promises): Player<Move> {
-  let [open, backlog] = [0, 0];
+  let open = 0;
+  let backlog = 0;
   return {
     async play({ answer, cancelAfterMs }) {
       if (open >= tooMany(promises) || (promises.maxWait === undefined && backlog >= longestBacklog)) return [];

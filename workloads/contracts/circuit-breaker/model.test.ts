@@ -81,7 +81,8 @@ function circuitOf(design: Design, now: () => number): () => ((status: number) =
       !hasFailed && bug === 'success-resets' && !state.until
         ? []
         : [...state.failed, hasFailed].slice(isRate ? -6 : -3);
-    const [calls, failures] = [state.failed.length, state.failed.filter(Boolean).length];
+    const calls = state.failed.length;
+    const failures = state.failed.filter(Boolean).length;
     const trialsFailed = awaitsTrials || bug === 'tolerates-trial' ? calls === 3 && failures >= 2 : hasFailed;
     if (state.until ? trialsFailed : failures >= 3 && (!isRate || calls === 6))
       state = { failed: [], until: now() + 1000, trials: 0 };
@@ -113,7 +114,8 @@ function mixedCalls(random: Random, design: Design, transit: number, stretches =
     for (let sent = 0; sent < 20; sent++) {
       at += random.pick(gaps);
       call(at, ({ ask, end }) => {
-        const [record, outcome] = [admit(), random.pick(statuses)];
+        const record = admit();
+        const outcome = random.pick(statuses);
         if (record === undefined) return end(false);
         ask({ outcome }, random.chance(slowShare) ? random.int(100, 1500) : 0, () => {
           record(outcome);

@@ -49,7 +49,10 @@ function firstInWindow(results: readonly Result[], count: number, promises: Prom
   // Only a success certainly takes a place in the window, and a trial may not.
   let places = (window?.calls ?? 0) + (promises.trials ?? successesToClose(promises));
   let first = count;
-  while (first > 0 && places > 0) if (!results[--first]?.mayHaveFailed) places--;
+  while (first > 0 && places > 0) {
+    first--;
+    if (!results[first]?.mayHaveFailed) places--;
+  }
   return first;
 }
 
@@ -62,19 +65,26 @@ export interface Streak extends Omit<Measurement, 'seen'> {
 /** One for each failed call that was alone. Calls that overlap may all be admitted before the first has failed. */
 export function streaksOf(history: History, rounds: readonly Round[], promises: Promises): Streak[] {
   const memory = (promises.window?.time ?? Number.POSITIVE_INFINITY) / 2;
-  let [first, value] = [0, 0];
+  let first = 0;
+  let value = 0;
   let wasOpen = false;
   return rounds.flatMap((round, position): Streak[] => {
     const { calls, outcome, to, mayRamp, mayBeTrial } = round;
     if (outcome !== 'failed') {
-      [first, value] = [position + 1, 0];
+      first = position + 1;
+      value = 0;
       wasOpen = outcome === 'rejected' && !mayRamp;
       return [];
     }
-    if (mayHaveWaited(history, rounds[position - 1] ?? round, round, promises)) [first, value] = [position, 0];
+    if (mayHaveWaited(history, rounds[position - 1] ?? round, round, promises)) {
+      first = position;
+      value = 0;
+    }
     value += calls.length;
-    while (first < position && to - (rounds[first] ?? round).from >= memory)
-      value -= rounds[first++]?.calls.length ?? 0;
+    while (first < position && to - (rounds[first] ?? round).from >= memory) {
+      value -= rounds[first]?.calls.length ?? 0;
+      first++;
+    }
     if (calls.length > 1) return [];
     const operations = citedUpTo(rounds, position, Math.min(mostCited, position + 1 - first));
     const unlessOpen = mayBeTrial ? 'either' : 'closed';
@@ -126,10 +136,12 @@ export const opensAtRate = (promises: Promises): Checker =>
       const successesIn = successCounter(rounds, promises);
       const isCounted = (round: Round | undefined): boolean =>
         round?.calls.length === 1 && !round.mayBeTrial && (round.outcome === 'served' || round.outcome === 'failed');
-      let [first, failed] = [0, 0];
+      let first = 0;
+      let failed = 0;
       return rounds.flatMap((round, position): Case[] => {
         if (!isCounted(round)) {
-          [first, failed] = [position + 1, 0];
+          first = position + 1;
+          failed = 0;
           return [];
         }
         const { outcome, to } = round;
@@ -137,7 +149,10 @@ export const opensAtRate = (promises: Promises): Checker =>
         const isTooLong = (): boolean =>
           window.time === undefined ? position - first >= window.calls : to - from() >= window.time / 2;
         if (outcome === 'failed') failed++;
-        while (first < position && isTooLong()) if (rounds[first++]?.outcome === 'failed') failed--;
+        while (first < position && isTooLong()) {
+          if (rounds[first]?.outcome === 'failed') failed--;
+          first++;
+        }
         const size = position + 1 - first;
         if (outcome !== 'failed' || failed === size || !isCounted(rounds[position + 1])) return [];
         const mustOpen =

@@ -173,7 +173,8 @@ const mixedFailures = scenario<Promises>({
     const end = now() + seconds(20);
     let sent = 0;
     while (sent < most && now() < end) {
-      const one = await (++sent % (inRow + 1) === 0 ? call() : meet(failing));
+      sent++;
+      const one = await (sent % (inRow + 1) === 0 ? call() : meet(failing));
       if (wasRejected(one)) return `call ${sent} was rejected, with a success after every ${inRow} failures`;
     }
     return `${sent} calls were admitted, with a success after every ${inRow} failures`;

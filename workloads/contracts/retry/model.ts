@@ -85,7 +85,8 @@ const keepsAttempts = ({ dependency, attempts }: Promises): Checker =>
       return calls.map((call, position) => {
         const first = hasKeys ? position : start;
         if (wentThrough(call)) start = position + 1;
-        const [from, to] = [(calls[first] ?? call).calledAt, calls[position + 1]?.calledAt ?? history.endedAt];
+        const from = (calls[first] ?? call).calledAt;
+        const to = calls[position + 1]?.calledAt ?? history.endedAt;
         const count = hasKeys ? call.requests.length : countBefore(requests, to) - countBefore(requests, from);
         const value = Math.ceil(count / (position + 1 - first));
         const seen = `one call caused ${first < position ? 'at least ' : ''}${formatCount(value)} ${value === 1 ? 'request' : 'requests'} to ${nameOf(dependency)}`;
