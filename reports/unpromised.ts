@@ -17,7 +17,7 @@ export function unpromisedOf(findings: readonly Finding[]): Proposal[] {
     const [{ target, pattern }] = own;
     const verdicts = own.flatMap(({ tests }) => tests).flatMap(({ shown }) => shown?.verdicts ?? []);
     const observed = verdicts.flatMap(({ unpromised = [] }) => unpromised);
-    const promises = groupsOf(observed, ({ promise }) => promise).map(weakestKept);
+    const promises = groupsOf(observed, ({ promise }) => promise).map(highestKept);
     const owner = `${target} (${pattern.contract?.mechanism})`;
     return [
       ...proposal(
@@ -33,11 +33,11 @@ export function unpromisedOf(findings: readonly Finding[]): Proposal[] {
 }
 
 /** The value that held in every run, or else a breach. */
-function weakestKept(observed: readonly [Unpromised, ...Unpromised[]]): Unpromised {
+function highestKept(observed: readonly [Unpromised, ...Unpromised[]]): Unpromised {
   const breaches = observed.filter(({ isKept }) => !isKept);
   const broken = new Set(breaches.map(sourceOf));
-  const [weakest] = observed.filter((one) => !broken.has(sourceOf(one))).sort((a, b) => b.weakness - a.weakness);
-  return weakest ?? breaches[0] ?? observed[0];
+  const [highest] = observed.filter((one) => !broken.has(sourceOf(one))).sort((a, b) => b.rank - a.rank);
+  return highest ?? breaches[0] ?? observed[0];
 }
 
 function proposal(title: string, promises: readonly Unpromised[]): Proposal[] {

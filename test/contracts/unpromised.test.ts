@@ -26,9 +26,16 @@ function admitting(count: number, changes: Partial<Promises> = {}): Verdict {
   return triesCandidates(definition, givenOf({ ...usual, ...changes })).check(historyOf({ operations }));
 }
 
-function measuring(promise: string, ms: number): Verdict {
+function measuring(promise: string, ms: number, isReached = true): Verdict {
   const measure = () => [{ from: 0, to: 0, value: ms * 1e6, seen: `it took ${ms} ms` }];
-  const rule = limit({ promise, atMost: undefined, unit: 'time', anomaly: 'late', measure });
+  const rule = limit({
+    promise,
+    atMost: undefined,
+    unit: 'time',
+    anomaly: 'late',
+    measure,
+    isReached: () => isReached,
+  });
   return withValidProposal(rule, definition, givenOf(usual)).check(historyOf({}));
 }
 
@@ -46,6 +53,10 @@ test('shows the breach if one scenario broke it, and still passes', () => {
 test('says nothing about a promise that the user has turned off, or a run that fails anyway', () => {
   expect(printed(admitting(2, { startsAtFirstRequest: false }))).toBe('');
   expect(printed(admitting(3))).toBe('');
+});
+
+test('does not propose a measurement that only reflects the load', () => {
+  expect(printed(measuring('tick', 100, false))).toBe('');
 });
 
 test('proposes a time above the worst measurement, if the contract takes it', () => {

@@ -113,8 +113,8 @@ export interface Unpromised {
   readonly isKept: boolean;
   /** What the run showed. */
   readonly seen: string;
-  /** Orders the values that several runs have measured. All of them keep the one with the highest number. */
-  readonly weakness: number;
+  /** Of the values that no run broke, the one with the highest rank is shown. */
+  readonly rank: number;
 }
 
 /** The stages of a failure and of its recovery, in order. A stage that was not reached has no time. */

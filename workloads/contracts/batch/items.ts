@@ -7,9 +7,9 @@ import { groupBy } from '../../../harness/core/util/groups.ts';
 import { requestsTo, wasTaken } from '../parts/dependency.ts';
 import { requestsByKey } from '../parts/forwarding.ts';
 import { endOf, isOk } from '../parts/history.ts';
+import { faultSpanOf, never, overlapsAny } from '../parts/intervals.ts';
 import { noiseOf } from '../parts/limits.ts';
 import { runningMax } from '../parts/sorted.ts';
-import { faultSpanOf, never, overlapsAny } from '../parts/traffic/overlap.ts';
 import type { Promises } from './options.ts';
 
 export interface Item extends Operation {

@@ -18,12 +18,12 @@ import { groupsOf } from '../../../harness/core/util/groups.ts';
 import { asOperations, summarizing } from '../parts/anomalies.ts';
 import type { Given } from '../parts/definition.ts';
 import { requestsTo } from '../parts/dependency.ts';
-import { shownBy } from '../parts/forwarding.ts';
+import { mostOpen, shownBy } from '../parts/forwarding.ts';
 import { isOk } from '../parts/history.ts';
+import { never, overlapsAny } from '../parts/intervals.ts';
 import { keysOf } from '../parts/keys.ts';
 import { limit, noiseOf } from '../parts/limits.ts';
-import { mostOpen, never, overlapsAny } from '../parts/traffic/overlap.ts';
-import { proposedIfReached } from '../parts/traffic/proposals.ts';
+import { heldUnderOverload } from '../parts/overload.ts';
 import {
   batchesOf,
   deliveredAt,
@@ -120,39 +120,37 @@ const copiesIn = (batches: readonly StubExchange[]): number =>
   );
 
 const keepsSize = (promises: Promises): Checker =>
-  proposedIfReached(
-    limit({
-      promise: 'maxSize',
-      atMost: promises.maxSize,
-      unit: 'items',
-      anomaly: 'oversized-batch',
-      measure(history) {
-        const indices = new Map(history.operations.map(({ key, index }) => [key, index]));
-        return requestsTo(history, promises.dependency).map((request) => {
-          const keys = keysOf(request);
-          const operations = keys.flatMap((key) => indices.get(key) ?? []);
-          const seen = `a batch had ${keys.length} items`;
-          return { from: request.startedAt, to: request.startedAt, value: keys.length, seen, operations };
-        });
-      },
-    }),
-  );
+  limit({
+    promise: 'maxSize',
+    atMost: promises.maxSize,
+    unit: 'items',
+    anomaly: 'oversized-batch',
+    isReached: heldUnderOverload('maxSize'),
+    measure(history) {
+      const indices = new Map(history.operations.map(({ key, index }) => [key, index]));
+      return requestsTo(history, promises.dependency).map((request) => {
+        const keys = keysOf(request);
+        const operations = keys.flatMap((key) => indices.get(key) ?? []);
+        const seen = `a batch had ${keys.length} items`;
+        return { from: request.startedAt, to: request.startedAt, value: keys.length, seen, operations };
+      });
+    },
+  });
 
 const limitsOpenBatches = (promises: Promises): Checker =>
-  proposedIfReached(
-    limit({
-      promise: 'maxInFlight',
-      atMost: promises.maxInFlight,
-      unit: 'batches',
-      anomaly: 'too-many-batches',
-      measure: (history) =>
-        groupsOf(batchesOf(itemsOf(history, promises)), routeOf).map((batches) => {
-          const { open, noise } = mostOpen(history, batches);
-          const seen = `the sink had ${open.length} of the batches open at once`;
-          return { ...shownBy(open.flatMap(({ members }) => members)), value: open.length, noise, seen };
-        }),
-    }),
-  );
+  limit({
+    promise: 'maxInFlight',
+    atMost: promises.maxInFlight,
+    unit: 'batches',
+    anomaly: 'too-many-batches',
+    isReached: heldUnderOverload('maxInFlight'),
+    measure: (history) =>
+      groupsOf(batchesOf(itemsOf(history, promises)), routeOf).map((batches) => {
+        const { open, noise } = mostOpen(history, batches);
+        const seen = `the sink had ${open.length} of the batches open at once`;
+        return { ...shownBy(open.flatMap(({ members }) => members)), value: open.length, noise, seen };
+      }),
+  });
 
 const keepsOrder = (promises: Promises): Checker =>
   limit({

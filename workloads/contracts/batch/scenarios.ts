@@ -9,7 +9,7 @@ import { needsOperation, needsPromise } from '../parts/definition.ts';
 import { degrade } from '../parts/dependency.ts';
 import { successesOf } from '../parts/history.ts';
 import { keysOf, withKey } from '../parts/keys.ts';
-import { noteOverload } from '../parts/traffic/proposals.ts';
+import { noteOverload } from '../parts/overload.ts';
 import { tryOut } from '../parts/try-out.ts';
 import { harmlessLatencyMs, neighborsOf, owedItems, patienceOf } from './items.ts';
 import type { Promises } from './options.ts';

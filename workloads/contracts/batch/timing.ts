@@ -9,11 +9,12 @@ import type { History, Nanos, Operation } from '../../../harness/core/model/type
 import { abstained, type Checker, invalid, measured, valid } from '../../../harness/core/model/verdict.ts';
 import { groupsOf } from '../../../harness/core/util/groups.ts';
 import { requestsTo } from '../parts/dependency.ts';
+import { closingTime } from '../parts/forwarding.ts';
 import { endOf, isOk } from '../parts/history.ts';
+import { never, overlapsAny, spanOf } from '../parts/intervals.ts';
 import { keysOf } from '../parts/keys.ts';
 import { limit, type Measurement, noiseOf, transitMargin } from '../parts/limits.ts';
 import { countWhile, maxOf, runningMax } from '../parts/sorted.ts';
-import { closingTime, never, overlapsAny, spanOf } from '../parts/traffic/overlap.ts';
 import {
   batchesOf,
   type Disturbance,

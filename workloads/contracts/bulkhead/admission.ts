@@ -15,6 +15,7 @@ import {
   usualTime,
   wasRejected,
 } from '../parts/guarded/calls.ts';
+import { spanOf } from '../parts/intervals.ts';
 import { limit, transitMargin } from '../parts/limits.ts';
 import { maxOf, runningMax } from '../parts/sorted.ts';
 import { citedAt, levelsOf, mostDuring } from './occupancy.ts';
@@ -31,8 +32,6 @@ function stayOf(history: History, { calledAt: from, returnedAt, requests }: Guar
   const end = maxOf([returnedAt, ...requests.map(({ endedAt = history.endedAt }) => endedAt)]);
   return { from, to: end + releaseTime + slackOf(history, from, end) };
 }
-
-const spanOf = ({ calledAt: from, returnedAt: to }: GuardedCall): Interval => ({ from, to });
 
 /** Between two times at which the pool was seen full. Before, the service may be starting, and afterwards it may have leaked permits. */
 const rejectsOnlyIfFull = ({ dependency, concurrency }: Promises): Checker =>
@@ -91,6 +90,7 @@ const admitsInTime = ({ dependency, concurrency, admitsWithin }: Promises): Chec
     margin: transitMargin,
     unit: 'time',
     anomaly: 'idle-permit',
+    isReached: () => true,
     measure(history) {
       const calls = callsOf(history, dependency);
       const usual = usualTime(calls);

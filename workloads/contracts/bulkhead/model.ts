@@ -17,13 +17,13 @@ import {
   callsOf,
   followsSuccesses,
   type GuardedCall,
-  indicesOf,
   positionAt,
   slackOf,
   wasAnswered,
 } from '../parts/guarded/calls.ts';
 import { sparesOthers } from '../parts/guarded/isolation.ts';
 import { breakerOf, hasAny, successesToClose } from '../parts/guarded/scenario.ts';
+import { indicesOf } from '../parts/history.ts';
 import { limit } from '../parts/limits.ts';
 import { countWhile, maxOf, runningMax } from '../parts/sorted.ts';
 import { durationText } from '../parts/unpromised.ts';

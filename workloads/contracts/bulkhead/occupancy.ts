@@ -1,6 +1,7 @@
 import type { Interval } from '../../../harness/core/measure/phases.ts';
 import type { Nanos } from '../../../harness/core/model/types.ts';
-import { type GuardedCall, indicesOf, mostCited, positionAt } from '../parts/guarded/calls.ts';
+import { type GuardedCall, mostCited, positionAt } from '../parts/guarded/calls.ts';
+import { indicesOf } from '../parts/history.ts';
 import { countWhile } from '../parts/sorted.ts';
 
 /** From this time on, this many are open. */

@@ -3,6 +3,7 @@ import type { Interval } from '../../../harness/core/measure/phases.ts';
 import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { History, Nanos } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
+import type { Dependency } from '../parts/dependency.ts';
 import {
   type Burst,
   burstsOf,
@@ -12,21 +13,17 @@ import {
   usualTime,
   wasAnswered,
 } from '../parts/guarded/calls.ts';
-import { proposingIf } from '../parts/guarded/proposals.ts';
 import { limit, transitMargin } from '../parts/limits.ts';
 import { citedAt, levelsOf, peakOf } from './occupancy.ts';
 import type { Promises } from './options.ts';
 
-export const queueRules = (promises: Promises): Checker[] => [
-  proposingIf((history) => rejectionTimes(history, promises).some((time) => time < promptly), keepsQueue(promises)),
-  proposingIf((history) => rejectionTimes(history, promises).some((time) => time > transitMargin), keepsWait(promises)),
-];
+export const queueRules = (promises: Promises): Checker[] => [keepsQueue(promises), keepsWait(promises)];
 
 /** A call that is rejected sooner has met a full queue. */
 const promptly = milliseconds(50);
 
 /** How long the calls took that were answered while all requests still hung. */
-const rejectionTimes = (history: History, { dependency }: Promises): Nanos[] =>
+const rejectionTimes = (history: History, dependency: Dependency): Nanos[] =>
   burstsOf(history, callsOf(history, dependency)).flatMap(({ calls, from, to }) =>
     calls
       .filter((call) => wasAnswered(call) && call.returnedAt < to - slackOf(history, from, to))
@@ -64,6 +61,7 @@ const keepsQueue = ({ dependency, queue, maxWait }: Promises): Checker =>
     atMost: queue,
     unit: 'calls',
     anomaly: 'long-queue',
+    isReached: (history) => rejectionTimes(history, dependency).some((time) => time < promptly),
     measure(history) {
       const calls = callsOf(history, dependency);
       const inBursts = burstsOf(history, calls)
@@ -89,6 +87,7 @@ const keepsWait = ({ dependency, maxWait }: Promises): Checker =>
     atMost: maxWait,
     unit: 'time',
     anomaly: 'late-answer',
+    isReached: (history) => rejectionTimes(history, dependency).some((time) => time > transitMargin),
     measure(history) {
       const calls = callsOf(history, dependency);
       const usual = usualTime(calls);

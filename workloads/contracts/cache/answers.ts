@@ -7,11 +7,12 @@ import { hasErrorKind } from '../../../harness/core/measure/outcomes.ts';
 import { wasServed } from '../../../harness/core/measure/stub-traffic.ts';
 import type { History, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
-import { endOf, isOk, successesOf } from '../parts/history.ts';
-import { largestSoFar, lastWhile, never, spanOf } from '../parts/keyed/intervals.ts';
+import { endOf, indicesOf, isOk, successesOf } from '../parts/history.ts';
+import { never, spanOf } from '../parts/intervals.ts';
 import { noiseOf } from '../parts/limits.ts';
+import { largestSoFar, lastWhile } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
-import { firstAtEachNode, hasValue, indicesOf, isLoad, isServerError, outcomeOf } from './reads.ts';
+import { firstAtEachNode, hasValue, isLoad, isServerError, outcomeOf } from './reads.ts';
 import { longestLoad } from './stampede.ts';
 import type { Timeline } from './timeline.ts';
 import { hasFailed, slackAt, timelinesOf } from './timeline.ts';
@@ -39,7 +40,7 @@ export const readsThrough = (promises: Promises): Checker =>
           .filter((read) => comesAfter(firstAnswers, read) && storeWorked(read))
           .map((read) => ({
             at: endOf(read),
-            operations: indicesOf(lastWhile(loads, ({ startedAt }) => startedAt < read.calledAt)?.read, read),
+            operations: indicesOf([lastWhile(loads, ({ startedAt }) => startedAt < read.calledAt)?.read, read]),
             breach: isUnserved(read)
               ? `Missing value: a read of ${key} ${outcomeOf(read)}, although the store worked.`
               : undefined,
@@ -63,7 +64,7 @@ export const forgetsFailures = (promises: Promises): Checker =>
           if (last === undefined || !hasFailed(last) || last.settledAt > read.calledAt) return [];
           const hasLoaded = loadingUntil(endOf(read) + slackAt(history, endOf(read))) > read.calledAt;
           const breach = `Cached failure: a read of ${key} ${outcomeOf(read)} without asking the store, ${formatDuration(read.calledAt - last.endedAt)} after a load had failed.`;
-          const operations = indicesOf(last.read, read);
+          const operations = indicesOf([last.read, read]);
           return { at: endOf(read), operations, breach: isUnserved(read) && !hasLoaded ? breach : undefined };
         });
       });

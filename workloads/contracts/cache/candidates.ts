@@ -3,8 +3,8 @@
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { History, Nanos } from '../../../harness/core/model/types.ts';
 import type { Candidate, Given } from '../parts/definition.ts';
-import { firstAfter } from '../parts/keyed/intervals.ts';
 import { transitMargin } from '../parts/limits.ts';
+import { firstAfter } from '../parts/sorted.ts';
 import { durationText } from '../parts/unpromised.ts';
 import type { Promises } from './options.ts';
 import type { Timeline } from './timeline.ts';
@@ -29,12 +29,11 @@ export function candidates({ promises, service }: Given<Promises>, history: Hist
   const found: Candidate[] = [
     ...flags.map((promise) => ({ promise, value: true })),
     { promise: 'invalidatesWithin', value: '0s' },
-    // Of the values that hold, the one with the greatest `weakness` is shown.
-    ...keptShares.map((share) => ({ promise: 'keepsFor', value: text(share * (ttl ?? withoutTtl)), weakness: share })),
+    ...keptShares.map((share) => ({ promise: 'keepsFor', value: text(share * (ttl ?? withoutTtl)), rank: share })),
   ];
   if (timelines.some(hasReadDuringLoad)) {
     for (const value of new Set([1, service.clientNodes.length]))
-      found.push({ promise: 'loadsPerMiss', value, weakness: -value });
+      found.push({ promise: 'loadsPerMiss', value, rank: -value });
   }
   if (keepsFor === undefined) return found;
   if (timelines.some(({ writes }) => writes.length > 1))

@@ -6,7 +6,7 @@ import { mistake } from '../../../harness/service/mistakes.ts';
 import { contractOf } from '../parts/contract.ts';
 import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
-import { never } from '../parts/keyed/intervals.ts';
+import { never } from '../parts/intervals.ts';
 import { namesIn } from '../parts/keys.ts';
 import { candidates } from './candidates.ts';
 import { cards } from './cards.ts';

@@ -5,7 +5,8 @@ import type { History, Nanos, NodeId, Operation } from '../../../harness/core/mo
 import { groupBy } from '../../../harness/core/util/groups.ts';
 import type { Given } from '../parts/definition.ts';
 import { endOf, isOk } from '../parts/history.ts';
-import { lastWhile, never, overlapCounter, spanOf } from '../parts/keyed/intervals.ts';
+import { never, overlapCounter, spanOf } from '../parts/intervals.ts';
+import { lastWhile } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
 import type { Load, Timeline } from './timeline.ts';
 import { hasFailed, slackAt, timelinesOf } from './timeline.ts';

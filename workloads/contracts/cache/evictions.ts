@@ -8,12 +8,12 @@ import { wasServed } from '../../../harness/core/measure/stub-traffic.ts';
 import type { History, Operation } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { countBefore, requestsDuring } from '../parts/dependency.ts';
-import { endOf, isOk } from '../parts/history.ts';
-import { never, overlapCounter } from '../parts/keyed/intervals.ts';
+import { endOf, indicesOf, isOk } from '../parts/history.ts';
+import { never, overlapCounter } from '../parts/intervals.ts';
 import { limit, transitMargin } from '../parts/limits.ts';
 import { runningMax } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
-import { indicesOf, loadsOf } from './reads.ts';
+import { loadsOf } from './reads.ts';
 import type { Timeline } from './timeline.ts';
 import { appliedBy, slackAt, timelinesOf } from './timeline.ts';
 
@@ -89,7 +89,11 @@ function readsOfRecentKeys(history: History, promises: Promises): Case[] {
     const isKept = loader?.node === use.node && endOf(use) + slackAt(history, calledAt) < loader.calledAt + keepsFor;
     if (isKept && recent.size === capacity && timeline.nextChange(loader.calledAt - invalidatesWithin) > endOf(use)) {
       const breach = `Low hit rate: ${key} was loaded again, although it was among the ${capacity} keys that were used last.`;
-      cases.push({ at: endOf(use), operations: indicesOf(loader, use), breach: loads.length > 0 ? breach : undefined });
+      cases.push({
+        at: endOf(use),
+        operations: indicesOf([loader, use]),
+        breach: loads.length > 0 ? breach : undefined,
+      });
     }
     recent.delete(key);
     if (loads.length === 0) recent.set(key, loader);

@@ -7,7 +7,7 @@ import type { History, NodeId } from '../../../harness/core/model/types.ts';
 import type { Given } from '../parts/definition.ts';
 import { degrade, promisesOf, requestsTo } from '../parts/dependency.ts';
 import { isOk } from '../parts/history.ts';
-import { never } from '../parts/keyed/intervals.ts';
+import { never } from '../parts/intervals.ts';
 import { keysOf } from '../parts/keys.ts';
 import { transitMargin } from '../parts/limits.ts';
 import type { Player, Sequences } from '../parts/sequences/definition.ts';

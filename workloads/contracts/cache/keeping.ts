@@ -6,13 +6,14 @@ import { formatDuration } from '../../../harness/core/measure/format.ts';
 import type { History, Nanos, Operation } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import type { Given } from '../parts/definition.ts';
-import { endOf, isOk } from '../parts/history.ts';
-import { lastWhile, spanOf, timeOf } from '../parts/keyed/intervals.ts';
+import { endOf, indicesOf, isOk } from '../parts/history.ts';
+import { spanOf, timeOf } from '../parts/intervals.ts';
 import { noiseOf, transitMargin } from '../parts/limits.ts';
+import { lastWhile } from '../parts/sorted.ts';
 import type { Entry } from './entries.ts';
 import { entriesOf, isFresh } from './entries.ts';
 import type { Promises } from './options.ts';
-import { hasValue, indicesOf, isServerError, outcomeOf } from './reads.ts';
+import { hasValue, isServerError, outcomeOf } from './reads.ts';
 import type { Timeline } from './timeline.ts';
 
 export const keepsValues = (given: Given<Promises>): Checker =>
@@ -35,7 +36,7 @@ export const keepsValues = (given: Given<Promises>): Checker =>
           const entry = entryAt(from, missedAt);
           if (!isFresh(entry, startedAt, keepsFor)) return [];
           const breach = `Needless load: ${from} loaded ${key} although its value was at most ${formatDuration(startedAt - entry.bornAt)} old (\`keepsFor\`: promised at least ${formatDuration(keepsFor)}).`;
-          return [{ at: startedAt, operations: indicesOf(entry.source, read), breach }];
+          return [{ at: startedAt, operations: indicesOf([entry.source, read]), breach }];
         });
         return [...needless, ...lateReads.map(({ calledAt }) => ({ at: calledAt, breach: undefined }))];
       });
@@ -56,7 +57,7 @@ export const servesDuringRefresh = (given: Given<Promises>): Checker =>
           // A failed refresh may drop the value.
           if (timeline.failingUntil(dueAt) > entry.filledAt) return [];
           const breach = `Blocked read: a read of ${read.key} waited ${formatDuration(timeOf(read))} for a refresh, although ${read.node} had a value that it may serve.`;
-          const operations = indicesOf(entry.source, refresh.read, read);
+          const operations = indicesOf([entry.source, refresh.read, read]);
           return { at: endOf(read), operations, breach: endOf(read) >= refresh.endedAt ? breach : undefined };
         },
       ),
@@ -73,7 +74,7 @@ export const servesAfterFailure = (given: Given<Promises>): Checker =>
         const hadValue = entry.source !== undefined && (entry.source.action === 'write' || hasValue(entry.source));
         const isLost = isServerError(read) || (isOk(read) && hadValue && !hasValue(read));
         const breach = `Missing value: a read of ${read.key} ${outcomeOf(read)} after a failed refresh, although ${read.node} had a value that it may serve.`;
-        return { at: endOf(read), operations: indicesOf(entry.source, read), breach: isLost ? breach : undefined };
+        return { at: endOf(read), operations: indicesOf([entry.source, read]), breach: isLost ? breach : undefined };
       }),
   });
 

@@ -8,7 +8,7 @@ import type { Need, ScenarioDefinition } from '../parts/definition.ts';
 import { needsOperation, needsPromise } from '../parts/definition.ts';
 import { degrade } from '../parts/dependency.ts';
 import { endOf } from '../parts/history.ts';
-import { never } from '../parts/keyed/intervals.ts';
+import { never } from '../parts/intervals.ts';
 import { transitMargin } from '../parts/limits.ts';
 import { tryOut } from '../parts/try-out.ts';
 import { keepsValues, servesAfterFailure, servesDuringRefresh } from './keeping.ts';

@@ -25,20 +25,11 @@ export function model(given: Given<Promises>): readonly Checker[] {
   const limits = [sharesLoads, invalidates, expires, resistsScans, refreshes, staysWithinCapacity];
   return [
     ownValues,
-    ...limits.flatMap((rule) => rule(promises)).map(withoutProposal),
+    ...limits.flatMap((rule) => rule(promises)),
     ...[reloads, readsThrough, forgetsFailures, evictsLeastRecent].map((rule) => rule(promises)),
     ...[keepsValues, servesDuringRefresh, servesAfterFailure].map((rule) => rule(given)),
   ];
 }
-
-/** Without a limit in the cache, these measure only how long the scenario waited, or how many reads it sent. */
-const withoutProposal = (rule: Checker): Checker => ({
-  ...rule,
-  check(history) {
-    const { unpromised: _, ...verdict } = rule.check(history);
-    return verdict;
-  },
-});
 
 export const ownValues: Checker = {
   name: 'values',

@@ -27,7 +27,3 @@ export const outcomeOf = (read: Operation): string =>
 
 export const firstAtEachNode = (reads: readonly Operation[]): ReadonlyMap<NodeId, Operation> =>
   new Map(reads.toReversed().map((read) => [read.node, read]));
-
-export const indicesOf = (...operations: readonly (Operation | undefined)[]): number[] => [
-  ...new Set(operations.flatMap((operation) => operation?.index ?? [])),
-];

@@ -9,13 +9,13 @@ import type { History, Nanos, Operation } from '../../../harness/core/model/type
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { groupBy } from '../../../harness/core/util/groups.ts';
 import { countBefore } from '../parts/dependency.ts';
-import { endOf, errorOf, isOk, successesOf } from '../parts/history.ts';
-import { firstAfter, lastWhile, latestEnd, never, timeOf } from '../parts/keyed/intervals.ts';
+import { endOf, errorOf, indicesOf, isOk, successesOf } from '../parts/history.ts';
+import { latestEnd, never, timeOf } from '../parts/intervals.ts';
 import type { Measurement } from '../parts/limits.ts';
 import { limit, transitMargin } from '../parts/limits.ts';
-import { runningMax } from '../parts/sorted.ts';
+import { firstAfter, lastWhile, runningMax } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
-import { firstAtEachNode, hasValue, indicesOf, valueRead } from './reads.ts';
+import { firstAtEachNode, hasValue, valueRead } from './reads.ts';
 import type { Timeline } from './timeline.ts';
 import { appliedBy, removals, slackAt, timelinesOf } from './timeline.ts';
 
@@ -99,7 +99,7 @@ function ages({ key, reads, writes, requests }: Timeline, askedBy: (read: Operat
     if (from >= to) return [];
     const seen = `a read of ${key} ${isOk(read) ? 'was answered' : 'still failed'} ${formatDuration(to - from)} after the store was last asked for it`;
     const loader = lastWhile(reads, ({ calledAt }) => calledAt <= last.startedAt);
-    return { from, to, value: to - from, seen, operations: indicesOf(loader, read) };
+    return { from, to, value: to - from, seen, operations: indicesOf([loader, read]) };
   });
 }
 
@@ -175,7 +175,7 @@ function readsAfterWrites(history: History, timeline: Timeline): (Measurement & 
       const seen = `${read.node} returned ${valueRead(read) ?? 'no value'} for ${key} ${formatDuration(to - from)} after ${what} had set ${write.input}`;
       const before = lastWhile(reads, ({ index }) => index < write.index);
       // A read that follows in the same nanosecond is later too.
-      return { from, to, overtook, value: Math.max(1, to - from), seen, operations: indicesOf(before, write, read) };
+      return { from, to, overtook, value: Math.max(1, to - from), seen, operations: indicesOf([before, write, read]) };
     });
   });
 }
@@ -209,7 +209,7 @@ export const reloads = (promises: Promises): Checker =>
             const breach = `Too stale: ${read.node} answered a read of ${key} after \`${removal.action}\`, without asking the store again.`;
             return {
               at: endOf(read),
-              operations: indicesOf(removal, read),
+              operations: indicesOf([removal, read]),
               breach: filledAt <= removal.calledAt ? breach : undefined,
             };
           });

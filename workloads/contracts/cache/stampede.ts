@@ -4,14 +4,12 @@ import { seconds } from '../../../harness/core/model/define.ts';
 import type { Nanos } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { groupsOf } from '../../../harness/core/util/groups.ts';
-import { endOf } from '../parts/history.ts';
-import { firstAfter, largestSoFar } from '../parts/keyed/intervals.ts';
+import { endOf, indicesOf } from '../parts/history.ts';
 import { keysOf } from '../parts/keys.ts';
 import type { Measurement } from '../parts/limits.ts';
 import { limit, transitMargin } from '../parts/limits.ts';
-import { countWhile } from '../parts/sorted.ts';
+import { countWhile, firstAfter, largestSoFar } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
-import { indicesOf } from './reads.ts';
 import type { Load, Timeline } from './timeline.ts';
 import { timelinesOf } from './timeline.ts';
 
@@ -59,7 +57,7 @@ function openAtEach(loads: readonly Load[], { key, nextChange }: Timeline): Meas
       to,
       value: others + 1,
       seen: `${others + 1} loads of ${key} ran at once`,
-      operations: indicesOf(first.read, load.read),
+      operations: indicesOf([first.read, load.read]),
       noise: to > from + longestLoad ? others : 0,
     };
   });

@@ -10,10 +10,10 @@ import type { Dependency } from '../parts/dependency.ts';
 import { requestsTo } from '../parts/dependency.ts';
 import { requestsByKey } from '../parts/forwarding.ts';
 import { endOf, isOk } from '../parts/history.ts';
-import { firstAfter, largestSoFar, latestEnd, never } from '../parts/keyed/intervals.ts';
+import { latestEnd, never } from '../parts/intervals.ts';
 import { keysOf } from '../parts/keys.ts';
 import { noiseOf } from '../parts/limits.ts';
-import { countWhile } from '../parts/sorted.ts';
+import { countWhile, firstAfter, largestSoFar } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
 import { isLoad } from './reads.ts';
 

@@ -15,9 +15,9 @@ import type { History } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import type { Candidate, Given } from '../parts/definition.ts';
 import { countBefore, nameOf } from '../parts/dependency.ts';
-import { indicesOf, slackOf } from '../parts/guarded/calls.ts';
+import { slackOf } from '../parts/guarded/calls.ts';
 import { sparesOthers } from '../parts/guarded/isolation.ts';
-import { proposingIf } from '../parts/guarded/proposals.ts';
+import { indicesOf } from '../parts/history.ts';
 import { limit, type Measurement, transitMargin } from '../parts/limits.ts';
 import { opens, opensAtRate, staysClosed, streaksOf } from './opening.ts';
 import type { Promises } from './options.ts';
@@ -25,7 +25,7 @@ import { citedUpTo, earliestTrial, mayHaveWaited, roundsOf } from './rounds.ts';
 
 export const model = ({ promises }: Given<Promises>): readonly Checker[] => [
   ...[staysClosed, opens, opensAtRate, staysOpen, halfOpens, reopens].map((rule) => rule(promises)),
-  proposingIf((history) => herdsOf(history, promises).some(({ isLimited }) => isLimited), limitsTrials(promises)),
+  limitsTrials(promises),
   sparesOthers(promises.dependency),
 ];
 
@@ -141,6 +141,7 @@ const limitsTrials = (promises: Promises): Checker =>
     atMost: promises.trials,
     unit: promises.trials === 1 ? 'call' : 'calls',
     anomaly: 'half-open-herd',
+    isReached: (history) => herdsOf(history, promises).some(({ isLimited }) => isLimited),
     measure: (history) => [
       ...herdsOf(history, promises),
       ...streaksOf(history, roundsOf(history, promises), promises)

@@ -6,7 +6,6 @@ import type { History, Nanos } from '../../../harness/core/model/types.ts';
 import {
   callsOf,
   type GuardedCall,
-  indicesOf,
   mostCited,
   requestsOf,
   slackOf,
@@ -15,8 +14,9 @@ import {
   wasRejected,
   wentThrough,
 } from '../parts/guarded/calls.ts';
-import { remembered } from '../parts/guarded/remembered.ts';
 import { successesToClose } from '../parts/guarded/scenario.ts';
+import { indicesOf } from '../parts/history.ts';
+import { remembered } from '../parts/remembered.ts';
 import { maxOf } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
 import { fewestFailures, type Result } from './threshold.ts';

@@ -62,6 +62,7 @@ export const failoverTime = (given: Given<Promises>): Checker =>
     atMost: given.promises.failoverWithin,
     unit: 'time',
     anomaly: 'slow-failover',
+    isReached: () => true,
     measure: (history) => failoversOf(history, given),
   });
 

@@ -8,13 +8,13 @@ import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { History, Nanos, Operation } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { countBefore, requestsTo } from '../parts/dependency.ts';
-import { shownBy } from '../parts/forwarding.ts';
+import { mostOpen, shownBy } from '../parts/forwarding.ts';
 import { endOf } from '../parts/history.ts';
+import { faultSpanOf, never, overlapsAny, spanOf } from '../parts/intervals.ts';
 import { keysOf } from '../parts/keys.ts';
 import { limit, transitMargin } from '../parts/limits.ts';
-import { maxOf } from '../parts/sorted.ts';
-import { ascending, faultSpanOf, mostOpen, never, overlapsAny, spanOf } from '../parts/traffic/overlap.ts';
-import { proposedIfReached } from '../parts/traffic/proposals.ts';
+import { heldUnderOverload } from '../parts/overload.ts';
+import { ascending, maxOf } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
 
 /** After this time without a query or a request, no request of an earlier query is on its way. */
@@ -27,24 +27,23 @@ interface Dispatch {
 }
 
 const limitsConcurrency = (promises: Promises): Checker =>
-  proposedIfReached(
-    limit({
-      promise: 'maxConcurrency',
-      atMost: promises.maxConcurrency,
-      unit: 'requests',
-      anomaly: 'too-many-requests',
-      measure: (history) =>
-        dispatchesOf(history, promises).map(({ query, requests }) => {
-          const { open, noise } = mostOpen(history, requests);
-          return {
-            ...shownBy([query]),
-            value: open.length,
-            noise,
-            seen: `a query had ${open.length} requests open at once`,
-          };
-        }),
-    }),
-  );
+  limit({
+    promise: 'maxConcurrency',
+    atMost: promises.maxConcurrency,
+    unit: 'requests',
+    anomaly: 'too-many-requests',
+    isReached: heldUnderOverload('maxConcurrency'),
+    measure: (history) =>
+      dispatchesOf(history, promises).map(({ query, requests }) => {
+        const { open, noise } = mostOpen(history, requests);
+        return {
+          ...shownBy([query]),
+          value: open.length,
+          noise,
+          seen: `a query had ${open.length} requests open at once`,
+        };
+      }),
+  });
 
 /** The time from something that a query should react to, until it did. */
 interface Delay extends Interval {

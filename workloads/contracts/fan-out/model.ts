@@ -16,8 +16,8 @@ import type { Given } from '../parts/definition.ts';
 import { countBefore, type Dependency, requestsTo } from '../parts/dependency.ts';
 import { shownBy } from '../parts/forwarding.ts';
 import { endOf, errorOf } from '../parts/history.ts';
+import { calledIn, faultSpanOf, never, overlapsAny, spanOf } from '../parts/intervals.ts';
 import { limit, noiseOf, transitMargin } from '../parts/limits.ts';
-import { calledIn, faultSpanOf, never, overlapsAny, spanOf } from '../parts/traffic/overlap.ts';
 import { dispatchRules } from './dispatch.ts';
 import type { Promises } from './options.ts';
 

@@ -6,7 +6,7 @@ import type { JsonObject, Nanos } from '../../../harness/core/model/types.ts';
 import type { ScenarioDefinition } from '../parts/definition.ts';
 import { type Dependency, degrade, requestsTo } from '../parts/dependency.ts';
 import { transitMargin } from '../parts/limits.ts';
-import { noteOverload } from '../parts/traffic/proposals.ts';
+import { noteOverload } from '../parts/overload.ts';
 import { type Coordinator, cachedFor, openCoordinator, queryKeys, queryOf, workersOf } from './coordinator.ts';
 import { quietTime } from './dispatch.ts';
 import type { Promises } from './options.ts';

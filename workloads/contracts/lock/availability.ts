@@ -10,18 +10,10 @@ import type { History, Nanos, Operation } from '../../../harness/core/model/type
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { groupBy, groupsOf } from '../../../harness/core/util/groups.ts';
 import { endOf, errorOf, isOk, successesOf } from '../parts/history.ts';
-import {
-  firstAfter,
-  largestSoFar,
-  latestEnd,
-  never,
-  overlapCounter,
-  spanOf,
-  timeOf,
-} from '../parts/keyed/intervals.ts';
+import { latestEnd, never, overlapCounter, spanOf, timeOf } from '../parts/intervals.ts';
 import type { Measurement } from '../parts/limits.ts';
 import { limit, noiseOf, transitMargin } from '../parts/limits.ts';
-import { countWhile } from '../parts/sorted.ts';
+import { countWhile, firstAfter, largestSoFar } from '../parts/sorted.ts';
 import type { Hold } from './holds.ts';
 import {
   asksToConfirm,
@@ -107,6 +99,7 @@ export const handovers = (promises: Promises): Checker =>
     margin: transitMargin,
     unit: 'time',
     anomaly: 'stuck-lock',
+    isReached: () => true,
     measure(history) {
       const end = history.faults[0]?.from ?? history.endedAt;
       return claimsByLock(history, promises).flatMap((claims) => idleWaitsOf(claims, end));

@@ -3,7 +3,7 @@
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { History } from '../../../harness/core/model/types.ts';
 import type { Candidate, Given } from '../parts/definition.ts';
-import { never, timeOf } from '../parts/keyed/intervals.ts';
+import { never, timeOf } from '../parts/intervals.ts';
 import { durationText } from '../parts/unpromised.ts';
 import { byLock, holdsOf, isRefusal } from './holds.ts';
 import type { Promises } from './options.ts';
@@ -28,6 +28,6 @@ export function candidates({ promises }: Given<Promises>, history: History): Can
   const queues = byLock(queuedIn(history, promises).map(({ late }) => late));
   if (quickest >= queueTime && queues.length >= leastQueues) found.push({ promise: 'fair', value: true });
   if (quickest >= leastWait && refusalTimes.length >= leastRefusals)
-    found.push({ promise: 'minWait', value: durationText(quickest / 2, Math.floor), weakness: -quickest });
+    found.push({ promise: 'minWait', value: durationText(quickest / 2, Math.floor), rank: -quickest });
   return found;
 }

@@ -6,8 +6,8 @@ import type { Nanos, Operation } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { groupBy, groupsOf } from '../../../harness/core/util/groups.ts';
 import { endOf } from '../parts/history.ts';
-import { firstAfter, lastWhile } from '../parts/keyed/intervals.ts';
 import { limit } from '../parts/limits.ts';
+import { firstAfter, lastWhile } from '../parts/sorted.ts';
 import { isGrant, isRefusal, mayHaveRenewed } from './holds.ts';
 import type { Promises } from './options.ts';
 
@@ -17,6 +17,7 @@ export const expiry = ({ freedWithin }: Promises): Checker =>
     atMost: freedWithin,
     unit: 'time',
     anomaly: 'stuck-lock',
+    isReached: () => true,
     measure(history) {
       const grants = groupBy(history.operations.filter(isGrant), ({ node }) => node);
       const requests = history.operations.filter((one) => one.action === 'acquire' || mayHaveRenewed(one));

@@ -5,7 +5,7 @@ import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { History, Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import type { Given } from '../parts/definition.ts';
 import { successesOf } from '../parts/history.ts';
-import { never } from '../parts/keyed/intervals.ts';
+import { never } from '../parts/intervals.ts';
 import { namesIn } from '../parts/keys.ts';
 import { transitMargin } from '../parts/limits.ts';
 import type { Player, Sequences } from '../parts/sequences/definition.ts';

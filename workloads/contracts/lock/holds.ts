@@ -6,7 +6,8 @@ import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { History, Nanos, Operation } from '../../../harness/core/model/types.ts';
 import { groupBy, groupsOf } from '../../../harness/core/util/groups.ts';
 import { endOf, isOk } from '../parts/history.ts';
-import { firstAfter, largestSoFar, never } from '../parts/keyed/intervals.ts';
+import { never } from '../parts/intervals.ts';
+import { firstAfter, largestSoFar } from '../parts/sorted.ts';
 import type { Grant, Holder } from './options.ts';
 
 export interface Hold extends Holder {

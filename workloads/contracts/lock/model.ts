@@ -16,8 +16,7 @@ import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../
 import { groupsOf } from '../../../harness/core/util/groups.ts';
 import type { Given } from '../parts/definition.ts';
 import { endOf, successesOf } from '../parts/history.ts';
-import { largestSoFar } from '../parts/keyed/intervals.ts';
-import { countWhile } from '../parts/sorted.ts';
+import { countWhile, largestSoFar } from '../parts/sorted.ts';
 import { grantsWhenFree, handovers, holderKeepsLock } from './availability.ts';
 import { expiry } from './expiry.ts';
 import { byLock, cannotFollow, confirmedHoldsOf, type Hold, holderOf, isGrant } from './holds.ts';

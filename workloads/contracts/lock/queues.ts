@@ -8,9 +8,9 @@ import type { History, Nanos, Operation } from '../../../harness/core/model/type
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { groupBy, groupsOf } from '../../../harness/core/util/groups.ts';
 import { endOf } from '../parts/history.ts';
-import { largestSoFar, lastWhile, latestEnd, spanOf, timeOf } from '../parts/keyed/intervals.ts';
+import { latestEnd, spanOf, timeOf } from '../parts/intervals.ts';
 import { limit, noiseOf, transitMargin } from '../parts/limits.ts';
-import { countWhile } from '../parts/sorted.ts';
+import { countWhile, largestSoFar, lastWhile } from '../parts/sorted.ts';
 import type { Hold } from './holds.ts';
 import {
   beforeFaults,
@@ -78,6 +78,7 @@ export const deadlocks = (promises: Promises): Checker =>
     atMost: promises.breaksDeadlockWithin,
     unit: 'time',
     anomaly: 'deadlock',
+    isReached: () => true,
     measure(history) {
       const waits = holdsOf(history, leaseOf(promises)).flatMap(({ nextRequest: request, ...held }) =>
         request === undefined
@@ -120,6 +121,7 @@ export const longestWait = (promises: Promises): Checker =>
     margin: transitMargin,
     unit: 'time',
     anomaly: 'late-answer',
+    isReached: () => true,
     measure(history) {
       const waits = waitsIn(history, promises);
       // Without a refusal after a wait, nothing suggests that the wait has a limit.

@@ -22,7 +22,7 @@ export interface ContractDefinition<Promises> {
    * scenario, so a rule takes what it needs from the history, and abstains if that has nothing for it.
    */
   model(given: Given<Promises>): readonly Checker[];
-  /** The promises that the service may keep without making them. Those of a `limit` need no entry. */
+  /** The promises that the service may keep without making them. Those of a `limit` with `isReached` need no entry. */
   candidates?(given: Given<Promises>, history: History): readonly Candidate[];
   /** See `Steps.recover`. */
   recover(controls: RecoveryControls, given: Given<Promises>): Promise<void>;
@@ -40,8 +40,8 @@ export interface Candidate {
   readonly value: Json;
   /** The rule that checks it, which must abstain unless the history put the promise to the test. Default: the one of its name. */
   readonly rule?: string;
-  /** See `Unpromised.weakness`. Default: 0. */
-  readonly weakness?: number;
+  /** See `Unpromised.rank`. Default: 0. */
+  readonly rank?: number;
 }
 
 /** What is expected of an operation or a hook. */

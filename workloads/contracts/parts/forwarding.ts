@@ -1,15 +1,17 @@
 /** For mechanisms that pass a request on: each call has a key, by which a stub's requests are told from health checks and traced to it. */
 import { type StubExchange, wasServed } from '../../../harness/core/measure/stub-traffic.ts';
+import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../harness/core/model/steps.ts';
 import type { History, Invocation, Nanos, Operation } from '../../../harness/core/model/types.ts';
 import { groupBy, groupsOf } from '../../../harness/core/util/groups.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
 import { type Dependency, requestsTo, tryThrough } from './dependency.ts';
 import { isOk } from './history.ts';
+import { calledIn, never } from './intervals.ts';
 import { createNames, keysOf, requireKey } from './keys.ts';
 import type { Measurement } from './limits.ts';
-import { countWhile } from './sorted.ts';
-import { calledIn, mostOpen, never } from './traffic/overlap.ts';
+import { noiseOf } from './limits.ts';
+import { ascending, countWhile, maxOf } from './sorted.ts';
 
 export interface Forwarded extends StubExchange {
   readonly call: Operation;
@@ -78,3 +80,24 @@ export const openAtOnce = (history: History, which: Dependency): readonly Measur
       seen: `${requests[0].host} had ${open.length} requests open at once`,
     };
   });
+
+/** A stub may see a new connection before it sees that the previous one was closed. */
+export const closingTime = milliseconds(50);
+
+/** The most requests that were open at once, and how many of them a busy host could explain. They must be in order of arrival. */
+export function mostOpen<Request extends StubExchange>(
+  history: History,
+  requests: readonly Request[],
+): { readonly open: readonly Request[]; readonly noise: number } {
+  function openFor(least: Nanos): Request[] {
+    const closedAt = ({ endedAt = history.endedAt }: Request): Nanos => endedAt - least;
+    const lasting = requests.filter((request) => closedAt(request) > request.startedAt);
+    const ends = ascending(lasting.map(closedAt));
+    const counts = lasting.map(({ startedAt }, position) => position + 1 - countWhile(ends, (end) => end <= startedAt));
+    const peak = lasting[counts.indexOf(maxOf(counts))]?.startedAt ?? 0;
+    return lasting.filter((request) => request.startedAt <= peak && peak < closedAt(request));
+  }
+  const open = openFor(closingTime);
+  const span = { from: open[0]?.startedAt ?? 0, to: maxOf(open.map(({ endedAt = history.endedAt }) => endedAt)) };
+  return { open, noise: open.length - openFor(closingTime + noiseOf(history, span)).length };
+}

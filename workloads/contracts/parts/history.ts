@@ -20,3 +20,7 @@ export const hasExited = ({ events }: History, id: NodeId): boolean =>
 
 export const successesOf = ({ operations }: History, ...actions: readonly string[]): Operation[] =>
   operations.filter(({ action, completion }) => actions.includes(action) && completion.type === 'ok');
+
+export const indicesOf = (operations: readonly (Operation | undefined)[]): number[] => [
+  ...new Set(operations.flatMap((operation) => operation?.index ?? [])),
+];

@@ -6,6 +6,7 @@ import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import { hostStallNote } from '../../../harness/core/model/steps.ts';
 import type { History, Nanos } from '../../../harness/core/model/types.ts';
 import { abstained, type Checker, invalid, measured, unknown, valid } from '../../../harness/core/model/verdict.ts';
+import { remembered } from './remembered.ts';
 import { countWhile } from './sorted.ts';
 import { limitAbove } from './unpromised.ts';
 
@@ -21,6 +22,8 @@ export interface Limit {
   readonly anomaly: string;
   /** The largest one is shown. */
   measure(history: History): readonly Measurement[];
+  /** Whether the largest value is a limit of the service, and not of the load. Only then is it proposed as a promise. Default: no. */
+  isReached?(history: History, value: number): boolean;
 }
 
 export interface Measurement extends Interval {
@@ -37,7 +40,7 @@ export interface Measurement extends Interval {
 /** A timer that is set to exactly the promised time looks longer from outside, because requests and answers take time too. */
 export const transitMargin = milliseconds(250);
 
-export const limit = ({ promise, atMost, margin = 0, unit, anomaly, measure }: Limit): Checker => ({
+export const limit = ({ promise, atMost, margin = 0, unit, anomaly, measure, isReached }: Limit): Checker => ({
   name: promise,
   check(history) {
     const all = measure(history).toSorted((a, b) => b.value - a.value);
@@ -46,8 +49,10 @@ export const limit = ({ promise, atMost, margin = 0, unit, anomaly, measure }: L
     const details = { promised: atMost ?? null, measured: largest.value, unit };
     if (atMost === undefined) {
       const { seen, value } = largest;
-      const unpromised = [{ promise, value: limitAbove(value, unit), weakness: value, isKept: true, seen }];
-      return { ...measured(valid(promise, `${seen} (\`${promise}\`: not promised).`, details)), unpromised };
+      const verdict = measured(valid(promise, `${seen} (\`${promise}\`: not promised).`, details));
+      if (!isReached?.(history, value)) return verdict;
+      const unpromised = [{ promise, value: limitAbove(value, unit), rank: value, isKept: true, seen }];
+      return { ...verdict, unpromised };
     }
     const amount = unit === 'time' ? formatDuration(atMost) : `${formatCount(atMost)} ${unit}`;
     const extra = margin > 0 ? `, plus ${formatDuration(margin)} in transit` : '';
@@ -86,16 +91,10 @@ interface Stalls {
   readonly longest: Nanos;
 }
 
-const knownStalls = new WeakMap<History, Stalls>();
-
-function allStallsOf(history: History): Stalls {
-  const known = knownStalls.get(history);
-  if (known !== undefined) return known;
+const allStallsOf = remembered((history: History): Stalls => {
   const all = history.header.world === 'sim' ? stallsOf(history) : hostStallsOf(history);
-  const stalls = { byStart: all.toSorted((a, b) => a.from - b.from), longest: longestOf(all) };
-  knownStalls.set(history, stalls);
-  return stalls;
-}
+  return { byStart: all.toSorted((a, b) => a.from - b.from), longest: longestOf(all) };
+});
 
 const hostStallsOf = ({ events }: History): readonly Interval[] =>
   events

@@ -1,3 +1,5 @@
+/** Look-ups in sorted lists, which keep the rules of a long history linear. */
+
 /** The number of items that pass the test, by binary search. They must all come before those that fail it. */
 export function countWhile<Item>(sorted: readonly Item[], test: (item: Item) => boolean): number {
   let [low, high] = [0, sorted.length];
@@ -22,3 +24,23 @@ export function runningMax<Item>(
   for (const item of sorted) maxima.push(Math.max(maxima.at(-1) as number, measure(item)));
   return (test) => maxima[countWhile(sorted, test)] as number;
 }
+
+/** For each position, the item with the largest measure up to there. Of equal ones, that is the later. */
+export function largestSoFar<Item>(items: readonly Item[], measure: (item: Item) => number): Item[] {
+  const largest: Item[] = [];
+  for (const item of items) {
+    const last = largest.at(-1);
+    largest.push(last !== undefined && measure(last) > measure(item) ? last : item);
+  }
+  return largest;
+}
+
+/** The last item that passes a test, as for `countWhile`. */
+export const lastWhile = <Item>(sorted: readonly Item[], test: (item: Item) => boolean): Item | undefined =>
+  sorted[countWhile(sorted, test) - 1];
+
+/** The first item that fails a test, as for `countWhile`. */
+export const firstAfter = <Item>(sorted: readonly Item[], test: (item: Item) => boolean): Item | undefined =>
+  sorted[countWhile(sorted, test)];
+
+export const ascending = (values: readonly number[]): number[] => values.toSorted((a, b) => a - b);

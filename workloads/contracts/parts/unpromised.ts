@@ -52,7 +52,7 @@ export const triesCandidates = <Promises>(
 
 function tryOn<Promises>(
   history: History,
-  { promise, value, rule = promise, weakness = 0 }: Candidate,
+  { promise, value, rule = promise, rank = 0 }: Candidate,
   definition: ContractDefinition<Promises>,
   given: Given<Promises>,
 ): Unpromised | undefined {
@@ -66,9 +66,9 @@ function tryOn<Promises>(
   const verdict = verdictWith(stricter);
   if (verdict === undefined || verdict.abstained || verdict.valid === 'unknown') return undefined;
   const [breach] = verdict.anomalies;
-  if (breach === undefined) return { promise, value, weakness, isKept: true, seen: verdict.summary };
+  if (breach === undefined) return { promise, value, rank, isKept: true, seen: verdict.summary };
   const failsAnyway = verdictWith(given)?.valid === 'invalid';
-  return failsAnyway ? undefined : { promise, value, weakness, isKept: false, seen: breach.because };
+  return failsAnyway ? undefined : { promise, value, rank, isKept: false, seen: breach.because };
 }
 
 /** Undefined if the user has already decided about the promise, or if the config would be refused with it. */

@@ -17,9 +17,9 @@ import { groupBy } from '../../../harness/core/util/groups.ts';
 import type { Given } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
 import { forwardedTo, latencyOf, openAtOnce, shownBy } from '../parts/forwarding.ts';
+import { never } from '../parts/intervals.ts';
 import { limit, transitMargin } from '../parts/limits.ts';
-import { never } from '../parts/traffic/overlap.ts';
-import { proposedIfReached } from '../parts/traffic/proposals.ts';
+import { heldUnderOverload } from '../parts/overload.ts';
 import { healthChecks } from './health-checks.ts';
 import type { Promises } from './options.ts';
 import { passiveChecks, recovers, retriesElsewhere, unservedOf } from './outages.ts';
@@ -32,8 +32,8 @@ export function model({ promises, service }: Given<Promises>): readonly Checker[
     ...healthChecks(promises, size),
     passiveChecks(promises),
     retriesElsewhere(promises),
-    proposedIfReached(limitsRequests(promises)),
-    proposedIfReached(keepsDeadline(promises)),
+    limitsRequests(promises),
+    keepsDeadline(promises),
     failsOpen(promises),
     recovers(promises, size),
     limitsAttempts(promises),
@@ -48,6 +48,7 @@ const limitsRequests = ({ backends, maxRequests }: Promises): Checker =>
     atMost: maxRequests,
     unit: 'requests',
     anomaly: 'overloaded-backend',
+    isReached: heldUnderOverload('maxRequests'),
     measure: (history) => openAtOnce(history, backends),
   });
 
@@ -57,6 +58,7 @@ const limitsAttempts = ({ backends, maxAttempts }: Promises): Checker =>
     atMost: maxAttempts,
     unit: 'requests',
     anomaly: 'too-many-attempts',
+    isReached: () => true,
     measure: (history) =>
       [...groupBy(forwardedTo(history, backends), ({ call }) => call)]
         .filter(([, requests]) => requests.length > 1 || !wasServed(requests[0]))
@@ -80,6 +82,7 @@ const keepsDeadline = ({ deadline }: Promises): Checker =>
     margin: transitMargin,
     unit: 'time',
     anomaly: 'late-answer',
+    isReached: heldUnderOverload('deadline'),
     measure: ({ operations, faults }) =>
       operations
         .filter(({ calledAt }) => (faults[0]?.from ?? never) <= calledAt)

@@ -8,9 +8,9 @@ import { groupBy } from '../../../harness/core/util/groups.ts';
 import { countBefore, requestsTo } from '../parts/dependency.ts';
 import { callsOf, type Forwarded, forwardedTo, shownBy } from '../parts/forwarding.ts';
 import { endOf } from '../parts/history.ts';
+import { calledIn, faultSpanOf, loneCalls, overlapsAny } from '../parts/intervals.ts';
 import { limit } from '../parts/limits.ts';
-import { countWhile } from '../parts/sorted.ts';
-import { ascending, calledIn, faultSpanOf, loneCalls, overlapsAny } from '../parts/traffic/overlap.ts';
+import { ascending, countWhile } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
 
 /** By chance, a backend with an equal share misses this many calls for each backend less than once in 100 million times. */

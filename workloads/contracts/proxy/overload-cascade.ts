@@ -1,6 +1,6 @@
 import { hasErrorKind } from '../../../harness/core/measure/outcomes.ts';
 import { needsPromise } from '../parts/definition.ts';
-import { noteOverload } from '../parts/traffic/proposals.ts';
+import { noteOverload } from '../parts/overload.ts';
 import { checksOf } from './health-checks.ts';
 import { ownCheckPath, removalTime, scenario } from './scenario.ts';
 

@@ -6,8 +6,8 @@ import { abstained, type Checker, invalid, measured, valid } from '../../../harn
 import { groupBy } from '../../../harness/core/util/groups.ts';
 import { forwardedTo, shownBy } from '../parts/forwarding.ts';
 import { endOf } from '../parts/history.ts';
+import { loneCalls, never, overlapsAny, spanOf } from '../parts/intervals.ts';
 import { limit, transitMargin } from '../parts/limits.ts';
-import { loneCalls, never, overlapsAny, spanOf } from '../parts/traffic/overlap.ts';
 import type { Promises } from './options.ts';
 
 /** For one backend in one stretch of calls. A long run has many. */

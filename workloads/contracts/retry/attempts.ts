@@ -2,7 +2,7 @@ import type { StubExchange } from '../../../harness/core/measure/stub-traffic.ts
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { History, Nanos } from '../../../harness/core/model/types.ts';
 import { callsOf, followsSuccesses, type GuardedCall, slackOf } from '../parts/guarded/calls.ts';
-import { remembered } from '../parts/guarded/remembered.ts';
+import { remembered } from '../parts/remembered.ts';
 import type { Kind, Promises } from './options.ts';
 
 export interface Attempt {

@@ -4,10 +4,9 @@ import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { History } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import type { Candidate, Given } from '../parts/definition.ts';
-import { countBefore, nameOf, requestsTo } from '../parts/dependency.ts';
+import { countBefore, type Dependency, nameOf, requestsTo } from '../parts/dependency.ts';
 import {
   callsOf,
-  indicesOf,
   mostCited,
   slackOf,
   usualTime,
@@ -15,7 +14,7 @@ import {
   wasRejected,
   wentThrough,
 } from '../parts/guarded/calls.ts';
-import { proposingIf } from '../parts/guarded/proposals.ts';
+import { indicesOf } from '../parts/history.ts';
 import { limit } from '../parts/limits.ts';
 import { maxOf } from '../parts/sorted.ts';
 import { durationText } from '../parts/unpromised.ts';
@@ -28,7 +27,7 @@ import { requestRules } from './requests.ts';
 export const model = (given: Given<Promises>): readonly Checker[] => [
   keepsAttempts(given.promises),
   keepsBudget(given.promises),
-  proposingIf((history) => showsTimeout(history, given.promises), keepsDeadline(given.promises)),
+  keepsDeadline(given.promises),
   ...decisionRules(given),
   ...pauseRules(given.promises),
   ...requestRules(given.promises),
@@ -48,8 +47,8 @@ export function candidates({ promises }: Given<Promises>, history: History): Can
   return [
     ...flags.map((promise) => ({ promise, value: true })),
     // The run that has seen the most kinds knows best.
-    { promise: 'retriesOn', value: kinds, weakness: kinds.length },
-    ...honoring.map((value, rank) => ({ promise: 'retryAfter', value, weakness: rank + 1 })),
+    { promise: 'retriesOn', value: kinds, rank: kinds.length },
+    ...honoring.map((value, position) => ({ promise: 'retryAfter', value, rank: position + 1 })),
     { promise: 'retryAfter', value: 'ignored', rule: 'retryAfter-end' },
     ...backoffCandidates(backedOff(history, promises)),
   ];
@@ -60,11 +59,11 @@ function backoffCandidates(retries: readonly Retry[]): Candidate[] {
   const firstPauses = retries.filter(({ position, request }) => position === 0 && isPrompt(request)).map(pauseBefore);
   const shortest = -maxOf(retries.map((one) => -pauseBefore(one)));
   if (firstPauses.length < backoffSample || shortest < milliseconds(40) || maxOf(firstPauses) > 2 * shortest) return [];
-  return [{ promise: 'backoff', value: durationText(shortest / 2, Math.floor), weakness: -shortest }];
+  return [{ promise: 'backoff', value: durationText(shortest / 2, Math.floor), rank: -shortest }];
 }
 
 /** The service itself ended a request that got no answer. */
-function showsTimeout(history: History, { dependency }: Promises): boolean {
+function showsTimeout(history: History, dependency: Dependency): boolean {
   const calls = callsOf(history, dependency);
   return calls.every(wasAnswered) && calls.some(({ requests }) => requests[0]?.outcome === 'abandoned');
 }
@@ -126,6 +125,7 @@ const keepsDeadline = ({ dependency, deadline, retryAfter }: Promises): Checker 
     atMost: deadline,
     unit: 'time',
     anomaly: 'late-answer',
+    isReached: (history) => showsTimeout(history, dependency),
     measure(history) {
       const calls = callsOf(history, dependency);
       const usual = usualTime(calls);

@@ -6,7 +6,8 @@ import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { History, Nanos } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { groupBy } from '../../../harness/core/util/groups.ts';
-import { callsOf, indicesOf, usualTime, wasAnswered } from '../parts/guarded/calls.ts';
+import { callsOf, usualTime, wasAnswered } from '../parts/guarded/calls.ts';
+import { indicesOf } from '../parts/history.ts';
 import { limit, type Measurement, transitMargin } from '../parts/limits.ts';
 import { maxOf } from '../parts/sorted.ts';
 import { type Attempt, askedWait, attemptsOf, honoredWait, isPrompt, type Retry, retriesOf } from './attempts.ts';
@@ -86,6 +87,7 @@ const keepsMaxBackoff = (promises: Promises): Checker =>
     margin: transitMargin,
     unit: 'time',
     anomaly: 'late-retry',
+    isReached: () => true,
     measure: (history) =>
       attemptsOf(history, promises)
         .filter((one) => wasPaused(one) && askedWait(one.request) === undefined)
@@ -99,6 +101,7 @@ const givesUpInTime = (promises: Promises): Checker =>
     margin: transitMargin,
     unit: 'time',
     anomaly: 'late-answer',
+    isReached: () => true,
     measure: (history) =>
       attemptsOf(history, promises)
         .filter(({ position, retry, request }) => position + 1 === promises.attempts && !retry && !wasServed(request))

@@ -26,10 +26,10 @@ import { groupBy, groupsOf } from '../../../harness/core/util/groups.ts';
 import type { Given } from '../parts/definition.ts';
 import { callsOf, type Forwarded, forwardedTo, latencyOf, openAtOnce, shownBy } from '../parts/forwarding.ts';
 import { injected, isOk } from '../parts/history.ts';
+import { loneCalls, overlapsAny, spanOf } from '../parts/intervals.ts';
 import { limit, type Measurement, noiseOf, notesOf } from '../parts/limits.ts';
+import { heldUnderOverload } from '../parts/overload.ts';
 import { maxOf } from '../parts/sorted.ts';
-import { loneCalls, overlapsAny, spanOf } from '../parts/traffic/overlap.ts';
-import { proposedIfReached } from '../parts/traffic/proposals.ts';
 import type { Promises } from './options.ts';
 
 export const model = ({ promises }: Given<Promises>): readonly Checker[] => [
@@ -42,15 +42,14 @@ export const model = ({ promises }: Given<Promises>): readonly Checker[] => [
     anomaly: 'late-answer',
     measure: (history) => delaysOf(history, promises),
   }),
-  proposedIfReached(
-    limit({
-      promise: 'maxCopies',
-      atMost: promises.maxCopies,
-      unit: 'requests',
-      anomaly: 'too-many-copies',
-      measure: (history) => openAtOnce(history, promises.shadow),
-    }),
-  ),
+  limit({
+    promise: 'maxCopies',
+    atMost: promises.maxCopies,
+    unit: 'requests',
+    anomaly: 'too-many-copies',
+    isReached: heldUnderOverload('maxCopies'),
+    measure: (history) => openAtOnce(history, promises.shadow),
+  }),
   productionUnaffected(promises),
   reports('false-divergence'),
   reports('missed-divergence'),

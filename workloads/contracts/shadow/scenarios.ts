@@ -8,7 +8,7 @@ import { needsHook, needsPromise, type ScenarioDefinition } from '../parts/defin
 import { type Dependency, degrade } from '../parts/dependency.ts';
 import { callerThrough, callsOf, forwardedTo, latencyOf } from '../parts/forwarding.ts';
 import { withBackgroundHooks } from '../parts/generated/background.ts';
-import { noteOverload } from '../parts/traffic/proposals.ts';
+import { noteOverload } from '../parts/overload.ts';
 import { callInBulk } from './bulk.ts';
 import { delaysOf, isSmall, leastCalls } from './model.ts';
 import type { Promises } from './options.ts';

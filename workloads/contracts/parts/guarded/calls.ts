@@ -5,10 +5,11 @@ import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
 import { type Dependency, requestsDuring, requestsTo } from '../dependency.ts';
+import { indicesOf } from '../history.ts';
 import { keysOf, namesIn } from '../keys.ts';
 import { noiseOf } from '../limits.ts';
+import { remembered } from '../remembered.ts';
 import { countWhile } from '../sorted.ts';
-import { remembered } from './remembered.ts';
 
 export interface GuardedCall extends Operation {
   readonly returnedAt: Nanos;
@@ -44,8 +45,6 @@ const byArrival = (a: StubExchange, b: StubExchange): number => a.startedAt - b.
 
 export const requestsOf = (calls: readonly GuardedCall[]): StubExchange[] =>
   [...new Set(calls.flatMap(({ requests }) => requests))].sort(byArrival);
-
-export const indicesOf = (calls: readonly Operation[]): number[] => calls.map(({ index }) => index);
 
 /** An anomaly cites at most this many of the calls that led to it. */
 export const mostCited = 30;

@@ -4,8 +4,8 @@ import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
 import type { JsonObject, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import type { Random } from '../../../../harness/core/util/random.ts';
-import type { Player } from '../sequences/definition.ts';
-import { type Palette, someOf } from '../sequences/draw.ts';
+import type { Player } from './definition.ts';
+import { type Palette, someOf } from './draw.ts';
 
 /** A fault that ends by itself, so that shrinking can remove any move. */
 export interface TimedFault {

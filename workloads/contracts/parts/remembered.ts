@@ -1,7 +1,7 @@
 /** The rules of a model start from the same view of a history, so that is worked out once. */
-import type { History } from '../../../../harness/core/model/types.ts';
+import type { History } from '../../../harness/core/model/types.ts';
 
-export function remembered<Settings, View>(
+export function remembered<View, Settings = void>(
   viewOf: (history: History, settings: Settings) => View,
 ): (history: History, settings: Settings) => View {
   const latest = new WeakMap<History, { readonly settings: Settings; readonly view: View }>();
