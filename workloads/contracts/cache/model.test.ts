@@ -24,6 +24,11 @@ test('reports an old value that is read in the nanosecond in which a write retur
   expect(found({ operations: [write('a', 0), write('b', 1), read('a', 2)] })).toEqual(['too-stale']);
 });
 
+test('reports a cached "not found" that outlives a second write, if the first overtook its load', () => {
+  const operations = [read(null, 0, 20), write('a', 10), write('b', 200), read(null, 300)];
+  expect(found({ operations })).toEqual(['too-stale']);
+});
+
 test('allows a second load only after a write', () => {
   const events = [...request(key, 0, 500), ...request(key, 100, 101)];
   expect(found({ events })).toEqual(['cache-stampede']);

@@ -7,11 +7,13 @@ import type { Need } from '../parts/definition.ts';
 import { type Given, needsOperation, type ScenarioDefinition } from '../parts/definition.ts';
 import { degrade, promisesOf } from '../parts/dependency.ts';
 import { isOk } from '../parts/history.ts';
+import { never } from '../parts/intervals.ts';
 import { transitMargin } from '../parts/limits.ts';
 import type { Promises } from './options.ts';
 import { longestTtl, openReader, type Reader } from './reader.ts';
 import { valueRead } from './reads.ts';
 import { popularKeys, popularReads } from './scans.ts';
+import { invalidates } from './staleness.ts';
 
 interface CacheScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
   readonly shows: readonly string[];
@@ -106,7 +108,7 @@ export const keyRewritten = scenario({
   needs: [needsOperation('write')],
   shows: ['invalidatesWithin', 'refusesLateFills', 'ttl'],
   async steps(
-    { newKey, storedKey, readAll, write, holdLoad, sleep, within, giveUp, lifetime, pause, vary },
+    { newKey, storedKey, readAll, write, holdLoad, sleep, within, giveUp, lifetime, pause, vary, isVaried, soFar },
     { promises },
   ) {
     const watch = async ({ key = '', input }: Operation): Promise<void> => {
@@ -124,7 +126,14 @@ export const keyRewritten = scenario({
     await readAll(key);
     await sleep(pause);
     const writes = vary(2, 3, 4);
-    for (let written = 0; written < writes; written++) await watch(await write(key));
+    for (let written = 0; written < writes; written++) {
+      // On a busy host, a write soon after a load counts as overtaking it.
+      if (isVaried) await sleep(Math.min(transitMargin, (promises.ttl ?? never) / 8));
+      await watch(await write(key));
+    }
+    const [afterPlainWrites] = invalidates(promises);
+    if (isVaried && promises.invalidatesWithin !== undefined && afterPlainWrites?.check(soFar()).abstained)
+      giveUp('each write may have overtaken a load: use a quieter host, or a longer TTL');
 
     // A write-through cache without a TTL loads only keys that it has not written.
     for (const raced of [await storedKey(), newKey()]) {

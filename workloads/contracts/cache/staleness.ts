@@ -154,9 +154,8 @@ function readsAfterWrites(history: History, timeline: Timeline): (Measurement & 
     const source = sources.get(valueRead(read) ?? null);
     if (source !== undefined) return firstAfter(overwrites, ({ write }) => !precedes(source, write));
     // "Not found" looks like a fallback, so it counts only if it could have been cached, and until a value is read.
-    const [first] = overwrites;
-    const wasMissing = first.write === writes[0] && (reads[0]?.calledAt ?? never) < first.write.calledAt;
-    return wasMissing && read.index < (firstValues.get(read.node)?.index ?? never) ? first : undefined;
+    const wasMissing = (reads[0]?.calledAt ?? never) < (writes[0]?.calledAt ?? 0);
+    return wasMissing && read.index < (firstValues.get(read.node)?.index ?? never) ? overwrites[0] : undefined;
   }
   const follows = (read: Operation, { write, from }: Overwrite): boolean =>
     precedes(write, read) && read.calledAt >= from;
