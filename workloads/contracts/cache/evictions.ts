@@ -87,7 +87,14 @@ function readsOfRecentKeys(history: History, promises: Promises): Case[] {
     }
     const loader = recent.get(key);
     const isKept = loader?.node === use.node && endOf(use) + slackAt(history, calledAt) < loader.calledAt + keepsFor;
-    if (isKept && recent.size === capacity && timeline.nextChange(loader.calledAt - invalidatesWithin) > endOf(use)) {
+    // Only a hit on the least recent key tells an LRU from another policy.
+    const isTelling = loads.length > 0 || key === recent.keys().next().value;
+    if (
+      isTelling &&
+      isKept &&
+      recent.size === capacity &&
+      timeline.nextChange(loader.calledAt - invalidatesWithin) > endOf(use)
+    ) {
       const breach = `Low hit rate: ${key} was loaded again, although it was among the ${capacity} keys that were used last.`;
       cases.push({
         at: endOf(use),
