@@ -35,6 +35,13 @@ test('allows a second load only after a write', () => {
   expect(found({ events, operations: [write('a', 50)] })).toEqual([]);
 });
 
+test('allows a miss beside the quick refresh of a value that has just expired', () => {
+  const events = [...request(key, 0, 1), ...request(key, 1005, 1008), ...request(key, 1006, 1008)];
+  const operations = [read(null, 999, 1002), read(null, 1002, 1010)];
+  expect(found({ events, operations })).toEqual([]);
+  expect(found({ events: [...events, ...request(key, 1007, 1008)], operations })).toEqual(['cache-stampede']);
+});
+
 test('reports a popular key that a scan has evicted', () => {
   const popular = [0, 1, 2, 3, 4, 5, 6, 7, 20, 100].map((at) => read(null, at));
   const operations = [...popular, ...[10, 11].map((at) => ({ ...read(null, at), key: keyAt(at) }))];

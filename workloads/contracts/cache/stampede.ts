@@ -1,6 +1,6 @@
 /** Counts the loads of one key that are open at once. */
 
-import { seconds } from '../../../harness/core/model/define.ts';
+import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { Nanos } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { groupsOf } from '../../../harness/core/util/groups.ts';
@@ -15,6 +15,8 @@ import { timelinesOf } from './timeline.ts';
 
 /** After this time, a cache may take a load for lost, and start another. */
 export const longestLoad = seconds(1);
+/** If a load ends within this time, nothing shows whether a read waited for it. */
+const briefLoad = milliseconds(50);
 
 export const sharesLoads = (promises: Promises): Checker =>
   limit({
@@ -34,7 +36,7 @@ function kindOf(load: Load): string {
   return `${load.method} ${load.path.split('?')[0]} ${keysOf(load)} ${isAwaited}`;
 }
 
-function openAtEach(loads: readonly Load[], { key, nextChange }: Timeline): Measurement[] {
+function openAtEach(loads: readonly Load[], { key, requests, nextChange }: Timeline): Measurement[] {
   function sharedUntil({ startedAt, endedAt, missedAt, outcome }: Load): Nanos {
     // A retry may arrive before the stub sees that the earlier attempt was given up.
     const end = endedAt - (outcome === 'abandoned' ? transitMargin : 0);
@@ -50,15 +52,20 @@ function openAtEach(loads: readonly Load[], { key, nextChange }: Timeline): Meas
     const others = earlier - countWhile(ends, (end) => end <= to);
     if (shared[earlier] === load) earlier++;
     const first = firstAfter(lastToEnd, (one) => sharedUntil(one) <= to);
-    if (others === 0 || first === undefined) return { from: to, to, value: 1, seen: 'each key had 1 load at a time' };
+    const alone = { from: to, to, value: 1, seen: 'each key had 1 load at a time' };
+    if (others === 0 || first === undefined) return alone;
     const from = first.startedAt;
+    const hadValue = (requests[0]?.startedAt ?? from) < from;
+    const mayIncludeRefresh = hadValue && Math.min(first.endedAt, load.endedAt) - to < briefLoad;
+    const value = mayIncludeRefresh ? others : others + 1;
+    if (value === 1) return alone;
     return {
       from,
       to,
-      value: others + 1,
-      seen: `${others + 1} loads of ${key} ran at once`,
+      value,
+      seen: `${value} loads of ${key} ran at once`,
       operations: indicesOf([first.read, load.read]),
-      noise: to > from + longestLoad ? others : 0,
+      noise: to > from + longestLoad ? value - 1 : 0,
     };
   });
 }
