@@ -9,6 +9,7 @@ import { requestsByKey } from '../parts/forwarding.ts';
 import { endOf, isOk } from '../parts/history.ts';
 import { faultSpanOf, never, overlapsAny } from '../parts/intervals.ts';
 import { noiseOf } from '../parts/limits.ts';
+import { remembered } from '../parts/remembered.ts';
 import { runningMax } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
 
@@ -31,7 +32,9 @@ export interface Batch extends StubExchange {
   readonly members: readonly [Item, ...Item[]];
 }
 
-export function itemsOf(history: History, { dependency }: Promises): Item[] {
+export const itemsOf = remembered(findItems);
+
+function findItems(history: History, { dependency }: Promises): Item[] {
   const batchesWith = requestsByKey(requestsTo(history, dependency));
   const badKeys = new Set(history.faults.map(({ options }) => options.contains));
   return history.operations

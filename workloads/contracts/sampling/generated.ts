@@ -2,11 +2,12 @@
 
 import { formatCount } from '../../../harness/core/measure/format.ts';
 import { seconds } from '../../../harness/core/model/define.ts';
-import type { NodeId, Operation } from '../../../harness/core/model/types.ts';
+import type { Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import type { Given } from '../parts/definition.ts';
 import { accepting202 } from '../parts/pipeline.ts';
 import type { Player, Sequences } from '../parts/sequences/definition.ts';
 import { someOf } from '../parts/sequences/draw.ts';
+import { only } from '../parts/sequences/part.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
 import { createEmitter, newTraceId } from './emitter.ts';
 import { eventsOf, keptIn, tracesOf } from './events.ts';
@@ -51,7 +52,7 @@ function sequences(given: Given<Promises>): Sequences<Series> {
     },
     describe: ({ node, kind }) => `${kind} at ${node}, up to ${longestSeries} in a row`,
     async prepare(controls) {
-      const { random, send, soFar, giveUp } = controls;
+      const { random, send, soFar, now, giveUp } = controls;
       const { eventOf, tryOperations, readUntil } = createEmitter(controls, promises);
       await tryOperations();
       const player: Player<Series> = {
@@ -64,16 +65,21 @@ function sequences(given: Given<Promises>): Sequences<Series> {
           }
           return sent;
         },
-        finish: () =>
-          readUntil(
-            async () =>
-              eventsOf(soFar(), promises).length > 0 &&
-              model(given).every((rule) => rule.check(soFar()).valid === 'valid'),
-          ),
       };
+      const end = now() + controls.duration;
+      async function isFineSince(from: Nanos): Promise<boolean> {
+        // The verdict on the whole history rests on the last read. Checking it after each would slow down a long run.
+        const history = now() < end ? only(soFar(), { from, to: now() }) : soFar();
+        return (
+          eventsOf(history, promises).length > 0 && model(given).every((rule) => rule.check(history).valid === 'valid')
+        );
+      }
       return {
         lanes: 1,
-        begin: async () => player,
+        async begin() {
+          const from = now();
+          return { ...player, finish: () => readUntil(() => isFineSince(from)) };
+        },
         reached(history) {
           const events = eventsOf(history, promises);
           if (events.length === 0) giveUp('no event was acknowledged `visibleWithin` before the sample was read');
