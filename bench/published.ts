@@ -32,6 +32,7 @@ if (unknown !== undefined) {
   throw new Error(`There is no case \`${unknown}\`. Choose from: ${all.map(({ name }) => name).join(', ')}.`);
 }
 const cases = all.filter(({ name }) => positionals.length === 0 || positionals.includes(name));
+let inconclusive = 0;
 
 if (values.proof) {
   for (const one of cases) prove(one);
@@ -42,6 +43,7 @@ if (values.proof) {
   const alarms = results.filter(({ hasFalseAlarm }) => hasFalseAlarm).length;
   const bugs = cases.filter(({ SYMPTOM }) => SYMPTOM !== undefined).length;
   console.log(`\n${found} of ${bugs} bugs found. ${alarms} of ${cases.length} cases had a false alarm.`);
+  console.log(`${inconclusive} scenarios of fixed releases were inconclusive.`);
   if (alarms > 0) process.exitCode = 1;
 }
 
@@ -77,6 +79,8 @@ function failuresOf(one: Case, release: Release, seed: string): string[] {
   if (interrupted) throw new Error('The run was interrupted.');
 
   const scenarios = findings.flatMap(({ flaws }) => flaws);
+  if (scenarios.some(({ outcome }) => outcome === 'ERROR')) throw new Error(`A run had an error: see ${results}.log.`);
+  if (release === 'fixed') inconclusive += scenarios.filter(({ outcome }) => outcome === 'INCONCLUSIVE').length;
   const failures = scenarios
     .filter(({ outcome }) => outcome === 'FAIL')
     .flatMap(({ flaw, fixed }) => (fixed?.anomalies ?? ['failed']).map((anomaly) => `${flaw.name}:${anomaly}`));

@@ -50,6 +50,7 @@ const seconds: Readonly<Record<string, number>> = {
 
   'bench/checkers': 400,
   'bench/containers': 400,
+  'bench/models': 20,
   'bench/published': 120,
   'bench/simulator': 120,
 
