@@ -21,6 +21,8 @@ const firstRevisionWith = {
   namedOutages: 1,
   /** The simulator can tear the write of a program. */
   tornPrograms: 1,
+  /** The note of a request to a stub has the names of its headers and its fault, and a contract records more requests. */
+  stubDetails: 1,
 };
 
 export const runsWith = (change: keyof typeof firstRevisionWith, { revision = 0 }: HistoryHeader): boolean =>

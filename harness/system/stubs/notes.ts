@@ -19,7 +19,7 @@ const usualLimits = { requests: 20_000, totalLength: 16_000_000 };
 const contractLimits = { requests: 1_000_000, totalLength: 256_000_000 };
 
 export function createStubNotes({ recorder, laterNemeses, now, mask }: StubServerOptions): StubNotes {
-  const isDetailed = runsWith('variation', recorder.header);
+  const isDetailed = runsWith('stubDetails', recorder.header);
   const limits = isDetailed && laterNemeses !== undefined ? contractLimits : usualLimits;
   let isRecording =
     laterNemeses !== undefined || recorder.header.schedule.some(({ nemesis }) => nemesis === 'dependency');
