@@ -91,11 +91,11 @@ function createPlayer(producer: Producer, promises: Promises): Player<Move> {
       if (typeof move === 'string') {
         // A queue may drop what it has no room for.
         backlog = now() < slowUntil ? backlog + 1 : 0;
-        return backlog > 2 * fullSizeOf(promises) ? [] : submit(newKeys(1));
+        return backlog > 2 * fullSizeOf(promises) ? 'skipped' : submit(newKeys(1));
       }
       const { latencyMs } = move.options;
       // Latencies would add up, and `redeliversWithin` is about a batch that has failed once.
-      if (latencyMs === undefined ? hasFailed : now() < slowUntil) return [];
+      if (latencyMs === undefined ? hasFailed : now() < slowUntil) return 'skipped';
       if (latencyMs === undefined) hasFailed = true;
       else slowUntil = now() + move.lasts + milliseconds(Number(latencyMs));
       return playFault(producer, move);

@@ -1,3 +1,4 @@
+/** All calls share the pool, so one sequence runs at a time. The permits are counted before and after each. */
 import { formatCount } from '../../../harness/core/measure/format.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { JsonObject, Nanos } from '../../../harness/core/model/types.ts';
@@ -93,7 +94,7 @@ function playerOf({ meet }: Caller, promises: Promises): Player<Move> {
   let backlog = 0;
   return {
     async play({ answer, cancelAfterMs }) {
-      if (open >= tooMany(promises) || (promises.maxWait === undefined && backlog >= longestBacklog)) return [];
+      if (open >= tooMany(promises) || (promises.maxWait === undefined && backlog >= longestBacklog)) return 'skipped';
       const cost = milliseconds(Number(answer.latencyMs)) / promises.concurrency;
       open++;
       backlog += cost;

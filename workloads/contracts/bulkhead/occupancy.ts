@@ -1,3 +1,4 @@
+/** Counts how many calls or requests were open at each moment. */
 import type { Interval } from '../../../harness/core/measure/phases.ts';
 import type { Nanos } from '../../../harness/core/model/types.ts';
 import { type GuardedCall, mostCited, positionAt } from '../parts/guarded/calls.ts';

@@ -1,3 +1,4 @@
+/** The rules about how many calls wait for a permit, and for how long. */
 import { formatDuration } from '../../../harness/core/measure/format.ts';
 import type { Interval } from '../../../harness/core/measure/phases.ts';
 import { milliseconds } from '../../../harness/core/model/define.ts';

@@ -121,9 +121,9 @@ function playerOf(
 
   return {
     async play(move) {
-      if ('fault' in move) return inject(move.fault).then(() => []);
+      if ('fault' in move) return route === undefined ? 'skipped' : inject(move.fault).then(() => []);
       const kind = move.action === 'read' ? 'reads' : 'changes';
-      if (open[kind] >= maxOpen[kind]) return [];
+      if (open[kind] >= maxOpen[kind]) return 'skipped';
       open[kind]++;
       const operation = await send({ ...move, key, input: move.action === 'write' ? newValue() : null });
       open[kind]--;

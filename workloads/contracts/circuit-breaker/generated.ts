@@ -1,3 +1,4 @@
+/** All calls share the circuit, so one sequence runs at a time. Each starts and ends with a closed circuit. */
 import { formatCount } from '../../../harness/core/measure/format.ts';
 import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { JsonObject, Nanos } from '../../../harness/core/model/types.ts';
@@ -125,7 +126,7 @@ function playerOf({ meet, now }: Caller, { service }: Given<Promises>): Player<M
       }
       // Some breakers hold a lock during a call. All calls must then still end within the client's timeout.
       const cost = move.answer === failures.timeout ? longestAnswer : milliseconds(Number(move.answer.latencyMs ?? 0));
-      if (backlog >= longestAnswer && cost > 0) return [];
+      if (backlog >= longestAnswer && cost > 0) return 'skipped';
       backlog += cost;
       const calls = await repeat(move, dueAt);
       backlog -= cost;

@@ -1,3 +1,4 @@
+/** Situations in which a half-open circuit may lose track of its trials. */
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { JsonObject } from '../../../harness/core/model/types.ts';
 import { needsOperation } from '../parts/definition.ts';

@@ -1,3 +1,4 @@
+/** Infers from the calls of a history what is known about the circuit's state. */
 import { succeeded } from '../../../harness/core/measure/outcomes.ts';
 import type { Interval } from '../../../harness/core/measure/phases.ts';
 import { type StubExchange, wasServed } from '../../../harness/core/measure/stub-traffic.ts';

@@ -137,9 +137,10 @@ function playerOf({ ask, use, visit, sleep }: Locks, key: string, room: Room, pa
 
   return {
     async play(move) {
-      if (move.action === 'acquire') return open < room.perLock && room.left > 0 ? acquire(move.node, move.keeps) : [];
+      if (move.action === 'acquire')
+        return open < room.perLock && room.left > 0 ? acquire(move.node, move.keeps) : 'skipped';
       const grant = grants.at(move.by === 'latest' ? -1 : -2);
-      return grant === undefined ? [] : [await act(move.action, grant)];
+      return grant === undefined ? 'skipped' : [await act(move.action, grant)];
     },
     async finish() {
       await releaseAll();

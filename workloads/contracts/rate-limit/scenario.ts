@@ -54,7 +54,7 @@ export const scenario = ({
 const reach = { burst: 1000, total: 20_000, perSecond: 500 };
 
 export const reachableLimit: Need<Promises> = {
-  text: `the operation \`consume\` or a lower limit: at most ${formatCount(reach.total)} requests, and ${reach.perSecond} per second`,
+  text: `a limit within reach (${formatCount(reach.total)} at ${reach.perSecond} per second, or any with \`consume\`)`,
   isMet({ promises, has }) {
     const { capacity } = boundsOf(promises);
     const perSecond = promises.limit / (promises.per / seconds(1));
@@ -65,7 +65,7 @@ export const reachableLimit: Need<Promises> = {
 const longestPeriod = seconds(60);
 
 export const shortPeriod: Need<Promises> = {
-  text: 'a limit that is available again within a minute',
+  text: 'a refill within a minute',
   isMet: ({ promises }) => boundsOf(promises).period <= longestPeriod,
 };
 

@@ -1,3 +1,4 @@
+/** Reads the attempts of each call from a history. */
 import type { StubExchange } from '../../../harness/core/measure/stub-traffic.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { History, Nanos } from '../../../harness/core/model/types.ts';

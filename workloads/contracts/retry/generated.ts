@@ -1,3 +1,4 @@
+/** Each move is one call, with the answers that its attempts get. */
 import { formatCount } from '../../../harness/core/measure/format.ts';
 import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { JsonObject } from '../../../harness/core/model/types.ts';
@@ -92,7 +93,7 @@ function playerOf(caller: Caller, given: Given<Promises>): Player<Move> {
   let open = 0;
   return {
     async play(answers) {
-      if (open >= (mayOverlap ? mostOpenCalls : 1)) return [];
+      if (open >= (mayOverlap ? mostOpenCalls : 1)) return 'skipped';
       open++;
       const calls = mayOverlap ? [await caller.meet(answers)] : await meetInTurn(caller, given.promises, [answers]);
       open--;

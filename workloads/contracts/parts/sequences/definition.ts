@@ -35,7 +35,7 @@ export interface Stage<Move> {
 
 export interface Player<Move> {
   /** Is called on time, even while earlier moves are open. Any other move may have been removed. Resolves with what it sent. */
-  play(move: Move): Promise<readonly Operation[]>;
+  play(move: Move): Promise<readonly Operation[] | 'skipped'>;
   /** After the last move has returned: heals the faults, and waits for or asks for what the service still owes. */
   finish?(): Promise<void>;
 }

@@ -50,7 +50,7 @@ export function playerOf(
   return {
     async play(move) {
       const kind = typeof move === 'string' ? 'calls' : 'faults';
-      if (open[kind] >= most[kind]) return [];
+      if (open[kind] >= most[kind]) return 'skipped';
       open[kind]++;
       const sent = typeof move === 'string' ? [await call(move)] : await playFault(controls, move);
       open[kind]--;

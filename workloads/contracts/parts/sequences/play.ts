@@ -10,6 +10,7 @@ import { only, type Part } from './part.ts';
 
 /** One execution of a sequence. */
 export interface Play<Move> {
+  /** Without the steps that the player skipped. */
   readonly sequence: Sequence<Move>;
   readonly part: Part;
   /** The time of its first step. */
@@ -50,15 +51,20 @@ export function createRounds<Move>(
     });
     const startedAt = now();
     const sent = new Map<Step<Move>, readonly Operation[]>();
+    async function playStep(step: Step<Move>): Promise<void> {
+      const operations = await player.play(step.move);
+      if (operations !== 'skipped') sent.set(step, operations);
+    }
     // One timer for each moment keeps its steps in order.
     const moments = [...groupBy(sequence, ({ at }) => at)].map(async ([at, steps]) => {
       await sleep(at);
-      await Promise.all(steps.map(async (step) => sent.set(step, await player.play(step.move))));
+      await Promise.all(steps.map(playStep));
     });
     await Promise.all(moments);
     await player.finish?.();
     const to = Math.max(now(), soFar().endedAt);
-    return { sequence, startedAt, sent, part: stage.lanes > 1 ? { from, to, keys } : { from, to } };
+    const played = sequence.filter((step) => sent.has(step));
+    return { sequence: played, startedAt, sent, part: stage.lanes > 1 ? { from, to, keys } : { from, to } };
   }
 
   function problemsIn(part: Part): Problem[] {

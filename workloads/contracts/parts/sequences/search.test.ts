@@ -49,7 +49,7 @@ async function search(answer: (moves: string, sequence: number) => string | fals
   const sequences: Sequences<string> = {
     ...scale,
     timingAnomalies: ['late'],
-    palette: (random) => () => random.pick(['a', 'b', 'c']),
+    palette: (random) => () => random.pick(['a', 'b', 'c', 'd']),
     describe: (move) => move,
     prepare: async () => ({
       lanes: 8,
@@ -59,6 +59,7 @@ async function search(answer: (moves: string, sequence: number) => string | fals
         let moves = '';
         return {
           async play(action) {
+            if (action === 'd') return 'skipped';
             moves += action;
             const index = recorder.invoke({ action, key, input: null }, 0, 'n1', now(), 'main');
             recorder.complete(index, { type: 'ok', output: answer(moves, number) }, now());
@@ -88,6 +89,7 @@ test('shrinks a failure to the moves that it needs, and cites their operation', 
 test('a wrong answer counts even if it never recurs, and shrinking ends in time', async () => {
   const { verdicts, history } = await search((moves, sequence) => sequence < 8 && moves.length > 5 && 'wrong');
   expect(verdicts[0]?.valid).toBe('invalid');
+  expect(verdicts[0]?.anomalies[0]?.reproduction?.join()).not.toMatch(/ms {2}d/);
   expect(history.endedAt).toBeLessThan(seconds(10 + 35) + 2 * scale.length);
 });
 
