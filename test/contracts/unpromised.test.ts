@@ -22,7 +22,11 @@ function printed(...verdicts: Verdict[]): string {
 
 function admitting(count: number, changes: Partial<Promises> = {}): Verdict {
   const admitted = Array.from({ length: count }, (_, at) => ok('request', null, null, at, at));
-  const operations = [...admitted, fail('request', null, 10, 10, {}, 'limited')];
+  const operations = [
+    ...admitted,
+    fail('request', null, 10, 10, {}, 'limited'),
+    ok('request', null, null, 3000, 3000, { key: 'other' }),
+  ];
   return triesCandidates(definition, givenOf({ ...usual, ...changes })).check(historyOf({ operations }));
 }
 
@@ -41,6 +45,11 @@ function measuring(promise: string, ms: number, isReached = true): Verdict {
 
 test('proposes a promise that every scenario kept', () => {
   expect(printed(admitting(1), admitting(1))).toMatch(/kept these promises.*\nstartsAtFirstRequest: true,/);
+});
+
+test('does not propose a promise about the end of a window that outlasted the run', () => {
+  expect(printed(admitting(1, { per: 900e9 }))).toBe('');
+  expect(printed(admitting(2, { per: 900e9 }))).toContain('would fail');
 });
 
 test('shows the breach if one scenario broke it, and still passes', () => {

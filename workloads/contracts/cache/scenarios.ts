@@ -179,7 +179,7 @@ export const scan = scenario({
     // What is also gone after the same time without a scan may have expired.
     if (value > 0) await sleep(to - from);
     const noise = await misses(popular);
-    if (noise > 0 && value > popular.length / 2 && value - noise <= popular.length / 2)
+    if (promises.resistsScans && noise > 0 && value > popular.length / 2 && value - noise <= popular.length / 2)
       giveUp('values expire in the time of a scan: lower the capacity or raise the TTL for the test');
     return `${rare.length} keys were read once each, after ${popular.length} others had been read ${rounds} times`;
   },

@@ -40,6 +40,8 @@ export interface Candidate {
   readonly value: Json;
   /** The rule that checks it, which must abstain unless the history put the promise to the test. Default: the one of its name. */
   readonly rule?: string;
+  /** The history could break it, but is too short to show that it is kept. */
+  readonly isPartlyTested?: boolean;
   /** See `Unpromised.rank`. Default: 0. */
   readonly rank?: number;
 }

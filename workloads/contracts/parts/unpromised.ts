@@ -52,7 +52,7 @@ export const triesCandidates = <Promises>(
 
 function tryOn<Promises>(
   history: History,
-  { promise, value, rule = promise, rank = 0 }: Candidate,
+  { promise, value, rule = promise, rank = 0, isPartlyTested }: Candidate,
   definition: ContractDefinition<Promises>,
   given: Given<Promises>,
 ): Unpromised | undefined {
@@ -66,6 +66,7 @@ function tryOn<Promises>(
   const verdict = verdictWith(stricter);
   if (verdict === undefined || verdict.abstained || verdict.valid === 'unknown') return undefined;
   const [breach] = verdict.anomalies;
+  if (breach === undefined && isPartlyTested) return undefined;
   if (breach === undefined) return { promise, value, rank, isKept: true, seen: verdict.summary };
   const failsAnyway = verdictWith(given)?.valid === 'invalid';
   return failsAnyway ? undefined : { promise, value, rank, isKept: false, seen: breach.because };

@@ -81,7 +81,7 @@ export const definition: ContractDefinition<Promises> = {
   },
 };
 
-function candidates({ promises: { algorithm } }: Given<Promises>, { operations }: History): Candidate[] {
+function candidates({ promises: { algorithm, per } }: Given<Promises>, { operations, endedAt }: History): Candidate[] {
   const hasCosts = operations.some(({ action }) => action === 'consume');
   const names = {
     'token-bucket': ['startsFull'],
@@ -89,7 +89,8 @@ function candidates({ promises: { algorithm } }: Given<Promises>, { operations }
     'sliding-log': ['ignoresRejected'],
     'sliding-counter': ['ignoresRejected'],
   }[algorithm];
-  return names.map((promise) => ({ promise, value: true, rule: 'limit' }));
+  const isPartlyTested = algorithm !== 'token-bucket' && endedAt < 2 * per;
+  return names.map((promise) => ({ promise, value: true, rule: 'limit', isPartlyTested }));
 }
 
 const onlyFor = { burst: 'token-bucket', startsFull: 'token-bucket', startsAtFirstRequest: 'fixed-window' } as const;

@@ -1,7 +1,8 @@
 /** Situations in which a limiter may reject a user who is below the limit. */
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
-import { needsOperation, needsPromise } from '../parts/definition.ts';
+import { type Need, needsOperation, needsPromise } from '../parts/definition.ts';
 import { tryOut } from '../parts/try-out.ts';
+import type { Promises } from './options.ts';
 import { dueAfter, longestWait, waitOf } from './retry-after.ts';
 import { type Limiter, scenario } from './scenario.ts';
 
@@ -80,10 +81,16 @@ const windowExpires = scenario({
   },
 });
 
+/** With a faster one, the wait is over before `retryAfter` has asked for it. */
+const slowRefill: Need<Promises> = {
+  text: 'at most 20 requests per second, unless the window is fixed',
+  isMet: ({ promises: { algorithm, limit, per } }) => algorithm === 'fixed-window' || per / limit >= milliseconds(50),
+};
+
 const waitsAsTold = scenario({
   name: 'waits-as-told',
   about: 'Rejected users ask how long to wait, and try again after that time.',
-  needs: [needsOperation('retryAfter')],
+  needs: [needsOperation('retryAfter'), slowRefill],
   periods: 4,
   async steps(limiter) {
     const { volley, exhaust, send, sleep, soFar, now, random, giveUp, period, promises } = limiter;
