@@ -25,7 +25,7 @@ export function unpromisedOf(findings: readonly Finding[]): Proposal[] {
         promises.filter(({ isKept }) => !isKept),
       ),
       ...proposal(
-        `${owner} kept these promises without making them. To have them checked, add the lines:`,
+        `${owner} kept these promises in this run, without making them. To have them checked, add the lines:`,
         promises.filter(({ isKept }) => isKept),
       ),
     ];

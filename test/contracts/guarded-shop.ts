@@ -18,6 +18,8 @@ export interface Design {
   readonly bug?: string;
   /** The request to the dependency has the call's key in its path. */
   readonly passesKey?: boolean;
+  /** The bulkhead has `callAndCancel`, which fails unless it gets a second. */
+  readonly cancels?: boolean;
   /** Default: all. */
   readonly scenario?: string;
 }
@@ -26,13 +28,15 @@ const common = {
   dependency: 'pay.example',
   client: { call: ({ key, post }: ContractCall) => post(`/checkout/${key}`) },
 };
+const callAndCancel = ({ key, input, post }: ContractCall<number>) =>
+  post(`/checkout/${key}`).then(() => input >= 1000);
 const kinds = ['5xx', 'disconnect', 'timeout'] as const;
 
 /** The anomalies of each scenario, or why it was inconclusive. */
 export const problemsOf = (design: Design, seed = 1): Promise<string[]> =>
   problemsIn(guardedShop(design), design.scenario, seed);
 
-export function guardedShop({ order, counting = 'in-a-row', bug, passesKey }: Design): Target {
+export function guardedShop({ order, counting = 'in-a-row', bug, passesKey, cancels }: Design): Target {
   const contracts = {
     retry: retry({
       ...common,
@@ -53,7 +57,12 @@ export function guardedShop({ order, counting = 'in-a-row', bug, passesKey }: De
       ignoresLateSuccess: !order.includes('retry'),
       ignoresClientErrors: true,
     }),
-    bulkhead: bulkhead({ ...common, concurrency: 3, queue: 0 }),
+    bulkhead: bulkhead({
+      ...common,
+      concurrency: 3,
+      queue: 0,
+      ...(cancels && { client: { ...common.client, callAndCancel } }),
+    }),
   };
   const environment = { DESIGN: JSON.stringify({ order, counting, bug, passesKey }) };
   return defineService({

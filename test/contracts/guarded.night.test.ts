@@ -15,3 +15,7 @@ describe.each(Object.keys(thresholds) as (keyof typeof thresholds)[])('with a br
     expect(await problemsOf({ order, counting, passesKey: seed % 2 === 1 }, seed)).toEqual([]);
   });
 });
+
+it('passes a bulkhead although every canceled call of the sequences fails', async () => {
+  expect(await problemsOf({ order: ['bulkhead'], passesKey: true, cancels: true, scenario: 'generated' })).toEqual([]);
+});

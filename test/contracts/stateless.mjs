@@ -41,6 +41,13 @@ const routes = {
     owners.set(key, owner);
     return true;
   },
+  acquireForLong(key, owner) {
+    if (leases.get(key) > performance.now()) return false;
+    leases.set(key, performance.now() + 30_000);
+    owners.set(key, owner);
+    if (BUG === 'keeps-timer') setTimeout(() => leases.delete(key), 30_000);
+    return true;
+  },
   renew(key, owner) {
     if (BUG === 'refuses-renewal') return false;
     if ((owners.get(key) !== owner && BUG !== 'anyone-renews') || !leases.has(key)) return false;

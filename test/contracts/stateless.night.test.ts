@@ -9,6 +9,11 @@ const locks = lock({
   survives: 'nothing',
   client: { acquire: route('acquire'), release: route('release') },
 });
+const longLeases = lock({
+  lease: '30s',
+  survives: 'nothing',
+  client: { acquire: route('acquireForLong'), release: route('releaseOwn') },
+});
 const mutex = lock({
   lease: 'none',
   survives: 'nothing',
@@ -35,6 +40,7 @@ test.each([
   ['loses-wake-up', 'unavailable', 'contention', mutex],
   ['refuses-renewal', 'lost-lock', 'lease-renewed', leases],
   ['anyone-renews', 'double-grant', 'late-renewal', leases],
+  ['keeps-timer', 'double-grant', 'generated', longLeases],
   ['keeps-errors', 'cached-failure', 'value-ages', items],
   ['expires-early', 'needless-load', 'value-kept', items],
   ['stops-flushing', 'no-recovery', 'sink-fails', batcher],

@@ -1,6 +1,11 @@
 /** Notes the start and the end of each request to a stub. Unlike calls, these include health checks and requests that their caller gave up. */
 import { truncate } from '../../core/measure/format.ts';
-import { longestStubText, type StubArrival, type StubOutcome } from '../../core/measure/stub-traffic.ts';
+import {
+  longestContractText,
+  longestStubText,
+  type StubArrival,
+  type StubOutcome,
+} from '../../core/measure/stub-traffic.ts';
 import { runsWith } from '../../core/model/revision.ts';
 import { type ResolvedStub, type StubRequest, stubNotes } from '../../core/model/stub.ts';
 import { type Json, unknownNode } from '../../core/model/types.ts';
@@ -20,6 +25,7 @@ const contractLimits = { requests: 1_000_000, totalLength: 256_000_000 };
 
 export function createStubNotes({ recorder, laterNemeses, now, mask }: StubServerOptions): StubNotes {
   const isDetailed = runsWith('stubDetails', recorder.header);
+  const longestText = laterNemeses === undefined ? longestStubText : longestContractText(recorder.header);
   const limits = isDetailed && laterNemeses !== undefined ? contractLimits : usualLimits;
   let isRecording =
     laterNemeses !== undefined || recorder.header.schedule.some(({ nemesis }) => nemesis === 'dependency');
@@ -43,7 +49,7 @@ export function createStubNotes({ recorder, laterNemeses, now, mask }: StubServe
       const { id, from, route, method } = request;
       const query = String(new URLSearchParams(request.query));
       const path = mask(`${request.path}${query && `?${query}`}`);
-      const text = truncate(mask(request.text), longestStubText);
+      const text = truncate(mask(request.text), longestText);
       const key = keyOf(request);
       if (key !== undefined && !keys.has(key)) keys.set(key, keys.size + 1);
       const arrival: StubArrival = {

@@ -27,7 +27,7 @@ import {
 
 /**
  * A service that collects items and sends them to a stub in batches. Each item has a key such as `key0001`, which must appear in the
- * path, the query or the first 8,000 characters of an uncompressed body. Configure small batches for the test, such as 5 items or 500 ms.
+ * path, the query or the first 128,000 characters of an uncompressed body. Configure small batches for the test, such as 5 items or 500 ms.
  *
  * Always checked: while the sink works, each acknowledged item reaches it, and only once, and no call hangs. What happens after a failure is
  * checked only against a promise. The sink accepts or refuses a batch as a whole. A flush at shutdown is not tested.

@@ -1,5 +1,5 @@
 import type { Interval } from '../../../harness/core/measure/phases.ts';
-import { longestStubText, type StubExchange } from '../../../harness/core/measure/stub-traffic.ts';
+import { longestContractText, type StubExchange } from '../../../harness/core/measure/stub-traffic.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../harness/core/model/steps.ts';
 import type { Fault, History, JsonObject, Nanos, Operation } from '../../../harness/core/model/types.ts';
@@ -126,4 +126,4 @@ export const neighborsOf = (history: History, promises: Promises): Item[] =>
   itemsOf(history, promises).filter(({ isBad, batches }) => !isBad && batches.some(({ outcome }) => outcome === 400));
 
 export const isCutOff = (history: History, { dependency }: Promises): boolean =>
-  requestsTo(history, dependency).some(({ text }) => text.length >= longestStubText);
+  requestsTo(history, dependency).some(({ text }) => text.length >= longestContractText(history.header));

@@ -41,6 +41,16 @@ test('reports items that arrive only when the sink accepts the bad one', () => {
   expect(found(withBadItem(request(a + b + c, 20_010, 20_011)))).toEqual(['innocent-refused']);
 });
 
+test('does not blame a flush for an item in the part of a batch that was not recorded', () => {
+  const operations = [submit(a, 1), submit(b, 100), submit(c, 101), ok('flush', null, null, 102, 110)];
+  const withBatch = (text: string): Parts => ({
+    operations,
+    events: [request(a, 2, 3), request(text, 103, 104)].flat(),
+  });
+  expect(found(withBatch(b))).toContain('incomplete-flush');
+  expect(found(withBatch(b.padEnd(128_000)))).toEqual(['unknown']);
+});
+
 test('allows a failure to cost only the items that it met', () => {
   const parts = { events: request(b, 201, 202), faults: [stubFault(0, 100)] };
   const operations = [submit(a, 50), submit(b, 200)];

@@ -13,7 +13,7 @@ import { precedes } from '../../../harness/core/history/precedes.ts';
 import { formatDuration } from '../../../harness/core/measure/format.ts';
 import { type StubExchange, wasServed } from '../../../harness/core/measure/stub-traffic.ts';
 import { milliseconds } from '../../../harness/core/model/define.ts';
-import { type Checker, invalid, unknown, valid } from '../../../harness/core/model/verdict.ts';
+import { abstained, type Checker, invalid, unknown, valid } from '../../../harness/core/model/verdict.ts';
 import { groupsOf } from '../../../harness/core/util/groups.ts';
 import { asOperations, summarizing } from '../parts/anomalies.ts';
 import type { Given } from '../parts/definition.ts';
@@ -47,13 +47,21 @@ export const model = ({ promises }: Given<Promises>): readonly Checker[] =>
     flushesInTime,
     storesOnce,
     isolatesBadItems,
-    flushesWhenFull,
-    collectsItems,
-    flushesOnRequest,
-    answersCalls,
     limitsOpenBatches,
-    keepsOrder,
+    ...[flushesWhenFull, collectsItems, flushesOnRequest, answersCalls, keepsOrder].map(withWholeBatches),
   ].map((rule) => rule(promises));
+
+/** An item in the part of a batch that was not recorded looks as if it had not been sent. */
+const withWholeBatches =
+  (ruleOf: (promises: Promises) => Checker) =>
+  (promises: Promises): Checker => {
+    const { name, check } = ruleOf(promises);
+    return {
+      name,
+      check: (history) =>
+        isCutOff(history, promises) ? abstained(name, 'a batch was too long to record') : check(history),
+    };
+  };
 
 const deliversItems = (promises: Promises): Checker => ({
   name: 'items',

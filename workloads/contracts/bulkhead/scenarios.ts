@@ -1,5 +1,7 @@
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { History } from '../../../harness/core/model/types.ts';
 import { type Given, needsOperation } from '../parts/definition.ts';
+import { requestsTo } from '../parts/dependency.ts';
 import { delayed, served } from '../parts/guarded/answers.ts';
 import { requestsOf } from '../parts/guarded/calls.ts';
 import { breakerOf, type Caller, failures, scenario } from '../parts/guarded/scenario.ts';
@@ -24,9 +26,19 @@ const poolRefills = scenario<Promises>({
       await during(failures[kind], call);
       await fill(caller, given, () => pause(milliseconds(50)));
     }
-    return `${calls} calls filled the pool, and it was filled again after HTTP 503, HTTP 400, a closed connection and a request without an answer`;
+    const proof = `${calls} calls filled the pool, and it was filled again after HTTP 503, HTTP 400, a closed connection and a request without an answer`;
+    return [proof, ...untried(caller.soFar(), given.promises)].join('; ');
   },
 });
+
+/** Permits are often lost when a time runs out, and the service's times may be longer than the test. */
+function untried(history: History, { dependency, maxWait }: Promises): string[] {
+  const gaps: string[] = [];
+  if (!requestsTo(history, dependency).some(({ outcome }) => outcome === 'abandoned'))
+    gaps.push('no request timed out: to test that, give the service a timeout of a few seconds');
+  if (maxWait === undefined) gaps.push('to test calls that stop waiting, promise `maxWait`');
+  return gaps;
+}
 
 const queueFills = scenario<Promises>({
   name: 'queue-fills',

@@ -30,7 +30,11 @@ export const model = ({ promises }: Given<Promises>): readonly Checker[] => [
 ];
 
 /** Each other promise has a scenario that names it. */
-export const candidates = (): Candidate[] => [{ promise: 'reopensAtOnce', value: true }];
+export const candidates = (): Candidate[] => [
+  { promise: 'reopensAtOnce', value: true },
+  // If the service has a limit on trials, the rule proposes that.
+  { promise: 'trials', value: 1, isPartlyTested: true },
+];
 
 const staysOpen = (promises: Promises): Checker =>
   breaches({

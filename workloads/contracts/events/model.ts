@@ -11,7 +11,7 @@
  */
 import { reordered } from '../../../checkers/durability/effects.ts';
 import { formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
-import { longestStubText } from '../../../harness/core/measure/stub-traffic.ts';
+import { longestContractText } from '../../../harness/core/measure/stub-traffic.ts';
 import type { History, Operation } from '../../../harness/core/model/types.ts';
 import {
   abstained,
@@ -122,7 +122,7 @@ function deliveryIn(history: History, setup: Setup): Verdict {
 const isCutOff = (history: History, { promises: { dependency }, has }: Setup): boolean =>
   dependency !== undefined &&
   !has('effects') &&
-  requestsTo(history, dependency).some(({ text }) => text.length >= longestStubText);
+  requestsTo(history, dependency).some(({ text }) => text.length >= longestContractText(history.header));
 
 export const deliversInTime = (setup: Setup): Checker =>
   limit({

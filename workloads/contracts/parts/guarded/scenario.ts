@@ -102,12 +102,19 @@ export const scenario = <Promises extends { readonly dependency: Dependency }>({
 /** Sees a call go through without faults. */
 export async function startCalling(
   controls: StepControls,
-  { promises: { dependency }, service }: Given<{ readonly dependency: Dependency }>,
+  { promises: { dependency }, service, has, timeout }: Given<{ readonly dependency: Dependency }>,
 ): Promise<Caller> {
   let keys = 0;
   const newKey = controls.isVaried ? createNames('key') : (): string => `k${++keys}`;
   const target = { dependency, breaker: breakerOf(service), newKey, passesKeys: false };
   await tryThrough(controls, dependency, (attempt) => invocation(controls, 'call', `first${attempt}`));
+  if (has('callAndCancel')) {
+    // With this much time it succeeds, which shows that its later errors are no mistake in the config.
+    await tryOut(controls, () => ({
+      ...invocation(controls, 'callAndCancel', newKey()),
+      input: Math.floor(timeout / 2e6),
+    }));
+  }
   for (let left = 4; left > 0; left--) {
     const call = await callerOf(controls, target).call();
     const passesKeys = call.requests.flatMap(keysOf).includes(call.key ?? '');

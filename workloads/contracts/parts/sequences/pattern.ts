@@ -6,6 +6,7 @@ import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { defined } from '../../../../harness/core/util/defined.ts';
 import type { ContractDefinition, Given, PatternDefinition, Plan, ScenarioDefinition } from '../definition.ts';
 import type { Sequences } from './definition.ts';
+import type { Scale } from './draw.ts';
 import { searchSequences } from './search.ts';
 import { withRepetitions } from './verdict.ts';
 
@@ -16,8 +17,9 @@ interface SequencesScenario<Promises, Move>
 }
 
 const defaultDuration = seconds(30);
-/** A sequence lasts several times as long, and may have to be repeated. */
-const longestTime = seconds(10);
+const leastRounds = 2;
+/** A sequence lasts several times as long, so a longer time needs `--duration`. */
+const longestTime = seconds(30);
 /** Paces the sequences if no promise does. */
 const defaultTime = seconds(1);
 
@@ -41,16 +43,23 @@ export const sequencesPattern = <Promises, Move>({
 function planOf<Move>(sequences: Sequences<Move>, model: readonly Checker[]): Plan {
   const { adapt, nemeses, shows, count, periods = 4, timingAnomalies } = sequences;
   const promised = sequences.times.filter((time): time is Nanos => time !== undefined && time > 0);
-  const short = promised.filter((time) => time <= longestTime);
-  const times = short.length > 0 ? short : [defaultTime];
-  const scale = { times, count, length: periods * Math.max(...times) };
-  const tooLong = promised.find((time) => time > longestTime);
-  const gap = tooLong === undefined ? '' : `; none waited for the promised ${formatDuration(tooLong)}`;
+  const scaleUpTo = (longest: Nanos): Scale => {
+    const short = promised.filter((time) => time <= longest);
+    const times = short.length > 0 ? short : [defaultTime];
+    return { times, count, length: periods * Math.max(...times) };
+  };
   return {
     ...defined({ adapt, nemeses, shows }),
-    duration: Math.max(defaultDuration, scale.length),
+    duration: Math.max(defaultDuration, leastRounds * scaleUpTo(longestTime).length),
     isOpenEnded: true,
     adaptRule: (rule) => withRepetitions(rule, timingAnomalies),
-    steps: async (controls) => `${await searchSequences(controls, sequences, scale, model)}${gap}`,
+    async steps(controls) {
+      const longest = Math.max(longestTime, controls.duration / periods);
+      const proof = await searchSequences(controls, sequences, scaleUpTo(longest), model);
+      const tooLong = promised.find((time) => time > longest);
+      if (tooLong === undefined) return proof;
+      const minutes = Math.ceil((periods * tooLong) / seconds(60));
+      return `${proof}; none waited for the promised ${formatDuration(tooLong)}: shorten it, or give --duration ${minutes}m`;
+    },
   };
 }

@@ -2,6 +2,7 @@
 import { formatCount, formatDuration } from '../../../../harness/core/measure/format.ts';
 import { seconds } from '../../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
+import type { Nanos } from '../../../../harness/core/model/types.ts';
 import type { Checker, Verdict } from '../../../../harness/core/model/verdict.ts';
 import { groupsOf } from '../../../../harness/core/util/groups.ts';
 import { createNames } from '../keys.ts';
@@ -12,7 +13,8 @@ import { createRounds, type Play, type PlayRound, type Problem, problemLike } fr
 import { shrink } from './shrink.ts';
 import { type Failing, failingNote, type Unconfirmed, unconfirmedNote } from './verdict.ts';
 
-const shrinkTime = seconds(35);
+/** Shrinking gets this time, or that of a few long sequences. */
+const shrinking = { time: seconds(35), rounds: 3 };
 /** A timing failure counts once it has recurred in this many rounds, and is dropped once it has not in as many. */
 const roundsToDecide = 2;
 /** A failure may also need a race, so each of those rounds plays a few copies. */
@@ -58,7 +60,7 @@ export async function searchSequences<Move>(
 
   const played = `${formatCount(counts.played)} ${counts.played === 1 ? 'sequence' : 'sequences'}`;
   if (search.failures.size > 0) {
-    await shrinkFailures(search);
+    await shrinkFailures(search, Math.max(shrinking.time, shrinking.rounds * scale.length));
     return `the search played ${played}`;
   }
   const dropped = `${formatCount(counts.unconfirmed)} of ${played} had a timing failure that did not recur`;
@@ -141,7 +143,7 @@ async function repeat<Move>(
   return { recurs: hits === roundsToDecide, repeats };
 }
 
-async function shrinkFailures<Move>(search: Search<Move>): Promise<void> {
+async function shrinkFailures<Move>(search: Search<Move>, shrinkTime: Nanos): Promise<void> {
   const { now } = search.controls;
   const end = now() + shrinkTime;
   for (const { play, problem } of search.failures.values()) {
