@@ -112,7 +112,7 @@ function limiterOf(controls: StepControls, { promises, has }: Given<Promises>): 
     const call = cost === 1 ? { action: 'request', input: null } : { action: 'consume', input: cost };
     const request = () => send({ ...call, key, node: nodes[turn++ % nodes.length] as NodeId });
     const sent: Operation[] = [];
-    for (let left = Math.ceil(count / cost); left > 0; left -= mostAtOnce) {
+    for (let left = Math.floor(count / cost); left > 0; left -= mostAtOnce) {
       sent.push(...(await Promise.all(Array.from({ length: Math.min(mostAtOnce, left) }, request))));
     }
     return sent;
