@@ -26,6 +26,9 @@ const { values, positionals } = parseArgs({
   },
 });
 const seeds = values.seeds.split(',');
+if (![undefined, 'affected', 'fixed'].includes(values.release)) {
+  throw new Error(`There is no release \`${values.release}\`. Give affected or fixed.`);
+}
 const all = readCases();
 const unknown = positionals.find((wanted) => !all.some(({ name }) => name === wanted));
 if (unknown !== undefined) {
@@ -44,6 +47,8 @@ if (values.proof) {
   const bugs = cases.filter(({ SYMPTOM }) => SYMPTOM !== undefined).length;
   console.log(`\n${found} of ${bugs} bugs found. ${alarms} of ${cases.length} cases had a false alarm.`);
   console.log(`${inconclusive} scenarios of fixed releases were inconclusive.`);
+  if (values.release !== undefined)
+    console.log(`Only the ${values.release} releases ran, so these counts are partial.`);
   if (alarms > 0) process.exitCode = 1;
 }
 
