@@ -4,7 +4,7 @@ import type { Interval } from '../../../harness/core/measure/phases.ts';
 import type { History, Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import { groupBy } from '../../../harness/core/util/groups.ts';
 import { isOk } from '../parts/history.ts';
-import { countWhile } from '../parts/sorted.ts';
+import { countWhile, largestSoFar } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
 
 /** The limiter decided it at some time in this interval. */
@@ -82,11 +82,6 @@ export function costBefore(requests: readonly Request[], edge: keyof Interval): 
 /** Returns a function that gives, among the times up to a limit, the one with the highest score. */
 export function bestTime(times: readonly Nanos[], score: (time: Nanos) => number): (upTo: Nanos) => Nanos | undefined {
   const sorted = times.filter(Number.isFinite).sort((a, b) => a - b);
-  let best = { time: 0, score: Number.NEGATIVE_INFINITY };
-  const bestSoFar = sorted.map((time) => {
-    const own = { time, score: score(time) };
-    if (own.score >= best.score) best = own;
-    return best.time;
-  });
+  const bestSoFar = largestSoFar(sorted, score);
   return (upTo) => bestSoFar[countWhile(sorted, (time) => time <= upTo) - 1];
 }
