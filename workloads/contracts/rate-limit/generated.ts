@@ -33,7 +33,7 @@ const smallLimit = 20;
 const largeLimit = 100;
 /** The chance of a move that undoes what the others have built up. */
 const rarely = 0.05;
-/** An error leaves open whether its request counted, so many of them would hide any wrong decision. */
+/** After an error it is unknown whether the request counted. Frequent errors would hide a wrong decision. */
 const maxErrorShare = 0.25;
 
 function sequences(given: Given<Promises>): Sequences<Move> {
