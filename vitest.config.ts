@@ -38,7 +38,7 @@ const isolated = [
   'harness/docker/{other-engines,engine/credentials,nodes/container-node}.test.ts',
   'harness/docker/agent/clock/*.test.ts',
   'harness/process/*.test.ts',
-  'harness/service/points/explorer.test.ts',
+  'harness/points/explorer.test.ts',
   'harness/sim/{guard,seal,library/library,node/program,node/conformance/conformance}.test.ts',
   'harness/sim/lockstep/*.test.ts',
   'scripts/night/run.test.ts',

@@ -3,7 +3,7 @@ import type { Finding, RunResult, SuiteResult } from '../../harness/core/model/f
 import type { Validity } from '../../harness/core/model/verdict.ts';
 import type { Outcome } from '../../harness/core/test/outcome.ts';
 import type { Sweep } from '../../harness/core/test/points.ts';
-import type { Coverage } from '../../harness/service/points/learn/coverage.ts';
+import type { Coverage } from '../../harness/points/learn/coverage.ts';
 import { pageOf } from '../../reports/model.ts';
 import { doubtsOf } from '../../reports/points.ts';
 import { pointReplay } from '../../reports/replay-command.ts';

@@ -7,7 +7,7 @@ import type { Target } from '../../harness/core/model/target.ts';
 import type { WorldKind } from '../../harness/core/model/types.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { shellWord } from '../../harness/core/util/shell.ts';
-import { crashPoints } from '../../harness/service/points/crash-test.ts';
+import { crashPoints } from '../../harness/points/crash-test.ts';
 import { crashJson } from './json.ts';
 
 const defaultSeed = 1;

@@ -9,6 +9,7 @@ import type { ClientFactory, Connection, FaultPlan, Scenario, System, Target } f
 import type { NodeId, VariantSettings, WorldKind } from '../core/model/types.ts';
 import type { Checker } from '../core/model/verdict.ts';
 import { defined } from '../core/util/defined.ts';
+import { withPointTests } from '../points/tests.ts';
 import { type Accepted, validateAccepted } from './accept.ts';
 import { type Actions, resolveActions } from './actions/action.ts';
 import { clientOf, settingsOf } from './actions/client.ts';
@@ -24,7 +25,6 @@ import type { Invariant } from './invariants/invariant.ts';
 import { mistake, preview, refuseUnknownKeys } from './mistakes.ts';
 import { layoutOf, type ServiceNodes } from './nodes.ts';
 import { patternsOf } from './patterns.ts';
-import { withPointTests } from './points/tests.ts';
 import { layoutOfPrograms, type Programs, resolvePrograms, type ServicePrograms } from './programs.ts';
 import { tryRead, withShapeCheck } from './read-shapes.ts';
 import { type ServiceStatus, statusHooks } from './status.ts';

@@ -2,9 +2,9 @@
 import type { Json } from '../../core/model/types.ts';
 import { groupsOf, without } from '../../core/util/groups.ts';
 import { preferring } from '../../core/util/preferring.ts';
+import { versionsOf } from '../../points/check/pairs.ts';
 import type { Change } from '../../service/changes/source.ts';
 import { isObject, leavesOf } from '../../service/json.ts';
-import { versionsOf } from '../../service/points/check/pairs.ts';
 import { isIdName, isSmallNumber } from '../plan/hints.ts';
 import type { Step } from '../plan/model.ts';
 import { slotsIn } from '../plan/plan.ts';

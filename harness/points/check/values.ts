@@ -1,0 +1,72 @@
+/** Makes single values comparable between runs. What a value means follows from the run's names and clock, never from its field's name. */
+
+import { memoizedText } from '../../core/secrets/records.ts';
+import type { Origin } from '../model.ts';
+
+/** Replaces what differs between runs in a text. */
+export type Clean = (text: string) => string;
+
+const date = /(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)(:\d\d(\.\d+)?)?(Z|[+-][\d:]+)?/g;
+const timeOfDay = /\b\d\d:\d\d:\d\d\b/g;
+/** It may be a Unix time, in seconds or in a smaller unit. */
+const longNumber = /\b(\d{10})(\d{3}){0,3}(\.\d+)?\b/g;
+/** Links contain the published port, which differs between replicas and restarts. */
+const address = /\b(localhost|\d{1,3}(\.\d{1,3}){3})(:|%3A)\d+/gi;
+const longId = /\b[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}\b|\b(?!\d+\b)[\da-f]{24,}\b/gi;
+
+const day = 86_400_000;
+
+export const longIdsIn = (value: unknown): readonly string[] => JSON.stringify(value).match(longId) ?? [];
+
+/** A date becomes its distance from the run's clock, such as `<time +30 d>`. Another name with the same start is an earlier run's. */
+export function cleaner({ keys, clock, constants }: Origin): Clean {
+  const prefix = keys[0]?.replace(/\d{6}$/, '') ?? '\0';
+  const names = new Map(keys.map((key, index) => [key.toLowerCase(), index === 0 ? '<name>' : '<other name>']));
+  const name = new RegExp(`${prefix.replace(/[^\w]/g, '\\$&')}\\d{6}`, 'gi');
+  function timeOf(at: number): string {
+    // Rounds up at 14.4 hours, which is more than any time zone, and no usual lifetime.
+    const days = Math.floor(Math.abs(at - clock) / day + 0.4);
+    return days > 0 ? `<time ${at > clock ? '+' : '-'}${days} d>` : '<time>';
+  }
+  return memoizedText((text) =>
+    text
+      .replace(name, (found) => names.get(found.toLowerCase()) ?? '<earlier>')
+      .replace(address, '<address>')
+      .replace(longId, (id) => constants.get(id) ?? '<id>')
+      .replace(date, (_, days, minutes) => timeOf(Date.parse(`${days}T${minutes}Z`)))
+      .replace(longNumber, (found, whole) => (timeOf(1000 * whole) === '<time>' ? '<time>' : found))
+      .replace(timeOfDay, '<time>'),
+  );
+}
+
+const onlyDate = new RegExp(`^${date.source}$`);
+
+/** By how many minutes a date moved. NaN unless that is a round number, which shows that it was computed and not read from a clock. */
+export function shiftOf(before: string, after: string): number {
+  const [from, to] = [onlyDate.exec(before), onlyDate.exec(after)];
+  if (from === null || to === null || from[3] !== to[3] || from[5] !== to[5]) return Number.NaN;
+  const minutes = (Date.parse(`${to[1]}T${to[2]}Z`) - Date.parse(`${from[1]}T${from[2]}Z`)) / 60_000;
+  // Longer shifts show in the comparison in days.
+  return from[3] !== undefined && minutes % 5 === 0 && Math.abs(minutes) <= 2 * 24 * 60 ? minutes : Number.NaN;
+}
+
+const decimals = 18;
+
+/** By how much the sum of the numbers among the values rose, exactly. Empty for zero. */
+export function riseOf(before: readonly string[], after: readonly string[]): string {
+  const sumOf = (values: readonly string[]): bigint => values.reduce((sum, text) => sum + amountOf(text), 0n);
+  const rise = sumOf(after) - sumOf(before);
+  const digits = String(rise < 0n ? -rise : rise).padStart(decimals + 1, '0');
+  return rise === 0n
+    ? ''
+    : `${rise < 0n ? '-' : ''}${digits.slice(0, -decimals)}.${digits.slice(-decimals)}`.replace(/\.?0*$/, '');
+}
+
+/** A date counts in days. With leading zeros, digits are a code, such as a path in a tree. */
+function amountOf(text: string): bigint {
+  // The last digits of a float, as in 0.30000000000000004, depend on the values before it.
+  const isFloat = text.length > 15 && text.includes('.') && String(Number(text)) === text;
+  const number = isFloat ? Number(text).toPrecision(12) : text.replace(/^<time \+?(-?\d+) d>$/, '$1');
+  const [, whole = '0', fraction = ''] = /^(-?(?:0|[1-9]\d*))(?:\.(\d+))?$/.exec(number) ?? [];
+  return BigInt(whole + fraction.padEnd(decimals, '0').slice(0, decimals));
+}

@@ -1,0 +1,67 @@
+import { seconds } from '../../core/model/define.ts';
+import type { Operation } from '../../core/model/types.ts';
+import { answerOf, httpStatusOf, isAccepted } from '../../service/actions/answers.ts';
+import { factsOfRows } from '../check/facts.ts';
+import { isIgnored } from '../check/rules.ts';
+import type { Fact, Rivals, Setup } from '../model.ts';
+import { type FlowRunner, type Instance, Refusal } from './flows.ts';
+import { sendAsRival } from './start.ts';
+
+/** Sends one step again and again, first as the flow's own client and then as its rivals. */
+export class Repeater {
+  accepted = 0;
+  refused: Operation | undefined;
+  #owner: Instance | undefined;
+  readonly #flows: FlowRunner;
+  readonly #step: string;
+  readonly #setup: Setup;
+
+  constructor(flows: FlowRunner, step: string, setup: Setup) {
+    this.#flows = flows;
+    this.#step = step;
+    this.#setup = setup;
+  }
+
+  /** A throttle may let one more request through by design, so HTTP 429 is no limit. */
+  get isAtLimit(): boolean {
+    const { completion } = this.refused ?? {};
+    return (
+      completion !== undefined &&
+      (answerOf(completion) === 'refused' || [403, 404, 423].includes(httpStatusOf(completion)))
+    );
+  }
+
+  /** Goes on until this many are accepted in all, or one is not. Resolves to what the requests have changed. */
+  async upTo(total: number): Promise<readonly Fact[]> {
+    const { executor, observer, profile, originOf } = this.#flows;
+    this.#flows.unused = undefined;
+    while (this.accepted < total && this.refused === undefined) {
+      executor.progress(['wait', `looking for a limit of \`${this.#step}\` (${this.accepted} accepted)`]);
+      const operation = await this.#send();
+      if (isAccepted(operation)) this.accepted++;
+      else this.refused = operation;
+    }
+    const facts = factsOfRows((await observer.drain()).stores, originOf(this.#owner ? [this.#owner] : []));
+    return facts.filter((fact) => !isIgnored(fact, profile));
+  }
+
+  /** Whether the step is still refused after a pause. If not, a throttle refused it, and might recover during a hold. */
+  async isLasting(): Promise<boolean> {
+    const { executor } = this.#flows;
+    await executor.controls.sleep(seconds(executor.isSimulated() ? 65 : 5));
+    return !isAccepted(await this.#send());
+  }
+
+  async #send(): Promise<Operation> {
+    const [flows, step, setup] = [this.#flows, this.#step, this.#setup];
+    if (this.#owner) return sendAsRival(flows, this.#owner, step, setup.rivals as Rivals, this.accepted);
+    try {
+      [this.#owner] = await flows.before(step, 1, setup, 1);
+    } catch (error) {
+      if (error instanceof Refusal) return error.operation;
+      throw error;
+    }
+    await flows.observer.drain();
+    return flows.perform(this.#owner as Instance, step);
+  }
+}

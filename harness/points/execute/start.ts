@@ -1,0 +1,75 @@
+/** Brings the application into the state in which a schedule begins. */
+
+import { milliseconds } from '../../core/model/define.ts';
+import type { StepInput } from '../../core/model/flow-step.ts';
+import type { Operation } from '../../core/model/types.ts';
+import { isAccepted } from '../../service/actions/answers.ts';
+import type { Rivals, Schedule, View } from '../model.ts';
+import { type FlowRunner, type Instance, Refusal, type Start, withOutput } from './flows.ts';
+
+/** @throws Refusal */
+export async function startOf(flows: FlowRunner, { before: step, requests, setup = {} }: Schedule): Promise<Start> {
+  const users = requests.some(({ from }) => from === 'another-user') ? 2 : 1;
+  const [{ unused }, state] = [flows, JSON.stringify([step, users, setup])];
+  flows.unused = undefined;
+  if (unused?.state === state) return unused;
+
+  const { rivals, used = 0, unread = [], isEvicted } = setup;
+  const arrived = await flows.before(step, rivals ? 1 : users, setup);
+  const owner = arrived[0] as Instance;
+  async function use(turn: number): Promise<void> {
+    const operation = await sendAsRival(flows, owner, step, rivals as Rivals, turn);
+    if (!isAccepted(operation)) throw new Refusal(operation);
+  }
+  for (let count = 0; count < used; count++) await use(count + 2);
+  if (rivals && users === 2) {
+    const { rival, refused } = await rivalOf(flows, owner, step, rivals, 1);
+    if (refused) throw new Refusal(refused);
+    arrived.push(rival);
+  }
+
+  // An earlier try may have left an old value in a shared entry.
+  if (isEvicted) await use(1);
+  const views = new Map<string, View>();
+  const instances: Instance[] = [];
+  for (const instance of arrived) {
+    const view = await flows.view(instance, step, { unread });
+    views.set(instance.key, view);
+    // A step may need the output of a read, although the flow has not come so far.
+    const { outputs } = [...view.values()].map(({ operation }) => operation).reduce(withOutput, instance);
+    instances.push({ ...instance, outputs: { ...outputs, ...instance.outputs } });
+  }
+  if (isEvicted) await use(1);
+  await flows.executor.controls.sleep(milliseconds(10));
+  await flows.observer.drain();
+  return { state, instances, views };
+}
+
+/** Resolves to the rival's request of the step, or to an earlier one that was not accepted. */
+export async function sendAsRival(flows: FlowRunner, owner: Instance, step: string, rivals: Rivals, turn: number) {
+  const { rival, refused } = await rivalOf(flows, owner, step, rivals, turn);
+  return refused ?? flows.perform(rival, step);
+}
+
+/** A client that has the owner's outputs, and has come as far as the step. */
+async function rivalOf(
+  flows: FlowRunner,
+  owner: Instance,
+  step: string,
+  { own, hasSameName, isSameUser }: Rivals,
+  turn: number,
+): Promise<{ readonly rival: Instance; readonly refused?: Operation }> {
+  const { executor } = flows;
+  let rival = { ...owner, user: isSameUser ? owner.user : turn % (executor.application.users ?? 1) };
+  if (!hasSameName) {
+    const [{ key, input }] = flows.fresh(step, 1) as [Instance];
+    const competing = executor.competingInput(step, { input: owner.input }, { input }) as StepInput;
+    rival = { ...rival, key, input: competing.input };
+  }
+  for (const earlier of own) {
+    const operation = await flows.pass(rival, earlier);
+    if (!isAccepted(operation) && !flows.isRead(earlier)) return { rival, refused: operation };
+    rival = withOutput(rival, operation);
+  }
+  return { rival };
+}

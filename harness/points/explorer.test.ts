@@ -1,0 +1,79 @@
+import { expect, test, vi } from 'vitest';
+import { seconds } from '../core/model/define.ts';
+import type { Controls } from '../core/model/driver.ts';
+import type { PointSelection } from '../core/test/points.ts';
+import { action, resolveActions } from '../service/actions/action.ts';
+import { flow } from '../service/actions/flow.ts';
+import { createExplorer } from './explorer.ts';
+import type { PointTest } from './run.ts';
+
+const clock = vi.hoisted(() => {
+  const state = { now: 0 };
+  vi.spyOn(performance, 'now').mockImplementation(() => state.now);
+  return state;
+});
+
+vi.mock('./learn/idle.ts', () => ({ observeIdle: async () => true }));
+
+const run = async (): Promise<null> => null;
+const actions = resolveActions({ order: action({ run }), buy: flow().step('cart', run).step('pay', run) });
+const points = [...actions.keys()].map((name) => ({ id: name, action: name, call: '', fault: '', window: '' }));
+
+/** Discovery and each point take 10 s. */
+const kind: PointTest = {
+  name: 'any',
+  title: '',
+  about: '',
+  checkers: () => [],
+  stages: () => ({
+    learn: () => after10s(true),
+    plan: async () => ({ all: points, ordered: points }),
+    named: () => [],
+    tryPoint: () => after10s({ holds: true, outcome: 'PASS' } as const),
+    finish: async () => true,
+    close: () => undefined,
+  }),
+};
+
+async function after10s<Value>(value: Value): Promise<Value> {
+  clock.now += 10_000;
+  return value;
+}
+
+async function explore(selection: PointSelection) {
+  const explorer = createExplorer(kind, { actions, invariants: [] }, [], {
+    ...selection,
+    isOwn: () => true,
+    status() {},
+  });
+  const doubts = await explorer.begin()({
+    cluster: { now: () => 0, calls: { watch() {} } },
+    recorder: { soFar: () => ({ events: [] }) },
+    mask: String,
+  } as unknown as Controls);
+  const { partial, notes, points: found } = explorer.sweep();
+  return { outcomes: found.map(({ id, outcome }) => `${id} ${outcome}`).join(), partial, notes, doubts };
+}
+
+test.each<[PointSelection, string, boolean]>([
+  [{ budget: seconds(31) }, 'order PASS,buy.cart PASS,buy.pay PASS', false],
+  [{ actions: ['buy'] }, 'buy.cart PASS,buy.pay PASS', true],
+  [{ actions: ['buy.pay', 'order'] }, 'order PASS,buy.pay PASS', true],
+  [{ list: true, most: 2 }, 'order SKIPPED,buy.cart SKIPPED', true],
+])('any kind of test honours %j', async (selection, outcomes, partial) => {
+  expect(await explore(selection)).toEqual({ outcomes, partial, notes: [], doubts: [] });
+});
+
+test('a search that the budget cuts short says so, and is inconclusive only if no point was tried', async () => {
+  expect(await explore({ budget: seconds(15) })).toEqual({
+    outcomes: 'order PASS,buy.cart SKIPPED,buy.pay SKIPPED',
+    partial: true,
+    notes: [expect.stringMatching(/15 s ran out.* 2 points would take about 1 min.*--budget 1m.*--shard 1\/3/)],
+    doubts: [],
+  });
+  expect((await explore({ budget: seconds(5) })).doubts).toHaveLength(1);
+});
+
+test('an unknown action is refused', async () => {
+  await expect(explore({ actions: ['ordr'] })).rejects.toThrow('no action `ordr`');
+});

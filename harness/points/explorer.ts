@@ -1,0 +1,90 @@
+/** Gives the suite the runs of a test of points, and applies the checkers' verdicts to its points. */
+
+import type { History } from '../core/model/types.ts';
+import { type Checker, measured, together, unknown, type Verdict, valid } from '../core/model/verdict.ts';
+import { type ExploreOptions, type Explorer, pointTotals, withPoints } from '../core/test/points.ts';
+import type { Application } from '../service/actions/workload.ts';
+import { Ledger } from './ledger.ts';
+import { actionsNamed, actionsOf } from './plan/selection.ts';
+import { type PointTest, runPoints } from './run.ts';
+
+/** @throws HarnessError if the selection cannot apply */
+export function createExplorer(
+  test: PointTest,
+  application: Application,
+  checkers: readonly Checker[],
+  options: ExploreOptions,
+): Explorer {
+  const { named = [], actions: given = [...application.actions.keys()] } = options;
+  const actions = named.length > 0 ? actionsOf(named, application) : actionsNamed(given, application);
+  const selection = { ...options, actions };
+  const ledger = new Ledger(selection, named.length > 0 || actions.length < application.actions.size);
+  const goesOn = (): boolean =>
+    options.keepGoing === true && current === test && ledger.run.stoppedAt !== undefined && ledger.hasMore();
+  let current = test;
+  return {
+    begin() {
+      const [id = '', stages] = goesOn() ? [] : ([...ledger.postponed][0] ?? []);
+      ledger.postponed.delete(id);
+      current = stages ? { ...test, stages } : test;
+      ledger.beginRun();
+      const driver = runPoints(current, application, selection, ledger);
+      return async (controls) => ledger.withEvidence(await driver(controls));
+    },
+    repeat() {
+      let rounds = 0;
+      return runPoints(current, application, selection, {
+        choose: (wanted) => ledger.run.points.flatMap((id) => wanted.find((point) => point.id === id) ?? []),
+        admit: ({ id }) => ledger.run.points.includes(id),
+        admitRound: () => rounds++ < ledger.run.rounds,
+        extend: () => true,
+        emit() {},
+        isShortened: ledger.isShortened,
+      });
+    },
+    end({ verdicts: found, history }) {
+      const { passed, stoppedAt } = ledger.run;
+      const verdicts = withPoints(found, history);
+      const anomalies = verdicts.flatMap((verdict) => verdict.anomalies);
+      const undecided = whyUndecided(checkers, verdicts, history, stoppedAt);
+      if (undecided !== undefined)
+        for (const id of passed) ledger.update(id, { outcome: 'INCONCLUSIVE', because: undecided });
+      for (const { point, because } of anomalies.toReversed()) {
+        if (point !== undefined) ledger.update(point, { outcome: 'FAIL', because });
+      }
+      const isOthers = anomalies.length > 0 && anomalies.every(({ point = stoppedAt }) => point !== stoppedAt);
+      if (stoppedAt !== undefined && isOthers)
+        ledger.update(stoppedAt, { outcome: 'SKIPPED', because: 'an earlier point failed late' });
+      if (options.keepGoing) for (const anomaly of anomalies) ledger.announce(anomaly);
+      const sweep = ledger.sweep();
+      const summary = [`${pointTotals(sweep)}.`, ...sweep.account, ...sweep.notes.map((note) => `${note}.`)];
+      return [...verdicts, measured((together(found) === 'unknown' ? unknown : valid)('coverage', summary.join(' ')))];
+    },
+    hasNext: () =>
+      goesOn() || (ledger.postponed.size > 0 && (options.keepGoing || !ledger.run.stoppedAt) && ledger.hasTime()),
+    sweep: ledger.sweep,
+  };
+}
+
+/** Why a checker says nothing about the points before the one that ended the run, which may have left it unreadable. */
+function whyUndecided(
+  checkers: readonly Checker[],
+  verdicts: readonly Verdict[],
+  history: History,
+  stoppedAt: string | undefined,
+): string | undefined {
+  const keys = history.faults.flatMap(({ options }) =>
+    options.point === stoppedAt && Array.isArray(options.keys) ? options.keys : [],
+  );
+  const end = history.operations.findIndex(({ key }) => keys.includes(key));
+  const before = { ...history, operations: history.operations.slice(0, end) };
+  const wasValid = ({ checker }: Verdict): boolean => {
+    try {
+      return end >= 0 && checkers.find(({ name }) => name === checker)?.check(before).valid === 'valid';
+    } catch {
+      // Its verdict already reports the error.
+      return false;
+    }
+  };
+  return verdicts.find((verdict) => verdict.valid === 'unknown' && !wasValid(verdict))?.summary;
+}

@@ -1,0 +1,44 @@
+/** The order in which points are tried, so that a sweep that is cut short has tried something of everything. */
+
+import { groupsOf } from '../../core/util/groups.ts';
+import type { FlowPoint } from '../model.ts';
+import type { CrashPoint } from './crash-points.ts';
+
+const faultTurns = ['hold', 'kill', 'lose'];
+/** Both kills share a turn, and so do the answers of a stub, which come last. */
+const turnOf = ({ fault }: CrashPoint): number => {
+  const turn = faultTurns.findIndex((start) => fault.startsWith(start));
+  return turn < 0 ? faultTurns.length : turn;
+};
+
+/** By rank. Within a rank, the faults take turns, and for each fault the actions and then the callers do. Calls with the key lead. */
+export function byLikelihood(points: readonly CrashPoint[]): readonly CrashPoint[] {
+  const ranked = points
+    .filter(({ isRedundant }) => !isRedundant)
+    .sort((a, b) => a.rank - b.rank || turnOf(a) - turnOf(b));
+  return groupsOf(ranked, ({ rank }) => String(rank)).flatMap((same) =>
+    inTurns(same, [(point) => String(turnOf(point)), ({ action }) => action, ({ caller }) => caller]),
+  );
+}
+
+/** Every group gets its likeliest point before any gets its second. */
+export const byGroup = <One extends Pick<FlowPoint, 'group' | 'rank'>>(
+  points: readonly One[],
+  isUnlikely: (point: One) => boolean = () => false,
+): readonly One[] =>
+  inTurns(
+    points.toSorted((a, b) => Number(isUnlikely(a)) - Number(isUnlikely(b)) || a.rank - b.rank),
+    [({ group }) => group],
+  );
+
+function inTurns<One extends object>(
+  points: readonly One[],
+  [keyOf, ...inner]: readonly ((point: One) => string)[],
+): readonly One[] {
+  const hasKey = (point: One): number => Number('hasKey' in point && point.hasKey);
+  if (keyOf === undefined) return points.toSorted((a, b) => hasKey(b) - hasKey(a));
+  return groupsOf(points, keyOf)
+    .flatMap((group) => inTurns(group, inner).map((point, turn) => ({ point, turn })))
+    .sort((a, b) => a.turn - b.turn)
+    .map(({ point }) => point);
+}

@@ -1,0 +1,180 @@
+/** Puts a difference into words. */
+
+import { truncate } from '../../core/measure/format.ts';
+import { stepNameOf } from '../../core/model/flow-step.ts';
+import type { Anomaly } from '../../core/model/verdict.ts';
+import { defined } from '../../core/util/defined.ts';
+import { groupsOf } from '../../core/util/groups.ts';
+import type { Assessment, Compared } from '../check/assess.ts';
+import { type Difference, isRowCount, isVisible, valuesIn } from '../check/rules.ts';
+import { type Fact, type FlowPoint, type FlowRequest, isRace } from '../model.ts';
+import { requestNames } from '../plan/races.ts';
+import { diagnose, remedies } from './diagnosis.ts';
+import { statementsOf } from './statements.ts';
+
+const maxRows = 12;
+
+const stages = {
+  'at once': '',
+  retry: 'after a retry, ',
+  later: 'after the later steps, ',
+  again: 'when the flow runs again, ',
+};
+
+const nameOf = ({ source, subject, path }: Fact): string =>
+  (source === 'client' ? stepNameOf(subject) : subject) + path;
+
+const changeOf = (fact: Fact, value: string): string =>
+  value
+    .split('\n')
+    .map((one) => phraseOf(fact, one))
+    .join(' for one client and ') + (value.includes('\n') ? ' for the other' : '');
+
+function phraseOf({ source, path, aspect }: Fact, value: string): string {
+  const size = Math.abs(Number(value));
+  const noun = source === 'provider' ? 'request' : source === 'store' && path === '' ? 'row' : 'item';
+  const none = {
+    answer: 'is not sent',
+    count: `got no new ${noun}`,
+    shift: 'moved by no round time',
+    sum: 'did not change',
+    which: 'changed in at most one row',
+    each: 'changed in at most one row',
+    repeated: 'got different values',
+    added: 'got no new value',
+    removed: 'did not change',
+  };
+  if (value === '') return none[aspect];
+  switch (aspect) {
+    case 'answer':
+      return value;
+    case 'count':
+      return `${Number(value) > 0 ? 'got' : 'lost'} ${size} ${noun}${size === 1 ? '' : 's'}`;
+    case 'shift':
+      return `moved ${size} minutes ${Number(value) > 0 ? 'later' : 'earlier'}`;
+    case 'sum':
+      return `${Number(value) > 0 ? 'rose' : 'fell'} by ${size}`;
+    case 'which':
+    case 'each':
+      return `changed row by row (${truncate(value, 80)})`;
+    case 'repeated':
+      return 'got the same value more than once';
+    case 'added':
+      return `${value.includes(', ') ? 'got the values' : 'became'} ${truncate(value, 60)}`;
+    case 'removed':
+      return `is no longer ${truncate(value, 60)}`;
+  }
+}
+
+/** The most telling first: what a provider saw, a column that a client sees too, and what only a client sees. */
+function ranked(differences: readonly Difference[]): readonly Difference[] {
+  const fieldOf = ({ path }: Fact): string | undefined => /\w+(?=\W*$)/.exec(path)?.[0];
+  const seen = new Set(differences.filter(isVisible).map(fieldOf));
+  const tables = new Set(
+    differences.filter((fact) => fact.path !== '' && seen.has(fieldOf(fact))).map(({ subject }) => subject),
+  );
+  const isSeen = (fact: Fact): boolean => (fact.path === '' ? tables.has(fact.subject) : seen.has(fieldOf(fact)));
+  const sources = ['provider', 'store', 'client', 'unseen store'];
+  const sourceOf = (fact: Fact): string => (isVisible(fact) || isSeen(fact) ? fact.source : 'unseen store');
+  const aspects = ['answer', 'count', 'shift', 'sum', 'which', 'each', 'repeated', 'added', 'removed'];
+  const by = (order: readonly string[], a: string, b: string): number => order.indexOf(a) - order.indexOf(b);
+  return differences.toSorted(
+    (a, b) =>
+      by(Object.keys(stages), a.stage, b.stage) ||
+      by(sources, sourceOf(a), sourceOf(b)) ||
+      by(aspects, a.aspect, b.aspect),
+  );
+}
+
+/** One for each column or field, without those that only follow from an extra row or item, or from a read's other answer. */
+function inTheirOwnRight(differences: readonly Difference[]): readonly Difference[] {
+  const whole = new Set(
+    differences
+      .filter(({ aspect }) => aspect === 'count' || aspect === 'answer')
+      .map((fact) => fact.stage + nameOf(fact)),
+  );
+  const follows = (fact: Fact): boolean =>
+    [...fact.path.matchAll(/[.[]/g)].some(({ index }) =>
+      whole.has(fact.stage + nameOf({ ...fact, path: fact.path.slice(0, index) })),
+    );
+  return groupsOf(
+    ranked(differences).filter((fact) => !follows(fact)),
+    nameOf,
+  ).map(([first]) => first);
+}
+
+/** Undefined if the baseline has not been run as far as the fact's stage. */
+const valueIn = ({ runs }: Compared, fact: Fact): string | undefined => valuesIn(runs, fact).at(-1);
+
+/** What happened, and what happens otherwise. */
+export function sentenceOf(point: FlowPoint, assessment: Assessment): string {
+  const { happened, otherwise, wording } = diagnose(point, assessment);
+  const all = ranked(assessment.differences);
+  const [first] = all;
+  if (wording !== undefined) {
+    if (first === undefined || wording.kind === 'duplicate-value') return wording.text;
+    return `${wording.text} In this run, ${stages[first.stage]}\`${nameOf(first)}\` ${changeOf(first, first.value)}; serially, it ${changeOf(first, first.expected)}.`;
+  }
+  if (first === undefined) return `${happened}. ${otherwise}, they get other answers, but leave the same data.`;
+  const usual = assessment.all.flatMap((baseline) => valueIn(baseline, first) ?? []);
+  const expected = !isRace(point) || usual.includes(first.value) ? [first.expected] : [...new Set(usual)];
+  const visible = all.find(isVisible);
+  const witness =
+    visible === undefined || visible === first
+      ? ''
+      : ` ${visible.source === 'client' ? 'A client' : 'A provider'} sees it: ${stages[visible.stage]}\`${nameOf(visible)}\` ${changeOf(visible, visible.value)}.`;
+  return `${happened}, but ${stages[first.stage]}\`${nameOf(first)}\` ${changeOf(first, first.value)}. ${otherwise}, it ${expected.map((value) => changeOf(first, value)).join(' or ')}.${witness}`;
+}
+
+export function anomalyOf(point: FlowPoint, assessment: Assessment): Anomaly {
+  const { id, name, requests, wording } = diagnose(point, assessment);
+  const { tried, all: baselines } = assessment;
+  const distinct = inTheirOwnRight(assessment.differences);
+  const shown = [
+    ...distinct.filter((fact) => !isVisible(fact)).slice(0, maxRows / 2),
+    ...distinct.filter(isVisible).slice(0, maxRows / 2),
+  ];
+  const rows = shown.map((fact) => ({
+    subject: `${stages[fact.stage]}${fact.source === 'client' ? 'answer of ' : ''}${nameOf(fact)}`,
+    cells: [fact.value, ...baselines.map((baseline) => valueIn(baseline, fact))].map((value) =>
+      value === undefined ? 'not tried' : changeOf(fact, value),
+    ),
+  }));
+  return {
+    name,
+    id,
+    point: point.id,
+    because: sentenceOf(point, assessment) + aboutEffects(assessment.differences),
+    operations: tried.operations.map(({ index }) => index),
+    ...defined({ fault: tried.injected?.fault, at: tried.operations.at(-1)?.returnedAt }),
+    comparison: {
+      requests,
+      statements: statementsOf(point, tried),
+      runs: ['this run', ...baselines.map(({ baseline }) => baseline.name)],
+      rows,
+      remedy: remedies[wording?.kind ?? name],
+    },
+  };
+}
+
+export const pairName = (requests: readonly FlowRequest[]): string =>
+  requestNames(requests)
+    .join(' with ')
+    .replace(/\S+(?= with |$)/g, '`$&`');
+
+/** Names all pairs or steps that a finding covers, because accepting its ID accepts them all. */
+export function covering(anomaly: Anomaly, points: readonly FlowPoint[]): Anomaly {
+  const [, ...names] = new Set(points.map(({ schedule }) => pairName(schedule.requests)));
+  return names.length === 0
+    ? anomaly
+    : { ...anomaly, because: `${anomaly.because} This finding also covers ${names.join(', and ')}.` };
+}
+
+function aboutEffects(differences: readonly Difference[]): string {
+  const extra = differences.find(
+    (fact) => isRowCount(fact) && isVisible(fact) && Number(fact.value) > Number(fact.expected),
+  );
+  return extra
+    ? ` If \`${extra.subject}\` only reads, or another route undoes it, say so in the stub's \`effects\`.`
+    : '';
+}

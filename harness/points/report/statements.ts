@@ -1,0 +1,50 @@
+/** Chooses the calls that a finding shows, and says which request made each. */
+
+import { isControl } from '../../core/calls/transactions.ts';
+import { serviceOf } from '../../core/faults/topology.ts';
+import { truncate } from '../../core/measure/format.ts';
+import type { Call } from '../../core/model/types.ts';
+import type { Comparison } from '../../core/model/verdict.ts';
+import { mayWrite } from '../calls/batches.ts';
+import { tableOf } from '../calls/traffic.ts';
+import { type Execution, type FlowPoint, injectionOf } from '../model.ts';
+
+const maxStatements = 40;
+/** Most of them come before the fault, where the reads are that a write relies on. */
+const beforeFault = 30;
+
+export function statementsOf(point: FlowPoint, { calls, injected, operations }: Execution): Comparison['statements'] {
+  if (injected === undefined) return [];
+  const { call: hit, healedAt: releasedAt } = injected;
+  const second = operations[injectionOf(point)?.meanwhile ?? -1];
+  const { calledAt = Number.POSITIVE_INFINITY, returnedAt = 0 } = second ?? {};
+  const fault = second === undefined ? point.fault : 'held';
+  const isDuringHold = ({ sentAt, connection }: Call): boolean =>
+    sentAt >= calledAt && sentAt < releasedAt && connection !== hit.connection;
+  // If the second request was blocked, it goes on later, on the connections that it has used so far.
+  const connections = new Set(calls.filter(isDuringHold).map(({ connection }) => connection));
+  const isSecond = (call: Call): boolean =>
+    isDuringHold(call) || (call.sentAt >= releasedAt && call.sentAt < returnedAt && connections.has(call.connection));
+  const written = new Set(calls.filter(mayWrite).map(tableOf));
+  const matters = (call: Call): boolean =>
+    call.id === hit.id ||
+    mayWrite(call) ||
+    /^(BEGIN|COMMIT|ROLLBACK)/.test(call.label) ||
+    (!isControl(call) && written.has(tableOf(call)));
+  const all = [...calls.filter(({ id }) => id !== hit.id), calls.find(({ id }) => id === hit.id) ?? hit]
+    .filter(matters)
+    .sort((a, b) => (a.answeredAt ?? a.sentAt) - (b.answeredAt ?? b.sentAt));
+  const start = Math.max(
+    0,
+    Math.min(all.findIndex(({ id }) => id === hit.id) - beforeFault, all.length - maxStatements),
+  );
+  return all.slice(start, start + maxStatements).map((call) => ({
+    request: Number(isSecond(call)),
+    text: `${serviceOf(call.to)}: ${truncate(shortened(call.request), 240)}`,
+    ...(call.id === hit.id && { fault }),
+  }));
+}
+
+/** An ORM lists every column, which would push the condition out of sight. */
+const shortened = (request: string): string =>
+  request.replace(/\s+/g, ' ').replace(/^ ?SELECT [^()]{60,}? FROM /i, 'SELECT … FROM ');

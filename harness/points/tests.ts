@@ -1,0 +1,58 @@
+/** The kinds of test that a service with actions gets besides its load tests. */
+
+import type { FailurePattern, Target } from '../core/model/target.ts';
+import type { TestDefinition } from '../core/test/test.ts';
+import type { Application } from '../service/actions/workload.ts';
+import { crashPoints } from './crash-test.ts';
+import { createExplorer } from './explorer.ts';
+import { allOrNothing, races } from './flow-tests.ts';
+import type { PointTest } from './run.ts';
+
+const allKinds: readonly PointTest[] = [races, allOrNothing, crashPoints];
+
+type Patterns = Pick<Target, 'patterns' | 'optionalPatterns'>;
+
+/**
+ * Adds a pattern of each kind to the service's load tests, whose settings they share.
+ *
+ * @param workload the name of the application's workload
+ * @param hasLoadTests if not, they run only if they are named
+ */
+export function withPointTests(
+  { name: service, worlds, patterns }: Pick<Target, 'name' | 'worlds' | 'patterns'>,
+  application: Application,
+  workload: string,
+  hasLoadTests: boolean,
+): Patterns {
+  const load = patterns.flatMap(({ controls = [] }) => controls).find(({ scenario }) => scenario.workload === workload);
+  if (load === undefined) return { patterns };
+  const patternOf = (kind: PointTest): FailurePattern => {
+    const { name, title, about, observesChanges } = kind;
+    const settings = observesChanges && { settings: { ...load.scenario.settings, observesChanges } };
+    // A test of points does not sample the nodes, so it sees no leaders.
+    const others = load.scenario.checkers.filter((checker) => checker.name !== 'split-brain');
+    const checkers = kind.checkers(application, others);
+    const test: TestDefinition = {
+      name,
+      about,
+      scenario: {
+        ...load.scenario,
+        faults: [],
+        checkers,
+        checkCoverage: false,
+        concurrency: 2,
+        recoverWithin: 0,
+        ...settings,
+      },
+      explore: (options) => createExplorer(kind, application, checkers, options),
+    };
+    return { id: `${service}/${name}`, title: `${service} ${title}`, worlds, flaws: [], controls: [test] };
+  };
+  const applicable = allKinds.filter((kind) => kind.appliesTo?.(application) !== false);
+  const patternsOf = (isDefault: boolean) =>
+    applicable.filter((kind) => (kind.isDefault ?? false) === isDefault).map(patternOf);
+  return {
+    patterns: [...patternsOf(true), ...(hasLoadTests ? patterns : [])],
+    optionalPatterns: [...(hasLoadTests ? [] : patterns), ...patternsOf(false)],
+  };
+}
