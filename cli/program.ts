@@ -8,6 +8,7 @@ import { reportError } from './output/errors.ts';
 /** Runs one command line and returns the exit code. It never throws. */
 export async function runProgram(words: readonly string[], context: Context): Promise<number> {
   let code = 0;
+  const afterDashes = words.includes('--') ? words.slice(words.indexOf('--') + 1) : [];
   const program = createProgram(context);
   for (const [group, commands] of Object.entries(commandGroups)) {
     for (const [name, { summary, details, argument, passesOptions, options, examples, load }] of Object.entries(
@@ -26,7 +27,9 @@ export async function runProgram(words: readonly string[], context: Context): Pr
         const work = (await load()) as Work<readonly unknown[]>;
         // A copy, so that `--show-config` does not take the variable that `withOffline` sets for the user's.
         const variables = { ...context.variables };
-        code = await withOffline(command.opts().offline, variables, () => work({ ...context, variables }, ...args));
+        code = await withOffline(command.opts().offline, variables, () =>
+          work({ ...context, variables, afterDashes }, ...args),
+        );
       });
     }
   }

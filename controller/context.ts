@@ -12,6 +12,8 @@ export interface Context {
   readonly variables: Variables;
   /** The working directory. */
   readonly folder: string;
+  /** The words of the command line after `--`. They are among the arguments too. */
+  readonly afterDashes?: readonly string[];
   /** Aborted by the first Ctrl-C. */
   readonly signal: AbortSignal;
   /** Is notified in addition to the reporters that the settings choose. */

@@ -80,6 +80,12 @@ const groups: Readonly<Record<string, (target: Target) => boolean>> = {
   packages: ({ download }) => download !== undefined,
 };
 
+export const filterNames = (registry: Registry): string[] => [
+  ...Object.keys(groups),
+  ...Object.keys(registry.targets),
+  ...allPatterns(registry).map(({ pattern }) => pattern.id),
+];
+
 /**
  * Each filter is a target or a pattern. Without filters, all patterns are selected except those of targets that are untested
  * or need a download.
@@ -93,7 +99,7 @@ export function selectPatterns(
   optional: readonly string[] = [],
 ): SelectedPattern[] {
   const all = allPatterns(registry);
-  const names = [...Object.keys(groups), ...Object.keys(registry.targets), ...all.map(({ pattern }) => pattern.id)];
+  const names = filterNames(registry);
   for (const filter of filters) {
     if (names.includes(filter)) continue;
     throw new HarnessError({

@@ -42,8 +42,9 @@ const layers = [
   { files: ['harness/process'], folders: ['core', 'sim'], packages: ['node:*'] },
   { files: ['harness/histories'], folders: ['core'], packages: ['node:*', 'zod'] },
   { files: ['harness/compose'], folders: ['core', 'docker'] },
-  { files: ['harness/service', 'harness/points', 'harness/*.ts'], folders: ['core', 'service', 'points'] },
+  { files: ['harness/service', 'harness/points', 'harness/*.ts'], folders: ['core', 'service', 'points', 'record'] },
   { files: ['harness/record'], folders: ['core', 'service', 'points'] },
+  { files: ['harness/record/command'], folders: ['core'], packages: ['node:*', 'execa'] },
   { files: ['harness/run'], folders: ['core', 'sim', 'docker'] },
   { files: ['harness/suite', 'harness/mutate'], folders: ['core', 'sim', 'run', 'suite', 'histories'] },
   { files: ['harness/configuration'], folders: ['core', 'system', 'run'], packages: ['node:*'] },
@@ -66,7 +67,6 @@ const layers = [
   { files: ['targets/programs'], folders: ['core', 'checkers'], packages: [] },
   { files: ['targets/systems'], folders: ['core', 'configuration', 'service', ...parts, 'mechanisms'] },
   { files: ['controller'], except: ['cli', 'api'] },
-  { files: ['controller/record'], except: ['cli', 'api'], packages: ['node:*', 'execa'] },
   { files: ['api'], except: ['cli'] },
 ];
 

@@ -1,6 +1,6 @@
 /** `pitchpole record`: writes a config file with flows, from the requests that pass to the application or from a HAR file. */
 import { existsSync, lstatSync } from 'node:fs';
-import { basename, dirname, relative, resolve } from 'node:path';
+import { dirname, relative, resolve } from 'node:path';
 import type { Context } from '../../controller/context.ts';
 import { findConfig } from '../../controller/options/config.ts';
 import * as read from '../../controller/options/values.ts';
@@ -9,7 +9,7 @@ import { HarnessError } from '../../harness/core/util/errors.ts';
 import { shellWord } from '../../harness/core/util/shell.ts';
 import { readHar } from '../../harness/record/capture/har.ts';
 import { plural, visible } from '../../reports/text.ts';
-import { fromCompose } from '../scaffold/containers.ts';
+import { composeFilesIn, fromCompose, serviceNameFor } from '../scaffold/containers.ts';
 
 interface Flags {
   readonly compose?: readonly string[];
@@ -60,13 +60,7 @@ function outputFileOf(folder: string, { output }: Flags): string {
 }
 
 function serviceNameOf(folder: string, { name }: Flags): string {
-  if (name === undefined)
-    return (
-      basename(folder)
-        .toLowerCase()
-        .match(/[a-z][a-z\d]*/g)
-        ?.join('-') ?? 'app'
-    );
+  if (name === undefined) return serviceNameFor(folder);
   if (/^[a-z][a-z0-9-]*$/.test(name)) return name;
   throw badUsage(`\`${name}\` is not a valid service name.`, 'Give --name lowercase letters, digits and hyphens.');
 }
@@ -74,8 +68,7 @@ function serviceNameOf(folder: string, { name }: Flags): string {
 /** Without --compose, those that `docker compose` would read. */
 function composeFilesOf(folder: string, { compose }: Flags): readonly string[] {
   if (compose !== undefined) return compose.map((file) => resolve(folder, file));
-  const names = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'];
-  const usual = names.map((name) => resolve(folder, name)).find(existsSync);
-  if (usual === undefined) throw badUsage('There is no Compose file in this folder.', 'Name one with --compose.');
-  return [usual, usual.replace(/\.ya?ml$/, '.override$&')].filter(existsSync);
+  const usual = composeFilesIn(folder);
+  if (usual.length > 0) return usual;
+  throw badUsage('There is no Compose file in this folder.', 'Name one with --compose.');
 }

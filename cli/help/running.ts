@@ -124,7 +124,7 @@ export const testCommands: Commands = {
       'pitchpole run --seed 0x5eed1a7e --reporter line --reporter junit',
       'pitchpole run --last-failed',
     ],
-    load: async () => (await import('../../controller/running/run.ts')).run,
+    load: async () => (await import('../commands/run.ts')).runTests,
   },
   test: {
     summary: 'Test a program that speaks the Maelstrom protocol',

@@ -1,13 +1,14 @@
 /** The part of a new config file that describes the containers. */
 
-import { relative, resolve } from 'node:path';
+import { existsSync } from 'node:fs';
+import { basename, relative, resolve } from 'node:path';
 import type { Context } from '../../controller/context.ts';
 import { noSuch } from '../../controller/options/values.ts';
 import { composeFile } from '../../harness/compose/compose-file.ts';
-import type { ComposeService } from '../../harness/compose/containers.ts';
 import { HarnessError, messageWithHint } from '../../harness/core/util/errors.ts';
 import { completeMounts } from '../../harness/docker/storage/mounts.ts';
 import type { Endpoint, Published } from '../../harness/record/capture/exchange.ts';
+import { publishedBy } from '../../harness/record/capture/ports.ts';
 import type { Service } from '../../harness/service/service.ts';
 import {
   type Candidate,
@@ -95,16 +96,24 @@ export function fromCompose(
     clientNode,
     path: health?.port === port ? health.path : '/',
     application: { service: clientNode, port },
-    published: services.toSorted().flatMap((name) => publishedBy(name, described[name] as ComposeService)),
+    published: publishedBy(project),
     lines: linesWith([]),
     linesWith,
   };
 }
 
-function publishedBy(service: string, { publishedPorts, hostPorts = [] }: ComposeService): readonly Published[] {
-  const random = publishedPorts.filter((port) => !hostPorts.some((fixed) => fixed.port === port));
-  return [...hostPorts, ...random.map((port) => ({ port, hostPort: undefined }))].map((one) => ({ service, ...one }));
+/** Those that `docker compose` would read. */
+export function composeFilesIn(folder: string): readonly string[] {
+  const names = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'];
+  const usual = names.map((name) => resolve(folder, name)).find(existsSync);
+  return usual === undefined ? [] : [usual, usual.replace(/\.ya?ml$/, '.override$&')].filter(existsSync);
 }
+
+export const serviceNameFor = (folder: string): string =>
+  basename(folder)
+    .toLowerCase()
+    .match(/[a-z][a-z\d]*/g)
+    ?.join('-') ?? 'app';
 
 /** The option `ports` of `composeFile`. The ports that the Compose file lists can be reached without it. */
 function portsOption(all: readonly Candidate[], { clients, port }: EntryPoint, endpoints: readonly Endpoint[]): string {

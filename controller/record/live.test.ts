@@ -3,10 +3,10 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import type { Controls } from '../../harness/core/model/driver.ts';
+import { reservePorts } from '../../harness/record/capture/ports.ts';
 import type { Service } from '../../harness/service/service.ts';
 import type { Context } from '../context.ts';
 import { recordLive } from './live.ts';
-import { reservePorts } from './ports.ts';
 
 async function listening() {
   const server = createServer((_, response) => response.end());

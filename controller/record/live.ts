@@ -1,19 +1,13 @@
 /** Records the requests that a command or a person sends to a new stack. */
 import { fstatSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { execa } from 'execa';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
-import {
-  type Endpoint,
-  type Exchange,
-  isSameEndpoint,
-  isWrite,
-  lineOf,
-} from '../../harness/record/capture/exchange.ts';
+import { type Endpoint, type Exchange, isWrite, lineOf } from '../../harness/record/capture/exchange.ts';
+import { type Ports, routeTo } from '../../harness/record/capture/ports.ts';
 import { openProxy, type RecordingProxy } from '../../harness/record/capture/proxy.ts';
+import { nothingRecorded, runCommand } from '../../harness/record/command/command.ts';
 import type { Context } from '../context.ts';
-import type { Ports } from './ports.ts';
 import { type Stack, stopped } from './stack.ts';
 
 export interface LiveRecording {
@@ -42,8 +36,7 @@ export async function recordLive(
   const warn = warningOf(context);
   ports.serve((client, to) =>
     proxy.accept(client, {
-      ...(!isSameEndpoint(to, ports.application) && { to }),
-      address: () => connection.address(to.service, to.port),
+      ...routeTo(to, ports, connection),
       unrecorded: () => warn(to),
     }),
   );
@@ -53,10 +46,16 @@ export async function recordLive(
   try {
     const failure = await (command.length === 0
       ? waitForEnter(context, proxy, url)
-      : runCommand(context, url, command));
+      : runInTerminal(context, url, command));
     await proxy.settled();
     const exchanges = proxy.exchanges();
-    if (exchanges.length === 0 && command[0] !== undefined) throw nothingRecorded(command[0], proxy, ports);
+    if (exchanges.length === 0 && command[0] !== undefined)
+      throw nothingRecorded(
+        `\`${command[0]}\``,
+        proxy,
+        ports,
+        'Give --port the container port on which it speaks HTTP.',
+      );
     return { exchanges, publicUrl: ports.url && (usualOriginOf(exchanges) ?? ports.url), failure };
   } finally {
     ports.serve(undefined);
@@ -113,33 +112,14 @@ async function waitForEnter({ stderr, signal }: Context, proxy: RecordingProxy, 
 }
 
 /** Resolves to a sentence if the command failed. */
-async function runCommand(
+async function runInTerminal(
   { stderr, folder, signal }: Context,
   url: string,
-  [program = '', ...args]: readonly string[],
+  command: readonly string[],
 ): Promise<string | undefined> {
-  const env = { BASE_URL: url };
-  const ended = await execa(program, args, { cwd: folder, env, cancelSignal: signal, stdio: 'inherit', reject: false });
-  const { failed, code, exitCode, signal: killedBy } = ended;
+  const ending = await runCommand(command, { folder, variables: { BASE_URL: url }, signal, isInteractive: true });
   if (signal.aborted) throw stopped();
-  if (code === 'ENOENT' || code === 'EACCES') {
-    const message = `\`${program}\` ${code === 'ENOENT' ? 'was not found' : 'is not executable'}.`;
-    throw new HarnessError({ code: 'bad-usage', message, hint: 'Correct the command after `--`.' });
-  }
   // Its output may not end with a line break.
   stderr.write('\n');
-  return failed ? `\`${program}\` ended with ${killedBy ?? `exit code ${exitCode}`}.` : undefined;
-}
-
-function nothingRecorded(program: string, proxy: RecordingProxy, { url }: Ports): HarnessError {
-  if (proxy.failure() !== undefined) {
-    const message = `The application answered no request (${proxy.failure()}).`;
-    return new HarnessError({
-      code: 'bad-input',
-      message,
-      hint: 'Give --port the container port on which it speaks HTTP.',
-    });
-  }
-  const hint = `Let it send its requests to ${url ?? 'the address in the variable BASE_URL'}.`;
-  return new HarnessError({ code: 'bad-input', message: `No request of \`${program}\` has arrived.`, hint });
+  return ending && `\`${command[0]}\` ended with ${ending}.`;
 }

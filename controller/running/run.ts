@@ -39,15 +39,21 @@ import { findStopped } from './resume.ts';
 import { runChosen, type Shortcut } from './run-suite.ts';
 import { howToSimulate, inChosenWorld, prepareServices, refuseForSimulatedServices } from './simulated-services.ts';
 
-interface Flags {
+export interface Flags {
   readonly config?: string;
   readonly showConfig?: boolean;
   readonly resume?: string | true;
   readonly [name: string]: unknown;
 }
 
-export async function run(context: Context, filters: readonly string[], flags: Flags): Promise<number> {
-  const project = await openProject(context.folder, flags.config, neededTargets(filters, flags));
+/** @param opened replaces the project of the config file */
+export async function run(
+  context: Context,
+  filters: readonly string[],
+  flags: Flags,
+  opened?: Project,
+): Promise<number> {
+  const project = opened ?? (await openProject(context.folder, flags.config, neededTargets(filters, flags)));
   const given = asProgram(flags, project.registry.workloads);
   const settled = settleWithNames(given, context.variables, { ...project.config });
   if (flags.showConfig) return showConfig(settled, project, context);

@@ -15,14 +15,21 @@ export function createExplorer(
   checkers: readonly Checker[],
   options: ExploreOptions,
 ): Explorer {
-  const { named = [], actions: given = [...application.actions.keys()] } = options;
-  const actions = named.length > 0 ? actionsOf(named, application) : actionsNamed(given, application);
-  const selection = { ...options, actions };
-  const ledger = new Ledger(selection, named.length > 0 || actions.length < application.actions.size);
+  const { named = [], actions: given } = options;
+  // The steps of a suite are known only once it has been recorded, so its stages apply the selection.
+  const actions = application.suite
+    ? undefined
+    : named.length > 0
+      ? actionsOf(named, application)
+      : actionsNamed(given ?? [...application.actions.keys()], application);
+  const selection = { ...options, ...(actions && { actions }) };
+  const omitsActions = actions ? actions.length < application.actions.size : given !== undefined;
+  const ledger = new Ledger(options, actions, named.length > 0 || omitsActions);
   const goesOn = (): boolean =>
     options.keepGoing === true && current === test && ledger.run.stoppedAt !== undefined && ledger.hasMore();
   let current = test;
   return {
+    reserve: application.suite?.reserve,
     begin() {
       const [id = '', stages] = goesOn() ? [] : ([...ledger.postponed][0] ?? []);
       ledger.postponed.delete(id);

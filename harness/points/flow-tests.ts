@@ -95,7 +95,7 @@ function testOf(names: Pick<PointTest, 'name' | 'title' | 'about'>, planner: Pla
   return {
     ...names,
     isDefault: true,
-    appliesTo: (application) => firstStepsOf(application).length > 0,
+    appliesTo: (application) => application.suite !== undefined || firstStepsOf(application).length > 0,
     observesChanges: true,
     checkers(given) {
       const application = withCheckable(given);
@@ -217,7 +217,7 @@ function stagesOf({ executor, selection, inconclusive }: Run, planner: Planner):
       }
       return planned;
     },
-    rounds: () => rounds.slice(1).map((tasks) => () => planRound(tasks)),
+    rounds: () => rounds.slice(1).map((tasks, index) => ({ priority: index + 1, plan: () => planRound(tasks) })),
     named: (id, points) =>
       points.filter((point) => point.id === id || (point.variant && id === `${point.action}/${point.variant.name}`)),
     async tryPoint(point) {

@@ -24,6 +24,7 @@ export class Ledger implements Supervisor {
   /** By ID: the points that wait for a run of their own. */
   readonly postponed = new Map<string, PointTest['stages']>();
   readonly #options: ExploreOptions;
+  readonly #actions: readonly string[] | undefined;
   readonly #results = new Map<string, PointResult>();
   readonly #notes: string[] = [];
   readonly #announced = new Set<string | undefined>();
@@ -37,7 +38,8 @@ export class Ledger implements Supervisor {
   /** Set when the budget has run out. */
   #budgetNote: string | undefined;
 
-  constructor(options: ExploreOptions, isShortened: boolean) {
+  constructor(options: ExploreOptions, actions: readonly string[] | undefined, isShortened: boolean) {
+    this.#actions = actions;
     this.#options = options;
     this.#isShortened = isShortened;
   }
@@ -47,12 +49,13 @@ export class Ledger implements Supervisor {
     this.run = { points: [], passed: [], rounds: 0 };
   }
 
-  choose(wanted: readonly PointInfo[], all: readonly PointInfo[]): readonly PointInfo[] {
-    const { isOwn, actions, list, most = Number.POSITIVE_INFINITY } = this.#options;
-    const selected = wanted.filter(({ action }) => actions?.includes(action) !== false);
+  choose(wanted: readonly PointInfo[], all: readonly PointInfo[], later: readonly PointInfo[]): readonly PointInfo[] {
+    const { isOwn, list, most = Number.POSITIVE_INFINITY } = this.#options;
+    const selected = wanted.filter(({ action }) => this.#actions?.includes(action) !== false);
     const own = selected.filter(({ id }) => isOwn(id));
     this.#hasPoints ||= selected.length > 0;
-    const shown = new Set(list ? own.slice(0, most - this.#results.size) : own);
+    const planned = [...own, ...later.filter(({ id }) => isOwn(id))];
+    const shown = new Set(list ? planned.slice(0, most - this.#results.size) : planned);
     for (const point of all) if (shown.has(point)) this.#add(point);
     if (list) return [];
     const tried = [...this.#results.keys()].filter((id) => !this.#isOpen(id) || this.run.points.includes(id));

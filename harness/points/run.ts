@@ -38,15 +38,33 @@ export interface Run {
   readonly selection: PointSelection;
   /** Receives the reasons why the run is inconclusive. */
   readonly inconclusive: Set<string>;
+  /** Writes a note into the history that only this test's checkers see. */
+  note(name: string, data: object): void;
+  /** Reports that seeded data is used up. If the stack is shared, the tests go on with stacks of their own. */
+  ranOut(): void;
+}
+
+export interface Planned<Point> {
+  /** In the order in which to show them. */
+  readonly all: readonly Point[];
+  /** Those to try now. */
+  readonly ordered: readonly Point[];
+  /** Those of `all` that a later round has in `ordered`. They count as planned from now on. */
+  readonly later?: readonly Point[];
+}
+
+export interface Round<Point> {
+  /** Among the tests on one stack, the lowest goes next. `Stages.plan` has 0. */
+  readonly priority: number;
+  plan(): Promise<Planned<Point>>;
 }
 
 /** What differs between the tests. `learn` and `finish` resolve to whether the invariants still hold. */
 export interface Stages<Point extends PointInfo> {
   learn(): Promise<boolean>;
-  /** `all` are in the order in which to show them, and `ordered` are those to try. */
-  plan(): Promise<{ readonly all: readonly Point[]; readonly ordered: readonly Point[] }>;
+  plan(): Promise<Planned<Point>>;
   /** Each plans more points, once the earlier ones are tried. Their planning sends requests, which would delay the first finding. */
-  rounds?(): readonly Stages<Point>['plan'][];
+  rounds?(): readonly Round<Point>[];
   /** The points that an ID stands for. */
   named(id: string, all: readonly Point[]): readonly Point[];
   /** `more` are points that have turned out to be needed. */
@@ -77,7 +95,7 @@ export type RunEvent =
 
 /** Decides which points a run tries, and receives its events. */
 export interface Supervisor {
-  choose(wanted: readonly PointInfo[], all: readonly PointInfo[]): readonly PointInfo[];
+  choose(wanted: readonly PointInfo[], all: readonly PointInfo[], later: readonly PointInfo[]): readonly PointInfo[];
   /** Adds a point to the chosen ones, unless the user has limited their number. */
   extend(point: PointInfo): boolean;
   /** Begins the point, unless the budget is used up. */
@@ -96,7 +114,13 @@ export const runPoints =
       emit({ type: 'progress', progress }),
     );
     const inconclusive = new Set<string>();
-    const stages = test.stages({ executor, selection, inconclusive });
+    const stages = test.stages({
+      executor,
+      selection,
+      inconclusive,
+      note: (name, data) => executor.note(name, data),
+      ranOut() {},
+    });
     const reasons = (...last: string[]) =>
       [...inconclusive, ...last].map((text) => controls.mask(text).replace(/\s+/g, ' '));
     const stopped = (when: string) => reasons(`the invariants did not hold ${when}`);
@@ -124,17 +148,16 @@ export const runPoints =
       const known: PointInfo[] = [];
       const ids = selection.named ?? [];
       const missing = () => ids.find((id) => stages.named(id, known).length === 0);
-      const rounds = [stages.plan, ...(stages.rounds?.() ?? [])];
+      const rounds = [stages.plan, ...(stages.rounds?.() ?? []).map((round) => () => round.plan())];
       for (const [round, plan] of rounds.entries()) {
         if (round > 0 && ((ids.length > 0 && !missing()) || supervisor.admitRound?.() === false)) break;
-        const { all, ordered } = await plan();
+        const { all, ordered, later = [] } = await plan();
         known.push(...all);
-        if (known.length === 0 && inconclusive.size > 0 && (ids.length === 0 || plan === rounds.at(-1)))
-          return reasons();
+        if (known.length === 0 && inconclusive.size > 0 && plan === rounds.at(-1)) return reasons();
         const stray = plan === rounds.at(-1) && missing();
         if (stray) throw noSuchPoint(stray, known);
         const wanted = ids.length > 0 ? [...new Set(ids.flatMap((id) => stages.named(id, all)))] : ordered;
-        const broken = await tryAll([...supervisor.choose(wanted, all)]);
+        const broken = await tryAll([...supervisor.choose(wanted, all, ids.length > 0 ? [] : later)]);
         if (broken) return stopped(`at the point ${broken.id}`);
       }
       return (await stages.finish(supervisor.isShortened())) ? reasons() : stopped('after the last point');

@@ -53,6 +53,6 @@ export function withPointTests(
     applicable.filter((kind) => (kind.isDefault ?? false) === isDefault).map(patternOf);
   return {
     patterns: [...patternsOf(true), ...(hasLoadTests ? patterns : [])],
-    optionalPatterns: [...(hasLoadTests ? [] : patterns), ...patternsOf(false)],
+    optionalPatterns: [...(hasLoadTests || application.suite ? [] : patterns), ...patternsOf(false)],
   };
 }

@@ -27,10 +27,11 @@ export interface ServiceNodes {
 interface Description {
   readonly isJob: boolean;
   readonly publishedPorts: readonly number[];
+  readonly hostPorts?: readonly { readonly port: number; readonly hostPort: number }[];
   readonly image?: string;
 }
 
-type Named = ServiceNodes & { readonly name: string; readonly actions?: object };
+type Named = ServiceNodes & { readonly name: string; readonly actions?: object; readonly suite?: unknown };
 
 interface Layout extends Pick<Target, 'clientRole' | 'defaultNodes' | 'roles'> {
   /** The nodes of each service. */
@@ -69,7 +70,7 @@ export function layoutOf(service: Named): Layout {
   };
 }
 
-function withDefaults({ name, nodes, clientNodes, describe, actions }: Named): {
+function withDefaults({ name, nodes, clientNodes, describe, actions, suite }: Named): {
   readonly nodes: number | readonly NodeId[];
   readonly clientNodes: readonly NodeId[] | undefined;
 } {
@@ -87,7 +88,8 @@ function withDefaults({ name, nodes, clientNodes, describe, actions }: Named): {
   );
   const candidates = preferring(withHttp, isApplication).map(([service]) => service);
   // Other workloads may speak any protocol, so without actions all listed nodes take requests.
-  if (nodes !== undefined) return { nodes, clientNodes: actions && candidates.length > 0 ? candidates : undefined };
+  if (nodes !== undefined)
+    return { nodes, clientNodes: (actions ?? suite) && candidates.length > 0 ? candidates : undefined };
   if (candidates.length === 1) return { nodes: names, clientNodes: candidates };
   throw mistake(
     `It is not clear which service of \`${name}\` takes the clients' requests: ${candidates.length === 0 ? 'none publishes an HTTP' : `${candidates.join(', ')} all publish a`} port.`,

@@ -14,6 +14,7 @@ import { type Accepted, validateAccepted } from './accept.ts';
 import { type Actions, resolveActions } from './actions/action.ts';
 import { clientOf, settingsOf } from './actions/client.ts';
 import { isFlow } from './actions/flow.ts';
+import { applicationOfSuite } from './actions/suite.ts';
 import { logInAll, setUp, tryOut } from './actions/trial.ts';
 import { type Application, assembled, workloadOf } from './actions/workload.ts';
 import { withLogicalDecoding } from './changes/postgres.ts';
@@ -46,6 +47,11 @@ export interface Service extends Partial<Pick<System, 'container' | 'helpers' | 
   readonly implements?: Contract | readonly Contract[];
   /** What the application's users do, by name. Together with `invariants`, they are one workload. */
   readonly actions?: Actions;
+  /**
+   * A command whose requests `races` and `all-or-nothing` test, in place of `actions`: `'npm test'` for a shell, or `['npm', 'test']`.
+   * It runs in the working directory, and reaches the containers at their published ports or at `$BASE_URL`.
+   */
+  readonly suite?: string | readonly string[];
   /** What must be true whatever the actions and faults were. */
   readonly invariants?: readonly Invariant[];
   /** Answer in place of outside providers, by host name. An invariant reads their requests with `stub(host)`. */
@@ -103,6 +109,7 @@ const serviceKeys: Readonly<Record<keyof Service | 'services', 0>> = {
   assemble: 0,
   implements: 0,
   actions: 0,
+  suite: 0,
   invariants: 0,
   stubs: 0,
   accept: 0,
@@ -144,7 +151,7 @@ const scenarioKeys: Readonly<Record<Exclude<keyof Scenario, 'steps'>, 0>> = {
  *
  * @param leaderCheck the checker that `leads` turns on
  */
-export function defineService(definition: Service, leaderCheck?: Checker): Target {
+export function defineService(definition: Service, leaderCheck?: Checker): Target & { readonly definition: Service } {
   refuseUnknownKeys('`defineService`', definition, Object.keys(serviceKeys));
   const programs = programsOf(definition);
   const service = withContainers(definition, programs?.(definition.reference ?? {}));
@@ -163,7 +170,7 @@ export function defineService(definition: Service, leaderCheck?: Checker): Targe
   if (users !== undefined) validateUsers(users);
   const http = settingsOf(service.http, users);
   const contracts = contractsOf(service.implements);
-  const application = applicationOf(service);
+  const application = service.suite === undefined ? applicationOf(service) : applicationOfSuite(service);
   const workload = application && workloadOf(actionsWorkload(name), application);
   const members = Object.values(services).flat();
   if (service.accept !== undefined) {
@@ -209,6 +216,7 @@ export function defineService(definition: Service, leaderCheck?: Checker): Targe
   return {
     name,
     kind: 'system',
+    definition,
     worlds,
     ...nodes,
     ...defined({ leads, workloads: workloads.length === 0 ? undefined : workloads }),
@@ -307,7 +315,8 @@ function withStores(container: System['container'], helpers: System['helpers']):
 }
 
 /** Whether a Compose project can be simulated is found out only when that is asked for. */
-function worldsOf({ container, programs, describe }: Service): readonly WorldKind[] {
+function worldsOf({ container, programs, describe, suite }: Service): readonly WorldKind[] {
+  if (suite !== undefined) return ['docker'];
   if (container === undefined) return ['sim'];
   return (programs ?? describe) === undefined ? ['docker'] : ['docker', 'sim'];
 }

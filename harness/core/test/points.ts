@@ -37,6 +37,8 @@ export type Explore = (options: ExploreOptions) => Explorer;
 
 /** Keeps track of the points over all runs of a test. */
 export interface Explorer {
+  /** Takes what the next run needs on this machine, before its containers start. Resolves to the function that frees it. */
+  readonly reserve?: (() => Promise<() => void>) | undefined;
   /** The driver of the next run, which skips the points that have been tried. */
   begin(): Driver;
   /** A driver that tries the points of the last run again and notes nothing, to check determinism. */

@@ -13,6 +13,14 @@ import { createTurns, type Drain, oneAtATime } from './turns.ts';
 
 /** How long a write may still take after its client has ended. */
 const settleMs = 10_000;
+/** How long a watched write keeps its turn. It must end at some time, because a POST can be a long poll too. */
+const writeTurnMs = 30_000;
+
+/**
+ * Is called before a request is forwarded, and its result before the client gets the answer. The status is 0 if none came.
+ * Neither is called for the path of a static file, and the result is not called if the answer turns out to be one.
+ */
+export type Watch = (sent: Exchange) => Promise<(answered: Exchange) => Promise<void>>;
 
 export interface RecordingProxy {
   /** Leads to the application. */
@@ -40,19 +48,20 @@ export interface RecordingProxy {
 /**
  * The `Host` header stays, so that the links which the application makes lead back here.
  *
- * @param drain with it, requests pass one at a time, and each exchange has its `changes`
+ * @param observer with it, requests pass one at a time. With a drain, each exchange has its `changes`. With `watch`, none is kept.
  */
 export async function openProxy(
   address: string | Route['address'],
   seen: (exchange: Exchange) => void,
-  drain?: Drain,
+  observer?: Drain | { readonly watch: Watch },
 ): Promise<RecordingProxy> {
   const kept: { readonly at: number; readonly exchange: Exchange }[] = [];
   const inFlight = new Set<Relay>();
   const sockets = new Map<Socket, Route>();
   const listeners: Server[] = [];
   const takeTurn = createTurns();
-  const changes = drain && oneAtATime(drain);
+  const changes = typeof observer === 'function' ? oneAtATime(observer) : undefined;
+  const watch = typeof observer === 'object' ? observer.watch : undefined;
   let moments = 0;
   let failure: string | undefined;
   let isClosed = false;
@@ -64,21 +73,32 @@ export async function openProxy(
 
   async function record(relay: Relay, route: Route): Promise<void> {
     inFlight.add(relay);
-    const endTurn = changes && !asksForFile(relay.sent) ? await takeTurn() : undefined;
+    const endTurn = observer && !asksForFile(relay.sent) ? await takeTurn() : undefined;
+    let turnTimer: NodeJS.Timeout | undefined;
+    const turnedSlow = (): void => {
+      if (watch && isWrite(relay.sent)) turnTimer ??= setTimeout(() => endTurn?.(), writeTurnMs);
+      else endTurn?.();
+      if (!isWrite(relay.sent)) inFlight.delete(relay);
+    };
     try {
       if (isClosed) return;
+      const sent = { ...relay.sent, ...defined({ to: route.to }) };
+      const onAnswer = asksForFile(sent) ? undefined : await watch?.(sent);
+      if (isClosed) return;
       const sentAt = moments++;
-      const answered = await relay.send(tracked(connectTo(route), route), () => {
-        endTurn?.();
-        if (!isWrite(relay.sent)) inFlight.delete(relay);
+      const answered = await relay.send(tracked(connectTo(route), route), turnedSlow).catch(async (error: unknown) => {
+        if (!isClosed) await onAnswer?.(sent);
+        throw error;
       });
       if (isStatic(answered)) return;
       const at = isWrite(answered) ? sentAt : moments++;
       // A store that does not answer its observer must not break the client's request.
       const exchange = { ...answered, ...defined({ to: route.to, changes: await changes?.().catch(() => undefined) }) };
-      kept.splice(kept.findLastIndex((one) => one.at < at) + 1, 0, { at, exchange });
+      if (onAnswer) await onAnswer(exchange);
+      else kept.splice(kept.findLastIndex((one) => one.at < at) + 1, 0, { at, exchange });
       seen(exchange);
     } finally {
+      clearTimeout(turnTimer);
       endTurn?.();
       inFlight.delete(relay);
     }

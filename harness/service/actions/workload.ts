@@ -2,9 +2,11 @@
  * Turns actions and invariants into a workload. Every read of an invariant is an operation in the history, and every invariant is
  * a checker, so they are stored, reported and replayed like any other.
  */
+
 import { nothing, phases } from '../../core/generators/generators.ts';
 import { any } from '../../core/generators/generators-by-thread.ts';
 import type { Effect, Workload } from '../../core/model/target.ts';
+import type { Suite } from '../../record/command/suite.ts';
 import type { Accepted } from '../accept.ts';
 import { checkerOf } from '../invariants/checker.ts';
 import { type Invariant, knowingActions, unknownAction } from '../invariants/invariant.ts';
@@ -24,6 +26,8 @@ export interface Application {
   readonly users?: number | undefined;
   /** False if it has neither an invariant nor a checker. */
   readonly isChecked?: boolean;
+  /** Sends the requests, in place of `actions`. */
+  readonly suite?: Suite;
 }
 
 /** Tells each invariant about the rest of the application. @throws HarnessError if they do not fit together */
@@ -48,7 +52,9 @@ export function workloadOf(name: string, application: Application): Workload & {
   const watched = read.filter(({ always, sometimes }) => always !== undefined || sometimes !== undefined);
   return {
     name,
-    about: `The actions ${[...actions.keys()].join(', ')}, checked against their invariants.`,
+    about: application.suite
+      ? 'The requests of a test suite.'
+      : `The actions ${[...actions.keys()].join(', ')}, checked against their invariants.`,
     application,
     effects,
     // An old value of an invariant's read is usually a valid one, and so is a second copy of an idempotent request.
@@ -59,7 +65,7 @@ export function workloadOf(name: string, application: Application): Workload & {
         // The first reads see the initial state, such as the total that must be conserved.
         any(...watched.map((invariant) => poll(readOf(invariant), { pause, isDone: isOk }))),
         any(
-          requests(actions, rate),
+          application.suite ? nothing : requests(actions, rate),
           ...watched.map((invariant) => poll(readOf(invariant), { pause: invariant.every, isDone: () => false })),
         ),
       ),

@@ -47,7 +47,10 @@ export function createPointRunner(explore: Explore, options: PointOptions): Runn
       do {
         // No two shards use the same number, so their files can be merged.
         const number = runs.length * shard.of + shard.index;
-        const start = (): Promise<RunResult> => runPoints(explorer, options, number);
+        const start = async (): Promise<RunResult> => {
+          const release = await explorer.reserve?.();
+          return runPoints(explorer, options, number).finally(release);
+        };
         const run = await attemptLive(options, { seed }, start, ({ code }) => isAlone && code !== 'broken');
         if (run === undefined) break;
         runs.push(run);

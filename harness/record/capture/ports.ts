@@ -1,9 +1,12 @@
 /** Holds the host ports of the Compose file, so that a suite reaches the run's stack at its usual addresses, and never the user's. */
+
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { HarnessError } from '../../harness/core/util/errors.ts';
-import { type Endpoint, isSameEndpoint, type Published } from '../../harness/record/capture/exchange.ts';
-import type { Service } from '../../harness/service/service.ts';
+import type { Connection } from '../../core/model/target.ts';
+import { HarnessError } from '../../core/util/errors.ts';
+import type { Service } from '../../service/service.ts';
+import { type Endpoint, isSameEndpoint, type Published } from './exchange.ts';
+import type { Route } from './sockets.ts';
 
 export interface Ports {
   readonly application: Endpoint;
@@ -16,10 +19,29 @@ export interface Ports {
   close(): void;
 }
 
+export function publishedBy({ describe }: Pick<Service, 'describe'>): readonly Published[] {
+  const described = describe?.() ?? {};
+  return Object.keys(described)
+    .toSorted()
+    .flatMap((service) => {
+      const { publishedPorts = [], hostPorts = [] } = described[service] ?? {};
+      const random = publishedPorts.filter((port) => !hostPorts.some((fixed) => fixed.port === port));
+      return [...hostPorts, ...random.map((port) => ({ port, hostPort: undefined }))].map((one) => ({
+        service,
+        ...one,
+      }));
+    });
+}
+
+export const routeTo = (to: Endpoint, { application }: Ports, connection: Connection): Route => ({
+  ...(!isSameEndpoint(to, application) && { to }),
+  address: () => connection.address(to.service, to.port),
+});
+
 /** @throws HarnessError if a port is taken */
 export async function reservePorts(service: Service, published: readonly Published[]): Promise<Ports> {
   const [name = 'n1'] = service.clientNodes ?? [];
-  const container = service.container?.(service.replicas?.(name)[0] ?? name, [], {});
+  const container = service.container?.(service.replicas?.(name)[0] ?? name, [], service.reference ?? {});
   const application = { service: name, port: container?.ports[0] ?? 0 };
   const servers: Server[] = [];
   const held = new Map<number, Endpoint>();

@@ -1,0 +1,76 @@
+/** The project for a command after `--`: one service, from the config file or the Compose file, with that command as its suite. */
+import { buildRegistry } from '../controller/build-registry.ts';
+import type { Context } from '../controller/context.ts';
+import { allPatterns, filterNames, type Project } from '../controller/lookup.ts';
+import { suggestion } from '../controller/options/values.ts';
+import { HarnessError } from '../harness/core/util/errors.ts';
+import { keysBesideSuite, serviceIn, withSuite } from '../harness/service/actions/suite.ts';
+import { defineService, type Service } from '../harness/service/service.ts';
+import { composeFilesIn, fromCompose, serviceNameFor } from './scaffold/containers.ts';
+
+const badUsage = (message: string, hint: string) => new HarnessError({ code: 'bad-usage', message, hint });
+
+/** @throws HarnessError if there is no such service, or more than one */
+export function projectWithSuite(
+  context: Context,
+  project: Project,
+  filters: readonly string[],
+  command: readonly string[],
+): Project {
+  const service = configuredService(project, filters) ?? composeService(context, project, filters, command);
+  const unused = keysBesideSuite(service);
+  if (unused.length > 0)
+    context.stderr.write(
+      `The command sends the requests, so this run does not use \`${unused.join('`, `')}\` of ${service.name}.\n`,
+    );
+  const target = defineService(withSuite(service, command));
+  const isLeftOut = (id: string): boolean =>
+    !target.patterns.some((pattern) => pattern.id === id) &&
+    allPatterns(project.registry).some(({ pattern }) => pattern.id === id);
+  const knownFailures = (project.config.knownFailures ?? []).filter(({ pattern }) => !isLeftOut(pattern));
+  const config = { ...project.config, builtIn: false, world: 'docker' as const, targets: [target], knownFailures };
+  return { ...project, config, registry: buildRegistry(config, {}) };
+}
+
+function configuredService({ config }: Project, filters: readonly string[]): Service | undefined {
+  const all = (config.targets ?? []).flatMap((target) => serviceIn(target) ?? []);
+  if (all.length === 0) return undefined;
+  const named = all.filter(({ name }) => filters.some((filter) => `${filter}/`.startsWith(`${name}/`)));
+  const [service, second] = named.length > 0 ? named : all;
+  if (second !== undefined) {
+    throw badUsage(
+      `A command tests one service, but the config file has ${all.map(({ name }) => name).join(', ')}.`,
+      `Name one, as in \`pitchpole run ${service?.name} -- npm test\`.`,
+    );
+  }
+  if (service?.container !== undefined) return service;
+  throw badUsage(
+    `A command needs containers, but \`${service?.name}\` has none.`,
+    "Add `...composeFile('compose.yaml')`.",
+  );
+}
+
+function composeService(
+  context: Context,
+  { registry }: Project,
+  filters: readonly string[],
+  command: readonly string[],
+): Service {
+  const files = composeFilesIn(context.folder);
+  if (files.length === 0) {
+    const names = filterNames(registry);
+    const stray = command.find((word) => !names.includes(word)) ?? '';
+    throw new HarnessError({
+      code: 'no-match',
+      message: `No target and no pattern is called \`${stray}\`, and this folder has no Compose file to run a command against.`,
+      hint: suggestion(
+        stray,
+        names,
+        'Change to the folder of the Compose file, or define the service in a config file.',
+      ),
+    });
+  }
+  // A replay command must also work in a checkout whose folder has another name.
+  const name = /^([a-z][a-z\d-]*)\//.exec(filters[0] ?? '')?.[1] ?? serviceNameFor(context.folder);
+  return { name, ...fromCompose(context, files, undefined, undefined).service };
+}

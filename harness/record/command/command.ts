@@ -1,0 +1,78 @@
+/** Runs the user's command that sends requests. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { HarnessError } from '../../core/util/errors.ts';
+import type { Ports } from '../capture/ports.ts';
+import type { RecordingProxy } from '../capture/proxy.ts';
+
+interface CommandOptions {
+  readonly folder: string;
+  /** In addition to those of this process. */
+  readonly variables: Readonly<Record<string, string>>;
+  readonly signal: AbortSignal;
+  /** It gets the terminal. Otherwise it has no input, prints to stderr, and none of its processes outlives it or this process. */
+  readonly isInteractive: boolean;
+}
+
+/** Ends the process group `$1` once its input closes, which also happens if this process is killed. The group gets 2 s to end. */
+const guardScript = `
+read -r _
+kill -s TERM -- "-$1" || exit
+for _ in 1 2 3 4 5 6 7 8 9 10; do
+  sleep 0.2
+  kill -s 0 -- "-$1" || exit
+done
+kill -s KILL -- "-$1"`;
+
+/**
+ * Resolves to how the command ended, such as `exit code 1`, if it failed.
+ *
+ * @throws HarnessError if it cannot be started
+ */
+export async function runCommand(
+  [program = '', ...args]: readonly string[],
+  { folder, variables, signal, isInteractive }: CommandOptions,
+): Promise<string | undefined> {
+  const { execa } = await import('execa');
+  const child = execa(program, args, {
+    cwd: folder,
+    env: variables,
+    cancelSignal: signal,
+    forceKillAfterDelay: 2000,
+    reject: false,
+    detached: !isInteractive,
+    stdio: isInteractive ? 'inherit' : ['ignore', 2, 2],
+  });
+  const endGroup = isInteractive || child.pid === undefined ? undefined : guard(child.pid);
+  const { failed, code, exitCode, signal: killedBy } = await child;
+  await endGroup?.();
+  if (code === 'ENOENT' || code === 'EACCES') {
+    const message = `\`${program}\` ${code === 'ENOENT' ? 'was not found' : 'is not executable'}.`;
+    throw new HarnessError({ code: 'bad-usage', message, hint: 'Correct the command.' });
+  }
+  return failed ? (killedBy ?? `exit code ${exitCode}`) : undefined;
+}
+
+/** Returns the function that ends the group. */
+function guard(group: number): () => Promise<unknown> {
+  const shell = spawn('/bin/sh', ['-c', guardScript, 'sh', String(group)], {
+    detached: true,
+    stdio: ['pipe', 'ignore', 'ignore'],
+  });
+  // Windows has neither this shell nor process groups.
+  const ended = once(shell, 'exit').catch(() => {});
+  return () => {
+    shell.stdin.destroy();
+    return ended;
+  };
+}
+
+/** @param sender such as "the suite" */
+export function nothingRecorded(sender: string, proxy: RecordingProxy, { url }: Ports, portHint: string): HarnessError {
+  if (proxy.failure() !== undefined) {
+    const message = `The application answered no request (${proxy.failure()}).`;
+    return new HarnessError({ code: 'bad-input', message, hint: portHint });
+  }
+  const hint = `Let it send its requests to ${url ?? 'the address in the variable BASE_URL'}.`;
+  return new HarnessError({ code: 'bad-input', message: `No request of ${sender} has arrived.`, hint });
+}
