@@ -35,7 +35,8 @@ import type { ContainerNode } from './nodes/container-node.ts';
 import { execIn } from './nodes/exec.ts';
 import { ask } from './nodes/http.ts';
 import { createLogCollector } from './nodes/log-collector.ts';
-import { type Started, startUp } from './nodes/start-up.ts';
+import { ownContainer } from './nodes/own-container.ts';
+import { isIsolated, type Started, startUp } from './nodes/start-up.ts';
 import { createPhases, type Phases } from './phases.ts';
 import { createRunClock, measureEngineOffset, type RunClock } from './run-clock.ts';
 import { createOutside } from './stubs/outside.ts';
@@ -143,7 +144,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     const { nodes, mainPort, proof } = started;
     const byId = new Map(nodes.map((node) => [node.id, node]));
     containers = [...nodes, ...started.helpers];
-    const connect = connectionsTo(options, started, clock, http);
+    const connect = connectionsTo(options, started, clock, http, run);
     const connection: World['connection'] = (process, node) =>
       logs.traced({ ...connect(process, node), ...defined({ stubs: outside?.stubs }) });
     const clientNode = Object.keys(roles).find((id) => roles[id] === (target.clientRole ?? roles[id]));
@@ -204,10 +205,11 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
 
 /** How clients reach nodes and helpers: through their published ports on loopback. */
 function connectionsTo(
-  { seed, roles, secrets }: WorldOptions,
+  { seed, roles, secrets, target }: WorldOptions,
   { nodes, helpers }: Started,
   { now, at, act, isOver }: RunClock,
   http: Agent,
+  run: string,
 ): World['connection'] {
   const random = createRandom(seed);
   const ids = Object.keys(roles);
@@ -222,6 +224,11 @@ function connectionsTo(
   const stack: RunningStack = {
     containers: new Map([...reachable].map(([id, { setting }]) => [id, setting])),
     learnSecret: (value) => secrets?.learn(value),
+    isIsolated: isIsolated(target),
+    own(name) {
+      const node = reachable.get(name);
+      return node && ownContainer(node, run);
+    },
     async exec(name, command, timeoutMs) {
       const container = containersNamed(name).find((one) => one.running());
       if (container === undefined) throw new Error('it is down');

@@ -8,6 +8,7 @@ import type { Random } from '../util/random.ts';
 import type { Configuration } from './configuration.ts';
 import type { SystemContainer } from './container.ts';
 import type { NodeFactory } from './node.ts';
+import type { OwnContainer } from './own-container.ts';
 import type { FailurePattern, Sabotage } from './pattern.ts';
 import type { ServiceProgram } from './service-program.ts';
 import type { ResolvedStub, Stubs } from './stub.ts';
@@ -76,6 +77,10 @@ export interface RunningStack {
   learnSecret(value: string): void;
   /** Runs a command in a container, and resolves to its standard output. Rejects unless it exits with 0. Containers only. */
   exec?(container: string, command: readonly string[], timeoutMs: number): Promise<string>;
+  /** The handle through which a container's data is rewound. Containers only. */
+  own?(container: NodeId): OwnContainer | undefined;
+  /** Whether the run's network has no way out. Containers only. */
+  readonly isIsolated?: boolean;
 }
 
 /** A client's access to the nodes, in any world. It never retries, queues or reconnects implicitly. */

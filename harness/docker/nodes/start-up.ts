@@ -131,7 +131,7 @@ async function create(
   examined: Promise<ExaminedAgent>,
 ): Promise<Map<NodeId, Promise<StartingContainer>>> {
   const { engine, run, labels, target, variant, roles, seed, prepared } = options;
-  const isolated = target.system?.isolated === true || (target.system?.stubs ?? []).length > 0;
+  const isolated = isIsolated(target);
   const { name: network, prefix } = await createNetwork(engine, `pitchpole-${run}`, labels, isolated);
   const addresses = Object.fromEntries(prepared.all.map((id, index) => [id, `${prefix}.${index + 11}`]));
   const wallEpoch = Date.now();
@@ -153,6 +153,9 @@ async function create(
   };
   return new Map([...settings].map(([id, setting]) => [id, createOne(id, setting)]));
 }
+
+export const isIsolated = ({ system }: WorldOptions['target']): boolean =>
+  system?.isolated === true || (system?.stubs ?? []).length > 0;
 
 /** Without loop devices, as on a rootless engine, nodes get plain volumes and the faults that need a disk are skipped. */
 export const disksOf = ({ agent, abilities }: ExaminedAgent, nodes: readonly NodeId[]) =>

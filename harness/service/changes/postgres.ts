@@ -60,12 +60,32 @@ export const observePostgres: Observe = async (store, address, opened) => {
     for (const [schema, table, column] of (await connection.query(sequencesQuery, [])).rows)
       sequences.push(`${tableName(String(schema), String(table))}.${column}`);
   }
-  const isBlocked = async (): Promise<boolean> =>
-    (await first.query('SELECT FROM pg_locks WHERE NOT granted LIMIT 1', [])).rows.length > 0;
+  const isBlocked = async (): Promise<boolean> => (await first.query(blockedQuery, [])).rows.length > 0;
   return Object.assign(joined(sources), { isBlocked, sequences });
 };
 
-const databasesQuery = `SELECT datname FROM pg_database
+export const blockedQuery = 'SELECT FROM pg_locks WHERE NOT granted LIMIT 1';
+
+/** Conditions on `pg_class c`. */
+export const canPublish = `relpersistence = 'p'
+       AND NOT EXISTS (SELECT FROM pg_publication_rel r WHERE prrelid = c.oid AND to_jsonb(r) ->> 'prattrs' <> '')
+       AND (current_setting('server_version_num')::int < 180000
+         OR NOT EXISTS (SELECT FROM pg_attribute a WHERE attrelid = c.oid AND to_jsonb(a) ->> 'attgenerated' <> ''))`;
+export const isUsersTable = `relkind = 'r' AND relpersistence <> 't' AND nspname NOT IN ('pg_catalog', 'information_schema')
+       AND NOT EXISTS (SELECT FROM pg_depend WHERE objid = c.oid AND classid = 'pg_class'::regclass AND deptype = 'e')`;
+
+/** Every write gives its row a new place or a new transaction. */
+export const contentVersion = "concat(count(*), ' ', sum(hashtext(concat(ctid, xmin))))";
+
+/** Decoding reads only what is on disk, and the application may commit without waiting for that. */
+export const flushQuery = `SELECT pg_logical_emit_message(true, 'pitchpole', '') WHERE pg_current_wal_flush_lsn() < pg_current_wal_insert_lsn()`;
+
+export const changesQuery = (
+  slot: string,
+): string => `SELECT encode(data, 'hex'), xid FROM pg_logical_slot_get_binary_changes('${slot}', NULL, NULL,
+        'proto_version', '1', 'publication_names', '${slot}')`;
+
+export const databasesQuery = `SELECT datname FROM pg_database
   WHERE datallowconn AND NOT datistemplate AND has_database_privilege(oid, 'CONNECT') ORDER BY 1`;
 
 const sequencesQuery = `SELECT table_schema, table_name, column_name FROM information_schema.columns
@@ -73,13 +93,9 @@ const sequencesQuery = `SELECT table_schema, table_name, column_name FROM inform
 
 async function tablesOf(connection: StoreConnection, except: readonly Table[] = []): Promise<readonly Table[]> {
   const { rows } = await connection.query(
-    `SELECT nspname, relname, format('%I.%I', nspname, relname), c.oid, relpersistence = 'p'
-       AND NOT EXISTS (SELECT FROM pg_publication_rel r WHERE prrelid = c.oid AND to_jsonb(r) ->> 'prattrs' <> '')
-       AND (current_setting('server_version_num')::int < 180000
-         OR NOT EXISTS (SELECT FROM pg_attribute a WHERE attrelid = c.oid AND to_jsonb(a) ->> 'attgenerated' <> ''))
+    `SELECT nspname, relname, format('%I.%I', nspname, relname), c.oid, ${canPublish}
      FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
-     WHERE relkind = 'r' AND relpersistence <> 't' AND nspname NOT IN ('pg_catalog', 'information_schema')
-       AND NOT EXISTS (SELECT FROM pg_depend WHERE objid = c.oid AND classid = 'pg_class'::regclass AND deptype = 'e')
+     WHERE ${isUsersTable}
        AND c.oid <> ALL ($1::oid[])
      ORDER BY 1, 2`,
     [except.map(({ oid }) => oid)],
@@ -113,12 +129,8 @@ async function decoding(connection: StoreConnection, tables: readonly Table[], s
     altered: ['wal_level=logical', 'REPLICA IDENTITY FULL and a publication for its tables'],
     async drain() {
       if (first.length > 0) return first.splice(0).flat();
-      // Decoding reads only what is on disk, and the application may commit without waiting for that.
-      await run(
-        `SELECT pg_logical_emit_message(true, 'pitchpole', '') WHERE pg_current_wal_flush_lsn() < pg_current_wal_insert_lsn()`,
-      );
-      const rows = await run(`SELECT encode(data, 'hex') FROM pg_logical_slot_get_binary_changes('${slot}', NULL, NULL,
-        'proto_version', '1', 'publication_names', '${slot}')`);
+      await run(flushQuery);
+      const rows = await run(changesQuery(slot));
       return rows.flatMap(([hex]) => decode(Buffer.from(String(hex), 'hex')));
     },
   };
@@ -141,9 +153,8 @@ async function latestRows(connection: StoreConnection, tables: readonly Table[])
 /** Also covers the tables that are created later. */
 async function snapshotsOf(connection: StoreConnection, except: readonly Table[]): Promise<Source> {
   let tables: readonly Table[] = [];
-  // Every write gives its row a new place or a new transaction.
   const versionOf = ({ quoted }: Table, index: number): string =>
-    `SELECT ${index}, concat(count(*), ' ', sum(hashtext(concat(ctid, xmin)))) FROM ONLY ${quoted}`;
+    `SELECT ${index}, ${contentVersion} FROM ONLY ${quoted}`;
   const source = await snapshots({
     async versions(skipped) {
       tables = await tablesOf(connection, except);

@@ -6,6 +6,7 @@ import { without } from '../../core/util/groups.ts';
 import type { Change, Source } from './source.ts';
 
 export const maxRows = 20_000;
+export const tooLarge = (table: string): string => `\`${table}\`, which has more than ${formatCount(maxRows)} rows`;
 
 export interface Tables {
   /** For each table that is not among `skipped`, a text that changes whenever its content does. */
@@ -35,7 +36,7 @@ export async function snapshots(tables: Tables): Promise<Source> {
   return {
     method: 'snapshots',
     get unseen() {
-      return [...large].map((table) => `\`${table}\`, which has more than ${formatCount(maxRows)} rows`);
+      return [...large].map(tooLarge);
     },
     drain: async () => first.pop() ?? drain(),
   };

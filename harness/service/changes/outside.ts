@@ -1,0 +1,57 @@
+/**
+ * Finds stores outside the run in the settings of its containers, without connecting to any. They cannot be rewound, so each try
+ * would repeat its writes there.
+ *
+ * A run with stubs has no gateway. Any other run can reach this machine by its addresses, and under some engines other machines too.
+ */
+import type { SystemContainer } from '../../core/model/container.ts';
+import type { Connection } from '../../core/model/target.ts';
+import { applicationIn } from './application.ts';
+
+const products =
+  'postgres|postgresql|postgis|pgsql|mysql2?|mariadb|mongo|mongodb|rediss?|valkey|mssql|sqlserver|amqps?|rabbitmq|kafka|nats|' +
+  'elasticsearch|opensearch|clickhouse|cassandra|couchdb|neo4j|memcached';
+const storeUrl = new RegExp(`\\b(?:${products})(?:\\+\\w+)?://(?:\\S*@)?([^\\s/?;"']+)`, 'gi');
+const storeName = new RegExp(`(^|[_.])(${products}|db|database|datasource|pg|connectionstrings?)([_.]|host|$)`, 'i');
+const addressName = /(host(name|addr)?s?|servers?|brokers|addr(ess)?|ur[li]|endpoint)$/i;
+const keywordHost = /(?:^|[\s;:])(?:host|server|data source)=(?:tcp:)?([^\s;,]+)|@tcp\(([^)]+)\)/gi;
+const loopback = /^((.+\.)?localhost|127\.[\d.]+|0\.0\.0\.0|\[::1?\])$/;
+
+/** Each is a host and the setting that names it, such as "db.example.com (`DATABASE_URL` of api)". */
+export function outsideStores(connection: Connection): readonly string[] {
+  const { stack, stubs } = connection;
+  if (stack === undefined || stack.isIsolated === true) return [];
+  const inside = [...stack.containers]
+    .flatMap(([node, { aliases = [], hostname = node }]) => [node, hostname, ...aliases])
+    .concat(stubs?.hosts ?? [])
+    .map((name) => name.toLowerCase());
+  const found = applicationIn(connection).flatMap((node) => {
+    const container = stack.containers.get(node) as SystemContainer;
+    const { environment = {}, entrypoint = [], command = [] } = container;
+    return Object.entries({ ...environment, command: [...entrypoint, ...command].join(' ') }).flatMap(([name, value]) =>
+      hostsIn(name, value)
+        .filter((host) => !inside.includes(host) && leadsOutside(host, container))
+        .map((host) => `${host} (\`${name}\` of ${node})`),
+    );
+  });
+  return [...new Set(found)];
+}
+
+function hostsIn(name: string, value: string): readonly string[] {
+  const lists = [...value.matchAll(storeUrl)].map(([, hosts = '']) => hosts);
+  if (storeName.test(name) || /dsn$/i.test(name))
+    lists.push(...[...value.matchAll(keywordHost)].map(([, host, inGo = '']) => host ?? inGo));
+  if (lists.length === 0 && storeName.test(name) && addressName.test(name))
+    lists.push(value.replace(/^(https?|tcp):\/\/(\S*@)?/, '').replace(/\/.*/, ''));
+  return lists
+    .flatMap((list) => list.split(','))
+    .map((host) => host.trim().toLowerCase().replace(/:\d+$/, ''))
+    .filter((host) => /^([\w.-]+|\[[\da-f:]+\])$/.test(host) && !/\.(db|sqlite3?)$/.test(host));
+}
+
+function leadsOutside(host: string, { runtimeOptions }: SystemContainer): boolean {
+  const entry = runtimeOptions?.extra_hosts?.find((one) => one.toLowerCase().startsWith(`${host}=`));
+  const address = entry?.slice(host.length + 1) ?? host;
+  // A plain name is a service that was left out of the run, or `host-gateway`, which a run leads nowhere.
+  return /[.:]/.test(address) && !loopback.test(address);
+}

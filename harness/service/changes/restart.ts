@@ -1,0 +1,85 @@
+/** Restarts the application, so that it forgets what it keeps in memory. This is no fault of the run. */
+import type { ActiveFault } from '../../core/faults/cluster.ts';
+import { closedAddress } from '../../core/model/closed-address.ts';
+import { milliseconds, seconds } from '../../core/model/define.ts';
+import type { Controls } from '../../core/model/driver.ts';
+import type { NodeId } from '../../core/model/types.ts';
+import { applicationIn } from './application.ts';
+import { NotRewound } from './rewind.ts';
+
+const pollInterval = milliseconds(25);
+const answerTimeout = seconds(120);
+const probeTimeoutMs = 5000;
+/** What a proxy answers while the server behind it starts. */
+const gatewayErrors = [502, 503, 504];
+
+/** @throws NotRewound if a container does not come back. If `whileStopped` throws, they are started first. */
+export async function restartApplication(controls: Controls, whileStopped: () => Promise<void>): Promise<void> {
+  const { cluster, clientNodes } = controls;
+  const application = [...clientNodes, ...applicationIn(controls.connect())];
+  const nodes = cluster.nodes.filter((node) => application.includes(node));
+  // A node that speaks no HTTP, or has no page there, must not be waited for.
+  const answered = await interruptibly(controls, Promise.all(clientNodes.map((node) => answers(controls, node))));
+  const kills = new Map(
+    await Promise.all(
+      nodes.map(async (node) => [node, await cluster.inject({ kind: 'kill', nodes: [node] })] as const),
+    ),
+  );
+  try {
+    for (const [node, { evidence }] of kills)
+      if (!evidence.took && !evidence.nothingToDo) throw new NotRewound(`${node} could not be stopped`);
+    await whileStopped();
+  } finally {
+    await interruptibly(controls, startInOrder(controls, kills));
+    for (const node of clientNodes.filter((_, index) => answered[index])) await untilAnswering(controls, node);
+  }
+}
+
+/** A proxy may exit if the name of its server has no address yet. */
+async function startInOrder({ cluster, connect }: Controls, kills: ReadonlyMap<NodeId, ActiveFault>): Promise<void> {
+  const containers = connect().stack?.containers;
+  const starts = new Map<NodeId, Promise<boolean>>();
+  async function start(node: NodeId): Promise<boolean> {
+    await Promise.all(containers?.get(node)?.after?.map(started) ?? []);
+    return (await kills.get(node)?.heal())?.took ?? true;
+  }
+  function started(node: NodeId): Promise<boolean> {
+    if (!starts.has(node)) starts.set(node, start(node));
+    return starts.get(node) as Promise<boolean>;
+  }
+  await Promise.all([...kills.keys()].map(started));
+  for (const node of kills.keys()) {
+    // One inspection may time out on a busy host.
+    const isUp = (await started(node)) && ((await cluster.inspect(node)) ?? (await cluster.inspect(node)));
+    if (!isUp) throw new NotRewound(`${node} did not come back after a restart`);
+  }
+}
+
+/** A server may open its port long before its workers have loaded the application. */
+async function untilAnswering(controls: Controls, node: NodeId): Promise<void> {
+  const deadline = controls.cluster.now() + answerTimeout;
+  while (!(await interruptibly(controls, answers(controls, node)))) {
+    if (controls.cluster.now() > deadline) throw new NotRewound(`${node} did not answer after a restart`);
+    await controls.sleep(pollInterval);
+  }
+}
+
+async function answers({ connect, cluster }: Controls, node: NodeId): Promise<boolean> {
+  const address = connect().address(node);
+  if (address === closedAddress || cluster.world !== 'docker') return false;
+  const signal = AbortSignal.timeout(probeTimeoutMs);
+  return fetch(`http://${address}/`, { method: 'HEAD', redirect: 'manual', signal }).then(
+    ({ status }) => !gatewayErrors.includes(status),
+    () => false,
+  );
+}
+
+async function interruptibly<Result>({ sleep }: Controls, pending: Promise<Result>): Promise<Result> {
+  let isSettled = false;
+  const notice = (): void => {
+    isSettled = true;
+  };
+  pending.then(notice, notice);
+  while (!isSettled) await sleep(pollInterval);
+  return pending;
+}

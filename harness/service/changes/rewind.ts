@@ -1,0 +1,40 @@
+/** Puts stores, stubs and files back to an earlier or later state. `rewinding/` has the means for each kind. */
+import type { Source } from './source.ts';
+
+export interface RewindOptions {
+  /** Sequences and `AUTO_INCREMENT`: as at the mark, about 1,000 higher if they have ever moved, or never lowered. */
+  readonly counters: 'marked' | 'ahead' | 'kept';
+  /** Replaces texts in the rows and keys that were written since the first mark. */
+  readonly renames?: ReadonlyMap<string, string>;
+}
+
+/** The message is a clause in lower case. It never has a value of a row. */
+export class NotRewound extends Error {}
+
+export type Restore = (options: RewindOptions) => Promise<void>;
+
+/** A state of everything, for `Observer.rewind`. Its rows are in closures, so it cannot be printed or stored. */
+export interface Mark {
+  readonly restores: readonly Restore[];
+}
+
+export interface Rewinder {
+  /** Returns the function that brings the present state back. */
+  mark(): Promise<Restore>;
+  /** What it leaves as it is, and why. */
+  unrewound(): readonly string[];
+  /** Takes the place of the store's source, if the rewinder learns of all changes anyway. */
+  readonly source?: Source;
+}
+
+/** A server's message may quote a row, so only its code is passed on. */
+export function reasonOf(error: unknown): string {
+  if (error instanceof NotRewound) return error.message;
+  const { code, codeName = code, name } = Object(error);
+  if (isLockTimeout(error)) return 'another connection holds a lock';
+  if (/^42501$|ACCESS_DENIED|^Unauthorized$|^NOPERM$/.test(codeName)) return 'its user lacks a right';
+  return `it failed with ${codeName ?? name}`;
+}
+
+export const isLockTimeout = (error: unknown): boolean =>
+  ['55P03', 'ER_LOCK_WAIT_TIMEOUT', 'MaxTimeMSExpired'].includes(Object(error).codeName ?? Object(error).code);

@@ -1,0 +1,70 @@
+/** Rewinds the databases of a PostgreSQL server, from version 12. It needs a superuser, as the usual images have. */
+import { blockedQuery, databasesQuery } from '../postgres.ts';
+import type { Restore } from '../rewind.ts';
+import { PostgresDatabase } from './postgres-database.ts';
+import { rewinderOf } from './rows.ts';
+import { lockTimeoutSeconds, type OpenRewinder, type Run, sessionOf, withRetries } from './session.ts';
+
+const settings = {
+  // Neither triggers nor foreign keys act.
+  session_replication_role: 'replica',
+  // Statements and errors quote rows, and the run keeps the server's log.
+  log_min_messages: 'panic',
+  lock_timeout: `${lockTimeoutSeconds}s`,
+  statement_timeout: '0',
+  idle_session_timeout: '0',
+  synchronous_commit: 'local',
+  default_transaction_isolation: 'read committed',
+  // Values must survive the way through text.
+  client_encoding: 'UTF8',
+  standard_conforming_strings: 'on',
+  extra_float_digits: '3',
+  DateStyle: 'ISO',
+  // Rows must be read in their order.
+  max_parallel_workers_per_gather: '0',
+  jit: 'off',
+};
+/** Leaves out those that the server's version lacks. */
+const settingsQuery = `SELECT set_config(key, value, false) FROM json_each_text('${JSON.stringify(settings)}')
+  WHERE current_setting(key, true) IS NOT NULL`;
+
+export const rewindPostgres: OpenRewinder = async (own) => {
+  const open = (database = own.store.database): Run =>
+    sessionOf({ ...own, store: { ...own.store, database } }, (run) => run(settingsQuery));
+  const run = open();
+  const listDatabases = async (): Promise<string[]> => (await withRetries(() => run(databasesQuery))).map(String);
+  const names = await listDatabases();
+  const databases = names.map((name) => new PostgresDatabase(() => open(name)));
+  const rewinders = databases.map(rewinderOf);
+  // A connection to one of these would keep the suite that made it from dropping it.
+  let later: readonly string[] = [];
+  return {
+    async mark() {
+      later = (await listDatabases()).filter((name) => !names.includes(name));
+      const restores: Restore[] = [];
+      for (const { mark } of rewinders) restores.push(await mark());
+      return async (options) => {
+        for (const restore of restores) await restore(options);
+      };
+    },
+    unrewound: () => [
+      ...databases.flatMap(({ skipped, others }) => [...skipped.values(), ...others]),
+      ...later.map((name) => `the database \`${name}\`, which was created during the run`),
+    ],
+    source: {
+      method: 'logical decoding',
+      get unseen() {
+        return databases.flatMap(({ skipped }) => [...skipped.values()]);
+      },
+      get sequences() {
+        return databases
+          .flatMap(({ tables }) => [...tables.values()])
+          .flatMap(({ name, columns }) =>
+            columns.filter(({ isSerial }) => isSerial).map((one) => `${name}.${one.name}`),
+          );
+      },
+      drain: async () => (await Promise.all(databases.map((database) => database.drain()))).flat(),
+      isBlocked: async () => (await withRetries(() => run(blockedQuery))).length > 0,
+    },
+  };
+};

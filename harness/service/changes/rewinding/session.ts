@@ -1,0 +1,46 @@
+/** The connections that may write. They lead only to a container of the run. */
+import type { OwnContainer } from '../../../core/model/own-container.ts';
+import { connect, type StoreConnection, type Table } from '../../stores/drivers.ts';
+import type { Store } from '../../stores/find.ts';
+import type { Rewinder } from '../rewind.ts';
+
+export interface OwnStore {
+  readonly store: Store;
+  readonly container: Pick<OwnContainer, 'address'>;
+  /** Receives a function that closes each connection. */
+  opened(close: () => void): void;
+}
+
+export type OpenRewinder = (own: OwnStore) => Promise<Rewinder>;
+
+export type Run = (statement: string) => Promise<Table['rows']>;
+
+/** How long a statement waits for a lock of the application. */
+export const lockTimeoutSeconds = 2;
+
+/** Repeats no statement. After a lost connection, the next one checks the container again, and has the same settings. */
+export function sessionOf({ store, container, opened }: OwnStore, prepare: (run: Run) => Promise<unknown>): Run {
+  let current: StoreConnection | undefined;
+  async function open(): Promise<StoreConnection> {
+    const connection = connect(store, await container.address(store.port));
+    opened(connection.close);
+    await prepare(async (statement) => (await connection.query(statement, [])).rows);
+    return connection;
+  }
+  return async (statement) => {
+    current ??= await open();
+    try {
+      return (await current.query(statement, [])).rows;
+    } catch (error) {
+      // Unless PostgreSQL has refused only the statement, closing is the sure way to end its transaction and its locks.
+      if (Object(error).severity !== 'ERROR') {
+        current.close();
+        current = undefined;
+      }
+      throw error;
+    }
+  };
+}
+
+/** A fixture may drop a table or end a connection in the middle of a read. */
+export const withRetries = <Result>(read: () => Promise<Result>): Promise<Result> => read().catch(read).catch(read);
