@@ -27,7 +27,7 @@ export interface Clusters {
   readonly createWorld: WorldFactory;
   /** For the report. */
   readonly environment: Readonly<Record<string, string>>;
-  /** The images and variables of the last run of a pattern. */
+  /** The images and variables of the last run of a pattern, or of a target. */
   provenanceOf(pattern: string): Provenance | undefined;
   /** The id of the run whose containers were kept. Set only with `keep`. */
   kept(): string | undefined;
@@ -75,7 +75,8 @@ export async function openClusters(
   };
   const createWorld: WorldFactory = async (options) => {
     const { pattern, images, variables, secrets } = options.recorder.header;
-    if (images !== undefined) provenances.set(pattern, { images, ...defined({ variables, secrets }) });
+    for (const name of [pattern, options.target.name])
+      if (images !== undefined) provenances.set(name, { images, ...defined({ variables, secrets }) });
     await removeKept();
     const key = portKeyOf(options);
     const cached = configErrors.get(key);

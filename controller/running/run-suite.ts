@@ -155,7 +155,9 @@ function defaultSeeds({ chosen, settings: { world } }: SuiteRequest): number {
 function replayInfoOf(finding: Finding, request: SuiteRequest, overrides: Overrides, seed: number) {
   const { pattern, target: name, world } = finding;
   const { project, clusters, provenances, shortcut } = request;
-  const provenance = clusters?.provenanceOf(pattern.id) ?? provenances?.[name];
+  // A test of points may have run only on another one's stack.
+  const shared = hasPoints(pattern) ? clusters?.provenanceOf(name) : undefined;
+  const provenance = clusters?.provenanceOf(pattern.id) ?? shared ?? provenances?.[name];
   const changes = changesOf(request, hasPoints(pattern) ? overridesOfPoints(overrides) : overrides);
   if (shortcut !== undefined) return { provenance, command: shortcut.command, flags: shortcutFlags(request, seed) };
   const target = project.registry.targets[name];

@@ -84,6 +84,7 @@ function stages({ executor, selection, inconclusive }: Run): Stages<CrashPoint> 
       if (!holds) await count();
       return { holds, evidence, outcome: because === undefined ? 'PASS' : 'INCONCLUSIVE', ...defined({ because }) };
     },
+    finishTime: seconds(4) + watchTimeOf(application.invariants),
     async finish(isShortened) {
       const from = executor.faultPeriod?.from;
       if (from === undefined) return true;

@@ -48,7 +48,7 @@ async function explore(selection: PointSelection) {
   });
   const doubts = await explorer.begin()({
     cluster: { now: () => 0, calls: { watch() {} } },
-    recorder: { soFar: () => ({ events: [] }) },
+    recorder: { soFar: () => ({ events: [], operations: [] }) },
     mask: String,
   } as unknown as Controls);
   const { partial, notes, points: found } = explorer.sweep();

@@ -4,9 +4,16 @@ import type { History } from '../core/model/types.ts';
 import { type Checker, measured, together, unknown, type Verdict, valid } from '../core/model/verdict.ts';
 import { type ExploreOptions, type Explorer, pointTotals, withPoints } from '../core/test/points.ts';
 import type { Application } from '../service/actions/workload.ts';
+import type { Entrant } from './course.ts';
+import { runPoints } from './drive.ts';
 import { Ledger } from './ledger.ts';
 import { actionsNamed, actionsOf } from './plan/selection.ts';
-import { type PointTest, runPoints } from './run.ts';
+import type { PointTest } from './run.ts';
+
+interface PointExplorer extends Explorer {
+  /** Begins this test's part in a run. */
+  enter(): Entrant & { readonly supervisor: Ledger };
+}
 
 /** @throws HarnessError if the selection cannot apply */
 export function createExplorer(
@@ -14,7 +21,7 @@ export function createExplorer(
   application: Application,
   checkers: readonly Checker[],
   options: ExploreOptions,
-): Explorer {
+): PointExplorer {
   const { named = [], actions: given } = options;
   // The steps of a suite are known only once it has been recorded, so its stages apply the selection.
   const actions = application.suite
@@ -26,29 +33,31 @@ export function createExplorer(
   const omitsActions = actions ? actions.length < application.actions.size : given !== undefined;
   const ledger = new Ledger(options, actions, named.length > 0 || omitsActions);
   const goesOn = (): boolean =>
-    options.keepGoing === true && current === test && ledger.run.stoppedAt !== undefined && ledger.hasMore();
+    ledger.run.isDisplaced === true ||
+    (options.keepGoing === true && current === test && ledger.run.isViolated === true && ledger.hasMore());
   let current = test;
+  const enter: PointExplorer['enter'] = () => {
+    const [id = '', stages] = goesOn() ? [] : ([...ledger.postponed][0] ?? []);
+    ledger.postponed.delete(id);
+    current = stages ? { ...test, stages } : test;
+    ledger.beginRun(stages === undefined);
+    return { test: current, selection, supervisor: ledger };
+  };
   return {
     reserve: application.suite?.reserve,
-    begin() {
-      const [id = '', stages] = goesOn() ? [] : ([...ledger.postponed][0] ?? []);
-      ledger.postponed.delete(id);
-      current = stages ? { ...test, stages } : test;
-      ledger.beginRun();
-      const driver = runPoints(current, application, selection, ledger);
-      return async (controls) => ledger.withEvidence(await driver(controls));
+    enter,
+    begin(others = []) {
+      const entrants = [enter(), ...others.map((other) => (other as PointExplorer).enter())];
+      return async (controls) => {
+        for (const { supervisor } of entrants) supervisor.started();
+        const reasons = await runPoints(entrants, application, controls);
+        for (const [index, { supervisor }] of entrants.entries()) supervisor.endRun(reasons[index] ?? []);
+        return others.length > 0 ? [] : ledger.run.doubts;
+      };
     },
-    repeat() {
-      let rounds = 0;
-      return runPoints(current, application, selection, {
-        choose: (wanted) => ledger.run.points.flatMap((id) => wanted.find((point) => point.id === id) ?? []),
-        admit: ({ id }) => ledger.run.points.includes(id),
-        admitRound: () => rounds++ < ledger.run.rounds,
-        extend: () => true,
-        emit() {},
-        isShortened: ledger.isShortened,
-      });
-    },
+    share: () => ledger.run,
+    repeat: () => async (controls) =>
+      (await runPoints([{ test: current, selection, supervisor: ledger.repeater() }], application, controls)).flat(),
     end({ verdicts: found, history }) {
       const { passed, stoppedAt } = ledger.run;
       const verdicts = withPoints(found, history);
@@ -68,7 +77,9 @@ export function createExplorer(
       return [...verdicts, measured((together(found) === 'unknown' ? unknown : valid)('coverage', summary.join(' ')))];
     },
     hasNext: () =>
-      goesOn() || (ledger.postponed.size > 0 && (options.keepGoing || !ledger.run.stoppedAt) && ledger.hasTime()),
+      ledger.run.isDisplaced === true ||
+      ((goesOn() || (ledger.postponed.size > 0 && (options.keepGoing || !ledger.run.isViolated))) &&
+        ledger.hasTimeForRun()),
     sweep: ledger.sweep,
   };
 }

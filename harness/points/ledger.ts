@@ -1,26 +1,48 @@
 /** Keeps track of which points are tried and how they end, over all runs of a test. It applies the shard and the budget. */
 
-import { formatDuration } from '../core/measure/format.ts';
-import { milliseconds, seconds } from '../core/model/define.ts';
+import { milliseconds } from '../core/model/define.ts';
 import type { Nanos } from '../core/model/types.ts';
 import type { Anomaly } from '../core/model/verdict.ts';
 import type { ExploreOptions, PointInfo, PointResult, Sweep } from '../core/test/points.ts';
 import { defined } from '../core/util/defined.ts';
+import { budgetNote } from './budget.ts';
 import { isServerError } from './check/findings.ts';
+import type { Progress } from './execute/executor.ts';
 import type { Account } from './report/account.ts';
-import type { PointTest, RunEvent, Supervisor, Tried } from './run.ts';
+import type { Planned, PointTest, RunEvent, Supervisor, Tried } from './run.ts';
 
 /** Taken early, because during a simulated run the global one gives virtual time. */
 const realNow = performance.now.bind(performance);
 
 const since = (start: number): Nanos => milliseconds(Math.round(realNow() - start));
 
+/** At most this share of the budget is kept for what follows the last point. */
+const maxReserve = 0.25;
+
+const unplannedNote =
+  'The other schedules, such as those for limits and caches, were not all planned. To try one alone, name it: --point <step>/at-limit';
+
+/** What has happened in one run. */
+interface RunRecord {
+  readonly points: string[];
+  readonly passed: string[];
+  rounds: number;
+  /** The number of sleeps that ended within the budget. */
+  sleeps: number;
+  operations: number;
+  doubts: readonly string[];
+  current?: PointInfo | undefined;
+  stoppedAt?: string | undefined;
+  isViolated?: boolean;
+  isInterrupted?: boolean;
+  /** The test goes on with a stack of its own. */
+  isDisplaced?: boolean;
+}
+
+const newRun = (): RunRecord => ({ points: [], passed: [], rounds: 0, sleeps: 0, operations: 0, doubts: [] });
+
 export class Ledger implements Supervisor {
-  run: { points: string[]; passed: string[]; rounds: number; current?: PointInfo | undefined; stoppedAt?: string } = {
-    points: [],
-    passed: [],
-    rounds: 0,
-  };
+  run = newRun();
   /** By ID: the points that wait for a run of their own. */
   readonly postponed = new Map<string, PointTest['stages']>();
   readonly #options: ExploreOptions;
@@ -28,7 +50,15 @@ export class Ledger implements Supervisor {
   readonly #results = new Map<string, PointResult>();
   readonly #notes: string[] = [];
   readonly #announced = new Set<string | undefined>();
-  readonly #startedAt: { test?: number; points?: number } = {};
+  readonly #startedAt: { test?: number; run?: number; points?: number } = {};
+  /** The points that have turned out to be needed. */
+  readonly #extra = new Set<string>();
+  /** Those of the earlier runs, which this run would not come across again. */
+  #carried: ReadonlySet<string> = new Set();
+  /** How long the last stack took to start. */
+  #startTime: Nanos = 0;
+  #plans = true;
+  #hasUnplanned = false;
   #account: Account = { partial: false, account: [], notes: [], details: {} };
   /** The points of the earlier runs and of this one. */
   #chosen: string[] = [];
@@ -44,36 +74,73 @@ export class Ledger implements Supervisor {
     this.#isShortened = isShortened;
   }
 
-  beginRun(): void {
+  /** @param plans false for the run of a postponed point */
+  beginRun(plans: boolean): void {
+    this.#startedAt.run = realNow();
     this.#startedAt.test ??= realNow();
-    this.run = { points: [], passed: [], rounds: 0 };
+    this.run = newRun();
+    this.#plans = plans;
+    this.#carried = new Set(this.#extra);
+    this.#hasUnplanned ||= plans;
   }
 
-  choose(wanted: readonly PointInfo[], all: readonly PointInfo[], later: readonly PointInfo[]): readonly PointInfo[] {
+  started(): void {
+    this.#startTime = since(this.#startedAt.run ?? 0);
+  }
+
+  endRun(reasons: readonly string[]): void {
+    this.run.doubts = this.run.isDisplaced ? reasons : this.#withEvidence(reasons);
+  }
+
+  /** Makes the decisions of the last run again, and notes nothing. */
+  repeater(): Supervisor {
+    const { run, isShortened } = this;
+    let [rounds, sleeps] = [0, 0];
+    return {
+      choose: (planned) => this.#wanted(planned).filter(({ id }) => run.points.includes(id)),
+      admit: ({ id }) => run.points.includes(id),
+      admitRound: () => rounds++ < run.rounds,
+      interrupts: () => run.isInterrupted === true && sleeps++ >= run.sleeps,
+      extend: ({ id }) => run.points.includes(id),
+      emit() {},
+      isShortened,
+    };
+  }
+
+  #wanted = ({ all, ordered }: Planned<PointInfo>): readonly PointInfo[] => [
+    ...ordered,
+    ...all.filter((point) => this.#carried.has(point.id) && !ordered.includes(point)),
+  ];
+
+  choose(round: Planned<PointInfo>): readonly PointInfo[] {
+    const { all, later = [] } = round;
     const { isOwn, list, most = Number.POSITIVE_INFINITY } = this.#options;
-    const selected = wanted.filter(({ action }) => this.#actions?.includes(action) !== false);
+    const selected = this.#wanted(round).filter(({ action }) => this.#actions?.includes(action) !== false);
     const own = selected.filter(({ id }) => isOwn(id));
     this.#hasPoints ||= selected.length > 0;
     const planned = [...own, ...later.filter(({ id }) => isOwn(id))];
     const shown = new Set(list ? planned.slice(0, most - this.#results.size) : planned);
     for (const point of all) if (shown.has(point)) this.#add(point);
     if (list) return [];
-    const tried = [...this.#results.keys()].filter((id) => !this.#isOpen(id) || this.run.points.includes(id));
-    const left = own.filter(({ id }) => this.#isOpen(id)).slice(0, Math.max(0, most - tried.length));
+    const begun = new Set(this.run.points);
+    const tried = [...this.#results.keys()].filter((id) => !this.#isOpen(id) || begun.has(id));
+    const open = own.filter(({ id }) => this.#isOpen(id));
+    const left = open.slice(0, Math.max(0, most - tried.length));
     this.#chosen = [...tried, ...left.map(({ id }) => id)];
-    this.#isShortened ||= own.some(({ id }) => !this.#chosen.includes(id));
+    this.#isShortened ||= left.length < open.length;
     return left;
   }
 
   extend = (point: PointInfo): boolean => {
     this.#add(point);
+    this.#extra.add(point.id);
     const hasRoom = this.#chosen.length < (this.#options.most ?? Number.POSITIVE_INFINITY);
     if (hasRoom) this.#chosen.push(point.id);
     return hasRoom;
   };
 
-  admit(point: PointInfo): boolean {
-    if (!this.hasTime()) return false;
+  admit(point: PointInfo, reserve: Nanos = 0): boolean {
+    if (!this.#hasTime(Math.min(reserve, maxReserve * (this.#options.budget ?? 0)))) return false;
     this.#startedAt.points ??= realNow();
     this.run.points.push(point.id);
     this.run.current = point;
@@ -82,25 +149,60 @@ export class Ledger implements Supervisor {
 
   admitRound(): boolean {
     const { list, most = Number.POSITIVE_INFINITY } = this.#options;
-    const isAdmitted = list ? this.#results.size < most : this.#chosen.length < most && this.hasTime();
+    const isAdmitted = list ? this.#results.size < most : this.#chosen.length < most && this.#hasTime();
     if (isAdmitted) this.run.rounds++;
-    else if (!list)
-      this.#notes.push(
-        'The other schedules, such as those for limits and caches, were not all planned. To try one alone, name it: --point <step>/at-limit',
-      );
     this.#isShortened ||= !isAdmitted;
     return isAdmitted;
   }
 
+  timeLeft = (): Nanos =>
+    Math.max(0, (this.#options.budget ?? Number.POSITIVE_INFINITY) - since(this.#startedAt.test ?? 0));
+
+  interrupts(): boolean {
+    if (this.timeLeft() === 0) return true;
+    this.run.sleeps++;
+    return false;
+  }
+
   emit = (event: RunEvent): void => {
-    if (event.type === 'closed') this.#account = event.account;
-    else if (event.type === 'tried') this.#note(event.point.id, event.tried, event.duration);
-    else {
-      const [[kind, text], { current }] = [event.progress, this.run];
-      const position = current && `[${this.#chosen.indexOf(current.id) + 1}/${this.#chosen.length}] ${current.window}`;
-      this.#options.status([position, text].filter(Boolean).join(': '), kind === 'step');
+    const { type } = event;
+    if (type === 'progress') this.#show(event.progress);
+    else if (type === 'tried') this.#note(event.point.id, event.tried, event.duration);
+    else if (type === 'planned') this.#hasUnplanned &&= !this.#plans;
+    else if (type === 'violated') this.run.isViolated = true;
+    else if (type === 'displaced') this.#displace();
+    else if (type === 'interrupted') this.#interrupt();
+    else if (type === 'unfinished') this.#notes.push('The time budget left too little time to watch for late effects');
+    else if (type === 'closed') {
+      this.run.operations = event.operations;
+      if (event.account !== undefined) this.#account = withSuspicionsOf(this.#account, event.account);
     }
   };
+
+  #show([kind, text]: Progress): void {
+    const { current } = this.run;
+    const position = current && `[${this.#chosen.indexOf(current.id) + 1}/${this.#total()}] ${current.window}`;
+    this.#options.status([position, text].filter(Boolean).join(': '), kind === 'step');
+  }
+
+  #total = (): number => Math.min(this.#results.size, this.#options.most ?? Number.POSITIVE_INFINITY);
+
+  #displace(): void {
+    const { stoppedAt } = this.run;
+    if (stoppedAt !== undefined)
+      this.update(stoppedAt, { outcome: 'SKIPPED', because: 'a point of another test failed late' });
+    this.run.stoppedAt = undefined;
+    this.run.isDisplaced = this.hasTimeForRun();
+  }
+
+  #interrupt(): void {
+    const { current } = this.run;
+    this.run.isInterrupted = true;
+    this.#runOut();
+    if (current === undefined) return;
+    this.update(current.id, { because: 'the time budget ran out during it' });
+    this.#notes.push(`The time budget ended a try before its result. Point ${current.id}`);
+  }
 
   /** Shows a finding at once, and only once. */
   announce(anomaly: Anomaly): void {
@@ -109,20 +211,29 @@ export class Ledger implements Supervisor {
   }
 
   update(id: string, change: Partial<PointResult>): void {
-    this.#results.set(id, { ...(this.#results.get(id) as PointResult), ...change });
+    const result = this.#results.get(id);
+    if (result !== undefined) this.#results.set(id, { ...result, ...change });
   }
 
   /** Without a single point, there is no evidence for a pass. */
-  withEvidence(reasons: readonly string[]): readonly string[] {
-    if (reasons.length === 0 && !this.#hasPoints && !this.#options.list)
-      return ['no point was tried, because the chosen actions have none: choose one that writes'];
-    const isTooLate = this.#budgetNote !== undefined && this.#chosen.every(this.#isOpen);
-    return isTooLate ? [...reasons, 'the time budget left no time for a point'] : reasons;
+  #withEvidence(reasons: readonly string[]): readonly string[] {
+    if (this.#budgetNote !== undefined && [...this.#results.keys()].every(this.#isOpen))
+      return [...reasons, 'the time budget left no time for a point'];
+    const hasNone = reasons.length === 0 && !this.#hasPoints && !this.#options.list;
+    return hasNone ? ['no point was tried, because the chosen actions have none: choose one that writes'] : reasons;
   }
 
   isShortened = (): boolean => this.#isShortened;
 
-  hasMore = (): boolean => this.#chosen.some(this.#isOpen) && this.hasTime();
+  /** Whether another run would get further than this one. */
+  hasMore(): boolean {
+    const hasRoom = this.#chosen.length < (this.#options.most ?? Number.POSITIVE_INFINITY);
+    const hasProgress = this.run.stoppedAt !== undefined || this.run.passed.length > 0;
+    return hasProgress && (this.#chosen.some(this.#isOpen) || (this.#hasUnplanned && hasRoom));
+  }
+
+  /** The start of a stack cannot be cut short. */
+  hasTimeForRun = (): boolean => this.#hasTime(this.#startTime);
 
   sweep = (): Sweep => ({
     ...this.#account,
@@ -130,9 +241,15 @@ export class Ledger implements Supervisor {
       this.#account.partial ||
       this.#notes.length > 0 ||
       this.#isShortened ||
+      this.#hasUnplanned ||
       [...this.#results.keys()].some(this.#isOpen),
     points: [...this.#results.values()],
-    notes: this.#account.notes.concat(this.#notes, this.#budgetNote ?? []),
+    notes: this.#account.notes.concat(
+      this.#notes,
+      this.#isShortened && this.#hasUnplanned && this.#chosen.length > 0 ? unplannedNote : [],
+      this.#budgetNote ?? [],
+    ),
+    ...(this.#hasUnplanned && { hasUnplanned: true }),
     ...(this.#options.list && { isListing: true }),
   });
 
@@ -174,23 +291,34 @@ export class Ledger implements Supervisor {
     }
   }
 
-  hasTime(): boolean {
-    const [{ budget }, { test = 0, points }] = [this.#options, this.#startedAt];
-    if (budget === undefined || since(test) < budget) return true;
-    this.#isShortened = true;
-    const left = this.#chosen.filter((id) => this.#results.get(id)?.milliseconds === undefined).length;
-    const start = `The time budget of ${formatDuration(budget)} ran out`;
-    if (points === undefined) {
-      this.#budgetNote = `${start} during start-up and discovery, which took ${formatDuration(since(test))}: raise --budget to try the points`;
-      return false;
-    }
-    if (left === 0) {
-      this.#budgetNote = `${start} before all points were planned and tried: raise --budget to try the rest`;
-      return false;
-    }
-    const rest = (since(points) * left) / (this.#chosen.length - left);
-    const [minutes, shards] = [Math.ceil((since(test) + rest) / seconds(60)), Math.ceil(1 + rest / since(points))];
-    this.#budgetNote = `${start}. The remaining ${left === 1 ? 'point' : `${left} points`} would take about ${Math.ceil(rest / seconds(60))} min: run all with --budget ${minutes}m, or in parts with --shard 1/${shards} and so on`;
-    return false;
+  #hasTime(reserve: Nanos = 0): boolean {
+    const hasTime = this.timeLeft() > reserve;
+    if (!hasTime) this.#runOut();
+    return hasTime;
   }
+
+  #runOut(): void {
+    const { test = 0, points } = this.#startedAt;
+    const tried = [...this.#results.values()].filter((result) => result.milliseconds !== undefined).length;
+    const times = {
+      budget: this.#options.budget ?? 0,
+      elapsed: since(test),
+      onPoints: points === undefined ? undefined : since(points),
+    };
+    this.#isShortened = true;
+    this.#budgetNote = budgetNote(times, tried, this.#total() - tried, this.#hasUnplanned);
+  }
+}
+
+/** A later run does not try the earlier points again, so its account lacks their suspicions. */
+function withSuspicionsOf(earlier: Account, account: Account): Account {
+  const notes = earlier.notes.filter((note) => note.startsWith('Suspicion: '));
+  if (notes.length === 0) return account;
+  const suspicions = [earlier, account].flatMap(({ details }) => details.suspicions ?? []);
+  return {
+    ...account,
+    partial: true,
+    notes: [...notes, ...account.notes],
+    details: { ...account.details, suspicions },
+  };
 }

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { promisedClient } from '../core/model/define.ts';
+import type { History } from '../core/model/types.ts';
 import { notebook } from '../run/notebook.fixture.ts';
 import { quiet, run } from '../run/run.fixture.ts';
 import { action, resolveActions } from '../service/actions/action.ts';
@@ -7,10 +8,11 @@ import { workloadOf } from '../service/actions/workload.ts';
 import { atMostOnce, exactlyOnce } from '../service/invariants/effects.ts';
 import { createSimWorld } from '../sim/world.ts';
 import { crashPoints } from './crash-test.ts';
+import { runPoints } from './drive.ts';
 import { competingInput } from './execute/competing-input.ts';
 import type { CrashPoint } from './plan/crash-points.ts';
 import { byLikelihood } from './plan/order.ts';
-import { runPoints, type Tried } from './run.ts';
+import type { Supervisor, Tried } from './run.ts';
 import { type Bug, createShop } from './shop.fixture.ts';
 
 const unused = async (): Promise<never> => Promise.reject(new Error('the model answers instead'));
@@ -22,9 +24,23 @@ const application = {
   ],
 };
 
-async function explore(bug?: Bug, choose: typeof byLikelihood = byLikelihood, signal?: AbortSignal) {
+async function explore(
+  bug?: Bug,
+  choose: typeof byLikelihood = byLikelihood,
+  signal?: AbortSignal,
+  isOutOfTime = (_: History) => false,
+) {
+  let history: () => History;
   let shop: ReturnType<typeof createShop>;
   const tried = new Map<string, Tried>();
+  const supervisor: Supervisor = {
+    choose: ({ all }) => choose(all as CrashPoint[]),
+    admit: () => true,
+    extend: () => true,
+    isShortened: () => false,
+    emit: (event) => event.type === 'tried' && tried.set(event.point.id, event.tried),
+    interrupts: () => isOutOfTime(history()),
+  };
   const result = await run({
     target: {
       ...notebook,
@@ -37,21 +53,12 @@ async function explore(bug?: Bug, choose: typeof byLikelihood = byLikelihood, si
     registries: { workloads: { shop: { ...workloadOf('shop', application), checkers: () => [] } }, nemeses: {} },
     createWorld(options) {
       const world = createSimWorld(options);
+      history = options.recorder.soFar;
       shop = createShop(world.cluster, bug);
       return { ...world, cluster: { ...world.cluster, calls: shop.calls } };
     },
-    driver: runPoints(
-      crashPoints,
-      application,
-      {},
-      {
-        choose: (_, all) => choose(all as CrashPoint[]),
-        admit: () => true,
-        extend: () => true,
-        isShortened: () => false,
-        emit: (event) => event.type === 'tried' && tried.set(event.point.id, event.tried),
-      },
-    ),
+    driver: async (controls) =>
+      (await runPoints([{ test: crashPoints, selection: {}, supervisor }], application, controls)).flat(),
     ...(signal && { signal }),
   });
   const anomalies = result.verdicts.flatMap((verdict) => verdict.anomalies);
@@ -174,4 +181,16 @@ test('a competing input repeats everything except the values that are unique to 
   const inputs = [0, 1, 2].map((index) => ({ id: `id${index}`, item: { sku: `sku${index >> 1}` } }));
   const [first, , last] = inputs;
   expect(competingInput(first ?? null, last ?? null, inputs)).toEqual({ id: 'id2', item: { sku: 'sku0' } });
+});
+
+test.each([1, 2, 5, 9])('a budget that ends during fault %i gives no verdict on it', async (count) => {
+  const { valid, tried, history } = await explore(
+    undefined,
+    byLikelihood,
+    undefined,
+    ({ faults }) => faults.length >= count,
+  );
+  expect(history.faults).toHaveLength(count);
+  expect([...tried.keys()]).not.toContain(history.faults.at(-1)?.options.point);
+  expect(valid).toBe('valid');
 });

@@ -1,17 +1,11 @@
-/** One run of any test of points: start, learn, plan, and then try one point at a time. */
+/** What a test of points consists of, and what it gets from its run. `drive.ts` performs the run. */
 
-import type { Driver } from '../core/model/driver.ts';
 import type { Nanos } from '../core/model/types.ts';
 import type { Anomaly, Checker } from '../core/model/verdict.ts';
-import { mapStrings } from '../core/secrets/records.ts';
 import type { PointInfo, PointResult, PointSelection } from '../core/test/points.ts';
 import type { Application } from '../service/actions/workload.ts';
-import { Unobservable } from '../service/changes/source.ts';
-import { Executor, type Progress } from './execute/executor.ts';
-import { Refusal } from './execute/flows.ts';
-import { observeIdle } from './learn/idle.ts';
-import { noSuchPoint } from './plan/selection.ts';
-import { type Account, exitsIn } from './report/account.ts';
+import type { Executor, Progress } from './execute/executor.ts';
+import type { Account } from './report/account.ts';
 
 export interface PointTest {
   /** The test of a service `shop` is `shop/<name>`. */
@@ -69,6 +63,8 @@ export interface Stages<Point extends PointInfo> {
   named(id: string, all: readonly Point[]): readonly Point[];
   /** `more` are points that have turned out to be needed. */
   tryPoint(point: Point): Promise<Tried & { readonly more?: readonly Point[] }>;
+  /** How long `finish` takes. Under a budget, no point begins in that time. */
+  readonly finishTime?: Nanos;
   /** @param isShortened the user has left out points */
   finish(isShortened: boolean): Promise<boolean>;
   /** Ends the run, also after an interruption. */
@@ -91,86 +87,29 @@ export const skipped = (because: string): Tried => ({ holds: true, outcome: 'SKI
 export type RunEvent =
   | { readonly type: 'progress'; readonly progress: Progress }
   | { readonly type: 'tried'; readonly point: PointInfo; readonly tried: Tried; readonly duration: Nanos }
-  | { readonly type: 'closed'; readonly account: Account };
+  /** No round is left. */
+  | { readonly type: 'planned' }
+  /** The invariants do not hold, because of this test. */
+  | { readonly type: 'violated' }
+  /** The shared run ends early, so the test is to go on with a stack of its own. */
+  | { readonly type: 'displaced' }
+  /** The budget has ended a turn, or `finish`. */
+  | { readonly type: 'interrupted' | 'unfinished' }
+  | { readonly type: 'closed'; readonly account: Account | undefined; readonly operations: number };
 
 /** Decides which points a run tries, and receives its events. */
 export interface Supervisor {
-  choose(wanted: readonly PointInfo[], all: readonly PointInfo[], later: readonly PointInfo[]): readonly PointInfo[];
+  choose(planned: Planned<PointInfo>): readonly PointInfo[];
   /** Adds a point to the chosen ones, unless the user has limited their number. */
   extend(point: PointInfo): boolean;
-  /** Begins the point, unless the budget is used up. */
-  admit(point: PointInfo): boolean;
+  /** Begins the point, unless the budget is used up, apart from `reserve`. */
+  admit(point: PointInfo, reserve?: Nanos): boolean;
   /** Whether the budget and the number of points allow another round. Default: yes. */
   admitRound?(): boolean;
+  /** Of the budget, in real time. */
+  timeLeft?(): Nanos;
+  /** Is asked after each sleep: whether the budget ends the run there. */
+  interrupts?(): boolean;
   emit(event: RunEvent): void;
   isShortened(): boolean;
 }
-
-export const runPoints =
-  (test: PointTest, application: Application, selection: PointSelection, supervisor: Supervisor): Driver =>
-  async (controls) => {
-    const { emit } = supervisor;
-    const executor = new Executor(controls, test.narrow?.(application) ?? application, (progress) =>
-      emit({ type: 'progress', progress }),
-    );
-    const inconclusive = new Set<string>();
-    const stages = test.stages({
-      executor,
-      selection,
-      inconclusive,
-      note: (name, data) => executor.note(name, data),
-      ranOut() {},
-    });
-    const reasons = (...last: string[]) =>
-      [...inconclusive, ...last].map((text) => controls.mask(text).replace(/\s+/g, ' '));
-    const stopped = (when: string) => reasons(`the invariants did not hold ${when}`);
-    /** Resolves to the point after which the invariants did not hold, if there is one. */
-    async function tryAll(queue: PointInfo[]): Promise<PointInfo | undefined> {
-      for (const point of queue) {
-        if (!supervisor.admit(point)) break;
-        const start = executor.now();
-        const { more = [], ...tried } = await stages.tryPoint(point);
-        queue.push(...more.filter(supervisor.extend));
-        emit({
-          type: 'tried',
-          point,
-          tried: mapStrings(tried, (text, field) => (shownFields.has(field) ? controls.mask(text) : text)),
-          duration: executor.now() - start,
-        });
-        if (!tried.holds) return point;
-        if (tried.outcome === 'INCONCLUSIVE') inconclusive.add(`${point.id}: ${tried.because}`);
-      }
-      return undefined;
-    }
-    try {
-      if (!(await observeIdle(executor))) return stopped('before the first request');
-      if (!(await stages.learn())) return stopped('without faults');
-      const known: PointInfo[] = [];
-      const ids = selection.named ?? [];
-      const missing = () => ids.find((id) => stages.named(id, known).length === 0);
-      const rounds = [stages.plan, ...(stages.rounds?.() ?? []).map((round) => () => round.plan())];
-      for (const [round, plan] of rounds.entries()) {
-        if (round > 0 && ((ids.length > 0 && !missing()) || supervisor.admitRound?.() === false)) break;
-        const { all, ordered, later = [] } = await plan();
-        known.push(...all);
-        if (known.length === 0 && inconclusive.size > 0 && plan === rounds.at(-1)) return reasons();
-        const stray = plan === rounds.at(-1) && missing();
-        if (stray) throw noSuchPoint(stray, known);
-        const wanted = ids.length > 0 ? [...new Set(ids.flatMap((id) => stages.named(id, all)))] : ordered;
-        const broken = await tryAll([...supervisor.choose(wanted, all, ids.length > 0 ? [] : later)]);
-        if (broken) return stopped(`at the point ${broken.id}`);
-      }
-      return (await stages.finish(supervisor.isShortened())) ? reasons() : stopped('after the last point');
-    } catch (error) {
-      if (error instanceof Unobservable) return reasons(error.message);
-      if (!(error instanceof Refusal)) throw error;
-      return reasons(error.message);
-    } finally {
-      const account = stages.close();
-      const exits = exitsIn(controls.recorder.soFar()).map(controls.mask);
-      if (account !== undefined) emit({ type: 'closed', account: { ...account, notes: [...exits, ...account.notes] } });
-    }
-  };
-
-/** These leave the run before it ends, which is when all else is masked. */
-const shownFields = new Set(['because', 'evidence', 'note']);

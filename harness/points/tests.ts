@@ -1,6 +1,8 @@
 /** The kinds of test that a service with actions gets besides its load tests. */
 
 import type { FailurePattern, Target } from '../core/model/target.ts';
+import type { Checker } from '../core/model/verdict.ts';
+import { checkedPart, type ExploreOptions } from '../core/test/points.ts';
 import type { TestDefinition } from '../core/test/test.ts';
 import type { Application } from '../service/actions/workload.ts';
 import { crashPoints } from './crash-test.ts';
@@ -31,7 +33,10 @@ export function withPointTests(
     const settings = observesChanges && { settings: { ...load.scenario.settings, observesChanges } };
     // A test of points does not sample the nodes, so it sees no leaders.
     const others = load.scenario.checkers.filter((checker) => checker.name !== 'split-brain');
-    const checkers = kind.checkers(application, others);
+    const checkers = kind
+      .checkers(application, others)
+      .map((checker): Checker => ({ ...checker, check: (history) => checker.check(checkedPart(history, name)) }));
+    const explore = (options: ExploreOptions) => createExplorer(kind, application, checkers, options);
     const test: TestDefinition = {
       name,
       about,
@@ -44,7 +49,7 @@ export function withPointTests(
         recoverWithin: 0,
         ...settings,
       },
-      explore: (options) => createExplorer(kind, application, checkers, options),
+      explore: Object.assign(explore, { sharesStack: observesChanges === true }),
     };
     return { id: `${service}/${name}`, title: `${service} ${title}`, worlds, flaws: [], controls: [test] };
   };

@@ -2,8 +2,10 @@
 
 import type { Target } from '../core/model/target.ts';
 import { isSystem } from '../core/model/target-kinds.ts';
+import type { Explore } from '../core/test/points.ts';
 import { inVariant, isPaired } from '../core/test/test.ts';
 import { defined } from '../core/util/defined.ts';
+import { groupsOf } from '../core/util/groups.ts';
 import { examine, type SearchingRunner } from './examine.ts';
 import type { Job } from './jobs.ts';
 import type { SuiteOptions } from './options.ts';
@@ -11,7 +13,7 @@ import { examinePair } from './pairs/examine-pair.ts';
 import { sharingRuns } from './pairs/shared-runs.ts';
 import type { TestRuns } from './results/test-result.ts';
 import { createLiveRunner } from './runners/live-runner.ts';
-import { createPointRunner } from './runners/point-runner.ts';
+import { createPointRunner, type PointRunner, runTogether } from './runners/point-runner.ts';
 import { createServiceRunners } from './runners/service-runner.ts';
 import { createSimRunner } from './runners/sim-runner.ts';
 import { inLanes, inLanesByWeight } from './workers/lanes.ts';
@@ -63,18 +65,69 @@ export async function inSimulator(
 
 export async function inRealTime(jobs: readonly Job[], options: SuiteOptions, finish: Finish): Promise<void> {
   const { parallel = 2 } = options;
-  const isHeavy = ({ target }: Job): boolean => target.system?.isHeavy === true;
-  await inLanesByWeight(jobs, parallel, isHeavy, (job) => onThisThread(job, options, jobs.length === 1, finish));
+  const groups = groupsOf(jobs, (job) =>
+    job.test.explore?.sharesStack ? `of ${job.target.name}` : String(jobs.indexOf(job)),
+  );
+  const isAlone = groups.length === 1;
+  await inLanesByWeight(
+    groups,
+    parallel,
+    (group) => group.some(isHeavy),
+    (group) =>
+      group.length > 1 ? onOneStack(group, options, isAlone, finish) : onThisThread(group[0], options, isAlone, finish),
+  );
 }
 
+const isHeavy = ({ target }: Job): boolean => target.system?.isHeavy === true;
+
+const liveOptionsOf = ({ world, registry: registries, createDockerWorld: createWorld, repeat = 1 }: SuiteOptions) => ({
+  world,
+  registries,
+  repeat,
+  ...defined({ createWorld }),
+});
+
 async function onThisThread(job: Job, options: SuiteOptions, isAlone: boolean, finish: Finish): Promise<void> {
-  const { world, registry: registries, createDockerWorld: createWorld, repeat = 1 } = options;
+  if (job.test.explore === undefined)
+    return run(job, (own) => createLiveRunner({ ...own, ...liveOptionsOf(options) }), finish);
+  finish(job, await examine(pointRunnerOf(job, options, isAlone), job));
+}
+
+function pointRunnerOf(job: Job, options: SuiteOptions, isAlone: boolean): PointRunner {
   const { points: selection = {}, shard = { index: 1, of: 1 } } = options;
-  const live = { world, registries, repeat, ...defined({ createWorld }) };
-  const { explore } = job.test;
-  if (explore === undefined) return run(job, (own) => createLiveRunner({ ...own, ...live }), finish);
   job.state.startedAt ??= performance.now();
-  finish(job, await examine(createPointRunner(explore, { ...job, ...live, selection, shard, isAlone }), job));
+  return createPointRunner(job.test.explore as Explore, {
+    ...job,
+    ...liveOptionsOf(options),
+    selection,
+    shard,
+    isAlone,
+  });
+}
+
+/** After the shared run, each test makes the runs that it still needs. */
+async function onOneStack(
+  jobs: readonly Job[],
+  options: SuiteOptions,
+  isAlone: boolean,
+  finish: Finish,
+): Promise<void> {
+  const tests = jobs.map((job) => ({ job, runner: pointRunnerOf(job, options, false) }));
+  await runTogether(
+    tests.map(({ runner }) => runner),
+    isAlone,
+  );
+  // If they must take turns, the budget should not leave one without any point.
+  const hasTried = ({ explorer }: PointRunner): boolean =>
+    explorer.sweep().points.some(({ outcome }) => outcome !== 'SKIPPED');
+  tests.sort((a, b) => Number(hasTried(a.runner)) - Number(hasTried(b.runner)));
+  const { parallel = 2 } = options;
+  await inLanesByWeight(
+    tests,
+    isAlone ? parallel : 1,
+    ({ job }) => isHeavy(job),
+    async ({ job, runner }) => finish(job, await examine(runner, job)),
+  );
 }
 
 /** Runs a test, together with its buggy variant if it has one. */

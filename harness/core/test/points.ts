@@ -15,7 +15,7 @@ export interface PointSelection {
   readonly actions?: readonly string[];
   /** At most this many, the likeliest first. */
   readonly most?: number;
-  /** No point begins once the test has taken this much real time, with its start-up and discovery. */
+  /** The test ends once it has taken this much real time, with its start-up and discovery. */
   readonly budget?: Nanos;
   /** Finds the points, and tries none. */
   readonly list?: boolean;
@@ -33,14 +33,20 @@ export interface ExploreOptions extends PointSelection {
 }
 
 /** @throws HarnessError if the selection cannot apply. No container has started by then. */
-export type Explore = (options: ExploreOptions) => Explorer;
+export interface Explore {
+  (options: ExploreOptions): Explorer;
+  /** On containers, the tests of a service that have this make their first run together. */
+  readonly sharesStack?: boolean;
+}
 
 /** Keeps track of the points over all runs of a test. */
 export interface Explorer {
   /** Takes what the next run needs on this machine, before its containers start. Resolves to the function that frees it. */
   readonly reserve?: (() => Promise<() => void>) | undefined;
-  /** The driver of the next run, which skips the points that have been tried. */
-  begin(): Driver;
+  /** The driver of the next run, which skips the points that have been tried. With `others`, it runs their tests too. */
+  begin(others?: readonly Explorer[]): Driver;
+  /** After a shared run: why it is inconclusive for this test, and how many operations were sent in this test's turns. */
+  share(): { readonly doubts: readonly string[]; readonly operations: number };
   /** A driver that tries the points of the last run again and notes nothing, to check determinism. */
   repeat(): Driver;
   /** Takes what the checkers found in that run. Returns the verdicts, with the point of each anomaly. */
@@ -75,6 +81,8 @@ export interface Sweep {
   /** Some points were not tried, or something that may matter has none. */
   readonly partial: boolean;
   readonly points: readonly PointResult[];
+  /** The test ended before it had planned all of its points. */
+  readonly hasUnplanned?: boolean;
   /** The points were only to be listed. */
   readonly isListing?: boolean;
   /** Sentences that count what was observed. */
@@ -83,6 +91,47 @@ export interface Sweep {
   readonly notes: readonly string[];
   /** The figures of the account, in a form that the kind of test defines. */
   readonly details: JsonObject;
+}
+
+/** The note of a run that ended in the middle of something. Its data is a `Cutoff`. */
+export const cutoffNote = 'cutoff';
+
+/** The last moment at which the system was healed and at rest. */
+export interface Cutoff {
+  readonly at: Nanos;
+  readonly operations: number;
+}
+
+/** What may decide a verdict: nothing after a cutoff, and no note whose data names another `test`. */
+export function checkedPart(history: History, test?: string): History {
+  const events = history.events.flatMap((event) => {
+    const { test: owner, ...data } =
+      event.kind === 'note' && test !== undefined ? Object(event.data) : { test: undefined };
+    if (owner === undefined) return event;
+    return owner === test ? { ...event, data } : [];
+  });
+  const note = events.find(
+    ({ kind, name, data }) => kind === 'note' && name === cutoffNote && !('test' in Object(data)),
+  );
+  if (note === undefined) return { ...history, events };
+  const { at, operations }: Cutoff = Object(note.data);
+  return {
+    ...history,
+    operations: history.operations.slice(0, operations),
+    faults: history.faults.filter(({ from }) => from <= at),
+    // A finding that was confirmed in the last turn stands.
+    events: events.filter((event) => event.at <= at || event.kind === 'note'),
+    endedAt: at,
+  };
+}
+
+/** Leaves out the crashes that follow the fault of any other point. */
+export function withCrashesAfter(points: readonly PointInfo[], history: History): History {
+  const isOwn = (at: Nanos): boolean => {
+    const point = history.faults.findLast(({ from }) => from <= at)?.options.point;
+    return point === undefined || points.some(({ id }) => id === point);
+  };
+  return { ...history, events: history.events.filter(({ kind, at }) => kind !== 'crashed' || isOwn(at)) };
 }
 
 /** The point that each anomaly is blamed on, if there is one. */

@@ -70,12 +70,12 @@ export function createLiveRunner(options: LiveOptions): SearchingRunner {
  *
  * @param isRefusal whether an error refuses the whole suite, as a missing engine does
  */
-export async function attemptLive(
+export async function attemptLive<Result>(
   options: ExamineOptions,
   { seed, schedule }: Planned,
-  run: () => Promise<RunResult>,
+  run: () => Promise<Result>,
   isRefusal: (error: HarnessError) => boolean,
-): Promise<RunResult | undefined> {
+): Promise<Result | undefined> {
   const { test, signal, errors, tick } = options;
   if (signal.aborted || errors.length > 0) return undefined;
   try {

@@ -18,6 +18,7 @@ import type { Runner } from '../examine.ts';
 import { sumVerified, verifiedOf, violationOf } from '../results/runs.ts';
 import { attemptLive, type LiveOptions } from './live-runner.ts';
 import type { SimOptions } from './session.ts';
+import { runShared } from './shared-run.ts';
 import { storedRun } from './stored-run.ts';
 
 export interface PointOptions extends LiveOptions, Pick<SimOptions, 'announce'> {
@@ -30,7 +31,13 @@ export interface PointOptions extends LiveOptions, Pick<SimOptions, 'announce'> 
 /** A test of points has no load and no fault schedule to override. */
 export const overridesOfPoints = ({ nodes, set }: Overrides): Overrides => defined({ nodes, set });
 
-export function createPointRunner(explore: Explore, options: PointOptions): Runner {
+export interface PointRunner extends Runner {
+  readonly explorer: Explorer;
+  readonly options: PointOptions;
+  readonly runs: RunResult[];
+}
+
+export function createPointRunner(explore: Explore, options: PointOptions): PointRunner {
   const { selection, shard, baseSeed: seed, isAlone, pattern, target, world } = options;
   const isOwn = (id: string): boolean =>
     createHash('sha256').update(id).digest().readUInt32BE() % shard.of === shard.index - 1;
@@ -43,18 +50,18 @@ export function createPointRunner(explore: Explore, options: PointOptions): Runn
   });
   const runs: RunResult[] = [];
   return {
+    explorer,
+    options,
+    runs,
     async verify() {
-      do {
+      while (runs.length === 0 || explorer.hasNext()) {
         // No two shards use the same number, so their files can be merged.
         const number = runs.length * shard.of + shard.index;
-        const start = async (): Promise<RunResult> => {
-          const release = await explorer.reserve?.();
-          return runPoints(explorer, options, number).finally(release);
-        };
+        const start = (): Promise<RunResult> => starting(explorer, options, () => runPoints(explorer, options, number));
         const run = await attemptLive(options, { seed }, start, ({ code }) => isAlone && code !== 'broken');
         if (run === undefined) break;
         runs.push(run);
-      } while (explorer.hasNext());
+      }
       return sumVerified(runs.map(verifiedOf));
     },
     record: async (run) => run,
@@ -63,17 +70,55 @@ export function createPointRunner(explore: Explore, options: PointOptions): Runn
   };
 }
 
+/**
+ * Makes the first run of these tests on one stack.
+ *
+ * @param isAlone the suite has no other tests
+ */
+export async function runTogether(runners: readonly PointRunner[], isAlone: boolean): Promise<void> {
+  const { explorer, options } = runners[0] as PointRunner;
+  const sharers = runners.map((runner) => ({
+    ...runner.options,
+    explorer: runner.explorer,
+    file: fileOf(runner.options, options.shard.index),
+  }));
+  // A mistake in the command of a suite belongs to neither test.
+  const isRefusal = ({ code }: HarnessError): boolean => isAlone && explorer.reserve !== undefined && code !== 'broken';
+  const start = () => starting(explorer, options, () => runShared(sharers, configOf(options), options.store));
+  const results = await attemptLive(options, { seed: options.baseSeed }, start, isRefusal);
+  for (const [position, result] of results?.entries() ?? []) runners[position]?.runs.push(result);
+  for (const { options: other } of runners.slice(1)) {
+    other.errors.push(...options.errors);
+    if (results !== undefined) other.tick(other.test, 1);
+  }
+}
+
+async function starting<Result>(
+  explorer: Explorer,
+  { doing, target }: PointOptions,
+  run: () => Promise<Result>,
+): Promise<Result> {
+  const release = await explorer.reserve?.();
+  doing(`starting ${target.name}`, true);
+  return run().finally(release);
+}
+
+const fileOf = ({ pattern, test, baseSeed }: PointOptions, number: number): string =>
+  historyName(pattern, test, number === 1 ? 'fixed' : `fixed.${seedText(baseSeed)}-${number}`);
+
+function configOf(options: PointOptions): RunConfig {
+  const { world, baseSeed: seed, registries, createWorld, signal } = options;
+  const config = runConfigOf(options, world, overridesOfPoints(options.overrides));
+  return { ...config, seed, registries, signal, messages: true, ...defined({ createWorld }) };
+}
+
 async function runPoints(explorer: Explorer, options: PointOptions, number: number): Promise<RunResult> {
-  const { target, pattern, test, world, baseSeed: seed, registries, createWorld, store, signal } = options;
-  const file = historyName(pattern, test, number === 1 ? 'fixed' : `fixed.${seedText(seed)}-${number}`);
-  const config = { ...runConfigOf(options, world, overridesOfPoints(options.overrides)), seed, registries, signal };
-  options.doing(`starting ${target.name}`, true);
-  const run = await storedRun(store, file, (output) =>
-    runOnce({ ...config, messages: true, driver: explorer.begin(), ...defined({ createWorld }), ...output }),
-  );
+  const { world, store, signal } = options;
+  const [file, config] = [fileOf(options, number), configOf(options)];
+  const run = await storedRun(store, file, (output) => runOnce({ ...config, driver: explorer.begin(), ...output }));
   if (world === 'sim' && run.valid === 'invalid' && !signal.aborted) {
     options.doing('repeating the failure', true);
-    await checkDeterminism({ ...config, messages: true, driver: explorer.repeat() }, run);
+    await checkDeterminism({ ...config, driver: explorer.repeat() }, run);
   }
   return { ...run, verdicts: explorer.end(run), replayFile: join(store.folder, file) };
 }
