@@ -3,7 +3,7 @@
 import type { Operation } from '../core/model/types.ts';
 import { answerOf, isError } from '../service/actions/answers.ts';
 import { serverError } from './check/answers.ts';
-import { type Assessment, baselinesFor, serialOrdersOf } from './check/assess.ts';
+import { type Assessment, baselinesFor, hasSameAnswers, serialOrdersOf } from './check/assess.ts';
 import { keyOf } from './check/facts.ts';
 import { isVisible, valuesIn } from './check/rules.ts';
 import { execute } from './execute/schedule.ts';
@@ -40,12 +40,33 @@ export async function tryOnce(
   return notInjected;
 }
 
+/** Tries the point without its reads, if they could show nothing more. They are sent only if the rows or answers differ. */
+export async function tryFirst(
+  baselines: Baselines,
+  point: FlowPoint,
+): Promise<{ readonly point: FlowPoint; readonly first: Assessment | string }> {
+  const quick = await baselines.quickest(point);
+  // A second kill would cost more than the reads.
+  if (quick === point || injectionOf(point)?.site.fault === 'kill-after')
+    return { point, first: await tryOnce(baselines, point) };
+  const others: Baseline[] = [];
+  for (const baseline of point.baselines) others.push(await baselines.quickest(baseline));
+  const unread = { ...quick, baselines: others };
+  const first = await tryOnce(baselines, unread);
+  if (typeof first === 'string' || isUsual(first)) return { point: unread, first };
+  const second = await tryOnce(baselines, point);
+  // A difference that comes and goes is still a suspicion.
+  return { point, first: typeof second !== 'string' && isUsual(second) ? first : second };
+}
+
+const isUsual = ({ kind, wrongAnswer }: Assessment): boolean => kind === 'same' && wrongAnswer === undefined;
+
 /** Points that differ in the same way share one confirmation. */
 export function createConfirmer(baselines: Baselines): (point: FlowPoint, first: Assessment) => Promise<Result> {
   const known = new Map<string, Result>();
   return async (point, first) => {
-    const { kind, tried, differences, wrongAnswer } = first;
-    if (kind === 'same' && !wrongAnswer) return sameAsUsual(baselines, point, tried);
+    const { kind, tried, differences } = first;
+    if (isUsual(first)) return sameAsUsual(baselines, point, tried);
     const { id } = diagnose(point, first);
     const signature = JSON.stringify([id, point.action, point.fault, tried.accepted, differences.map(keyOf).sort()]);
     const shared = known.get(signature) ?? (kind === 'visible' || kind === 'same' ? known.get(id) : undefined);
@@ -93,7 +114,8 @@ async function confirm(baselines: Baselines, point: FlowPoint, first: Assessment
     hasWrongAnswer &&= next.wrongAnswer?.name === first.wrongAnswer?.name;
     if (next.kind === 'same' && !hasWrongAnswer) {
       if (isPatient && first.staleFor !== undefined) return { kind: 'expired', staleFor: first.staleFor };
-      return suspicion(await baselines.assess(point, last.tried), isPatient ? 'repaired' : 'once');
+      const isUnread = last.baseline.schedule.isUnread === true;
+      return suspicion(isUnread ? last : await baselines.assess(point, last.tried), isPatient ? 'repaired' : 'once');
     }
     if (next.kind !== 'visible' && next.kind !== 'same' && !hasWrongAnswer) return suspicion(next, next.kind);
     tries.push(next.tried);
@@ -103,6 +125,13 @@ async function confirm(baselines: Baselines, point: FlowPoint, first: Assessment
   if (last.kind !== 'same') await baselines.run(last.baseline, last.runs.length + moreRuns);
   if (last.kind !== 'visible') for (const order of serialOrdersOf(point)) await baselines.run(order, tries.length);
   last = await baselines.assess(point, last.tried);
+  // No proof of a rewind shows that every cache is clean.
+  if (last.tried.isRewound && !isUsual(last)) {
+    const clean = await execute(baselines.flows, point.schedule, { point, isThorough, isClean: true });
+    const lacksError = last.wrongAnswer?.name === 'server-error' && serverError(clean, []) === undefined;
+    if (clean.snapshots.length === 0 || !hasSameAnswers(clean, tries) || lacksError) return suspicion(last, 'once');
+    tries.push(clean);
+  }
   const differences = last.differences.filter(
     (difference) =>
       baselines.countVarying(difference, last.baseline) < 2 && new Set(valuesIn(tries, difference)).size === 1,

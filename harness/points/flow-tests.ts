@@ -1,37 +1,36 @@
 /** `races` and `all-or-nothing` need no invariant. The application, run serially and without faults, is its own specification. */
 
-import { isSql } from '../core/calls/transactions.ts';
-import { serviceOf } from '../core/faults/topology.ts';
 import type { Anomaly } from '../core/model/verdict.ts';
+import { mapStrings } from '../core/secrets/records.ts';
 import { groupsOf } from '../core/util/groups.ts';
+import { memoized } from '../core/util/memoized.ts';
+import type { Observer } from '../service/changes/observer.ts';
+import { NotRewound } from '../service/changes/rewind.ts';
 import { checkerOf } from '../service/invariants/checker.ts';
-import { statementOf } from './calls/traffic.ts';
 import { areStrangers } from './check/answers.ts';
 import { blaming } from './check/blame.ts';
 import { findingNotes, findingsChecker, isServerError } from './check/findings.ts';
 import { withCheckable } from './check/invariants.ts';
-import { createConfirmer, notInjected, tryOnce } from './confirm.ts';
-import { FlowRunner, Refusal } from './execute/flows.ts';
-import { Baselines } from './learn/baselines.ts';
-import { firstUsePoints } from './learn/first-use.ts';
-import { firstStepsOf, ignoreChanges, learnFlow, observerOf, warmUpFlows } from './learn/flows.ts';
-import { limitPoints } from './learn/limits.ts';
-import { earlyPoints, latePoints, readPoints, reversedPoints, type Staging, whyRefused } from './learn/pairs.ts';
-import { type FlowPoint, injectionOf, isRace, type StepProfile } from './model.ts';
+import { createConfirmer, notInjected, tryFirst } from './confirm.ts';
+import type { Executor } from './execute/executor.ts';
+import { Refusal } from './execute/flows.ts';
+import type { Baselines } from './learn/baselines.ts';
+import { firstStepsOf, observerOf } from './learn/flows.ts';
+import { whyRefused } from './learn/pairs.ts';
+import { type FlowPoint, isRace } from './model.ts';
 import { postponed } from './new-stack.ts';
-import { faultPoints, repeatPoint, wentOn } from './plan/all-or-nothing.ts';
+import { wentOn } from './plan/all-or-nothing.ts';
 import { needsNextHold } from './plan/holds.ts';
-import { byGroup } from './plan/order.ts';
-import { pairsOf } from './plan/races.ts';
+import { learnSuite } from './recorded/subject.ts';
 import { accountOfFlows, type Result } from './report/account.ts';
 import { covering } from './report/finding.ts';
+import { LeftOut, Stale } from './rewind/proof.ts';
+import { roundsOf } from './rounds.ts';
 import { type PointTest, type Run, type Stages, skipped, type Tried } from './run.ts';
+import type { Points, Subject, Task } from './subject.ts';
+import { learnWritten } from './written.ts';
 
-/** Plans some points, which may take requests. */
-type Task = () => Promise<readonly FlowPoint[]>;
-
-/** Returns the tasks of each round, the likeliest round first. `stagings` has one entry for each flow. */
-type Planner = (stagings: readonly Staging[], flows: FlowRunner, isNamed: boolean) => readonly (readonly Task[])[];
+type TasksOf = (subject: Subject) => readonly Task[];
 
 export const races = testOf(
   {
@@ -39,36 +38,7 @@ export const races = testOf(
     title: 'with two steps at once',
     about: 'Two steps that overlap must end as they do one after the other',
   },
-  (stagings, flows, isNamed) => {
-    const each = <Item>(
-      itemsOf: (steps: Staging['steps']) => readonly Item[],
-      plan: (staging: Staging, item: Item) => ReturnType<Task>,
-    ) =>
-      stagings.flatMap((staging) =>
-        itemsOf(staging.steps).map(
-          (item): Task =>
-            () =>
-              plan(staging, item),
-        ),
-      );
-    const readsOf = ([first]: Staging['steps']) =>
-      (first ? flows.stepsAround(first.step) : []).flatMap((step) => flows.writingReads.get(step) ?? []);
-    const firstUses = firstUsePoints(flows);
-    return [
-      each(pairsOf, earlyPoints),
-      [
-        ...each(readsOf, readPoints),
-        ...each((steps) => steps, reversedPoints),
-        ...each(pairsOf, latePoints),
-        async () => firstUses,
-      ],
-      // The search for a limit may use up seeded data. So it comes last, and a step comes before those that it needs.
-      ...each(
-        (steps) => steps.toReversed(),
-        (staging, step) => limitPoints(staging, step, isNamed),
-      ).map((task) => [task]),
-    ];
-  },
+  (subject) => subject.races,
 );
 
 export const allOrNothing = testOf(
@@ -77,21 +47,10 @@ export const allOrNothing = testOf(
     title: 'with a fault inside each step',
     about: 'After a fault, a step has its whole effect or none',
   },
-  (stagings, { executor }) => [
-    stagings.map(
-      ({ steps, isWanted }) =>
-        async () =>
-          steps
-            .filter(({ step }) => isWanted(step))
-            .flatMap((profile) => [
-              ...(executor.isIdempotent(profile.step) ? [repeatPoint(profile)] : []),
-              ...faultPoints(profile, executor.controls.cluster.nodes.map(serviceOf)),
-            ]),
-    ),
-  ],
+  (subject) => subject.faults,
 );
 
-function testOf(names: Pick<PointTest, 'name' | 'title' | 'about'>, planner: Planner): PointTest {
+function testOf(names: Pick<PointTest, 'name' | 'title' | 'about'>, tasksOf: TasksOf): PointTest {
   return {
     ...names,
     isDefault: true,
@@ -105,25 +64,36 @@ function testOf(names: Pick<PointTest, 'name' | 'title' | 'about'>, planner: Pla
       ];
     },
     narrow: withCheckable,
-    stages: (run) => stagesOf(run, planner),
+    stages: (run) => stagesOf(run, tasksOf),
   };
 }
 
-function stagesOf({ executor, selection, inconclusive }: Run, planner: Planner): Stages<FlowPoint> {
-  const { named = [], actions, keepGoing } = selection;
-  const isWanted = (step: string, ending = ''): boolean =>
-    actions?.includes(step) !== false &&
-    (named.length === 0 ||
-      named.some((id) => id.startsWith(`${step}/`) && (id.endsWith(ending) || ending.endsWith(id.slice(step.length)))));
+/** Tests on one stack have one executor, and learn only once. */
+const sharedBy = memoized((_: Executor): { subject?: Promise<Subject>; observer?: Observer } => ({}));
+
+function subjectOf({ executor, selection }: Run): Promise<Subject> {
+  const shared = sharedBy(executor);
+  async function observe(): Promise<Observer> {
+    shared.observer = await observerOf(executor);
+    return shared.observer;
+  }
+  shared.subject ??= executor.application.suite
+    ? observe().then((observer) => learnSuite(executor, observer, selection))
+    : learnWritten(executor, observe, selection);
+  return shared.subject;
+}
+
+function stagesOf(run: Run, tasksOf: TasksOf): Stages<FlowPoint> {
+  const { executor, inconclusive } = run;
+  const { named = [], keepGoing } = run.selection;
   const all: FlowPoint[] = [];
   const limits = new Map<string, number>();
-  let rounds: ReturnType<Planner> = [];
   let ranOut: Refusal | undefined;
-  const byFlow: (readonly StepProfile[])[] = [];
+  let leftOut: string | undefined;
   const results = new Map<FlowPoint, Result>();
   const findings = () =>
     [...results].flatMap(([point, result]) => (result.kind === 'finding' ? { ...result, point } : []));
-  let flows: FlowRunner | undefined;
+  let subject: Subject | undefined;
   let baselines: Baselines;
   let confirm: ReturnType<typeof createConfirmer>;
 
@@ -132,29 +102,33 @@ function stagesOf({ executor, selection, inconclusive }: Run, planner: Planner):
     const same = findings().filter((other) => other.id === id);
     const points = groupsOf(same, ({ point }) => point.group).map(([{ point }]) => point);
     const anomaly = covering(same[0]?.anomaly as Anomaly, points);
-    executor.note(findingNotes.finding, anomaly);
+    run.note(findingNotes.finding, anomaly);
     return anomaly;
   }
 
-  async function planRound(tasks: readonly Task[]) {
-    const points: FlowPoint[] = [];
-    for (const task of tasks) points.push(...(await task()));
-    all.push(...points);
-    const ofReads = new Set(
-      [...baselines.flows.writingReads.values()].flatMap(({ calls }) => calls.filter(isSql).map(statementOf)),
-    );
-    /** A write that reads make too, such as the time of the last login, is not the step's own work. */
-    function isRoutine(point: FlowPoint): boolean {
-      const site = isRace(point) ? injectionOf(point)?.site : undefined;
-      return site !== undefined && ofReads.has(statementOf(site.write ?? site.call));
+  /** Begins again if a rewind stops working. That ends, because each time a way back is used up. */
+  async function whileRewindable<Value>(
+    work: () => Promise<Value>,
+    otherwise: (because: string) => Value,
+  ): Promise<Value> {
+    for (;;) {
+      try {
+        return await work();
+      } catch (error) {
+        if (error instanceof LeftOut || error instanceof NotRewound) {
+          leftOut = error.message;
+          return otherwise(error.message);
+        }
+        if (!(error instanceof Stale)) throw error;
+        baselines.forget();
+      }
     }
-    return {
-      all: points,
-      ordered: byGroup(
-        points.filter(({ unless }) => unless === undefined),
-        isRoutine,
-      ),
-    };
+  }
+
+  async function plan(task: Task): Points {
+    const points = await whileRewindable(task.plan, () => []);
+    all.push(...points);
+    return points;
   }
 
   function unstaged({ schedule: { requests }, variant }: FlowPoint, because: string): Tried {
@@ -164,7 +138,7 @@ function stagesOf({ executor, selection, inconclusive }: Run, planner: Planner):
 
   async function tryHere(point: FlowPoint): ReturnType<Stages<FlowPoint>['tryPoint']> {
     executor.progress(['step', '']);
-    const first = await tryOnce(baselines, point);
+    const { point: asTried, first } = await tryFirst(baselines, point);
     // A prepared state may not come about again, as when a read writes only once a minute.
     if (first === notInjected && point.variant) return { ...unstaged(point, first), holds: await executor.settle() };
     if (typeof first === 'string')
@@ -174,7 +148,7 @@ function stagesOf({ executor, selection, inconclusive }: Run, planner: Planner):
         ...unstaged(point, 'the visitor has no cookie yet, so each request starts a session'),
         holds: await executor.settle(),
       };
-    const result = await confirm(point, first);
+    const result = await confirm(asTried, first);
     results.set(point, result);
     const finding = result.kind === 'finding' ? noteFinding(result.id) : undefined;
     const tried = {
@@ -189,37 +163,20 @@ function stagesOf({ executor, selection, inconclusive }: Run, planner: Planner):
 
   return {
     async learn() {
-      const firstSteps = firstStepsOf(executor.application);
-      executor.progress(['step', 'running the flows without faults']);
-      const pause = await warmUpFlows(executor, firstSteps);
-      flows = new FlowRunner(executor, await observerOf(executor));
-      baselines = new Baselines(flows);
+      subject = await subjectOf(run);
+      ({ baselines } = subject);
       confirm = createConfirmer(baselines);
-      await executor.wait(pause, 'changes that need no request');
-      await ignoreChanges(flows);
-      for (const first of firstSteps) byFlow.push(await learnFlow(flows, first, pause, inconclusive));
-      if (byFlow.flat().length + inconclusive.size === 0) inconclusive.add('no flow has a step that writes');
-      rounds = planner(
-        byFlow.map((steps) => ({ steps, baselines, isWanted })),
-        flows,
-        named.length > 0,
-      );
+      for (const doubt of subject.doubts) inconclusive.add(doubt);
       return executor.settle();
     },
-    async plan() {
-      const planned = await planRound(rounds[0] ?? []);
-      for (const { step, tables } of byFlow.flat()) {
-        if (named.length > 0 || !isWanted(step) || all.some((point) => point.action === step && injectionOf(point)))
-          continue;
-        inconclusive.add(
-          `\`${step}\` changes \`${[...tables].join('`, `')}\`, but has no point, because no commit of its writes was seen. Test it with an invariant`,
-        );
-      }
-      return planned;
+    plan: async () => ({ all: [], ordered: [] }),
+    rounds: () => (subject ? roundsOf(subject, tasksOf(subject), plan) : []),
+    named(given, points) {
+      const id = subject?.currentId(given);
+      return points.filter(
+        (point) => point.id === id || (point.variant && id === `${point.action}/${point.variant.name}`),
+      );
     },
-    rounds: () => rounds.slice(1).map((tasks, index) => ({ priority: index + 1, plan: () => planRound(tasks) })),
-    named: (id, points) =>
-      points.filter((point) => point.id === id || (point.variant && id === `${point.action}/${point.variant.name}`)),
     async tryPoint(point) {
       const failed = findings().find((other) => other.point.group === point.group && !isServerError(other.anomaly));
       if (failed !== undefined && isRace(point) && named.length === 0 && !keepGoing)
@@ -227,21 +184,31 @@ function stagesOf({ executor, selection, inconclusive }: Run, planner: Planner):
       if (point.needsNewStack) return postponed(point, { flows: baselines.flows, limits });
       const needs = baselines.flows.earlierExcept(point.schedule.before, []);
       if (ranOut && needs.includes(ranOut.operation.action)) return skipped(ranOut.message);
-      return tryHere(point).catch((error: unknown) => {
+      return whileRewindable(() => tryHere(point), skipped).catch((error: unknown) => {
         if (!(error instanceof Refusal) || !isRace(point)) throw error;
         // The search for a limit is still worth a try.
         if (!point.variant?.setup) ranOut = error;
+        if (!point.variant?.setup) run.ranOut();
         if (!point.variant && !point.unless) inconclusive.add(error.message);
         return unstaged(point, whyRefused(error.operation));
       });
     },
     async finish() {
-      executor.note(findingNotes.compared, { points: results.size });
+      if (results.size === 0 && leftOut !== undefined) inconclusive.add(leftOut);
+      run.note(findingNotes.compared, { points: results.size });
       return true;
     },
     close() {
-      flows?.observer.close();
-      return flows && accountOfFlows(flows, byFlow.flat(), results);
+      sharedBy(executor).observer?.close();
+      if (subject === undefined) return undefined;
+      const ofFlows = accountOfFlows(baselines.flows, subject.steps(), results);
+      const own = mapStrings(subject.account(), executor.controls.mask);
+      return {
+        partial: own.partial || ofFlows.partial || leftOut !== undefined,
+        account: [...ofFlows.account, ...own.account],
+        notes: [...own.notes, ...(leftOut ? [`Some points were not tried, because ${leftOut}`] : []), ...ofFlows.notes],
+        details: { ...ofFlows.details, ...own.details },
+      };
     },
   };
 }

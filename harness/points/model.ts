@@ -86,11 +86,13 @@ export type Move =
   | { readonly do: 'retry'; readonly request: number };
 
 export interface Schedule {
-  /** The flow runs under a fresh name up to this step, and then the moves begin. */
+  /** The moves begin in the state before this step. */
   readonly before: string;
   readonly setup?: Setup | undefined;
   readonly requests: readonly FlowRequest[];
   readonly moves: readonly Move[];
+  /** Its snapshots have only the rows. */
+  readonly isUnread?: true;
   /** Waits this long before each move, and holds a request at a call. What changes with that is a time. */
   readonly slow?: { readonly by: Nanos; readonly request?: number; readonly site?: CallSite };
 }
@@ -168,6 +170,8 @@ export interface Execution extends Origin {
   readonly calls: readonly NumberedCall[];
   readonly snapshots: readonly Snapshot[];
   readonly injected?: Injected | undefined;
+  /** It began after a rewind, and not under a fresh name. */
+  readonly isRewound?: boolean | undefined;
 }
 
 /** `retry` follows a request that seemed to fail. `later` is after the rest of the flow, and `again` is the flow once more. */

@@ -9,6 +9,7 @@ import type { ClientFactory, Connection, FaultPlan, Scenario, System, Target } f
 import type { NodeId, VariantSettings, WorldKind } from '../core/model/types.ts';
 import type { Checker } from '../core/model/verdict.ts';
 import { defined } from '../core/util/defined.ts';
+import { recordedClient } from '../points/recorded/client.ts';
 import { withPointTests } from '../points/tests.ts';
 import { type Accepted, validateAccepted } from './accept.ts';
 import { type Actions, resolveActions } from './actions/action.ts';
@@ -186,7 +187,8 @@ export function defineService(definition: Service, leaderCheck?: Checker): Targe
   }
   const given = Object.entries(service.clients ?? {});
   const clients = callingHooks(service, {
-    ...(application && workload && { [workload.name]: clientOf(application, http) }),
+    ...(application &&
+      workload && { [workload.name]: application.suite ? recordedClient : clientOf(application, http) }),
     ...Object.fromEntries(given.map(([workload, client]) => [workload, withShapeCheck(workload, client)])),
   });
   // Under a load, nothing but availability would be checked.

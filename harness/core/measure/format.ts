@@ -50,3 +50,7 @@ export const visible = (text: string): string =>
       /(?![\t\n])[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu,
       (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
     );
+
+/** @example counted(3, 'write') // 3 writes */
+export const counted = (count: number, noun: string): string =>
+  `${formatCount(count)} ${noun}${count === 1 ? '' : 's'}`;

@@ -31,5 +31,18 @@ export function stepInputOf({ action = '', input }: Partial<Invocation>): StepIn
 export const drawnInputOf = (invocation: Partial<Invocation>): Json =>
   (stepInputOf(invocation) ?? invocation).input ?? null;
 
-/** `pay` for `buy.pay`. */
-export const stepNameOf = (action: string): string => action.slice(action.lastIndexOf('.') + 1);
+/** The action of a request in a recorded suite, such as `suite.POST /carts/:id/pay#3fa2@17`. */
+export const recordedStep = (route: string, shape: string, position: number): string =>
+  `suite.${route}#${shape}@${position}`;
+
+const recorded = /^(?<id>suite\.(?<route>.+)#[\da-f]{4})(@\d+)?$/;
+
+/** The step as the IDs of points have it. A recorded one loses its position, which changes with the suite. */
+export const stepIdOf = (action: string): string => recorded.exec(action)?.groups?.id ?? action;
+
+/** `pay` for `buy.pay`, and the route of a recorded step. */
+export const stepNameOf = (action: string): string =>
+  recorded.exec(action)?.groups?.route ?? action.slice(action.lastIndexOf('.') + 1);
+
+/** The key of its output in `outputs`. */
+export const outputNameOf = (action: string): string => (recorded.test(action) ? action : stepNameOf(action));

@@ -68,7 +68,9 @@ const sameFacts: Rule = (tried, runs, profile) => {
         ? value !== '' && expected !== '' && isKnownToVary(fact)
         : expected === '' && (hasGeneratedKey(fact, runs) || isRandomText(fact));
     const difference = { ...fact, value, expected };
-    return isChance || isGap(difference, tried, runs, profile) ? [] : difference;
+    return isChance || isGap(difference, tried, runs, profile) || isSkippedNumber(difference, tried, runs)
+      ? []
+      : difference;
   });
 };
 
@@ -91,6 +93,38 @@ function isGap(difference: Difference, tried: Execution, runs: readonly Executio
       isCopy && usual.every((other) => other === size) && (isCounted || sequences.has(column.subject + column.path))
     );
   });
+}
+
+/**
+ * An application may draw IDs from a counter in a table. After a rewind they are the same in every run, unless a failed request has
+ * used one up. A new value is such an ID if it is higher by just what a counter rose too much, and is that counter's value.
+ */
+function isSkippedNumber(difference: Difference, tried: Execution, runs: readonly Execution[]): boolean {
+  const { aspect, stage } = difference;
+  if (!tried.isRewound || (aspect !== 'sum' && aspect !== 'added')) return false;
+  const both = (fact: Fact, wanted: Fact['aspect']): readonly string[] =>
+    valuesIn([tried, ...runs], { ...fact, aspect: wanted }).slice(0, 2);
+  const numbersIn = (text: string): readonly number[] => (text.match(/\d+/g) ?? []).map(Number);
+  const [got = '', usual = ''] = both(difference, 'added');
+  if (/\d/.test(both(difference, 'removed').join()) || got.replace(/\d+/g, '0') !== usual.replace(/\d+/g, '0'))
+    return false;
+
+  const counters = factsIn([tried]).filter(
+    (fact) => fact.source === 'store' && fact.stage === stage && fact.aspect === 'sum',
+  );
+  /** The counter has the last ID or the next one. */
+  const isDrawn = (number: number, expected = 0): boolean =>
+    counters.some((counter) => {
+      const [now = [], then = []] = both(counter, 'added').map(numbersIn);
+      const isUpdated = both(counter, 'removed').every((value) => value !== '');
+      const [rise = 0, usualRise = 0] = both(counter, 'sum').map(Number);
+      const countsOnes = usualRise === then.length && rise > usualRise;
+      return (
+        isUpdated && countsOnes && [0, 1].some((lead) => now.includes(number + lead) && then.includes(expected + lead))
+      );
+    });
+  const expected = numbersIn(usual);
+  return numbersIn(got).every((number, index) => number === expected[index] || isDrawn(number, expected[index]));
 }
 
 const highestOf = (values: string): number =>

@@ -35,6 +35,7 @@ export class Repeater {
   async upTo(total: number): Promise<readonly Fact[]> {
     const { executor, observer, profile, originOf } = this.#flows;
     this.#flows.unused = undefined;
+    await this.#flows.rewinding?.leave?.();
     while (this.accepted < total && this.refused === undefined) {
       executor.progress(['wait', `looking for a limit of \`${this.#step}\` (${this.accepted} accepted)`]);
       const operation = await this.#send();

@@ -20,13 +20,11 @@ import {
   type Stage,
   type View,
 } from '../model.ts';
-import { type FlowRunner, type Instance, type Start, withOutput } from './flows.ts';
+import { type FlowRunner, type Instance, type Start, type Starting, withOutput } from './flows.ts';
 import { recordFault, setTrap, untilEndedOrBlocked } from './inject.ts';
 import { startOf } from './start.ts';
 
-interface Options {
-  /** Also runs the later steps, and the flow again. */
-  readonly isThorough?: boolean;
+interface Options extends Starting {
   /** Names the fault in the history. */
   readonly point?: PointInfo;
   /** Gives the application time to repair itself: each snapshot is repeated until this is true, or the time is up. */
@@ -55,8 +53,8 @@ const maxHold = seconds(1.8);
 
 /** The execution has no snapshot if its fault was not injected, or a required request was refused. @throws Refusal */
 export async function execute(flows: FlowRunner, schedule: Schedule, options: Options = {}): Promise<Execution> {
-  const { before, requests, moves } = schedule;
-  const start = await startOf(flows, schedule);
+  const { requests, moves } = schedule;
+  const start = await startOf(flows, schedule, options);
   const answers = requests.map(() => undefined);
   const state: State = { ...schedule, ...options, flows, start, answers, changes: [], snapshots: new Map() };
   for (const move of moves) {
@@ -66,7 +64,7 @@ export async function execute(flows: FlowRunner, schedule: Schedule, options: Op
     else if (!(await (move.do === 'send' ? send(state, move) : inject(state, move)))) return executionOf(state);
   }
   if (options.isThorough) await runTheRest(state);
-  if (state.injected !== undefined && requests.length === 1) await untilWorking(flows, before);
+  if (state.injected !== undefined && requests.length === 1) await untilWorking(state);
   return executionOf(state);
 }
 
@@ -77,11 +75,12 @@ function executionOf({ flows, start, requests, answers, repeat, calls = [], snap
     accepted: isTwice(requests) ? accepted.toSorted().toReversed() : accepted,
     operations: [...answers, repeat].filter((operation) => operation !== undefined),
     outputs: (requests.length > 1 ? answers : []).map((one) =>
-      one?.completion.type === 'ok' ? flows.observer.safe(one.completion.output, one.action) : null,
+      one?.completion.type === 'ok' ? flows.observer.safe(flows.outputOf(one), one.action) : null,
     ),
     calls,
     snapshots: [...snapshots.values()],
     injected,
+    isRewound: start.isRewound,
   };
 }
 
@@ -98,12 +97,24 @@ async function send(state: State, { request, answer }: Move & { do: 'send' }): P
     ? sendSlowly(state, request, slow.site, slow.by)
     : flows.perform(...sending(state, request)));
   if (flows.isRead(operation.action)) await flows.untilDone([operation]);
+  if (state.calls === undefined && slow === undefined) await checkRewind(state, request, operation);
   state.calls ??= await flows.executor.callsOf(operation);
   if (state.answers[request] !== undefined) state.repeat = operation;
   else if (answer !== 'lost') state.answers[request] = operation;
   if (answer !== 'required' || isAccepted(operation)) return true;
-  if (!(await hasChanged(state))) flows.unused = state.start;
+  if (!state.start.isRewound && !(await hasChanged(state))) flows.unused = state.start;
   return false;
+}
+
+/** @param operation the first one since the start, which met no fault */
+async function checkRewind(
+  { flows, start, before, setup, requests }: State,
+  request: number,
+  operation: Operation,
+): Promise<void> {
+  const { step, from, edit } = requests[request] as FlowRequest;
+  const isAsLearned = step === before && (from ?? edit ?? setup?.rivals) === undefined && start.instances.length === 1;
+  if (start.isRewound && isAsLearned) flows.rewinding?.check(operation, await flows.executor.callsOf(operation));
 }
 
 async function intoTrap(state: State, request: number, site: CallSite) {
@@ -133,7 +144,11 @@ async function inject(state: State, { request, site, meanwhile }: Move & { do: '
   const { flows } = state;
   const { executor } = flows;
   const { first, hit, tail } = await intoTrap(state, request, site);
-  if (hit === undefined) return flows.untilDone([first()]).then(() => false);
+  if (hit === undefined) {
+    await flows.untilDone([first()]);
+    await checkRewind(state, request, first());
+    return false;
+  }
 
   const heal = recordFault(executor, state.point as PointInfo, hit, executionOf(state).keys);
   const second = meanwhile === undefined ? undefined : await sendMeanwhile(state, meanwhile);
@@ -219,7 +234,7 @@ async function takeSnapshot(state: State, stage: Stage, viewers: readonly Instan
   const { flows, start, changes } = state;
   changes.push(await flows.observer.drain());
   const views: [View, View][] = [];
-  for (const viewer of viewers) {
+  for (const viewer of state.isUnread ? [] : viewers) {
     const before = start.views.get(viewer.key) as View;
     views.push([
       before,
@@ -254,10 +269,12 @@ async function runTheRest(state: State): Promise<void> {
 }
 
 /** A worker has no port that shows that it is back. If it were not, the next point would miss its work. */
-async function untilWorking(flows: FlowRunner, step: string): Promise<void> {
+async function untilWorking({ flows, start, before: step, requests }: State): Promise<void> {
   const writes = flows.tails.get(step)?.writes;
   if (writes === undefined) return;
-  const [instance] = await flows.before(step, 1);
+  const [instance] = start.isRewound
+    ? (await startOf(flows, { before: step, requests, moves: [] })).instances
+    : await flows.before(step, 1);
   const operation = await flows.perform(instance as Instance, step);
   if (isAccepted(operation) && (await flows.untilMade(operation, writes, 2 * flows.patience())))
     await flows.untilDone([operation]);

@@ -5,12 +5,25 @@ import type { StepInput } from '../../core/model/flow-step.ts';
 import type { Operation } from '../../core/model/types.ts';
 import { isAccepted } from '../../service/actions/answers.ts';
 import type { Rivals, Schedule, View } from '../model.ts';
-import { type FlowRunner, type Instance, Refusal, type Start, withOutput } from './flows.ts';
+import { type FlowRunner, type Instance, Refusal, type Start, type Starting, withOutput } from './flows.ts';
+
+/** Rewinds if that works, and otherwise runs the earlier steps under a fresh name. @throws Refusal */
+export async function startOf(flows: FlowRunner, schedule: Schedule, how: Starting = {}): Promise<Start> {
+  return (await flows.rewinding?.startOf(schedule, how)) ?? freshStart(flows, schedule);
+}
+
+const usersOf = ({ requests }: Schedule): number => (requests.some(({ from }) => from === 'another-user') ? 2 : 1);
+
+/** The same for schedules that begin alike. */
+export const stateOf = (schedule: Schedule): string =>
+  JSON.stringify([schedule.before, usersOf(schedule), schedule.setup ?? {}]);
 
 /** @throws Refusal */
-export async function startOf(flows: FlowRunner, { before: step, requests, setup = {} }: Schedule): Promise<Start> {
-  const users = requests.some(({ from }) => from === 'another-user') ? 2 : 1;
-  const [{ unused }, state] = [flows, JSON.stringify([step, users, setup])];
+export async function freshStart(flows: FlowRunner, schedule: Schedule): Promise<Start> {
+  const { before: step, setup = {} } = schedule;
+  const users = usersOf(schedule);
+  const state = stateOf(schedule);
+  const { unused } = flows;
   flows.unused = undefined;
   if (unused?.state === state) return unused;
 

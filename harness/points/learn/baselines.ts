@@ -13,7 +13,15 @@ import {
 import { differencesOf, hasStage, valuesIn } from '../check/rules.ts';
 import type { FlowRunner } from '../execute/flows.ts';
 import { execute } from '../execute/schedule.ts';
-import { type Baseline, type Execution, type Fact, type FlowPoint, injectionOf, isRace } from '../model.ts';
+import {
+  type Baseline,
+  type Execution,
+  type Fact,
+  type FlowPoint,
+  injectionOf,
+  isRace,
+  type Schedule,
+} from '../model.ts';
 import { noteVarying } from './flows.ts';
 
 export class Baselines {
@@ -26,6 +34,19 @@ export class Baselines {
 
   runsOf = ({ schedule }: Baseline): readonly Execution[] => this.#runs.get(JSON.stringify(schedule)) ?? [];
 
+  /** Runs from another kind of start cannot be compared. */
+  forget(): void {
+    this.#runs.clear();
+  }
+
+  /** The point or baseline without its reads, if they are known to follow the rows. */
+  async quickest<One extends { readonly schedule: Schedule }>(one: One): Promise<One> {
+    const { rewinding, shownInRows } = this.flows;
+    const isRewound = await rewinding?.prepare(one.schedule);
+    if (!isRewound || !one.schedule.requests.every(({ step }) => shownInRows.has(step))) return one;
+    return { ...one, schedule: { ...one.schedule, isUnread: true } };
+  }
+
   /** The calls of this step in the runs so far. */
   callsOf = (step: string): readonly Execution['calls'][] =>
     [...this.#runs.values()]
@@ -34,9 +55,10 @@ export class Baselines {
       .map(({ calls }) => calls);
 
   /** In how many baselines with this setup the fact differs between the runs. */
-  countVarying = (fact: Fact, { schedule: { setup } }: Baseline): number =>
+  countVarying = (fact: Fact, { schedule: { setup, isUnread } }: Baseline): number =>
     [...this.#runs]
       .filter(([schedule]) => JSON.stringify(JSON.parse(schedule).setup) === JSON.stringify(setup))
+      .filter(([schedule]) => JSON.parse(schedule).isUnread === isUnread)
       .filter(([, runs]) => new Set(valuesIn(runs, fact)).size > 1).length;
 
   /** Resolves to its runs, once it has this many of that kind. */
@@ -44,7 +66,7 @@ export class Baselines {
     const { schedule } = baseline;
     const have = this.runsOf(baseline).filter((run) => !isThorough || hasStage(run, 'again')).length;
     for (let done = have; done < count; done++) {
-      const runs = [...this.runsOf(baseline), await execute(this.flows, schedule, { isThorough })];
+      const runs = [...this.runsOf(baseline), await execute(this.flows, schedule, { isThorough, isBaseline: true })];
       this.#runs.set(JSON.stringify(schedule), runs);
       // What varies in a prepared state says nothing about the usual one.
       for (const { step } of schedule.setup ? [] : schedule.requests) noteVarying(this.flows.profile, step, runs);

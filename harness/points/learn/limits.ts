@@ -74,8 +74,10 @@ function rivalsOf({ steps, baselines: { flows } }: Staging, profile: StepProfile
 }
 
 /** How many runs of the flow with the usual input have got through the step. Each was a try at a limit in seeded data. */
-function acceptedSoFar({ executor }: FlowRunner, step: string): number {
-  const accepted = executor.requests().filter((one) => one.action === step && isAccepted(one));
+function acceptedSoFar({ executor, rewinding }: FlowRunner, step: string): number {
+  const accepted = executor
+    .requests()
+    .filter((one) => one.action === step && isAccepted(one) && !rewinding?.isSaved?.(one.key ?? ''));
   const inputOf = (one: Operation | undefined): string => JSON.stringify(stepInputOf(one ?? {})?.input);
   return new Set(accepted.filter((one) => inputOf(one) === inputOf(accepted.at(-1))).map(({ key }) => key)).size;
 }
@@ -93,7 +95,9 @@ function pairOf(profile: StepProfile, setup: Setup, isCounted: boolean, counter?
 async function pointsAt(staging: Staging, pair: Pair): Promise<readonly FlowPoint[]> {
   if (pair.from && typeof (await callsAsFirst(staging, pair, 1)) === 'string') return [];
   const calls = await callsAsFirst(staging, pair, 0);
-  if (typeof calls === 'string' || staging.baselines.runsOf(serialOrder(pair, [0, 1])).some(hasTwoWinners)) return [];
+  const { baselines } = staging;
+  const order = await baselines.quickest(serialOrder(pair, [0, 1]));
+  if (typeof calls === 'string' || baselines.runsOf(order).some(hasTwoWinners)) return [];
   return racePoints(pair, 0, calls);
 }
 

@@ -52,7 +52,7 @@ export async function callsAsFirst(
   pair: Pair,
   side: Side,
 ): Promise<readonly NumberedCall[] | string> {
-  const order = serialOrder(pair, [side, 1 - side]);
+  const order = await baselines.quickest(serialOrder(pair, [side, 1 - side]));
   if (baselines.runsOf(order).length === 0) baselines.flows.executor.progress(['step', `trying ${order.name}`]);
   try {
     const [first] = (await baselines.run(order, 1)) as [Execution];
@@ -70,7 +70,7 @@ export async function callsAsFirst(
 }
 
 /** @param unsure the side whose request the flow does not send in this state */
-async function pointsOf(
+export async function pointsOf(
   staging: Staging,
   pair: Pair,
   unsure: Side | undefined,
@@ -120,7 +120,7 @@ async function whyNotAgain(staging: Staging, pair: Pair): Promise<string | undef
   if (next === undefined) return undefined;
   const probe: Pair = latePair(a, next);
   if (typeof (await callsAsFirst(staging, probe, 0)) === 'string') return undefined;
-  const [run] = baselines.runsOf(serialOrder(probe, [0, 1]));
+  const [run] = baselines.runsOf(await baselines.quickest(serialOrder(probe, [0, 1])));
   return run && onlyCreatesAnother(a, next, run) ? `\`${stepNameOf(a.step)}\` creates something else` : undefined;
 }
 

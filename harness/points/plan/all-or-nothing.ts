@@ -6,7 +6,7 @@
 import { sideOf } from '../../core/calls/match.ts';
 import type { CallFault } from '../../core/faults/cluster.ts';
 import { serviceOf } from '../../core/faults/topology.ts';
-import { stepNameOf } from '../../core/model/flow-step.ts';
+import { stepIdOf, stepNameOf } from '../../core/model/flow-step.ts';
 import { type Batch, batchesOf, isEffect, lastOf, mayWrite } from '../calls/batches.ts';
 import { linkOf, startOf } from '../calls/traffic.ts';
 import { siteOf } from '../calls/trap.ts';
@@ -76,8 +76,8 @@ export const wentOn = ({ calls, injected }: Execution): boolean =>
 function pointOf({ step, calls, like }: StepProfile, batch: Batch, fault: Fault): FlowPoint {
   const { site, id, caller, text } = siteOf(batch, calls, fault);
   return {
-    id: `${step}/${id}`,
-    action: step,
+    id: `${stepIdOf(step)}/${id}`,
+    action: stepIdOf(step),
     call: `${caller} → ${text}`,
     fault,
     window: `${caller} ${windows[fault](text)}`,

@@ -68,11 +68,13 @@ export function needsNextHold(point: FlowPoint, { operations, injected }: Execut
  * counts as the first, because an application may touch a session or a counter before it reads what it will change.
  */
 function edgesOf(calls: readonly NumberedCall[]): readonly Batch[] {
-  const followsRead = (write: NumberedCall): boolean =>
-    calls.slice(0, calls.indexOf(write)).some((call) => !mayWrite(call) && tableOf(call) === tableOf(write));
   function isFirstWrite(call: NumberedCall): boolean {
     const writes = calls.filter((other) => other.transaction === call.transaction && mayWrite(other));
-    return isSql(call) && call.transaction !== undefined && (writes.find(followsRead) ?? writes[0]) === call;
+    return (
+      isSql(call) &&
+      call.transaction !== undefined &&
+      (writes.find((write) => followsRead(write, calls)) ?? writes[0]) === call
+    );
   }
   const batches = batchesOf(calls).filter(([{ isPoll }]) => !isPoll);
   // Requests often share one connection to Redis. The second then waits behind a held write, and only a held read lets both read first.
@@ -82,3 +84,6 @@ function edgesOf(calls: readonly NumberedCall[]): readonly Batch[] {
   }
   return batches.filter((batch, index) => isEffect(batch) || batch.some(isFirstWrite) || isSharedRead(batch, index));
 }
+
+export const followsRead = (write: Call, calls: readonly Call[]): boolean =>
+  calls.slice(0, calls.indexOf(write)).some((call) => !mayWrite(call) && tableOf(call) === tableOf(write));

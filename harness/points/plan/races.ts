@@ -1,6 +1,7 @@
 /** Plans `races`: two steps that overlap must end as one of their serial orders does, or with a clean refusal. */
 
-import { stepNameOf } from '../../core/model/flow-step.ts';
+import { stepIdOf, stepNameOf } from '../../core/model/flow-step.ts';
+import type { Call } from '../../core/model/types.ts';
 import type { Batch } from '../calls/batches.ts';
 import type { NumberedCall } from '../calls/traffic.ts';
 import { siteOf } from '../calls/trap.ts';
@@ -27,7 +28,10 @@ export interface Pair {
 export type Side = 0 | 1;
 
 /** Whether `b` reads or writes a table that `a` changes. Keys that expire are in no table, so any use of Redis counts. */
-export const touches = (a: StepProfile, b: StepProfile): boolean =>
+export const touches = (
+  a: Pick<StepProfile, 'tables'>,
+  b: Pick<StepProfile, 'tables'> & { readonly calls: readonly Call[] },
+): boolean =>
   (a.tables.size === 0 && b.calls.some(({ protocol }) => protocol === 'redis')) ||
   [...a.tables].some(
     (table) => b.tables.has(table) || b.calls.some(({ request }) => request.includes(table.split('.').at(-1) ?? '')),
@@ -48,11 +52,15 @@ export function pairsOf(steps: readonly StepProfile[]): readonly Pair[] {
 }
 
 /** The sides that can be held. */
-export const sidesOf = ({ steps: [a, b] }: Pair): readonly Side[] => (a === b ? [0] : [0, 1]);
+export const sidesOf = ({ steps: [a, b] }: Pair): readonly Side[] =>
+  stepIdOf(a.step) === stepIdOf(b.step) ? [0] : [0, 1];
 
 /** How the IDs of the points end at which this side is held. */
-export const endingOf = ({ steps, from, variant }: Pair, held: Side): string =>
-  `/with/${from ?? steps[1 - held]?.step}${variant ? `/${variant.name}` : ''}`;
+export function endingOf({ steps, from, variant }: Pair, held: Side): string {
+  const [own, other] = [steps[held].step, steps[1 - held]?.step ?? ''];
+  const isOfSameShape = own !== other && stepIdOf(own) === stepIdOf(other);
+  return `/with/${from ?? (isOfSameShape ? 'another-request' : stepIdOf(other))}${variant ? `/${variant.name}` : ''}`;
+}
 
 /** Whether the second request may be refused in the state before the first, so that the two cannot overlap. */
 export const mayBeRefused = ({ steps: [a, b], from }: Pair): boolean => a !== b || from === 'another-session';
@@ -61,8 +69,12 @@ export const requestNames = (requests: readonly FlowRequest[]): readonly string[
   requests.map(({ step, from, edit }, index) => {
     const name = `${edit ? 'reversed ' : ''}${stepNameOf(step)}`;
     if (from !== undefined) return `${from.replace('-', ' ')}'s ${name}`;
-    return `${index > 0 && isTwice(requests) ? 'a second ' : ''}${name}`;
+    if (index === 0 || name !== stepNameOf(requests[0]?.step ?? '')) return name;
+    return `${isTwice(requests) ? 'a second' : 'another'} ${name}`;
   });
+
+/** Puts the step's part of such a name in backticks. */
+export const quotedName = (name: string): string => name.replace(/(\b[A-Z]+ \S*\/.*|\S+)$/, '`$&`');
 
 export const requestsOf = ({ steps: [a, b], from, variant }: Pair): readonly FlowRequest[] => [
   { step: a.step },
@@ -108,7 +120,7 @@ export function racePoints(
   const [{ step }, other, sender] = [pair.steps[held], 1 - held, pair.from?.replace('-', ' ')];
   const [{ variant }, isOneStep] = [pair, pair.steps[0] === pair.steps[1]];
   const idOf = (batch: Batch, holdsReply?: true): string =>
-    `${step}/${siteOf(batch, calls, 'hold', holdsReply).id}${endingOf(pair, held)}`;
+    `${stepIdOf(step)}/${siteOf(batch, calls, 'hold', holdsReply).id}${endingOf(pair, held)}`;
   return holds.map(({ batch, after, holdsReply }) => {
     const { site, caller, text } = siteOf(batch, calls, 'hold', holdsReply);
     const schedule = scheduleOf(pair, [{ do: 'inject', request: held, site, meanwhile: other }]);
@@ -116,12 +128,12 @@ export function racePoints(
     const isAtCommit = /COMMIT/.test(site.call.label);
     const likeliest = isAtCommit ? [held, other] : [other, held];
     const orders = [likeliest, likeliest.toReversed(), [0], [1], []].filter(([first]) => !isSame || first !== 1);
-    const meanwhile = sender ? `${sender}'s` : isOneStep ? 'a second one' : `\`${partner}\``;
+    const meanwhile = sender ? `${sender}'s` : isOneStep ? 'a second one' : quotedName(partner);
     return {
       id: idOf(batch, holdsReply),
       ...(after && { unless: idOf(after) }),
       variant,
-      action: step,
+      action: stepIdOf(step),
       call: `${caller} → ${text}`,
       fault: (sender ?? (isOneStep ? 'itself' : partner)) + (variant ? ` (${variant.name})` : ''),
       window: `\`${stepNameOf(step)}\` held ${holdsReply ? 'after' : 'before'} \`${text}\`, while ${meanwhile} ran${variant ? `, ${circumstances[variant.name]}` : ''}`,

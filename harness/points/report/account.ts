@@ -38,7 +38,7 @@ export type NoFinding = keyof typeof whyNoFinding;
 
 const maxNames = 12;
 
-function listed(text: string, items: Iterable<string> = []): string[] {
+export function listed(text: string, items: Iterable<string> = []): string[] {
   const names = [...new Set(items)];
   const more = names.length > maxNames ? `, and ${formatCount(names.length - maxNames)} more` : '';
   return names.length === 0 ? [] : [`${text}: ${names.slice(0, maxNames).join(', ')}${more}`];

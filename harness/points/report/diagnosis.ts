@@ -8,7 +8,7 @@ import { errorOf } from '../check/answers.ts';
 import type { Assessment } from '../check/assess.ts';
 import { type Difference, isRowCount } from '../check/rules.ts';
 import { type FlowPoint, injectionOf, isRace, type Setup } from '../model.ts';
-import { requestNames } from '../plan/races.ts';
+import { quotedName, requestNames } from '../plan/races.ts';
 
 interface Diagnosis extends Pick<Comparison, 'requests'> {
   readonly id: string;
@@ -63,7 +63,8 @@ function diagnoseRace(point: FlowPoint, assessment: Assessment): Diagnosis {
   const counts = differences.filter(isRowCount);
   const isDuplicate = a?.step === b?.step && counts.some(({ value, expected }) => Number(value) > Number(expected));
   const two = b?.from === 'another-user' ? "Two users'" : 'Two';
-  const subject = a?.step === b?.step ? `${two} \`${names[0]}\` requests` : `\`${names[0]}\` and \`${names[1]}\``;
+  const subject =
+    a?.step === b?.step ? `${two} \`${names[0]}\` requests` : `\`${names[0]}\` and ${quotedName(names[1] ?? '')}`;
   const result = ['both failed', 'one succeeded', 'both succeeded'][tried.accepted.filter(Boolean).length];
   const wording = wordingOf(point, assessment, subject);
   const ofData = counts.length === 0 ? 'lost-update' : isDuplicate ? 'duplicate-effect' : 'write-skew';

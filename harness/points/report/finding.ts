@@ -8,7 +8,7 @@ import { groupsOf } from '../../core/util/groups.ts';
 import type { Assessment, Compared } from '../check/assess.ts';
 import { type Difference, isRowCount, isVisible, valuesIn } from '../check/rules.ts';
 import { type Fact, type FlowPoint, type FlowRequest, isRace } from '../model.ts';
-import { requestNames } from '../plan/races.ts';
+import { quotedName, requestNames } from '../plan/races.ts';
 import { diagnose, remedies } from './diagnosis.ts';
 import { statementsOf } from './statements.ts';
 
@@ -21,8 +21,11 @@ const stages = {
   again: 'when the flow runs again, ',
 };
 
-const nameOf = ({ source, subject, path }: Fact): string =>
-  (source === 'client' ? stepNameOf(subject) : subject) + path;
+const nameOf = ({ source, subject, path }: Fact): string => {
+  const name = source === 'client' ? stepNameOf(subject) : subject;
+  // A field would look like a part of the route.
+  return source === 'client' && name.includes('/') ? `${name} ${path}`.trimEnd() : name + path;
+};
 
 const changeOf = (fact: Fact, value: string): string =>
   value
@@ -158,9 +161,7 @@ export function anomalyOf(point: FlowPoint, assessment: Assessment): Anomaly {
 }
 
 export const pairName = (requests: readonly FlowRequest[]): string =>
-  requestNames(requests)
-    .join(' with ')
-    .replace(/\S+(?= with |$)/g, '`$&`');
+  requestNames(requests).map(quotedName).join(' with ');
 
 /** Names all pairs or steps that a finding covers, because accepting its ID accepts them all. */
 export function covering(anomaly: Anomaly, points: readonly FlowPoint[]): Anomaly {

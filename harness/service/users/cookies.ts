@@ -16,6 +16,8 @@ export interface Cookies {
   /** Percent-decoded, whatever its path. Empty if there is none. */
   get(name: string): string;
   isEmpty(): boolean;
+  /** Returns a function that brings back the cookies as they are now. */
+  save(): () => void;
 }
 
 /** Django's names, and those of Angular and axios, which Laravel and Spring follow. */
@@ -50,5 +52,11 @@ export function createCookies(csrf: CsrfOptions | undefined): Cookies {
     get: (name) =>
       percentDecode(jar?.getCookiesSync(site, { allPaths: true }).find(({ key }) => key === name)?.value ?? ''),
     isEmpty: () => jar === undefined,
+    save() {
+      const saved = jar?.cloneSync();
+      return () => {
+        jar = saved?.cloneSync();
+      };
+    },
   };
 }

@@ -53,6 +53,20 @@ interface Account {
 
 const stateOf = perRun(() => ({ accounts: [] as Account[], anonymous: new Map<string, Credentials>() }));
 
+/** Returns a function that brings back the logins and cookies as they are now, because a rewind undoes later sessions. */
+export function saveVisitors(connection: Connection): () => void {
+  const state = stateOf(connection);
+  const accounts = state.accounts.map((account) => ({ ...account }));
+  const anonymous = [...state.anonymous];
+  const credentials = [...state.anonymous.values(), ...accounts.flatMap(({ valid }) => valid ?? [])];
+  const jars = credentials.map(({ cookies }) => cookies.save());
+  return () => {
+    state.accounts = accounts.map((account) => ({ ...account }));
+    state.anonymous = new Map(anonymous);
+    for (const restore of jars) restore();
+  };
+}
+
 /** Performs one operation, as `overHttp` does. */
 export function visit(
   connection: Connection,

@@ -1,0 +1,81 @@
+/** Runs the suite once, and notes the state before each request, its calls and its changes. */
+
+import { milliseconds } from '../../core/model/define.ts';
+import type { Call, Nanos } from '../../core/model/types.ts';
+import { groupBy } from '../../core/util/groups.ts';
+import { isWrite as asksToWrite, type Exchange } from '../../record/capture/exchange.ts';
+import type { Application } from '../../service/actions/workload.ts';
+import type { Observer } from '../../service/changes/observer.ts';
+import { type Background, inSendingOrder, ownCalls } from '../calls/traffic.ts';
+import type { Executor } from '../execute/executor.ts';
+import { watchDelayedWork } from '../learn/warm-up.ts';
+import type { Captured } from './model.ts';
+import { secretsOf } from './secrets.ts';
+
+/** No call contains it, unlike the fresh name of a written flow. */
+export const suiteKey = 'suite-100001';
+
+/** A write's answer is held back until its calls pause, so that its clean-up is not taken for the work of the next request. */
+const cleanUp = { quiet: milliseconds(25), limit: milliseconds(300) };
+
+export interface Capture {
+  readonly requests: readonly Captured[];
+  /** The calls between the requests and after the last one, without the background traffic. */
+  readonly between: readonly Call[];
+  /** How long the work of a request may pause. */
+  readonly pause: Nanos;
+  /** A sentence, if the suite failed. */
+  readonly failure: string | undefined;
+}
+
+type Timed = Omit<Captured, 'calls'> & { readonly from: Nanos; readonly to: Nanos };
+
+export async function capture(
+  executor: Executor,
+  observer: Observer,
+  suite: NonNullable<Application['suite']>,
+): Promise<Capture> {
+  const { controls } = executor;
+  const { stack } = controls.connect();
+  const since = executor.now();
+  const timed: Timed[] = [];
+  function learnSecrets(exchange: Exchange): void {
+    for (const secret of secretsOf(exchange)) stack?.learnSecret(secret);
+  }
+
+  const { failure } = await suite.record(controls, async (sent) => {
+    learnSecrets(sent);
+    const { stores: seeded } = await observer.drain();
+    const mark = await observer.mark();
+    const from = executor.now();
+    return async (exchange) => {
+      learnSecrets(exchange);
+      const isQuiet = (): Promise<boolean> =>
+        executor.calls.flush().then(() => executor.isQuiet(from, suiteKey, cleanUp.quiet));
+      if (asksToWrite(exchange)) await executor.until(isQuiet, cleanUp.limit);
+      const { stores, providers } = await observer.drain();
+      timed.push({ exchange, mark, seeded, changes: [...stores, ...providers], from, to: executor.now() });
+    };
+  });
+
+  const pause = await watchDelayedWork(executor, since, suiteKey);
+  timed.sort((a, b) => a.from - b.from);
+  return { ...withCalls(timed, inSendingOrder(executor.answeredSince(since)), executor.background), pause, failure };
+}
+
+/** A long poll ends its turn early, so each call belongs to the last request that began before it. */
+function withCalls(
+  timed: readonly Timed[],
+  calls: readonly Call[],
+  background: Background,
+): Pick<Capture, 'requests' | 'between'> {
+  let latest = -1;
+  const byRequest = groupBy(calls, ({ sentAt }) => {
+    while ((timed[latest + 1]?.from ?? Number.POSITIVE_INFINITY) <= sentAt) latest++;
+    const request = timed[latest];
+    return request !== undefined && sentAt <= request.to ? request : undefined;
+  });
+  const callsOf = (request: Timed | undefined): readonly Call[] =>
+    ownCalls(byRequest.get(request) ?? [], suiteKey, background);
+  return { requests: timed.map((request) => ({ ...request, calls: callsOf(request) })), between: callsOf(undefined) };
+}

@@ -1,0 +1,158 @@
+/** Follows the values that pass from an answer into later requests, and puts those of a replay in their place. */
+
+import { unescape as percentDecode } from 'node:querystring';
+import { groupsOf } from '../../core/util/groups.ts';
+import { type Exchange, isHtml, jsonIn } from '../../record/capture/exchange.ts';
+import { isIdName, isSmallNumber, looksGenerated, nounOf } from '../../record/plan/hints.ts';
+import type { Change } from '../../service/changes/source.ts';
+import { leavesOf } from '../../service/json.ts';
+import { cookiesSetBy, sentTextOf } from './fields.ts';
+import type { Captured, Given, Recorded } from './model.ts';
+
+const isGenerated = (value: string): boolean => looksGenerated(value) || /^[A-Z]{10,}$/.test(value);
+const runsIn = (text: string): readonly string[] => text.match(/[a-z\d]{4,}/gi) ?? [];
+/** A name and a number, as in `orders/7`, `"orderId": 7` and `order_id=7`. */
+const namedNumber = /(?<![a-z_-])([a-z_-]+)((?:%5[BD]|%2F|[\]"\\ :=/[]){1,8})(\d+)(?![\w-])/gi;
+
+/** The values of an answer by their places. */
+export function valuesOfAnswer(exchange: Exchange): ReadonlyMap<string, string> {
+  const values = new Map<string, string>();
+  const counts = new Map<string, number>();
+  function add(place: string, value: string): void {
+    const count = (counts.get(place) ?? 0) + 1;
+    counts.set(place, count);
+    values.set(count === 1 ? place : `${place} ${count}`, value);
+  }
+  function addText(place: string, text: string): void {
+    const parts = /^(https?:\/)?\/[\w.:-]+[/?]/.test(text) ? text.split(/[/?&=#]/) : [text];
+    for (const part of parts) add(place, part);
+  }
+
+  for (const [name, value] of cookiesSetBy(exchange)) add(`cookie ${name}`, percentDecode(value));
+  for (const [name, value] of Object.entries(exchange.responseHeaders)) {
+    if (name !== 'set-cookie') addText(`header ${name}`, value.replace(/^(W\/)?"|"$|^Bearer /g, ''));
+  }
+  const json = jsonIn(exchange.response);
+  if (json !== undefined) {
+    for (const [keys, leaf] of leavesOf(json)) addText(`json ${keys.join('.')}`, String(leaf));
+  } else if (isHtml(exchange)) {
+    for (const [tag] of exchange.response.matchAll(/<(input|meta|form|a)\s[^<>]*>/gi)) {
+      const value = /\s(?:value|content|action|href)=["']([^"']*)/.exec(tag)?.[1] ?? '';
+      const name = /\sname=["']([^"']*)/.exec(tag)?.[1] ?? value.replace(/[\w-]*\d[\w-]*/g, '');
+      addText(`page ${name}`, value);
+    }
+  } else add('text', exchange.response.trim().replace(/^"|"$/g, ''));
+  return values;
+}
+
+/** For each request, the values that it took from earlier answers. */
+export function needsOf(requests: readonly Captured[], routes: readonly string[]): readonly (readonly Given[])[] {
+  const texts = new GivenTexts();
+  const numbers = new Map<string, Given>();
+  return requests.map((request, position) => {
+    const sent = sentTextOf(request.exchange);
+    const route = routes[position] ?? '';
+    const numbered = [...sent.matchAll(namedNumber)].flatMap(
+      ([, name = '', , number]) => numbers.get(`${nounOf(name) ?? nounOf(route)} ${number}`) ?? [],
+    );
+    const needs = new Set([...texts.takenBy(sent), ...numbered]);
+
+    const inserted = insertedIds(request.changes);
+    for (const [place, value] of valuesOfAnswer(request.exchange)) {
+      if (isGenerated(value)) texts.add({ value, place, giver: position });
+      const nouns = inserted.get(value);
+      if (nouns === undefined || !(isIdName(place) || /^(header location|text)/.test(place))) continue;
+      // The route may use another word than the table, but `add-product` does not create the product that exists already.
+      const ofRoute = nounOf(route) ?? '';
+      if (!numbers.has(`${ofRoute} ${value}`)) nouns.add(ofRoute);
+      const given = { value, place, giver: position, nouns };
+      for (const noun of nouns) {
+        const rival = numbers.get(`${noun} ${value}`);
+        const isBetter = rival?.giver !== position || fitOf(given, noun) > fitOf(rival, noun);
+        if (isBetter) numbers.set(`${noun} ${value}`, { ...given, nouns: new Set([noun]) });
+      }
+    }
+    return [...needs];
+  });
+}
+
+/** In a new database, many IDs are 1. That of an order is in `order.id`, or else in a plain `id`, but hardly in `user_id`. */
+function fitOf({ place }: Given, noun: string): number {
+  const named = place.startsWith('json') ? nounOf(place) : undefined;
+  if (named === undefined) return 1;
+  return named === noun ? 2 : 0;
+}
+
+/** By small ID: the nouns of the tables that got such a row. */
+function insertedIds(changes: readonly Change[]): Map<string, Set<string>> {
+  const idOf = ({ row }: Change): string => String(Object(row).id ?? Object.values(Object(row))[0]);
+  const inserted = new Map<string, Set<string>>();
+  for (const versions of groupsOf(changes, (change) => `${change.table} ${idOf(change)}`)) {
+    const id = idOf(versions[0]);
+    const isInserted = 2 * versions.filter(({ isNew }) => isNew).length > versions.length;
+    if (!isInserted || !isSmallNumber(id)) continue;
+    inserted.set(id, (inserted.get(id) ?? new Set<string>()).add(nounOf(versions[0].table) ?? ''));
+  }
+  return inserted;
+}
+
+/** Indexes each value by one run of its letters and digits, so that a lookup does not grow with the suite. */
+class GivenTexts {
+  readonly #byRun = new Map<string, Given[]>();
+  readonly #values = new Set<string>();
+  readonly #sentRuns = new Set<string>();
+
+  /** Only the first answer with a value gives it, and only if the client has not made it up. */
+  add(given: Given): void {
+    const crowdOf = (run: string): number => this.#byRun.get(run)?.length ?? 0;
+    const [rarest] = runsIn(given.value)
+      .filter((run) => !this.#sentRuns.has(run))
+      .sort((a, b) => crowdOf(a) - crowdOf(b));
+    if (rarest === undefined || this.#values.has(given.value)) return;
+    this.#values.add(given.value);
+    if (this.#byRun.get(rarest)?.push(given) === undefined) this.#byRun.set(rarest, [given]);
+  }
+
+  takenBy(sent: string): readonly Given[] {
+    const runs = new Set(runsIn(sent));
+    for (const run of runs) this.#sentRuns.add(run);
+    return [...runs].flatMap((run) => this.#byRun.get(run) ?? []).filter(({ value }) => sent.includes(value));
+  }
+}
+
+/** The values that this answer of a replay has in place of the recorded ones. */
+export function givenAgain({ gives }: Recorded, answer: Exchange): ReadonlyMap<Given, string> {
+  if (gives.length === 0) return new Map();
+  const values = valuesOfAnswer(answer);
+  const present = new Set(values.values());
+  return new Map(
+    gives.map((given) => {
+      // An item may only have moved in its list.
+      const isKept = given.nouns === undefined && present.has(given.value);
+      return [given, isKept ? given.value : values.get(given.place) || given.value];
+    }),
+  );
+}
+
+const formEncoded = (value: string): string => String(new URLSearchParams({ value })).slice('value='.length);
+
+/** @param isEncoded a new value must be percent-encoded here, even if the recorded one had no need */
+export function withValues(
+  text: string,
+  { needs, route }: Recorded,
+  values: ReadonlyMap<Given, string>,
+  isEncoded = false,
+): string {
+  const changed = needs.filter((given) => (values.get(given) ?? given.value) !== given.value);
+  let result = text.replace(namedNumber, (whole, name: string, separator: string, number: string) => {
+    const noun = nounOf(name) ?? nounOf(route) ?? '';
+    const given = changed.find(({ value, nouns }) => value === number && nouns?.has(noun));
+    return given === undefined ? whole : name + separator + values.get(given);
+  });
+  for (const given of changed.filter(({ nouns }) => nouns === undefined)) {
+    const encodings = isEncoded ? [formEncoded, encodeURIComponent, String] : [String, encodeURIComponent, formEncoded];
+    const encode = encodings.find((one) => result.includes(one(given.value))) ?? String;
+    result = result.replaceAll(encode(given.value), () => encode(values.get(given) as string));
+  }
+  return result;
+}

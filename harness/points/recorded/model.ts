@@ -1,0 +1,44 @@
+/** A recorded suite is one long flow, whose steps send fixed bytes. It holds secrets, so it stays in memory. */
+
+import type { Call } from '../../core/model/types.ts';
+import type { Exchange } from '../../record/capture/exchange.ts';
+import type { Mark } from '../../service/changes/rewind.ts';
+import type { Change } from '../../service/changes/source.ts';
+
+/** A request of the suite, with what it did. */
+export interface Captured {
+  readonly exchange: Exchange;
+  /** The state before it. */
+  readonly mark: Mark;
+  readonly calls: readonly Call[];
+  readonly changes: readonly Change[];
+  /** What fixtures and background jobs have changed since the request before it. */
+  readonly seeded: readonly Change[];
+}
+
+/** A value from an answer that a later request sends, such as a token or a new row's ID. A replay may get another one. */
+export interface Given {
+  readonly value: string;
+  /** The position of the request whose answer had it. */
+  readonly giver: number;
+  /** Where the answer had it, such as `cookie sid` or `json data.id`. */
+  readonly place: string;
+  /** A small number also occurs by chance. It counts only after one of these words, as in `/orders/7` or `order_id=7`. */
+  readonly nouns?: ReadonlySet<string>;
+}
+
+/** `reset` is a fixture that empties tables. `idle` might have written, but did not. */
+export type Role = 'write' | 'read' | 'refused' | 'reset' | 'idle';
+
+export interface Recorded extends Captured {
+  readonly position: number;
+  /** Such as `POST /carts/:id/pay`. */
+  readonly route: string;
+  /** Its action: see `recordedStep`. */
+  readonly step: string;
+  readonly role: Role;
+  /** The signatures of the writes that a faithful replay makes too. */
+  readonly writes: readonly string[];
+  readonly gives: readonly Given[];
+  readonly needs: readonly Given[];
+}

@@ -1,0 +1,159 @@
+/** Gives each recorded write the cheapest way back that works, when the write is first needed, and another one if that stops working. */
+
+import type { Call, Nanos, Operation } from '../../core/model/types.ts';
+import { NotRewound } from '../../service/changes/rewind.ts';
+import { batchesOf, isEffect } from '../calls/batches.ts';
+import { factsOf } from '../check/facts.ts';
+import { isVisible } from '../check/rules.ts';
+import { type Rewinding, type Start, type Starting, withOutput } from '../execute/flows.ts';
+import { profileOf, type Sample } from '../learn/flows.ts';
+import type { Schedule, StepProfile, View } from '../model.ts';
+import { isProofOld, LeftOut, Stale, whyUnfaithful } from '../rewind/proof.ts';
+import type { Recorded } from './model.ts';
+import { type RecordedRunner, recordedInstance } from './runner.ts';
+import { type Trial, tryWay } from './trial.ts';
+import { appliesTo, goBack, type Way, ways } from './ways.ts';
+
+interface Proven {
+  readonly request: Recorded;
+  readonly way: Way;
+  readonly profile: StepProfile;
+  provenAt: Nanos;
+}
+
+/** One failure may be a dead connection. */
+const maxLapses = 2;
+
+export class RecordedRewinding implements Rewinding {
+  /** Restarts are slow, so they are left until all else is tried. */
+  mayRestart = false;
+  /** By step. */
+  readonly proven = new Map<string, Proven>();
+  /** By step: why it cannot be tested, or not without a restart. */
+  readonly reasons = new Map<string, string>();
+  /** The steps whose effect no read shows. */
+  readonly unread = new Set<string>();
+  readonly #flows: RecordedRunner;
+  readonly #pause: Nanos;
+  /** By step: the ways that have not failed yet. */
+  readonly #left = new Map<string, Way[]>();
+  readonly #lapses = new Map<string, number>();
+  readonly #starts = new Map<string, Start>();
+  readonly #runs = new Map<string, number>();
+
+  constructor(flows: RecordedRunner, pause: Nanos) {
+    this.#flows = flows;
+    this.#pause = pause;
+  }
+
+  /** Resolves to undefined if the write does not replay. */
+  async profileOf(request: Recorded): Promise<StepProfile | undefined> {
+    const { step, route } = request;
+    const left = this.#left.get(step) ?? ways.filter((way) => appliesTo(way, this.#flows, request));
+    this.#left.set(step, left);
+    for (let [way] = left; way !== undefined && !this.proven.has(step); [way] = left) {
+      if (way.restarts && !this.mayRestart) break;
+      this.#flows.executor.progress(['step', `replaying \`${route}\` after ${way.name}`]);
+      try {
+        const trial = await tryWay(this.#flows, request, way, this.#pause);
+        if (typeof trial === 'string') {
+          this.reasons.set(step, `after ${way.name}, ${trial}`);
+          left.shift();
+        } else this.#learn(trial, way);
+      } catch (error) {
+        if (!(error instanceof NotRewound || error instanceof LeftOut)) throw error;
+        this.reasons.set(step, error.message);
+        left.length = 0;
+      }
+    }
+    return this.proven.get(step)?.profile;
+  }
+
+  async prepare({ requests }: Schedule): Promise<boolean> {
+    for (const request of requests.map(({ step }) => this.#flows.requestOf(step))) {
+      if (request.role === 'write' && (await this.profileOf(request)) === undefined) {
+        throw new LeftOut(`\`${request.route}\` no longer replays: ${this.reasons.get(request.step)}`);
+      }
+    }
+    return true;
+  }
+
+  async startOf(schedule: Schedule, { isClean = false, isBaseline, isThorough }: Starting): Promise<Start> {
+    await this.prepare(schedule);
+    const proven = this.proven.get(schedule.before) as Proven;
+    const needed = schedule.requests.map(({ step }) => this.proven.get(step)?.way);
+    const way = ways.findLast((one) => needed.includes(one)) as Way;
+    if (
+      way.sessions === 'renewed' &&
+      schedule.moves.some((move) => move.do === 'inject' && move.site.fault === 'kill-after')
+    ) {
+      throw new LeftOut('the recorded session would not survive the kill');
+    }
+    const start = await this.#viewedStart(proven.request, way);
+    if (!way.restarts) await this.#proveAgainIfOld(proven);
+
+    // A rollback uses up IDs. Every second run of a baseline has other IDs too, so that nothing is expected of them.
+    const series = JSON.stringify([schedule, isThorough]);
+    const count = (this.#runs.get(series) ?? 0) + 1;
+    if (isBaseline) this.#runs.set(series, count);
+    const counters = isBaseline && count % 2 === 0 ? 'ahead' : 'marked';
+    await goBack(this.#flows, proven.request, { ...way, restarts: way.restarts || isClean }, counters);
+    return start;
+  }
+
+  check(operation: Operation, calls: readonly Call[]): void {
+    const { step, writes } = this.#flows.requestOf(operation.action);
+    const reason = whyUnfaithful(operation, calls, writes);
+    if (reason === undefined) return;
+    const lapses = (this.#lapses.get(step) ?? 0) + 1;
+    this.#lapses.set(step, lapses);
+    if (lapses >= maxLapses) this.#left.get(step)?.shift();
+    this.reasons.set(step, reason);
+    this.proven.delete(step);
+    this.#starts.clear();
+    this.#runs.clear();
+    throw new Stale(reason);
+  }
+
+  #learn({ request, samples }: Trial, way: Way): void {
+    const { step, route } = request;
+    const profile = profileOf(this.#flows, samples, this.#pause, `suite.${route}`);
+    if (profile.tables.size === 0 && !samples.every(isShown)) throw new LeftOut('it changes nothing that is compared');
+    if (!batchesOf(profile.calls).some(isEffect))
+      throw new LeftOut('no call of it was seen to write, so none can be held');
+    if (!samples.some(isShown)) this.unread.add(step);
+    // An application that needs these has a cache, which only a read can show.
+    if (way.restarts || way.sessions === 'renamed') this.#flows.shownInRows.delete(step);
+    this.reasons.delete(step);
+    this.proven.set(step, { request, way, profile, provenAt: this.#flows.executor.now() });
+    const [before] = samples[0].snapshots[0]?.views[0] ?? [];
+    this.#starts.set(step + way.name, startWith(step, before as View));
+  }
+
+  async #viewedStart(request: Recorded, way: Way): Promise<Start> {
+    const { step } = request;
+    if (!this.#starts.has(step + way.name)) {
+      await goBack(this.#flows, request, way);
+      this.#starts.set(step + way.name, startWith(step, await this.#flows.view(recordedInstance, step)));
+    }
+    return this.#starts.get(step + way.name) as Start;
+  }
+
+  async #proveAgainIfOld(proven: Proven): Promise<void> {
+    const { executor, restartedAt } = this.#flows;
+    if (restartedAt < proven.provenAt && !isProofOld(executor, proven.provenAt)) return;
+    await goBack(this.#flows, proven.request, proven.way);
+    const operation = await this.#flows.perform(recordedInstance, proven.request.step);
+    this.check(operation, await executor.callsOf(operation));
+    proven.provenAt = executor.now();
+  }
+}
+
+const isShown = (sample: Sample): boolean =>
+  [...factsOf(sample).values()].some((fact) => isVisible(fact) && fact.aspect !== 'answer');
+
+/** The other request of a pair may need what a read gives in this state, such as an ETag. */
+function startWith(step: string, view: View): Start {
+  const instance = [...view.values()].map(({ operation }) => operation).reduce(withOutput, recordedInstance);
+  return { state: step, instances: [instance], views: new Map([[instance.key, view]]), isRewound: true };
+}

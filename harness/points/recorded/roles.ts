@@ -1,0 +1,70 @@
+/** Tells from its calls what each recorded request is good for. */
+
+import { isWrite } from '../../core/calls/effects.ts';
+import { recordedStep } from '../../core/model/flow-step.ts';
+import type { Call } from '../../core/model/types.ts';
+import { groupBy, groupsOf } from '../../core/util/groups.ts';
+import { isWrite as asksToWrite, hasFailed } from '../../record/capture/exchange.ts';
+import { mayWrite } from '../calls/batches.ts';
+import { signatureOf, statementOf, tableOf } from '../calls/traffic.ts';
+import type { Capture } from './capture.ts';
+import { hasPassword } from './fields.ts';
+import { needsOf } from './givens.ts';
+import type { Captured, Recorded, Role } from './model.ts';
+import { routesOf, shapeOf } from './routes.ts';
+
+const emptiesTable = /^\s*(TRUNCATE|DROP|FLUSHALL|FLUSHDB|dropDatabase)\b|^\s*DELETE FROM \S+\s*(;|$)/i;
+
+export function recordingOf({ requests, between }: Pick<Capture, 'requests' | 'between'>): readonly Recorded[] {
+  const routes = routesOf(requests);
+  const needs = needsOf(requests, routes);
+  const gives = groupBy(new Set(needs.flat()), ({ giver }) => giver);
+
+  const lookups = requests.filter(({ exchange, calls }) => !asksToWrite(exchange) && calls.length > 0);
+  const routine = routineOf(lookups);
+  const workOf = ({ calls }: Captured): readonly Call[] =>
+    calls.filter((call) => isWrite(call) && !routine.has(statementOf(call)));
+  // A job that is seen outside the writes may also have run during one of them, by chance.
+  const incidental = new Set([...between, ...lookups.flatMap(({ calls }) => calls)].filter(isWrite).map(statementOf));
+  const writingRoutes = new Set(routes.filter((_, position) => workOf(requests[position] as Captured).length > 0));
+
+  return requests.map((request, position) => {
+    const route = routes[position] as string;
+    const work = workOf(request);
+    const writes = [...new Set(work.filter((call) => !incidental.has(statementOf(call))).map(signatureOf))];
+    return {
+      ...request,
+      position,
+      route,
+      step: recordedStep(route, shapeOf(request.exchange, writes), position),
+      role: roleOf(request, work, writingRoutes.has(route)),
+      writes,
+      gives: gives.get(position) ?? [],
+      needs: needs[position] ?? [],
+    };
+  });
+}
+
+/** The writes that most reads make, such as the touch of a session. */
+function routineOf(lookups: readonly Captured[]): ReadonlySet<string> {
+  const statements = lookups.flatMap(({ calls }) => [...new Set(calls.filter(isWrite).map(statementOf))]);
+  const common = groupsOf(statements, String).filter(({ length }) => length > Math.max(1, lookups.length / 2));
+  return new Set(common.flat());
+}
+
+function roleOf({ exchange, calls, changes }: Captured, work: readonly Call[], isWritingRoute: boolean): Role {
+  if (calls.some(({ request }) => emptiesTable.test(request))) return 'reset';
+  if (!asksToWrite(exchange)) {
+    return !hasFailed(exchange) && work.some((call) => createsMissingRow(call, calls)) ? 'write' : 'read';
+  }
+  if (hasFailed(exchange)) return 'refused';
+  if (work.length > 0 || (changes.length > 0 && !calls.some(isWrite))) return 'write';
+  const isQuery = exchange.method === 'POST' && calls.length > 0 && !isWritingRoute && !hasPassword(exchange);
+  return isQuery && !calls.some((call) => mayWrite(call) && !isWrite(call)) ? 'read' : 'idle';
+}
+
+/** As the first look at a cart creates it. */
+const createsMissingRow = (write: Call, calls: readonly Call[]): boolean =>
+  /^insert /i.test(write.label) &&
+  !/session/i.test(write.label) &&
+  calls.some((call) => call.sentAt < write.sentAt && call.isEmpty === true && tableOf(call) === tableOf(write));

@@ -1,0 +1,51 @@
+/** Names requests by their routes, so that a name does not depend on the IDs in a path or on the order of the tests. */
+
+import { createHash } from 'node:crypto';
+import type { Exchange } from '../../record/capture/exchange.ts';
+import { looksGenerated, operationOf, singular, wordsOf } from '../../record/plan/hints.ts';
+import { leavesOf } from '../../service/json.ts';
+import { tableOf } from '../calls/traffic.ts';
+import { fieldsOf, segmentsOf } from './fields.ts';
+import type { Captured } from './model.ts';
+
+const isVersion = (segment: string): boolean => /^([vr]\d\w{0,7}|v?\d\.\d+)$/.test(segment);
+/** Such as `orders`, `add-product`, `createRoom`, `oauth2` or `index.php`. */
+const isWord = (segment: string): boolean =>
+  /^[a-z_.@$:-]*\d?$/i.test(segment) && !/^\d|.@/.test(segment) && !looksGenerated(segment.replace(/\d$/, ''));
+
+/** Returns the route of each request, such as `POST /carts/:id/pay` or `POST /graphql addItem`. */
+export function routesOf(requests: readonly Captured[]): readonly string[] {
+  const stored = new Set<string>();
+  return requests.map((request) => {
+    for (const { row } of [...request.seeded, ...request.changes]) {
+      for (const [, leaf] of leavesOf(row)) stored.add(String(leaf));
+    }
+    const { exchange } = request;
+    const path = `${exchange.to?.service ?? ''}${templateOf(request, stored)}`;
+    return [exchange.method, path, operationOf(exchange) ?? []].flat().join(' ');
+  });
+}
+
+/** A word is a parameter if a row has it, as it has the name of a project. */
+function templateOf({ exchange, calls }: Captured, stored: ReadonlySet<string>): string {
+  const segments = segmentsOf(exchange);
+  const last = segments.findLastIndex((segment) => segment !== '');
+  const tables = new Set(calls.flatMap((call) => wordsOf(tableOf(call) ?? '')));
+
+  function isParameter(segment: string, index: number): boolean {
+    if (segment === '' || isVersion(segment)) return false;
+    if (!isWord(segment)) return true;
+    // Rows also store kinds and events, such as `issue` and `cancel`.
+    const isKind = index === 1 || tables.has(singular(segment)) || (index === last && exchange.method === 'POST');
+    const isLookedUp = calls.some(({ request }) => request.includes(`'${segment}'`));
+    return !isKind && (stored.has(segment) || isLookedUp);
+  }
+  return segments.map((segment, index) => (isParameter(segment, index) ? ':id' : segment)).join('/');
+}
+
+/** Requests of one route have the same shape if they have the same fields, and make the same kinds of write. */
+export function shapeOf(exchange: Exchange, writes: readonly string[]): string {
+  const fields = fieldsOf(exchange).map(([name]) => name.replace(/[\w-]*\d[\w-]*/g, '#'));
+  const parts = [...new Set([...fields, ...writes])].sort();
+  return createHash('sha256').update(parts.join('\n')).digest('hex').slice(0, 4);
+}

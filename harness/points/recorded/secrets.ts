@@ -1,0 +1,32 @@
+/** Finds the secrets of a recorded or replayed request, because statements and log lines may quote them without a name. */
+
+import { unescape as percentDecode } from 'node:querystring';
+import { isOrdinary, isSecretName, secretsInText } from '../../core/secrets/classify.ts';
+import { type Exchange, isHtml } from '../../record/capture/exchange.ts';
+import { isPasswordName, isTokenName, isUuid } from '../../record/plan/hints.ts';
+import { cookiesSetBy, fieldsOf, segmentsOf } from './fields.ts';
+
+/** Such a word may be the token of a link. UUIDs and MongoDB's IDs name rows, and stay readable. */
+const isLongRandom = (word: string): boolean =>
+  /^[\w+=.-]{20,}$/.test(word) && word.split(/\d+/).length > 2 && !isUuid(word) && !/^[\da-f]{24}$/.test(word);
+
+export function secretsOf(exchange: Exchange): readonly string[] {
+  const { path, headers, body, response, responseHeaders } = exchange;
+  const fields = fieldsOf(exchange);
+  const inHeaders = [...Object.entries(headers), ...Object.entries(responseHeaders)].filter(
+    ([name]) => isSecretName(name, 'header') && !name.endsWith('cookie'),
+  );
+  const named = [...inHeaders, ...fields.filter(([name]) => isTokenName(name)), ...cookiesSetBy(exchange)];
+  const cookies = (headers.cookie ?? '').split(';').map((cookie) => cookie.slice(cookie.indexOf('=') + 1));
+  const sent = [...segmentsOf(exchange), ...Object.values(headers), ...fields.map(([, value]) => value)];
+  const likely = [
+    ...named.map(([, value]) => value),
+    ...cookies,
+    // A signed cookie is stored without its signature.
+    ...cookies.flatMap((cookie) => percentDecode(cookie).split(/[.:|]/)).filter((part) => part.length >= 16),
+    ...sent.filter(isLongRandom),
+    ...[path, body, isHtml(exchange) ? '' : response].flatMap((text) => secretsInText(text)),
+  ];
+  const passwords = fields.filter(([name]) => isPasswordName(name)).map(([, value]) => value);
+  return [...passwords, ...likely.filter((value) => !isOrdinary(value))];
+}

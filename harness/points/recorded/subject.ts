@@ -1,0 +1,144 @@
+/** Records a suite, and says which of its requests and pairs to try. */
+
+import { isCacheFill, isWrite } from '../../core/calls/effects.ts';
+import type { PointSelection } from '../../core/test/points.ts';
+import { HarnessError } from '../../core/util/errors.ts';
+import type { Application } from '../../service/actions/workload.ts';
+import type { Observer } from '../../service/changes/observer.ts';
+import { outsideStores } from '../../service/changes/outside.ts';
+import { tableOf } from '../calls/traffic.ts';
+import type { Executor } from '../execute/executor.ts';
+import type { FlowRunner } from '../execute/flows.ts';
+import { Baselines } from '../learn/baselines.ts';
+import { learnIdleChanges } from '../learn/flows.ts';
+import { earlyPoints, latePoints, noteUnstaged, pointsOf, type Staging } from '../learn/pairs.ts';
+import type { FlowPoint, StepProfile } from '../model.ts';
+import { followsRead } from '../plan/holds.ts';
+import type { Pair } from '../plan/races.ts';
+import { type Phase, type Points, type Subject, stepPoints, type Task, wantedBy } from '../subject.ts';
+import { accountOfSuite } from './account.ts';
+import { capture } from './capture.ts';
+import { hasPassword } from './fields.ts';
+import type { Recorded } from './model.ts';
+import { RecordedRewinding } from './rewinding.ts';
+import { recordingOf } from './roles.ts';
+import { RecordedRunner } from './runner.ts';
+import { shapesNamed, withCurrentShapes } from './selection.ts';
+
+/** @throws HarnessError if a replay could reach a store outside the run, or --action names no request */
+export async function learnSuite(executor: Executor, observer: Observer, selection: PointSelection): Promise<Subject> {
+  refuseOutsideStores(executor);
+  const captured = await capture(executor, observer, executor.application.suite as NonNullable<Application['suite']>);
+  const flows = new RecordedRunner(executor, observer, recordingOf(captured));
+  const rewinding = new RecordedRewinding(flows, captured.pause);
+  flows.rewinding = rewinding;
+  await observer.drain();
+  await learnIdleChanges(flows, captured.pause);
+
+  const baselines = new Baselines(flows);
+  const examples = flows.neighbours.examples();
+  const pairs = flows.neighbours.pairs();
+  const currentId = (id: string): string => withCurrentShapes(id, flows.requests);
+  const isWanted = wantedBy({
+    named: (selection.named ?? []).map(currentId),
+    actions: shapesNamed(selection, examples),
+  });
+
+  /** A task for now, and one for the end if a request replays only after a restart. */
+  function tasksOf(phase: Phase, requests: readonly Recorded[], plan: (staging: Staging) => Points): readonly Task[] {
+    let isDone = !requests.some(({ step }) => isWanted(step));
+    async function attempt(mayRestart: boolean): Points {
+      if (isDone) return [];
+      rewinding.mayRestart ||= mayRestart;
+      const steps: StepProfile[] = [];
+      for (const request of requests) {
+        // A request that lost to the first one does the same work if it wins.
+        const profile =
+          request.role === 'refused'
+            ? asWinner(flows, steps[0] as StepProfile, request)
+            : await rewinding.profileOf(request);
+        if (profile === undefined) return [];
+        steps.push(profile);
+      }
+      const points = await plan({ baselines, steps, isWanted });
+      isDone = true;
+      return points;
+    }
+    return [
+      { phase, plan: () => attempt(false) },
+      { phase: 'restarts', plan: () => attempt(true) },
+    ];
+  }
+
+  const pairIn = ({ steps: [a, b = a] }: Staging): Pair => ({ steps: [a as StepProfile, b as StepProfile] });
+  const early = likeliestFirst([...examples.map((one) => [one]), ...pairs]);
+  const late = pairs.filter(([, b]) => b.role === 'write');
+  return {
+    baselines,
+    currentId,
+    steps: () => [...rewinding.proven.values()].map(({ profile }) => profile),
+    races: [
+      ...early.flatMap((requests) => tasksOf('pairs', requests, (staging) => earlyPoints(staging, pairIn(staging)))),
+      ...examples.flatMap((write) => tasksOf('variants', [write], (staging) => cachePoints(flows, staging))),
+      ...late.flatMap((pair) => tasksOf('variants', pair, (staging) => latePoints(staging, pairIn(staging)))),
+    ],
+    faults: examples.flatMap((write) =>
+      tasksOf('faults', [write], async ({ steps }) => stepPoints(executor, steps[0] as StepProfile)),
+    ),
+    doubts: examples.length > 0 ? [] : [whyNoWrite(observer)],
+    account: () => accountOfSuite(flows, rewinding, captured.failure),
+  };
+}
+
+function refuseOutsideStores({ controls }: Executor): void {
+  const [store] = outsideStores(controls.connect());
+  if (store === undefined) return;
+  throw new HarnessError({
+    code: 'bad-usage',
+    message: `The application uses a store outside the run (${store}), where each replay would repeat its effects.`,
+    hint: 'Add that store to the Compose file.',
+  });
+}
+
+function whyNoWrite(observer: Observer): string {
+  const gaps = observer.gaps().join(', ');
+  return `no successful request of the suite wrote to PostgreSQL, MySQL, MariaDB, MongoDB, Redis or a stub${gaps && `. Not observed: ${gaps}`}`;
+}
+
+function asWinner({ tails, latencies }: FlowRunner, winner: StepProfile, { step }: Recorded): StepProfile {
+  const tail = tails.get(winner.step);
+  if (tail !== undefined) tails.set(step, tail);
+  latencies.set(step, latencies.get(winner.step) ?? 0);
+  return { ...winner, step };
+}
+
+/** Most races are between a look at a table and a write to it. A login has a race only rarely, and is slow. */
+function likeliestFirst(groups: readonly (readonly Recorded[])[]): readonly (readonly Recorded[])[] {
+  const checkedBy = ({ calls }: Recorded): readonly (string | undefined)[] =>
+    calls.filter((call) => isWrite(call) && followsRead(call, calls)).map(tableOf);
+  function rankOf([a, b = a]: readonly Recorded[]): number {
+    if (a === undefined || b === undefined || hasPassword(a.exchange)) return 2;
+    return b.role === 'refused' || checkedBy(a).some((table) => checkedBy(b).includes(table)) ? 0 : 1;
+  }
+  return groups.toSorted((a, b) => rankOf(a) - rankOf(b));
+}
+
+/** Races the write with each of its reads that filled a cache in Redis. */
+async function cachePoints(flows: RecordedRunner, staging: Staging): Points {
+  const [write] = staging.steps as [StepProfile];
+  const points: FlowPoint[] = [];
+  for (const { step, route, role, calls } of flows.stepsAround(write.step).map(flows.requestOf)) {
+    if (role !== 'read' || !calls.some((call) => isCacheFill(call, calls))) continue;
+    const read: StepProfile = {
+      step,
+      calls: [],
+      operation: write.operation,
+      tables: new Set(),
+      like: `suite.${route}`,
+    };
+    const pair: Pair = { steps: [write, read], variant: { name: 'cold', before: write.step, setup: {} } };
+    const found = await pointsOf(staging, pair, 1);
+    points.push(...(typeof found === 'string' ? noteUnstaged(staging, pair, `${found} if it goes first`) : found));
+  }
+  return points;
+}

@@ -1,0 +1,74 @@
+/** Finds out by experiment whether a way back makes a recorded write do what it did. */
+
+import { stepNameOf } from '../../core/model/flow-step.ts';
+import type { Nanos } from '../../core/model/types.ts';
+import { factsOfRows } from '../check/facts.ts';
+import { unevenIn, valuesIn, varyingIn } from '../check/rules.ts';
+import { hasTail, type Sample, sampleStep } from '../learn/flows.ts';
+import { shortPause } from '../learn/warm-up.ts';
+import { staleRead, whyUnfaithful } from '../rewind/proof.ts';
+import { suiteKey } from './capture.ts';
+import type { Recorded } from './model.ts';
+import { type RecordedRunner, recordedInstance } from './runner.ts';
+import { goBack, type Way } from './ways.ts';
+
+export interface Trial {
+  /** With a mark that is past the jobs which earlier requests had left. */
+  readonly request: Recorded;
+  /** The second one had other IDs, which shows what depends on them. */
+  readonly samples: readonly [Sample, Sample];
+}
+
+/** A larger number that rises by another amount each time is a time. */
+const maxCounter = 1000;
+
+/** Resolves to the reason if the way does not work. @throws NotRewound */
+export async function tryWay(
+  flows: RecordedRunner,
+  recorded: Recorded,
+  way: Way,
+  pause: Nanos,
+): Promise<Trial | string> {
+  const { step, writes } = recorded;
+  const request = await withoutPendingJobs(flows, recorded, pause);
+  await goBack(flows, request, way);
+  const before = await flows.view(recordedInstance, step);
+  const samples: Sample[] = [];
+  for (const counters of ['marked', 'ahead'] as const) {
+    // The reads may have written.
+    await goBack(flows, request, way, counters);
+    const wait = samples.every(hasTail) ? pause : shortPause;
+    const sample = await sampleStep(flows, recordedInstance, step, before, wait);
+    const reason = whyUnfaithful(sample.operation, sample.calls, writes);
+    if (reason !== undefined) return reason;
+    samples.push(sample);
+  }
+  const [first, second] = samples as [Sample, Sample];
+  if (!way.restarts) {
+    const drift = driftIn(request, first, second);
+    if (drift !== undefined) return `it changes \`${drift}\` by another amount each time`;
+    await goBack(flows, request, way);
+    const stale = staleRead(second, await flows.view(recordedInstance, step));
+    if (stale !== undefined) return `\`${stepNameOf(stale)}\` still shows its effect`;
+  }
+  return { request, samples: [first, second] };
+}
+
+/** A suite does not wait for workers, so the state before a request may have jobs that would run during every try. */
+async function withoutPendingJobs(flows: RecordedRunner, request: Recorded, pause: Nanos): Promise<Recorded> {
+  const { executor, observer } = flows;
+  if (![...executor.background.values()].some(({ kind }) => kind !== 'heartbeat')) return request;
+  await observer.rewind(request.mark, { counters: 'marked' });
+  await executor.untilQuiet(executor.now(), suiteKey, pause);
+  return { ...request, mark: await observer.mark() };
+}
+
+/** A number that the application counts on in its memory. */
+function driftIn({ changes }: Recorded, first: Sample, second: Sample): string | undefined {
+  const uneven = unevenIn(varyingIn([first, second]));
+  return factsOfRows(changes, first)
+    .filter(({ aspect, value }) => aspect === 'sum' && Math.abs(Number(value)) < maxCounter)
+    .filter((fact) => valuesIn([first], fact)[0] !== fact.value)
+    .map(({ subject, path }) => subject + path)
+    .find((column) => uneven.includes(column));
+}
