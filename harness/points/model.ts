@@ -15,6 +15,8 @@ export interface StepProfile {
   readonly operation: Operation;
   /** The tables that it changed. */
   readonly tables: ReadonlySet<string>;
+  /** Those of them in which it changed or deleted a row, apart from times. */
+  readonly updated?: ReadonlySet<string>;
   /** The first step of the flow that makes the same calls, and so probably runs the same code. */
   readonly like: string;
   readonly sent?: Sent | undefined;

@@ -12,7 +12,8 @@ import { limitPoints } from './learn/limits.ts';
 import { earlyPoints, latePoints, readPoints, reversedPoints, type Staging } from './learn/pairs.ts';
 import { warmUpFlows } from './learn/warm-up.ts';
 import type { StepProfile } from './model.ts';
-import { pairsOf } from './plan/races.ts';
+import { rankOfPair } from './plan/order.ts';
+import { type Pair, pairsOf } from './plan/races.ts';
 import { mayRewind, WrittenRewinding } from './rewind/written.ts';
 import { type Phase, type Points, type Subject, stepPoints, type Task, wantedBy } from './subject.ts';
 
@@ -62,6 +63,9 @@ function whyNoPoint({ step, calls, tables }: StepProfile): readonly string[] {
   ];
 }
 
+const likeliestFirst = (pairs: readonly Pair[]): readonly Pair[] =>
+  pairs.toSorted((a, b) => rankOfPair(...a.steps) - rankOfPair(...b.steps));
+
 /** @param stagings one for each flow */
 function raceTasks(flows: FlowRunner, stagings: readonly Staging[], isNamed: boolean): readonly Task[] {
   const each = <Item>(
@@ -74,7 +78,7 @@ function raceTasks(flows: FlowRunner, stagings: readonly Staging[], isNamed: boo
     (first ? flows.stepsAround(first.step) : []).flatMap((step) => flows.writingReads.get(step) ?? []);
   const firstUses = firstUsePoints(flows);
   return [
-    ...each('pairs', (steps) => pairsOf(steps).filter(({ from }) => from === undefined), earlyPoints),
+    ...each('pairs', (steps) => likeliestFirst(pairsOf(steps).filter(({ from }) => from === undefined)), earlyPoints),
     ...each('pairs', (steps) => pairsOf(steps).filter(({ from }) => from !== undefined), earlyPoints),
     ...each('variants', readsOf, readPoints),
     ...each('variants', (steps) => steps, reversedPoints),

@@ -1,8 +1,12 @@
 /** The order in which points are tried, so that a sweep that is cut short has tried something of everything. */
 
+import { isWrite } from '../../core/calls/effects.ts';
+import type { Call } from '../../core/model/types.ts';
 import { groupsOf } from '../../core/util/groups.ts';
-import type { FlowPoint } from '../model.ts';
+import { tableOf } from '../calls/traffic.ts';
+import type { Fact, FlowPoint, StepProfile } from '../model.ts';
 import type { CrashPoint } from './crash-points.ts';
+import { followsRead } from './holds.ts';
 
 const faultTurns = ['hold', 'kill', 'lose'];
 /** Both kills share a turn, and so do the answers of a stub, which come last. */
@@ -41,4 +45,19 @@ function inTurns<One extends object>(
     .flatMap((group) => inTurns(group, inner).map((point, turn) => ({ point, turn })))
     .sort((a, b) => a.turn - b.turn)
     .map(({ point }) => point);
+}
+
+export const updatedIn = (facts: readonly Fact[]): ReadonlySet<string> =>
+  new Set(
+    facts.filter(({ source, aspect }) => source === 'store' && aspect === 'removed').map(({ subject }) => subject),
+  );
+
+type Racer = Pick<StepProfile, 'updated'> & { readonly calls: readonly Call[] };
+
+/** Lower is likelier. Most races are between a look at a table and a write to it, and most of those lose an update. */
+export function rankOfPair(a: Racer, b: Racer): number {
+  const checkedBy = ({ calls }: Racer): readonly (string | undefined)[] =>
+    calls.filter((call) => isWrite(call) && followsRead(call, calls)).map(tableOf);
+  if (!checkedBy(a).some((table) => checkedBy(b).includes(table))) return 2;
+  return [...(a.updated ?? [])].some((table) => b.updated?.has(table)) ? 0 : 1;
 }

@@ -37,7 +37,7 @@ export function accountOfSuite(
       ...byWay.map((same) => `Replayed ${counted(same.length, 'write')} after ${same[0].way.name}.`),
     ],
     notes: [
-      ...(failure === undefined ? [] : [`The suite failed: ${failure} What it did was tested`]),
+      ...(failure === undefined ? [] : [`${failure} What it did was tested`]),
       ...groupsOf(leftOut, ({ because }) => because).flatMap((same) =>
         listed(
           `Left out, because ${same[0].because}`,

@@ -1,24 +1,24 @@
 /** Records a suite, and says which of its requests and pairs to try. */
 
-import { isCacheFill, isWrite } from '../../core/calls/effects.ts';
+import { isCacheFill } from '../../core/calls/effects.ts';
 import type { PointSelection } from '../../core/test/points.ts';
 import { HarnessError } from '../../core/util/errors.ts';
+import { memoized } from '../../core/util/memoized.ts';
 import type { Application } from '../../service/actions/workload.ts';
 import type { Observer } from '../../service/changes/observer.ts';
 import { outsideStores } from '../../service/changes/outside.ts';
-import { tableOf } from '../calls/traffic.ts';
+import { factsOfRows } from '../check/facts.ts';
 import type { Executor } from '../execute/executor.ts';
 import type { FlowRunner } from '../execute/flows.ts';
 import { Baselines } from '../learn/baselines.ts';
 import { learnIdleChanges } from '../learn/flows.ts';
 import { earlyPoints, latePoints, noteUnstaged, pointsOf, type Staging } from '../learn/pairs.ts';
 import type { FlowPoint, StepProfile } from '../model.ts';
-import { followsRead } from '../plan/holds.ts';
+import { rankOfPair, updatedIn } from '../plan/order.ts';
 import type { Pair } from '../plan/races.ts';
 import { type Phase, type Points, type Subject, stepPoints, type Task, wantedBy } from '../subject.ts';
 import { accountOfSuite } from './account.ts';
 import { capture } from './capture.ts';
-import { hasPassword } from './fields.ts';
 import type { Recorded } from './model.ts';
 import { RecordedRewinding } from './rewinding.ts';
 import { recordingOf } from './roles.ts';
@@ -71,7 +71,7 @@ export async function learnSuite(executor: Executor, observer: Observer, selecti
   }
 
   const pairIn = ({ steps: [a, b = a] }: Staging): Pair => ({ steps: [a as StepProfile, b as StepProfile] });
-  const early = likeliestFirst([...examples.map((one) => [one]), ...pairs]);
+  const early = likeliestFirst(flows, [...examples.map((one) => [one]), ...pairs]);
   const late = pairs.filter(([, b]) => b.role === 'write');
   return {
     baselines,
@@ -112,14 +112,15 @@ function asWinner({ tails, latencies }: FlowRunner, winner: StepProfile, { step 
   return { ...winner, step };
 }
 
-/** Most races are between a look at a table and a write to it. A login has a race only rarely, and is slow. */
-function likeliestFirst(groups: readonly (readonly Recorded[])[]): readonly (readonly Recorded[])[] {
-  const checkedBy = ({ calls }: Recorded): readonly (string | undefined)[] =>
-    calls.filter((call) => isWrite(call) && followsRead(call, calls)).map(tableOf);
-  function rankOf([a, b = a]: readonly Recorded[]): number {
-    if (a === undefined || b === undefined || hasPassword(a.exchange)) return 2;
-    return b.role === 'refused' || checkedBy(a).some((table) => checkedBy(b).includes(table)) ? 0 : 1;
-  }
+function likeliestFirst(flows: FlowRunner, groups: readonly (readonly Recorded[])[]): readonly (readonly Recorded[])[] {
+  const racerOf = memoized(({ calls, changes }: Recorded) => ({
+    calls,
+    updated: updatedIn(factsOfRows(changes, flows.originOf([]))),
+  }));
+  const rankOf = memoized(([a, b = a]: readonly Recorded[]): number =>
+    // The suite has shown that only one of the two may win.
+    b?.role === 'refused' ? 0 : rankOfPair(racerOf(a as Recorded), racerOf(b as Recorded)),
+  );
   return groups.toSorted((a, b) => rankOf(a) - rankOf(b));
 }
 
