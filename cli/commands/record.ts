@@ -1,10 +1,12 @@
 /** `pitchpole record`: writes a config file with flows, from the requests that pass to the application or from a HAR file. */
+
 import { existsSync, lstatSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import type { Context } from '../../controller/context.ts';
 import { findConfig } from '../../controller/options/config.ts';
 import * as read from '../../controller/options/values.ts';
 import { recordFlows } from '../../controller/record/record.ts';
+import { shownCommand } from '../../harness/core/secrets/command.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { shellWord } from '../../harness/core/util/shell.ts';
 import { readHar } from '../../harness/record/capture/har.ts';
@@ -33,16 +35,30 @@ export async function record(context: Context, command: readonly string[], flags
   for (const warning of har?.warnings ?? []) stderr.write(`${warning}\n`);
 
   const service = { name, ...stack.service };
-  const { checked, problems, variables } = await recordFlows(context, { ...stack, service, file, har, command });
+  const { checked, problems, variables, hasUnrepaired } = await recordFlows(context, {
+    ...stack,
+    service,
+    file,
+    har,
+    command,
+  });
   const shown = relative(folder, file);
   const settings = variables.map((variable) => `${variable}=… `).join('');
+  const suite = shownCommand(command, context.variables, (word) => existsSync(resolve(folder, word))) || '<command>';
+  const config = flags.output === undefined ? '' : ` --config ${shellWord(shown)}`;
   const lines = [
     ...(checked.length === 0
       ? []
       : [`${plural(checked.length, 'flow')} in ${shown} ran twice and did what was recorded.`]),
     ...problems.map(visible),
+    ...(hasUnrepaired
+      ? [
+          'The requests of a suite or a script can be tested without a flow:',
+          `  ${settings}npx pitchpole run${config} -- ${suite}`,
+        ]
+      : []),
     problems.length === 0 ? 'To look for bugs, run:' : `Change ${shown} or record again. Then run:`,
-    `  ${settings}npx pitchpole run${flags.output === undefined ? '' : ` --config ${shellWord(shown)}`}`,
+    `  ${settings}npx pitchpole run${config}`,
   ];
   stdout.write(`${lines.join('\n')}\n`);
   return problems.length === 0 ? 0 : 1;

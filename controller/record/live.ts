@@ -21,12 +21,13 @@ export interface LiveRecording {
 /** After this many requests of a command, only their number is shown now and then. */
 const maxListed = 30;
 
-/** Without a command, the recording lasts until Enter is pressed. */
+/** Without a command, the recording lasts until Enter is pressed. `onBegin` gets a view of what has been recorded so far. */
 export async function recordLive(
   context: Context,
   { controls, drain }: Pick<Stack, 'controls' | 'drain'>,
   ports: Ports,
   command: readonly string[],
+  onBegin?: (soFar: () => LiveRecording) => void,
 ): Promise<LiveRecording> {
   const { stderr } = context;
   if (command.length === 0) requireInput();
@@ -43,20 +44,24 @@ export async function recordLive(
   const url = ports.url ?? proxy.url;
   if (ports.forbidden.length > 0)
     stderr.write(`This user may not listen on port ${ports.forbidden.join(' or ')}. The application is at ${url}.\n`);
+  const soFar = (): LiveRecording => {
+    const exchanges = proxy.exchanges();
+    return { exchanges, publicUrl: ports.url && (usualOriginOf(exchanges) ?? ports.url), failure: undefined };
+  };
+  onBegin?.(soFar);
   try {
     const failure = await (command.length === 0
       ? waitForEnter(context, proxy, url)
       : runInTerminal(context, url, command));
     await proxy.settled();
-    const exchanges = proxy.exchanges();
-    if (exchanges.length === 0 && command[0] !== undefined)
+    if (proxy.exchanges().length === 0 && command[0] !== undefined)
       throw nothingRecorded(
         `\`${command[0]}\``,
         proxy,
         ports,
         'Give --port the container port on which it speaks HTTP.',
       );
-    return { exchanges, publicUrl: ports.url && (usualOriginOf(exchanges) ?? ports.url), failure };
+    return { ...soFar(), failure };
   } finally {
     ports.serve(undefined);
     proxy.close();

@@ -1,4 +1,5 @@
 /** Records requests, repairs them into flows on the same stack, writes the config file, and checks that file on a new stack. */
+
 import { lstatSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { errorMessage, HarnessError } from '../../harness/core/util/errors.ts';
@@ -8,7 +9,9 @@ import { reservePorts } from '../../harness/record/capture/ports.ts';
 import { explain } from '../../harness/record/check/explain.ts';
 import { replay } from '../../harness/record/check/replay.ts';
 import { checkTwice, type Subject } from '../../harness/record/check/trial.ts';
-import { type Repaired, repairAll } from '../../harness/record/repair/repair.ts';
+import { firstPlan } from '../../harness/record/plan/plan.ts';
+import { stepsFor } from '../../harness/record/plan/steps.ts';
+import { nameOfFlow, type Repaired, repairAll } from '../../harness/record/repair/repair.ts';
 import { createKeys } from '../../harness/record/repair/runner.ts';
 import { isRight } from '../../harness/record/repair/search.ts';
 import { configText, type Program, programOf, type Site, variableNotes } from '../../harness/record/write/config.ts';
@@ -16,7 +19,7 @@ import type { Service } from '../../harness/service/service.ts';
 import { plural, visible } from '../../reports/text.ts';
 import type { Context } from '../context.ts';
 import { openProject } from '../lookup.ts';
-import { recordLive, requireInput } from './live.ts';
+import { type LiveRecording, recordLive, requireInput } from './live.ts';
 import { showProgress } from './progress.ts';
 import { emptyProject, type Stack, withStack } from './stack.ts';
 import { findTasks, type Tasks } from './tasks.ts';
@@ -39,6 +42,7 @@ export interface Recorded {
   readonly checked: readonly string[];
   /** In sentences. */
   readonly problems: readonly string[];
+  readonly hasUnrepaired: boolean;
   /** The environment variables that the config file needs. */
   readonly variables: readonly string[];
 }
@@ -52,24 +56,15 @@ interface Draft {
 
 /** @throws HarnessError */
 export async function recordFlows(context: Context, options: RecordOptions): Promise<Recorded> {
-  const { file, har } = options;
+  const { har } = options;
   const { site, flows, problems } = await (har ? draftFromHar(context, options, har) : draftLive(context, options));
   const repaired = flows.filter(({ trial }) => isRight(trial));
-  const program = programOf(
+  const program = writeConfig(
+    context,
+    options,
     site,
     flows.map(({ name, trial }) => ({ name, plan: trial.plan, isLeftOut: repaired.length > 0 && !isRight(trial) })),
   );
-  const endpoints = flows.flatMap(({ trial }) => trial.plan.steps.flatMap(({ exchange }) => exchange.to ?? []));
-  create(file, configText(site, options.linesWith(endpoints), program), site, program);
-  const uploads =
-    program.uploads.size === 0 ? '' : `, and ${site.uploads} with ${plural(program.uploads.size, 'uploaded file')}`;
-  context.stderr.write(`Created ${relative(context.folder, file)} with ${plural(flows.length, 'flow')}${uploads}.\n`);
-
-  for (const note of variableNotes(
-    program,
-    flows.map(({ trial }) => trial.plan),
-  ))
-    context.stderr.write(`  ${visible(note)}\n`);
   const variables = program.variables.among(program.uses);
   Object.assign(process.env, Object.fromEntries(variables));
   const results = [
@@ -90,8 +85,36 @@ export async function recordFlows(context: Context, options: RecordOptions): Pro
         : program.variables.masked(`The flow \`${name}\` does not do what was recorded. ${explain(plan, error, last)}`),
   );
   const checked = results.filter(({ trial }) => isRight(trial)).map(({ name }) => name);
-  return { checked, problems: [...problems, ...errors], variables: [...variables.keys()] };
+  return {
+    checked,
+    problems: [...problems, ...errors],
+    hasUnrepaired: errors.length > 0,
+    variables: [...variables.keys()],
+  };
 }
+
+function writeConfig(
+  { stderr, folder }: Context,
+  { file, linesWith }: RecordOptions,
+  site: Site,
+  flows: Parameters<typeof programOf>[1],
+): Program {
+  const program = programOf(site, flows);
+  const plans = flows.map(({ plan }) => plan);
+  const endpoints = plans.flatMap(({ steps }) => steps.flatMap(({ exchange }) => exchange.to ?? []));
+  create(file, configText(site, linesWith(endpoints), program), site, program);
+  const uploads =
+    program.uploads.size === 0 ? '' : `, and ${site.uploads} with ${plural(program.uploads.size, 'uploaded file')}`;
+  stderr.write(`Created ${relative(folder, file)} with ${plural(flows.length, 'flow')}${uploads}.\n`);
+  for (const note of variableNotes(program, plans)) stderr.write(`  ${visible(note)}\n`);
+  return program;
+}
+
+const siteOf = ({ service, file }: RecordOptions, publicUrl: string | undefined): Site => ({
+  name: service.name,
+  publicUrl,
+  uploads: uploadsFolderFor(file),
+});
 
 const othersOf = ({ published, application }: RecordOptions): Endpoint[] =>
   published.filter((one) => !isSameEndpoint(one, application));
@@ -109,25 +132,63 @@ async function draftFromHar(context: Context, options: RecordOptions, { exchange
 async function draftLive(context: Context, options: RecordOptions): Promise<Draft> {
   if (options.command.length === 0) requireInput();
   const ports = await reservePorts(options.service, options.published);
-  return onFirstStack(context, options, async (stack) => {
-    const { exchanges, publicUrl, failure } = await recordLive(context, stack, ports, options.command);
-    const draft = await repairTasks(context, options, stack, await findTasks(context, exchanges), publicUrl);
-    return failure === undefined ? draft : { ...draft, problems: [failure, ...draft.problems] };
-  }).finally(ports.close);
+  const finished: Repaired[] = [];
+  let soFar: (() => LiveRecording) | undefined;
+  let tasks: Tasks | undefined;
+  try {
+    return await onFirstStack(context, options, async (stack) => {
+      const { exchanges, publicUrl, failure } = await recordLive(context, stack, ports, options.command, (view) => {
+        soFar = view;
+      });
+      tasks = await findTasks(context, exchanges);
+      const draft = await repairTasks(context, options, stack, tasks, publicUrl, finished);
+      return failure === undefined ? draft : { ...draft, problems: [failure, ...draft.problems] };
+    });
+  } catch (error) {
+    if (context.signal.aborted && soFar !== undefined) {
+      const { exchanges, publicUrl } = soFar();
+      // A recording without a task leaves nothing to keep.
+      tasks ??= await findTasks(context, exchanges).catch(() => undefined);
+      if (tasks !== undefined) writeUnchecked(context, options, siteOf(options, publicUrl), tasks, finished);
+    }
+    throw error;
+  } finally {
+    ports.close();
+  }
 }
 
+/** Keeps an interrupted recording. A task whose repair has not ended gets the likeliest choices. */
+function writeUnchecked(
+  context: Context,
+  options: RecordOptions,
+  site: Site,
+  { tasks }: Tasks,
+  finished: readonly Repaired[],
+): void {
+  const flows = finished.map(({ name, trial }) => ({ name, plan: trial.plan }));
+  for (const { requests } of tasks.slice(flows.length)) {
+    const plan = firstPlan(stepsFor(requests));
+    flows.push({ name: nameOfFlow(plan, tasks, flows), plan });
+  }
+  writeConfig(context, options, site, flows);
+  context.stderr.write('It keeps the recording, but is not checked. Read it before you run it.\n');
+}
+
+/** @param flows receives each flow as soon as its repair has ended */
 async function repairTasks(
   context: Context,
-  { service, file, har }: RecordOptions,
+  options: RecordOptions,
   stack: Stack,
   { tasks, problems }: Tasks,
   publicUrl: string | undefined,
+  flows: Repaired[] = [],
 ): Promise<Draft> {
-  const site = { name: service.name, publicUrl, uploads: uploadsFolderFor(file) };
-  const isImported = har !== undefined;
+  const site = siteOf(options, publicUrl);
+  const isImported = options.har !== undefined;
   const { progress, finished } = showProgress(context, stack, isImported);
-  const flows: Repaired[] = [];
   for await (const flow of repairAll(tasks, { site, tap: stack.tap, isImported, progress })) {
+    // The containers were removed under this repair.
+    if (context.signal.aborted) break;
     flows.push(flow);
     finished(flow);
   }

@@ -15,7 +15,7 @@ import { runOnce } from '../../harness/run/run.ts';
 import { runConfigOf } from '../../harness/run/run-config.ts';
 import { flow } from '../../harness/service/actions/flow.ts';
 
-import { type Observer, observe } from '../../harness/service/changes/observer.ts';
+import { observe } from '../../harness/service/changes/observer.ts';
 import { defineService, type Service } from '../../harness/service/service.ts';
 import { buildRegistry } from '../build-registry.ts';
 import type { Context } from '../context.ts';
@@ -92,7 +92,7 @@ async function whileObserved<Result>(
   use: (stack: Stack) => Promise<Result>,
 ): Promise<Result> {
   const connection = controls.connect();
-  const observer = await observeOnceStarted(controls);
+  const observer = await observe(connection, (row) => row, controls.sleep);
   try {
     const hasStore = [...observer.observed].some((one) => !connection.stubs?.hosts.includes(one));
     const drain = hasStore ? async () => (await observer.drain()).stores : undefined;
@@ -108,19 +108,6 @@ async function whileObserved<Result>(
     return await untilSettled(controls, Promise.resolve(stack).then(use)).finally(tap.close);
   } finally {
     observer.close();
-  }
-}
-
-const maxStoreTries = 15;
-
-/** A database without a health check may still be starting. */
-async function observeOnceStarted({ connect, sleep }: Controls): Promise<Observer> {
-  for (let count = 1; ; count++) {
-    const observer = await observe(connect(), (row) => row);
-    const isStarting = observer.gaps().some((gap) => /terminated|ECONN|starting up|connection lost/i.test(gap));
-    if (!isStarting || count === maxStoreTries) return observer;
-    observer.close();
-    await sleep(milliseconds(1000));
   }
 }
 

@@ -1,6 +1,7 @@
 /** Makes single values comparable between runs. What a value means follows from the run's names and clock, never from its field's name. */
 
 import { memoizedText } from '../../core/secrets/records.ts';
+import { looksGenerated } from '../../record/plan/hints.ts';
 import type { Origin } from '../model.ts';
 
 /** Replaces what differs between runs in a text. */
@@ -10,9 +11,22 @@ const date = /(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)(:\d\d(\.\d+)?)?(Z|[+-][\d:]+)?/g;
 const timeOfDay = /\b\d\d:\d\d:\d\d\b/g;
 /** It may be a Unix time, in seconds or in a smaller unit. */
 const longNumber = /\b(\d{10})(\d{3}){0,3}(\.\d+)?\b/g;
+const host = /\b(localhost|\d{1,3}(\.\d{1,3}){3})/;
+const port = /(:|%3A)\d+/;
 /** Links contain the published port, which differs between replicas and restarts. */
-const address = /\b(localhost|\d{1,3}(\.\d{1,3}){3})(:|%3A)\d+/gi;
-const longId = /\b[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}\b|\b(?!\d+\b)[\da-f]{24,}\b/gi;
+const address = new RegExp(host.source + port.source, 'gi');
+const hostOrAddress = new RegExp(`${host.source}(${port.source})?`, 'gi');
+const uuid = /\b[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}\b/gi;
+const longId = new RegExp(`${uuid.source}|${/\b(?!\d+\b)[\da-f]{24,}\b/.source}`, 'gi');
+/** Times as pages show them. */
+const writtenTimes = [
+  /\d{4}[-/]\d\d[-/]\d\d([T ][\d:.]+(Z|[+-][\d:]+)?)?/,
+  /\d\d?[./]\d\d?[./]\d{4}/,
+  /\d\d?:\d\d(:\d\d)?( ?[ap]\.?m\.?)?/,
+  /(\w+, )?(\d\d? )?\b(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*\.? (\d\d?, )?\d{4}/,
+  /\b1\d{9,18}(\.\d+)?/,
+];
+const writtenTime = new RegExp(writtenTimes.map(({ source }) => `\\b${source}`).join('|'), 'gi');
 
 const day = 86_400_000;
 
@@ -22,7 +36,7 @@ export const longIdsIn = (value: unknown): readonly string[] => JSON.stringify(v
 export function cleaner({ keys, clock, constants }: Origin): Clean {
   const prefix = keys[0]?.replace(/\d{6}$/, '') ?? '\0';
   const names = new Map(keys.map((key, index) => [key.toLowerCase(), index === 0 ? '<name>' : '<other name>']));
-  const name = new RegExp(`${prefix.replace(/[^\w]/g, '\\$&')}\\d{6}`, 'gi');
+  const name = new RegExp(`${literal(prefix)}\\d{6}`, 'gi');
   function timeOf(at: number): string {
     // Rounds up at 14.4 hours, which is more than any time zone, and no usual lifetime.
     const days = Math.floor(Math.abs(at - clock) / day + 0.4);
@@ -38,6 +52,27 @@ export function cleaner({ keys, clock, constants }: Origin): Clean {
       .replace(timeOfDay, '<time>'),
   );
 }
+
+/**
+ * A coarser `cleaner`, for comparing a replay with a recording that may be from another day and host. It also hides how far away
+ * a date is, and every generated word, so it must not decide a finding.
+ */
+export const general: Clean = (text) =>
+  text
+    .replace(hostOrAddress, '‹host›')
+    .replace(uuid, '‹id›')
+    .replace(writtenTime, '‹time›')
+    .replace(/[\w+]{10,}/g, (word) => (looksGenerated(word) ? '‹id›' : word))
+    .replace(/^.{0,40}\b(ago|just now)\b.{0,20}$/is, '‹time›');
+
+/** Replaces names in any case, the longest first. The keys are in lower case. */
+export function renamer(placeholders: ReadonlyMap<string, string>): Clean {
+  const names = [...placeholders.keys()].sort((a, b) => b.length - a.length);
+  const pattern = new RegExp(names.map(literal).join('|') || '(?!)', 'gi');
+  return (text) => text.replace(pattern, (found) => placeholders.get(found.toLowerCase()) ?? found);
+}
+
+const literal = (text: string): string => text.replace(/\W/g, '\\$&');
 
 const onlyDate = new RegExp(`^${date.source}$`);
 

@@ -1,15 +1,17 @@
 /** Checks that a replay changed the rows that the recording changed. Caches and background jobs differ, so only the task's rows count. */
+
 import type { Json } from '../../core/model/types.ts';
 import { groupsOf, without } from '../../core/util/groups.ts';
 import { preferring } from '../../core/util/preferring.ts';
 import { versionsOf } from '../../points/check/pairs.ts';
+import { general } from '../../points/check/values.ts';
 import type { Change } from '../../service/changes/source.ts';
 import { isObject, leavesOf } from '../../service/json.ts';
 import { isIdName, isSmallNumber } from '../plan/hints.ts';
 import type { Step } from '../plan/model.ts';
 import { slotsIn } from '../plan/plan.ts';
 import { closest, type Mismatch } from './json.ts';
-import { general, type Renames } from './renames.ts';
+import type { Renames } from './renames.ts';
 
 export interface Effect {
   readonly table: string;

@@ -67,8 +67,11 @@ export function warningsAbout(plan: Plan): string[] {
   const values = plan.steps.flatMap((step) =>
     slotsOf(plan, [step]).flatMap((slot) => {
       const { field, recorded, part } = slot;
-      if (decisionFor(plan, slot).choice.kind !== 'constant') return [];
+      const { choice } = decisionFor(plan, slot);
       const start = `The step \`${names.get(step.index)}\` sends \`${field}\``;
+      if (choice.kind === 'taken' && plan.undecided?.includes(slot))
+        return `${start} as the ID from \`${names.get(choice.source.step)}\`. If it is always ${recorded}, write that: no replay could tell.`;
+      if (choice.kind !== 'constant') return [];
       if (plan.undecided?.includes(slot))
         return `${start} as ${recorded}. If that is an ID, take it from \`outputs\`: no replay could tell.`;
       if (/^(\d{4}-\d\d-\d\dT|20\d{12}$)/.test(recorded))

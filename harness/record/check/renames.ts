@@ -1,7 +1,9 @@
 /** The values that a replay has in place of recorded ones. */
+
 import { converted } from '../../core/secrets/escapes.ts';
+import { general, renamer } from '../../points/check/values.ts';
 import { wordIndexesOf } from '../../service/actions/values.ts';
-import { isSmallNumber, looksGenerated, slugOf } from '../plan/hints.ts';
+import { isSmallNumber, slugOf } from '../plan/hints.ts';
 import type { Plan, Slot } from '../plan/model.ts';
 import { decisionFor, type Run, slotsOf, stepAt, valueIn } from '../plan/plan.ts';
 
@@ -48,12 +50,7 @@ export function renamesIn(plan: Plan, run: Run): Renames {
       return forms.map((form) => [form.toLowerCase(), placeholder] as const);
     }),
   );
-  const alternatives = [...placeholders.keys()]
-    .sort((a, b) => b.length - a.length)
-    .map((one) => one.replace(/[^\w ]/g, '\\$&'));
-  const pattern = new RegExp(alternatives.join('|') || '(?!)', 'gi');
-  const unnamed = (text: string): string =>
-    text.replace(pattern, (found) => placeholders.get(found.toLowerCase()) ?? found);
+  const unnamed = renamer(placeholders);
   const isRenamed = (recorded: string, replayed: string | undefined): boolean =>
     recorded === replayed || all.some((one) => one.recorded === recorded && one.replayed === replayed);
   return {
@@ -70,21 +67,3 @@ export function renamesIn(plan: Plan, run: Run): Renames {
     isOwn: (text) => distinct.some(({ recorded }) => shows(text, recorded)),
   };
 }
-
-const times = [
-  /\d{4}[-/]\d\d[-/]\d\d([T ][\d:.]+(Z|[+-][\d:]+)?)?/,
-  /\d\d?[./]\d\d?[./]\d{4}/,
-  /\d\d?:\d\d(:\d\d)?( ?[ap]\.?m\.?)?/,
-  /(\w+, )?(\d\d? )?\b(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*\.? (\d\d?, )?\d{4}/,
-  /\b1\d{9,18}(\.\d+)?/,
-];
-const time = new RegExp(times.map(({ source }) => `\\b${source}`).join('|'), 'gi');
-
-/** Without what differs in every run anyway: times, addresses and generated words. */
-export const general = (text: string): string =>
-  text
-    .replace(/\b(localhost|\d{1,3}(\.\d{1,3}){3})((:|%3A)\d+)?/gi, '‹host›')
-    .replace(/\b[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}\b/gi, '‹id›')
-    .replace(time, '‹time›')
-    .replace(/[\w+]{10,}/g, (word) => (looksGenerated(word) ? '‹id›' : word))
-    .replace(/^.{0,40}\b(ago|just now)\b.{0,20}$/is, '‹time›');

@@ -106,7 +106,7 @@ export interface Plan {
   readonly waits: ReadonlyMap<number, Wait>;
   /** The GET requests that were found to change something. */
   readonly writingReads: readonly number[];
-  /** Constant numbers that equal a new ID, and for which no replay could tell the two apart. */
+  /** Numbers that equal a new ID, and for which no replay could tell that ID from a constant. */
   readonly undecided?: readonly Slot[];
   /** It runs once in `users.login`, after the earlier steps of its session. */
   readonly login?: Step | undefined;

@@ -46,6 +46,11 @@ const isId = ({ source }: Extract<Choice, { kind: 'taken' }>): boolean =>
 
 const placesOf = ({ differences }: Trial): string[] => differences.map(({ place }) => place);
 
+const withUndecided = (trial: Trial, slot: Slot): Trial => ({
+  ...trial,
+  plan: { ...trial.plan, undecided: [...(trial.plan.undecided ?? []), slot] },
+});
+
 export class Refinement {
   readonly #experiments: Experiments;
   /** Where the best plan has differed from the recording in any replay. */
@@ -94,7 +99,9 @@ export class Refinement {
     const again = gone.length > 0 ? await this.#asGood(trial.plan) : undefined;
     const isCloser = again !== undefined && gone.some(({ place }) => !placesOf(again).includes(place));
     if (!isCloser && !(isStale && (await this.#isReference([slot, choice], trial)))) return false;
-    this.best = trial;
+    // The recorded number gave the same answers, so it may as well be the ID of something that was there before.
+    const isGuess = !isCloser && choice.kind === 'taken' && !choice.source.hasSameName && isSmallNumber(slot.recorded);
+    this.best = isGuess ? withUndecided(trial, slot) : trial;
     return true;
   }
 
@@ -112,7 +119,7 @@ export class Refinement {
       trial,
     );
     if (!isRight(higher)) return (await this.#asGood(trial.plan)) !== undefined;
-    this.best = { ...this.best, plan: { ...plan, undecided: [...(plan.undecided ?? []), slot] } };
+    this.best = withUndecided(this.best, slot);
     return false;
   }
 

@@ -1,7 +1,9 @@
 /** Whole recordings. The server says whether the finished flow does the task. */
+
 import { createHash, randomUUID } from 'node:crypto';
 import { expect, onTestFinished, test } from 'vitest';
 import type { Change } from '../../service/changes/source.ts';
+import { warningsAbout } from '../check/explain.ts';
 import { type Person, personAt, type Routes, serve } from '../server.fixture.ts';
 import { recordInProcess } from '../testing.ts';
 import { runSuite, tracker } from '../tracker.fixture.ts';
@@ -81,6 +83,20 @@ test('a number is an ID if the newest ID is accepted and a higher one is not, al
     send('POST /talks', { venue: (await send('POST /rooms', {})).id, hours: 1 }),
   );
   expect(config).toContain('hours: 1');
+});
+
+test('a number that works both as a constant and as a new ID is named', async () => {
+  let rooms = 0;
+  const routes: Routes = {
+    'POST /rooms': () => ({ id: ++rooms }),
+    'POST /talks': ({ body }) => (Number(body.author) > rooms ? 422 : {}),
+  };
+  const { flows } = await record(routes, (send) =>
+    send('POST /rooms', {}).then(() => send('POST /talks', { author: 1 })),
+  );
+  expect(flows.flatMap(({ trial }) => warningsAbout(trial.plan))).toEqual([
+    expect.stringMatching(/`author` as the ID from .* always 1/),
+  ]);
 });
 
 test('a link in a growing list is found by the name in its row, and is a step because it changes a row', async () => {

@@ -41,13 +41,7 @@ export async function* repairAll(tasks: readonly Task[], options: RepairOptions)
   const done: Repaired[] = [];
   for (const task of tasks) {
     const plan = firstPlan(stepsFor(task.requests));
-    const name =
-      tasks.length === 1
-        ? 'main'
-        : unique(
-            flowNameOf(plan),
-            done.map((one) => one.name),
-          );
+    const name = nameOfFlow(plan, tasks, done);
     if (options.isImported) await runner(name, asRecorded(plan));
     const repaired = await repair(
       name,
@@ -60,6 +54,14 @@ export async function* repairAll(tasks: readonly Task[], options: RepairOptions)
     yield repaired;
   }
 }
+
+export const nameOfFlow = (plan: Plan, tasks: readonly Task[], earlier: readonly Pick<Repaired, 'name'>[]): string =>
+  tasks.length === 1
+    ? 'main'
+    : unique(
+        flowNameOf(plan),
+        earlier.map(({ name }) => name),
+      );
 
 function asRecorded(plan: Plan): Plan {
   const fresh = slotsOf(plan)

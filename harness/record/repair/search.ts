@@ -1,8 +1,9 @@
 /** Changes a plan until its replays have no error. */
+import { general } from '../../points/check/values.ts';
 import { isHtml } from '../capture/exchange.ts';
 import type { Difference } from '../check/differences.ts';
 import { visibleText } from '../check/pages.ts';
-import { general, renamesIn } from '../check/renames.ts';
+import { renamesIn } from '../check/renames.ts';
 import type { Trial } from '../check/trial.ts';
 import { isIdName, isSmallNumber } from '../plan/hints.ts';
 import type { Plan } from '../plan/model.ts';
