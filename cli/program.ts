@@ -11,9 +11,10 @@ export async function runProgram(words: readonly string[], context: Context): Pr
   const afterDashes = words.includes('--') ? words.slice(words.indexOf('--') + 1) : [];
   const program = createProgram(context);
   for (const [group, commands] of Object.entries(commandGroups)) {
-    for (const [name, { summary, details, argument, passesOptions, options, examples, load }] of Object.entries(
-      commands,
-    )) {
+    for (const [
+      name,
+      { summary, details, argument, takesCommand, passesOptions, options, examples, load },
+    ] of Object.entries(commands)) {
       const command = program
         .command(name)
         .helpGroup(`${group}:`)
@@ -21,6 +22,7 @@ export async function runProgram(words: readonly string[], context: Context): Pr
         .description(`${summary}.\n\n${details}`)
         .addHelpText('after', `\nExamples:\n${examples.map((example) => `  $ ${example}`).join('\n')}`);
       if (argument !== undefined) command.argument(...argument);
+      if (takesCommand && afterDashes.length > 0) command.allowExcessArguments();
       if (passesOptions) command.allowUnknownOption();
       for (const option of options) command.addOption(option);
       command.action(async (...args: unknown[]) => {

@@ -1,8 +1,11 @@
 /** The project for a command after `--`: one service, from the config file or the Compose file, with that command as its suite. */
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { buildRegistry } from '../controller/build-registry.ts';
 import type { Context } from '../controller/context.ts';
 import { allPatterns, filterNames, type Project } from '../controller/lookup.ts';
 import { suggestion } from '../controller/options/values.ts';
+import { shownCommand } from '../harness/core/secrets/command.ts';
 import { HarnessError } from '../harness/core/util/errors.ts';
 import { keysBesideSuite, serviceIn, withSuite } from '../harness/service/actions/suite.ts';
 import { defineService, type Service } from '../harness/service/service.ts';
@@ -29,7 +32,8 @@ export function projectWithSuite(
     allPatterns(project.registry).some(({ pattern }) => pattern.id === id);
   const knownFailures = (project.config.knownFailures ?? []).filter(({ pattern }) => !isLeftOut(pattern));
   const config = { ...project.config, builtIn: false, world: 'docker' as const, targets: [target], knownFailures };
-  return { ...project, config, registry: buildRegistry(config, {}) };
+  const suite = shownCommand(command, context.variables, (word) => existsSync(resolve(context.folder, word)));
+  return { ...project, suite, config, registry: buildRegistry(config, {}) };
 }
 
 function configuredService({ config }: Project, filters: readonly string[]): Service | undefined {

@@ -2,6 +2,7 @@
 
 import { lineageOf } from '../harness/core/codec/header.ts';
 import { patternsOf } from '../harness/core/matrix/fault-matrix.ts';
+import { visible } from '../harness/core/measure/format.ts';
 import type { FailurePattern, Target } from '../harness/core/model/target.ts';
 import type { HistoryHeader } from '../harness/core/model/types.ts';
 import { type Test, testsOf } from '../harness/core/test/test.ts';
@@ -18,6 +19,8 @@ export interface Project {
   readonly url: string;
   readonly config: ConfigInput;
   readonly configFile?: string;
+  /** See `Provenance.suite`. */
+  readonly suite?: string;
 }
 
 /**
@@ -152,3 +155,11 @@ export function refuseOtherScenario(header: HistoryHeader, scenario: string | un
     hint: 'Remove it, or name the pattern and a seed in place of the file.',
   });
 }
+
+/** Results may come from elsewhere, so a command in them is never executed. */
+export const commandNeeded = (start: string, suite: string): HarnessError =>
+  new HarnessError({
+    code: 'bad-usage',
+    message: 'That run took its requests from a command, which must be given again.',
+    hint: `Run \`pitchpole ${start} -- ${visible(suite)}\`.`,
+  });

@@ -3,6 +3,7 @@
 import type { Finding, SuiteResult } from '../harness/core/model/finding.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { displayStatus, findingExplanation, findingReplay, totalsOf } from './model.ts';
+import { partialText } from './partial.ts';
 import { pointSummary } from './points.ts';
 import { type Outcome, outcomeOf, outcomesText, statusGlyph, statusLabel } from './status.ts';
 import { durationText, plural } from './text.ts';
@@ -47,6 +48,7 @@ export function markdownSummary(suite: SuiteResult, workspace?: string): string 
   const { statuses, runs, operations, faults } = totalsOf(suite);
   const done = [plural(runs, 'run'), plural(operations, 'operation'), plural(faults, 'fault')].join(', ');
   const bad = suite.findings.filter((finding) => levelOf(finding) !== undefined);
+  const partial = partialText(suite.findings);
   const rows = suite.findings
     .filter(({ skipped }) => skipped === undefined)
     .map((finding) => {
@@ -56,7 +58,7 @@ export function markdownSummary(suite: SuiteResult, workspace?: string): string 
       return `| ${statusGlyph(status)} ${statusLabel(status)}${until} | ${escaped(finding.pattern.id)} | ${escaped(finding.pattern.title)} | ${time} |`;
     });
   return [
-    `## pitchpole: ${outcomesText(statuses) || 'nothing was run'}`,
+    `## pitchpole: ${outcomesText(statuses) || 'nothing was run'}${partial === undefined ? '' : ` (partial: ${partial})`}`,
     `${done} in ${durationText(suite.milliseconds * 1e6)}, base seed \`${seedText(suite.baseSeed)}\`.`,
     ...(suite.missing ?? []).map((sentence) => `**${escaped(sentence)}**`),
     ...(suite.interrupted ? ['Interrupted. These are the results so far.'] : []),

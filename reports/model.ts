@@ -13,6 +13,7 @@ import { type Anomaly, abstentionsOf, type CycleStep, measuresOf } from '../harn
 import { pointTotals } from '../harness/core/test/points.ts';
 import { inVariant } from '../harness/core/test/test.ts';
 import { blameOf, distinctViolations, earliestFirst } from './blame.ts';
+import { coverageText } from './partial.ts';
 import { pointReplay, seedReplay, storedReplay } from './replay-command.ts';
 import { anomalyOf } from './run-page.ts';
 import { type DisplayStatus, displayStatuses } from './status.ts';
@@ -78,7 +79,8 @@ export const firstAnomaly = (run: RunResult | undefined, result: TestResult): An
 /** The anomaly that decided the outcome, or else the reason for the outcome. */
 export function testSentence(result: TestResult): string {
   const { outcome, failure, because, operations, faults, shrunk, sweep } = result;
-  if (outcome === 'PASS' && sweep !== undefined) return sentence(`no violation at ${pointTotals(sweep)}`);
+  if (outcome === 'PASS' && sweep !== undefined)
+    return sentence(sweep.partial ? coverageText([sweep], false) : `no violation at ${pointTotals(sweep)}`);
   const proof = result.test.scenario?.steps && measuresOf(result.shown?.verdicts ?? []);
   if (outcome === 'PASS' && proof?.length) return proof.map(sentence).join(' ');
   if (outcome === 'PASS' && !ranBuggy(result)) {

@@ -1,9 +1,11 @@
 /** What the terminal shows of a test of points: a table for each action, and each violation with its own replay command. */
+
 import type { ChalkInstance } from 'chalk';
 import { callFaults } from '../harness/core/faults/cluster.ts';
 import type { Finding, RunResult, TestResult } from '../harness/core/model/finding.ts';
 import { type PointResult, pointTotals, type Sweep } from '../harness/core/test/points.ts';
 import { distinctViolations } from './blame.ts';
+import { coverageText } from './partial.ts';
 import { pointReplay } from './replay-command.ts';
 import { outcomeColors, outcomeGlyphs } from './status.ts';
 import { visible } from './text.ts';
@@ -36,8 +38,13 @@ export function pointTables({ points, notes, isListing }: Sweep, chalk: ChalkIns
 
 /** How many points were tried, and the notes. Empty for a test without points. */
 export const pointSummary = ({ tests }: Finding): readonly string[] =>
-  tests.flatMap(({ sweep }) =>
-    sweep ? [`${pointTotals(sweep)}${sweep.partial ? ' (partial)' : ''}`, ...sweep.notes] : [],
+  tests.flatMap(({ sweep, outcome }) =>
+    sweep
+      ? [
+          `${pointTotals(sweep)}${sweep.partial ? ` (partial): ${coverageText([sweep], outcome === 'FAIL')}` : ''}`,
+          ...sweep.notes,
+        ]
+      : [],
   );
 
 /** Why a run without a violation is inconclusive. */
@@ -50,7 +57,8 @@ export function doubtsOf({ valid, verdicts, doubts }: RunResult): string[] {
 export function pointDetails(finding: Finding, { runs, points }: NonNullable<TestResult['sweep']>): string[] {
   const details = runs.flatMap((run) => {
     const { seed, valid, faults } = run;
-    if (valid !== 'invalid') return doubtsOf(run);
+    if (valid !== 'invalid')
+      return doubtsOf(run).filter((doubt) => runs.find((one) => doubtsOf(one).includes(doubt)) === run);
     const anomalies = distinctViolations(run).map(([first]) => first);
     return [...new Set(anomalies.map(({ point }) => point))].flatMap((point) => [
       ...anomalies

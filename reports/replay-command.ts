@@ -2,7 +2,7 @@
 import type { Finding } from '../harness/core/model/finding.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { seedText } from '../harness/core/util/random.ts';
-import { assignments, configFlags, relativePath, shellWord } from '../harness/core/util/shell.ts';
+import { assignments, configFlags, relativePath, shellWord, suiteWords } from '../harness/core/util/shell.ts';
 import { replayCommand, type Selection } from './text.ts';
 
 export function seedReplay(
@@ -27,6 +27,7 @@ export function pointReplay(finding: Finding, seed: number, point: string | unde
     ...(command === undefined ? ['--seed', seedText(seed), ...(world === 'sim' ? [] : ['-w', world])] : []),
     ...flags,
     ...configFlags(finding.config, folder),
+    ...suiteWords(provenance),
   ].join(' ');
 }
 
@@ -39,5 +40,6 @@ export function storedReplay(file: string, run: Pick<Finding, 'config' | 'folder
     shellWord(relativePath(file, folder)),
     ...configFlags(run.config, folder),
     ...flags.filter((flag, index) => flag === '--image' || flags[index - 1] === '--image'),
+    ...suiteWords(provenance),
   ].join(' ');
 }

@@ -38,6 +38,7 @@ import {
   totalsOf,
   violationCycle,
 } from './model.ts';
+import { partialText } from './partial.ts';
 import { pointDetails, pointTables } from './points.ts';
 import type { Reporter, Screen, SuiteProgress, SuiteStart } from './reporter.ts';
 import {
@@ -179,11 +180,7 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
       erase();
       // These targets have patterns that were skipped or left to other shards.
       for (const name of [...(targets?.keys() ?? [])]) printTarget(name);
-      for (const { title, lines } of unpromisedOf(suite.findings)) {
-        print('');
-        print(title);
-        for (const line of lines) print(`    ${line}`);
-      }
+      for (const line of unpromisedLines(suite)) print(line);
       const bad = suite.findings.filter((finding) => needsAttention(displayStatus(finding)));
       const { configuration } = suite;
       // The answers about a configuration say why it does not start.
@@ -201,9 +198,14 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
       if (suite.interrupted && resume !== undefined) print(`resume  ${resume}`);
       const report = paths.at(-1);
       if (report !== undefined) print(`report  ${report}`);
+      const partial = partialText(suite.findings);
+      if (partial !== undefined) print(chalk.yellow(`partial: ${partial}`));
     },
   };
 }
+
+const unpromisedLines = ({ findings }: SuiteResult): string[] =>
+  unpromisedOf(findings).flatMap(({ title, lines }) => ['', title, ...lines.map((line) => `    ${line}`)]);
 
 const acceptedText = ({ until, because }: NonNullable<Finding['accepted']>): string =>
   `accepted until ${until}${because === undefined ? '' : `: ${because}`}`;

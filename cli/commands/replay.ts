@@ -11,6 +11,7 @@ import { resolve } from 'node:path';
 import { withRecordedConfig } from '../../controller/configuration/replay.ts';
 import type { Context } from '../../controller/context.ts';
 import {
+  commandNeeded,
   findPattern,
   openProject,
   type Project,
@@ -69,10 +70,11 @@ interface Flags extends BreakFlags {
 }
 
 export async function replay(context: Context, what: string, flags: Flags): Promise<number> {
-  const opened = await openProject(context.folder, flags.config);
+  const configured = await openProject(context.folder, flags.config);
   const path = resolve(context.folder, await storedHistory(context, what, flags.config));
   const stored = existsSync(path) ? readHistory(path).history : undefined;
   if (stored !== undefined) refuseOtherScenario(stored.header, flags.scenario);
+  const opened = await withCommand(context, configured, what, stored);
   const recorded = stored && findTest(opened.registry, lineageOf(stored.header));
   if (stored !== undefined && recorded?.test.explore !== undefined) {
     return (await import('../replay/replay-points.ts')).replayPoints(context, opened, recorded, stored, flags);
@@ -266,4 +268,23 @@ function refuseWorld({ target, pattern }: SelectedPattern, world: WorldKind): vo
     message: `\`${pattern.id}\` does not run in the world \`${world}\`.`,
     hint: `Add \`-w ${worlds[0]}\`.`,
   });
+}
+
+/** @throws HarnessError unless a command follows `--` exactly if the stored run had one */
+async function withCommand(
+  context: Context,
+  project: Project,
+  what: string,
+  stored: History | undefined,
+): Promise<Project> {
+  const { afterDashes = [] } = context;
+  const command = afterDashes.slice(afterDashes[0] === what ? 1 : 0);
+  const { suite, pattern = '' } = stored?.header ?? {};
+  if (suite === undefined && command.length === 0) return project;
+  if (suite === undefined) {
+    const message = `\`${what}\` is not the history of a run with a command after \`--\`.`;
+    throw new HarnessError({ code: 'bad-usage', message, hint: 'Remove the command.' });
+  }
+  if (command.length === 0) throw commandNeeded(`replay ${shellWord(what)}`, suite);
+  return (await import('../suite-project.ts')).projectWithSuite(context, project, [pattern], command);
 }

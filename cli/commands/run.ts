@@ -1,7 +1,9 @@
 /** `pitchpole run`: tells the filters from the command of a suite. */
+
 import type { Context } from '../../controller/context.ts';
 import { filterNames, openProject } from '../../controller/lookup.ts';
 import { type Flags, run } from '../../controller/running/run.ts';
+import { HarnessError } from '../../harness/core/util/errors.ts';
 
 export async function runTests(context: Context, words: readonly string[], flags: Flags): Promise<number> {
   const { folder, afterDashes = [] } = context;
@@ -9,6 +11,14 @@ export async function runTests(context: Context, words: readonly string[], flags
   const project = await openProject(folder, flags.config, afterDashes);
   const names = filterNames(project.registry);
   if (afterDashes.every((word) => names.includes(word))) return run(context, words, flags);
+  const other =
+    flags.world !== undefined && flags.world !== 'docker'
+      ? `-w ${flags.world}`
+      : ['resume', 'bin'].filter((name) => flags[name] !== undefined).map((name) => `--${name}`)[0];
+  if (other !== undefined) {
+    const message = `The words after \`--\` are not all targets or patterns, so they are a command, which cannot be combined with ${other}.`;
+    throw new HarnessError({ code: 'bad-usage', message, hint: `Remove ${other}: a command tests containers.` });
+  }
   const filters = words.slice(0, -afterDashes.length);
   const { projectWithSuite } = await import('../suite-project.ts');
   return run(context, filters, flags, projectWithSuite(context, project, filters, afterDashes));

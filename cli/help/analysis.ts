@@ -13,7 +13,11 @@ export const debugCommands: Commands = {
     summary: 'Repeat one run and write a detailed report',
     details:
       'In the simulator, the same seed gives the same history, and every message is recorded. Containers run in real time, so the same faults are injected but the result may differ.',
-    argument: ['<pattern|history>', 'A pattern (requires --seed), or the history file of a run'],
+    argument: [
+      '<pattern|history>',
+      'A pattern (requires --seed), or the history file of a run. If that run had a command after `--`, give it again',
+    ],
+    takesCommand: true,
     options: [
       config,
       option('--seed <seed>', 'Use this seed, as printed by `pitchpole run`'),

@@ -9,9 +9,11 @@ export interface CommandSpec {
   /** The paragraph that follows the summary in the command's own help. */
   readonly details: string;
   readonly argument?: readonly [name: string, description: string];
-  /** In the order of the help. */
+  /** Set if a command may follow the argument, after `--`. */
+  readonly takesCommand?: true;
   /** Set if the argument is another command line, whose options are left in it. */
   readonly passesOptions?: true;
+  /** In the order of the help. */
   readonly options: readonly Option[];
   readonly examples: readonly string[];
   /** Imports the implementation. This is deferred so that `--help` is fast. */

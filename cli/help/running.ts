@@ -86,7 +86,7 @@ export const testCommands: Commands = {
   record: {
     summary: 'Create a config file from the requests to your application',
     details:
-      'Starts the Compose stack, serves its published ports on loopback, and turns the requests that pass into flows. It replays and repairs each flow until it does what was recorded, and checks that twice on a new stack. It never overwrites a file.',
+      'Starts the Compose stack, serves its published ports on loopback, and turns the requests that pass into flows. It replays and repairs each flow until it does what was recorded, and checks that twice on a new stack. It never overwrites a file. To test a suite without flows, use `pitchpole run -- <command>`.',
     argument: [
       '[command...]',
       'After `--`: a command that sends requests to a published port or to $BASE_URL (default: you use a browser, and press Enter)',
@@ -105,7 +105,7 @@ export const testCommands: Commands = {
   run: {
     summary: 'Run fault-injection tests',
     details:
-      'A target is a system under test: a service in your config file, or a built-in one. A pattern is one of its tests: it applies a load, injects faults, and checks the recorded history. Most built-in patterns have flaws (deliberate bugs): the buggy variant must fail and the fixed variant must pass. To test a Maelstrom program, use `pitchpole test`.',
+      'With a command after `--`, it starts the Compose stack of this folder or the service of the config file, runs the command, and tests its requests for races and half-done work. A target is a system under test: a service in your config file, or a built-in one. A pattern is one of its tests: it applies a load, injects faults, and checks the recorded history. Most built-in patterns have flaws (deliberate bugs): the buggy variant must fail and the fixed variant must pass. To test a Maelstrom program, use `pitchpole test`.',
     argument: [
       '[filter...]',
       'Targets or patterns to run, `systems` for all real systems, `libraries` for all npm libraries, or `packages` for the npm packages that are installed on demand (default: all that run in the chosen world, except the libraries and packages)',
@@ -118,6 +118,7 @@ export const testCommands: Commands = {
     ],
     examples: [
       'pitchpole run',
+      'pitchpole run --budget 5m -- npm test',
       'pitchpole run consensus --seeds 50',
       'pitchpole run consensus/split-brain -w docker',
       'pitchpole run redis --system-config redis.conf --set appendfsync=always',

@@ -43,7 +43,7 @@ export function replayPoints(
   const followUp = { ...context, isFollowUp: true };
   return isCrashTest(named) && header.changed === undefined
     ? crashService(followUp, project, target, flags)
-    : run(followUp, [pattern.id], flags);
+    : run(followUp, [pattern.id], flags, project);
 }
 
 const accepted = ['config', 'json', 'image', 'build', 'out', 'offline', 'world'];

@@ -133,7 +133,7 @@ const points = inGroup('Points', {
   budget: optional({
     flags: '--budget <time>',
     about:
-      'Begin no further point once a test has taken this long, such as 5m. Start-up and discovery count. With `implements`, skip each scenario that would take longer',
+      'End a test of points after this long, such as 5m. Start-up and discovery count, and a suite may take half. With `implements`, skip each scenario that would take longer',
     read: read.duration,
     fallbackText: 'no limit; 10m for a scenario on containers',
   }),
@@ -246,8 +246,8 @@ const output = inGroup('Output', {
   verbose: toggle('--verbose', 'Print a line for every pattern, and the checks that were skipped'),
   failOn: optional({
     flags: '--fail-on <status>',
-    about: 'With `unknown`, exit with code 2 if any result is inconclusive',
-    read: read.choice('unknown'),
+    about: 'With `unknown`, exit with code 2 if any result is inconclusive. With `partial`, also if any is partial',
+    read: read.choice('unknown', 'partial'),
     fallbackText: 'only if most runs of a test are inconclusive',
   }),
 });

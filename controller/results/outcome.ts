@@ -6,6 +6,8 @@ import type { Finding, SuiteResult, TestResult } from '../../harness/core/model/
 import type { Anomaly } from '../../harness/core/model/verdict.ts';
 import { isFailure, worstOutcome } from '../../harness/core/test/outcome.ts';
 import { exitCodes, HarnessError, inconclusiveExitCode } from '../../harness/core/util/errors.ts';
+import { displayStatus } from '../../reports/model.ts';
+import { partialText } from '../../reports/partial.ts';
 import type { Settings } from '../options/options.ts';
 
 /** True unless the finding is a failure that needs attention. */
@@ -25,10 +27,15 @@ export function exitCodeOfSuite(
   // Every scenario lacked a hook or a promise.
   if (findings.every((one) => one.outcome === 'SKIPPED') && shard === undefined && findings[0]?.pattern.contract)
     return inconclusiveExitCode;
+  if (failOn === 'partial' && findings.some(isPartial)) return inconclusiveExitCode;
   if (outcome !== 'INCONCLUSIVE') return 0;
   const isOpen = done.some(({ target, tests }) => tests.some((result) => isUndecided(result, target)));
-  return failOn === 'unknown' || isOpen ? inconclusiveExitCode : 0;
+  return failOn !== undefined || isOpen ? inconclusiveExitCode : 0;
 }
+
+/** A known failure does not accept what its test has left out. */
+const isPartial = (finding: Finding): boolean =>
+  displayStatus(finding) === 'partial' || partialText([finding]) !== undefined;
 
 /** If most runs were inconclusive, nothing is known. For an application one is enough, because it may have met a rare bug. */
 function isUndecided({ test, outcome, tried, inconclusive, buggy }: TestResult, target: string): boolean {
@@ -74,9 +81,8 @@ export function acceptance(known: readonly KnownFailure[], patterns: readonly st
         entriesFor(finding).flatMap(({ until, finding: named }) => {
           const { id } = finding.pattern;
           if (finding.accepted !== undefined || finding.skipped !== undefined) return [];
-          const isPartial = finding.tests.some(({ sweep }) => sweep?.partial === true);
-          if (finding.outcome === 'PASS' && !isPartial)
-            return [`${id} passes again: remove it from \`knownFailures\`.`];
+          const hasGaps = finding.tests.some(({ sweep }) => sweep?.partial === true);
+          if (finding.outcome === 'PASS' && !hasGaps) return [`${id} passes again: remove it from \`knownFailures\`.`];
           if (until < today) return [`The failure of ${id} was accepted until ${until}, which has passed.`];
           const reported = [...new Set(anomaliesOf(finding).flatMap((anomaly) => anomaly.id ?? []))];
           if (named === undefined || reported.length === 0 || reported.includes(named)) return [];

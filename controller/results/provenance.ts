@@ -14,7 +14,7 @@ import type { Project } from '../lookup.ts';
 export function provenanceOf(target: string, project: Project, recorded: Provenance = {}): Provenance | undefined {
   const isOwn = project.config.targets?.some(({ name }) => name === target) === true;
   const variables = mergeVariables([recorded, configVariables(isOwn ? project.configFile : undefined)]);
-  const provenance = { ...defined({ images: recorded.images }), ...variables };
+  const provenance = { ...defined({ images: recorded.images, suite: project.suite }), ...variables };
   return Object.keys(provenance).length === 0 ? undefined : provenance;
 }
 

@@ -12,7 +12,7 @@ import { type Finding, type SuiteResult, shardText } from '../../harness/core/mo
 import type { Provenance } from '../../harness/core/model/types.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
-import { configFlags } from '../../harness/core/util/shell.ts';
+import { configFlags, suiteWords } from '../../harness/core/util/shell.ts';
 import type { RunGroup } from '../../harness/histories/retention.ts';
 import { createRunId, type RunStore } from '../../harness/histories/store.ts';
 import type { SuiteProgress } from '../../harness/suite/options.ts';
@@ -135,7 +135,7 @@ async function runAndStore(context: Context, request: Request, produce: Produce)
       },
     });
     const findings = produced.findings.map(complete);
-    const command = [...request.command, ...configFlags(project.configFile, context.folder)];
+    const command = [...request.command, ...configFlags(project.configFile, context.folder), ...suiteWords(project)];
     const result: SuiteResult = {
       id: store.id,
       version,

@@ -3,7 +3,7 @@
 import { createHash, randomInt } from 'node:crypto';
 import type { Finding, Shard, SuiteResult } from '../../harness/core/model/finding.ts';
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
-import { hasPoints } from '../../harness/core/test/test.ts';
+import { hasPoints, testsOf } from '../../harness/core/test/test.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { seedText } from '../../harness/core/util/random.ts';
@@ -100,7 +100,7 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
     group: groupOf(settings, baseSeed, shard),
     json: request.shortcut?.json,
   };
-  return publish(context, wanted, async (results) => {
+  return publish(besideCommands(context, chosen), wanted, async (results) => {
     const { store } = results;
     const isLarge = world === 'sim' && chosen.length > largeSuite && settings.histories === 'auto';
     const compact = isLarge ? createCompactStore(store, version, servicesAmong(chosen)) : undefined;
@@ -141,6 +141,12 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
     const suite = started?.complete(tested) ?? tested;
     return compact === undefined ? suite : { ...suite, findings: suite.findings.map(compact.withFiles) };
   });
+}
+
+/** The live display would erase what a user's suite prints. */
+function besideCommands(context: Context, chosen: SuiteRequest['chosen']): Context {
+  const runsCommand = chosen.some(({ pattern }) => testsOf(pattern).some(({ explore }) => explore?.runsCommand));
+  return runsCommand ? { ...context, stderr: { ...context.stderr, live: false } } : context;
 }
 
 const servicesAmong = (chosen: SuiteRequest['chosen']): string[] =>

@@ -7,7 +7,7 @@ import { isPlanned, runConfigOf } from '../../harness/run/run-config.ts';
 import { hasImageTools, refuseUninstalled } from '../../harness/run/uninstalled.ts';
 import { configurableTarget } from '../configuration/choose.ts';
 import type { Context } from '../context.ts';
-import { openProject, type Project, type SelectedPattern, selectPatterns } from '../lookup.ts';
+import { commandNeeded, openProject, type Project, type SelectedPattern, selectPatterns } from '../lookup.ts';
 import { settleWithNames } from '../maelstrom/node-names.ts';
 import { asProgram } from '../maelstrom/options.ts';
 import {
@@ -68,6 +68,8 @@ export async function run(
     context.stdout.write('Nothing to re-run: the last run had no failures.\n');
     return 0;
   }
+  if (failed?.suite !== undefined && project.suite === undefined)
+    throw commandNeeded('run --last-failed', failed.suite);
   const asked = { ...settled.settings, ...failed?.seeds };
   // A config file may set `guided` for all runs, so only the flag is refused where it does not apply.
   if (settled.origins.guided === 'flag') refuseGuided(asked);
@@ -220,7 +222,7 @@ function lastFailed({ folder }: Context, { settings, origins }: ResolvedSettings
     ...(origins.seed === 'default' ? { seed: baseSeed } : {}),
     ...(origins.seeds === 'default' ? { seeds } : {}),
   };
-  return { patterns, seeds: own };
+  return { patterns, seeds: own, suite: findings[0]?.provenance?.suite };
 }
 
 /**

@@ -1,11 +1,11 @@
 import { expect, test, vi } from 'vitest';
 import { seconds } from '../core/model/define.ts';
 import type { Controls } from '../core/model/driver.ts';
-import type { PointSelection } from '../core/test/points.ts';
+import type { PointInfo, PointSelection } from '../core/test/points.ts';
 import { action, resolveActions } from '../service/actions/action.ts';
 import { flow } from '../service/actions/flow.ts';
 import { createExplorer } from './explorer.ts';
-import type { PointTest } from './run.ts';
+import type { PointTest, Run, Stages } from './run.ts';
 
 const clock = vi.hoisted(() => {
   const state = { now: 0 };
@@ -40,17 +40,29 @@ async function after10s<Value>(value: Value): Promise<Value> {
   return value;
 }
 
-async function explore(selection: PointSelection) {
-  const explorer = createExplorer(kind, { actions, invariants: [] }, [], {
-    ...selection,
-    isOwn: () => true,
-    status() {},
-  });
-  const doubts = await explorer.begin()({
-    cluster: { now: () => 0, calls: { watch() {} } },
-    recorder: { soFar: () => ({ events: [], operations: [] }) },
-    mask: String,
-  } as unknown as Controls);
+const controls = {
+  cluster: { now: () => clock.now * 1e6, calls: { watch() {} } },
+  recorder: { soFar: () => ({ header: { world: 'docker' }, events: [], operations: [] }), event() {} },
+  clientNodes: [],
+  mask: String,
+  async sleep(duration: number) {
+    clock.now += duration / 1e6;
+  },
+} as unknown as Controls;
+
+type Change = (run: Run) => Partial<Stages<PointInfo>>;
+
+const explorerOf = (selection: PointSelection, change?: Change) =>
+  createExplorer(
+    { ...kind, stages: (run) => ({ ...kind.stages(run), ...change?.(run) }) },
+    { actions, invariants: [] },
+    [],
+    { ...selection, isOwn: () => true, status() {} },
+  );
+
+async function explore(selection: PointSelection, change?: Change) {
+  const explorer = explorerOf(selection, change);
+  const doubts = await explorer.begin()(controls);
   const { partial, notes, points: found } = explorer.sweep();
   return { outcomes: found.map(({ id, outcome }) => `${id} ${outcome}`).join(), partial, notes, doubts };
 }
@@ -76,4 +88,31 @@ test('a search that the budget cuts short says so, and is inconclusive only if n
 
 test('an unknown action is refused', async () => {
   await expect(explore({ actions: ['ordr'] })).rejects.toThrow('no action `ordr`');
+});
+
+test('the budget ends a point on time, and the point has no outcome even if it catches the error', async () => {
+  const start = clock.now;
+  const result = await explore({ budget: seconds(100) }, ({ executor }) => ({
+    tryPoint: () =>
+      executor.controls.sleep(seconds(60)).then(
+        () => ({ holds: true, outcome: 'PASS' }),
+        () => ({ holds: false, outcome: 'FAIL' }),
+      ),
+  }));
+  expect(clock.now - start).toBe(100_000);
+  expect(result).toMatchObject({ outcomes: 'order PASS,buy.cart SKIPPED,buy.pay SKIPPED', doubts: [] });
+  expect(result.notes[0]).toContain('Point buy.cart');
+});
+
+const postponing: Change = () => ({
+  plan: async () => ({ all: points, ordered: [], later: points }),
+  rounds: () => [{ priority: 9, plan: async () => ({ all: [], ordered: points }) }],
+});
+
+test('under a budget, a test with later points gets its share of a stack, and they all count as planned', async () => {
+  const selection = { budget: seconds(40) };
+  const [first, second] = [explorerOf(selection), explorerOf(selection, postponing)];
+  await first.begin([second])(controls);
+  for (const explorer of [first, second])
+    expect(explorer.sweep().points.map(({ outcome }) => outcome)).toEqual(['PASS', 'SKIPPED', 'SKIPPED']);
 });

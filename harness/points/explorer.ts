@@ -9,6 +9,7 @@ import { runPoints } from './drive.ts';
 import { Ledger } from './ledger.ts';
 import { actionsNamed, actionsOf } from './plan/selection.ts';
 import type { PointTest } from './run.ts';
+import { repeaterOf } from './run-record.ts';
 
 interface PointExplorer extends Explorer {
   /** Begins this test's part in a run. */
@@ -57,7 +58,13 @@ export function createExplorer(
     },
     share: () => ledger.run,
     repeat: () => async (controls) =>
-      (await runPoints([{ test: current, selection, supervisor: ledger.repeater() }], application, controls)).flat(),
+      (
+        await runPoints(
+          [{ test: current, selection, supervisor: repeaterOf(ledger.run, ledger.isShortened) }],
+          application,
+          controls,
+        )
+      ).flat(),
     end({ verdicts: found, history }) {
       const { passed, stoppedAt } = ledger.run;
       const verdicts = withPoints(found, history);

@@ -10,6 +10,7 @@ import { isServerError } from './check/findings.ts';
 import type { Progress } from './execute/executor.ts';
 import type { Account } from './report/account.ts';
 import type { Planned, PointTest, RunEvent, Supervisor, Tried } from './run.ts';
+import { newRun, wantedIn } from './run-record.ts';
 
 /** Taken early, because during a simulated run the global one gives virtual time. */
 const realNow = performance.now.bind(performance);
@@ -21,25 +22,6 @@ const maxReserve = 0.25;
 
 const unplannedNote =
   'The other schedules, such as those for limits and caches, were not all planned. To try one alone, name it: --point <step>/at-limit';
-
-/** What has happened in one run. */
-interface RunRecord {
-  readonly points: string[];
-  readonly passed: string[];
-  rounds: number;
-  /** The number of sleeps that ended within the budget. */
-  sleeps: number;
-  operations: number;
-  doubts: readonly string[];
-  current?: PointInfo | undefined;
-  stoppedAt?: string | undefined;
-  isViolated?: boolean;
-  isInterrupted?: boolean;
-  /** The test goes on with a stack of its own. */
-  isDisplaced?: boolean;
-}
-
-const newRun = (): RunRecord => ({ points: [], passed: [], rounds: 0, sleeps: 0, operations: 0, doubts: [] });
 
 export class Ledger implements Supervisor {
   run = newRun();
@@ -53,8 +35,6 @@ export class Ledger implements Supervisor {
   readonly #startedAt: { test?: number; run?: number; points?: number } = {};
   /** The points that have turned out to be needed. */
   readonly #extra = new Set<string>();
-  /** Those of the earlier runs, which this run would not come across again. */
-  #carried: ReadonlySet<string> = new Set();
   /** How long the last stack took to start. */
   #startTime: Nanos = 0;
   #plans = true;
@@ -78,9 +58,8 @@ export class Ledger implements Supervisor {
   beginRun(plans: boolean): void {
     this.#startedAt.run = realNow();
     this.#startedAt.test ??= realNow();
-    this.run = newRun();
+    this.run = newRun(this.#extra);
     this.#plans = plans;
-    this.#carried = new Set(this.#extra);
     this.#hasUnplanned ||= plans;
   }
 
@@ -92,30 +71,10 @@ export class Ledger implements Supervisor {
     this.run.doubts = this.run.isDisplaced ? reasons : this.#withEvidence(reasons);
   }
 
-  /** Makes the decisions of the last run again, and notes nothing. */
-  repeater(): Supervisor {
-    const { run, isShortened } = this;
-    let [rounds, sleeps] = [0, 0];
-    return {
-      choose: (planned) => this.#wanted(planned).filter(({ id }) => run.points.includes(id)),
-      admit: ({ id }) => run.points.includes(id),
-      admitRound: () => rounds++ < run.rounds,
-      interrupts: () => run.isInterrupted === true && sleeps++ >= run.sleeps,
-      extend: ({ id }) => run.points.includes(id),
-      emit() {},
-      isShortened,
-    };
-  }
-
-  #wanted = ({ all, ordered }: Planned<PointInfo>): readonly PointInfo[] => [
-    ...ordered,
-    ...all.filter((point) => this.#carried.has(point.id) && !ordered.includes(point)),
-  ];
-
   choose(round: Planned<PointInfo>): readonly PointInfo[] {
     const { all, later = [] } = round;
     const { isOwn, list, most = Number.POSITIVE_INFINITY } = this.#options;
-    const selected = this.#wanted(round).filter(({ action }) => this.#actions?.includes(action) !== false);
+    const selected = wantedIn(this.run, round).filter(({ action }) => this.#actions?.includes(action) !== false);
     const own = selected.filter(({ id }) => isOwn(id));
     this.#hasPoints ||= selected.length > 0;
     const planned = [...own, ...later.filter(({ id }) => isOwn(id))];

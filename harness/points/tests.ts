@@ -1,6 +1,6 @@
 /** The kinds of test that a service with actions gets besides its load tests. */
 
-import type { FailurePattern, Target } from '../core/model/target.ts';
+import type { FailurePattern, Scenario, Target } from '../core/model/target.ts';
 import type { Checker } from '../core/model/verdict.ts';
 import { checkedPart, type ExploreOptions } from '../core/test/points.ts';
 import type { TestDefinition } from '../core/test/test.ts';
@@ -28,36 +28,46 @@ export function withPointTests(
 ): Patterns {
   const load = patterns.flatMap(({ controls = [] }) => controls).find(({ scenario }) => scenario.workload === workload);
   if (load === undefined) return { patterns };
-  const patternOf = (kind: PointTest): FailurePattern => {
-    const { name, title, about, observesChanges } = kind;
-    const settings = observesChanges && { settings: { ...load.scenario.settings, observesChanges } };
-    // A test of points does not sample the nodes, so it sees no leaders.
-    const others = load.scenario.checkers.filter((checker) => checker.name !== 'split-brain');
-    const checkers = kind
-      .checkers(application, others)
-      .map((checker): Checker => ({ ...checker, check: (history) => checker.check(checkedPart(history, name)) }));
-    const explore = (options: ExploreOptions) => createExplorer(kind, application, checkers, options);
-    const test: TestDefinition = {
-      name,
-      about,
-      scenario: {
-        ...load.scenario,
-        faults: [],
-        checkers,
-        checkCoverage: false,
-        concurrency: 2,
-        recoverWithin: 0,
-        ...settings,
-      },
-      explore: Object.assign(explore, { sharesStack: observesChanges === true }),
-    };
-    return { id: `${service}/${name}`, title: `${service} ${title}`, worlds, flaws: [], controls: [test] };
-  };
+  const patternOf = (kind: PointTest): FailurePattern => ({
+    id: `${service}/${kind.name}`,
+    title: `${service} ${kind.title}`,
+    worlds,
+    flaws: [],
+    controls: [definitionOf(kind, application, load.scenario)],
+  });
   const applicable = allKinds.filter((kind) => kind.appliesTo?.(application) !== false);
   const patternsOf = (isDefault: boolean) =>
     applicable.filter((kind) => (kind.isDefault ?? false) === isDefault).map(patternOf);
   return {
     patterns: [...patternsOf(true), ...(hasLoadTests ? patterns : [])],
     optionalPatterns: [...(hasLoadTests || application.suite ? [] : patterns), ...patternsOf(false)],
+  };
+}
+
+export function definitionOf(kind: PointTest, application: Application, load: Scenario): TestDefinition {
+  const { name, about, observesChanges } = kind;
+  const settings = observesChanges && { settings: { ...load.settings, observesChanges } };
+  // A test of points does not sample the nodes, so it sees no leaders.
+  const others = load.checkers.filter((checker) => checker.name !== 'split-brain');
+  const checkers = kind
+    .checkers(application, others)
+    .map((checker): Checker => ({ ...checker, check: (history) => checker.check(checkedPart(history, name)) }));
+  const explore = (options: ExploreOptions) => createExplorer(kind, application, checkers, options);
+  return {
+    name,
+    about,
+    scenario: {
+      ...load,
+      faults: [],
+      checkers,
+      checkCoverage: false,
+      concurrency: 2,
+      recoverWithin: 0,
+      ...settings,
+    },
+    explore: Object.assign(explore, {
+      sharesStack: observesChanges === true,
+      runsCommand: application.suite !== undefined,
+    }),
   };
 }

@@ -338,6 +338,8 @@ export interface Provenance {
   readonly variables?: Readonly<Record<string, string>>;
   /** The names of the variables that hold secrets. Their values are never recorded. */
   readonly secrets?: readonly string[];
+  /** The command after `--`, for a shell and without its secrets. It is only ever shown. */
+  readonly suite?: string;
 }
 
 /** Describes the run. It has no date or run id, because the same seed must produce the same bytes. */

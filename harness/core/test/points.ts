@@ -37,6 +37,8 @@ export interface Explore {
   (options: ExploreOptions): Explorer;
   /** On containers, the tests of a service that have this make their first run together. */
   readonly sharesStack?: boolean;
+  /** Its runs start the user's suite, which prints to stderr. */
+  readonly runsCommand?: boolean;
 }
 
 /** Keeps track of the points over all runs of a test. */
@@ -92,6 +94,9 @@ export interface Sweep {
   /** The figures of the account, in a form that the kind of test defines. */
   readonly details: JsonObject;
 }
+
+/** How the note about a suite begins, by what happened to it. */
+export const suiteFailure = { failed: 'The suite ended with', 'was stopped': 'The suite was stopped' } as const;
 
 /** The note of a run that ended in the middle of something. Its data is a `Cutoff`. */
 export const cutoffNote = 'cutoff';

@@ -51,6 +51,10 @@ export function relativePath(path: string, folder: string | undefined): string {
 export const configFlags = (file: string | undefined, folder?: string): readonly string[] =>
   file === undefined ? [] : ['--config', shellWord(relativePath(file, folder))];
 
+/** The end of a printed command, if the run had a command after `--`. */
+export const suiteWords = ({ suite }: Pick<Provenance, 'suite'>): readonly string[] =>
+  suite === undefined ? [] : ['--', suite];
+
 /**
  * Splits text at whitespace. Single or double quotes group words, and a backslash escapes the next character.
  *

@@ -1,8 +1,10 @@
 /** Runs a user's test suite against the run's stack, and shows each of its requests to a watcher. */
+
 import { formatDuration } from '../../core/measure/format.ts';
 import { milliseconds } from '../../core/model/define.ts';
 import type { Controls } from '../../core/model/driver.ts';
 import type { Nanos } from '../../core/model/types.ts';
+import { suiteFailure } from '../../core/test/points.ts';
 import { HarnessError } from '../../core/util/errors.ts';
 import { type Ports, routeTo } from '../capture/ports.ts';
 import { openProxy, type Watch } from '../capture/proxy.ts';
@@ -115,8 +117,8 @@ async function record(
   if (watcher.errors.length > 0) throw watcher.errors[0];
   const ending = await running;
   const failure = isLate
-    ? `The suite was stopped after ${formatDuration(limit)}, to leave a part of --budget for the points.`
-    : ending && `The suite ended with ${ending}.`;
+    ? `${suiteFailure['was stopped']} after ${formatDuration(limit)}, to leave a part of --budget for the points.`
+    : ending && `${suiteFailure.failed} ${ending}.`;
   if (answers > 0) return failure && callsCompose ? `${failure} ${composeProblem} ${composeHint}` : failure;
   const { code, message, hint } = nothingRecorded('the suite', proxy, ports, portHint);
   const sentences = [message, failure, callsCompose && composeProblem].filter(Boolean);

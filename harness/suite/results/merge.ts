@@ -165,6 +165,7 @@ function mergeSweeps(sweeps: readonly NonNullable<TestResult['sweep']>[]): TestR
     first && {
       ...first,
       partial: sweeps.some(({ partial }) => partial),
+      ...(sweeps.some(({ hasUnplanned }) => hasUnplanned) && { hasUnplanned: true }),
       points: sweeps.flatMap(({ points }) => points),
       notes: [...new Set(sweeps.flatMap(({ notes }) => notes))],
       runs: sweeps.flatMap(({ runs }) => runs),

@@ -83,7 +83,8 @@ export async function runTogether(runners: readonly PointRunner[], isAlone: bool
     file: fileOf(runner.options, options.shard.index),
   }));
   // A mistake in the command of a suite belongs to neither test.
-  const isRefusal = ({ code }: HarnessError): boolean => isAlone && explorer.reserve !== undefined && code !== 'broken';
+  const isRefusal = ({ code }: HarnessError): boolean =>
+    isAlone && options.test.explore?.runsCommand === true && code !== 'broken';
   const start = () => starting(explorer, options, () => runShared(sharers, configOf(options), options.store));
   const results = await attemptLive(options, { seed: options.baseSeed }, start, isRefusal);
   for (const [position, result] of results?.entries() ?? []) runners[position]?.runs.push(result);

@@ -3,6 +3,7 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import type { Anomaly } from '../../../harness/core/model/verdict.ts';
+import { shellWord } from '../../../harness/core/util/shell.ts';
 import { visible } from '../../text.ts';
 import { withCode } from './code.ts';
 
@@ -23,7 +24,7 @@ export function ComparisonSection({ anomaly }: { anomaly: Anomaly }): VNode | nu
     ${table(['What differs', ...runs], differenceRows)}
     ${table(requests, statementRows)}
     <p><strong>The usual remedy:</strong> ${withCode(remedy)}</p>
-    <p class="quiet">Repeat it with <code>--point '${visible(anomaly.point ?? '')}'</code></p>
+    <p class="quiet">Repeat it with <code>--point ${shellWord(visible(anomaly.point ?? ''))}</code></p>
   </section>` as VNode;
 }
 

@@ -1,0 +1,41 @@
+import { expect, test } from 'vitest';
+import type { Sweep } from '../../harness/core/test/points.ts';
+import { asOwnTest, fixtureFinding, fixtureSuite } from '../../reports/fixtures.ts';
+import { markdownSummary } from '../../reports/github.ts';
+import { junitText } from '../../reports/junit.ts';
+import { createTerminalReporter } from '../../reports/terminal.ts';
+import { exitCodeOfSuite } from './outcome.ts';
+
+const point = { id: 'a', action: '', call: '', fault: '', window: '', outcome: 'PASS' } as const;
+const finding = fixtureFinding();
+const complete = { partial: false, points: [point], account: [], notes: [], details: {}, runs: [] };
+const suiteWith = (change: Partial<Sweep>) => fixtureSuite([asOwnTest(finding, { sweep: { ...complete, ...change } })]);
+
+test.each<[string, Partial<Sweep>]>([
+  ['no finding in 1 of 2 points', { points: [point, { ...point, outcome: 'SKIPPED' }] }],
+  ['no finding in 1 of 1 point; more were not planned', { hasUnplanned: true }],
+  ['no finding in 1 of 1 point; the suite failed', { notes: ['The suite ended with exit code 1.'] }],
+  ['no finding in 1 of 1 point; other parts were left out or not compared', {}],
+])('the last line, JUnit and the summary say "%s"', (text, change) => {
+  const suite = suiteWith({ partial: true, ...change });
+  const lines: string[] = [];
+  const screen = {
+    write: (line: string) => void lines.push(line),
+    live: false,
+    columns: 80,
+    colors: 0,
+    now: () => 0,
+  } as const;
+  createTerminalReporter({ screen, progressScreen: screen }).end(suite, ['index.html']);
+  expect(lines.at(-1)).toBe(`partial: ${text}\n`);
+  expect(junitText(suite)).toContain(text);
+  expect(markdownSummary(suite).split('\n')[0]).toContain(text);
+});
+
+test.each([
+  [true, 'partial', 2],
+  [true, 'unknown', 0],
+  [false, 'partial', 0],
+] as const)('partial: %s with --fail-on %s exits with %i', (partial, failOn, code) => {
+  expect(exitCodeOfSuite(suiteWith({ partial }), { failOn })).toBe(code);
+});
