@@ -4,19 +4,29 @@ import type { ChalkInstance } from 'chalk';
 import { callFaults } from '../harness/core/faults/cluster.ts';
 import type { Finding, RunResult, TestResult } from '../harness/core/model/finding.ts';
 import { type PointResult, pointTotals, type Sweep } from '../harness/core/test/points.ts';
+import { groupsOf } from '../harness/core/util/groups.ts';
 import { distinctViolations } from './blame.ts';
 import { coverageText } from './partial.ts';
 import { pointReplay } from './replay-command.ts';
-import { outcomeColors, outcomeGlyphs } from './status.ts';
+import { outcomeColors, outcomeGlyphs, outcomes } from './status.ts';
 import { visible } from './text.ts';
 
 const minColumnWidth = 13;
+const countWidth = 6;
 
 /** A row for each call and a column for each fault, followed by what has no points. A listing has only the IDs. */
-export function pointTables({ points, notes, isListing }: Sweep, chalk: ChalkInstance, isBrief = false): string[] {
+export function pointTables(
+  { points, notes, isListing }: Sweep,
+  chalk: ChalkInstance,
+  isBrief = false,
+  isVerbose = false,
+): string[] {
   const remarks = [...notes.map((note) => chalk.dim(`   ${visible(note)}`)), ...(notes.length > 0 ? [''] : [])];
   if (isListing) return [...points.map(({ id }) => visible(id)).sort(), '', ...remarks];
   if (isBrief) return remarks;
+  // A column for each route of a suite would fit no terminal.
+  if (!isVerbose && points.some(({ action }) => action.includes(' /')))
+    return [...countsByAction(points, chalk), '', ...remarks];
   const width = Math.max(0, ...points.flatMap(({ action, call }) => [action.length, visible(call).length + 2]));
   const tables = [...new Set(points.map(({ action }) => action))].flatMap((action) => {
     const own = points.filter((point) => point.action === action);
@@ -34,6 +44,38 @@ export function pointTables({ points, notes, isListing }: Sweep, chalk: ChalkIns
     return [chalk.bold(heading.trimEnd()), ...rows, ''];
   });
   return [...tables, ...remarks];
+}
+
+/** `✕ 1  ✓ 3  – 12  suite.POST /carts` for each action. */
+function countsByAction(points: readonly PointResult[], chalk: ChalkInstance): string[] {
+  const used = outcomes.filter((outcome) => points.some((point) => point.outcome === outcome));
+  return groupsOf(points, ({ action }) => action).map((own) => {
+    const cells = used.map((outcome) => {
+      const { length } = own.filter((point) => point.outcome === outcome);
+      return chalk[outcomeColors[outcome]](
+        (length === 0 ? '' : `${outcomeGlyphs[outcome]} ${length}`).padEnd(countWidth),
+      );
+    });
+    return `   ${cells.join('')}${visible(own[0].action)}`;
+  });
+}
+
+/** Returns a function that leaves out the notes and sentences that an earlier test of the same service had too. */
+export function withoutRepeats(): (finding: Finding) => Finding {
+  const seen = new Set<string>();
+  return (finding) => {
+    const isNew = (line: string): boolean => {
+      const key = `${finding.target} ${line}`;
+      return !seen.has(key) && Boolean(seen.add(key));
+    };
+    const tests = finding.tests.map((test) => {
+      const { sweep } = test;
+      return sweep
+        ? { ...test, sweep: { ...sweep, notes: sweep.notes.filter(isNew), account: sweep.account.filter(isNew) } }
+        : test;
+    });
+    return { ...finding, tests };
+  };
 }
 
 /** How many points were tried, and the notes. Empty for a test without points. */
@@ -54,7 +96,7 @@ export function doubtsOf({ valid, verdicts, doubts }: RunResult): string[] {
 }
 
 /** The distinct violations of each point, and the reasons why a run is inconclusive. */
-export function pointDetails(finding: Finding, { runs, points }: NonNullable<TestResult['sweep']>): string[] {
+export function pointDetails(finding: Finding, { runs, points, notes }: NonNullable<TestResult['sweep']>): string[] {
   const details = runs.flatMap((run) => {
     const { seed, valid, faults } = run;
     if (valid !== 'invalid')
@@ -73,7 +115,10 @@ export function pointDetails(finding: Finding, { runs, points }: NonNullable<Tes
     ]);
   });
   const hasMore =
-    finding.outcome === 'FAIL' && runs.length === 1 && points.some(({ outcome }) => outcome === 'SKIPPED');
+    finding.outcome === 'FAIL' &&
+    runs.length === 1 &&
+    !notes.some((note) => note.startsWith('The time budget')) &&
+    points.some(({ outcome }) => outcome === 'SKIPPED');
   // The doubts of a run that failed are not among its details.
   const open = finding.outcome === 'FAIL' ? points.filter(({ outcome }) => outcome === 'INCONCLUSIVE') : [];
   return [

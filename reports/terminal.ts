@@ -39,7 +39,7 @@ import {
   violationCycle,
 } from './model.ts';
 import { partialText } from './partial.ts';
-import { pointDetails, pointTables } from './points.ts';
+import { pointDetails, pointTables, withoutRepeats } from './points.ts';
 import type { Reporter, Screen, SuiteProgress, SuiteStart } from './reporter.ts';
 import {
   displayStatuses,
@@ -74,6 +74,7 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
   const running = new Map<string, SuiteProgress>();
   /** The patterns whose failure has been announced. */
   const failed = new Set<string>();
+  const trim = withoutRepeats();
   let width = 0;
   let nameWidth = 0;
   let patterns = 0;
@@ -109,7 +110,7 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
   };
   const printPattern = (finding: Finding): void => {
     const sweep = sweepOf(finding);
-    if (sweep !== undefined) for (const line of pointTables(sweep, chalk, brief)) print(line);
+    if (sweep !== undefined) for (const line of pointTables(sweep, chalk, brief, verbose)) print(line);
     print(findingLine(finding, nameWidth, chalk));
     const sabotages = finding.tests.filter(isSabotage);
     for (const { test, outcome, because } of sabotages) {
@@ -173,7 +174,7 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
       finished++;
       erase();
       const target = targets?.get(finding.target);
-      if (target === undefined || !(hasPassed(finding) || finding.skipped !== undefined)) printPattern(finding);
+      if (target === undefined || !(hasPassed(finding) || finding.skipped !== undefined)) printPattern(trim(finding));
       if (target !== undefined && target.findings.push(finding) === target.expected) printTarget(finding.target);
     },
     end(suite, paths) {

@@ -11,13 +11,7 @@ const finding = fixtureFinding();
 const complete = { partial: false, points: [point], account: [], notes: [], details: {}, runs: [] };
 const suiteWith = (change: Partial<Sweep>) => fixtureSuite([asOwnTest(finding, { sweep: { ...complete, ...change } })]);
 
-test.each<[string, Partial<Sweep>]>([
-  ['no finding in 1 of 2 points', { points: [point, { ...point, outcome: 'SKIPPED' }] }],
-  ['no finding in 1 of 1 point; more were not planned', { hasUnplanned: true }],
-  ['no finding in 1 of 1 point; the suite failed', { notes: ['The suite ended with exit code 1.'] }],
-  ['no finding in 1 of 1 point; other parts were left out or not compared', {}],
-])('the last line, JUnit and the summary say "%s"', (text, change) => {
-  const suite = suiteWith({ partial: true, ...change });
+function terminal() {
   const lines: string[] = [];
   const screen = {
     write: (line: string) => void lines.push(line),
@@ -26,7 +20,30 @@ test.each<[string, Partial<Sweep>]>([
     colors: 0,
     now: () => 0,
   } as const;
-  createTerminalReporter({ screen, progressScreen: screen }).end(suite, ['index.html']);
+  return { lines, reporter: createTerminalReporter({ screen, progressScreen: screen }) };
+}
+
+test('a route gets one line in each test, and a note of both tests is printed once', () => {
+  const points = ['itself', 'PUT /b'].map((fault) => ({ ...point, action: 'suite.POST /a', fault }));
+  const { findings } = suiteWith({ points, notes: ['Not observed: queue'] });
+  const { lines, reporter } = terminal();
+  for (const one of [...findings, ...findings]) reporter.finding(one);
+  expect(lines.filter((line) => /POST|queue/.test(line)).map((line) => line.trim())).toEqual([
+    '✓ 2   suite.POST /a',
+    'Not observed: queue',
+    '✓ 2   suite.POST /a',
+  ]);
+});
+
+test.each<[string, Partial<Sweep>]>([
+  ['no finding in 1 of 2 points', { points: [point, { ...point, outcome: 'SKIPPED' }] }],
+  ['no finding in 1 of 1 point; more were not planned', { hasUnplanned: true }],
+  ['no finding in 1 of 1 point; the suite failed', { notes: ['The suite ended with exit code 1.'] }],
+  ['no finding in 1 of 1 point; other parts were left out or not compared', {}],
+])('the last line, JUnit and the summary say "%s"', (text, change) => {
+  const suite = suiteWith({ partial: true, ...change });
+  const { lines, reporter } = terminal();
+  reporter.end(suite, ['index.html']);
   expect(lines.at(-1)).toBe(`partial: ${text}\n`);
   expect(junitText(suite)).toContain(text);
   expect(markdownSummary(suite).split('\n')[0]).toContain(text);

@@ -1,37 +1,56 @@
 /** Ends whatever a run is doing when its time budget runs out. */
 
+import type { Calls } from '../core/faults/cluster.ts';
 import { formatDuration } from '../core/measure/format.ts';
 import { seconds } from '../core/model/define.ts';
 import type { Controls } from '../core/model/driver.ts';
-import type { Nanos } from '../core/model/types.ts';
+import type { Evidence, Nanos } from '../core/model/types.ts';
 import type { Application } from '../service/actions/workload.ts';
 import type { Supervisor } from './run.ts';
 
 export class OutOfTime extends Error {}
 
+const healPollInterval = seconds(0.25);
 /** A suite may take this share of the budget, and after a slow start, this share of the rest. */
 const suiteShare = { ofBudget: 0.5, ofRest: 0.75 };
 
-/** From the end of the budget on, `sleep` throws. */
+/** From the end of the budget on, `sleep` throws, and so does the heal of a trap. */
 export function withinBudget(
   controls: Controls,
   supervisor: Supervisor,
 ): { readonly controls: Controls; throwIfInterrupted(): void } {
+  // The budget is real time, which must not change a simulated run.
+  const isSimulated = controls.recorder.soFar().header.world === 'sim';
   let isInterrupted = false;
   function throwIfInterrupted(): void {
     if (isInterrupted) throw new OutOfTime();
   }
   async function sleep(duration: Nanos): Promise<void> {
     throwIfInterrupted();
-    // The budget is real time, which must not change a simulated run.
-    const isSimulated = controls.recorder.soFar().header.world === 'sim';
     const allowed = isSimulated ? duration : Math.min(duration, supervisor.timeLeft?.() ?? duration);
     await controls.sleep(allowed);
     isInterrupted ||= allowed < duration || supervisor.interrupts?.() === true;
     throwIfInterrupted();
   }
-  return { controls: { ...controls, sleep }, throwIfInterrupted };
+  async function inTime<Result>(pending: Promise<Result>): Promise<Result> {
+    const settled = Promise.allSettled([pending]);
+    while (!(await Promise.race([settled, sleep(healPollInterval)]))) throwIfInterrupted();
+    return pending;
+  }
+  const { cluster } = controls;
+  const hasDeadline = !isSimulated && Number.isFinite(supervisor.timeLeft?.());
+  const calls = hasDeadline && cluster.calls && withHealsThrough(inTime, cluster.calls);
+  return { controls: { ...controls, sleep, cluster: calls ? { ...cluster, calls } : cluster }, throwIfInterrupted };
 }
+
+/** The heal of a kill waits for the container's start, without a sleep. */
+const withHealsThrough = (wait: (heal: Promise<Evidence>) => Promise<Evidence>, calls: Calls): Calls => ({
+  ...calls,
+  async trap(wanted) {
+    const trap = await calls.trap(wanted);
+    return { ...trap, sprung: trap.sprung.then((hit) => ({ ...hit, heal: () => wait(hit.heal()) })) };
+  },
+});
 
 export function withSuiteLimit(
   application: Application,

@@ -12,8 +12,10 @@ import { Refusal } from './execute/flows.ts';
 import { observeIdle } from './learn/idle.ts';
 import { exitsIn } from './report/account.ts';
 
-/** Under a budget, a test may be ahead of another by this share of the time that is left. */
-const maxLead = 0.2;
+/** Under a budget, the test with the lowest priority gets this many times the time of another. */
+const favour = 3;
+/** It also gets a head start of this share of the time that is left. */
+const headStart = 0.2;
 
 /** Resolves to the reasons why the run is inconclusive, for each test. They have the same budget and narrow the application alike. */
 export const runPoints = (
@@ -96,7 +98,7 @@ class PointRun implements Stack {
   #next(): Course | undefined {
     const open = this.#open();
     const left: Nanos = this.#current.supervisor.timeLeft?.() ?? Number.POSITIVE_INFINITY;
-    const limit = Math.min(...open.map(({ spent }) => spent.time)) + maxLead * left;
+    const limit = favour * Math.min(...open.map(({ spent }) => spent.time)) + headStart * left;
     return open.filter(({ spent }) => spent.time <= limit).sort((a, b) => a.priority - b.priority)[0];
   }
 

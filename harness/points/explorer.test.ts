@@ -41,7 +41,10 @@ async function after10s<Value>(value: Value): Promise<Value> {
 }
 
 const controls = {
-  cluster: { now: () => clock.now * 1e6, calls: { watch() {} } },
+  cluster: {
+    now: () => clock.now * 1e6,
+    calls: { watch() {}, trap: async () => ({ sprung: Promise.resolve({ heal: () => new Promise(() => {}) }) }) },
+  },
   recorder: { soFar: () => ({ header: { world: 'docker' }, events: [], operations: [] }), event() {} },
   clientNodes: [],
   mask: String,
@@ -102,6 +105,17 @@ test('the budget ends a point on time, and the point has no outcome even if it c
   expect(clock.now - start).toBe(100_000);
   expect(result).toMatchObject({ outcomes: 'order PASS,buy.cart SKIPPED,buy.pay SKIPPED', doubts: [] });
   expect(result.notes[0]).toContain('Point buy.cart');
+});
+
+test('the budget does not wait for a heal', async () => {
+  const { doubts } = await explore({ budget: seconds(20) }, ({ executor }) => ({
+    async tryPoint() {
+      const { sprung } = await executor.calls.trap({} as never);
+      await (await sprung).heal();
+      return { holds: true, outcome: 'PASS' };
+    },
+  }));
+  expect(doubts).toEqual(['the time budget left no time for a point']);
 });
 
 const postponing: Change = () => ({

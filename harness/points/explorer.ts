@@ -2,7 +2,7 @@
 
 import type { History } from '../core/model/types.ts';
 import { type Checker, measured, together, unknown, type Verdict, valid } from '../core/model/verdict.ts';
-import { type ExploreOptions, type Explorer, pointTotals, withPoints } from '../core/test/points.ts';
+import { type ExploreOptions, type Explorer, pointTotals, type Sweep, withPoints } from '../core/test/points.ts';
 import type { Application } from '../service/actions/workload.ts';
 import type { Entrant } from './course.ts';
 import { runPoints } from './drive.ts';
@@ -15,6 +15,9 @@ interface PointExplorer extends Explorer {
   /** Begins this test's part in a run. */
   enter(): Entrant & { readonly supervisor: Ledger };
 }
+
+const unplannedNote =
+  'The other schedules, such as those for limits and caches, were not all planned. To try one alone, name it: --point <step>/at-limit';
 
 /** @throws HarnessError if the selection cannot apply */
 export function createExplorer(
@@ -44,6 +47,12 @@ export function createExplorer(
     ledger.beginRun(stages === undefined);
     return { test: current, selection, supervisor: ledger };
   };
+  function sweepOf(): Sweep {
+    const sweep = ledger.sweep();
+    const lacksLimits =
+      test.name === 'races' && !application.suite && !options.list && sweep.hasUnplanned && ledger.isShortened();
+    return lacksLimits ? { ...sweep, notes: [...sweep.notes, unplannedNote] } : sweep;
+  }
   return {
     reserve: application.suite?.reserve,
     enter,
@@ -79,7 +88,7 @@ export function createExplorer(
       if (stoppedAt !== undefined && isOthers)
         ledger.update(stoppedAt, { outcome: 'SKIPPED', because: 'an earlier point failed late' });
       if (options.keepGoing) for (const anomaly of anomalies) ledger.announce(anomaly);
-      const sweep = ledger.sweep();
+      const sweep = sweepOf();
       const summary = [`${pointTotals(sweep)}.`, ...sweep.account, ...sweep.notes.map((note) => `${note}.`)];
       return [...verdicts, measured((together(found) === 'unknown' ? unknown : valid)('coverage', summary.join(' ')))];
     },
@@ -87,7 +96,7 @@ export function createExplorer(
       ledger.run.isDisplaced === true ||
       ((goesOn() || (ledger.postponed.size > 0 && (options.keepGoing || !ledger.run.isViolated))) &&
         ledger.hasTimeForRun()),
-    sweep: ledger.sweep,
+    sweep: sweepOf,
   };
 }
 

@@ -20,9 +20,6 @@ const since = (start: number): Nanos => milliseconds(Math.round(realNow() - star
 /** At most this share of the budget is kept for what follows the last point. */
 const maxReserve = 0.25;
 
-const unplannedNote =
-  'The other schedules, such as those for limits and caches, were not all planned. To try one alone, name it: --point <step>/at-limit';
-
 export class Ledger implements Supervisor {
   run = newRun();
   /** By ID: the points that wait for a run of their own. */
@@ -203,11 +200,7 @@ export class Ledger implements Supervisor {
       this.#hasUnplanned ||
       [...this.#results.keys()].some(this.#isOpen),
     points: [...this.#results.values()],
-    notes: this.#account.notes.concat(
-      this.#notes,
-      this.#isShortened && this.#hasUnplanned && this.#chosen.length > 0 ? unplannedNote : [],
-      this.#budgetNote ?? [],
-    ),
+    notes: this.#account.notes.concat(this.#notes, this.#budgetNote ?? []),
     ...(this.#hasUnplanned && { hasUnplanned: true }),
     ...(this.#options.list && { isListing: true }),
   });

@@ -117,13 +117,15 @@ async function onOneStack(
     tests.map(({ runner }) => runner),
     isAlone,
   );
+  const open = tests.filter(({ runner }) => runner.explorer.hasNext());
+  for (const { job, runner } of tests.filter((test) => !open.includes(test))) finish(job, await examine(runner, job));
   // If they must take turns, the budget should not leave one without any point.
   const hasTried = ({ explorer }: PointRunner): boolean =>
     explorer.sweep().points.some(({ outcome }) => outcome !== 'SKIPPED');
-  tests.sort((a, b) => Number(hasTried(a.runner)) - Number(hasTried(b.runner)));
+  open.sort((a, b) => Number(hasTried(a.runner)) - Number(hasTried(b.runner)));
   const { parallel = 2 } = options;
   await inLanesByWeight(
-    tests,
+    open,
     isAlone ? parallel : 1,
     ({ job }) => isHeavy(job),
     async ({ job, runner }) => finish(job, await examine(runner, job)),
