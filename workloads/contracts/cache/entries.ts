@@ -34,6 +34,7 @@ export function entriesOf(history: History, { promises, has }: Given<Promises>):
     const storedAt = has('write') ? (timeline.writes.find(isOk)?.returnedAt ?? never) : -never;
     const loaded = firstLoadsOf(timeline)
       .filter((load) => keepsNotFound || (wasServed(load) && load.startedAt >= storedAt))
+      .filter((load) => !mayBeDiscarded(load, timeline, promises))
       .map(({ from, read, missedAt, settledAt }) => ({
         node: from,
         source: read,
@@ -86,6 +87,18 @@ function firstLoadsOf({ loads }: Timeline): Load[] {
   }
   const succeeded = (load: Load): boolean => !hasFailed(load) && (load.read === undefined || isOk(load.read));
   return groups.filter((group) => group.every(succeeded)).map(([first]) => first);
+}
+
+/** A refresh in the background may only replace the old value, as in Caffeine. It is then lost if that has expired meanwhile. */
+function mayBeDiscarded(
+  load: Load,
+  { loads }: Timeline,
+  { keepsFor = 0, staleWhileRevalidate = 0 }: Promises,
+): boolean {
+  if (load.read === undefined || endOf(load.read) >= load.endedAt) return false;
+  const previous = lastWhile(loads, ({ startedAt }) => startedAt < load.startedAt);
+  if (previous === undefined || hasFailed(previous)) return true;
+  return load.settledAt > previous.missedAt + keepsFor + staleWhileRevalidate;
 }
 
 function writtenEntries(history: History, { writes, changes, nextChange, loadingUntil }: Timeline): Entry[] {

@@ -4,6 +4,7 @@ import type { NodeEvent } from '../../../harness/core/model/types.ts';
 import type { Random } from '../../../harness/core/util/random.ts';
 import { delayOf, givenOf, keyAt, type Parts, problemsOf, request, seeded } from '../parts/guarded/model.fixture.ts';
 import { type Design, play } from './designs.fixture.ts';
+import { keepsValues } from './keeping.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
 
@@ -156,4 +157,15 @@ test('lets "not found" be loaded again, unless `keepsNotFound` is promised', () 
   const problemsWith = (keepsNotFound: boolean): string[] =>
     problemsOf(model(givenOf({ ...usual, keepsFor: 1e9, keepsNotFound })), { events });
   expect([false, true].map(problemsWith)).toEqual([[], ['needless-load']]);
+});
+
+test.each([
+  ['a refresh that outlasted the old value', 1800, 1, []],
+  ['a refresh that ended in time', 1100, 1, ['needless-load']],
+  ['a load for which its read waited', 1800, 451, ['needless-load']],
+])('decides whether the value of %s must be kept', (_, at, readTime, anomalies) => {
+  const promises = { dependency: usual.dependency, keepsFor: 1e9, staleWhileRevalidate: 1e9, keepsNotFound: true };
+  const events = [...request(key, 0, 1), ...request(key, at, at + 450), ...request(key, at + 900, at + 901)];
+  const operations = [read(null, 0), read(null, at, at + readTime), read(null, at + 900)];
+  expect(problemsOf([keepsValues(givenOf(promises))], { operations, events })).toEqual(anomalies);
 });
