@@ -13,7 +13,7 @@ import { durationText } from '../parts/unpromised.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';
 import { model } from './model.ts';
-import { type BatchOptions, type Promises, promises } from './options.ts';
+import { type BatchOptions, largestBatch, type Promises, promises } from './options.ts';
 import { recover } from './recovery.ts';
 import {
   badItem,
@@ -132,10 +132,10 @@ function validate({
   service,
 }: Given<Promises>): void {
   stubsOf(service, 'dependency', dependency);
-  if (maxSize > 100)
+  if (maxSize > largestBatch)
     throw mistake(
       `\`batch\` has ${maxSize} as \`maxSize\`.`,
-      'Configure at most 100 for the test, or leave the promise out.',
+      'Configure at most 1,000 for the test, or leave the promise out.',
     );
   if (maxSize > 0 && flushesAt > maxSize)
     throw mistake(`\`batch\` has ${flushesAt} as \`flushesAt\`, which is above \`maxSize\`.`, 'Lower or remove it.');

@@ -17,6 +17,7 @@ import type { Promises } from './options.ts';
 import {
   flushCall,
   fullSizeOf,
+  largestBurst,
   longestDelay,
   openProducer,
   type Producer,
@@ -39,7 +40,7 @@ const longestBackoff = seconds(60);
 function sequences({ promises, has }: Given<Promises>): Sequences<Move> {
   return {
     times: [promises.maxWait],
-    count: fullSizeOf(promises),
+    count: Math.min(fullSizeOf(promises), largestBurst),
     timingAnomalies: ['late-flush', 'early-flush', 'unanswered-call', 'too-many-batches'],
     nemeses: ['dependency'],
     adapt: (call) => readingAcknowledgements(call, promises),

@@ -24,6 +24,7 @@ import { never, overlapsAny } from '../parts/intervals.ts';
 import { keysOf } from '../parts/keys.ts';
 import { limit, noiseOf } from '../parts/limits.ts';
 import { heldUnderOverload } from '../parts/overload.ts';
+import { counted } from '../parts/rows/rows.ts';
 import {
   batchesOf,
   deliveredAt,
@@ -139,7 +140,7 @@ const keepsSize = (promises: Promises): Checker =>
       return requestsTo(history, promises.dependency).map((request) => {
         const keys = keysOf(request);
         const operations = keys.flatMap((key) => indices.get(key) ?? []);
-        const seen = `a batch had ${keys.length} items`;
+        const seen = `a batch had ${counted(keys.length, 'item')}`;
         return { from: request.startedAt, to: request.startedAt, value: keys.length, seen, operations };
       });
     },

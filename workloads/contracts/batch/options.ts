@@ -12,7 +12,7 @@ export interface BatchOptions {
   readonly dependency: string;
   /** The longest time that an item waits for its batch to be sent, while the sink is fast. After a slow batch, it counts from the sink's answer. An excess of up to 250 ms goes unnoticed. */
   readonly maxWait: DurationText;
-  /** The most items in one batch. If your size only triggers a flush, give it as `flushesAt` instead. */
+  /** The most items in one batch, up to 1,000. Above 100, `maxWait` must leave time to fill it. If your size only triggers a flush, give it as `flushesAt` instead. */
   readonly maxSize?: number;
   /** A batch with this many items is sent without waiting for the timer, once the sink has answered the earlier ones. Configure a `maxWait` of 1 s or more to see the difference. */
   readonly flushesAt?: number;
@@ -42,11 +42,16 @@ interface BatchClient {
   flush?(call: ContractCall): Promise<unknown>;
 }
 
+export const largestBatch = 1000;
+
 export const promises = z.object({
   dependency,
   maxWait: duration,
   maxSize: count.optional(),
-  flushesAt: count.max(100).describe('a whole number from 1 to 100, and configure that size for the test').optional(),
+  flushesAt: count
+    .max(largestBatch)
+    .describe('a whole number from 1 to 1,000, and configure that size for the test')
+    .optional(),
   minInterval: duration.optional(),
   maxInFlight: count.max(10).describe('a whole number from 1 to 10, and configure that limit for the test').optional(),
   ordered: flag.optional(),

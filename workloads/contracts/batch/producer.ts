@@ -1,7 +1,7 @@
 /** What all batch scenarios share: a batcher that is known to work, and ways to give it items. */
 
 import type { StubExchange } from '../../../harness/core/measure/stub-traffic.ts';
-import { seconds } from '../../../harness/core/model/define.ts';
+import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../harness/core/model/steps.ts';
 import type { Invocation, Nanos, Operation } from '../../../harness/core/model/types.ts';
 import type { Call } from '../parts/definition.ts';
@@ -26,6 +26,13 @@ export const longestDelay = seconds(3);
 /** The number of items that fill a batch, or a guess. */
 export const fullSizeOf = ({ flushesAt, maxSize }: Promises): number => flushesAt ?? maxSize ?? 10;
 
+/** The items for a larger batch come in waves. At once, they would wait in front of the service, which looks like a late flush. */
+export const largestBurst = 100;
+/** A wave follows when the last one is acknowledged, or after this time: that may need a full batch. */
+const wave = { items: 25, longestPause: milliseconds(100) };
+
+export const hasLargeBatches = ({ maxSize, flushesAt = 0 }: Promises): boolean => (maxSize ?? flushesAt) > largestBurst;
+
 export async function openProducer(
   controls: StepControls,
   promises: Promises,
@@ -33,12 +40,22 @@ export async function openProducer(
 ): Promise<Producer> {
   const { send, sleep, soFar } = controls;
   const itemOf = (key: string) => ({ action: 'submit', key, input: null });
+  const submitEvenly = (keys: readonly string[], interval: Nanos): Promise<Operation[]> =>
+    Promise.all(keys.map((key, position) => sleep(position * interval).then(() => send(itemOf(key)))));
+  async function submitInWaves(keys: readonly string[]): Promise<Operation[]> {
+    const waves: Promise<Operation[]>[] = [];
+    for (let sent = 0; sent < keys.length; sent += wave.items) {
+      waves.push(submitEvenly(keys.slice(sent, sent + wave.items), 0));
+      await Promise.race([waves.at(-1), sleep(wave.longestPause)]);
+    }
+    return (await Promise.all(waves)).flat();
+  }
   const producer = {
     ...controls,
     newKeys: (length: number) => Array.from({ length }, newKey),
     batches: () => requestsTo(soFar(), promises.dependency),
     submit: (keys: readonly string[], interval = 0) =>
-      Promise.all(keys.map((key, position) => sleep(position * interval).then(() => send(itemOf(key))))),
+      interval === 0 && hasLargeBatches(promises) ? submitInWaves(keys) : submitEvenly(keys, interval),
     drain: (isDone?: () => boolean) => drain(controls, promises, isDone),
   };
   // The others fill the first batch, so that a missing timer is not taken for a mistake in the config.

@@ -16,6 +16,8 @@ import type { Promises } from './options.ts';
 import {
   flushCall,
   fullSizeOf,
+  hasLargeBatches,
+  largestBurst,
   longestDelay,
   openProducer,
   type Producer,
@@ -60,7 +62,7 @@ export const trickleAndBurst = scenario({
     const fault = await degrade(producer, dependency, slow);
     noteOverload(producer, 'maxSize', maxSize + 1);
     await submit(newKeys(2 * maxSize + vary(2, 3, 5)));
-    await submit(newKeys(maxSize + 10), milliseconds(vary(25, 15, 35)));
+    await submit(newKeys(Math.min(maxSize, largestBurst) + 10), milliseconds(vary(25, 15, 35)));
     await fault.heal();
     await drain();
     if (withKey(batches(), alone?.key).length === 0) giveUp('an item that came alone never reached the sink');
@@ -188,7 +190,7 @@ export const fullBatches = scenario({
     },
   ],
   shows: 'flushesAt',
-  async steps({ newKeys, submit, drain, batches }, promises) {
+  async steps({ newKeys, submit, drain, batches, giveUp }, promises) {
     const size = fullSizeOf(promises);
     for (const length of [size, size, size + 1, size - 1, 2 * size]) {
       await submit(newKeys(length));
@@ -196,7 +198,10 @@ export const fullBatches = scenario({
     }
     await submit(newKeys(14), 0.3 * (promises.minInterval ?? promises.maxWait));
     await drain();
-    return `${batches().filter((batch) => keysOf(batch).length >= size).length} of ${batches().length} batches had at least ${size} items`;
+    const full = batches().filter((batch) => keysOf(batch).length >= size).length;
+    if (full === 0 && hasLargeBatches(promises))
+      giveUp(`no batch reached ${size} items: configure a longer \`maxWait\` or a smaller size for the test`);
+    return `${full} of ${batches().length} batches had at least ${size} items`;
   },
 });
 

@@ -1,11 +1,12 @@
 /** The contract of mechanism M10. */
-import { seconds } from '../../../harness/core/model/define.ts';
+
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
 import { contractOf } from '../parts/contract.ts';
 import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
 import { recover } from '../parts/guarded/recovery.ts';
+import { arrivalTimeOf } from '../parts/guarded/scenario.ts';
 import { requireNeeds } from '../parts/validation.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';
@@ -17,7 +18,8 @@ import { scenarios } from './scenarios.ts';
  * An endpoint with a fixed limit on its concurrent requests to a dependency, for which a stub stands in.
  *
  * Always checked: the dependency never has more than `concurrency` requests open, and the whole pool is available again after errors,
- * timeouts and rejections. A request is open until it is answered or its connection is closed, so a timeout must cancel it. A limit that
+ * rejections and timeouts of up to 5 s. For a longer one, give `requestTimeout`.
+ * A request is open until it is answered or its connection is closed, so a timeout must cancel it. A limit that
  * adapts to latency does not fit. Only the first client node is called. If the endpoint also has retries or a breaker, list them too.
  * If the service passes `key` on to the dependency, it is also checked that only a full pool rejects a call. `minWait` and `fifo` need that.
  *
@@ -37,7 +39,8 @@ export const definition: ContractDefinition<Promises> = {
   mechanism: 'bulkhead',
   promises,
   operations: { call: {}, callAndCancel: { isOptional: true }, callOther: { isOptional: true } },
-  timeout: ({ maxWait = 0 }) => seconds(6) + 2 * maxWait,
+  timeout: ({ concurrency, maxWait = 0, requestTimeout = 0 }) =>
+    2 * arrivalTimeOf(concurrency) + 2 * maxWait + requestTimeout,
   validate,
   model,
   candidates,
@@ -56,6 +59,7 @@ implements: bulkhead({
   dependency: 'pay.example',
   concurrency: 4,
   admitsWithin: '100ms',
+  // requestTimeout: '10s',
   // queue: 0,
   // maxWait: '500ms',
   // minWait: '500ms',

@@ -12,7 +12,7 @@ import type { Player, Sequences } from '../parts/sequences/definition.ts';
 import { someOf } from '../parts/sequences/draw.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
 import { releaseTime } from './admission.ts';
-import { model } from './model.ts';
+import { model, timedPool } from './model.ts';
 import type { Promises } from './options.ts';
 import { closeCircuit, tooMany } from './scenarios.ts';
 
@@ -20,7 +20,7 @@ export const generated = sequencesPattern({
   mechanism: 'bulkhead',
   about:
     'Calls come in bursts and steady streams, and hold their permits for different times. Some fail, and some end in the moment when a wait runs out.',
-  needs: [manyCalls],
+  needs: [manyCalls, timedPool],
   model,
   sequences,
 });

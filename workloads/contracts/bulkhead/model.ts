@@ -7,6 +7,7 @@
  *      0 ms  call  → its request hangs until 1,000 ms
  *     10 ms  call  → its request hangs until 1,000 ms
  */
+
 import { breaches, type Case } from '../../../checkers/lib/breaches.ts';
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
@@ -25,6 +26,7 @@ import { sparesOthers } from '../parts/guarded/isolation.ts';
 import { breakerOf, hasAny, successesToClose } from '../parts/guarded/scenario.ts';
 import { indicesOf } from '../parts/history.ts';
 import { limit } from '../parts/limits.ts';
+import { counted } from '../parts/rows/rows.ts';
 import { countWhile, maxOf, runningMax } from '../parts/sorted.ts';
 import { durationText } from '../parts/unpromised.ts';
 import { admissionRules } from './admission.ts';
@@ -52,6 +54,14 @@ export const onlyGuard: Need<Promises> = {
   isMet: ({ service }) => !hasAny(service, 'retry', 'circuit-breaker', 'rate-limit'),
 };
 
+/** The calls for a larger pool take too long to arrive for scenarios that time each of them. */
+export const largestTimedPool = 200;
+
+export const timedPool: Need<Promises> = {
+  text: `a \`concurrency\` of at most ${largestTimedPool}`,
+  isMet: ({ promises }) => promises.concurrency <= largestTimedPool,
+};
+
 export const visibleQueue: Need<Promises> = {
   text: 'a service without `retry`, because a call that waits for a retry looks like one in the queue',
   isMet: ({ service }) => promisesOf(service, 'retry') === undefined,
@@ -74,7 +84,10 @@ const keepsConcurrency = ({ dependency, concurrency }: Promises): Checker =>
       return [
         ...burstsOf(history, calls).map((burst) => ({ ...burst, value: burst.held.length })),
         ...(count === 0 ? [] : [{ from: at, to: at, value: count, operations: citedAt(calls, at) }]),
-      ].map((peak) => ({ ...peak, seen: `${peak.value} requests to ${nameOf(dependency)} were open at once` }));
+      ].map((peak) => ({
+        ...peak,
+        seen: `${counted(peak.value, 'request')} to ${nameOf(dependency)} ${peak.value === 1 ? 'was' : 'were'} open at once`,
+      }));
     },
   });
 

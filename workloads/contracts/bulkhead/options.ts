@@ -20,6 +20,8 @@ export interface BulkheadOptions {
   readonly minWait?: DurationText;
   /** While a permit is free, no call waits for longer than this. */
   readonly admitsWithin?: DurationText;
+  /** The service's timeout for a request to the dependency. The test waits that long, to check that the permit is then returned. */
+  readonly requestTimeout?: DurationText;
   /** Calls get their permits in the order of their arrival. */
   readonly fifo?: boolean;
   readonly client: BulkheadClient | Pick<HttpClient, 'actions'>;
@@ -36,7 +38,11 @@ interface BulkheadClient {
 
 export const promises = z.object({
   dependency,
-  concurrency: z.int().min(1).max(200).describe('a whole number from 1 to 200, and configure that size for the test'),
+  concurrency: z
+    .int()
+    .min(1)
+    .max(1000)
+    .describe('a whole number from 1 to 1,000, and configure that size for the test'),
   queue: z
     .int()
     .min(0)
@@ -46,6 +52,7 @@ export const promises = z.object({
   maxWait: duration.optional(),
   minWait: duration.optional(),
   admitsWithin: duration.optional(),
+  requestTimeout: duration.optional(),
   fifo: flag.optional(),
 });
 

@@ -1,4 +1,5 @@
 /** The rules about how many calls wait for a permit, and for how long. */
+
 import { formatDuration } from '../../../harness/core/measure/format.ts';
 import type { Interval } from '../../../harness/core/measure/phases.ts';
 import { milliseconds } from '../../../harness/core/model/define.ts';
@@ -15,6 +16,7 @@ import {
   wasAnswered,
 } from '../parts/guarded/calls.ts';
 import { limit, transitMargin } from '../parts/limits.ts';
+import { counted } from '../parts/rows/rows.ts';
 import { citedAt, levelsOf, peakOf } from './occupancy.ts';
 import type { Promises } from './options.ts';
 
@@ -72,10 +74,15 @@ const keepsQueue = ({ dependency, queue, maxWait }: Promises): Checker =>
           // Only a call that later got its turn was in the queue. Any other may be a slow rejection.
           const value = Math.max(0, Math.min(waitingAt(burst, to), requests.length - held.length));
           const mayBeInTransit = to - (held.at(-1)?.startedAt ?? to) < 2 * slackOf(history, from, to);
-          return { ...burst, value, noise: mayBeInTransit ? value : 0, seen: `${value} calls were seen in the queue` };
+          return {
+            ...burst,
+            value,
+            noise: mayBeInTransit ? value : 0,
+            seen: `the queue had ${counted(value, 'call')}`,
+          };
         });
       const { at, count } = peakOf(levelsOf(waitsOf(history, calls).filter(({ call }) => call.requests.length > 0)));
-      const seen = `${count} calls were seen in the queue`;
+      const seen = `the queue had ${counted(count, 'call')}`;
       return count === 0
         ? inBursts
         : [...inBursts, { from: at, to: at, value: count, seen, operations: citedAt(calls, at) }];

@@ -1,15 +1,16 @@
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { History } from '../../../harness/core/model/types.ts';
-import { type Given, needsOperation } from '../parts/definition.ts';
+import { type Given, needsOperation, needsPromise } from '../parts/definition.ts';
 import { requestsTo } from '../parts/dependency.ts';
 import { delayed, served } from '../parts/guarded/answers.ts';
 import { requestsOf } from '../parts/guarded/calls.ts';
 import { breakerOf, type Caller, failures, scenario } from '../parts/guarded/scenario.ts';
 import { releaseTime } from './admission.ts';
-import { onlyGuard, visibleQueue } from './model.ts';
+import { largestTimedPool, onlyGuard, timedPool, visibleQueue } from './model.ts';
 import type { Promises } from './options.ts';
 
-export const tooMany = ({ concurrency, queue = 0 }: Promises): number => 2 * concurrency + queue + 4;
+export const tooMany = ({ concurrency, queue = 0 }: Promises): number =>
+  concurrency + Math.min(concurrency, largestTimedPool) + queue + 4;
 
 const poolRefills = scenario<Promises>({
   name: 'pool-refills',
@@ -35,7 +36,7 @@ const poolRefills = scenario<Promises>({
 function untried(history: History, { dependency, maxWait }: Promises): string[] {
   const gaps: string[] = [];
   if (!requestsTo(history, dependency).some(({ outcome }) => outcome === 'abandoned'))
-    gaps.push('no request timed out: to test that, give the service a timeout of a few seconds');
+    gaps.push('no request timed out: to test that, promise `requestTimeout`');
   if (maxWait === undefined) gaps.push('to test calls that stop waiting, promise `maxWait`');
   return gaps;
 }
@@ -73,7 +74,7 @@ const queueDrains = scenario<Promises>({
   name: 'queue-drains',
   about:
     'Calls join the queue one after another. Then a single permit is returned, after a success or a failure, and passes from call to call.',
-  needs: [onlyGuard],
+  needs: [onlyGuard, timedPool],
   duration: () => seconds(6),
   shows: ['concurrency', 'admitsWithin'],
   async steps(caller, given) {
@@ -98,7 +99,7 @@ const queueDrains = scenario<Promises>({
 const canceledCalls = scenario<Promises>({
   name: 'canceled-calls',
   about: 'Calls are canceled while they hold a permit or wait for one. Then the pool is filled again.',
-  needs: [needsOperation('callAndCancel')],
+  needs: [needsOperation('callAndCancel'), timedPool],
   duration: () => seconds(3),
   shows: ['concurrency'],
   async steps(caller, given) {
@@ -116,7 +117,32 @@ const canceledCalls = scenario<Promises>({
   },
 });
 
-export const scenarios = [poolRefills, queueFills, queueDrains, canceledCalls, healthyNeighbor];
+const requestTimesOut = scenario<Promises>({
+  name: 'request-times-out',
+  about: "The dependency does not answer until the service's timeout has passed. Then the pool is filled again.",
+  needs: [needsPromise('requestTimeout')],
+  duration: ({ timeout }) => timeout,
+  shows: ['concurrency'],
+  async steps(caller, given) {
+    const { call, during, until, pause, soFar, now } = caller;
+    const { dependency, requestTimeout = 0 } = given.promises;
+    await fill(caller, given, () => pause(0));
+    await closeCircuit(caller, given);
+    await pause(releaseTime);
+    const since = now();
+    const isAbandoned = (): boolean => requestsTo(soFar(), dependency, since)[0]?.outcome === 'abandoned';
+    await during({ ...failures.timeout, times: 1 }, () =>
+      Promise.all([
+        call(),
+        until(requestTimeout + seconds(2), 'despite `requestTimeout`, no request was closed', isAbandoned),
+      ]),
+    );
+    await fill(caller, given, () => pause(milliseconds(100)));
+    return 'the pool was filled again after a request had timed out';
+  },
+});
+
+export const scenarios = [poolRefills, queueFills, queueDrains, canceledCalls, requestTimesOut, healthyNeighbor];
 
 /** A breaker around the pool may count its rejections as failures. */
 export async function closeCircuit({ recover }: Caller, { service }: Given<Promises>): Promise<void> {

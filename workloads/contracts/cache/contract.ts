@@ -11,7 +11,7 @@ import { namesIn } from '../parts/keys.ts';
 import { candidates } from './candidates.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';
-import { failedRefresh, readsAtExpiry, slowRefresh, valueKept, valueRemoved } from './lifetimes.ts';
+import { failedRefresh, readsAtExpiry, slowRefresh, valueKept, valueRemoved, valueReread } from './lifetimes.ts';
 import { model } from './model.ts';
 import { type CacheOptions, type Promises, promises } from './options.ts';
 import { recover } from './recovery.ts';
@@ -66,7 +66,7 @@ export const definition: ContractDefinition<Promises> = {
     {
       ...cards.eviction,
       symptoms: ['low-hit-rate', 'needless-load', 'over-capacity'],
-      scenarios: [scan, valueKept, keysChurn],
+      scenarios: [scan, valueKept, valueReread, keysChurn],
     },
     { ...cards.hotKey, notCheckable: 'it needs one saturated cache node, which cannot be told from a busy host' },
     generated,

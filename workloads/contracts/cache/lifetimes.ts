@@ -1,6 +1,6 @@
 /** Situations around the end of a value's life: its expiry, its refresh, and its removal. */
 
-import { formatCount } from '../../../harness/core/measure/format.ts';
+import { formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { JsonObject, Nanos, Operation } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
@@ -11,9 +11,10 @@ import { endOf } from '../parts/history.ts';
 import { never } from '../parts/intervals.ts';
 import { transitMargin } from '../parts/limits.ts';
 import { tryOut } from '../parts/try-out.ts';
+import { mayBeFullAt } from './entries.ts';
 import { keepsValues, servesAfterFailure, servesDuringRefresh } from './keeping.ts';
 import type { Promises } from './options.ts';
-import type { Reader } from './reader.ts';
+import { longestTtl, type Reader } from './reader.ts';
 import { scenario } from './scenarios.ts';
 import { reloads } from './staleness.ts';
 import type { removals } from './timeline.ts';
@@ -22,7 +23,7 @@ import type { removals } from './timeline.ts';
 const longestWait = seconds(10);
 
 const needsShort = (name: 'ttl' | 'keepsFor'): Need<Promises> => ({
-  text: `the promise \`${name}\`, of at most 10 s`,
+  text: `a \`${name}\` of at most 10 s`,
   isMet: ({ promises }) => (promises[name] ?? never) <= longestWait,
 });
 
@@ -74,6 +75,27 @@ export const valueKept = scenario({
       'no value was certain to be kept: raise `keepsFor` or `capacity` for the test',
     );
     return `${interruptions.length + 1} keys were read for three times \`keepsFor\``;
+  },
+});
+
+/** As shares of the time for which the key is watched. */
+const growingPauses = [0, 0.1, 0.2, 0.6];
+
+export const valueReread = scenario({
+  name: 'value-reread',
+  about: 'A key is read after growing pauses, for most of `keepsFor` or of its first 30 s.',
+  needs: [needsPromise('keepsFor')],
+  shows: ['keepsFor'],
+  async steps(reader, { promises }) {
+    const { sleep, now, soFar, giveUp } = reader;
+    const key = await settledKey(reader, promises);
+    if (mayBeFullAt(soFar(), promises) < never) giveUp('the cache may be full: raise `capacity` for the test');
+    const since = now();
+    for (const share of growingPauses) {
+      await sleep(share * Math.min(promises.keepsFor ?? 0, longestTtl));
+      await tryOut(reader, () => ({ action: 'read', key, input: null }));
+    }
+    return `a key was read ${growingPauses.length} times in the first ${formatDuration(now() - since)} of its life`;
   },
 });
 

@@ -72,7 +72,7 @@ export const valueAges = scenario({
     'Keys are read again and again for longer than the TTL: one with a value, one never written, and one whose load has failed.',
   needs: [
     {
-      text: 'the promise `ttl`, of at most 30 s',
+      text: 'a `ttl` of at most 30 s',
       isMet: ({ promises: { ttl } }) => ttl !== undefined && ttl <= longestTtl,
     },
   ],
@@ -150,7 +150,7 @@ export const keyRewritten = scenario({
 });
 
 const needsCapacity: Need<Promises> = {
-  text: 'the promise `capacity`, of at most 200',
+  text: 'a `capacity` of at most 200',
   isMet: ({ promises: { capacity } }) => capacity !== undefined && capacity <= 200,
 };
 

@@ -8,6 +8,7 @@ import { type Need, needsOperation, needsPromise } from '../parts/definition.ts'
 import { requestsTo } from '../parts/dependency.ts';
 import { wasAnswered, wasRejected } from '../parts/guarded/calls.ts';
 import { type Caller, failures, forEachAttempt, scenario, untilHalfOpen } from '../parts/guarded/scenario.ts';
+import { counted } from '../parts/rows/rows.ts';
 import type { Promises } from './options.ts';
 import { fewestFailures, mostFailures } from './threshold.ts';
 
@@ -162,22 +163,25 @@ const healthyNeighbor = scenario<Promises>({
 const mixedFailures = scenario<Promises>({
   name: 'mixed-failures',
   about: 'More calls fail than `failureRate` allows, but some succeed between them.',
-  needs: [needsPromise('failureRate')],
+  needs: [needsPromise('failureRate'), failsQuickly],
   duration: ({ promises }) => seconds(2) + untilHalfOpen(promises),
-  async steps({ meet, call, now }, { promises, service }) {
+  async steps({ meet, call, now, giveUp }, { promises, service }) {
     const { failureRate = 0, window } = promises;
     // A window of time may restart, so it takes a higher rate to prove that it must open.
     const inRow = Math.floor(((window?.time === undefined ? 1 : 3) * failureRate) / (1 - failureRate)) + 1;
     const most = 3 * (window?.calls ?? mostFailures(promises, 4));
     const failing = forEachAttempt(service, failures[kindsOf(promises)[0]]);
     const end = now() + seconds(20);
+    const mix = `with a success after every ${counted(inRow, 'failure')}`;
     let sent = 0;
     while (sent < most && now() < end) {
       sent++;
       const one = await (sent % (inRow + 1) === 0 ? call() : meet(failing));
-      if (wasRejected(one)) return `call ${sent} was rejected, with a success after every ${inRow} failures`;
+      if (wasRejected(one)) return `call ${sent} was rejected, ${mix}`;
     }
-    return `${sent} calls were admitted, with a success after every ${inRow} failures`;
+    return giveUp(
+      `none of ${sent} calls was rejected, ${mix}: check that \`window\` holds \`minimumCalls\` such calls, or lower that for the test`,
+    );
   },
 });
 

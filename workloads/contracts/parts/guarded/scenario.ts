@@ -53,6 +53,11 @@ export const manyCalls: Need<unknown> = {
 export const forEachAttempt = (service: ContractService, answer: JsonObject): JsonObject[] =>
   Array(promisesOf<{ readonly attempts: number }>(service, 'retry')?.attempts ?? 1).fill(answer);
 
+const arrivals = { requests: 200, within: seconds(3) };
+
+/** How long the requests of that many concurrent calls may take to reach the dependency. */
+export const arrivalTimeOf = (count: number): Nanos => Math.ceil(count / arrivals.requests) * arrivals.within;
+
 export interface Caller extends StepControls {
   /** Whether the service passes `key` on to the dependency. If not, calls that overlap may get each other's answers. */
   readonly passesKeys: boolean;
@@ -200,7 +205,7 @@ function callerOf(controls: StepControls, { dependency, breaker, newKey, passesK
     async hold(count, expected, meanwhile) {
       const { since, heal } = await degrade(controls, dependency, { failure: 'hang' });
       const answers = volley(count);
-      await within(seconds(3), () => requestsTo(soFar(), dependency, since).length >= expected);
+      await within(arrivalTimeOf(expected), () => requestsTo(soFar(), dependency, since).length >= expected);
       await meanwhile?.();
       await heal();
       await answers;
