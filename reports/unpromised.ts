@@ -10,7 +10,7 @@ export interface Proposal {
   readonly lines: readonly string[];
 }
 
-/** Up to two for each contract of each service, over the shown runs of all its scenarios. */
+/** Up to three for each contract of each service, over the shown runs of all its scenarios. */
 export function unpromisedOf(findings: readonly Finding[]): Proposal[] {
   const contracts = groupsOf(findings, ({ target, pattern }) => `${target} ${pattern.contract?.mechanism}`);
   return contracts.flatMap((own) => {
@@ -28,8 +28,24 @@ export function unpromisedOf(findings: readonly Finding[]): Proposal[] {
         `${owner} kept these promises in this run, without making them. To have them checked, add the lines:`,
         promises.filter(({ isKept }) => isKept),
       ),
+      ...untried(owner, own, promises),
     ];
   });
+}
+
+/** Only their own scenarios put some promises to the test, so no run shows a value to propose. */
+function untried(owner: string, findings: readonly Finding[], proposed: readonly Unpromised[]): Proposal[] {
+  const needs = findings
+    .flatMap(({ pattern }) => pattern.contract?.skipped ?? [])
+    .flatMap(({ name, because }) => {
+      const [, promise] = /^needs the promise `(\w+)`$/.exec(because) ?? [];
+      return promise === undefined || proposed.some((one) => one.promise === promise) ? [] : { promise, name };
+    });
+  const lines = groupsOf(needs, ({ promise }) => promise).map(
+    (same) => `// ${same[0].promise}: runs ${same.map(({ name }) => name).join(', ')}`,
+  );
+  const title = `${owner} was not tested for these promises. If its docs make one, add it:`;
+  return lines.length === 0 ? [] : [{ title, lines }];
 }
 
 /** The value that held in every run, or else a breach. */
@@ -48,5 +64,6 @@ function proposal(title: string, promises: readonly Unpromised[]): Proposal[] {
 const sourceOf = ({ promise, value }: Unpromised): string =>
   `${promise}: ${JSON.stringify(value).replaceAll('"', "'").replaceAll(',', ', ')}`;
 
-/** A rule ends its sentence with the promise, which was not made. */
-const factOf = ({ seen }: Unpromised): string => seen.replace(/( \(`\w+`: [^()]*\))?\.?$/, '');
+/** A rule ends its sentence with the promise, which was not made. It may also start with a count, and a noun that is always plural. */
+const factOf = ({ seen }: Unpromised): string =>
+  seen.replace(/( \(`\w+`: [^()]*\))?\.?$/, '').replace(/^1 (.*), 0 wrong$/, '$1: 1 seen, 0 wrong');

@@ -1,5 +1,7 @@
 /** From the histories of a service to the lines that a run proposes. */
+
 import { expect, test } from 'vitest';
+import { batch } from '../../api/index.ts';
 import { fail, historyOf, ok } from '../../checkers/lib/history.fixture.ts';
 import type { Finding } from '../../harness/core/model/finding.ts';
 import type { Verdict } from '../../harness/core/model/verdict.ts';
@@ -9,6 +11,8 @@ import { limit } from '../../workloads/contracts/parts/limits.ts';
 import { triesCandidates, withValidProposal } from '../../workloads/contracts/parts/unpromised.ts';
 import { definition } from '../../workloads/contracts/rate-limit/contract.ts';
 import type { Promises } from '../../workloads/contracts/rate-limit/options.ts';
+import { guardedShop } from './guarded-shop.ts';
+import { route, serviceOf } from './stateless.fixture.ts';
 
 const usual: Promises = { algorithm: 'fixed-window', limit: 1, per: 1e9, scope: 'user' };
 
@@ -71,4 +75,36 @@ test('does not propose a measurement that only reflects the load', () => {
 test('proposes a time above the worst measurement, if the contract takes it', () => {
   expect(printed(measuring('tick', 100), measuring('tick', 610))).toContain("tick: '1000ms', // it took 610 ms");
   expect(printed(measuring('tolerance', 100), measuring('unknown', 100))).toBe('');
+});
+
+test('puts no plural after a count of 1', () => {
+  const unpromised = [
+    { promise: 'reopensAtOnce', value: true, rank: 0, isKept: true, seen: '1 failed trials, 0 wrong' },
+  ];
+  expect(printed({ ...admitting(1), unpromised })).toContain('// failed trials: 1 seen, 0 wrong');
+});
+
+test('names the promises that only a skipped scenario would test', () => {
+  const batcher = batch({
+    dependency: 'v1',
+    maxWait: '1s',
+    acknowledges: 'buffered',
+    client: { submit: route('submit') },
+  });
+  const findings = [
+    guardedShop({ order: ['retry', 'breaker', 'bulkhead'], counting: 'in-time' }),
+    serviceOf(batcher, 'none'),
+  ]
+    .flatMap(({ patterns }) => patterns)
+    .map((pattern) => ({ target: 'api', pattern, tests: [] }) as unknown as Finding);
+  expect(unpromisedOf(findings).flatMap(({ lines }) => lines)).toEqual([
+    '// maxRetryAfter: runs long-retry-after',
+    '// delays: runs growing-pauses',
+    '// jitter: runs equal-failures',
+    '// failureRate: runs mixed-failures',
+    '// closesAfter: runs fails-after-closing',
+    '// ignoresLateSuccess: runs late-success',
+    '// requestTimeout: runs request-times-out',
+    '// redeliversWithin: runs fails-with-backlog',
+  ]);
 });

@@ -9,8 +9,9 @@
  *     effects            [event0002]
  *     effects            [event0002], a minute later
  */
+
 import { reordered } from '../../../checkers/durability/effects.ts';
-import { formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
+import { formatDuration } from '../../../harness/core/measure/format.ts';
 import { longestContractText } from '../../../harness/core/measure/stub-traffic.ts';
 import type { History, Operation } from '../../../harness/core/model/types.ts';
 import {
@@ -30,6 +31,7 @@ import { isOk } from '../parts/history.ts';
 import { callsOf, hasSucceeded } from '../parts/hooks.ts';
 import { limit, type Measurement, transitMargin } from '../parts/limits.ts';
 import { isPoisoning, whyStopped } from '../parts/pipeline.ts';
+import { counted } from '../parts/rows/rows.ts';
 import { runningMax } from '../parts/sorted.ts';
 import { ledgerOf, resetsOf, type Setup, setupOf } from './ledger.ts';
 import type { Promises } from './options.ts';
@@ -89,7 +91,10 @@ function deliveryIn(history: History, setup: Setup): Verdict {
   const stopped = whyStopped(history);
   const isFinal = hasSettled() && stopped === undefined;
   const promised = `\`delivery\`: promised ${delivery}`;
-  const anomalyOf = summarizing((count) => `${count} of ${published.length} events; ${promised}`, asOperations);
+  const anomalyOf = summarizing(
+    (count) => `${count} of ${counted(published.length, 'event')}; ${promised}`,
+    asOperations,
+  );
   const anomalies = [
     ...anomalyOf(
       'lost-event',
@@ -116,7 +121,7 @@ function deliveryIn(history: History, setup: Setup): Verdict {
   if (!published.some(timesOf)) return abstained(name, 'no event took effect');
   const counts = `${missing.length} without effect, ${deadLetters > 0 ? `${deadLetters} dead-lettered, ` : ''}${repeated.length} repeated (${promised})`;
   const order = wasReset ? '' : `, ${swapped.length} out of order (\`ordered\`: ${ordered ? '' : 'not '}promised)`;
-  return measured(valid(name, `${formatCount(owed.length)} events: ${counts}${order}.`));
+  return measured(valid(name, `${counted(owed.length, 'event')}: ${counts}${order}.`));
 }
 
 const isCutOff = (history: History, { promises: { dependency }, has }: Setup): boolean =>

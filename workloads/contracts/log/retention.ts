@@ -11,7 +11,7 @@ const consumerBehind = scenario({
   about: 'The log grows until it removes its first record, and a consumer then starts from there.',
   needs: [
     {
-      text: 'the promise `retains`, of at most 500',
+      text: 'a `retains` of at most 500',
       isMet: ({ promises: { retains } }) => retains !== undefined && retains <= 500,
     },
   ],

@@ -22,3 +22,16 @@ it.each([
   });
   expect(checker.check({ header: { world: 'docker' }, events } as unknown as History).valid).toBe(valid);
 });
+
+it.each([
+  [1, 'calls', 1, 'promised at most 1 call'],
+  [1, 'batches', 1, 'promised at most 1 batch'],
+  [1, 'retries', 1, 'promised at most 1 retry'],
+  [2, 'calls', 1, 'promised at most 2 calls'],
+  [0, 'items', 0, 'as promised'],
+  [0, 'items', 1, 'the promise allows none'],
+])('describes a limit of %i %s beside a value of %i', (atMost, unit, value, text) => {
+  const measure = () => [{ from: 0, to: 0, value, seen: 'seen' }];
+  const checker = limit({ promise: 'most', atMost, unit, anomaly: 'excess', measure });
+  expect(checker.check({} as History).summary).toContain(`: ${text})`);
+});

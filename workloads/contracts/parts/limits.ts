@@ -54,11 +54,14 @@ export const limit = ({ promise, atMost, margin = 0, unit, anomaly, measure, isR
       const unpromised = [{ promise, value: limitAbove(value, unit), rank: value, isKept: true, seen }];
       return { ...verdict, unpromised };
     }
-    const amount = unit === 'time' ? formatDuration(atMost) : `${formatCount(atMost)} ${unit}`;
+    const amount =
+      unit === 'time' ? formatDuration(atMost) : `${formatCount(atMost)} ${atMost === 1 ? singularOf(unit) : unit}`;
     const extra = margin > 0 ? `, plus ${formatDuration(margin)} in transit` : '';
-    const allowed = atMost + margin === 0 ? 'the promise allows none' : `promised at most ${amount}${extra}`;
+    const isKept = largest.value <= atMost + margin;
+    const none = isKept ? 'as promised' : 'the promise allows none';
+    const allowed = atMost + margin === 0 ? none : `promised at most ${amount}${extra}`;
     const beside = ({ seen }: Measurement): string => `${seen} (\`${promise}\`: ${allowed})`;
-    if (largest.value <= atMost + margin) return measured(valid(promise, `${beside(largest)}.`, details));
+    if (isKept) return measured(valid(promise, `${beside(largest)}.`, details));
     const proof = all.find(
       (one) => one.value - (one.noise ?? (unit === 'time' ? noiseOf(history, one) : 0)) > atMost + margin,
     );
@@ -68,6 +71,9 @@ export const limit = ({ promise, atMost, margin = 0, unit, anomaly, measure, isR
     return invalid(promise, [{ name: anomaly, because, operations, at }], because, details);
   },
 });
+
+/** Of a unit such as `calls`, `batches` or `retries`. */
+const singularOf = (unit: string): string => unit.replace(/ies$/, 'y').replace(/ches$/, 'ch').replace(/s$/, '');
 
 /** Shorter stalls of the controller are not recorded. */
 const leastNoise = milliseconds(50);
