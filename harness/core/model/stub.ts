@@ -55,6 +55,16 @@ export interface Stubs {
   inject?(fault: StubFault): ActiveFault;
   /** What the user has declared about the route. */
   effectOf?(host: string, route: string): StubEffect | undefined;
+  /** For rewinding. */
+  readonly memory?: StubMemory;
+}
+
+/** What the stubs of a run remember. */
+export interface StubMemory {
+  /** The number in the next request's ID. */
+  nextId: number;
+  /** Returns a function that brings the present logs and idempotency keys back. */
+  mark(): () => void;
 }
 
 export interface StubResponse {

@@ -1,27 +1,38 @@
 /** Observes MongoDB by snapshots of the collections whose hash has changed. Change streams would need a replica set. */
+
+import type { Db, MongoClient } from 'mongodb';
 import type { Json } from '../../core/model/types.ts';
 import { library } from '../library.ts';
+import type { Store } from '../stores/find.ts';
 import { maxRows, snapshots } from './snapshots.ts';
 import type { Observe } from './source.ts';
 
 const ownDatabases = ['admin', 'config', 'local'];
 
-export const observeMongodb: Observe = async ({ user: username, password = '' }, address, opened) => {
+export function mongoClient({ user: username, password = '' }: Store, address: string): MongoClient {
   const { MongoClient } = library<typeof import('mongodb')>('mongodb');
-  const client = new MongoClient(`mongodb://${address}`, {
+  return new MongoClient(`mongodb://${address}`, {
     directConnection: true,
     serverSelectionTimeoutMS: 10_000,
     ...(username !== undefined && { auth: { username, password } }),
   });
+}
+
+export async function databasesOf(client: MongoClient): Promise<readonly Db[]> {
+  const { databases } = await client.db().admin().listDatabases({ nameOnly: true });
+  return databases.filter(({ name }) => !ownDatabases.includes(name)).map(({ name }) => client.db(name));
+}
+
+export const observeMongodb: Observe = async (store, address, opened) => {
+  const client = mongoClient(store, address);
   opened(() => void client.close().catch(() => {}));
   return snapshots({
     async versions(skipped) {
-      const { databases } = await client.db().admin().listDatabases({ nameOnly: true });
       const versions = new Map<string, string>();
-      for (const { name } of databases.filter((database) => !ownDatabases.includes(database.name))) {
-        const { collections } = await client.db(name).command({ dbHash: 1 });
+      for (const database of await databasesOf(client)) {
+        const { collections } = await database.command({ dbHash: 1 });
         for (const [collection, hash] of Object.entries(collections))
-          versions.set(`${name}.${collection}`, String(hash));
+          versions.set(`${database.databaseName}.${collection}`, String(hash));
       }
       return new Map([...versions].filter(([table]) => !skipped.has(table)));
     },

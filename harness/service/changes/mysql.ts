@@ -1,9 +1,14 @@
 /** Observes MySQL or MariaDB by snapshots of the tables whose checksum has changed. */
 import { toJson } from '../json.ts';
+import type { Store } from '../stores/find.ts';
 import { maxRows, snapshots } from './snapshots.ts';
 import { type Observe, reconnecting } from './source.ts';
 
-const isUsers = "table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')";
+export const quote = (name: unknown): string => `\`${String(name).replaceAll('`', '``')}\``;
+export const nameIn = ({ database }: Store, schema: unknown, table: unknown): string =>
+  schema === database ? String(table) : `${schema}.${table}`;
+
+export const isUsers = "table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')";
 const tablesQuery = `SELECT table_schema, table_name FROM information_schema.tables
   WHERE table_type NOT IN ('VIEW', 'SEQUENCE', 'TEMPORARY') AND ${isUsers} ORDER BY 1, 2`;
 const sequencesQuery = `SELECT table_schema, table_name, column_name FROM information_schema.columns
@@ -12,9 +17,7 @@ const sequencesQuery = `SELECT table_schema, table_name, column_name FROM inform
 export const observeMysql: Observe = async (store, address, opened) => {
   const { query, close } = reconnecting(store, address);
   opened(close);
-  const quote = (name: unknown): string => `\`${String(name).replaceAll('`', '``')}\``;
-  const nameOf = (schema: unknown, table: unknown): string =>
-    schema === store.database ? String(table) : `${schema}.${table}`;
+  const nameOf = (schema: unknown, table: unknown): string => nameIn(store, schema, table);
   const sequences = (await query(sequencesQuery, [])).rows.map(
     ([schema, table, column]) => `${nameOf(schema, table)}.${column}`,
   );

@@ -14,6 +14,7 @@ import { observeProvider, type Provider } from './providers.ts';
 import { observeRedis } from './redis.ts';
 import { type Mark, NotRewound, type Rewinder, type RewindOptions } from './rewind.ts';
 import { markAll, restoreAll, rewinderFor } from './rewinding/stack.ts';
+import { rewindStubs } from './rewinding/stubs.ts';
 import { type Change, joined, type Observe, type Source, unobservable } from './source.ts';
 import { unpacked } from './unpack.ts';
 
@@ -92,13 +93,13 @@ export async function observe(connection: Connection, mask: DataMask, sleep?: Co
   let parts: ReadonlyMap<string, Rewinder> | undefined;
   async function drain(): Promise<Changes> {
     const changes = [...handedOver.splice(0).flat(), ...(await stores().drain().catch(unobservable))];
-    // A suite may create its tables itself.
-    if (parts !== undefined) for (const column of stores().sequences ?? []) sequences.add(column);
+    for (const part of parts?.values() ?? []) for (const column of part.sequences?.() ?? []) sequences.add(column);
     return { stores: allSafe(changes), providers: allSafe(providers()) };
   }
   async function openParts(): Promise<ReadonlyMap<string, Rewinder>> {
     const opened = new Map<string, Rewinder>();
     if (stack?.own === undefined) return opened;
+    if (stubs?.memory !== undefined && stubbed.length > 0) opened.set('the stubs', rewindStubs(stubs.memory, stubbed));
     for (const observed of all) {
       const rewinder = await rewinderFor(observed.store, connection, (close) => void closers.push(close));
       opened.set(observed.store.node, rewinder);
@@ -134,8 +135,9 @@ export async function observe(connection: Connection, mask: DataMask, sleep?: Co
     rewind: (mark, options) =>
       inTurn(async () => {
         if (stack?.own === undefined) throw new NotRewound('only containers can be rewound');
-        // The mask learns the secrets in these rows too, which renames have changed.
-        await restoreAll(mark, options).finally(drain);
+        await restoreAll(mark, options);
+        // The mask learns the secrets in these rows too, which renames may have changed.
+        await drain();
       }),
     unrewound: () => [...failures, ...[...(parts?.values() ?? [])].flatMap((part) => part.unrewound())],
     close() {

@@ -7,6 +7,8 @@ import { unpacked } from './unpack.ts';
 
 export interface Provider {
   drain(): readonly Change[];
+  /** Takes the state from a log that was rewound. Nothing is left to drain. */
+  reread(): void;
   /** Whether nothing is declared about the route, and its answers are those of a lookup or a login. */
   mayOnlyRead(table: string): boolean;
 }
@@ -17,7 +19,9 @@ export function observeProvider({ logOf, effectOf }: Stubs, host: string): Provi
   const lasting = new Set<AnsweredRequest>();
   /** The paths below which the application has created something. */
   const collections = new Set<string>();
-  let seen = 0;
+  let seen: readonly AnsweredRequest[] = [];
+  /** What rewinds have taken from the log still shows how a route behaves. */
+  const rewound = new Set<AnsweredRequest>();
   const tableOf = ({ route }: AnsweredRequest): string => `${host}: ${route}`;
   const changeOf = (request: AnsweredRequest, isNew: boolean): Change => ({
     table: tableOf(request),
@@ -62,16 +66,23 @@ export function observeProvider({ logOf, effectOf }: Stubs, host: string): Provi
     );
     return [...replaced, ...remove(created)];
   }
+  function drain(): readonly Change[] {
+    const { length } = seen;
+    seen = logOf(host).effects();
+    return seen.slice(length).flatMap(apply);
+  }
   return {
-    drain() {
-      const recent = logOf(host).effects().slice(seen);
-      seen += recent.length;
-      return recent.flatMap(apply);
+    drain,
+    reread() {
+      if (logOf(host).effects()[seen.length - 1] !== seen.at(-1)) {
+        for (const request of seen) rewound.add(request);
+        for (const state of [byValue, lasting, collections]) state.clear();
+        seen = [];
+      }
+      drain();
     },
     mayOnlyRead(table) {
-      const [first, ...others] = logOf(host)
-        .effects()
-        .filter((request) => tableOf(request) === table);
+      const [first, ...others] = [...rewound, ...logOf(host).effects()].filter((request) => tableOf(request) === table);
       if (first?.method !== 'POST' || effectOf?.(host, first.route) !== undefined) return false;
       const isAlways = (part: 'text' | 'answer'): boolean => others.every((other) => other[part] === first[part]);
       // `{ cents: 450 }` tells the caller something new. `{ id: 7 }`, `{ status: 200 }` and an echo only acknowledge.

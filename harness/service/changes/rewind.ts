@@ -23,6 +23,8 @@ export interface Rewinder {
   mark(): Promise<Restore>;
   /** What it leaves as it is, and why. */
   unrewound(): readonly string[];
+  /** The columns that are filled from a sequence, also in the tables that a suite has created. */
+  sequences?(): readonly string[];
   /** Takes the place of the store's source, if the rewinder learns of all changes anyway. */
   readonly source?: Source;
 }
@@ -32,9 +34,11 @@ export function reasonOf(error: unknown): string {
   if (error instanceof NotRewound) return error.message;
   const { code, codeName = code, name } = Object(error);
   if (isLockTimeout(error)) return 'another connection holds a lock';
-  if (/^42501$|ACCESS_DENIED|^Unauthorized$|^NOPERM$/.test(codeName)) return 'its user lacks a right';
+  if (/^42501$|ACCESS_DENIED|^Unauthorized$|NEED_SUPER/.test(codeName)) return 'its user lacks a right';
   return `it failed with ${codeName ?? name}`;
 }
 
-export const isLockTimeout = (error: unknown): boolean =>
-  ['55P03', 'ER_LOCK_WAIT_TIMEOUT', 'MaxTimeMSExpired'].includes(Object(error).codeName ?? Object(error).code);
+/** Of PostgreSQL, MySQL and MongoDB. */
+const lockTimeoutCodes = ['55P03', 'ER_LOCK_WAIT_TIMEOUT', 50];
+
+export const isLockTimeout = (error: unknown): boolean => lockTimeoutCodes.includes(Object(error).code);

@@ -1,6 +1,7 @@
 /** One connection to a database, through its usual driver. It never retries or reconnects. */
 
 import { connect as connectTcp } from 'node:net';
+import type { Redis } from 'ioredis';
 import { assert } from '../../core/util/errors.ts';
 import { library } from '../library.ts';
 import type { Store, StoreKind } from './find.ts';
@@ -91,17 +92,24 @@ const mysql: Driver = ({ user = '', password = '', database }, address) => {
   };
 };
 
-const redis: Driver = ({ user: username = '', password = '', database = 0 }, address) => {
+export function redisClient(
+  { user: username = '', password = '', database = 0 }: Store,
+  options: Parameters<Driver>[1] & { readonly commandTimeout?: number },
+): Redis {
   const { Redis } = library<typeof import('ioredis')>('ioredis');
   const plain = { protocol: 2, enableReadyCheck: false, disableClientInfo: true, disconnectTimeout: 0 } as const;
-  const client = new Redis({
-    ...address,
+  return new Redis({
+    ...options,
     username,
     password,
     db: Number(database),
     ...plain,
     retryStrategy: () => null,
   });
+}
+
+const redis: Driver = (store, address) => {
+  const client = redisClient(store, address);
   // A command only learns that the connection is closed, not why.
   let cause: unknown;
   client.on('error', (error) => {

@@ -1,9 +1,16 @@
 /** The state of one stub in one run: the requests that it has answered, and the responses to idempotency keys. */
-import type { AnsweredRequest, ResolvedStub, StubLog, StubRequest, StubResponse } from '../../core/model/stub.ts';
+import type {
+  AnsweredRequest,
+  ResolvedStub,
+  StubLog,
+  StubMemory,
+  StubRequest,
+  StubResponse,
+} from '../../core/model/stub.ts';
 import type { Nanos } from '../../core/model/types.ts';
 import { HarnessError } from '../../core/util/errors.ts';
 
-export interface Provider {
+export interface Provider extends Pick<StubMemory, 'mark'> {
   readonly stub: ResolvedStub;
   readonly log: StubLog;
   /** @param fault the response of a fault, which replaces the route */
@@ -15,10 +22,12 @@ const maxSize = 128_000_000;
 const sizeOfRecord = 1000;
 
 export function createProvider(stub: ResolvedStub): Provider {
-  const answered: AnsweredRequest[] = [];
-  const firstResponses = new Map<string, Promise<StubResponse>>();
+  // These two lists only grow, and a rewind replaces them. So a mark needs only their lengths.
+  let answered: AnsweredRequest[] = [];
+  let keyed: (readonly [scope: string, response: Promise<StubResponse>])[] = [];
+  let firstResponses = new Map(keyed);
 
-  const lacks = new Set<keyof StubLog>();
+  let lacks = new Set<keyof StubLog>();
   let size = 0;
 
   const read = <Body>(list: keyof StubLog, route?: string): AnsweredRequest<Body>[] => {
@@ -60,13 +69,34 @@ export function createProvider(stub: ResolvedStub): Provider {
     const scope = `${request.method} ${request.path} ${key}`;
     const first = firstResponses.get(scope);
     if (first !== undefined) return record(await first, false);
-    const response = stub.answer(request, log).then((result) => {
+    const response: Promise<StubResponse> = stub.answer(request, log).then((result) => {
       // These ask the caller to try again with the same key.
       if (result.status >= 500 || result.status === 429) firstResponses.delete(scope);
+      else if (firstResponses.get(scope) === response) keyed.push([scope, response]);
       return record(result, true);
     });
     if (key !== undefined && !lacks.has('effects')) firstResponses.set(scope, response);
     return response;
   };
-  return { stub, log, answer };
+  const mark: Provider['mark'] = () => {
+    const marked = { answered, keyed, size, lacks: [...lacks], answers: answered.length, keys: keyed.length };
+    return () => {
+      answered = marked.answered.slice(0, marked.answers);
+      keyed = marked.keyed.slice(0, marked.keys);
+      firstResponses = new Map(keyed);
+      lacks = new Set(marked.lacks);
+      size = marked.size;
+    };
+  };
+  return { stub, log, answer, mark };
 }
+
+export const memoryOf = (providers: readonly Provider[]): StubMemory => ({
+  nextId: 1,
+  mark() {
+    const restores = providers.map(({ mark }) => mark());
+    return () => {
+      for (const restore of restores) restore();
+    };
+  },
+});

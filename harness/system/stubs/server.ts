@@ -17,7 +17,7 @@ import { createStubCalls, firstNumber, type StubFlow } from './calls.ts';
 import { createStubFaults, injectedError } from './faults.ts';
 import { contentOf, framed, requestBytes, responseBytes } from './messages.ts';
 import { createStubNotes } from './notes.ts';
-import { createProvider } from './provider.ts';
+import { createProvider, memoryOf } from './provider.ts';
 
 export interface StubServer extends Stubs {
   readonly ports: readonly number[];
@@ -77,7 +77,8 @@ export function createStubServer(options: StubServerOptions): StubServer {
   const flows = new WeakMap<Duplex, StubFlow & { to: string; readonly port: number | undefined }>();
   const [faults, notes] = [createStubFaults(), createStubNotes(options)];
   const unknownHosts = new Set<string>();
-  let [requests, connections] = [0, firstNumber];
+  const memory = memoryOf([...providers.values()]);
+  let connections = firstNumber;
 
   const exchange: StubServer['exchange'] = async (flow, content, gone, refusal) => {
     const at = now();
@@ -90,7 +91,7 @@ export function createStubServer(options: StubServerOptions): StubServer {
         `Add that route, or \`'* /*'\` for all others. It has ${stub.routes.join(', ')}.`,
       );
     }
-    const request = { id: `req_${++requests}`, from: flow.from, ...content, ...match };
+    const request = { id: `req_${memory.nextId++}`, from: flow.from, ...content, ...match };
     const decision = faults.decide(stub.host, request);
     const end = notes.begin(stub, request, decision);
     void gone.then(() => end('abandoned'));
@@ -133,6 +134,7 @@ export function createStubServer(options: StubServerOptions): StubServer {
 
   const view: Stubs = {
     hosts,
+    memory,
     inject: faults.inject,
     logOf: (host) => providerOf(host).log,
     effectOf: (host, route) => providerOf(host).stub.effects?.[route],

@@ -56,3 +56,13 @@ export function counterMarks(counters: Counters): () => Promise<RestoreCounters>
     };
   };
 }
+
+interface Table {
+  readonly name: string;
+  readonly columns: readonly { readonly name: string; readonly isSerial: boolean }[];
+}
+
+export const serialColumnsOf = (tables: Iterable<Table>): readonly string[] =>
+  [...tables].flatMap(({ name, columns }) =>
+    columns.filter(({ isSerial }) => isSerial).map((column) => `${name}.${column.name}`),
+  );

@@ -8,7 +8,7 @@ export interface Row {
   readonly table: string;
   /** All that the store needs to write it again. It is not masked. */
   readonly text: string;
-  /** Rows that were written later have higher ranks. */
+  /** Its place in the table's own order. */
   readonly rank: number;
 }
 
@@ -31,8 +31,8 @@ export class Journal {
   private readonly changeCounts = new Map<string, number>();
   onChange: ((row: Row, isNew: boolean) => void) | undefined;
 
-  add(table: string, text: string): void {
-    const fresh: Row = { table, text, rank: ++this.ranks };
+  add(table: string, text: string, rank = ++this.ranks): void {
+    const fresh: Row = { table, text, rank };
     const row = (this.expected.size > 0 && this.expected.get(contentOf(fresh))?.shift()) || fresh;
     const rows = this.tables.get(table) ?? new Map<string, Row[]>();
     this.tables.set(table, rows);
@@ -48,11 +48,24 @@ export class Journal {
     if (row !== undefined) this.note(row, -1);
   }
 
-  /** Takes the whole content of a table. */
+  /** Takes the whole content of a table, in its order. */
   replace(table: string, texts: readonly string[]): void {
+    for (const row of [...this.expected.values()].flat()) if (row.table === table) this.remove(table, row.text);
     const before = this.rowsOf(table).map(({ text }) => text);
     for (const text of without(before, texts)) this.remove(table, text);
-    for (const text of without(texts, before)) this.add(table, text);
+    const known = groupBy(this.rowsOf(table), ({ text }) => text);
+    let [fresh, lastRank]: [string[], number] = [[], 0];
+    for (const text of texts) {
+      const row = known.get(text)?.shift();
+      if (row === undefined) fresh.push(text);
+      else {
+        // A row that was updated in place stays between its neighbors.
+        const gap = (row.rank - lastRank) / (fresh.length + 1);
+        for (const [index, one] of fresh.entries()) this.add(table, one, lastRank + gap * (index + 1));
+        [fresh, lastRank] = [[], row.rank];
+      }
+    }
+    for (const text of fresh) this.add(table, text);
   }
 
   rowsOf = (table: string): readonly Row[] => [...(this.tables.get(table)?.values() ?? [])].flat();

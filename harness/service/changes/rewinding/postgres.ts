@@ -1,9 +1,10 @@
 /** Rewinds the databases of a PostgreSQL server, from version 12. It needs a superuser, as the usual images have. */
 import { blockedQuery, databasesQuery } from '../postgres.ts';
 import type { Restore } from '../rewind.ts';
+import { serialColumnsOf } from './counters.ts';
 import { PostgresDatabase } from './postgres-database.ts';
 import { rewinderOf } from './rows.ts';
-import { lockTimeoutSeconds, type OpenRewinder, type Run, sessionOf, withRetries } from './session.ts';
+import { lockTimeoutSeconds, type OpenRewinder, type Run, replica, sessionOf, withRetries } from './session.ts';
 
 const settings = {
   // Neither triggers nor foreign keys act.
@@ -32,6 +33,7 @@ export const rewindPostgres: OpenRewinder = async (own) => {
   const open = (database = own.store.database): Run =>
     sessionOf({ ...own, store: { ...own.store, database } }, (run) => run(settingsQuery));
   const run = open();
+  if ((await run('SELECT pg_is_in_recovery()'))[0]?.[0] === true) return replica;
   const listDatabases = async (): Promise<string[]> => (await withRetries(() => run(databasesQuery))).map(String);
   const names = await listDatabases();
   const databases = names.map((name) => new PostgresDatabase(() => open(name)));
@@ -51,17 +53,11 @@ export const rewindPostgres: OpenRewinder = async (own) => {
       ...databases.flatMap(({ skipped, others }) => [...skipped.values(), ...others]),
       ...later.map((name) => `the database \`${name}\`, which was created during the run`),
     ],
+    sequences: () => databases.flatMap(({ tables }) => serialColumnsOf(tables.values())),
     source: {
       method: 'logical decoding',
       get unseen() {
         return databases.flatMap(({ skipped }) => [...skipped.values()]);
-      },
-      get sequences() {
-        return databases
-          .flatMap(({ tables }) => [...tables.values()])
-          .flatMap(({ name, columns }) =>
-            columns.filter(({ isSerial }) => isSerial).map((one) => `${name}.${one.name}`),
-          );
       },
       drain: async () => (await Promise.all(databases.map((database) => database.drain()))).flat(),
       isBlocked: async () => (await withRetries(() => run(blockedQuery))).length > 0,

@@ -119,3 +119,21 @@ function withLaterRows({ table, gone, back }: Edit, journal: Journal): Edit {
 }
 
 const byRank = (a: Row, b: Row): number => a.rank - b.rank;
+
+/** Servers limit the size of a statement. */
+const maxBatch = { rows: 500, characters: 1_000_000 };
+
+export function batchesOf(rows: readonly Row[]): readonly (readonly Row[])[] {
+  const batches: Row[][] = [];
+  let characters = 0;
+  for (const row of rows) {
+    const last = batches.at(-1);
+    characters += row.text.length;
+    if (last !== undefined && last.length < maxBatch.rows && characters <= maxBatch.characters) last.push(row);
+    else {
+      batches.push([row]);
+      characters = row.text.length;
+    }
+  }
+  return batches;
+}

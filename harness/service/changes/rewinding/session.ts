@@ -2,7 +2,7 @@
 import type { OwnContainer } from '../../../core/model/own-container.ts';
 import { connect, type StoreConnection, type Table } from '../../stores/drivers.ts';
 import type { Store } from '../../stores/find.ts';
-import type { Rewinder } from '../rewind.ts';
+import { isLockTimeout, type Rewinder } from '../rewind.ts';
 
 export interface OwnStore {
   readonly store: Store;
@@ -12,6 +12,9 @@ export interface OwnStore {
 }
 
 export type OpenRewinder = (own: OwnStore) => Promise<Rewinder>;
+
+/** It follows its primary, which is rewound. */
+export const replica: Rewinder = { mark: async () => async () => {}, unrewound: () => [] };
 
 export type Run = (statement: string) => Promise<Table['rows']>;
 
@@ -43,4 +46,7 @@ export function sessionOf({ store, container, opened }: OwnStore, prepare: (run:
 }
 
 /** A fixture may drop a table or end a connection in the middle of a read. */
-export const withRetries = <Result>(read: () => Promise<Result>): Promise<Result> => read().catch(read).catch(read);
+export function withRetries<Result>(read: () => Promise<Result>): Promise<Result> {
+  const again = (error: unknown): Promise<Result> => (isLockTimeout(error) ? Promise.reject(error) : read());
+  return read().catch(read).catch(again);
+}

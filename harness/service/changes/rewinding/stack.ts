@@ -2,11 +2,17 @@
 import type { Connection } from '../../../core/model/target.ts';
 import type { Store, StoreKind } from '../../stores/find.ts';
 import { type Mark, NotRewound, type Restore, type Rewinder, type RewindOptions, reasonOf } from '../rewind.ts';
+import { rewindMongodb } from './mongodb.ts';
+import { rewindMysql } from './mysql.ts';
 import { rewindPostgres } from './postgres.ts';
+import { rewindRedis } from './redis.ts';
 import type { OpenRewinder, OwnStore } from './session.ts';
 
-const rewinders: Readonly<Partial<Record<StoreKind, OpenRewinder>>> = {
+const rewinders: Readonly<Record<StoreKind, OpenRewinder>> = {
   postgres: rewindPostgres,
+  mysql: rewindMysql,
+  mongodb: rewindMongodb,
+  redis: rewindRedis,
 };
 
 /** A store that cannot be followed is named, and fails every rewind: a try on top of another's rows would mislead. */
@@ -14,8 +20,7 @@ export async function rewinderFor(store: Store, { stack }: Connection, opened: O
   try {
     const container = stack?.own?.(store.node);
     if (container === undefined) throw new NotRewound('it is not a container of this run');
-    const rewinder = await rewinders[store.kind]?.({ store, container, opened });
-    if (rewinder === undefined) throw new NotRewound('its kind is not supported');
+    const rewinder = await rewinders[store.kind]({ store, container, opened });
     await rewinder.source?.drain();
     return rewinder;
   } catch (error) {
