@@ -124,3 +124,12 @@ test.each([
     kind,
   );
 });
+
+test('after a rewind, a number that a counter has skipped is no difference, but other values and the counter are', () => {
+  const drawing = (last: number, cents: number): Execution => ({
+    ...changing({ ids: [[{ last: 6 }], [{ last }]], bills: [[], [{ label: `B-${last}`, cents }]] }),
+    isRewound: true,
+  });
+  const found = differing(drawing(8, 31), [drawing(7, 30), drawing(7, 30)]);
+  expect(found).toEqual(['ids.last sum', 'ids.last added', 'bills.cents sum', 'bills.cents added']);
+});

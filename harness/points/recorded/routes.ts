@@ -29,6 +29,7 @@ export function routesOf(requests: readonly Captured[]): readonly string[] {
 /** A word is a parameter if a row has it, as it has the name of a project. */
 function templateOf({ exchange, calls }: Captured, stored: ReadonlySet<string>): string {
   const segments = segmentsOf(exchange);
+  const first = segments.findIndex((segment) => segment !== '' && segment !== 'api' && !isVersion(segment));
   const last = segments.findLastIndex((segment) => segment !== '');
   const tables = new Set(calls.flatMap((call) => wordsOf(tableOf(call) ?? '')));
 
@@ -36,7 +37,7 @@ function templateOf({ exchange, calls }: Captured, stored: ReadonlySet<string>):
     if (segment === '' || isVersion(segment)) return false;
     if (!isWord(segment)) return true;
     // Rows also store kinds and events, such as `issue` and `cancel`.
-    const isKind = index === 1 || tables.has(singular(segment)) || (index === last && exchange.method === 'POST');
+    const isKind = index <= first || tables.has(singular(segment)) || (index === last && exchange.method === 'POST');
     const isLookedUp = calls.some(({ request }) => request.includes(`'${segment}'`));
     return !isKind && (stored.has(segment) || isLookedUp);
   }

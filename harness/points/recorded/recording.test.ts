@@ -1,0 +1,96 @@
+import { expect, test } from 'vitest';
+import { stepIdOf } from '../../core/model/flow-step.ts';
+import { givenAgain, withValues } from './givens.ts';
+import type { Recorded } from './model.ts';
+import { Neighbours } from './neighbours.ts';
+import { captured, cartTest, recording } from './recording.fixture.ts';
+import { secretsOf } from './secrets.ts';
+import { withCurrentShapes } from './selection.ts';
+
+const lineOf = ({ exchange }: Recorded) => `${exchange.method} ${exchange.path}`;
+
+test('a route has no ID and no name that a row holds, but keeps versions, kinds and verbs', () => {
+  const requests = recording([
+    captured('PUT /3.1/teams/blue', { inserts: { teams: { name: 'blue', kind: 'teams' } } }),
+    captured('POST /3.1/teams/blue/close', { inserts: { events: { name: 'close' } } }),
+    captured('GET /api/v2/users/ann%40example.com/keys/17?page=2'),
+    captured('POST /graphql', { sends: { query: 'mutation { addItem(id: 3) { id } }' } }),
+  ]);
+  expect(requests.map(({ route }) => route)).toEqual([
+    'PUT /3.1/teams/:id',
+    'POST /3.1/teams/:id/close',
+    'GET /api/v2/users/:id/keys/:id',
+    'POST /graphql addItem',
+  ]);
+});
+
+test('calls decide what a request is, and a write that found nothing to do is never used as a read', () => {
+  const requests = recording([
+    captured('POST /test/reset', { calls: ['TRUNCATE likes'] }),
+    captured('POST /likes', { inserts: { likes: { id: 1 } } }),
+    captured('POST /likes', { calls: ['SELECT likes'] }),
+    captured('POST /likes', { status: 422 }),
+    captured('POST /search', { calls: ['SELECT likes', 'UPDATE sessions'] }),
+    captured('GET /likes', { calls: ['SELECT likes', 'UPDATE sessions'] }),
+    captured('GET /me', { calls: ['UPDATE sessions'] }),
+  ]);
+  expect(requests.map(({ role }) => role)).toEqual(['reset', 'write', 'idle', 'refused', 'read', 'read', 'read']);
+});
+
+test('IDs survive other tests, other rows and another field', () => {
+  const idsOf = (requests: readonly Recorded[]) => requests.slice(-4).map(({ step }) => stepIdOf(step));
+  const ids = idsOf(recording(cartTest(1)));
+  expect(idsOf(recording([captured('GET /health'), ...cartTest(5), ...cartTest(6)]))).toEqual(ids);
+  const changed = recording([captured('POST /carts', { sends: { note: 'x' }, inserts: { carts: { id: 1 } } })]);
+  expect(idsOf(changed)[0]).not.toBe(ids[0]);
+  expect(withCurrentShapes(`${ids[0]}/app/cut/db:INSERT carts`, changed)).toBe(
+    `${idsOf(changed)[0]}/app/cut/db:INSERT carts`,
+  );
+});
+
+test('among parallel tests, each shape is tried once, with the partner and the read of its own test', () => {
+  const tests = [11, 12, 13].map(cartTest);
+  const neighbours = new Neighbours(recording([0, 1, 2, 3].flatMap((turn) => tests.flatMap((one) => one[turn] ?? []))));
+  const [, item] = neighbours.examples() as [Recorded, Recorded];
+  expect(neighbours.examples().map(lineOf)).toEqual(['POST /carts', 'POST /carts/11/items', 'POST /carts/11/pay']);
+  expect(neighbours.pairs().map((pair) => pair.map(lineOf))).toContainEqual(['POST /carts/11/items', 'POST /carts/11/pay']);
+  expect(neighbours.around(item).map(lineOf)).toContain('GET /carts/11');
+});
+
+test('a new ID replaces the recorded one only where it names that kind of row', () => {
+  const [, order, pay] = recording([
+    captured('POST /users', { gets: { id: 1 }, inserts: { users: { id: 1 } } }),
+    captured('POST /orders', { gets: { user_id: 1, id: 1 }, inserts: { orders: { id: 1 } } }),
+    captured('POST /users/1/orders/1', { sends: { orderId: 1, quantity: 1 } }),
+  ]) as [Recorded, Recorded, Recorded];
+  const values = givenAgain(order, { ...order.exchange, response: '{"user_id":1,"id":2}' });
+  expect(withValues(pay.exchange.path, pay, values)).toBe('/users/1/orders/2');
+  expect(withValues(pay.exchange.body, pay, values)).toBe('{"orderId":2,"quantity":1}');
+});
+
+test("a cookie and a form's token are taken from the new page, in the encoding of their place", () => {
+  const page = (token: string, sid: string) => ({
+    response: `<form><input type="hidden" name="csrf" value="${token}"></form>`,
+    responseHeaders: { 'content-type': 'text/html', 'set-cookie': `lang=en, sid=${sid}; Path=/` },
+  });
+  const headers = { cookie: 'sid=s%3Aq8Zr71kLm', 'content-type': 'application/x-www-form-urlencoded' };
+  const [form, submit] = recording([
+    captured('GET /new', page('Ab3dE9xQ77', 's%3Aq8Zr71kLm')),
+    captured('POST /new', { headers, body: 'csrf=Ab3dE9xQ77&n=1' }),
+  ]) as [Recorded, Recorded];
+  const values = givenAgain(form, { ...form.exchange, ...page('Zz+9/$&aB==', 's%3An3wT0kenn') });
+  expect(withValues(submit.exchange.body, submit, values, true)).toBe('csrf=Zz%2B9%2F%24%26aB%3D%3D&n=1');
+  expect(withValues(headers.cookie, submit, values)).toBe('sid=s%3An3wT0kenn');
+});
+
+test('secrets are found in uploads, cookies, headers and links, and plain words are not taken for any', () => {
+  const { exchange } = captured('POST /reset/9fK2mQ7xLp0aZr4TbW81', {
+    headers: {
+      'content-type': 'multipart/form-data; boundary=x',
+      cookie: 'lang=en; s=q8Zr71kLm',
+      'x-api-key': 'k-12345',
+    },
+    body: '--x\r\nContent-Disposition: form-data; name="user[password]"\r\n\r\nhunter\r\n--x--',
+  });
+  expect(new Set(secretsOf(exchange))).toEqual(new Set(['hunter', 'k-12345', 'q8Zr71kLm', '9fK2mQ7xLp0aZr4TbW81']));
+});

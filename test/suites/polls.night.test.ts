@@ -1,0 +1,23 @@
+import { expect, test } from 'vitest';
+import { runPolls } from './polls.ts';
+
+const timeout = 900_000;
+
+test.each(['rows', 'memory'])('a sound application with its sessions in %s passes', { timeout }, async (SESSIONS) => {
+  const { code, out, anomalies } = await runPolls([], { SESSIONS, FAILS: '1' });
+  expect(anomalies).toEqual([]);
+  expect(code, out).toBe(0);
+  expect(out).toContain('What it did was tested');
+});
+
+test('each bug is found although a restart ends the sessions, and again in a changed suite', { timeout }, async () => {
+  const { anomalies } = await runPolls([], { BUG: '1', SESSIONS: 'memory' });
+  expect(anomalies.map(({ id }) => id).sort()).toEqual([
+    'partial-effect/suite.POST /polls/app',
+    'race/suite.POST /polls/:id/seat',
+    'race/suite.POST /polls/:id/vote',
+  ]);
+  const { id, point = '' } = anomalies.find(({ name }) => name === 'two-winners') ?? {};
+  const again = await runPolls(['polls/races', '--point', point], { BUG: '1', ROUNDS: '20' });
+  expect(again.anomalies).toMatchObject([{ id, point }]);
+});
