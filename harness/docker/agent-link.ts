@@ -269,7 +269,10 @@ function agentContainer({
       CapDrop: ['ALL'],
       // For namespaces and loop devices, packet filters and capture, process memory, signals, and the files and limits
       // of the node's user. SYS_TIME is never granted.
-      CapAdd: ['SYS_ADMIN', 'NET_ADMIN', 'NET_RAW', 'SYS_PTRACE', 'KILL', 'DAC_OVERRIDE', 'SETUID', 'SETGID'],
+      CapAdd: [
+        ...['SYS_ADMIN', 'NET_ADMIN', 'NET_RAW', 'SYS_PTRACE', 'KILL'],
+        ...['DAC_OVERRIDE', 'CHOWN', 'FOWNER', 'FSETID', 'SETUID', 'SETGID'],
+      ],
       SecurityOpt: ['seccomp=unconfined', 'apparmor=unconfined', 'label=disable'],
       Memory: 256 * 1024 * 1024,
       PidsLimit: 256,

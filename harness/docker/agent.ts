@@ -11,6 +11,7 @@ import { probeAbilities } from './agent/abilities.ts';
 import { type Capture, probeCapture, startCapture } from './agent/calls/capture.ts';
 import { socketCaller } from './agent/engine-call.ts';
 import { createFaults } from './agent/faults.ts';
+import { createFileRequests } from './agent/files/requests.ts';
 import { openJournal } from './agent/journal.ts';
 import { createLane } from './agent/lane.ts';
 import { type Relay, startOutside } from './agent/outside.ts';
@@ -33,6 +34,7 @@ const self = process.env.HOSTNAME ?? '';
 if (run === '' || !label.endsWith(`=${run}`)) throw new Error('the agent was started without a run id');
 
 const call = socketCaller(agentSocket);
+const onFiles = createFileRequests(call);
 const faults = createFaults({ run, call, journal: openJournal('/journal/leases.jsonl') });
 
 // Requests that change packet filters run one at a time, as do requests on processes and disks. Heartbeats, packet
@@ -150,6 +152,10 @@ async function perform(request: AgentRequest): Promise<Omit<AgentReply, 'id'>> {
       return {};
     case 'power-restored':
       return { evidence: await faults.powerRestored(request.node, request.folder) };
+    case 'scan-files':
+    case 'files-in-use':
+    case 'write-files':
+      return onFiles(request);
     case 'finish':
       shuttingDown = true;
       return { removed: await healAndRemove() };

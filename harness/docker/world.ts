@@ -35,7 +35,7 @@ import type { ContainerNode } from './nodes/container-node.ts';
 import { execIn } from './nodes/exec.ts';
 import { ask } from './nodes/http.ts';
 import { createLogCollector } from './nodes/log-collector.ts';
-import { ownContainer } from './nodes/own-container.ts';
+import { ownContainer, ownFolders } from './nodes/own-container.ts';
 import { isIsolated, type Started, startUp } from './nodes/start-up.ts';
 import { createPhases, type Phases } from './phases.ts';
 import { createRunClock, measureEngineOffset, type RunClock } from './run-clock.ts';
@@ -144,7 +144,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     const { nodes, mainPort, proof } = started;
     const byId = new Map(nodes.map((node) => [node.id, node]));
     containers = [...nodes, ...started.helpers];
-    const connect = connectionsTo(options, started, clock, http, run);
+    const connect = connectionsTo(options, started, clock, http, { run, engine });
     const connection: World['connection'] = (process, node) =>
       logs.traced({ ...connect(process, node), ...defined({ stubs: outside?.stubs }) });
     const clientNode = Object.keys(roles).find((id) => roles[id] === (target.clientRole ?? roles[id]));
@@ -206,10 +206,10 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
 /** How clients reach nodes and helpers: through their published ports on loopback. */
 function connectionsTo(
   { seed, roles, secrets, target }: WorldOptions,
-  { nodes, helpers }: Started,
+  { nodes, helpers, agent }: Started,
   { now, at, act, isOver }: RunClock,
   http: Agent,
-  run: string,
+  { run, engine }: { readonly run: string; readonly engine: Engine },
 ): World['connection'] {
   const random = createRandom(seed);
   const ids = Object.keys(roles);
@@ -228,6 +228,15 @@ function connectionsTo(
     own(name) {
       const node = reachable.get(name);
       return node && ownContainer(node, run);
+    },
+    ownFolders(names) {
+      const running = [...reachable.values()].filter((node) => node.alive());
+      const others = running.filter(({ id }) => !names.includes(id));
+      return ownFolders(
+        running.filter(({ id }) => names.includes(id)),
+        others,
+        { run, engine, agent },
+      );
     },
     async exec(name, command, timeoutMs) {
       const container = containersNamed(name).find((one) => one.running());

@@ -8,7 +8,7 @@ import type { Random } from '../util/random.ts';
 import type { Configuration } from './configuration.ts';
 import type { SystemContainer } from './container.ts';
 import type { NodeFactory } from './node.ts';
-import type { OwnContainer } from './own-container.ts';
+import type { OwnContainer, OwnFolder } from './own-container.ts';
 import type { FailurePattern, Sabotage } from './pattern.ts';
 import type { ServiceProgram } from './service-program.ts';
 import type { ResolvedStub, Stubs } from './stub.ts';
@@ -79,6 +79,8 @@ export interface RunningStack {
   exec?(container: string, command: readonly string[], timeoutMs: number): Promise<string>;
   /** The handle through which a container's data is rewound. Containers only. */
   own?(container: NodeId): OwnContainer | undefined;
+  /** The handles through which the files of these containers are rewound. Containers only. */
+  ownFolders?(containers: readonly NodeId[]): Promise<readonly OwnFolder[]>;
   /** Whether the run's network has no way out. Containers only. */
   readonly isIsolated?: boolean;
 }

@@ -11,6 +11,7 @@ import type {
   Disturbance,
   LinkTraffic,
 } from '../../core/faults/cluster.ts';
+import type { FileChange, FolderScan } from '../../core/model/own-container.ts';
 import type { Call, Evidence, Nanos, NodeId } from '../../core/model/types.ts';
 import type { OpenPort } from '../../system/start-up/model.ts';
 
@@ -102,7 +103,19 @@ export interface Relayed {
   readonly end?: 'close' | 'reset';
 }
 
+/** Requests on a volume or the layer of a container. They do nothing while it is down. */
+export type FileRequest = {
+  readonly container: string;
+  readonly folder: string;
+} /** Returns `scan`, with the changes since the last request with the same `scanner`. */ & (
+  | { readonly do: 'scan-files'; readonly scanner: string }
+  /** Returns `inUse`: the paths that a process in one of the containers `users` has open for writing. */
+  | { readonly do: 'files-in-use'; readonly paths: readonly string[]; readonly users: readonly string[] }
+  | { readonly do: 'write-files'; readonly changes: readonly FileChange[] }
+);
+
 export type AgentRequest =
+  | FileRequest
   | CallRequest
   /** Starts answering name lookups and relaying the connections to stubs. */
   | ({ readonly do: 'outside' } & OutsideRequest)
@@ -189,6 +202,8 @@ export interface AgentReply {
   readonly id: number;
   readonly evidence?: Evidence;
   readonly abilities?: Abilities;
+  readonly scan?: FolderScan;
+  readonly inUse?: readonly string[];
   readonly device?: string;
   readonly connections?: number;
   readonly listeners?: readonly OpenPort[];

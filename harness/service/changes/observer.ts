@@ -13,8 +13,7 @@ import { observePostgres } from './postgres.ts';
 import { observeProvider, type Provider } from './providers.ts';
 import { observeRedis } from './redis.ts';
 import { type Mark, NotRewound, type Rewinder, type RewindOptions } from './rewind.ts';
-import { markAll, restoreAll, rewinderFor } from './rewinding/stack.ts';
-import { rewindStubs } from './rewinding/stubs.ts';
+import { markAll, restoreAll, rewinderFor, rewindersBesideStores } from './rewinding/stack.ts';
 import { type Change, joined, type Observe, type Source, unobservable } from './source.ts';
 import { unpacked } from './unpack.ts';
 
@@ -97,9 +96,8 @@ export async function observe(connection: Connection, mask: DataMask, sleep?: Co
     return { stores: allSafe(changes), providers: allSafe(providers()) };
   }
   async function openParts(): Promise<ReadonlyMap<string, Rewinder>> {
-    const opened = new Map<string, Rewinder>();
-    if (stack?.own === undefined) return opened;
-    if (stubs?.memory !== undefined && stubbed.length > 0) opened.set('the stubs', rewindStubs(stubs.memory, stubbed));
+    if (stack?.own === undefined) return new Map();
+    const opened = await rewindersBesideStores(connection, stubbed);
     for (const observed of all) {
       const rewinder = await rewinderFor(observed.store, connection, (close) => void closers.push(close));
       opened.set(observed.store.node, rewinder);

@@ -11,7 +11,7 @@ import { applicationIn } from './application.ts';
 const products =
   'postgres|postgresql|postgis|pgsql|mysql2?|mariadb|mongo|mongodb|rediss?|valkey|mssql|sqlserver|amqps?|rabbitmq|kafka|nats|' +
   'elasticsearch|opensearch|clickhouse|cassandra|couchdb|neo4j|memcached';
-const storeUrl = new RegExp(`\\b(?:${products})(?:\\+\\w+)?://(?:\\S*@)?([^\\s/?;"']+)`, 'gi');
+const storeUrl = new RegExp(`\\b(?:${products})(?:\\+\\w+)?://(?:[^\\s?;]*@)?([^\\s/?;"']+)`, 'gi');
 const storeName = new RegExp(`(^|[_.])(${products}|db|database|datasource|pg|connectionstrings?)([_.]|host|$)`, 'i');
 const addressName = /(host(name|addr)?s?|servers?|brokers|addr(ess)?|ur[li]|endpoint)$/i;
 const keywordHost = /(?:^|[\s;:])(?:host|server|data source)=(?:tcp:)?([^\s;,]+)|@tcp\(([^)]+)\)/gi;

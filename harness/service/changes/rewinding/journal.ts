@@ -26,14 +26,14 @@ export class Journal {
   private readonly tables = new Map<string, Map<string, Row[]>>();
   private head: Position | undefined;
   private sinceHead: Delta = new Map();
-  private expected = new Map<string, Row[]>();
+  /** By table and text. */
+  private expected = new Map<string, Map<string, Row[]>>();
   private ranks = 0;
   private readonly changeCounts = new Map<string, number>();
   onChange: ((row: Row, isNew: boolean) => void) | undefined;
 
   add(table: string, text: string, rank = ++this.ranks): void {
-    const fresh: Row = { table, text, rank };
-    const row = (this.expected.size > 0 && this.expected.get(contentOf(fresh))?.shift()) || fresh;
+    const row = this.expected.get(table)?.get(text)?.shift() ?? { table, text, rank };
     const rows = this.tables.get(table) ?? new Map<string, Row[]>();
     this.tables.set(table, rows);
     if (rows.get(text)?.push(row) === undefined) rows.set(text, [row]);
@@ -50,7 +50,7 @@ export class Journal {
 
   /** Takes the whole content of a table, in its order. */
   replace(table: string, texts: readonly string[]): void {
-    for (const row of [...this.expected.values()].flat()) if (row.table === table) this.remove(table, row.text);
+    for (const { text } of [...(this.expected.get(table)?.values() ?? [])].flat()) this.remove(table, text);
     const before = this.rowsOf(table).map(({ text }) => text);
     for (const text of without(before, texts)) this.remove(table, text);
     const known = groupBy(this.rowsOf(table), ({ text }) => text);
@@ -98,7 +98,12 @@ export class Journal {
 
   /** These rows are being written back. When the store reports them, they keep their ranks. */
   expect(rows: readonly Row[]): void {
-    this.expected = groupBy(rows, contentOf);
+    this.expected = new Map();
+    for (const [table, own] of groupBy(rows, (row) => row.table))
+      this.expected.set(
+        table,
+        groupBy(own, ({ text }) => text),
+      );
   }
 
   private note(row: Row, count: number): void {

@@ -50,7 +50,7 @@ const tablesQuery = `SELECT nspname, relname, json_build_object(
         'isKey', EXISTS (SELECT FROM pg_constraint WHERE conrelid = c.oid AND contype = 'p' AND attnum = ANY (conkey)
           AND NOT EXISTS (SELECT FROM pg_attribute g WHERE g.attrelid = c.oid AND g.attnum = ANY (conkey) AND g.attgenerated <> '')),
         'isSerial', attidentity <> '' OR atthasdef AND EXISTS (SELECT FROM pg_attrdef
-          WHERE adrelid = c.oid AND adnum = attnum AND pg_get_expr(adbin, 0) LIKE 'nextval(%'))
+          WHERE adrelid = c.oid AND adnum = attnum AND pg_get_expr(adbin, adrelid) LIKE 'nextval(%'))
       FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attnum)),
     concat(array(SELECT contype FROM pg_constraint WHERE conrelid = c.oid ORDER BY 1),
       (SELECT count(*) FROM pg_index WHERE indrelid = c.oid AND indisunique))

@@ -34,6 +34,7 @@ interface Reading {
 
 /** A larger table is rewound too, but not across a `TRUNCATE`. */
 const maxDecodedRows = 100_000;
+const maxRereadMessages = 1000;
 
 export class PostgresDatabase implements RowStore {
   readonly journal = new Journal();
@@ -49,6 +50,7 @@ export class PostgresDatabase implements RowStore {
   private readonly changes: Change[] = [];
   /** The name of both the slot and the publication. */
   private slot: string | undefined;
+  private messagesToReread = 0;
   private seen: { transactions?: unknown; catalog?: unknown } = {};
   private readonly run: Run;
   /** Decoding empties the caches of its connection, so it has its own. */
@@ -61,7 +63,7 @@ export class PostgresDatabase implements RowStore {
   }
 
   pull = (): Promise<void> => withRetries(() => this.pullOnce());
-  renaming: RowStore['renaming'] = (renames) => renamingCells(renames, ['utf8', 'hex']);
+  renaming = (renames: ReadonlyMap<string, string>) => renamingCells(renames, ['utf8', 'hex']);
   keepsOrder = (table: string): boolean => this.readings.get(table)?.isUnread === false;
   shapes = (): ReadonlyMap<string, string> =>
     new Map([...this.readings].map(([name, { table, version, isUnread }]) => [name, isUnread ? version : table.shape]));
@@ -179,6 +181,17 @@ export class PostgresDatabase implements RowStore {
         else this.journal.remove(table, text, reading.isUnread);
       }
     }
+    this.messagesToReread += messages.length;
+    if (this.messagesToReread > maxRereadMessages) await this.shortenDecoding(slot);
+  }
+
+  /** Each decoding reads the log from the last list of running transactions. The server logs one every 15 s, and for a new slot. */
+  private async shortenDecoding(slot: string): Promise<void> {
+    this.messagesToReread = 0;
+    await this.run(`SET LOCAL lock_timeout = '1ms';
+      SELECT pg_drop_replication_slot(slot_name) FROM pg_create_logical_replication_slot('${slot}_brief', 'pgoutput', true)`).catch(
+      () => {},
+    );
   }
 }
 

@@ -23,7 +23,9 @@ export interface RowStore {
   /** Background work may have changed a row since the last `pull`, so rows are found by their keys. */
   write(edits: readonly Edit[]): Promise<void>;
   /** Returns the function that gives a row's text after the renames. */
-  renaming(renames: ReadonlyMap<string, string>): (row: Row) => string;
+  renaming?(renames: ReadonlyMap<string, string>): (row: Row) => string;
+  /** Whether the last `pull` found its container down. It is then left to the next rewind. */
+  isAway?(): boolean;
   /** The definition of each table. */
   shapes?(): ReadonlyMap<string, string>;
   /** Whether a read without an order gives the rows as they were written. */
@@ -50,10 +52,12 @@ export function rewinderOf(store: RowStore): Rewinder {
       const restoreCounters = await markCounters?.();
       return async ({ counters, renames }) => {
         await store.pull();
+        if (store.isAway?.()) return;
         const now = store.shapes?.();
         for (const [table, shape] of shapes ?? [])
           if (now?.get(table) !== shape) throw new NotRewound(`the table \`${table}\` was altered or dropped`);
-        const busy = await restore(store, renames?.size ? rewritten(position, store.renaming(renames)) : position);
+        const rename = renames?.size ? store.renaming?.(renames) : undefined;
+        const busy = await restore(store, rename === undefined ? position : rewritten(position, rename));
         await restoreCounters?.(counters, busy);
       };
     },

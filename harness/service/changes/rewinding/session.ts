@@ -2,7 +2,7 @@
 import type { OwnContainer } from '../../../core/model/own-container.ts';
 import { connect, type StoreConnection, type Table } from '../../stores/drivers.ts';
 import type { Store } from '../../stores/find.ts';
-import { isLockTimeout, type Rewinder } from '../rewind.ts';
+import { isLockTimeout, leaving, NotRewound, type Rewinder } from '../rewind.ts';
 
 export interface OwnStore {
   readonly store: Store;
@@ -14,7 +14,7 @@ export interface OwnStore {
 export type OpenRewinder = (own: OwnStore) => Promise<Rewinder>;
 
 /** It follows its primary, which is rewound. */
-export const replica: Rewinder = { mark: async () => async () => {}, unrewound: () => [] };
+export const replica: Rewinder = leaving();
 
 export type Run = (statement: string) => Promise<Table['rows']>;
 
@@ -24,8 +24,14 @@ export const lockTimeoutSeconds = 2;
 /** Repeats no statement. After a lost connection, the next one checks the container again, and has the same settings. */
 export function sessionOf({ store, container, opened }: OwnStore, prepare: (run: Run) => Promise<unknown>): Run {
   let current: StoreConnection | undefined;
+  let isClosed = false;
+  opened(() => {
+    isClosed = true;
+  });
   async function open(): Promise<StoreConnection> {
-    const connection = connect(store, await container.address(store.port));
+    const address = await container.address(store.port);
+    if (isClosed) throw new NotRewound('it is no longer observed');
+    const connection = connect(store, address);
     opened(connection.close);
     await prepare(async (statement) => (await connection.query(statement, [])).rows);
     return connection;

@@ -1,12 +1,24 @@
 /** Marks and rewinds all parts of a running stack together. */
 import type { Connection } from '../../../core/model/target.ts';
-import type { Store, StoreKind } from '../../stores/find.ts';
-import { type Mark, NotRewound, type Restore, type Rewinder, type RewindOptions, reasonOf } from '../rewind.ts';
+import { type Store, type StoreKind, storesIn } from '../../stores/find.ts';
+import { applicationIn } from '../application.ts';
+import type { Provider } from '../providers.ts';
+import {
+  leaving,
+  type Mark,
+  NotRewound,
+  type Restore,
+  type Rewinder,
+  type RewindOptions,
+  reasonOf,
+} from '../rewind.ts';
+import { rewindFiles } from './files.ts';
 import { rewindMongodb } from './mongodb.ts';
 import { rewindMysql } from './mysql.ts';
 import { rewindPostgres } from './postgres.ts';
 import { rewindRedis } from './redis.ts';
 import type { OpenRewinder, OwnStore } from './session.ts';
+import { rewindStubs } from './stubs.ts';
 
 const rewinders: Readonly<Record<StoreKind, OpenRewinder>> = {
   postgres: rewindPostgres,
@@ -26,6 +38,27 @@ export async function rewinderFor(store: Store, { stack }: Connection, opened: O
   } catch (error) {
     return { mark: () => Promise.reject(error), unrewound: () => [`${store.node} (${reasonOf(error)})`] };
   }
+}
+
+/** By the names that errors give them. */
+export async function rewindersBesideStores(
+  connection: Connection,
+  providers: readonly Provider[],
+): Promise<Map<string, Rewinder>> {
+  const { stack, stubs, nodes } = connection;
+  const parts = new Map<string, Rewinder>();
+  const application = applicationIn(connection);
+  const stores = storesIn(stack?.containers ?? new Map()).map(({ node }) => node);
+  for (const [node, { once }] of stack?.containers ?? []) {
+    if (once === true || stores.includes(node)) continue;
+    if (!application.includes(node)) parts.set(node, leaving(`${node}, which is not a supported store`));
+    else if (!nodes.includes(node))
+      parts.set(node, leaving(`the memory of ${node}, which is not in \`nodes\` and so is never restarted`));
+  }
+  if (stubs?.memory !== undefined && providers.length > 0) parts.set('the stubs', rewindStubs(stubs.memory, providers));
+  for (const folder of (await stack?.ownFolders?.(application)) ?? [])
+    parts.set(`the files under \`${folder.path}\` of ${folder.node}`, await rewindFiles(folder));
+  return parts;
 }
 
 /** Never rejects. If a part cannot be read, rewinding to this mark says so. */
