@@ -52,6 +52,7 @@ const seconds: Readonly<Record<string, number>> = {
   'bench/containers': 400,
   'bench/models': 20,
   'bench/published': 120,
+  'bench/rewind': 120,
   'bench/simulator': 120,
 
   'containers/test/contracts/outside/lock': 240,
@@ -191,6 +192,8 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/test/public-races/reports': 70,
   'containers/test/release': 70,
   'containers/test/replay': 50,
+  'containers/test/rewinding/application': 60,
+  'containers/test/rewinding/stores': 300,
   'containers/test/serial/guide': 220,
   'containers/test/serial/mariadb': 400,
   'containers/test/serial/stores': 500,

@@ -165,6 +165,7 @@ function benchmarkPieces(firstSeed: number): Piece[] {
       pitchpole('run', 'lock/double-grant', '--seed', '1', '--results', results),
       bench('report', `${results}/lock-double-grant.html`),
     ),
+    smoke('rewind', bench('rewind', '--repeats', '3')),
     smoke('models', bench('models', 'rate-limit', '--seconds', '10')),
     smoke('published', bench('published', 'nedb-power-loss', '--scenario', 'generated', '--seeds', '1')),
     smoke(
