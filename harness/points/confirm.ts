@@ -59,7 +59,7 @@ export async function tryFirst(
   return { point, first: typeof second !== 'string' && isUsual(second) ? first : second };
 }
 
-const isUsual = ({ kind, wrongAnswer }: Assessment): boolean => kind === 'same' && wrongAnswer === undefined;
+export const isUsual = ({ kind, wrongAnswer }: Assessment): boolean => kind === 'same' && wrongAnswer === undefined;
 
 /** Points that differ in the same way share one confirmation. */
 export function createConfirmer(baselines: Baselines): (point: FlowPoint, first: Assessment) => Promise<Result> {

@@ -11,7 +11,7 @@ import { areStrangers } from './check/answers.ts';
 import { blaming } from './check/blame.ts';
 import { findingNotes, findingsChecker, isServerError } from './check/findings.ts';
 import { withCheckable } from './check/invariants.ts';
-import { createConfirmer, notInjected, tryFirst } from './confirm.ts';
+import { createConfirmer, isUsual, notInjected, tryFirst } from './confirm.ts';
 import type { Executor } from './execute/executor.ts';
 import { Refusal } from './execute/flows.ts';
 import type { Baselines } from './learn/baselines.ts';
@@ -23,7 +23,7 @@ import { wentOn } from './plan/all-or-nothing.ts';
 import { needsNextHold } from './plan/holds.ts';
 import { learnSuite } from './recorded/subject.ts';
 import { accountOfFlows, type Result } from './report/account.ts';
-import { covering } from './report/finding.ts';
+import { covering, sentenceOf } from './report/finding.ts';
 import { LeftOut, Stale } from './rewind/proof.ts';
 import { roundsOf } from './rounds.ts';
 import { type PointTest, type Run, type Stages, skipped, type Tried } from './run.ts';
@@ -91,6 +91,7 @@ function stagesOf(run: Run, tasksOf: TasksOf): Stages<FlowPoint> {
   let ranOut: Refusal | undefined;
   let leftOut: string | undefined;
   const results = new Map<FlowPoint, Result>();
+  const unconfirmed = new Map<FlowPoint, string>();
   const findings = () =>
     [...results].flatMap(([point, result]) => (result.kind === 'finding' ? { ...result, point } : []));
   let subject: Subject | undefined;
@@ -131,6 +132,12 @@ function stagesOf(run: Run, tasksOf: TasksOf): Stages<FlowPoint> {
     return points;
   }
 
+  function givenUp(point: FlowPoint, because: string): Tried {
+    const seen = unconfirmed.get(point);
+    if (seen === undefined) return skipped(because);
+    return { holds: true, outcome: 'INCONCLUSIVE', because: `${seen} That could not be confirmed, because ${because}` };
+  }
+
   function unstaged({ schedule: { requests }, variant }: FlowPoint, because: string): Tried {
     baselines.flows.unstaged.push({ requests, variant, because });
     return named.length > 0 ? { holds: true, outcome: 'INCONCLUSIVE', because } : skipped(because);
@@ -148,6 +155,8 @@ function stagesOf(run: Run, tasksOf: TasksOf): Stages<FlowPoint> {
         ...unstaged(point, 'the visitor has no cookie yet, so each request starts a session'),
         holds: await executor.settle(),
       };
+    // A kill may only have ended the session.
+    if (!isUsual(first) && point.fault !== 'kill-after') unconfirmed.set(point, sentenceOf(point, first));
     const result = await confirm(asTried, first);
     results.set(point, result);
     const finding = result.kind === 'finding' ? noteFinding(result.id) : undefined;
@@ -184,7 +193,10 @@ function stagesOf(run: Run, tasksOf: TasksOf): Stages<FlowPoint> {
       if (point.needsNewStack) return postponed(point, { flows: baselines.flows, limits });
       const needs = baselines.flows.earlierExcept(point.schedule.before, []);
       if (ranOut && needs.includes(ranOut.operation.action)) return skipped(ranOut.message);
-      return whileRewindable(() => tryHere(point), skipped).catch((error: unknown) => {
+      return whileRewindable(
+        () => tryHere(point),
+        (because) => givenUp(point, because),
+      ).catch((error: unknown) => {
         if (!(error instanceof Refusal) || !isRace(point)) throw error;
         // The search for a limit is still worth a try.
         if (!point.variant?.setup) ranOut = error;

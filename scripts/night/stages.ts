@@ -152,6 +152,7 @@ function benchmarkPieces(firstSeed: number): Piece[] {
       bench('checkers', 'generated'),
       bench('elle'),
       bench('rows'),
+      bench('suite'),
       bench('record'),
       bench('check', '--operations', '10000'),
       bench('fuzz', '2000', String(firstSeed)),

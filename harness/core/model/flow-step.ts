@@ -46,3 +46,6 @@ export const stepNameOf = (action: string): string =>
 
 /** The key of its output in `outputs`. */
 export const outputNameOf = (action: string): string => (recorded.test(action) ? action : stepNameOf(action));
+
+/** `buy.pay`, or the route of a recorded step. */
+export const shownNameOf = (action: string): string => (recorded.test(action) ? stepNameOf(action) : action);

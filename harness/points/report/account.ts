@@ -3,6 +3,7 @@
 import { isWrite } from '../../core/calls/effects.ts';
 import { serviceOf } from '../../core/faults/topology.ts';
 import { formatCount, formatDuration, truncate } from '../../core/measure/format.ts';
+import { shownNameOf, stepIdOf } from '../../core/model/flow-step.ts';
 import type { History, JsonObject, Nanos, Operation } from '../../core/model/types.ts';
 import type { Anomaly } from '../../core/model/verdict.ts';
 import { mapStrings } from '../../core/secrets/records.ts';
@@ -62,7 +63,7 @@ function ignoredIn(
   return {
     background: named('background'),
     times: named('time'),
-    generated: [...new Set([...named('id'), ...generated.map(({ subject, path }) => subject + path)])],
+    generated: [...new Set([...named('id'), ...generated.map(({ subject, path }) => shownNameOf(subject) + path)])],
   };
 }
 
@@ -104,7 +105,7 @@ export function accountOfFlows(
   const ignored = mapStrings(ignoredIn(profile, varying), mask);
   const unobserved = gapsOf(observer, steps).map(mask);
   const unstaged = flows.unstaged.map(({ requests, because }) => ({
-    steps: requests.map(({ step }) => step),
+    steps: requests.map(({ step }) => stepIdOf(step)),
     because,
   }));
   const expired = [...byPoint].flatMap(([{ schedule }, result]) =>
@@ -137,8 +138,12 @@ export function accountOfFlows(
     ...listed('Taken for times, because they follow the clock', ignored.times),
     ...listed('Taken for generated values, because they differ in every run', ignored.generated),
     ...listed('Not checked here, because these tests repeat and reorder requests', executor.application.skipped),
-    ...refusals.map(
-      ([one]) => `\`${one.action}\` was refused without harm, although no serial run refuses it: ${answerText(one)}`,
+    ...groupsOf(
+      refusals.map(([first]) => first),
+      answerText,
+    ).map(
+      (same) =>
+        `${[...new Set(same.map(({ action }) => `\`${shownNameOf(action)}\``))].join(' or ')} was refused without harm, although no serial run refuses it: ${answerText(same[0])}`,
     ),
     ...(errors === 0
       ? []
@@ -169,7 +174,7 @@ function gapsOf(observer: Observer, steps: readonly StepProfile[]): readonly str
     ...observer.gaps(),
     ...steps
       .filter(({ tables }) => tables.size === 0)
-      .map(({ step }) => `the expiring keys of ${step} (except through reads)`),
+      .map(({ step }) => `the expiring keys of ${shownNameOf(step)} (except through reads)`),
     ...others.filter((service) => !observer.gaps().some((gap) => gap.startsWith(`${service} (`))),
   ];
 }

@@ -126,7 +126,8 @@ export function sentenceOf(point: FlowPoint, assessment: Assessment): string {
     visible === undefined || visible === first
       ? ''
       : ` ${visible.source === 'client' ? 'A client' : 'A provider'} sees it: ${stages[visible.stage]}\`${nameOf(visible)}\` ${changeOf(visible, visible.value)}.`;
-  return `${happened}, but ${stages[first.stage]}\`${nameOf(first)}\` ${changeOf(first, first.value)}. ${otherwise}, it ${expected.map((value) => changeOf(first, value)).join(' or ')}.${witness}`;
+  const refusal = assessment.wrongAnswer?.name === 'two-winners' ? 'the second is refused, and ' : '';
+  return `${happened}, but ${stages[first.stage]}\`${nameOf(first)}\` ${changeOf(first, first.value)}. ${otherwise}, ${refusal}it ${expected.map((value) => changeOf(first, value)).join(' or ')}.${witness}`;
 }
 
 export function anomalyOf(point: FlowPoint, assessment: Assessment): Anomaly {
