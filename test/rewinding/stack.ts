@@ -39,10 +39,11 @@ export const servers = {
   }),
   mysql: async () => ({
     image: await built(vitess.upon as ImageRecipe),
-    command: ['sh', '-c', `${mysqld} --initialize-insecure && exec ${mysqld} --init-file=/init.sql`],
-    mounts: [{ to: '/init.sql', content: 'CREATE DATABASE app;\nCREATE USER root;\nGRANT ALL ON *.* TO root;\n' }],
+    command: ['sh', '-c', `${mysqld} --initialize-insecure && exec ${mysqld} --skip-log-bin --init-file=/init.sql`],
+    mounts: [{ to: '/init.sql', content: 'CREATE DATABASE app;\nCREATE USER app;\nGRANT ALL ON app.* TO app;\n' }],
     ports: [3306],
-    environment: { MYSQL_DATABASE: 'app' },
+    // Not root, as with `MYSQL_RANDOM_ROOT_PASSWORD`.
+    environment: { MYSQL_DATABASE: 'app', MYSQL_USER: 'app' },
   }),
   mongodb: async () => ({
     image: await built(mongodb.recipe),

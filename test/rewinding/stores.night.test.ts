@@ -1,5 +1,7 @@
 /** Rewinds a real server of each store. */
 import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { createRandom } from '../../harness/core/util/random.ts';
 import { type Observer, observe } from '../../harness/service/changes/observer.ts';
@@ -94,6 +96,21 @@ function testAnyStore(): void {
     expect(await notes()).toEqual(['old-token', undefined, 'is secret-token']);
     await observer.rewind(mark, marked);
     expect(await notes()).toEqual(['old-token', 'is old-token', undefined]);
+  });
+
+  test('a store that still closes its connections is waited for', async () => {
+    const { stack, address } = subject;
+    const starting = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
+    onTestFinished(() => void starting.close());
+    await once(starting, 'listening');
+    const addresses = [`127.0.0.1:${(starting.address() as AddressInfo).port}`];
+    const observer = await observe(
+      { ...stack.connect(), address: () => addresses.pop() ?? address },
+      (row) => row,
+      stack.sleep,
+    );
+    observer.close();
+    expect(observer.gaps()).toEqual([]);
   });
 
   test('constant background writes to the same table break no rewind', async () => {

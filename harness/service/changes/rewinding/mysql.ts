@@ -111,8 +111,10 @@ async function prepare(run: Run): Promise<void> {
   await run('SET NAMES utf8mb4');
   await run(`SET ${rewindingVariable} = 1, ${lenientMode}, foreign_key_checks = 0, autocommit = 1, time_zone = '+00:00',
     sql_safe_updates = 0, lock_wait_timeout = ${lockTimeoutSeconds}, innodb_lock_wait_timeout = ${lockTimeoutSeconds},
-    wait_timeout = ${secondsPerDay}, long_query_time = ${secondsPerDay}, min_examined_row_limit = ${2 ** 32 - 1}
+    wait_timeout = ${secondsPerDay}, long_query_time = ${secondsPerDay}
     /*!80003 , information_schema_stats_expiry = 0 */`);
+  // The slow log may also take each statement that uses no index. In MySQL, only a privileged user can prevent that.
+  await run(`SET min_examined_row_limit = ${2 ** 32 - 1}`).catch(() => {});
   // It locks no gaps between rows.
   await run('SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED');
   if (Number((await run('SELECT @@general_log'))[0]?.[0]) === 0) return;
