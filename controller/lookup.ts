@@ -157,9 +157,9 @@ export function refuseOtherScenario(header: HistoryHeader, scenario: string | un
 }
 
 /** Results may come from elsewhere, so a command in them is never executed. */
-export const commandNeeded = (start: string, suite: string): HarnessError =>
+export const commandNeeded = (suite: string): HarnessError =>
   new HarnessError({
     code: 'bad-usage',
     message: 'That run took its requests from a command, which must be given again.',
-    hint: `Run \`pitchpole ${start} -- ${visible(suite)}\`.`,
+    hint: `Add \`-- ${visible(suite)}\` at the end.`,
   });

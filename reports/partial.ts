@@ -30,6 +30,6 @@ export function coverageText(sweeps: readonly Sweep[], hasFailed: boolean): stri
     ...(suspicions > 0 ? [plural(suspicions, 'suspicion')] : []),
   ];
   if (reasons.length === 0 && decided === points.length) reasons.push('other parts were left out or not compared');
-  const count = `${hasFailed ? 'tried' : 'no finding in'} ${formatCount(decided)} of ${plural(points.length, 'point')}`;
+  const count = `${hasFailed || decided === 0 ? 'a verdict at' : 'no finding in'} ${formatCount(decided)} of ${plural(points.length, 'point')}`;
   return [points.length === 0 ? 'no point was tried' : count, ...reasons].join('; ');
 }

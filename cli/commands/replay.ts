@@ -285,6 +285,6 @@ async function withCommand(
     const message = `\`${what}\` is not the history of a run with a command after \`--\`.`;
     throw new HarnessError({ code: 'bad-usage', message, hint: 'Remove the command.' });
   }
-  if (command.length === 0) throw commandNeeded(`replay ${shellWord(what)}`, suite);
+  if (command.length === 0) throw commandNeeded(suite);
   return (await import('../suite-project.ts')).projectWithSuite(context, project, [pattern], command);
 }

@@ -68,8 +68,7 @@ export async function run(
     context.stdout.write('Nothing to re-run: the last run had no failures.\n');
     return 0;
   }
-  if (failed?.suite !== undefined && project.suite === undefined)
-    throw commandNeeded('run --last-failed', failed.suite);
+  if (failed?.suite !== undefined && project.suite === undefined) throw commandNeeded(failed.suite);
   const asked = { ...settled.settings, ...failed?.seeds };
   // A config file may set `guided` for all runs, so only the flag is refused where it does not apply.
   if (settled.origins.guided === 'flag') refuseGuided(asked);

@@ -81,8 +81,7 @@ export function budgetNote(
   hasUnplanned: boolean,
 ): string {
   const start = `The time budget of ${formatDuration(budget)} ran out`;
-  if (onPoints === undefined)
-    return `${start} during start-up and discovery, which took ${formatDuration(elapsed)}: raise --budget to try the points`;
+  if (onPoints === undefined) return `${start} before the first point: raise --budget to try the points`;
   if (left <= 0 || tried === 0)
     return `${start} before all points were planned and tried: raise --budget to try the rest`;
   const rest = (onPoints * left) / tried;

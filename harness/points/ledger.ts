@@ -137,6 +137,7 @@ export class Ledger implements Supervisor {
 
   #show([kind, text]: Progress): void {
     const { current } = this.run;
+    this.run.activity = text;
     const position = current && `[${this.#chosen.indexOf(current.id) + 1}/${this.#total()}] ${current.window}`;
     this.#options.status([position, text].filter(Boolean).join(': '), kind === 'step');
   }
@@ -152,12 +153,14 @@ export class Ledger implements Supervisor {
   }
 
   #interrupt(): void {
-    const { current } = this.run;
+    const { current, activity } = this.run;
     this.run.isInterrupted = true;
     this.#runOut();
     if (current === undefined) return;
     this.update(current.id, { because: 'the time budget ran out during it' });
-    this.#notes.push(`The time budget ended a try before its result. Point ${current.id}`);
+    this.#notes.push(
+      `The time budget ended a try before its result${activity ? ` (${activity})` : ''}. Point ${current.id}`,
+    );
   }
 
   /** Shows a finding at once, and only once. */

@@ -14,6 +14,8 @@ export interface RunRecord {
   operations: number;
   doubts: readonly string[];
   current?: PointInfo | undefined;
+  /** What the current point is doing, such as "confirming a difference". */
+  activity?: string;
   stoppedAt?: string | undefined;
   isViolated?: boolean;
   isInterrupted?: boolean;

@@ -27,7 +27,7 @@ import { errorMessage, HarnessError } from '../core/util/errors.ts';
 import { createForkingRandom } from '../core/util/random.ts';
 import { learnVariables } from '../core/util/secrets.ts';
 import { createSimWorld } from '../sim/world.ts';
-import { crashesOf } from './crashes.ts';
+import { crashesOf, crashVerdicts } from './crashes.ts';
 import { prepareHeader } from './header.ts';
 import { interpret } from './interpreter.ts';
 import type { LoadShape } from './load.ts';
@@ -252,11 +252,14 @@ async function worldFactoryOf({ world, target, registries: { nemeses } }: RunCon
 function checkHistory(
   history: History,
   checkers: readonly Checker[],
-  { target, scenario, test }: RunConfig,
+  { target, scenario, test, driver }: RunConfig,
 ): Pick<RunResult, 'verdicts' | 'anomalies' | 'signal'> {
   let mistake: HarnessError | undefined;
   const verdicts = [
-    ...servingVerdicts(history, isSystem(target), scenario),
+    // A driver says by itself why it has sent nothing.
+    ...(driver !== undefined && history.operations.length === 0
+      ? crashVerdicts(history, scenario)
+      : servingVerdicts(history, isSystem(target), scenario)),
     ...checkers.map((checker): Verdict => {
       try {
         return checker.check(history);

@@ -66,7 +66,7 @@ export function createRecorder(header: HistoryHeader, sink?: (line: string) => v
   let operations = 0;
   let faults = 0;
   // Most runs are never stored, so lines are only built if there is a sink.
-  const write = sink === undefined ? undefined : (line: HistoryLine): void => sink(JSON.stringify(line));
+  let write = sink === undefined ? undefined : (line: HistoryLine): void => sink(JSON.stringify(line));
   write?.({ t: 'header', ...header });
   return {
     header,
@@ -112,6 +112,8 @@ export function createRecorder(header: HistoryHeader, sink?: (line: string) => v
     end(at) {
       log.end(at);
       write?.({ t: 'end', at });
+      // A restart that the run did not wait for may still report, and a line after the end would make the file unreadable.
+      write = undefined;
       return log.history();
     },
   };
