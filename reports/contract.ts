@@ -4,7 +4,7 @@ import type { History } from '../harness/core/model/types.ts';
 import type { Anomaly } from '../harness/core/model/verdict.ts';
 import { decisiveTest, firstAnomaly, testSentence } from './model.ts';
 import { outcomeGlyphs } from './status.ts';
-import { requestText, resultText, timestampText, visible } from './text.ts';
+import { plural, requestText, resultText, timestampText, visible } from './text.ts';
 
 /** One line for each scenario, including those that were skipped. Empty for any other pattern. */
 export function scenarioLines({ pattern: { contract }, tests }: Finding): readonly string[] {
@@ -59,5 +59,7 @@ function operationLines(anomaly: Anomaly, { operations }: History): readonly str
     const time = `${timestampText(calledAt)} to ${returnedAt === undefined ? 'the end' : timestampText(returnedAt)}`;
     return visible(`  #${index}  ${time}  ${node}  ${requestText(operation)} ${resultText(operation)}`);
   });
-  return proof.length > lines.length ? [`  … ${proof.length - lines.length} earlier operations`, ...lines] : lines;
+  return proof.length > lines.length
+    ? [`  … ${plural(proof.length - lines.length, 'earlier operation')}`, ...lines]
+    : lines;
 }
