@@ -14,6 +14,7 @@ import { faultSpanOf, never, overlapsAny, spanOf } from '../parts/intervals.ts';
 import { keysOf } from '../parts/keys.ts';
 import { limit, transitMargin } from '../parts/limits.ts';
 import { heldUnderOverload } from '../parts/overload.ts';
+import { remembered } from '../parts/remembered.ts';
 import { ascending, maxOf } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
 
@@ -34,7 +35,7 @@ const limitsConcurrency = (promises: Promises): Checker =>
     anomaly: 'too-many-requests',
     isReached: heldUnderOverload('maxConcurrency'),
     measure: (history) =>
-      dispatchesOf(history, promises).map(({ query, requests }) => {
+      dispatchesOf(history, promises.workers).map(({ query, requests }) => {
         const { open, noise } = mostOpen(history, requests);
         return {
           ...shownBy([query]),
@@ -61,7 +62,7 @@ const promptly =
       unit: 'time',
       anomaly,
       measure: (history) =>
-        (promises[promise] ? dispatchesOf(history, promises) : []).flatMap((dispatch) =>
+        (promises[promise] ? dispatchesOf(history, promises.workers) : []).flatMap((dispatch) =>
           delaysOf(dispatch, promises).map(({ from, to: end, describe }) => {
             const to = Math.max(from, Math.min(end, history.endedAt));
             return {
@@ -120,7 +121,9 @@ function afterReturn({ query, requests }: Dispatch, verb: string, timeOf: (reque
   ];
 }
 
-function dispatchesOf(history: History, { workers }: Promises): Dispatch[] {
+const dispatchesOf = remembered(findDispatches);
+
+function findDispatches(history: History, workers: Promises['workers']): readonly Dispatch[] {
   const { operations, faults } = history;
   const all = workers.flatMap((worker) => requestsTo(history, worker)).sort((a, b) => a.startedAt - b.startedAt);
   // If queries pass their key on, a worker's requests without one are health checks.

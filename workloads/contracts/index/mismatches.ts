@@ -92,13 +92,16 @@ function rowOf(key: string, versions: readonly Version[], reads: readonly Operat
 
 function mismatchOf(search: Operation, row: Row): Mismatch | undefined {
   const { key } = row;
-  const versions = row.values(search);
   const times = keysIn(search).filter((found) => found === key).length;
   const fits = (value: Json | undefined): boolean => times === Number(matches(search, value));
+  const read = row.steadyRead(search);
+  const fitsRead = read === undefined || fits(read.completion.output);
+  // Nearly every row agrees with its last write, which saves a look at all its earlier values.
+  if (fitsRead && fits(row.lastWrite(search)?.input)) return undefined;
+  const versions = row.values(search);
   const fitting = versions.filter(({ value }) => fits(value));
   const byWrites = Math.max(0, ...fitting.map(({ until }) => until), times === 1 ? 0 : row.movedUntil(search));
-  const read = row.steadyRead(search);
-  const since = Math.min(byWrites, read === undefined || fits(read.completion.output) ? byWrites : endOf(read));
+  const since = Math.min(byWrites, fitsRead ? byWrites : endOf(read));
   if (since > search.calledAt) return undefined;
   const isPhantom = times > 0 && !versions.some(({ value }) => matches(search, value));
   const kind = isPhantom ? 'Phantom' : ((['Missing', 'Stale'] as const)[times] ?? 'Duplicate');

@@ -13,6 +13,7 @@ import { endOf, errorOf, isOk, successesOf } from '../parts/history.ts';
 import { latestEnd, never, overlapCounter, spanOf, timeOf } from '../parts/intervals.ts';
 import type { Measurement } from '../parts/limits.ts';
 import { limit, noiseOf, transitMargin } from '../parts/limits.ts';
+import { remembered } from '../parts/remembered.ts';
 import { countWhile, firstAfter, largestSoFar } from '../parts/sorted.ts';
 import type { Hold } from './holds.ts';
 import {
@@ -67,7 +68,7 @@ export const grantsWhenFree = (promises: Promises): Checker =>
     cases(history) {
       if (!promises.grantsWhenFree) return [];
       const wasChecked = new Set(afterFirstGrants(beforeFaults(history)));
-      return claimsByLock(history, promises).flatMap((claims) => {
+      return claimsByLock(history, promises.freedWithin).flatMap((claims) => {
         const claimsDuring = overlapCounter(claims);
         return claims.flatMap(({ request }, position) => {
           if (!wasChecked.has(request) || claimsDuring(spanOf(request)) > 1) return [];
@@ -102,7 +103,7 @@ export const handovers = (promises: Promises): Checker =>
     isReached: () => true,
     measure(history) {
       const end = history.faults[0]?.from ?? history.endedAt;
-      return claimsByLock(history, promises).flatMap((claims) => idleWaitsOf(claims, end));
+      return claimsByLock(history, promises.freedWithin).flatMap((claims) => idleWaitsOf(claims, end));
     },
   });
 
@@ -138,7 +139,9 @@ interface Claim extends Interval {
   readonly operations: readonly number[];
 }
 
-function claimsByLock(history: History, { freedWithin = never }: Promises): readonly Claim[][] {
+const claimsByLock = remembered<readonly Claim[][], Promises['freedWithin']>(findClaims);
+
+function findClaims(history: History, freedWithin = never): readonly Claim[][] {
   const releases = groupBy(successesOf(history, 'release'), identityOf);
   function claimOf(request: Operation): Claim {
     const claim = { ...spanOf(request), request, operations: [request.index] };

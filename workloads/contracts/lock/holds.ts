@@ -1,4 +1,5 @@
 /** Reads from a history who held which lock, and when that is certain. */
+
 import { numberIn } from '../../../checkers/coordination/fields.ts';
 import { precedes } from '../../../harness/core/history/precedes.ts';
 import type { Interval } from '../../../harness/core/measure/phases.ts';
@@ -7,6 +8,7 @@ import type { History, Nanos, Operation } from '../../../harness/core/model/type
 import { groupBy, groupsOf } from '../../../harness/core/util/groups.ts';
 import { endOf, isOk } from '../parts/history.ts';
 import { never } from '../parts/intervals.ts';
+import { remembered } from '../parts/remembered.ts';
 import { firstAfter, largestSoFar } from '../parts/sorted.ts';
 import type { Grant, Holder } from './options.ts';
 
@@ -45,16 +47,16 @@ export const requestsByLock = ({ operations }: History): readonly [Operation, ..
 
 /** The holds that began with `acquire`. */
 export const holdsOf = (history: History, lease: Nanos): Hold[] =>
-  holdsFrom(history.operations.filter(isGrant), history, lease);
+  confirmedHoldsOf(history, lease).filter(({ grant }) => isGrant(grant));
 
 /** Also those that a renewal or `isHeld` has confirmed. */
-export function confirmedHoldsOf(history: History, lease: Nanos): Hold[] {
+export const confirmedHoldsOf = remembered((history: History, lease: Nanos): readonly Hold[] => {
   const granted = new Set(history.operations.filter(isGrant).map(identityOf));
   const answers = history.operations.filter(
     (one) => isGrant(one) || (isConfirmation(one) && granted.has(identityOf(one))),
   );
   return holdsFrom(answers, history, lease);
-}
+});
 
 export const asksToConfirm = ({ action }: Operation): boolean => action === 'renew' || action === 'isHeld';
 

@@ -1,4 +1,5 @@
 /** For mechanisms that stand between a client and a dependency: names a stub, reads its requests, and makes it fail. */
+
 import { z } from 'zod';
 import { hostsNamed } from '../../../harness/core/faults/topology.ts';
 import { type StubExchange, stubExchangesOf, wasServed } from '../../../harness/core/measure/stub-traffic.ts';
@@ -9,6 +10,7 @@ import { Refusal } from '../../../harness/core/util/errors.ts';
 import type { ContractService } from '../../../harness/service/contracts/contract.ts';
 import { mistake, suggestion } from '../../../harness/service/mistakes.ts';
 import { endOf } from './history.ts';
+import { remembered } from './remembered.ts';
 import { countWhile } from './sorted.ts';
 import { tryOut } from './try-out.ts';
 
@@ -47,16 +49,16 @@ export function stubsOf(
   );
 }
 
+/** Takes the number of events too, because the history of a running test grows. */
+const allExchangesOf = remembered<readonly StubExchange[], number>(stubExchangesOf);
+
 /** The requests that the dependency has received, in order of arrival. */
-export function requestsTo(
-  { events }: History,
-  { target, route }: Dependency,
-  since: Nanos = 0,
-): readonly StubExchange[] {
-  const recent = events.slice(countWhile(events, ({ at }) => at < since));
-  return stubExchangesOf({ events: recent }).filter(
-    (one) => hostsNamed(target, [one.host]).length > 0 && one.route === (route ?? one.route),
-  );
+export function requestsTo(history: History, { target, route }: Dependency, since: Nanos = 0): readonly StubExchange[] {
+  const { events } = history;
+  const first = countWhile(events, ({ at }) => at < since);
+  const exchanges =
+    first === 0 ? allExchangesOf(history, events.length) : stubExchangesOf({ events: events.slice(first) });
+  return exchanges.filter((one) => hostsNamed(target, [one.host]).length > 0 && one.route === (route ?? one.route));
 }
 
 /** How many of the requests, which are in order of arrival, came before that time. */
