@@ -1,5 +1,5 @@
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
-import type { History } from '../../../harness/core/model/types.ts';
+import type { History, Nanos } from '../../../harness/core/model/types.ts';
 import { type Given, needsOperation, needsPromise } from '../parts/definition.ts';
 import { requestsTo } from '../parts/dependency.ts';
 import { delayed, served } from '../parts/guarded/answers.ts';
@@ -70,6 +70,9 @@ const healthyNeighbor = scenario<Promises>({
   },
 });
 
+/** Each call gets its permit after less than three of these. */
+const queueGapOf = ({ maxWait = seconds(1) }: Promises): Nanos => Math.min(milliseconds(200), maxWait / 4);
+
 const queueDrains = scenario<Promises>({
   name: 'queue-drains',
   about:
@@ -79,11 +82,10 @@ const queueDrains = scenario<Promises>({
   shows: ['concurrency', 'admitsWithin'],
   async steps(caller, given) {
     const { meet, sleep, pause, passesKeys, giveUp } = caller;
-    const { concurrency, maxWait = seconds(1), minWait, fifo } = given.promises;
+    const { concurrency, minWait, fifo } = given.promises;
     if (!passesKeys && (fifo || minWait !== undefined))
       giveUp('`fifo` and `minWait` need a service that passes `key` on to the dependency');
-    // Each call gets its permit after less than three of these.
-    const gap = Math.min(milliseconds(200), maxWait / 4);
+    const gap = queueGapOf(given.promises);
     await fill(caller, given, () => pause(0));
     for (const answer of [served, failures['5xx']]) {
       await pause(releaseTime);
@@ -117,6 +119,29 @@ const canceledCalls = scenario<Promises>({
   },
 });
 
+const canceledWaiter = scenario<Promises>({
+  name: 'canceled-waiter',
+  about: 'The first call in the queue is canceled. Then a single permit is returned, which must pass to the second.',
+  needs: [needsOperation('callAndCancel'), onlyGuard, timedPool],
+  duration: () => seconds(3),
+  shows: ['admitsWithin'],
+  async steps(caller, given) {
+    const { meet, sleep, pause } = caller;
+    const gap = queueGapOf(given.promises);
+    await fill(caller, given, () => pause(0));
+    await pause(releaseTime);
+    const length = given.promises.concurrency - 1;
+    await Promise.all([
+      ...Array.from({ length }, () => meet([delayed(served, seconds(1) + 3 * gap)])),
+      meet([delayed(served, 3 * gap)]),
+      sleep(gap).then(() => meet([], Math.floor(gap / 1e6))),
+      sleep(1.5 * gap).then(() => meet([])),
+    ]);
+    await fill(caller, given, () => pause(0));
+    return 'two calls came to a full pool, and the first was canceled before a permit was returned';
+  },
+});
+
 const requestTimesOut = scenario<Promises>({
   name: 'request-times-out',
   about: "The dependency does not answer until the service's timeout has passed. Then the pool is filled again.",
@@ -142,7 +167,15 @@ const requestTimesOut = scenario<Promises>({
   },
 });
 
-export const scenarios = [poolRefills, queueFills, queueDrains, canceledCalls, requestTimesOut, healthyNeighbor];
+export const scenarios = [
+  poolRefills,
+  queueFills,
+  queueDrains,
+  canceledCalls,
+  canceledWaiter,
+  requestTimesOut,
+  healthyNeighbor,
+];
 
 /** A breaker around the pool may count its rejections as failures. */
 export async function closeCircuit({ recover }: Caller, { service }: Given<Promises>): Promise<void> {

@@ -115,7 +115,24 @@ const failureAmongSlow = scenario({
   },
 });
 
-export const scenarios = [workersError, workersHang, lateAnswers, slowWorkers, failureAmongSlow];
+const unevenWorkers = scenario({
+  name: 'uneven-workers',
+  about: 'One query runs at a time. Each worker in turn holds its answer, while the others are slow.',
+  shows: ['maxConcurrency', 'minConcurrency'],
+  async steps(coordinator, { deadline }) {
+    const workers = coordinator.reached(coordinator.workers, 0);
+    const latencyMs = Math.ceil(deadline / (workers.length + 1) / 1e6);
+    const turns = workers.slice(0, mostTurns);
+    // If all are equally slow, they end together, and one request too many overlaps them only for a moment.
+    for (const held of turns) {
+      const faults = workers.map((worker) => (worker === held ? holding(worker) : { ...worker, latencyMs }));
+      await askAlone(coordinator, faults, 0.6 * deadline);
+    }
+    return `${turns.length} workers held their answers in turn while the others were slow`;
+  },
+});
+
+export const scenarios = [workersError, workersHang, lateAnswers, slowWorkers, unevenWorkers, failureAmongSlow];
 
 const holding = (worker: Dependency): JsonObject => ({ ...worker, failure: 'hang-reply' });
 
