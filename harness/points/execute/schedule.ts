@@ -114,7 +114,8 @@ async function checkRewind(
 ): Promise<void> {
   const { step, from, edit } = requests[request] as FlowRequest;
   const isAsLearned = step === before && (from ?? edit ?? setup?.rivals) === undefined && start.instances.length === 1;
-  if (start.isRewound && isAsLearned) flows.rewinding?.check(operation, await flows.executor.callsOf(operation));
+  if (start.isRewound && !start.isPrepared && isAsLearned)
+    flows.rewinding?.check(operation, await flows.executor.callsOf(operation));
 }
 
 async function intoTrap(state: State, request: number, site: CallSite) {

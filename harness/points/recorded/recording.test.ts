@@ -3,6 +3,7 @@ import { stepIdOf } from '../../core/model/flow-step.ts';
 import { givenAgain, withValues } from './givens.ts';
 import type { Recorded } from './model.ts';
 import { Neighbours } from './neighbours.ts';
+import { preparationsOf } from './preparations.ts';
 import { captured, cartTest, recording } from './recording.fixture.ts';
 import { secretsOf } from './secrets.ts';
 import { withCurrentShapes } from './selection.ts';
@@ -53,7 +54,10 @@ test('among parallel tests, each shape is tried once, with the partner and the r
   const neighbours = new Neighbours(recording([0, 1, 2, 3].flatMap((turn) => tests.flatMap((one) => one[turn] ?? []))));
   const [, item] = neighbours.examples() as [Recorded, Recorded];
   expect(neighbours.examples().map(lineOf)).toEqual(['POST /carts', 'POST /carts/11/items', 'POST /carts/11/pay']);
-  expect(neighbours.pairs().map((pair) => pair.map(lineOf))).toContainEqual(['POST /carts/11/items', 'POST /carts/11/pay']);
+  expect(neighbours.pairs().map((pair) => pair.map(lineOf))).toContainEqual([
+    'POST /carts/11/items',
+    'POST /carts/11/pay',
+  ]);
   expect(neighbours.around(item).map(lineOf)).toContain('GET /carts/11');
 });
 
@@ -93,4 +97,18 @@ test('secrets are found in uploads, cookies, headers and links, and plain words 
     body: '--x\r\nContent-Disposition: form-data; name="user[password]"\r\n\r\nhunter\r\n--x--',
   });
   expect(new Set(secretsOf(exchange))).toEqual(new Set(['hunter', 'k-12345', 'q8Zr71kLm', '9fK2mQ7xLp0aZr4TbW81']));
+});
+
+test("the second customer's sign-up, login and cart come before a race of two payments, and no other request does", () => {
+  const bob = { name: 'bob', password: 'example' };
+  const requests = recording([
+    ...cartTest(1).slice(0, 3),
+    captured('POST /users', { sends: bob, inserts: { users: { name: 'bob' } } }),
+    captured('POST /news', { inserts: { news: { id: 2 } } }),
+    captured('POST /login', { sends: bob, gets: { token: 'q8Zr71kLm' } }),
+    ...cartTest(2).slice(0, 2),
+    captured('POST /carts/2/pay', { status: 409, headers: { authorization: 'Bearer q8Zr71kLm' } }),
+  ]);
+  const found = preparationsOf(requests, requests[2] as Recorded, requests.at(-1) as Recorded);
+  expect(found.map(lineOf)).toEqual(['POST /users', 'POST /login', 'POST /carts', 'POST /carts/2/items']);
 });

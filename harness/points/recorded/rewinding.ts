@@ -7,9 +7,10 @@ import { factsOf } from '../check/facts.ts';
 import { isVisible } from '../check/rules.ts';
 import { type Rewinding, type Start, type Starting, withOutput } from '../execute/flows.ts';
 import { profileOf, type Sample } from '../learn/flows.ts';
-import type { Schedule, StepProfile, View } from '../model.ts';
+import type { FlowRequest, Schedule, StepProfile, View } from '../model.ts';
 import { isProofOld, LeftOut, Stale, whyUnfaithful } from '../rewind/proof.ts';
 import type { Recorded } from './model.ts';
+import { preparationsOf } from './preparations.ts';
 import { type RecordedRunner, recordedInstance } from './runner.ts';
 import { type Trial, tryWay } from './trial.ts';
 import { appliesTo, goBack, type Way, ways } from './ways.ts';
@@ -98,7 +99,18 @@ export class RecordedRewinding implements Rewinding {
     if (isBaseline) this.#runs.set(series, count);
     const counters = isBaseline && count % 2 === 0 ? 'ahead' : 'marked';
     await goBack(this.#flows, proven.request, { ...way, restarts: way.restarts || isClean }, counters);
-    return start;
+    return this.#prepared(start, schedule);
+  }
+
+  async #prepared(start: Start, { before, requests }: Schedule): Promise<Start> {
+    const flows = this.#flows;
+    const later = flows.requestOf((requests.at(-1) as FlowRequest).step);
+    const preparations = preparationsOf(flows.requests, flows.requestOf(before), later);
+    if (preparations.length === 0) return start;
+    let instance = recordedInstance;
+    for (const { step } of preparations) instance = withOutput(instance, await flows.perform(instance, step));
+    await flows.observer.drain();
+    return { ...start, instances: [instance], isPrepared: true };
   }
 
   check(operation: Operation, calls: readonly Call[]): void {
@@ -152,8 +164,9 @@ export class RecordedRewinding implements Rewinding {
 const isShown = (sample: Sample): boolean =>
   [...factsOf(sample).values()].some((fact) => isVisible(fact) && fact.aspect !== 'answer');
 
-/** The other request of a pair may need what a read gives in this state, such as an ETag. */
-function startWith(step: string, view: View): Start {
-  const instance = [...view.values()].map(({ operation }) => operation).reduce(withOutput, recordedInstance);
-  return { state: step, instances: [instance], views: new Map([[instance.key, view]]), isRewound: true };
-}
+const startWith = (step: string, view: View): Start => ({
+  state: step,
+  instances: [recordedInstance],
+  views: new Map([[recordedInstance.key, view]]),
+  isRewound: true,
+});

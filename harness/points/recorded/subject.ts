@@ -12,7 +12,7 @@ import type { Executor } from '../execute/executor.ts';
 import type { FlowRunner } from '../execute/flows.ts';
 import { Baselines } from '../learn/baselines.ts';
 import { learnIdleChanges } from '../learn/flows.ts';
-import { earlyPoints, latePoints, noteUnstaged, pointsOf, type Staging } from '../learn/pairs.ts';
+import { callsAsFirst, earlyPoints, latePoints, noteUnstaged, pointsOf, type Staging } from '../learn/pairs.ts';
 import type { FlowPoint, StepProfile } from '../model.ts';
 import { rankOfPair, updatedIn } from '../plan/order.ts';
 import type { Pair } from '../plan/races.ts';
@@ -20,6 +20,7 @@ import { type Phase, type Points, type Subject, stepPoints, type Task, wantedBy 
 import { accountOfSuite } from './account.ts';
 import { capture } from './capture.ts';
 import type { Recorded } from './model.ts';
+import { preparationsOf } from './preparations.ts';
 import { RecordedRewinding } from './rewinding.ts';
 import { recordingOf } from './roles.ts';
 import { RecordedRunner } from './runner.ts';
@@ -78,7 +79,9 @@ export async function learnSuite(executor: Executor, observer: Observer, selecti
     currentId,
     steps: () => [...rewinding.proven.values()].map(({ profile }) => profile),
     races: [
-      ...early.flatMap((requests) => tasksOf('pairs', requests, (staging) => earlyPoints(staging, pairIn(staging)))),
+      ...early.flatMap((requests) =>
+        tasksOf('pairs', requests, (staging) => preparedPoints(flows, staging, pairIn(staging))),
+      ),
       ...examples.flatMap((write) => tasksOf('variants', [write], (staging) => cachePoints(flows, staging))),
       ...late.flatMap((pair) => tasksOf('variants', pair, (staging) => latePoints(staging, pairIn(staging)))),
     ],
@@ -122,6 +125,15 @@ function likeliestFirst(flows: FlowRunner, groups: readonly (readonly Recorded[]
     b?.role === 'refused' ? 0 : rankOfPair(racerOf(a as Recorded), racerOf(b as Recorded)),
   );
   return groups.toSorted((a, b) => rankOf(a) - rankOf(b));
+}
+
+/** The requests that prepare the second one may change what the first does. */
+async function preparedPoints(flows: RecordedRunner, staging: Staging, pair: Pair): Points {
+  const [a, b] = pair.steps;
+  const preparations = preparationsOf(flows.requests, flows.requestOf(a.step), flows.requestOf(b.step));
+  if (preparations.length === 0) return earlyPoints(staging, pair);
+  const calls = await callsAsFirst(staging, pair, 0);
+  return typeof calls === 'string' ? [] : earlyPoints(staging, { steps: [{ ...a, calls }, b] });
 }
 
 /** Races the write with each of its reads that filled a cache in Redis. */
