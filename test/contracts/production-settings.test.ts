@@ -34,6 +34,11 @@ test.each([
   expect(await outcomeOf(contract, 'queue-fills', { size, ms: 30_000 })).toContain(outcome);
 });
 
+test('a promise about waiting is refused for a large pool', async () => {
+  const contract = bulkhead({ ...guarded, concurrency: 250, maxWait: '1s' });
+  await expect(outcomeOf(contract, 'queue-fills', {})).rejects.toThrow(/`maxWait`.*at most 200/);
+});
+
 test.each([
   [{ size: 128, ms: 500 }, 'a pass'],
   [{ size: 129, ms: 500 }, 'oversized-batch'],

@@ -82,6 +82,9 @@ const keepsMinWait = ({ dependency, concurrency, queue = Number.POSITIVE_INFINIT
     },
   });
 
+/** Each call beyond these may delay the others by that time, on their way to the service or back. */
+const crowd = { calls: 48, delay: milliseconds(10) };
+
 /** Measures the times in which no request started or ended, although a permit was free and some call had no request. */
 const admitsInTime = ({ dependency, concurrency, admitsWithin }: Promises): Checker =>
   limit({
@@ -111,8 +114,9 @@ const admitsInTime = ({ dependency, concurrency, admitsWithin }: Promises): Chec
         const stays = open.map((call) => ({ from: Math.max(at, call.calledAt), to: Math.min(until, call.returnedAt) }));
         // The longest may be those with the open requests.
         const wait = stays.sort((a, b) => b.to - b.from - (a.to - a.from))[count];
-        if (wait === undefined || wait.to - wait.from <= usual) return [];
-        const value = wait.to - wait.from - usual;
+        const transit = usual + Math.max(0, open.length - count - crowd.calls) * crowd.delay;
+        if (wait === undefined || wait.to - wait.from <= transit) return [];
+        const value = wait.to - wait.from - transit;
         const seen = `a call waited ${formatDuration(value)} while only ${count} of ${concurrency} permits were in use`;
         return { ...wait, value, seen, operations: citedAt(calls, wait.from) };
       });

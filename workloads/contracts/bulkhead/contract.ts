@@ -10,7 +10,7 @@ import { arrivalTimeOf } from '../parts/guarded/scenario.ts';
 import { requireNeeds } from '../parts/validation.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';
-import { candidates, model, onlyGuard } from './model.ts';
+import { candidates, model, onlyGuard, timedPool } from './model.ts';
 import { type BulkheadOptions, type Promises, promises } from './options.ts';
 import { scenarios } from './scenarios.ts';
 
@@ -75,6 +75,7 @@ implements: bulkhead({
 function validate(given: Given<Promises>): void {
   const { dependency, minWait = 0, maxWait = minWait } = given.promises;
   stubsOf(given.service, 'dependency', dependency);
-  requireNeeds('bulkhead', given, { minWait: [onlyGuard], admitsWithin: [onlyGuard], fifo: [onlyGuard] });
+  const both = [onlyGuard, timedPool];
+  requireNeeds('bulkhead', given, { maxWait: [timedPool], minWait: both, admitsWithin: both, fifo: both });
   if (minWait > maxWait) throw mistake('`bulkhead` has a `minWait` above its `maxWait`.', 'Lower or remove it.');
 }

@@ -5,6 +5,7 @@ import type { Random } from '../../../harness/core/util/random.ts';
 import {
   delayOf,
   givenOf,
+  keyAt,
   type Parts,
   problemsOf,
   request,
@@ -120,3 +121,29 @@ test.each([
 ])('reports the bug %s as %s', (design, anomaly) =>
   seeded((random) => expect(problemsOf(model(givenOf(everything)), busyPool(random, design))).toContain(anomaly), 3),
 );
+
+/** Calls at one time, whose requests arrive after a delay and hang for 2 s. */
+function crowdAt(at: number, length: number, delay: number, admitted = length) {
+  const keys = Array.from({ length }, (_, position) => keyAt(at / 10 + position));
+  return {
+    operations: keys.map((key) => ok('call', null, null, at, at + Math.max(delay, 2000), { key })),
+    events: keys.slice(0, admitted).flatMap((key) => request(key, at + delay, at + Math.max(delay, 2000))),
+    faults: [stubFault(at, at + 2000, { failure: 'hang' })],
+  };
+}
+
+test.each([
+  ['a few calls that are admitted late', 10, 1000, 10, ['idle-permit']],
+  ['a crowd that takes time to arrive', 200, 1000, 200, []],
+  ['a larger crowd that arrives after the fault', 400, 2500, 400, []],
+  ['a large pool that rejects one call too many', 400, 1900, 399, ['leaked-permits']],
+])('allows for transit with %s', (_, concurrency, delay, admitted, anomalies) => {
+  const crowds = [crowdAt(100, concurrency, 1), crowdAt(10_000, concurrency, delay, admitted)];
+  const parts = {
+    operations: [ok('call', null, null, 0, 1, { key: keyAt(0) }), ...crowds.flatMap(({ operations }) => operations)],
+    events: [...request(keyAt(0), 0, 1), ...crowds.flatMap(({ events }) => events)],
+    faults: crowds.flatMap(({ faults }) => faults),
+  };
+  const promises = { dependency: { target: 'db' }, concurrency, admitsWithin: 1e8 };
+  expect(problemsOf(model(givenOf(promises)), parts)).toEqual(anomalies);
+});

@@ -108,6 +108,8 @@ const returnsPermits = ({ dependency, concurrency }: Promises, breaker: ReturnTy
         if (!wasFull || calls.length < concurrency || !calls.every(wasAnswered)) return [];
         const admitted = requests.filter(({ startedAt }) => startedAt <= to).length;
         if (admitted >= concurrency) return [{ at: to, breach: undefined }];
+        // The calls for a large pool may have been on their way, so only rejections prove a leak.
+        if (concurrency > largestTimedPool && requests.length >= concurrency) return [];
         const isEarlier = ({ index }: GuardedCall): boolean => index < (operations[0] ?? 0);
         const earlier = countWhile(all, isEarlier);
         const idleSince = lastEnd(isEarlier);

@@ -10,7 +10,7 @@ import { duration, flag } from '../parts/promises.ts';
 export interface BulkheadOptions {
   /** The stub behind the bulkhead, such as `'pay.example'`, or one route: `'pay.example POST /charges'`. */
   readonly dependency: string;
-  /** The size of the pool: how many requests the dependency gets at once from one node. */
+  /** The size of the pool: how many requests the dependency gets at once from one node. Up to 1,000, but above 200 no promise about waiting times or order is accepted. */
   readonly concurrency: number;
   /** The most calls that wait for the pool. With 0, a full pool rejects at once. */
   readonly queue?: number;
