@@ -144,7 +144,7 @@ const claimsByLock = remembered<readonly Claim[][], Promises['freedWithin']>(fin
 function findClaims(history: History, freedWithin = never): readonly Claim[][] {
   const releases = groupBy(successesOf(history, 'release'), identityOf);
   function claimOf(request: Operation): Claim {
-    const claim = { ...spanOf(request), request, operations: [request.index] };
+    const claim = { request, ...spanOf(request), operations: [request.index] };
     if (isRefusal(request) || request.completion.type === 'fail') return claim;
     if (!isOk(request)) return { ...claim, to: never };
     const due = endOf(request) + freedWithin + transitMargin;

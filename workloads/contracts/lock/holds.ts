@@ -30,10 +30,8 @@ export const isGrant = ({ action, completion }: Operation): boolean =>
 export const isRefusal = ({ action, completion: { type, output = null } }: Operation): boolean =>
   action === 'acquire' && (type === 'ok' ? output === false : [409, 423].includes(numberIn(output, 'status') ?? 0));
 
-export const holderOf = ({ input, completion: { type, output } }: Operation): Holder => ({
-  ...(input as Holder),
-  ...(type === 'ok' && typeof output === 'object' && (output as Grant)),
-});
+export const holderOf = ({ input, completion: { type, output } }: Operation): Holder =>
+  Object.assign({}, input as Holder, type === 'ok' && typeof output === 'object' ? (output as Grant) : {});
 
 /** Clocks run at different rates, and stores round their deadlines. */
 export const earliestExpiry = ({ calledAt }: Operation, lease: Nanos): Nanos =>
@@ -88,7 +86,8 @@ function holdsFrom(answers: readonly Operation[], { operations }: History, lease
     const release = releaseOf(grant);
     const expiry = grant.action === 'isHeld' ? grant.calledAt : earliestExpiry(grant, lease);
     const until = Math.min(expiry, release?.calledAt ?? never);
-    return { ...holderOf(grant), grant, release, nextRequest: nextRequests.get(grant), from: endOf(grant), until };
+    // With the spread first, V8 gives each object a hidden class of its own, which slows down long histories.
+    return { grant, ...holderOf(grant), release, nextRequest: nextRequests.get(grant), from: endOf(grant), until };
   });
 }
 

@@ -37,7 +37,8 @@ function findCalls(history: History, dependency: Dependency): readonly GuardedCa
     const others = requestsDuring(withoutKey, { ...operation, returnedAt });
     const requests = [...(byKey.get(key) ?? []), ...others].sort(byArrival);
     const isKeyed = byKey.size > 0 && keys.has(key) && others.length === 0;
-    return { ...operation, returnedAt, isAlone, isKeyed, requests };
+    // With the spread first, V8 gives each object a hidden class of its own, which slows down long histories.
+    return { isAlone, isKeyed, requests, ...operation, returnedAt };
   });
 }
 
