@@ -90,14 +90,18 @@ function sameAsUsual(baselines: Baselines, point: FlowPoint, tried: Execution): 
 const refusalsIn = ({ operations }: Execution): readonly Operation[] =>
   operations.filter(({ completion }) => answerOf(completion) === 'refused');
 
+export function suspicionOf(point: FlowPoint, assessment: Assessment, reason: NoFinding): Result {
+  const ofData = { ...assessment, wrongAnswer: undefined, staleFor: undefined };
+  return { kind: 'suspicion', id: diagnose(point, ofData).id, sentence: sentenceOf(point, ofData), reason };
+}
+
 /** Each try is assessed anew at the end, when the baselines have more runs and so show more of what varies. */
 async function confirm(baselines: Baselines, point: FlowPoint, first: Assessment): Promise<Result> {
   const { executor, tails, observer } = baselines.flows;
   executor.progress(['step', 'confirming a difference']);
   function suspicion(assessment: Assessment, reason: NoFinding): Result {
     if (assessment.kind === 'same') return sameAsUsual(baselines, point, first.tried);
-    const ofData = { ...assessment, wrongAnswer: undefined, staleFor: undefined };
-    return { kind: 'suspicion', id: diagnose(point, ofData).id, sentence: sentenceOf(point, ofData), reason };
+    return suspicionOf(point, assessment, reason);
   }
   // The later steps may bring a hidden difference to light, or show that a retry has not repaired it.
   const isThorough = !isRace(point) || !['visible', 'same'].includes(first.kind);

@@ -82,7 +82,7 @@ export class Ledger implements Supervisor {
     const tried = [...this.#results.keys()].filter((id) => !this.#isOpen(id) || begun.has(id));
     const open = own.filter(({ id }) => this.#isOpen(id));
     const left = open.slice(0, Math.max(0, most - tried.length));
-    this.#chosen = [...tried, ...left.map(({ id }) => id)];
+    this.#chosen = [...new Set([...tried, ...left.map(({ id }) => id)])];
     this.#isShortened ||= left.length < open.length;
     return left;
   }

@@ -4,7 +4,7 @@ import { isCommit, isWrite } from '../core/calls/effects.ts';
 import { isSql } from '../core/calls/transactions.ts';
 import { groupsOf } from '../core/util/groups.ts';
 import { type OwnCall, statementOf } from './calls/traffic.ts';
-import { type FlowPoint, injectionOf, isRace } from './model.ts';
+import { type FlowPoint, injectionOf } from './model.ts';
 import { byGroup } from './plan/order.ts';
 import type { Round } from './run.ts';
 import { type Points, phases, type Subject, type Task } from './subject.ts';
@@ -21,7 +21,7 @@ export function roundsOf(
       (point) => isUnlikely(point, subject),
     );
 
-  const rounds = groupsOf(tasks, ({ phase }) => phase).flatMap((same): Round<FlowPoint>[] => {
+  return groupsOf(tasks, ({ phase }) => phase).flatMap((same): Round<FlowPoint>[] => {
     const { first, others } = phases[same[0].phase];
     const waiting: FlowPoint[] = [];
     const firsts = same.map((task) => ({
@@ -38,17 +38,18 @@ export function roundsOf(
     if (first === others) return firsts;
     return [...firsts, { priority: others, plan: async () => ({ all: [], ordered: inOrder(waiting) }) }];
   });
-  return rounds.sort((a, b) => a.priority - b.priority);
 }
 
 /** Housekeeping that changes no row, or that reads do too, such as storing the time of the last login, is not the step's own work. */
-function isUnlikely(point: FlowPoint, { baselines: { flows } }: Subject): boolean {
+function isUnlikely(point: FlowPoint, { routine }: Subject): boolean {
   const site = injectionOf(point)?.site;
-  if (site === undefined || !isRace(point) || !isSql(site.call) || site.holdsReply) return false;
+  if (site === undefined || !isSql(site.call) || site.holdsReply) return false;
   const { call, calls } = site;
-  const isCommitted = (other: OwnCall): boolean => isCommit(call) && other.transaction === call.transaction;
-  const ofReads = [...flows.writingReads.values()].flatMap((read) => read.calls.map(statementOf));
-  return !calls.some(
-    (other) => (other === call || isCommitted(other)) && isWrite(other) && !ofReads.includes(statementOf(other)),
-  );
+  const isTogether = (other: OwnCall): boolean =>
+    other === call ||
+    (other.transaction === call.transaction && (isCommit(call) || call.transaction?.isAtomic === true));
+  const work = calls.filter((other) => isWrite(other) && !routine.has(statementOf(other)));
+  // Before the first write, a cut can leave nothing half done.
+  const isAtStart = site.fault === 'cut' && work.slice(0, 1).some(isTogether) && !work.every(isTogether);
+  return isAtStart || !work.some(isTogether);
 }

@@ -23,6 +23,9 @@ export const phases = {
   limits: { first: 6, others: 6 },
 } as const;
 
+/** Under a budget, a difference that no read shows waits until then, because its confirmation takes many requests. */
+export const priorityOfHidden = 1.5;
+
 export type Phase = keyof typeof phases;
 
 /** Plans the points of one pair or step when its turn comes, which may take requests. */
@@ -37,6 +40,8 @@ export interface Subject {
   readonly faults: readonly Task[];
   /** The reasons why a pass would prove too little. */
   readonly doubts: readonly string[];
+  /** The statements that reads make too, by `statementOf`. */
+  readonly routine: ReadonlySet<string>;
   /** The steps that have been learned so far. */
   steps(): readonly StepProfile[];
   /** The ID that a point of an earlier run has now. */

@@ -3,6 +3,7 @@
 import type { PointSelection } from '../core/test/points.ts';
 import type { Observer } from '../service/changes/observer.ts';
 import { batchesOf, isEffect } from './calls/batches.ts';
+import { statementOf } from './calls/traffic.ts';
 import type { Executor } from './execute/executor.ts';
 import { FlowRunner } from './execute/flows.ts';
 import { Baselines } from './learn/baselines.ts';
@@ -50,6 +51,7 @@ export async function learnWritten(
     ),
     faults: wanted.map((profile) => ({ phase: 'faults', plan: async () => stepPoints(executor, profile) })),
     doubts: [...doubts, ...(isNamed ? [] : wanted.flatMap(whyNoPoint))],
+    routine: new Set([...flows.writingReads.values()].flatMap(({ calls }) => calls.map(statementOf))),
     steps: () => all,
     currentId: (id) => id,
     account: () => ({ partial: false, account: rewinding ? [rewinding.account()] : [], notes: [], details: {} }),

@@ -254,6 +254,7 @@ async function runTheRest(state: State): Promise<void> {
   async function perform(steps: readonly string[]): Promise<Operation[]> {
     const answered: Operation[] = [];
     for (const step of steps.slice(0, steps.findLastIndex((other) => !flows.isRead(other)) + 1)) {
+      if (flows.isRead(step) && !flows.isUsed(step)) continue;
       const operation = await flows.perform(viewers[0], step);
       viewers[0] = withOutput(viewers[0], operation);
       if (!flows.isRead(step)) answered.push(operation);

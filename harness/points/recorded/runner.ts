@@ -41,6 +41,10 @@ export class RecordedRunner extends FlowRunner {
     return this.neighbours.around(this.requestOf(step)).map((request) => request.step);
   }
 
+  override isUsed(step: string): boolean {
+    return this.requestOf(step).gives.some(({ place }) => !place.startsWith('cookie'));
+  }
+
   override outputOf({ completion }: Operation): Json {
     return answerIn(this.connection, completion.output)?.body ?? null;
   }

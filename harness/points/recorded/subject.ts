@@ -1,12 +1,15 @@
 /** Records a suite, and says which of its requests and pairs to try. */
 
-import { isCacheFill } from '../../core/calls/effects.ts';
+import { isCacheFill, isWrite } from '../../core/calls/effects.ts';
 import type { PointSelection } from '../../core/test/points.ts';
 import { HarnessError } from '../../core/util/errors.ts';
 import { memoized } from '../../core/util/memoized.ts';
+import { isWrite as asksToWrite } from '../../record/capture/exchange.ts';
+import { suggestsLogin } from '../../record/plan/hints.ts';
 import type { Application } from '../../service/actions/workload.ts';
 import type { Observer } from '../../service/changes/observer.ts';
 import { outsideStores } from '../../service/changes/outside.ts';
+import { statementOf } from '../calls/traffic.ts';
 import { factsOfRows } from '../check/facts.ts';
 import type { Executor } from '../execute/executor.ts';
 import type { FlowRunner } from '../execute/flows.ts';
@@ -19,6 +22,7 @@ import type { Pair } from '../plan/races.ts';
 import { type Phase, type Points, type Subject, stepPoints, type Task, wantedBy } from '../subject.ts';
 import { accountOfSuite } from './account.ts';
 import { capture } from './capture.ts';
+import { hasPassword } from './fields.ts';
 import type { Recorded } from './model.ts';
 import { preparationsOf } from './preparations.ts';
 import { RecordedRewinding } from './rewinding.ts';
@@ -37,6 +41,8 @@ export async function learnSuite(executor: Executor, observer: Observer, selecti
   await learnIdleChanges(flows, captured.pause);
 
   const baselines = new Baselines(flows);
+  const reads = flows.requests.filter(({ exchange }) => !asksToWrite(exchange));
+  const routine = new Set(reads.flatMap(({ calls }) => calls.filter(isWrite).map(statementOf)));
   const examples = flows.neighbours.examples();
   const pairs = flows.neighbours.pairs();
   const currentId = (id: string): string => withCurrentShapes(id, flows.requests);
@@ -72,11 +78,12 @@ export async function learnSuite(executor: Executor, observer: Observer, selecti
   }
 
   const pairIn = ({ steps: [a, b = a] }: Staging): Pair => ({ steps: [a as StepProfile, b as StepProfile] });
-  const early = likeliestFirst(flows, [...examples.map((one) => [one]), ...pairs]);
+  const early = likeliestFirst(flows, routine, [...examples.map((one) => [one]), ...pairs]);
   const late = pairs.filter(([, b]) => b.role === 'write');
   return {
     baselines,
     currentId,
+    routine,
     steps: () => [...rewinding.proven.values()].map(({ profile }) => profile),
     races: [
       ...early.flatMap((requests) =>
@@ -115,12 +122,15 @@ function asWinner({ tails, latencies }: FlowRunner, winner: StepProfile, { step 
   return { ...winner, step };
 }
 
-function likeliestFirst(flows: FlowRunner, groups: readonly (readonly Recorded[])[]): readonly (readonly Recorded[])[] {
-  const racerOf = memoized(({ calls, changes }: Recorded) => ({
-    calls,
+type Group = readonly Recorded[];
+
+function likeliestFirst(flows: FlowRunner, routine: ReadonlySet<string>, groups: readonly Group[]): readonly Group[] {
+  const racerOf = memoized(({ calls, changes, exchange }: Recorded) => ({
+    calls:
+      suggestsLogin(exchange) && hasPassword(exchange) ? [] : calls.filter((call) => !routine.has(statementOf(call))),
     updated: updatedIn(factsOfRows(changes, flows.originOf([]))),
   }));
-  const rankOf = memoized(([a, b = a]: readonly Recorded[]): number =>
+  const rankOf = memoized(([a, b = a]: Group): number =>
     // The suite has shown that only one of the two may win.
     b?.role === 'refused' ? 0 : rankOfPair(racerOf(a as Recorded), racerOf(b as Recorded)),
   );

@@ -4,6 +4,7 @@ import { stepNameOf } from '../../core/model/flow-step.ts';
 import type { Nanos } from '../../core/model/types.ts';
 import { factsOfRows } from '../check/facts.ts';
 import { unevenIn, valuesIn, varyingIn } from '../check/rules.ts';
+import { sampleQuiet } from '../execute/steps.ts';
 import { hasTail, type Sample, sampleStep } from '../learn/flows.ts';
 import { shortPause } from '../learn/warm-up.ts';
 import { staleRead, whyUnfaithful } from '../rewind/proof.ts';
@@ -57,7 +58,8 @@ export async function tryWay(
 /** A suite does not wait for workers, so the state before a request may have jobs that would run during every try. */
 async function withoutPendingJobs(flows: RecordedRunner, request: Recorded, pause: Nanos): Promise<Recorded> {
   const { executor, observer } = flows;
-  if (![...executor.background.values()].some(({ kind }) => kind !== 'heartbeat')) return request;
+  const hasWorker = pause > sampleQuiet || [...executor.background.values()].some(({ kind }) => kind === 'poll');
+  if (!hasWorker) return request;
   await observer.rewind(request.mark, { counters: 'marked' });
   await executor.untilQuiet(executor.now(), suiteKey, pause);
   return { ...request, mark: await observer.mark() };
