@@ -35,7 +35,7 @@ export interface Staging {
 export function whyRefused({ action, completion }: Operation): string {
   const status = httpStatusOf(completion);
   if (completion.notes?.thrown ?? completion.notes?.missing) return `\`${stepNameOf(action)}\` lacks an earlier output`;
-  return `\`${stepNameOf(action)}\` ${status === 0 ? 'is not accepted' : `gets HTTP ${status}`}`;
+  return `\`${stepNameOf(action)}\` ${status < 300 ? 'is not accepted' : `gets HTTP ${status}`}`;
 }
 
 export function noteUnstaged({ baselines }: Staging, pair: Pair, because: string): readonly FlowPoint[] {

@@ -26,7 +26,7 @@ export function accountOfSuite(
   const { requests, observer } = flows;
   const writes = requests.filter(({ role }) => role === 'write');
   const shapes = new Set(writes.map(({ step }) => stepIdOf(step))).size;
-  const byWay = groupsOf([...rewinding.proven.values()], ({ way }) => way.name);
+  const byWay = groupsOf([...rewinding.replayed.values()], ({ way }) => way.name);
   const leftOut = omissionsOf(flows, rewinding);
   const unread = [...new Set([...rewinding.unread].map(stepNameOf))];
   const unrewound = observer.unrewound();
@@ -61,13 +61,13 @@ export function accountOfSuite(
   };
 }
 
-function omissionsOf({ requests }: RecordedRunner, { proven, reasons }: RecordedRewinding): readonly Omission[] {
-  const replayed = new Set([...proven.keys()].map(stepIdOf));
+function omissionsOf({ requests }: RecordedRunner, { replayed, reasons }: RecordedRewinding): readonly Omission[] {
+  const tested = new Set([...replayed.keys()].map(stepIdOf));
   const failed = new Map([...reasons].map(([step, reason]) => [stepIdOf(step), reason]));
   const writingRoutes = new Set(requests.filter(({ role }) => role === 'write').map(({ route }) => route));
 
   function omissionOf({ role, step, route, exchange, gives }: Recorded): Omit<Omission, 'request'> | undefined {
-    if (role === 'write' && !replayed.has(stepIdOf(step))) {
+    if (role === 'write' && !tested.has(stepIdOf(step))) {
       return { because: failed.get(stepIdOf(step)) ?? 'the run did not come to it', isGap: true };
     }
     if (role === 'reset') return { because: 'it empties a table, as a fixture does', isGap: false };

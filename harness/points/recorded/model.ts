@@ -39,6 +39,8 @@ export interface Recorded extends Captured {
   readonly role: Role;
   /** The signatures of the writes that a faithful replay makes too. */
   readonly writes: readonly string[];
+  /** The statements that the suite's reads or the background made too, by `statementOf`. */
+  readonly incidental: ReadonlySet<string>;
   readonly gives: readonly Given[];
   readonly needs: readonly Given[];
 }

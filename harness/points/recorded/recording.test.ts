@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { stepIdOf } from '../../core/model/flow-step.ts';
+import type { Operation } from '../../core/model/types.ts';
 import { givenAgain, withValues } from './givens.ts';
 import type { Recorded } from './model.ts';
 import { Neighbours } from './neighbours.ts';
@@ -7,6 +8,7 @@ import { preparationsOf } from './preparations.ts';
 import { captured, cartTest, recording } from './recording.fixture.ts';
 import { secretsOf } from './secrets.ts';
 import { withCurrentShapes } from './selection.ts';
+import { whyUnlike } from './trial.ts';
 
 const lineOf = ({ exchange }: Recorded) => `${exchange.method} ${exchange.path}`;
 
@@ -111,4 +113,13 @@ test("the second customer's sign-up, login and cart come before a race of two pa
   ]);
   const found = preparationsOf(requests, requests[2] as Recorded, requests.at(-1) as Recorded);
   expect(found.map(lineOf)).toEqual(['POST /users', 'POST /login', 'POST /carts', 'POST /carts/2/items']);
+});
+
+test.each([
+  [['INSERT items', 'UPDATE sessions'], undefined],
+  [['SELECT carts'], 'it omits `INSERT items`'],
+  [['INSERT carts', 'INSERT items'], 'it also sends `INSERT carts`'],
+])('a replay with the calls %j: %s', (calls, reason) => {
+  const accepted = { completion: { type: 'ok', output: null }, returnedAt: 9 } as Operation;
+  expect(whyUnlike(recording(cartTest(1))[1] as Recorded, accepted, captured('POST /', { calls }).calls)).toBe(reason);
 });

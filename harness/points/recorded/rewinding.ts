@@ -8,11 +8,11 @@ import { isVisible } from '../check/rules.ts';
 import { type Rewinding, type Start, type Starting, withOutput } from '../execute/flows.ts';
 import { profileOf, type Sample } from '../learn/flows.ts';
 import type { FlowRequest, Schedule, StepProfile, View } from '../model.ts';
-import { isProofOld, LeftOut, Stale, whyUnfaithful } from '../rewind/proof.ts';
+import { isProofOld, LeftOut, Stale } from '../rewind/proof.ts';
 import type { Recorded } from './model.ts';
 import { preparationsOf } from './preparations.ts';
 import { type RecordedRunner, recordedInstance } from './runner.ts';
-import { type Trial, tryWay } from './trial.ts';
+import { type Trial, tryWay, whyUnlike } from './trial.ts';
 import { appliesTo, goBack, type Way, ways } from './ways.ts';
 
 interface Proven {
@@ -28,14 +28,16 @@ const maxLapses = 2;
 export class RecordedRewinding implements Rewinding {
   /** Restarts are slow, so they are left until all else is tried. */
   mayRestart = false;
-  /** By step. */
-  readonly proven = new Map<string, Proven>();
+  /** By step: its last proof, even if that no longer holds. */
+  readonly replayed = new Map<string, Proven>();
   /** By step: why it cannot be tested, or not without a restart. */
   readonly reasons = new Map<string, string>();
   /** The steps whose effect no read shows. */
   readonly unread = new Set<string>();
   readonly #flows: RecordedRunner;
   readonly #pause: Nanos;
+  readonly #proven = new Map<string, Proven>();
+  #ways = ways;
   /** By step: the ways that have not failed yet. */
   readonly #left = new Map<string, Way[]>();
   readonly #lapses = new Map<string, number>();
@@ -50,9 +52,9 @@ export class RecordedRewinding implements Rewinding {
   /** Resolves to undefined if the write does not replay. */
   async profileOf(request: Recorded): Promise<StepProfile | undefined> {
     const { step, route } = request;
-    const left = this.#left.get(step) ?? ways.filter((way) => appliesTo(way, this.#flows, request));
+    const left = this.#left.get(step) ?? this.#ways.filter((way) => appliesTo(way, this.#flows, request));
     this.#left.set(step, left);
-    for (let [way] = left; way !== undefined && !this.proven.has(step); [way] = left) {
+    for (let [way] = left; way !== undefined && !this.#proven.has(step); [way] = left) {
       if (way.restarts && !this.mayRestart) break;
       this.#flows.executor.progress(['step', `replaying \`${route}\` after ${way.name}`]);
       try {
@@ -67,7 +69,7 @@ export class RecordedRewinding implements Rewinding {
         left.length = 0;
       }
     }
-    return this.proven.get(step)?.profile;
+    return this.#proven.get(step)?.profile;
   }
 
   async prepare({ requests }: Schedule): Promise<boolean> {
@@ -81,8 +83,8 @@ export class RecordedRewinding implements Rewinding {
 
   async startOf(schedule: Schedule, { isClean = false, isBaseline, isThorough }: Starting): Promise<Start> {
     await this.prepare(schedule);
-    const proven = this.proven.get(schedule.before) as Proven;
-    const needed = schedule.requests.map(({ step }) => this.proven.get(step)?.way);
+    const proven = this.#proven.get(schedule.before) as Proven;
+    const needed = schedule.requests.map(({ step }) => this.#proven.get(step)?.way);
     const way = ways.findLast((one) => needed.includes(one)) as Way;
     if (
       way.sessions === 'renewed' &&
@@ -114,14 +116,14 @@ export class RecordedRewinding implements Rewinding {
   }
 
   check(operation: Operation, calls: readonly Call[]): void {
-    const { step, writes } = this.#flows.requestOf(operation.action);
-    const reason = whyUnfaithful(operation, calls, writes);
+    const step = operation.action;
+    const reason = whyUnlike(this.#flows.requestOf(step), operation, calls);
     if (reason === undefined) return;
     const lapses = (this.#lapses.get(step) ?? 0) + 1;
     this.#lapses.set(step, lapses);
     if (lapses >= maxLapses) this.#left.get(step)?.shift();
     this.reasons.set(step, reason);
-    this.proven.delete(step);
+    this.#proven.delete(step);
     this.#starts.clear();
     this.#runs.clear();
     throw new Stale(reason);
@@ -137,9 +139,24 @@ export class RecordedRewinding implements Rewinding {
     // An application that needs these has a cache, which only a read can show.
     if (way.restarts || way.sessions === 'renamed') this.#flows.shownInRows.delete(step);
     this.reasons.delete(step);
-    this.proven.set(step, { request, way, profile, provenAt: this.#flows.executor.now() });
+    const proven = { request, way, profile, provenAt: this.#flows.executor.now() };
+    this.#proven.set(step, proven);
+    this.replayed.set(step, proven);
+    if (this.#ways === ways && way.sessions !== 'recorded' && !way.restarts) this.#prefer(way);
     const [before] = samples[0].snapshots[0]?.views[0] ?? [];
     this.#starts.set(step + way.name, startWith(step, before as View));
+  }
+
+  /** The application has shown that it remembers sessions. A write that replayed without this way was only lucky. */
+  #prefer(way: Way): never {
+    this.#ways = [...new Set([way, ...ways])];
+    for (const [step, proven] of this.#proven) {
+      if (proven.way !== ways[0] || !appliesTo(way, this.#flows, proven.request)) continue;
+      this.#proven.delete(step);
+      this.#left.delete(step);
+    }
+    this.#runs.clear();
+    throw new Stale('the application remembers sessions');
   }
 
   async #viewedStart(request: Recorded, way: Way): Promise<Start> {

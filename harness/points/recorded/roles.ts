@@ -39,6 +39,7 @@ export function recordingOf({ requests, between }: Pick<Capture, 'requests' | 'b
       step: recordedStep(route, shapeOf(request.exchange, writes), position),
       role: roleOf(request, work, writingRoutes.has(route)),
       writes,
+      incidental,
       gives: gives.get(position) ?? [],
       needs: needs[position] ?? [],
     };

@@ -84,7 +84,7 @@ export async function learnSuite(executor: Executor, observer: Observer, selecti
     baselines,
     currentId,
     routine,
-    steps: () => [...rewinding.proven.values()].map(({ profile }) => profile),
+    steps: () => [...rewinding.replayed.values()].map(({ profile }) => profile),
     races: [
       ...early.flatMap((requests) =>
         tasksOf('pairs', requests, (staging) => preparedPoints(flows, staging, pairIn(staging))),

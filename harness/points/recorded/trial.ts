@@ -1,7 +1,9 @@
 /** Finds out by experiment whether a way back makes a recorded write do what it did. */
 
+import { isWrite } from '../../core/calls/effects.ts';
 import { stepNameOf } from '../../core/model/flow-step.ts';
-import type { Nanos } from '../../core/model/types.ts';
+import type { Call, Nanos, Operation } from '../../core/model/types.ts';
+import { linkOf, signatureOf, statementOf } from '../calls/traffic.ts';
 import { factsOfRows } from '../check/facts.ts';
 import { unevenIn, valuesIn, varyingIn } from '../check/rules.ts';
 import { sampleQuiet } from '../execute/steps.ts';
@@ -30,7 +32,7 @@ export async function tryWay(
   way: Way,
   pause: Nanos,
 ): Promise<Trial | string> {
-  const { step, writes } = recorded;
+  const { step } = recorded;
   const request = await withoutPendingJobs(flows, recorded, pause);
   await goBack(flows, request, way);
   const before = await flows.view(recordedInstance, step);
@@ -40,7 +42,7 @@ export async function tryWay(
     await goBack(flows, request, way, counters);
     const wait = samples.every(hasTail) ? pause : shortPause;
     const sample = await sampleStep(flows, recordedInstance, step, before, wait);
-    const reason = whyUnfaithful(sample.operation, sample.calls, writes);
+    const reason = whyUnlike(recorded, sample.operation, sample.calls);
     if (reason !== undefined) return reason;
     samples.push(sample);
   }
@@ -53,6 +55,19 @@ export async function tryWay(
     if (stale !== undefined) return `\`${stepNameOf(stale)}\` still shows its effect`;
   }
   return { request, samples: [first, second] };
+}
+
+/** If a cached session has forgotten its cart, a request succeeds all the same, but with a new cart. */
+export function whyUnlike(recorded: Recorded, operation: Operation, calls: readonly Call[]): string | undefined {
+  const known = new Set(recorded.calls.map(signatureOf));
+  const callers = new Set(recorded.calls.map(linkOf));
+  const extra = calls
+    .filter((call) => /^insert /i.test(call.label) && isWrite(call) && call.sentAt < (operation.returnedAt ?? 0))
+    .find(
+      (call) =>
+        callers.has(linkOf(call)) && !known.has(signatureOf(call)) && !recorded.incidental.has(statementOf(call)),
+    );
+  return whyUnfaithful(operation, calls, recorded.writes) ?? (extra && `it also sends \`${extra.label}\``);
 }
 
 /** A suite does not wait for workers, so the state before a request may have jobs that would run during every try. */

@@ -25,7 +25,7 @@ export function whyUnfaithful(
 ): string | undefined {
   if (!isAccepted(operation)) {
     const status = httpStatusOf(operation.completion);
-    return status === 0 ? 'it is not accepted' : `it gets HTTP ${status}`;
+    return status < 300 ? 'it is not accepted' : `it gets HTTP ${status}`;
   }
   const [missing] = without(writes, calls.filter(isWrite).map(signatureOf));
   return missing && `it omits \`${(JSON.parse(missing) as readonly string[]).at(-1)}\``;
