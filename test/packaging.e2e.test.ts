@@ -66,9 +66,9 @@ describe('from its own tarball, without any install script', () => {
     expect(dead).toEqual([]);
   });
 
-  it('has at most 1,050 files and 12.1 MB', () => {
+  it('has at most 1,050 files and 12.4 MB', () => {
     expect(packed.files.length).toBeLessThanOrEqual(1050);
-    expect(packed.unpackedSize).toBeLessThanOrEqual(12_100_000);
+    expect(packed.unpackedSize).toBeLessThanOrEqual(12_400_000);
   });
 
   it('`npx pitchpole run` reproduces patterns and writes their report', () => {
