@@ -17,6 +17,7 @@ const seconds: Readonly<Record<string, number>> = {
   'guides/readme': 350,
   'guides/release-candidate': 120,
   'guides/reports': 5,
+  'guides/test-a-suite': 120,
   'guides/search': 130,
   'guides/simulate-a-node-service': 35,
   'guides/test-a-configuration': 60,

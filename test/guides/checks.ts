@@ -32,6 +32,12 @@ const runWith = (file: string): string => `$(basename $(dirname ${newest(file)})
 const nodeFor = (workload: string): string =>
   `printf '#!/bin/sh\\nexec python3 %s/examples/process/node.py ${workload}\\n' "$PWD" > node && chmod +x node`;
 
+const findsKintosRace = {
+  before: "npm pkg set scripts.test='sh requests.sh'",
+  exit: 1,
+  shows: /finding race\/suite\.PATCH \/v1\/buckets\/:id/,
+};
+
 const interrupted = {
   meanwhile: { at: /elapsed/, act: (_, pressCtrlC) => pressCtrlC() },
   exit: 130,
@@ -80,13 +86,7 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
       in: 'raft',
       after: 'npx pitchpole run --list | grep kv/split-brain',
     },
-    { command: 'npx pitchpole record -- sh requests.sh', after: "grep -q 'setDone' pitchpole.config.ts" },
-    {
-      command: 'npx pitchpole run',
-      narrow: '--grep races --action main.setDone',
-      exit: 1,
-      shows: /race\/main\.setDone/,
-    },
+    { command: 'npx pitchpole run -- npm test', ...findsKintosRace },
     {
       command: 'npx pitchpole explain consensus/split-brain',
       in: '../pitchpole',
@@ -313,6 +313,8 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
     { command: 'cp -r node_modules/pitchpole/examples/raft .' },
     { command: 'cd raft && npx pitchpole run kv/split-brain -w sim', exit: 1, shows: /shrunk +to \d+ of/ },
   ],
+
+  'test-a-suite.md': [{ command: 'npx pitchpole run --budget 10m -- npm test', ...findsKintosRace }],
 
   'test-an-application.md': [
     { command: 'npm install ../pitchpole-*.tgz', ...installs },

@@ -1,7 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync } from 'node:fs';
-import { basename, join } from 'node:path';
-import { vi } from 'vitest';
+import { join } from 'node:path';
 import { provideApplication } from '../applications/images.ts';
 import { provideImages } from '../examples/images.ts';
 import { root } from '../testing/program.ts';
@@ -9,13 +8,6 @@ import { follow } from './follow.ts';
 
 // The project has Kinto's Compose file, and that of a Raft in a subfolder. A fresh copy of the repository is next to it.
 follow('../../README.md', async (folder) => {
-  // `record` turns the login of requests.sh into variables, which it names after the folder's words, without leading digits.
-  const prefix = basename(folder)
-    .toUpperCase()
-    .match(/[A-Z]\w*/g)
-    ?.join('_');
-  vi.stubEnv(`${prefix}_USER`, 'tester');
-  vi.stubEnv(`${prefix}_PASSWORD`, 'example-password');
   await provideApplication('kinto');
   await provideImages(['node:lts-slim']);
   const withoutConfigs = { recursive: true, filter: (path: string) => !path.endsWith('.ts') };

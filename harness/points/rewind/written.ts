@@ -139,8 +139,6 @@ export class WrittenRewinding implements Rewinding {
       throw error;
     };
     const mark = await observer.mark().catch(refused);
-    const [gap] = observer.unrewound();
-    if (gap !== undefined) this.#giveUp(`not all can be rewound: ${gap}`);
     const restoreVisitors = saveVisitors(executor.controls.connect());
     return async () => {
       // If no ID is used twice, no cache has an old entry for it.
