@@ -14,7 +14,6 @@ export default only(
       refreshesAfter: '1s',
       staleWhileRevalidate: '1s',
       staleIfError: '1s',
-      resistsScans: true,
       loadsPerMiss: 1,
       invalidatesWithin: '0s',
       refusesLateFills: true,

@@ -1,0 +1,21 @@
+import { batch, defineService } from 'pitchpole';
+import { node, only } from '../../kit/containers.ts';
+
+const service = defineService({
+  name: 'service',
+  nodes: 1,
+  container: () => node(),
+  stubs: { dep: { 'GET /users': ({ query }) => query.ids?.split(',').map((id) => ({ id })) } },
+  implements: batch({
+    dependency: 'dep',
+    maxSize: 5,
+    maxWait: '1s',
+    minInterval: '1s',
+    acknowledges: 'delivered',
+    atMostOnce: true,
+    returnsResults: true,
+    client: { submit: ({ key, get }) => get(`/users/${key}`) },
+  }),
+});
+
+export default only(service);
