@@ -113,7 +113,11 @@ const valueIn = ({ runs }: Compared, fact: Fact): string | undefined => valuesIn
 export function sentenceOf(point: FlowPoint, assessment: Assessment): string {
   const { happened, otherwise, wording } = diagnose(point, assessment);
   const all = ranked(assessment.differences);
-  const [first] = all;
+  // A second row says more than the number of some element on a page.
+  const isOfHeldTable = ({ subject }: Fact): boolean =>
+    new RegExp(` ${subject.replace(/.*\W/, '')}\\b`).test(point.call);
+  const row = all[0]?.source === 'client' && isRace(point) ? all.filter(isRowCount).find(isOfHeldTable) : undefined;
+  const first = row ?? all[0];
   if (wording !== undefined) {
     if (first === undefined || wording.kind === 'duplicate-value') return wording.text;
     return `${wording.text} In this run, ${stages[first.stage]}\`${nameOf(first)}\` ${changeOf(first, first.value)}; serially, it ${changeOf(first, first.expected)}.`;
