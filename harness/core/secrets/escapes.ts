@@ -1,4 +1,4 @@
-/** The ways in which common languages escape a text in JSON, HTML and URLs. */
+/** The ways in which common languages escape a text in JSON, SQL, HTML and URLs. */
 
 const inJson = (text: string): string => JSON.stringify(text).slice(1, -1);
 const hex = (character: string): string => character.charCodeAt(0).toString(16);
@@ -9,6 +9,12 @@ function jsonForms(text: string): readonly string[] {
   const json = inJson(text);
   const ascii = json.replace(/[^ -~]/g, unicode);
   return [json, json.replace(/[<>&]/g, unicode), ascii, ascii.replaceAll('/', '\\/')];
+}
+
+/** A driver doubles a quote, or puts a backslash before it. */
+function sqlForms(text: string): readonly string[] {
+  const doubled = text.replaceAll("'", "''");
+  return [doubled, doubled.replaceAll('\\', '\\\\'), text.replace(/['\\]/g, '\\$&'), text.replace(/['"\\]/g, '\\$&')];
 }
 
 function htmlForms(text: string): readonly string[] {
@@ -28,7 +34,16 @@ function urlForms(text: string): readonly string[] {
 export function escapesOf(text: string): readonly string[] {
   if (/^[\w.-]*$/.test(text)) return [text];
   const json = jsonForms(text);
-  return [...new Set([text, ...json, ...json.map(inJson), ...urlForms(text), ...htmlForms(text)])];
+  return [
+    ...new Set([
+      text,
+      ...json,
+      ...json.map(inJson),
+      ...[text, ...json].flatMap(sqlForms),
+      ...urlForms(text),
+      ...htmlForms(text),
+    ]),
+  ];
 }
 
 /** Returns the text unchanged if it is malformed. */

@@ -59,3 +59,12 @@ it.each([
   learn('ü7"a/b&c<9');
   expect(mask(`saw ${escaped} here`)).toBe('saw *** here');
 });
+
+it.each([`it''s"x9`, `it\\'s"x9`, `it\\'s\\"x9`, `it''s\\"x9`])(
+  'a secret is masked in a statement as %s',
+  (escaped) => {
+    const secrets = createSecrets();
+    secrets.learn(`it's"x9`);
+    expect(secrets.mask(`INSERT INTO notes VALUES ('${escaped}')`)).toBe("INSERT INTO notes VALUES ('***')");
+  },
+);
