@@ -94,7 +94,8 @@ export class Course {
 
   #nextRound(): Round<PointInfo> | undefined {
     const hasAllNamed = this.#planned > 0 && this.#ids.length > 0 && this.#missing() === undefined;
-    return hasAllNamed ? undefined : this.#rounds[this.#planned];
+    const isRestEmpty = this.#rounds.slice(this.#planned).every((round) => round.isEmpty?.());
+    return hasAllNamed || isRestEmpty ? undefined : this.#rounds[this.#planned];
   }
 
   #missing = (): string | undefined => this.#ids.find((id) => this.stages.named(id, this.known).length === 0);

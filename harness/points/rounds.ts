@@ -26,6 +26,7 @@ export function roundsOf(
     const waiting: FlowPoint[] = [];
     const firsts = same.map((task) => ({
       priority: first,
+      isEmpty: () => task.isDone?.() === true,
       async plan() {
         const all = await plan(task);
         const ordered = inOrder(all);
@@ -36,7 +37,14 @@ export function roundsOf(
       },
     }));
     if (first === others) return firsts;
-    return [...firsts, { priority: others, plan: async () => ({ all: [], ordered: inOrder(waiting) }) }];
+    return [
+      ...firsts,
+      {
+        priority: others,
+        isEmpty: () => waiting.length === 0,
+        plan: async () => ({ all: [], ordered: inOrder(waiting) }),
+      },
+    ];
   });
 }
 

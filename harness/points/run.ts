@@ -50,6 +50,8 @@ export interface Planned<Point> {
 export interface Round<Point> {
   /** Among the tests on one stack, the lowest goes next. `Stages.plan` has 0. */
   readonly priority: number;
+  /** Whether it has no points, unless an earlier round adds some. */
+  isEmpty?(): boolean;
   plan(): Promise<Planned<Point>>;
 }
 

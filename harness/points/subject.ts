@@ -32,6 +32,8 @@ export type Phase = keyof typeof phases;
 export interface Task {
   readonly phase: Phase;
   plan(): Points;
+  /** Whether it is known to have nothing to plan. */
+  isDone?(): boolean;
 }
 
 export interface Subject {

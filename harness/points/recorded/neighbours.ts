@@ -7,6 +7,7 @@ import { memoized } from '../../core/util/memoized.ts';
 import { touches } from '../plan/races.ts';
 import { fieldsOf, segmentsOf } from './fields.ts';
 import type { Given, Recorded } from './model.ts';
+import { asRead } from './roles.ts';
 
 /** How many requests away a neighbour may be. It keeps the work linear in the size of the suite. */
 const horizon = 60;
@@ -94,16 +95,20 @@ export class Neighbours {
     return byShape.slice(0, maxPartners).map(([closest]) => closest);
   });
 
-  /** A request of the same route that was refused after a look at this one's table, as for the last seat. */
+  /** A request of the same route that was refused or did nothing after a look at this one's table, as for the last seat. */
   #losersTo(a: Recorded): readonly Recorded[] {
-    const refused = this.#after(a).filter((b) => b.role === 'refused' && b.route === a.route && affects(a, b));
+    const refused = this.#after(a).filter(
+      (b) => ['refused', 'idle'].includes(b.role) && b.route === a.route && affects(a, b),
+    );
     return this.#closestFirst(a, refused).slice(0, 1);
   }
 
   #readsOf = memoized((write: Recorded): readonly Recorded[] => {
     // An earlier read must not hand the write another token than the recorded one.
     const earlier = this.before(write).filter(({ gives }) => gives.every(({ place }) => place.startsWith('json')));
-    const reads = [...this.#after(write), ...earlier].filter(({ role, calls }) => role === 'read' && calls.length > 0);
+    const reads = [...this.#after(write), ...earlier, write]
+      .map(asRead)
+      .filter(({ role, calls }) => role === 'read' && calls.length > 0);
     // A view, a cache or a long list of columns may hide the name of the table, so other reads follow.
     const sorted = highestFirst(this.#closestFirst(write, reads), (read) => Number(affects(write, read)));
     const byRoute = groupsOf(sorted, ({ route }) => route);

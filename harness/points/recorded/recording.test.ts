@@ -123,3 +123,30 @@ test.each([
   const accepted = { completion: { type: 'ok', output: null }, returnedAt: 9 } as Operation;
   expect(whyUnlike(recording(cartTest(1))[1] as Recorded, accepted, captured('POST /', { calls }).calls)).toBe(reason);
 });
+
+test('requests of one route have other shapes if they write with other statements, or once and twice', () => {
+  const applying = (...statements: string[]) => {
+    const request = captured('POST /apply', { calls: statements.map(() => 'UPDATE counters') });
+    const calls = request.calls.map((call, index) => ({
+      ...call,
+      request: `UPDATE counters SET a = ${statements[index]}`,
+    }));
+    return { ...request, calls };
+  };
+  const requests = recording([applying('a + 1'), applying('a + 2'), applying('$1'), applying('$1', '$1')]);
+  expect(new Neighbours(requests).examples().map(({ position }) => position)).toEqual([0, 2, 3]);
+});
+
+test('a GET that counts its visits is raced and still read, and one that only stores a time is a read', () => {
+  const visiting = (path: string, values: readonly (string | number)[]) => ({
+    ...captured(`GET /${path}`, { calls: [`SELECT ${path}`, `UPDATE ${path}`] }),
+    changes: values.map((value, index) => ({ table: path, row: { id: 1, value }, isNew: index === 1 })),
+  });
+  const requests = recording([visiting('links', [0, 1]), visiting('users', [Date.now() - 5000, Date.now()])]);
+  const around = new Neighbours(requests).around(requests[0] as Recorded);
+  expect(around.map(({ route, role }) => `${role} ${route}`)).toEqual([
+    'write GET /links',
+    'read GET /links',
+    'read GET /users',
+  ]);
+});

@@ -60,7 +60,8 @@ export class RecordedRewinding implements Rewinding {
       try {
         const trial = await tryWay(this.#flows, request, way, this.#pause);
         if (typeof trial === 'string') {
-          this.reasons.set(step, `after ${way.name}, ${trial}`);
+          // The later ways may fail for reasons of their own.
+          if (way === ways[0] || !this.reasons.has(step)) this.reasons.set(step, `after ${way.name}, ${trial}`);
           left.shift();
         } else this.#learn(trial, way);
       } catch (error) {

@@ -4,9 +4,14 @@ import { isWrite } from '../../core/calls/effects.ts';
 import { recordedStep } from '../../core/model/flow-step.ts';
 import type { Call } from '../../core/model/types.ts';
 import { groupBy, groupsOf } from '../../core/util/groups.ts';
+import { memoized } from '../../core/util/memoized.ts';
 import { isWrite as asksToWrite, hasFailed } from '../../record/capture/exchange.ts';
+import type { Change } from '../../service/changes/source.ts';
 import { mayWrite } from '../calls/batches.ts';
 import { signatureOf, statementOf, tableOf } from '../calls/traffic.ts';
+import { factsOfRows } from '../check/facts.ts';
+import { followsRead } from '../plan/holds.ts';
+import { updatedIn } from '../plan/order.ts';
 import type { Capture } from './capture.ts';
 import { hasPassword } from './fields.ts';
 import { needsOf } from './givens.ts';
@@ -31,12 +36,13 @@ export function recordingOf({ requests, between }: Pick<Capture, 'requests' | 'b
   return requests.map((request, position) => {
     const route = routes[position] as string;
     const work = workOf(request);
-    const writes = [...new Set(work.filter((call) => !incidental.has(statementOf(call))).map(signatureOf))];
+    const own = work.filter((call) => !incidental.has(statementOf(call)));
+    const writes = [...new Set(own.map(signatureOf))];
     return {
       ...request,
       position,
       route,
-      step: recordedStep(route, shapeOf(request.exchange, writes), position),
+      step: recordedStep(route, shapeOf(request.exchange, own), position),
       role: roleOf(request, work, writingRoutes.has(route)),
       writes,
       incidental,
@@ -56,7 +62,10 @@ function routineOf(lookups: readonly Captured[]): ReadonlySet<string> {
 function roleOf({ exchange, calls, changes }: Captured, work: readonly Call[], isWritingRoute: boolean): Role {
   if (calls.some(({ request }) => emptiesTable.test(request))) return 'reset';
   if (!asksToWrite(exchange)) {
-    return !hasFailed(exchange) && work.some((call) => createsMissingRow(call, calls)) ? 'write' : 'read';
+    const lasting = hasFailed(exchange) ? [] : work.filter(({ label }) => !/session/i.test(label));
+    return lasting.some((call) => createsMissingRow(call, calls) || changesReadRow(call, calls, changes))
+      ? 'write'
+      : 'read';
   }
   if (hasFailed(exchange)) return 'refused';
   if (work.length > 0 || (changes.length > 0 && !calls.some(isWrite))) return 'write';
@@ -67,5 +76,17 @@ function roleOf({ exchange, calls, changes }: Captured, work: readonly Call[], i
 /** As the first look at a cart creates it. */
 const createsMissingRow = (write: Call, calls: readonly Call[]): boolean =>
   /^insert /i.test(write.label) &&
-  !/session/i.test(write.label) &&
   calls.some((call) => call.sentAt < write.sentAt && call.isEmpty === true && tableOf(call) === tableOf(write));
+
+/** As a link counts its visits, or is used up. The time of the last visit is no such change. */
+function changesReadRow(write: Call, calls: readonly Call[], changes: readonly Change[]): boolean {
+  if (write.from !== calls[0]?.from || !followsRead(write, calls)) return false;
+  const updated = updatedIn(factsOfRows(changes, { keys: [], clock: Date.now(), constants: new Map() }));
+  return [...updated].some((table) => table.split('.').at(-1) === tableOf(write)?.split('.').at(-1));
+}
+
+/** A GET that writes still shows the effects of other requests. Any other request stays as it is. */
+export const asRead = memoized((request: Recorded): Recorded => {
+  if (request.role !== 'write' || asksToWrite(request.exchange)) return request;
+  return { ...request, role: 'read', step: recordedStep(request.route, '0000', request.position) };
+});

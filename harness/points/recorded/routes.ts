@@ -1,10 +1,12 @@
 /** Names requests by their routes, so that a name does not depend on the IDs in a path or on the order of the tests. */
 
 import { createHash } from 'node:crypto';
+import type { Call } from '../../core/model/types.ts';
+import { groupsOf } from '../../core/util/groups.ts';
 import type { Exchange } from '../../record/capture/exchange.ts';
 import { looksGenerated, operationOf, singular, wordsOf } from '../../record/plan/hints.ts';
 import { leavesOf } from '../../service/json.ts';
-import { tableOf } from '../calls/traffic.ts';
+import { statementOf, tableOf } from '../calls/traffic.ts';
 import { fieldsOf, segmentsOf } from './fields.ts';
 import type { Captured } from './model.ts';
 
@@ -44,9 +46,10 @@ function templateOf({ exchange, calls }: Captured, stored: ReadonlySet<string>):
   return segments.map((segment, index) => (isParameter(segment, index) ? ':id' : segment)).join('/');
 }
 
-/** Requests of one route have the same shape if they have the same fields, and make the same kinds of write. */
-export function shapeOf(exchange: Exchange, writes: readonly string[]): string {
+/** Requests of one route have the same shape if they have the same fields, and write with the same statements, once or more often. */
+export function shapeOf(exchange: Exchange, writes: readonly Call[]): string {
+  const statements = groupsOf(writes.map(statementOf), String).map((same) => same.slice(0, 2).join());
   const fields = fieldsOf(exchange).map(([name]) => name.replace(/[\w-]*\d[\w-]*/g, '#'));
-  const parts = [...new Set([...fields, ...writes])].sort();
+  const parts = [...new Set([...fields, ...statements])].sort();
   return createHash('sha256').update(parts.join('\n')).digest('hex').slice(0, 4);
 }

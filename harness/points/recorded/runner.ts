@@ -10,6 +10,7 @@ import { suiteKey } from './capture.ts';
 import { answerIn, replayOf } from './client.ts';
 import type { Recorded } from './model.ts';
 import { Neighbours } from './neighbours.ts';
+import { asRead } from './roles.ts';
 
 export class RecordedRunner extends FlowRunner {
   readonly requests: readonly Recorded[];
@@ -27,7 +28,8 @@ export class RecordedRunner extends FlowRunner {
         if (!this.constants.has(id)) this.constants.set(id, `<id ${this.constants.size + 1}>`);
       }
     }
-    for (const request of requests) replayOf(this.connection).steps.set(request.step, request);
+    for (const request of [...requests, ...requests.map(asRead)])
+      replayOf(this.connection).steps.set(request.step, request);
   }
 
   requestOf = (step: string): Recorded => replayOf(this.connection).steps.get(step) as Recorded;

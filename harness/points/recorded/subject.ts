@@ -61,7 +61,7 @@ export async function learnSuite(executor: Executor, observer: Observer, selecti
       for (const request of requests) {
         // A request that lost to the first one does the same work if it wins.
         const profile =
-          request.role === 'refused'
+          request.role !== 'write'
             ? asWinner(flows, steps[0] as StepProfile, request)
             : await rewinding.profileOf(request);
         if (profile === undefined) return [];
@@ -73,7 +73,7 @@ export async function learnSuite(executor: Executor, observer: Observer, selecti
     }
     return [
       { phase, plan: () => attempt(false) },
-      { phase: 'restarts', plan: () => attempt(true) },
+      { phase: 'restarts', plan: () => attempt(true), isDone: () => isDone },
     ];
   }
 
@@ -132,7 +132,7 @@ function likeliestFirst(flows: FlowRunner, routine: ReadonlySet<string>, groups:
   }));
   const rankOf = memoized(([a, b = a]: Group): number =>
     // The suite has shown that only one of the two may win.
-    b?.role === 'refused' ? 0 : rankOfPair(racerOf(a as Recorded), racerOf(b as Recorded)),
+    b?.role !== 'write' ? 0 : rankOfPair(racerOf(a as Recorded), racerOf(b as Recorded)),
   );
   return groups.toSorted((a, b) => rankOf(a) - rankOf(b));
 }

@@ -51,7 +51,7 @@ export async function tryWay(
     const drift = driftIn(request, first, second);
     if (drift !== undefined) return `it changes \`${drift}\` by another amount each time`;
     await goBack(flows, request, way);
-    const stale = staleRead(second, await flows.view(recordedInstance, step));
+    const stale = await staleRead(flows, recordedInstance, second);
     if (stale !== undefined) return `\`${stepNameOf(stale)}\` still shows its effect`;
   }
   return { request, samples: [first, second] };

@@ -9,6 +9,7 @@ import { signatureOf } from '../calls/traffic.ts';
 import { factsOf } from '../check/facts.ts';
 import { valuesIn } from '../check/rules.ts';
 import type { Executor } from '../execute/executor.ts';
+import type { FlowRunner, Instance } from '../execute/flows.ts';
 import type { Execution, Snapshot, View } from '../model.ts';
 
 /** A rewound state no longer works. Whatever was run from it is void, and the next start is made in another way. */
@@ -31,12 +32,22 @@ export function whyUnfaithful(
   return missing && `it omits \`${(JSON.parse(missing) as readonly string[]).at(-1)}\``;
 }
 
-/**
- * The read that still shows the effect of a step after that was undone.
- *
- * @param undone the view after the rewind
- */
-export function staleRead(done: Execution, undone: View): string | undefined {
+/** A signed token has the second in which it was made. */
+const clockTick = seconds(1.1);
+
+/** The read that still shows the effect of a step. Call it after that was undone. */
+export async function staleRead(
+  flows: Pick<FlowRunner, 'view' | 'executor'>,
+  instance: Instance,
+  done: Execution,
+): Promise<string | undefined> {
+  const step = (done.operations[0] as Operation).action;
+  if (readShowing(done, await flows.view(instance, step)) === undefined) return undefined;
+  await flows.executor.controls.sleep(clockTick);
+  return readShowing(done, await flows.view(instance, step));
+}
+
+function readShowing(done: Execution, undone: View): string | undefined {
   const [before] = done.snapshots[0]?.views[0] ?? [];
   if (before === undefined) return undefined;
   const snapshot: Snapshot = { stage: 'at once', stores: [], providers: [], views: [[before, undone]], answered: [] };

@@ -105,7 +105,7 @@ export class WrittenRewinding implements Rewinding {
     const afterFirst = await this.#mark();
     const saved = this.#saved.get(stateOf(schedule)) as Saved;
     await this.#enter(saved);
-    const stale = staleRead(first, await flows.view(saved.start.instances[0] as Instance, step));
+    const stale = await staleRead(flows, saved.start.instances[0] as Instance, first);
     if (stale !== undefined) {
       // That is the state which the cache knows.
       this.#latest = afterFirst;
