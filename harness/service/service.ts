@@ -224,7 +224,13 @@ export function defineService(definition: Service, leaderCheck?: Checker): Targe
     ...defined({ leads, workloads: workloads.length === 0 ? undefined : workloads }),
     reference,
     clients: { ...clients, ...ofContracts.clients },
-    system: { container, recordCalls, stubs, ...defined({ helpers, image, programs }), ...status },
+    system: {
+      container,
+      recordCalls,
+      stubs,
+      ...defined({ helpers, image, programs, holdsOutput: application?.suite && true }),
+      ...status,
+    },
     async prepare(connection: Connection, running: string) {
       if (setup !== undefined) await setUp(connection, setup, http);
       if (application !== undefined && running === workload?.name) {

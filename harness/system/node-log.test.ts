@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { createNodeLog } from './node-log.ts';
+import { createHeldLog, createNodeLog } from './node-log.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -26,4 +26,14 @@ it('keeps all of a short output', () => {
   for (let line = 0; line < 70; line++) log.write(`line ${line}`);
   log.close(String);
   expect(readFileSync(path, 'utf8').split('\n')).toHaveLength(71);
+});
+
+it('writes a held log only when it is closed, and masked', () => {
+  const path = join(folder, 'held.log');
+  const log = createHeldLog(path, 1000);
+  for (let line = 0; line < 500; line++) log.write(`ticket ${line}`);
+  expect(readdirSync(folder)).not.toContain('held.log');
+  log.close((line) => line.replace('ticket', '***'));
+  expect(readFileSync(path, 'utf8')).toMatch(/^\(earlier lines were left out\)\n(\*{3} \d+\n)+\*{3} 499\n$/);
+  rmSync(path);
 });

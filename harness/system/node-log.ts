@@ -10,8 +10,30 @@ export interface NodeLog {
   close(mask: (line: string) => string): void;
 }
 
+const defaultMaxBytes = 8 * 1024 * 1024;
+
+/** Keeps its lines in memory until it is closed, because a token is often logged before an answer shows it to be one. */
+export function createHeldLog(path: string, maxBytes = defaultMaxBytes): NodeLog {
+  const file = createNodeLog(path, maxBytes);
+  let older: string[] = [];
+  let newer: string[] = [];
+  let size = 0;
+  return {
+    write(line) {
+      newer.push(line);
+      size += line.length + 1;
+      // More is kept than the file takes, so that the file notes what was left out.
+      if (size > 2 * maxBytes) [older, newer, size] = [newer, [], 0];
+    },
+    close(mask) {
+      for (const line of [...older, ...newer]) file.write(mask(line));
+      file.close(String);
+    },
+  };
+}
+
 /** @param maxBytes the approximate size limit */
-export function createNodeLog(path: string, maxBytes = 8 * 1024 * 1024): NodeLog {
+export function createNodeLog(path: string, maxBytes = defaultMaxBytes): NodeLog {
   const older = `${path}.older`;
   let size = 0;
   let hasDropped = false;

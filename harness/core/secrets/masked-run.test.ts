@@ -72,3 +72,17 @@ test('an error keeps its code and loses its secrets', async () => {
     cause: { stack },
   });
 });
+
+test('a target that holds its output writes no secret that is learned late, not even for a while', async () => {
+  const secrets = createSecrets();
+  const written: string[] = [];
+  const output = { world: 'docker', target: { system: { holdsOutput: true } }, rewrite() {} } as const;
+  await maskedRun(secrets, { ...output, sink: (line) => written.push(line) }, async (write) => {
+    const recorder = createRecorder({} as HistoryHeader, write);
+    recorder.event({ at: 0, node: 'app', kind: 'note', name: 'seen', data: 'made q8Zr71kLm' });
+    secrets.learn('q8Zr71kLm');
+    return { history: recorder.end(1) };
+  });
+  expect(written.join()).toContain('made ***');
+  expect(written.join()).not.toContain('q8Zr71kLm');
+});

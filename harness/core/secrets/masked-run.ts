@@ -9,17 +9,18 @@ export interface HistoryOutput {
   readonly sink?: Sink;
   readonly rewrite?: (lines: readonly string[]) => void;
   readonly world: History['header']['world'];
+  readonly target?: { readonly system?: { readonly holdsOutput?: boolean } };
 }
 
 /** A value may turn out to be secret after its line was recorded, so all lines are masked again when the run ends. */
 export async function maskedRun<Result extends { readonly history: History }>(
   secrets: Secrets,
-  { sink, rewrite, world }: HistoryOutput,
+  { sink, rewrite, world, target }: HistoryOutput,
   run: (sink: Sink | undefined) => Promise<Result>,
 ): Promise<Result> {
   const [early, final] = [createRecordMask(secrets), createRecordMask(secrets)];
   // Only a run in real time needs its lines stored at once: a simulated one can be repeated.
-  const isHeld = world === 'sim' && rewrite === undefined;
+  const isHeld = (world === 'sim' && rewrite === undefined) || target?.system?.holdsOutput === true;
   const lines: string[] = [];
   const record: Sink = (line) => {
     if (isHeld || rewrite !== undefined) lines.push(line);

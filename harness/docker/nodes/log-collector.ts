@@ -10,7 +10,7 @@ import { createSecrets } from '../../core/secrets/secrets.ts';
 import { traceName } from '../../core/trace/trace.ts';
 import type { HarnessError } from '../../core/util/errors.ts';
 import { helperExitError, mayFinish } from '../../system/helpers.ts';
-import { createNodeLog } from '../../system/node-log.ts';
+import { createHeldLog, createNodeLog } from '../../system/node-log.ts';
 import { createTraceRecorder } from '../../system/trace-recorder.ts';
 import { ports } from '../entry/settings.ts';
 import type { NodeReport } from '../entry.ts';
@@ -48,7 +48,8 @@ export function createLogCollector(
   clock: RunClock,
   logOf: ((node: NodeId) => string) | undefined,
 ): LogCollector {
-  const logs = new Map(logOf === undefined ? [] : all.map((id) => [id, createNodeLog(logOf(id))]));
+  const createLog = target.system?.holdsOutput ? createHeldLog : createNodeLog;
+  const logs = new Map(logOf === undefined ? [] : all.map((id) => [id, createLog(logOf(id))]));
   // The output of a built-in mechanism is already in the history, as notes.
   const isTraced = prefix !== undefined && isSystem(target);
   const trace = createTraceRecorder(isTraced ? traceName(prefix) : undefined, secrets, recorder, clock.now);
