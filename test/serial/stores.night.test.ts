@@ -96,7 +96,10 @@ describe.each(servers)('%s by %s', { timeout: 900_000 }, (store, method, server)
 
   test('the lost update is found in the store, and its fix passes', async () => {
     const { ids, anomalies, sweep } = await races('1');
-    expect(sweep.account).toEqual([expect.stringContaining(`Observed db by ${method}`)]);
+    expect(sweep.account).toEqual([
+      expect.stringContaining(`Observed db by ${method}`),
+      'Rewound the stores between the tries.',
+    ]);
     expect(ids).toEqual(['race/count.add']);
     expect(anomalies[0]?.because).toMatch(/but `.*\.n` rose by 2\. One after the other, it rose by 4\./);
     expect(JSON.stringify(anomalies[0]?.comparison)).toMatch(store === 'redis' ? /db\.<name>/ : /counters\.n/);

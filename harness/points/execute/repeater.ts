@@ -1,6 +1,7 @@
 import { seconds } from '../../core/model/define.ts';
 import type { Operation } from '../../core/model/types.ts';
 import { answerOf, httpStatusOf, isAccepted } from '../../service/actions/answers.ts';
+import type { Change } from '../../service/changes/source.ts';
 import { factsOfRows } from '../check/facts.ts';
 import { isIgnored } from '../check/rules.ts';
 import type { Fact, Rivals, Setup } from '../model.ts';
@@ -36,13 +37,16 @@ export class Repeater {
     const { executor, observer, profile, originOf } = this.#flows;
     this.#flows.unused = undefined;
     await this.#flows.rewinding?.leave?.();
+    const changes: (readonly Change[])[] = [];
     while (this.accepted < total && this.refused === undefined) {
       executor.progress(['wait', `looking for a limit of \`${this.#step}\` (${this.accepted} accepted)`]);
       const operation = await this.#send();
+      // A snapshot must see each version of a row, or a secret in it would stay readable in the calls.
+      changes.push((await observer.drain()).stores);
       if (isAccepted(operation)) this.accepted++;
       else this.refused = operation;
     }
-    const facts = factsOfRows((await observer.drain()).stores, originOf(this.#owner ? [this.#owner] : []));
+    const facts = factsOfRows(changes.flat(), originOf(this.#owner ? [this.#owner] : []));
     return facts.filter((fact) => !isIgnored(fact, profile));
   }
 

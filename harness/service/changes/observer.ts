@@ -133,6 +133,8 @@ export async function observe(connection: Connection, mask: DataMask, sleep?: Co
     rewind: (mark, options) =>
       inTurn(async () => {
         if (stack?.own === undefined) throw new NotRewound('only containers can be rewound');
+        // The calls may quote the secrets in the rows that are about to go.
+        await drain();
         await restoreAll(mark, options);
         // The mask learns the secrets in these rows too, which renames may have changed.
         await drain();
