@@ -44,7 +44,10 @@ export function accountOfSuite(
           same.map(({ request }) => request),
         ),
       ),
-      ...listed('No read of the suite shows the effect of these, so wrong data is only a suspicion', unread),
+      ...listed(
+        'No read of the suite shows a change by these other than a time, so wrong data is only a suspicion',
+        unread,
+      ),
       ...listed('Not rewound', unrewound),
     ],
     details: {

@@ -1,5 +1,6 @@
 /** Runs the suite once, and notes the state before each request, its calls and its changes. */
 
+import { serviceOf } from '../../core/faults/topology.ts';
 import { milliseconds } from '../../core/model/define.ts';
 import type { Call, Nanos } from '../../core/model/types.ts';
 import { groupBy } from '../../core/util/groups.ts';
@@ -60,7 +61,8 @@ export async function capture(
 
   const pause = await watchDelayedWork(executor, since, suiteKey);
   timed.sort((a, b) => a.from - b.from);
-  return { ...withCalls(timed, inSendingOrder(executor.answeredSince(since)), executor.background), pause, failure };
+  const sorted = withCalls(timed, inSendingOrder(executor.answeredSince(since)), executor.background);
+  return { ...withoutWorkers(sorted, controls.clientNodes), pause, failure };
 }
 
 /** A long poll ends its turn early, so each call belongs to the last request that began before it. */
@@ -78,4 +80,26 @@ function withCalls(
   const callsOf = (request: Timed | undefined): readonly Call[] =>
     ownCalls(byRequest.get(request) ?? [], suiteKey, background);
   return { requests: timed.map((request) => ({ ...request, calls: callsOf(request) })), between: callsOf(undefined) };
+}
+
+/** A worker does the job of one request while the suite sends the next. It takes its work from a poll, and no requests. */
+export function withoutWorkers(
+  { requests, between }: Pick<Capture, 'requests' | 'between'>,
+  clientNodes: readonly string[],
+): Pick<Capture, 'requests' | 'between'> {
+  const all = [...between, ...requests.flatMap(({ calls }) => calls)];
+  const isPoll = (call: Call): boolean => 'isPoll' in call && call.isPoll === true;
+  const serving = new Set(
+    [...clientNodes, ...all.map(({ to }) => to), ...requests.flatMap(({ exchange }) => exchange.to?.service ?? [])].map(
+      serviceOf,
+    ),
+  );
+  const workers = new Set(
+    all.filter((call) => isPoll(call) && !serving.has(serviceOf(call.from))).map(({ from }) => from),
+  );
+  const isJob = (call: Call): boolean => isPoll(call) || workers.has(call.from);
+  return {
+    requests: requests.map((request) => ({ ...request, calls: request.calls.filter((call) => !isJob(call)) })),
+    between: [...between, ...requests.flatMap(({ calls }) => calls.filter(isJob))],
+  };
 }

@@ -14,7 +14,7 @@ import { isSmallNumber, looksGenerated } from '../../record/plan/hints.ts';
 import { perRun } from '../../service/context.ts';
 import { givenAgain, withValues } from './givens.ts';
 import type { Given, Recorded } from './model.ts';
-import { secretsOf } from './secrets.ts';
+import { isLongRandom, secretsOf } from './secrets.ts';
 
 /** A request may be held, or be the first one after a restart. */
 const timeoutMs = 30_000;
@@ -73,7 +73,9 @@ async function perform(connection: Connection, invocation: Invocation): Promise<
   const { status, response: body } = answer;
   if (status >= 500) return { type: 'info', error: `HTTP ${status}`, kind: 'other' };
   if (!isSuccess(answer, request)) return { type: 'fail', error: refusalIn(answer), kind: 'bad-request' };
-  answers.push({ body, values: givenAgain(request, answer) });
+  const given = givenAgain(request, answer);
+  for (const [{ value: recorded }, value] of given) if (isLongRandom(recorded)) connection.stack?.learnSecret(value);
+  answers.push({ body, values: given });
   return { type: 'ok', output: { status, answer: answers.length - 1 } };
 }
 

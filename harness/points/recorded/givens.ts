@@ -41,6 +41,8 @@ export function valuesOfAnswer(exchange: Exchange): ReadonlyMap<string, string> 
       const name = /\sname=["']([^"']*)/.exec(tag)?.[1] ?? value.replace(/[\w-]*\d[\w-]*/g, '');
       addText(`page ${name}`, value);
     }
+    // A page may show a link or a key to copy.
+    for (const [word] of exchange.response.replace(/<[^<>]*>/g, ' ').matchAll(/[\w-]{20,}/g)) add('page text', word);
   } else add('text', exchange.response.trim().replace(/^"|"$/g, ''));
   return values;
 }

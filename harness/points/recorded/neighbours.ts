@@ -2,7 +2,7 @@
 
 import { stepIdOf } from '../../core/model/flow-step.ts';
 import { isSwitch } from '../../core/secrets/classify.ts';
-import { groupsOf } from '../../core/util/groups.ts';
+import { groupsOf, without } from '../../core/util/groups.ts';
 import { memoized } from '../../core/util/memoized.ts';
 import { touches } from '../plan/races.ts';
 import { fieldsOf, segmentsOf } from './fields.ts';
@@ -15,10 +15,19 @@ const maxPartners = 4;
 const maxReads = 5;
 /** Of each shape, this many requests are considered. */
 const maxExamples = 20;
+const maxEffect = 10;
 
 export type RecordedPair = readonly [earlier: Recorded, later: Recorded];
 
 const tablesOf = memoized(({ changes }: Recorded) => new Set(changes.map(({ table }) => table)));
+
+/** A statement may write a row without changing it. Beyond a few rows, more show nothing new. */
+function effectOf({ changes }: Recorded): number {
+  const textsOf = (isNew: boolean): string[] =>
+    changes.filter((one) => one.isNew === isNew).map(({ row }) => JSON.stringify(row));
+  const [gone, come] = [textsOf(false), textsOf(true)];
+  return Math.min(maxEffect, Math.max(1, without(gone, come).length, without(come, gone).length));
+}
 
 const affects = (a: Recorded, b: Recorded): boolean =>
   touches({ tables: tablesOf(a) }, { tables: tablesOf(b), calls: b.calls });
@@ -47,13 +56,13 @@ export class Neighbours {
     }
   }
 
-  /** One write of each shape: the one whose effect the suite looks at most closely. */
+  /** One write of each shape: the one that changes the most rows, weighed by how closely the suite looks at them. */
   examples(): readonly Recorded[] {
     const writes = this.#requests.filter(({ role }) => role === 'write');
     const attention = (write: Recorded): number =>
-      Math.max(0, ...this.#readsOf(write).map((read) => this.#closeness(write, read)));
+      Math.max(Number.EPSILON, ...this.#readsOf(write).map((read) => this.#closeness(write, read)));
     return groupsOf(writes, ({ step }) => stepIdOf(step)).map(
-      (same) => highestFirst(same.slice(0, maxExamples), attention)[0] as Recorded,
+      (same) => highestFirst(same.slice(0, maxExamples), (write) => effectOf(write) * attention(write))[0] as Recorded,
     );
   }
 

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { stepIdOf } from '../../core/model/flow-step.ts';
 import type { Operation } from '../../core/model/types.ts';
+import { withoutWorkers } from './capture.ts';
 import { givenAgain, withValues } from './givens.ts';
 import type { Recorded } from './model.ts';
 import { Neighbours } from './neighbours.ts';
@@ -148,5 +149,46 @@ test('a GET that counts its visits is raced and still read, and one that only st
     'write GET /links',
     'read GET /links',
     'read GET /users',
+  ]);
+});
+
+test('of two requests with one shape, the one is tried that also takes the flag from another row', () => {
+  const choosing = (id: number, before: number) => [
+    {
+      ...captured(`POST /addresses/${id}/default`, { calls: ['UPDATE addresses'] }),
+      changes: [1, 2].flatMap((row) => [
+        { table: 'addresses', row: { id: row, isDefault: row === before }, isNew: false },
+        { table: 'addresses', row: { id: row, isDefault: row === id }, isNew: true },
+      ]),
+    },
+    captured('GET /addresses', { calls: ['SELECT addresses'] }),
+  ];
+  expect(new Neighbours(recording([...choosing(1, 0), ...choosing(2, 1)])).examples().map(lineOf)).toEqual([
+    'POST /addresses/2/default',
+  ]);
+});
+
+test('a job that runs during a request is not expected of its replay', () => {
+  const request = captured('POST /pay', { calls: ['DELETE jobs', 'UPDATE exports', 'UPDATE bills'] });
+  const calls = request.calls.map((call, index) => ({
+    ...call,
+    from: index < 2 ? 'worker' : 'app',
+    isPoll: index === 0,
+  }));
+  const { requests } = withoutWorkers({ requests: [{ ...request, calls }], between: [] }, ['app']);
+  expect(recording(requests)[0]?.writes).toEqual([expect.stringContaining('UPDATE bills')]);
+});
+
+test('a token in the text of a page is followed into a later path', () => {
+  const page = (code: string) => ({
+    response: `<li>/join/${code}</li>`,
+    responseHeaders: { 'content-type': 'text/html' },
+  });
+  const [invite] = recording([
+    captured('POST /invites', page('9fK2mQ7xLp0aZr4TbW81')),
+    captured('POST /join/9fK2mQ7xLp0aZr4TbW81'),
+  ]) as [Recorded, Recorded];
+  expect([...givenAgain(invite, { ...invite.exchange, ...page('Zr4TbW819fK2mQ7xLp0a') }).values()]).toEqual([
+    'Zr4TbW819fK2mQ7xLp0a',
   ]);
 });

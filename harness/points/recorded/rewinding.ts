@@ -9,6 +9,7 @@ import { type Rewinding, type Start, type Starting, withOutput } from '../execut
 import { profileOf, type Sample } from '../learn/flows.ts';
 import type { FlowRequest, Schedule, StepProfile, View } from '../model.ts';
 import { isProofOld, LeftOut, Stale } from '../rewind/proof.ts';
+import { hasPassword } from './fields.ts';
 import type { Recorded } from './model.ts';
 import { preparationsOf } from './preparations.ts';
 import { type RecordedRunner, recordedInstance } from './runner.ts';
@@ -136,7 +137,8 @@ export class RecordedRewinding implements Rewinding {
     if (profile.tables.size === 0 && !samples.every(isShown)) throw new LeftOut('it changes nothing that is compared');
     if (!batchesOf(profile.calls).some(isEffect))
       throw new LeftOut('no call of it was seen to write, so none can be held');
-    if (!samples.some(isShown)) this.unread.add(step);
+    // The effect of a sign-up or a login is that later requests succeed.
+    if (!samples.some(isShown) && !hasPassword(request.exchange)) this.unread.add(step);
     // An application that needs these has a cache, which only a read can show.
     if (way.restarts || way.sessions === 'renamed') this.#flows.shownInRows.delete(step);
     this.reasons.delete(step);

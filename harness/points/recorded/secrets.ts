@@ -7,8 +7,13 @@ import { isPasswordName, isTokenName, isUuid } from '../../record/plan/hints.ts'
 import { cookiesSetBy, fieldsOf, segmentsOf } from './fields.ts';
 
 /** Such a word may be the token of a link. UUIDs and MongoDB's IDs name rows, and stay readable. */
-const isLongRandom = (word: string): boolean =>
-  /^[\w+=.-]{20,}$/.test(word) && word.split(/\d+/).length > 2 && !isUuid(word) && !/^[\da-f]{24}$/.test(word);
+export const isLongRandom = (word: string): boolean =>
+  /^[\w+=.-]{20,}$/.test(word) &&
+  word.split(/\d+|[A-Z](?![a-z]{2})/).length > 2 &&
+  /[a-z\d]/.test(word) &&
+  !/^\d{4}-\d\d-/.test(word) &&
+  !isUuid(word) &&
+  !/^[\da-f]{24}$/.test(word);
 
 export function secretsOf(exchange: Exchange): readonly string[] {
   const { path, headers, body, response, responseHeaders } = exchange;
