@@ -9,6 +9,7 @@ import { preparationsOf } from './preparations.ts';
 import { captured, cartTest, recording } from './recording.fixture.ts';
 import { secretsOf } from './secrets.ts';
 import { withCurrentShapes } from './selection.ts';
+import { touchedByReads } from './touches.ts';
 import { whyUnlike } from './trial.ts';
 
 const lineOf = ({ exchange }: Recorded) => `${exchange.method} ${exchange.path}`;
@@ -144,6 +145,7 @@ test('a GET that counts its visits is raced and still read, and one that only st
     changes: values.map((value, index) => ({ table: path, row: { id: 1, value }, isNew: index === 1 })),
   });
   const requests = recording([visiting('links', [0, 1]), visiting('users', [Date.now() - 5000, Date.now()])]);
+  expect([...touchedByReads(requests, { keys: [], clock: Date.now(), constants: new Map() })]).toEqual(['users.value']);
   const around = new Neighbours(requests).around(requests[0] as Recorded);
   expect(around.map(({ route, role }) => `${role} ${route}`)).toEqual([
     'write GET /links',

@@ -29,6 +29,7 @@ import { RecordedRewinding } from './rewinding.ts';
 import { recordingOf } from './roles.ts';
 import { RecordedRunner } from './runner.ts';
 import { shapesNamed, withCurrentShapes } from './selection.ts';
+import { touchedByReads } from './touches.ts';
 
 /** @throws HarnessError if a replay could reach a store outside the run, or --action names no request */
 export async function learnSuite(executor: Executor, observer: Observer, selection: PointSelection): Promise<Subject> {
@@ -39,6 +40,7 @@ export async function learnSuite(executor: Executor, observer: Observer, selecti
   flows.rewinding = rewinding;
   await observer.drain();
   await learnIdleChanges(flows, captured.pause);
+  for (const column of touchedByReads(flows.requests, flows.originOf([]))) flows.profile.ignored.set(column, 'time');
 
   const baselines = new Baselines(flows);
   const reads = flows.requests.filter(({ exchange }) => !asksToWrite(exchange));
