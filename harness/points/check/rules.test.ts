@@ -127,9 +127,12 @@ test.each([
 
 test('after a rewind, a number that a counter has skipped is no difference, but other values and the counter are', () => {
   const drawing = (last: number, cents: number): Execution => ({
-    ...changing({ ids: [[{ last: 6 }], [{ last }]], bills: [[], [{ label: `B-${last}`, cents }]] }),
+    ...changing({
+      ids: [[{ last: 7 }], [{ last }]],
+      bills: [[], [{ label: `B-${last - 1}` }, { label: `B-${last}`, cents }]],
+    }),
     isRewound: true,
   });
-  const found = differing(drawing(8, 31), [drawing(7, 30), drawing(7, 30)]);
+  const found = differing(drawing(10, 31), [drawing(9, 30), drawing(9, 30)]);
   expect(found).toEqual(['ids.last sum', 'ids.last added', 'bills.cents sum', 'bills.cents added']);
 });

@@ -1,6 +1,6 @@
 /** The rules that say how a try differs from the runs of one baseline. They are pure functions. */
 
-import { groupsOf } from '../../core/util/groups.ts';
+import { groupsOf, without } from '../../core/util/groups.ts';
 import { memoized } from '../../core/util/memoized.ts';
 import type { Execution, Fact, Profile, Stage } from '../model.ts';
 import { factsOf, keyOf } from './facts.ts';
@@ -97,34 +97,31 @@ function isGap(difference: Difference, tried: Execution, runs: readonly Executio
 
 /**
  * An application may draw IDs from a counter in a table. After a rewind they are the same in every run, unless a failed request has
- * used one up. A new value is such an ID if it is higher by just what a counter rose too much, and is that counter's value.
+ * used one up. New values are such IDs if they differ only in numbers that a counter has passed, and that counter rose too much.
  */
 function isSkippedNumber(difference: Difference, tried: Execution, runs: readonly Execution[]): boolean {
   const { aspect, stage } = difference;
   if (!tried.isRewound || (aspect !== 'sum' && aspect !== 'added')) return false;
+  /** In the try, and in the baseline. */
   const both = (fact: Fact, wanted: Fact['aspect']): readonly string[] =>
     valuesIn([tried, ...runs], { ...fact, aspect: wanted }).slice(0, 2);
-  const numbersIn = (text: string): readonly number[] => (text.match(/\d+/g) ?? []).map(Number);
+  const numbersIn = (text: string): readonly string[] => text.match(/\d+/g) ?? [];
   const [got = '', usual = ''] = both(difference, 'added');
-  if (/\d/.test(both(difference, 'removed').join()) || got.replace(/\d+/g, '0') !== usual.replace(/\d+/g, '0'))
-    return false;
+  const isUpdate = /\d/.test(both(difference, 'removed').join());
+  if (isUpdate || got.replace(/\d+/g, '0') !== usual.replace(/\d+/g, '0')) return false;
 
-  const counters = factsIn([tried]).filter(
-    (fact) => fact.source === 'store' && fact.stage === stage && fact.aspect === 'sum',
-  );
-  /** The counter has the last ID or the next one. */
-  const isDrawn = (number: number, expected = 0): boolean =>
-    counters.some((counter) => {
-      const [now = [], then = []] = both(counter, 'added').map(numbersIn);
-      const isUpdated = both(counter, 'removed').every((value) => value !== '');
-      const [rise = 0, usualRise = 0] = both(counter, 'sum').map(Number);
-      const countsOnes = usualRise === then.length && rise > usualRise;
-      return (
-        isUpdated && countsOnes && [0, 1].some((lead) => now.includes(number + lead) && then.includes(expected + lead))
-      );
-    });
-  const expected = numbersIn(usual);
-  return numbersIn(got).every((number, index) => number === expected[index] || isDrawn(number, expected[index]));
+  const stored = factsIn([tried]).filter((fact) => fact.source === 'store' && fact.stage === stage);
+  const newRows = stored.filter(isRowCount).reduce((sum, { value }) => sum + Math.max(0, Number(value)), 0);
+  /** A counter has the last ID or the next one. An amount of money rises by more than there are rows. */
+  function hasPassed(counter: Fact, number: number): boolean {
+    const [rise = 0, usualRise = 0] = both(counter, 'sum').map(Number);
+    const starts = numbersIn(both(counter, 'removed')[0] ?? '').map(Number);
+    const hasSkipped = usualRise > 0 && usualRise <= newRows && rise > usualRise;
+    return hasSkipped && starts.some((start) => number >= start && number <= start + rise);
+  }
+  const counters = stored.filter((fact) => fact.aspect === 'sum');
+  const differing = [...without(numbersIn(got), numbersIn(usual)), ...without(numbersIn(usual), numbersIn(got))];
+  return differing.length > 0 && differing.every((number) => counters.some((one) => hasPassed(one, Number(number))));
 }
 
 const highestOf = (values: string): number =>
