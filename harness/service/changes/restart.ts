@@ -19,7 +19,7 @@ export async function restartApplication(controls: Controls, whileStopped: () =>
   const application = [...clientNodes, ...applicationIn(controls.connect())];
   const nodes = cluster.nodes.filter((node) => application.includes(node));
   // A node that speaks no HTTP, or has no page there, must not be waited for.
-  const answered = await interruptibly(controls, Promise.all(clientNodes.map((node) => answers(controls, node))));
+  const before = await interruptibly(controls, Promise.all(clientNodes.map((node) => statusAt(controls, node))));
   const kills = new Map(
     await Promise.all(
       nodes.map(async (node) => [node, await cluster.inject({ kind: 'kill', nodes: [node] })] as const),
@@ -31,7 +31,7 @@ export async function restartApplication(controls: Controls, whileStopped: () =>
     await whileStopped();
   } finally {
     await interruptibly(controls, startInOrder(controls, kills));
-    for (const node of clientNodes.filter((_, index) => answered[index])) await untilAnswering(controls, node);
+    for (const [index, node] of clientNodes.entries()) await untilAnswering(controls, node, before[index]);
   }
 }
 
@@ -56,21 +56,26 @@ async function startInOrder({ cluster, connect }: Controls, kills: ReadonlyMap<N
 }
 
 /** A server may open its port long before its workers have loaded the application. */
-async function untilAnswering(controls: Controls, node: NodeId): Promise<void> {
+async function untilAnswering(controls: Controls, node: NodeId, before: number | undefined): Promise<void> {
+  if (before === undefined) return;
+  // A proxy answers 404 until it has been told its routes.
+  const isReady = (status: number | undefined): boolean =>
+    status !== undefined && (status !== 404 || before === 404 || before >= 500);
   const deadline = controls.cluster.now() + answerTimeout;
-  while (!(await interruptibly(controls, answers(controls, node)))) {
+  while (!isReady(await interruptibly(controls, statusAt(controls, node)))) {
     if (controls.cluster.now() > deadline) throw new NotRewound(`${node} did not answer after a restart`);
     await controls.sleep(pollInterval);
   }
 }
 
-async function answers({ connect, cluster }: Controls, node: NodeId): Promise<boolean> {
+/** Undefined if the application does not answer. */
+async function statusAt({ connect, cluster }: Controls, node: NodeId): Promise<number | undefined> {
   const address = connect().address(node);
-  if (address === closedAddress || cluster.world !== 'docker') return false;
+  if (address === closedAddress || cluster.world !== 'docker') return undefined;
   const signal = AbortSignal.timeout(probeTimeoutMs);
   return fetch(`http://${address}/`, { method: 'HEAD', redirect: 'manual', signal }).then(
-    ({ status }) => !gatewayErrors.includes(status),
-    () => false,
+    ({ status }) => (gatewayErrors.includes(status) ? undefined : status),
+    () => undefined,
   );
 }
 

@@ -35,11 +35,13 @@ export const leaving = (...unrewound: readonly string[]): Rewinder => ({
   unrewound: () => unrewound,
 });
 
+export const heldLock = 'another connection holds a lock';
+
 /** A server's message may quote a row, so only its code is passed on. */
 export function reasonOf(error: unknown): string {
   if (error instanceof NotRewound) return error.message;
   const { code, codeName = code, name } = Object(error);
-  if (isLockTimeout(error)) return 'another connection holds a lock';
+  if (isLockTimeout(error)) return heldLock;
   if (/^42501$|ACCESS_DENIED|^Unauthorized$|NEED_SUPER/.test(codeName)) return 'its user lacks a right';
   if (code === 'TOO_MANY_FILES') return 'there are too many';
   if (code === 'NOT_OWNED') return 'it is not a container of this run';
