@@ -10,7 +10,7 @@
  */
 
 import { precedes } from '../../../harness/core/history/precedes.ts';
-import { formatDuration } from '../../../harness/core/measure/format.ts';
+import { counted, formatDuration } from '../../../harness/core/measure/format.ts';
 import { type StubExchange, wasServed } from '../../../harness/core/measure/stub-traffic.ts';
 import { milliseconds } from '../../../harness/core/model/define.ts';
 import { abstained, type Checker, invalid, unknown, valid } from '../../../harness/core/model/verdict.ts';
@@ -24,7 +24,6 @@ import { never, overlapsAny } from '../parts/intervals.ts';
 import { keysOf } from '../parts/keys.ts';
 import { limit, noiseOf } from '../parts/limits.ts';
 import { heldUnderOverload } from '../parts/overload.ts';
-import { counted } from '../parts/rows/rows.ts';
 import {
   batchesOf,
   deliveredAt,

@@ -9,6 +9,7 @@
  */
 
 import { breaches, type Case } from '../../../checkers/lib/breaches.ts';
+import { counted } from '../../../harness/core/measure/format.ts';
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import type { Candidate, Given, Need } from '../parts/definition.ts';
@@ -26,7 +27,6 @@ import { sparesOthers } from '../parts/guarded/isolation.ts';
 import { breakerOf, hasAny, successesToClose } from '../parts/guarded/scenario.ts';
 import { indicesOf } from '../parts/history.ts';
 import { limit } from '../parts/limits.ts';
-import { counted } from '../parts/rows/rows.ts';
 import { countWhile, maxOf, runningMax } from '../parts/sorted.ts';
 import { durationText } from '../parts/unpromised.ts';
 import { admissionRules } from './admission.ts';

@@ -1,6 +1,6 @@
 /** The rules about how many calls wait for a permit, and for how long. */
 
-import { formatDuration } from '../../../harness/core/measure/format.ts';
+import { counted, formatDuration } from '../../../harness/core/measure/format.ts';
 import type { Interval } from '../../../harness/core/measure/phases.ts';
 import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { History, Nanos } from '../../../harness/core/model/types.ts';
@@ -16,7 +16,6 @@ import {
   wasAnswered,
 } from '../parts/guarded/calls.ts';
 import { limit, transitMargin } from '../parts/limits.ts';
-import { counted } from '../parts/rows/rows.ts';
 import { citedAt, levelsOf, peakOf } from './occupancy.ts';
 import type { Promises } from './options.ts';
 

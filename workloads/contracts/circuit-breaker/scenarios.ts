@@ -1,6 +1,6 @@
 /** Situations in which a circuit must stay closed, open, or close again. */
 
-import { formatDuration } from '../../../harness/core/measure/format.ts';
+import { counted, formatDuration } from '../../../harness/core/measure/format.ts';
 import { wasServed } from '../../../harness/core/measure/stub-traffic.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { Nanos } from '../../../harness/core/model/types.ts';
@@ -8,7 +8,6 @@ import { type Need, needsOperation, needsPromise } from '../parts/definition.ts'
 import { requestsTo } from '../parts/dependency.ts';
 import { wasAnswered, wasRejected } from '../parts/guarded/calls.ts';
 import { type Caller, failures, forEachAttempt, scenario, untilHalfOpen } from '../parts/guarded/scenario.ts';
-import { counted } from '../parts/rows/rows.ts';
 import type { Promises } from './options.ts';
 import { fewestFailures, mostFailures } from './threshold.ts';
 

@@ -11,7 +11,7 @@
  */
 
 import { reordered } from '../../../checkers/durability/effects.ts';
-import { formatDuration } from '../../../harness/core/measure/format.ts';
+import { counted, formatDuration } from '../../../harness/core/measure/format.ts';
 import { longestContractText } from '../../../harness/core/measure/stub-traffic.ts';
 import type { History, Operation } from '../../../harness/core/model/types.ts';
 import {
@@ -31,7 +31,6 @@ import { isOk } from '../parts/history.ts';
 import { callsOf, hasSucceeded } from '../parts/hooks.ts';
 import { limit, type Measurement, transitMargin } from '../parts/limits.ts';
 import { isPoisoning, whyStopped } from '../parts/pipeline.ts';
-import { counted } from '../parts/rows/rows.ts';
 import { runningMax } from '../parts/sorted.ts';
 import { ledgerOf, resetsOf, type Setup, setupOf } from './ledger.ts';
 import type { Promises } from './options.ts';

@@ -1,14 +1,13 @@
 /** A transfer is applied once, and to both of its accounts. Each is of 1, and a pair of accounts has them in one direction. */
 import { breaches } from '../../../checkers/lib/breaches.ts';
 import { precedes } from '../../../harness/core/history/precedes.ts';
-import { formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
+import { counted, formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
 import type { History, Operation } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { groupBy } from '../../../harness/core/util/groups.ts';
 import { isOk, successesOf } from '../parts/history.ts';
 import { limit, type Measurement } from '../parts/limits.ts';
 import { ageAt, lastFaultChange } from '../parts/rows/reads.ts';
-import { counted } from '../parts/rows/rows.ts';
 import type { Promises } from './options.ts';
 
 export type Pair = readonly [from: string, to: string];

@@ -1,12 +1,12 @@
 /** Situations in which keys change their owner while clients write to them. */
-import { formatDuration } from '../../../harness/core/measure/format.ts';
+import { counted, formatDuration } from '../../../harness/core/measure/format.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { Completion, Nanos } from '../../../harness/core/model/types.ts';
 import { type Need, needsOperation, type ScenarioDefinition } from '../parts/definition.ts';
 import { successesOf } from '../parts/history.ts';
 import { survivesKill } from '../parts/promises.ts';
 import { randomKey } from '../parts/rows/key-names.ts';
-import { counted, inBatches } from '../parts/rows/rows.ts';
+import { inBatches } from '../parts/rows/rows.ts';
 import { waitsOf } from '../parts/rows/waits.ts';
 import { createMover, type FirstCall, perform, takesWrites } from './mover.ts';
 import type { Promises } from './options.ts';

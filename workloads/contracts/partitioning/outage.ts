@@ -1,9 +1,9 @@
 /** One shard fails or is cut off, and the others are still asked. */
+import { counted } from '../../../harness/core/measure/format.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { Nanos } from '../../../harness/core/model/types.ts';
 import { isOk } from '../parts/history.ts';
 import { survivesKill } from '../parts/promises.ts';
-import { counted } from '../parts/rows/rows.ts';
 import { calledIn } from '../parts/rows/timeline.ts';
 import type { Promises } from './options.ts';
 import { keysOn, needsTwoShards, scenario, twoOf } from './shards.ts';

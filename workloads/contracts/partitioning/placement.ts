@@ -1,6 +1,6 @@
 /** How evenly keys are spread, and how many of them a join moves. Both are estimated from the owners of random keys. */
 import { atLeastProbability } from '../../../checkers/lib/binomial.ts';
-import { formatCount, percent } from '../../../harness/core/measure/format.ts';
+import { counted, formatCount, percent } from '../../../harness/core/measure/format.ts';
 import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { Fault, History, Operation } from '../../../harness/core/model/types.ts';
 import {
@@ -16,7 +16,6 @@ import { mistake } from '../../../harness/service/mistakes.ts';
 import { needsPromise } from '../parts/definition.ts';
 import { successesOf } from '../parts/history.ts';
 import { createSeries, prefixOf, randomKey } from '../parts/rows/key-names.ts';
-import { counted } from '../parts/rows/rows.ts';
 import { calledIn, faultsAndHooksOf } from '../parts/rows/timeline.ts';
 import { ownersIn } from './data.ts';
 import type { Promises } from './options.ts';

@@ -1,4 +1,5 @@
 /** What all partitioning scenarios share: keys on every shard, a load on them, and reading them back. */
+import { counted } from '../../../harness/core/measure/format.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { InjectedFault, StepControls } from '../../../harness/core/model/steps.ts';
 import type { Json, Nanos, NodeId } from '../../../harness/core/model/types.ts';
@@ -6,7 +7,7 @@ import type { Given, Need, ScenarioDefinition } from '../parts/definition.ts';
 import { survivedCrashes } from '../parts/generated/faults.ts';
 import { isOk } from '../parts/history.ts';
 import { worstCrash } from '../parts/promises.ts';
-import { counted, inBatches, type Rows, rowsOf, withDeletes } from '../parts/rows/rows.ts';
+import { inBatches, type Rows, rowsOf, withDeletes } from '../parts/rows/rows.ts';
 import { retryInterval } from '../parts/rows/waits.ts';
 import { tryOut } from '../parts/try-out.ts';
 import { requireNodes } from '../parts/validation.ts';

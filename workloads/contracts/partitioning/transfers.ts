@@ -1,11 +1,12 @@
 /** Transfers between two shards. Each pair of accounts has one transfer at a time, always of 1 and in one direction. */
+import { counted } from '../../../harness/core/measure/format.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { InjectedFault } from '../../../harness/core/model/steps.ts';
 import type { Invocation, NodeId } from '../../../harness/core/model/types.ts';
 import { needsOperation } from '../parts/definition.ts';
 import { successesOf } from '../parts/history.ts';
 import { noiseOf } from '../parts/limits.ts';
-import { counted, inBatches } from '../parts/rows/rows.ts';
+import { inBatches } from '../parts/rows/rows.ts';
 import { tryOut } from '../parts/try-out.ts';
 import { isHalf, openingBalance, type Pair } from './balances.ts';
 import { needsTwoShards, type Shards, scenario, twoOf } from './shards.ts';

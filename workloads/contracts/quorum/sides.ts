@@ -1,7 +1,7 @@
 /** During a partition, a side with too few replicas serves nothing, and a side with enough serves every key. */
 import { breaches } from '../../../checkers/lib/breaches.ts';
 import { precedes } from '../../../harness/core/history/precedes.ts';
-import { formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
+import { counted, formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
 import type { Interval } from '../../../harness/core/measure/phases.ts';
 import { runsWith } from '../../../harness/core/model/revision.ts';
 import type { Fault, History, Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
@@ -11,7 +11,6 @@ import type { Given } from '../parts/definition.ts';
 import { endOf, type Injected, injected, isOk } from '../parts/history.ts';
 import { limit, type Measurement, noiseOf, transitMargin } from '../parts/limits.ts';
 import { lastFaultChange } from '../parts/rows/reads.ts';
-import { counted } from '../parts/rows/rows.ts';
 import { calledIn, faultsOf, isActive, overlaps } from '../parts/rows/timeline.ts';
 import { type Promises, storageOf } from './options.ts';
 

@@ -1,6 +1,6 @@
 /** Which writes were lost, whether a failover explains that, and whether two primaries acknowledged writes at once. */
 import { precedes } from '../../../harness/core/history/precedes.ts';
-import { formatDuration } from '../../../harness/core/measure/format.ts';
+import { counted, formatDuration } from '../../../harness/core/measure/format.ts';
 import type { History, Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import { abstained, type Checker, invalid, measured, unknown, valid } from '../../../harness/core/model/verdict.ts';
 import { groupBy } from '../../../harness/core/util/groups.ts';
@@ -15,7 +15,6 @@ import {
   readsOf,
   writesByKey,
 } from '../parts/rows/reads.ts';
-import { counted } from '../parts/rows/rows.ts';
 import { calledIn, faultsAndHooksOf, faultsOf, isActive, isHook, overlaps } from '../parts/rows/timeline.ts';
 import { countWhile } from '../parts/sorted.ts';
 import { backoffOf } from './catch-up.ts';

@@ -1,4 +1,5 @@
 /** What all replication scenarios share: finding the primary, writing to it, and comparing every copy with it. */
+import { counted } from '../../../harness/core/measure/format.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../harness/core/model/steps.ts';
 import type { History, Nanos, NodeId } from '../../../harness/core/model/types.ts';
@@ -6,7 +7,7 @@ import type { Given, ScenarioDefinition } from '../parts/definition.ts';
 import { successesOf } from '../parts/history.ts';
 import { noiseOf, transitMargin } from '../parts/limits.ts';
 import { lastReadsOf } from '../parts/rows/reads.ts';
-import { counted, inBatches, type Rows, rowsOf, withDeletes } from '../parts/rows/rows.ts';
+import { inBatches, type Rows, rowsOf, withDeletes } from '../parts/rows/rows.ts';
 import { retryInterval } from '../parts/rows/waits.ts';
 import { tryOut } from '../parts/try-out.ts';
 import { backoffOf } from './catch-up.ts';

@@ -1,6 +1,5 @@
 /** What the steps do with a key-value store. Each written value is unique, and a deletion is recorded as a write of null. */
 import { z } from 'zod';
-import { formatCount } from '../../../../harness/core/measure/format.ts';
 import { commonestError } from '../../../../harness/core/measure/serving.ts';
 import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
@@ -129,10 +128,6 @@ export async function inBatches<Item, Result>(
     results.push(...(await Promise.all(items.slice(results.length, results.length + size).map(work))));
   return results;
 }
-
-/** "1 key", "2 keys". */
-export const counted = (count: number, noun: string): string =>
-  `${formatCount(count)} ${noun}${count === 1 ? '' : 's'}`;
 
 /** The keys that a write was sent for since then. */
 export function keysWrittenSince({ operations }: History, from: Nanos): string[] {
