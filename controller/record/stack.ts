@@ -1,4 +1,5 @@
 /** Starts a service's containers for as long as a function needs them. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,9 +15,9 @@ import type { Drain } from '../../harness/record/capture/turns.ts';
 import { runOnce } from '../../harness/run/run.ts';
 import { runConfigOf } from '../../harness/run/run-config.ts';
 import { flow } from '../../harness/service/actions/flow.ts';
-
 import { observe } from '../../harness/service/changes/observer.ts';
 import { defineService, type Service } from '../../harness/service/service.ts';
+import { untilSettled } from '../../harness/service/until-settled.ts';
 import { buildRegistry } from '../build-registry.ts';
 import type { Context } from '../context.ts';
 import type { Project } from '../lookup.ts';
@@ -109,15 +110,4 @@ async function whileObserved<Result>(
   } finally {
     observer.close();
   }
-}
-
-/** Waits on the run's clock, so that Ctrl-C ends the wait. */
-async function untilSettled<Result>({ sleep }: Controls, pending: Promise<Result>): Promise<Result> {
-  let isSettled = false;
-  const notice = (): void => {
-    isSettled = true;
-  };
-  pending.then(notice, notice);
-  while (!isSettled) await sleep(milliseconds(100));
-  return pending;
 }

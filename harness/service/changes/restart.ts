@@ -1,9 +1,11 @@
 /** Restarts the application, so that it forgets what it keeps in memory. This is no fault of the run. */
+
 import type { ActiveFault } from '../../core/faults/cluster.ts';
 import { closedAddress } from '../../core/model/closed-address.ts';
 import { milliseconds, seconds } from '../../core/model/define.ts';
 import type { Controls } from '../../core/model/driver.ts';
 import type { NodeId } from '../../core/model/types.ts';
+import { untilSettled } from '../until-settled.ts';
 import { applicationIn } from './application.ts';
 import { NotRewound } from './rewind.ts';
 
@@ -19,7 +21,7 @@ export async function restartApplication(controls: Controls, whileStopped: () =>
   const application = [...clientNodes, ...applicationIn(controls.connect())];
   const nodes = cluster.nodes.filter((node) => application.includes(node));
   // A node that speaks no HTTP, or has no page there, must not be waited for.
-  const before = await interruptibly(controls, Promise.all(clientNodes.map((node) => statusAt(controls, node))));
+  const before = await untilSettled(controls, Promise.all(clientNodes.map((node) => statusAt(controls, node))));
   const kills = new Map(
     await Promise.all(
       nodes.map(async (node) => [node, await cluster.inject({ kind: 'kill', nodes: [node] })] as const),
@@ -30,7 +32,7 @@ export async function restartApplication(controls: Controls, whileStopped: () =>
       if (!evidence.took && !evidence.nothingToDo) throw new NotRewound(`${node} could not be stopped`);
     await whileStopped();
   } finally {
-    await interruptibly(controls, startInOrder(controls, kills));
+    await untilSettled(controls, startInOrder(controls, kills));
     for (const [index, node] of clientNodes.entries()) await untilAnswering(controls, node, before[index]);
   }
 }
@@ -62,7 +64,7 @@ async function untilAnswering(controls: Controls, node: NodeId, before: number |
   const isReady = (status: number | undefined): boolean =>
     status !== undefined && (status !== 404 || before === 404 || before >= 500);
   const deadline = controls.cluster.now() + answerTimeout;
-  while (!isReady(await interruptibly(controls, statusAt(controls, node)))) {
+  while (!isReady(await untilSettled(controls, statusAt(controls, node)))) {
     if (controls.cluster.now() > deadline) throw new NotRewound(`${node} did not answer after a restart`);
     await controls.sleep(pollInterval);
   }
@@ -77,14 +79,4 @@ async function statusAt({ connect, cluster }: Controls, node: NodeId): Promise<n
     ({ status }) => (gatewayErrors.includes(status) ? undefined : status),
     () => undefined,
   );
-}
-
-async function interruptibly<Result>({ sleep }: Controls, pending: Promise<Result>): Promise<Result> {
-  let isSettled = false;
-  const notice = (): void => {
-    isSettled = true;
-  };
-  pending.then(notice, notice);
-  while (!isSettled) await sleep(pollInterval);
-  return pending;
 }
