@@ -1,4 +1,4 @@
-/** The ways in which common languages escape a text in JSON, SQL, HTML and URLs. */
+/** The ways in which common languages escape a text in JSON, SQL, HTML, URLs and base64. */
 
 const inJson = (text: string): string => JSON.stringify(text).slice(1, -1);
 const hex = (character: string): string => character.charCodeAt(0).toString(16);
@@ -44,6 +44,16 @@ export function escapesOf(text: string): readonly string[] {
       ...htmlForms(text),
     ]),
   ];
+}
+
+/** Base64 encodes three bytes at a time, so a text has three forms inside a longer one, such as `user:password`. */
+export function base64FormsOf(text: string): readonly string[] {
+  const bytes = Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join('');
+  const inner = [0, 1, 2].map((offset) =>
+    // The characters at both ends also depend on the neighbours.
+    btoa(' '.repeat(offset) + bytes).slice(Math.ceil((offset * 4) / 3), Math.floor(((offset + bytes.length) * 4) / 3)),
+  );
+  return [btoa(bytes), ...inner].flatMap((form) => [form, form.replaceAll('+', '-').replaceAll('/', '_')]);
 }
 
 /** Returns the text unchanged if it is malformed. */

@@ -68,3 +68,12 @@ it.each([`it''s"x9`, `it\\'s"x9`, `it\\'s\\"x9`, `it''s\\"x9`])(
     expect(secrets.mask(`INSERT INTO notes VALUES ('${escaped}')`)).toBe("INSERT INTO notes VALUES ('***')");
   },
 );
+
+it.each(['', 'ann:', 'anna:', 'annie:'])('masks a secret in base64 after "%s"', (before) => {
+  const { learn, mask } = createSecrets();
+  learn('pä???>>>word7');
+  for (const encoding of ['base64', 'base64url'] as const) {
+    const shown = mask(Buffer.from(`${before}pä???>>>word7\n`).toString(encoding));
+    expect(shown).toMatch(/^\w{0,8}\*{3}[\w=]{0,4}$/);
+  }
+});

@@ -4,7 +4,7 @@
  */
 import type { HeaderList } from '../trace/trace.ts';
 import { isOrdinary, isSecretName, isSwitch, masked, maskSecrets, type Replacer, secretsInText } from './classify.ts';
-import { converted, escapesOf } from './escapes.ts';
+import { base64FormsOf, converted, escapesOf } from './escapes.ts';
 import { createValueSet } from './value-set.ts';
 
 export interface Secrets {
@@ -28,28 +28,41 @@ const harmlessHeader = /^(accept(-\w+)?|content-\w+|user-agent|host|origin|conne
 /** Default passwords that are also words of messages. `docker pull ***:16` would hide nothing, and help nobody. */
 const defaultPasswords =
   'admin app bearer Bearer default dev docker example guest local mysql pass password postgres redis root secret test user';
+/** The base64 of a shorter value also occurs by chance. */
+const minEncodedLength = 6;
 
 export function createSecrets(): Secrets {
   const values = createValueSet();
+  const encodedValues = createValueSet();
   const names = new Map<string, string>();
   const counts = new Map<string, number>();
   const exempted = new Set(defaultPasswords.split(' '));
   const configuredHeaders = new Set<string>();
   const isSecretHeader = (name: string): boolean => configuredHeaders.has(name) || isSecretName(name, 'header');
+  const assignName = (form: string, variable: string | undefined): void => {
+    if (variable === undefined || names.has(form)) return;
+    const count = (counts.get(variable) ?? 0) + 1;
+    counts.set(variable, count);
+    names.set(form, count === 1 ? variable : `${variable}.${count}`);
+  };
   const learn: Secrets['learn'] = (value, variable) => {
     // `MAX_TOKENS=500` must not mask every status code. A PIN has at least four digits.
     if (/^[\d.]{1,7}$/.test(value) && (value.length < 4 || !/pass|pw|pin|secret/i.test(variable ?? ''))) return;
     for (const form of formsOf(value)) {
-      values.add(form);
-      if (variable === undefined || names.has(form)) continue;
-      const count = (counts.get(variable) ?? 0) + 1;
-      counts.set(variable, count);
-      names.set(form, count === 1 ? variable : `${variable}.${count}`);
+      const isNew = values.add(form);
+      assignName(form, variable);
+      if (!isNew || form.length < minEncodedLength || exempted.has(form)) continue;
+      for (const encoded of base64FormsOf(form)) {
+        encodedValues.add(encoded);
+        assignName(encoded, variable && `${variable}.base64`);
+      }
     }
   };
-  const replaceLearned: Secrets['replaceLearned'] = (text, replacer) =>
+  const replacePlain: Secrets['replaceLearned'] = (text, replacer) =>
     values.replace(text, (value) => (exempted.has(value) ? value : replacer(value)));
-  const mask = (text: string): string => maskSecrets(replaceLearned(text, () => masked));
+  // Base64 comes last, because a JWT with a masked part would no longer be recognized.
+  const mask = (text: string): string =>
+    encodedValues.replace(maskSecrets(replacePlain(text, () => masked)), () => masked);
   return {
     learn,
     learnHeaders(headers, configured = {}) {
@@ -68,7 +81,7 @@ export function createSecrets(): Secrets {
     exempt: (name) => void exempted.add(name),
     mask,
     maskHeaders: (headers) => headers.map(([name, value]) => [name, isSecretHeader(name) ? masked : mask(value)]),
-    replaceLearned,
+    replaceLearned: (text, replacer) => encodedValues.replace(replacePlain(text, replacer), replacer),
     names,
   };
 }

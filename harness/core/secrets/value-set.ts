@@ -2,7 +2,8 @@
 import { isOrdinary, type Replacer } from './classify.ts';
 
 export interface ValueSet {
-  add(value: string): void;
+  /** Returns whether the value was added. */
+  add(value: string): boolean;
   /** Replaces each value, and the start of one that was cut off with `…`. The longest match wins. */
   replace(text: string, replacer: Replacer): string;
 }
@@ -34,12 +35,13 @@ export function createValueSet(): ValueSet {
   };
   return {
     add(value) {
-      if (value.length < minLength || all.size >= maxValues || all.has(value)) return;
+      if (value.length < minLength || all.size >= maxValues || all.has(value)) return false;
       all.add(value);
       const group = groups.get(hashAt(value, 0)) ?? { lengths: new Set(), values: [] };
       groups.set(hashAt(value, 0), group);
       group.lengths.add(value.length);
       if (group.values.length < maxAlike) group.values.push(value);
+      return true;
     },
     replace(text, replacer) {
       if (all.size === 0) return text;

@@ -49,6 +49,7 @@ export interface ContainerNode {
   lastOutput(): string;
   /** The number of lines that the container has written. */
   lines(): number;
+  readonly secrets: Secrets;
   /** Masks the run's secrets. */
   redact(text: string): string;
 }
@@ -188,6 +189,7 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
     },
     lastOutput: output.summary,
     lines: output.count,
+    secrets: listener.secrets,
     redact: parts.redact,
   };
 }

@@ -3,8 +3,10 @@ import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type { Hook } from '../../core/model/container.ts';
+import { learnArguments, learnOutput } from '../../core/secrets/tool.ts';
 import { defined } from '../../core/util/defined.ts';
 import { errorMessage } from '../../core/util/errors.ts';
+import { learnVariables } from '../../core/util/secrets.ts';
 import { lastOutputOf, recentLineCount } from '../../system/last-output.ts';
 import { reasonOf } from '../engine/engine.ts';
 import type { ContainerNode } from './container-node.ts';
@@ -24,10 +26,13 @@ export async function runHooks(node: ContainerNode, key: 'post_start' | 'pre_sto
 
 /** Resolves to the standard output. Rejects unless the command exits with 0 in time. The engine cannot stop one that is late. */
 export async function execIn(node: ContainerNode, command: Hook, timeoutMs: number): Promise<string> {
+  learnArguments(node.secrets, command.command);
+  learnVariables(node.secrets, command.environment ?? {});
   const signal = AbortSignal.timeout(timeoutMs);
   const { code, stdout, stderr } = await run(node, command, signal).catch((error: unknown) => {
     throw new Error(signal.aborted ? `not finished after ${timeoutMs / 1000} s` : node.redact(reasonOf(error)));
   });
+  for (const output of [stdout, stderr]) learnOutput(node.secrets, command.command, output);
   if (code === 0) return stdout;
   const lines = node.redact(`${stdout.trim()}\n${stderr}`).trim().split('\n');
   throw new Error(`exit code ${code}: ${lastOutputOf(lines.slice(-recentLineCount)) || 'no output'}`);
