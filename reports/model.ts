@@ -54,6 +54,9 @@ export function testStatus(result: TestResult): DisplayStatus {
 
 export const isSabotage = ({ test }: TestResult): boolean => test.flaw?.sabotage !== undefined;
 
+export const sweepOf = ({ tests }: Finding): TestResult['sweep'] => tests[0]?.sweep;
+export const hasPairs = ({ tests }: Finding): boolean => tests.some(({ buggy }) => buggy !== undefined);
+
 /** False for a test without variants, and under `--variant fixed`. */
 export const ranBuggy = ({ buggy }: TestResult): boolean => (buggy?.tried ?? 0) > 0;
 

@@ -8,38 +8,29 @@
 
 import { Chalk, type ChalkInstance } from 'chalk';
 import { formatCount } from '../harness/core/measure/format.ts';
-import {
-  type Coverage,
-  type Finding,
-  runName,
-  type SuiteResult,
-  shardText,
-  type TestResult,
-} from '../harness/core/model/finding.ts';
+import { type Coverage, type Finding, runName, type SuiteResult, shardText } from '../harness/core/model/finding.ts';
 import { pointTotals } from '../harness/core/test/points.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { configurationLines } from './configuration.ts';
-import { proofLines, scenarioLines, symptomLines } from './contract.ts';
+import { scenarioLines } from './contract.ts';
+import { failureDetails } from './failure-details.ts';
 import { untestedLine } from './fault-coverage.ts';
 import {
   displayStatus,
-  findingBlame,
-  findingReplay,
   findingSentence,
   findingShrunk,
+  hasPairs,
   isSabotage,
   measures,
   minSuccessRateText,
-  otherViolations,
-  pageOf,
   ranBuggy,
   runsOf,
   skippedChecks,
+  sweepOf,
   totalsOf,
-  violationCycle,
 } from './model.ts';
 import { partialText } from './partial.ts';
-import { pointDetails, pointTables, withoutRepeats } from './points.ts';
+import { pointTables, withoutRepeats } from './points.ts';
 import type { Reporter, Screen, SuiteProgress, SuiteStart } from './reporter.ts';
 import {
   displayStatuses,
@@ -50,9 +41,8 @@ import {
   outcomesText,
   statusGlyph,
   statusLabel,
-  statusMeaning,
 } from './status.ts';
-import { cycleLines, durationText, plural, visible } from './text.ts';
+import { durationText, plural, visible } from './text.ts';
 import { unpromisedOf } from './unpromised.ts';
 
 export interface TerminalOptions {
@@ -297,9 +287,6 @@ function runsText(finding: Finding): string {
   return [buggy && `buggy: ${buggy}`, fixed && `fixed: ${fixed}`].filter(Boolean).join(' · ');
 }
 
-const sweepOf = ({ tests }: Finding): TestResult['sweep'] => tests[0]?.sweep;
-const hasPairs = ({ tests }: Finding): boolean => tests.some(({ buggy }) => buggy !== undefined);
-
 /** Container runs are not deterministic, so the number of tries shows how likely a replay is to fail. */
 const triesText = ({ world, tests }: Finding): string =>
   tests
@@ -325,50 +312,6 @@ function passText({ tests, outcome }: Finding): string {
   if (outcome === 'ERROR') return plural(tried, 'run');
   if (unknown === tried) return `${plural(tried, 'run')} inconclusive`;
   return `${plural(tried - unknown, 'run')} passed${unknown > 0 ? `, ${formatCount(unknown)} inconclusive` : ''}`;
-}
-
-/** What failed and why, with the replay command and the path of the report. */
-function failureDetails(
-  finding: Finding,
-  suite: SuiteResult,
-  paths: readonly string[],
-  chalk: ChalkInstance,
-): string[] {
-  const status = displayStatus(finding);
-  const sweep = finding.outcome === 'ERROR' ? undefined : sweepOf(finding);
-  const points = sweep === undefined ? [] : pointDetails(finding, sweep);
-  const page = pageOf(finding, paths);
-  const lines = [
-    ...(points.length > 0 ? points : runDetails(finding, suite)),
-    ...(page === undefined ? [] : [`report  ${page}`]),
-  ];
-  return [
-    '',
-    `${chalk[outcomeColors[outcomeOf(status)]](`${statusGlyph(status)} ${finding.pattern.id} ${statusLabel(status)}`)}  ${statusMeaning(status)}`,
-    ...lines.map((line) => `     ${line}`),
-  ];
-}
-
-function runDetails(finding: Finding, suite: SuiteResult): string[] {
-  const replay = findingReplay(finding);
-  const blame = findingBlame(finding, suite);
-  const others = otherViolations(finding);
-  const shrunk = findingShrunk(finding);
-  return [
-    ...finding.tests
-      .filter(({ outcome }) => outcome !== 'PASS')
-      .flatMap((result) => [
-        `${finding.tests.length > 1 || hasPairs(finding) ? `${result.test.name}: ` : ''}${visible(result.because)}`,
-        ...cycleLines(violationCycle(result)),
-      ]),
-    ...(blame === undefined && others.length === 0 ? [] : [findingSentence(finding)]),
-    ...proofLines(finding),
-    ...(blame === undefined ? [] : [blame]),
-    ...others,
-    ...symptomLines(finding),
-    ...(replay === undefined ? [] : [`${finding.world === 'process' ? 'rerun ' : 'replay'}  ${replay}`]),
-    ...(shrunk === undefined ? [] : [`shrunk  to ${shrunk.size}:`, `        ${shrunk.replay}`]),
-  ];
 }
 
 /** How many of the target's marked code paths were reached, and which were reached too rarely. */
