@@ -37,9 +37,9 @@ export const flawsOf = ({ patterns }: Target): readonly { readonly pattern: stri
     flaws.filter(({ expect }) => expect.length > 0).map((flaw) => ({ pattern: id, flaw })),
   );
 
-/** A buggy variant starts with the flaw's own pattern, and stops once that is named: no later result could change its score. */
-export async function detect(reference: Target, attempt: Attempt): Promise<readonly ScenarioResult[]> {
-  const { seed, flaw, isBuggy = false, stretch = 1, withHooks = true, scenario } = attempt;
+/** The reference as a user's service, and what all of its runs have in common. */
+export async function setUp(reference: Target, attempt: Attempt) {
+  const { seed, flaw, isBuggy = false, stretch = 1, withHooks = true } = attempt;
   const adapter = await adapterOf(reference);
   const settingsWith = (switches: Flaw['switches'] = {}) => {
     const planned = { ...reference.reference, ...flaw?.scenario.settings, ...switches };
@@ -52,6 +52,13 @@ export async function detect(reference: Target, attempt: Attempt): Promise<reado
     registries: combine([target]),
     settings: settingsWith(isBuggy ? flaw?.switches : {}),
   };
+  return { target, common };
+}
+
+/** A buggy variant starts with the flaw's own pattern, and stops once that is named: no later result could change its score. */
+export async function detect(reference: Target, attempt: Attempt): Promise<readonly ScenarioResult[]> {
+  const { flaw, isBuggy = false, scenario } = attempt;
+  const { target, common } = await setUp(reference, attempt);
   const own = flawsOf(reference).find((listed) => listed.flaw === flaw)?.pattern;
   const results: ScenarioResult[] = [];
   for (const pattern of target.patterns.toSorted((a, b) => Number(b.id === own) - Number(a.id === own))) {
