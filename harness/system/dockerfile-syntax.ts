@@ -1,6 +1,4 @@
-/** Splits a Dockerfile into instructions, and an instruction into words. */
-
-export type Variables = Readonly<Record<string, string>>;
+/** Splits a Dockerfile into instructions. */
 
 /** `copy --from=build /out .` has the keyword `COPY`, the flags `--from=build` and the operands `/out .`. */
 export interface Instruction {
@@ -9,56 +7,61 @@ export interface Instruction {
   readonly operands: string;
 }
 
-const commentLine = /^\s*#.*\n/gm;
-/** From `<<EOF` to the line `EOF`. Only the rest of the first line belongs to the instruction. */
-const hereDocument = /<<-?["']?(?<marker>\w+)["']?(?<rest>.*)\n[\s\S]*?^\s*\k<marker>$/gm;
-const lineContinuation = /\\[ \t]*\n/g;
-const instructionLine = /^\s*(?<keyword>[a-z]+)\s+(?<flags>(?:--\S+(?:\s+|$))*)(?<operands>.*)$/i;
+export interface ParsedDockerfile {
+  /** The image in a first line such as `# syntax=docker/dockerfile:1`. */
+  readonly syntaxImage: string | undefined;
+  /** A backslash, unless `# escape=` chooses the backtick. */
+  readonly escapeSign: string;
+  readonly instructions: readonly Instruction[];
+}
 
-export function instructionsOf(dockerfile: string): Instruction[] {
-  const lines = dockerfile
-    .replaceAll('\r', '')
-    .replace(commentLine, '')
-    .replace(hereDocument, '$<rest>')
-    .replace(lineContinuation, '')
-    .split('\n');
-  return lines.flatMap((line) => {
+const directiveLine = /^\s*#\s*(syntax|escape|check)\s*=\s*(\S+)/i;
+const blankOrComment = /^\s*(#|$)/;
+const instructionLine = /^\s*(?<keyword>\S+)\s*(?<flags>(?:--\S+(?:\s+|$))*)(?<operands>.*)$/s;
+const takesHereDocuments = /^\s*(ONBUILD\s+)?(RUN|COPY|ADD)\s/i;
+/** `<<EOF` or `<<-"EOF"`. Quoted text is matched only to pass over it. */
+const hereDocumentStart = /'[^']*'|"[^"]*"|(?<!<)<<-?\s*["']?(?<marker>[\w.-]+)["']?/g;
+
+export function parseDockerfile(text: string): ParsedDockerfile {
+  const lines = text.split(/\r?\n/);
+  const directives = directivesOf(lines);
+  const escapeSign = directives.get('escape') === '`' ? '`' : '\\';
+  const instructions: Instruction[] = [];
+  while (lines.length > 0) {
+    const line = takeContinuedLine(lines, escapeSign);
     const { keyword, flags = '', operands = '' } = instructionLine.exec(line)?.groups ?? {};
-    return keyword === undefined ? [] : { keyword: keyword.toUpperCase(), flags, operands: operands.trim() };
-  });
+    if (keyword !== undefined) instructions.push({ keyword: keyword.toUpperCase(), flags, operands: operands.trim() });
+    if (takesHereDocuments.test(line)) dropHereDocuments(lines, operands);
+  }
+  return { syntaxImage: directives.get('syntax'), escapeSign, instructions };
 }
 
-/** The image in a first line such as `# syntax=docker/dockerfile:1`. */
-export const syntaxImageOf = (dockerfile: string): string | undefined =>
-  /^#\s*syntax\s*=\s*(\S+)/i.exec(dockerfile)?.[1];
-
-const singleQuoted = /'[^']*'/;
-const doubleQuoted = /"(?:[^"\\]|\\.)*"/;
-/** Ends at a space, except in `a\ b` and `${NAME:-a b}`. */
-const unquoted = /(?:\$\{[^}]*\}|[^\s'"\\]|\\.)+/;
-const wordPart = new RegExp(`${singleQuoted.source}|${doubleQuoted.source}|${unquoted.source}`, 'g');
-/** `NAME="a b"` is one word of two parts. */
-const wholeWord = new RegExp(`(?:${wordPart.source})+`, 'g');
-
-/** The words of `"a b" $C`, or of `["a b", "$C"]`. Unlike in a shell, the value of a variable stays one word. */
-export function wordsOf(text: string, variables: Variables): string[] {
-  const list = jsonListOf(text);
-  if (list !== undefined) return list.map((word) => expand(word, variables));
-  return (text.match(wholeWord) ?? []).map((word) => word.replace(wordPart, (part) => valueOfPart(part, variables)));
+/** After any other line, a directive is only a comment. */
+function directivesOf(lines: readonly string[]): ReadonlyMap<string, string> {
+  const directives = new Map<string, string>();
+  for (const line of lines) {
+    const [, name, value = ''] = directiveLine.exec(line) ?? [];
+    if (name === undefined) break;
+    directives.set(name.toLowerCase(), value);
+  }
+  return directives;
 }
 
-/** `["node", "api.js"]` runs as it is, and `node api.js` runs in a shell. */
-export const commandOf = (text: string): string[] => jsonListOf(text) ?? ['sh', '-c', text];
+/** Neither an empty line nor a comment ends an instruction that is continued. */
+function takeContinuedLine(lines: string[], escapeSign: string): string {
+  let joined = '';
+  for (let line = lines.shift(); line !== undefined; line = lines.shift()) {
+    if (blankOrComment.test(line)) continue;
+    if (!line.trimEnd().endsWith(escapeSign)) return joined + line;
+    joined += line.trimEnd().slice(0, -1);
+  }
+  return joined;
+}
 
-/** `$NAME`, `${NAME}` or `${NAME:-default}`, but not `\$NAME`. */
-const variable = /(?<!\\)\$(?:(\w+)|\{(\w+)(?::?-([^}]*))?\})/g;
-
-/** Replaces variables with their values. */
-export const expand = (text: string, variables: Variables): string =>
-  text.replace(
-    variable,
-    (_, bare?: string, braced?: string, fallback = '') => variables[bare ?? braced ?? ''] || fallback,
-  );
+function dropHereDocuments(lines: string[], operands: string): void {
+  for (const { groups } of operands.matchAll(hereDocumentStart))
+    lines.splice(0, lines.findIndex((line) => line.trim() === groups?.marker) + 1);
+}
 
 /** Splits `NAME=value` at its first `=`. A bare `NAME` has no value. */
 export function assignmentOf(word: string): readonly [name: string, value: string | undefined] {
@@ -66,18 +69,8 @@ export function assignmentOf(word: string): readonly [name: string, value: strin
   return at < 0 ? [word, undefined] : [word.slice(0, at), word.slice(at + 1)];
 }
 
-const anyEscape = /\\(.)/;
-const escapeInQuotes = /\\(["$\\])/;
-
-/** `$A` and `"$A"` give the variable's value. `'$A'` and `\$A` give the text `$A`. */
-function valueOfPart(part: string, variables: Variables): string {
-  if (part.startsWith("'")) return part.slice(1, -1);
-  const pieces = part.startsWith('"') ? part.slice(1, -1).split(escapeInQuotes) : part.split(anyEscape);
-  // Every second piece is an escaped character.
-  return pieces.map((piece, index) => (index % 2 === 0 ? expand(piece, variables) : piece)).join('');
-}
-
-function jsonListOf(text: string): string[] | undefined {
+/** The words of `["node", "api.js"]`, or undefined for any other form. */
+export function jsonListOf(text: string): string[] | undefined {
   try {
     const list: unknown = JSON.parse(text);
     return Array.isArray(list) ? list.map(String) : undefined;

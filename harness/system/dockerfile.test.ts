@@ -34,3 +34,13 @@ test('RUN mkdir makes its folder after a flag too', () => {
 test('a bare yarn before another command only installs packages', () => {
   expect(readDockerfile(buildOf(['FROM node', 'RUN yarn && yarn cache clean']))?.creates).toBe('packages');
 });
+
+test('without a colon, an empty variable counts as set', () => {
+  const lines = ['FROM node', 'ARG E=', `ENV A=\${E-a} B=\${E+b} C=\${NO-c} D=\${NO+d}`];
+  expect(readDockerfile(buildOf(lines))?.environment).toEqual({ A: '', B: 'b', C: 'c', D: '' });
+});
+
+test('no line of a here-document is an instruction', () => {
+  const lines = ['FROM node', 'RUN <<A cat && <<-"B" cat', 'ENV X=1 \\', 'A', 'ENV Y=1', '\tB', 'ENV Z=1'];
+  expect(readDockerfile(buildOf(lines))?.environment).toEqual({ Z: '1' });
+});

@@ -2,16 +2,8 @@
 import { readFileSync, statSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
 import type { ImageBuild } from '../core/model/container.ts';
-import {
-  assignmentOf,
-  commandOf,
-  expand,
-  type Instruction,
-  instructionsOf,
-  syntaxImageOf,
-  type Variables,
-  wordsOf,
-} from './dockerfile-syntax.ts';
+import { assignmentOf, type Instruction, jsonListOf, parseDockerfile } from './dockerfile-syntax.ts';
+import { expand, type WordContext, wordsOf } from './dockerfile-words.ts';
 
 export interface Stage {
   /** The image that the chain of stages starts from. */
@@ -27,6 +19,12 @@ export interface Stage {
   /** What its `RUN` instructions may have added. */
   creates?: 'packages' | 'anything';
   user?: string;
+  /** What starts a command that is not written as a list. */
+  shell?: readonly string[];
+  /** The forms that were not evaluated and may change the application, such as `COPY --parents`. */
+  readonly unsupported: string[];
+  /** The instructions that fetch files from elsewhere to a place outside the working folder, usually tools. */
+  readonly skipped: string[];
 }
 
 export interface Copy {
@@ -58,6 +56,9 @@ interface Dockerfile {
   readonly globalArgs: Record<string, string>;
   readonly scopes: Scope[];
   readonly images: Set<string>;
+  /** For what stands outside the stages. */
+  readonly context: WordContext;
+  readonly unsupported: string[];
 }
 
 /** A stage, with what exists only during the build. */
@@ -66,19 +67,23 @@ interface Scope {
   /** In lower case. */
   readonly name: string | undefined;
   readonly args: Record<string, string>;
+  /** Those of its own instructions so far. */
+  readonly keywords: Set<string>;
 }
 
 /** Goes through the instructions: first the global `ARG`s, then each `FROM` with the rest of its stage. */
 function evaluate(build: ImageBuild): Dockerfile {
-  const text = textOf(build);
-  const file: Dockerfile = { build, globalArgs: platformArgsOf(build), scopes: [], images: new Set() };
-  noteImage(file, syntaxImageOf(text));
-  for (const instruction of instructionsOf(text)) {
+  const { syntaxImage, escapeSign, instructions } = parseDockerfile(textOf(build));
+  const globalArgs = platformArgsOf(build);
+  const context: WordContext = { variables: globalArgs, escapeSign, refuse: (form) => file.unsupported.push(form) };
+  const file: Dockerfile = { build, globalArgs, context, scopes: [], images: new Set(), unsupported: [] };
+  noteImage(file, syntaxImage);
+  for (const instruction of instructions) {
     const { keyword, operands } = instruction;
     const scope = file.scopes.at(-1);
-    if (keyword === 'FROM') startStage(file, wordsOf(operands, file.globalArgs));
+    if (keyword === 'FROM') startStage(file, wordsOf(operands, context));
     else if (scope !== undefined) applyToStage(file, scope, instruction);
-    else if (keyword === 'ARG') declareArgs(file, file.globalArgs, wordsOf(operands, file.globalArgs));
+    else if (keyword === 'ARG') declareArgs(file, globalArgs, wordsOf(operands, context));
     else break; // Docker refuses a file with any other instruction before the first `FROM`.
   }
   return file;
@@ -88,12 +93,12 @@ function evaluate(build: ImageBuild): Dockerfile {
 function startStage(file: Dockerfile, [base = '', _as, name]: readonly string[]): void {
   noteImage(file, base);
   const parent = findScope(file, base);
-  const start = parent?.stage ?? { base, workingFolder: '/', environment: {}, copies: [], folders: [] };
-  file.scopes.push({
-    stage: { ...start, environment: { ...start.environment }, copies: [...start.copies], folders: [...start.folders] },
-    name: name?.toLowerCase(),
-    args: { ...parent?.args },
-  });
+  const stage: Stage = parent
+    ? structuredClone(parent.stage)
+    : { base, workingFolder: '/', environment: {}, copies: [], folders: [], unsupported: [], skipped: [] };
+  stage.unsupported.push(...file.unsupported);
+  if (parent?.keywords.has('ONBUILD')) stage.unsupported.push('ONBUILD');
+  file.scopes.push({ stage, name: name?.toLowerCase(), args: { ...parent?.args }, keywords: new Set() });
 }
 
 /** `ARG PORT=80` has a default, and a bare `ARG PORT` takes the global value. The build's own value overrides both. */
@@ -104,74 +109,100 @@ function declareArgs({ build, globalArgs }: Dockerfile, args: Record<string, str
   }
 }
 
-function applyToStage(file: Dockerfile, scope: Scope, { keyword, flags, operands }: Instruction): void {
+/** These change nothing that a `Stage` holds. */
+const withoutEffect = ['EXPOSE', 'HEALTHCHECK', 'LABEL', 'MAINTAINER', 'ONBUILD'];
+
+function applyToStage(file: Dockerfile, scope: Scope, instruction: Instruction): void {
+  const { keyword, flags } = instruction;
   const variables = { PATH: defaultPath, ...scope.args, ...scope.stage.environment };
-  const origins = wordsOf(flags, { ...file.globalArgs, ...variables }).flatMap((flag) => originIn(flag) ?? []);
+  const context: WordContext = { ...file.context, variables, refuse: (form) => scope.stage.unsupported.push(form) };
+  const flagWords = wordsOf(flags, { ...context, variables: { ...file.globalArgs, ...variables } });
+  const origins = flagWords.flatMap((flag) => originIn(flag) ?? []);
   for (const origin of origins) noteImage(file, origin);
-  handlers[keyword]?.({ ...scope, file, operands, variables, words: wordsOf(operands, variables), from: origins[0] });
+  const handler = handlers[keyword];
+  if (handler !== undefined) handler({ ...scope, ...instruction, file, context, from: origins[0] });
+  else if (!withoutEffect.includes(keyword)) context.refuse(keyword);
+  scope.keywords.add(keyword);
 }
 
 /** An instruction in its stage. */
-interface Step extends Scope {
+interface Step extends Scope, Instruction {
   readonly file: Dockerfile;
-  /** As written. */
-  readonly operands: string;
-  readonly variables: Variables;
-  /** The operands, without quotes and with the values of variables. */
-  readonly words: readonly string[];
+  readonly context: WordContext;
   /** The value of `--from`. */
   readonly from: string | undefined;
 }
 
-/** Other instructions, such as `EXPOSE` and `LABEL`, change nothing that a `Stage` holds. */
 const handlers: Readonly<Record<string, (step: Step) => void>> = {
   ADD: copy,
-  ARG: ({ file, args, words }) => declareArgs(file, args, words),
+  ARG: ({ file, args, operands, context }) => declareArgs(file, args, wordsOf(operands, context)),
   CMD({ stage, operands }) {
-    stage.command = commandOf(operands);
+    stage.command = commandOf(operands, stage);
   },
   COPY: copy,
-  ENTRYPOINT({ stage, operands }) {
-    stage.entrypoint = commandOf(operands);
+  ENTRYPOINT({ stage, operands, keywords }) {
+    stage.entrypoint = commandOf(operands, stage);
+    // An inherited command was meant for another entry point.
+    if (!keywords.has('CMD')) stage.command = [];
   },
   ENV: setEnvironment,
   RUN: run,
-  STOPSIGNAL({ stage, words }) {
-    stage.stopSignal = words.join('');
+  SHELL({ stage, operands }) {
+    stage.shell = commandOf(operands, stage);
   },
-  USER({ stage, words }) {
-    stage.user = words.join('');
+  STOPSIGNAL({ stage, operands, context }) {
+    stage.stopSignal = expand(operands, context);
   },
-  VOLUME: ({ stage, words }) => stage.folders.push(...words),
+  USER({ stage, operands, context }) {
+    stage.user = expand(operands, context);
+  },
+  VOLUME: ({ stage, operands, context }) => stage.folders.push(...wordsOf(operands, context)),
   WORKDIR: changeFolder,
 };
 
+/** `["node", "api.js"]` runs as it is, and `node api.js` runs in a shell. */
+const commandOf = (text: string, { shell = ['sh', '-c'] }: Stage): string[] => jsonListOf(text) ?? [...shell, text];
+
 /** `WORKDIR api` after `WORKDIR /app` creates and enters `/app/api`. */
-function changeFolder({ stage, words }: Step): void {
-  stage.workingFolder = posix.resolve(stage.workingFolder, words.join(' '));
+function changeFolder({ stage, operands, context }: Step): void {
+  stage.workingFolder = posix.resolve(stage.workingFolder, expand(operands, context));
   stage.folders.push(stage.workingFolder);
 }
 
 /** `ENV A=1 B=2`, or the older `ENV A 1`. */
-function setEnvironment({ stage, words }: Step): void {
-  const [first = '', ...rest] = words;
-  const assignments = first.includes('=') ? words : [`${first}=${rest.join(' ')}`];
+function setEnvironment({ stage, operands, context }: Step): void {
+  const isOlder = /^[^\s=]+\s/.test(operands);
+  const assignments = isOlder ? [expand(operands.replace(/\s+/, '='), context)] : wordsOf(operands, context);
   for (const [name, value = ''] of assignments.map(assignmentOf)) stage.environment[name] = value;
 }
 
 /** `dist/`, `.` or `../..` */
 const writtenAsFolder = /(^|\/)\.{0,2}$/;
+/** Any other flag may change which files are copied, or to where. */
+const knownCopyFlag = /^--(from|chown|chmod|link|checksum|keep-git-dir)$/;
+/** `ADD` unpacks these. */
+const archive = /\.(tar(\.\w+)?|tgz|tbz2?|txz)$/;
+const remoteSource = /^(\w+:\/\/|git@)/;
 
 /** `COPY a.js b.js lib/` takes files from the build context, and `COPY --from=build /out .` from an earlier stage. */
-function copy({ file, stage, words, from }: Step): void {
+function copy({ file, stage, keyword, flags, operands, context, from }: Step): void {
+  for (const [flag] of wordsOf(flags, context).map(assignmentOf))
+    if (!knownCopyFlag.test(flag)) context.refuse(`${keyword} ${flag}`);
   const origin = from === undefined ? file.build.context : findScope(file, from)?.stage;
-  // The files of another image are not on this machine.
-  if (origin === undefined || origin === stage) return;
-  const sources = words.slice(0, -1);
-  const written = words.at(-1) ?? '';
+  if (typeof origin === 'object') stage.unsupported.push(...origin.unsupported);
+  const sources = wordsOf(operands, context);
+  const written = sources.pop() ?? '';
   const destination = posix.resolve(stage.workingFolder, written);
   const isIntoFolder = sources.length > 1 || writtenAsFolder.test(written) || stage.folders.includes(destination);
-  stage.copies.push(...sources.map((source) => ({ origin, source, destination, isIntoFolder })));
+  const notOnThisMachine = `${destination}/`.startsWith(`${stage.workingFolder}/`) ? stage.unsupported : stage.skipped;
+  for (const source of sources) {
+    if (origin === undefined || origin === stage) notOnThisMachine.push(`${keyword} --from=${from}`);
+    // The address may have a token.
+    else if (remoteSource.test(source)) notOnThisMachine.push(`${keyword} <URL>`);
+    else if (source.startsWith('<<')) context.refuse(`${keyword} <<`);
+    else if (keyword === 'ADD' && archive.test(source)) context.refuse(`ADD ${source}`);
+    else stage.copies.push({ origin, source, destination, isIntoFolder });
+  }
 }
 
 /** Commands that create none of the application's own files. */
@@ -185,10 +216,11 @@ const installCommands = [
 const onlyInstalls = (command: string): boolean => installCommands.some((pattern) => pattern.test(command.trim()));
 
 /** `RUN npm ci && mkdir logs` adds packages and a folder. `RUN npm run build` may add anything. */
-function run({ stage, operands, variables }: Step): void {
+function run({ stage, operands, context }: Step): void {
   if (operands.split(/&&|;/).every(onlyInstalls)) stage.creates ??= 'packages';
   else stage.creates = 'anything';
-  for (const folder of foldersMadeBy(expand(operands, variables)))
+  // The script is not run, so it may have any form that a shell knows.
+  for (const folder of foldersMadeBy(expand(operands, { ...context, refuse() {} })))
     stage.folders.push(posix.resolve(stage.workingFolder, folder));
 }
 

@@ -40,6 +40,11 @@ interface Start {
 /** @throws HarnessError if the container does not run Node.js files that are on this machine, and `program` names none */
 export function nodePlanOf(service: string, container: SystemContainer, program: ServiceProgram): NodePlan {
   const stage = container.build && readDockerfile(container.build);
+  if (stage?.unsupported[0] !== undefined && program.entry === undefined) {
+    const hint = `Write that in another way, or run on containers (\`-w docker\`). ${nameTheEntry(service)}`;
+    throw refusal(`its Dockerfile has \`${stage.unsupported[0]}\`, which the simulator cannot follow`, hint);
+  }
+  const notApplied = new Set(stage && [...stage.unsupported, ...stage.skipped]);
   const start = startOf(service, container, stage);
   const plan = program.entry === undefined ? planOfCommand(service, start, program) : planOfEntry(start, program);
   const settings = { ...plan.settings, ...defined({ addons: program.addons }) };
@@ -51,6 +56,7 @@ export function nodePlanOf(service: string, container: SystemContainer, program:
     main: commandsOf(plan.steps).at(-1) as NodeCommand,
     substitutions: [
       ...plan.substitutions,
+      ...[...notApplied].map((form) => `\`${form}\` in its Dockerfile was not applied`),
       ...(stage === undefined || program.entry !== undefined ? [] : gapsOf(stage)),
     ],
     stopSignal: container.stopSignal ?? stage?.stopSignal,

@@ -163,3 +163,26 @@ describe('a refusal', () => {
     expect(refusalOf(() => plans({ api: built(simple) }, { web: {} }))).toContain('`programs` names `web`');
   });
 });
+
+test.each([
+  ['COPY --parents dist/main.js .', 'COPY --parents'],
+  ['COPY --link --exclude=*.md . .', 'COPY --exclude'],
+  ['COPY <<EOF a.json\n{}\nEOF', 'COPY <<'],
+  ['COPY --from=assets /out .', 'COPY --from=assets'],
+  ['ADD data.tar.gz /data', 'ADD data.tar.gz'],
+  ['ADD https://files.example/a.json .', 'ADD <URL>'],
+  [`ENV MAJOR=\${VERSION%%.*}`, `\${VERSION%…}`],
+  ['ONBUILD ENV A=1\nFROM 0', 'ONBUILD'],
+  ['INCLUDE other', 'INCLUDE'],
+])('a Dockerfile with %j is refused by name, if the image needs that stage', (lines, name) => {
+  const stage = `${simple}\n${lines}`;
+  expect(refusalOf(() => plan(built(stage)))).toContain(`its Dockerfile has \`${name}\``);
+  expect(refusalOf(() => plan(built(`${stage}\n${simple}`)))).toMatch(/^no refusal/);
+  expect(JSON.stringify(plan(built(stage), { entry: join(app, 'api.js') }))).toContain(`${name}\` in its Dockerfile`);
+});
+
+test('a stage that files are copied from must be understood too, but a tool from another image is only named', () => {
+  const copying = `FROM node\nCOPY --parents a .\n${simple}\nCOPY --from=0 /a .`;
+  expect(refusalOf(() => plan(built(copying)))).toContain('has `COPY --parents`');
+  expect(JSON.stringify(plan(built(`${simple}\nCOPY --from=tools /tini /bin/`)))).toContain('`COPY --from=tools` in');
+});

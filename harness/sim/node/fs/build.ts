@@ -50,8 +50,9 @@ function filesOfContext({ context, dockerfile = 'Dockerfile' }: ImageBuild): Fil
 function filesOfStage({ copies, folders, creates }: Stage, context: Files, borrowed: Set<string>): Files {
   const originOf = ({ origin }: Copy): Files =>
     typeof origin === 'string' ? context : filesOfStage(origin, context, borrowed);
-  const layers = copies.flatMap((copy) => layersOf(copy, originOf(copy))).reverse();
-  const made = [...folders, ...layers.map(({ to }) => to)];
+  /** The latest comes first. */
+  const layers: Layer[] = [];
+  const made = [...folders];
   const inOrigin = ({ from, to }: Layer, path: string): string => join(from, relative(to, path));
   const copied: Files = {
     find(path) {
@@ -66,6 +67,14 @@ function filesOfStage({ copies, folders, creates }: Stage, context: Files, borro
       ...namesToward(made, path),
     ],
   };
+  for (const copy of copies) {
+    const existing = copied.find(copy.destination);
+    const isIntoFolder = copy.isIntoFolder || existing === true || (existing !== undefined && !isHostFile(existing));
+    for (const layer of layersOf({ ...copy, isIntoFolder }, originOf(copy))) {
+      layers.unshift(layer);
+      made.push(layer.to);
+    }
+  }
   if (creates === undefined) return copied;
   function builtFile(path: string): string | undefined {
     const [file, whole = ''] = findBuilt(copied, path, creates === 'anything') ?? [];
@@ -98,7 +107,9 @@ function layersOf({ source, destination, isIntoFolder }: Copy, origin: Files): L
 }
 
 const wildcard = (pattern: string): RegExp =>
-  new RegExp(`^${pattern.replace(/[^\w*?[\]-]/g, '\\$&').replace(/[*?]/g, (sign) => (sign === '*' ? '.*' : '.'))}$`);
+  new RegExp(
+    `^${pattern.replace(/[^\w*?[\]^-]|(?<!\[)\^/g, '\\$&').replace(/[*?]/g, (sign) => (sign === '*' ? '.*' : '.'))}$`,
+  );
 
 /**
  * What a `RUN` has probably made, such as `dist/main.js`, is looked up beside the source of the nearest `package.json`. Only code
