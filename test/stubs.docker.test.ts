@@ -33,6 +33,7 @@ beforeAll(async () => {
     faults: ['none'],
     stubs: {
       'pay.example': { port: 8443, 'POST /echo': ({ text }) => text },
+      'late.example': { '* /*': () => undefined },
       'other.example': { '* /*': () => undefined },
     },
   });
@@ -101,8 +102,23 @@ test('a host without a stub does not exist, and is noted', async () => {
   await expect.poll(notes).toMatchObject([{ node: 'api', data: 'mail.example' }]);
 });
 
+test('connections that were given up are no mistake if a request follows', async () => {
+  for (let count = 0; count < 3; count++) await callFrom(world, 'https://late.example/', { ca: ownAuthority });
+  expect(await callFrom(world, 'https://late.example/')).toBe('204 ');
+  await world.run(() => true);
+});
+
+test('a failed command shows all of a short output, without its secrets', async () => {
+  const exec = (...command: string[]) => world.connection(0, 'api').stack?.exec?.('api', command, 20_000);
+  await exec('node', '-e', "console.log('root_token' + ':', 'q8Zr71kLm')");
+  const failing = exec('sh', '-c', 'echo "denied $*" >&2; echo HINT >&2; exit 1', 'tool', 'q8Zr71kLm', '-phunter2');
+  await expect(failing).rejects.toThrow('exit code 1: denied *** *** | HINT');
+});
+
 test('a client with its own list of authorities ends the run as a mistake in the test', async () => {
   const call = () => callFrom(world, 'https://other.example/', { ca: ownAuthority });
   expect(await Promise.all([call(), call(), call()])).toEqual(Array(3).fill('UNABLE_TO_VERIFY_LEAF_SIGNATURE'));
-  await expect(world.run(() => false)).rejects.toThrow('api closed 3 TLS connections to the stub for `other.example`');
+  await expect
+    .poll(() => world.run(() => true).catch(String))
+    .toContain('api closed 3 TLS connections to the stub for `other.example`');
 });

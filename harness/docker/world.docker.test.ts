@@ -2,6 +2,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createRecorder } from '../core/history/history.ts';
 import type { HistoryHeader } from '../core/model/types.ts';
 import { HarnessError } from '../core/util/errors.ts';
+import { defineService } from '../service/service.ts';
+import { worldOptionsOf } from '../system/stubs/testing/stubbed.ts';
 import { connectEngine, ownerLabel, partLabel, runLabel } from './engine/engine.ts';
 import { owner } from './engine/owner.ts';
 import { removeAll } from './engine/sweep.ts';
@@ -177,5 +179,18 @@ describe('a system without a recipe', () => {
       code: 'missing',
       message: expect.stringContaining('`pitchpole/does-not-exist:this`'),
     });
+  });
+});
+
+test.each([
+  ['no-such-program', 'was not found'],
+  ['/tmp', 'is not executable'],
+])('the command %s is a mistake in the test, because it %s', async (name, problem) => {
+  const image = await baseImage({ engine });
+  const container = () => ({ image, entrypoint: [name], ports: [80] });
+  const target = defineService({ name: 'shop', nodes: ['api'], container, clients: {}, faults: ['none'] });
+  await expect(createDockerWorld(worldOptionsOf(target))).rejects.toMatchObject({
+    code: 'bad-usage',
+    message: expect.stringContaining(`api cannot start, because \`${name}\` ${problem}`),
   });
 });

@@ -189,7 +189,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
       async run(finished) {
         const failure = (): HarnessError | undefined => started.agent.failure() ?? outside?.failure() ?? logs.failure();
         await clock.until(() => finished() || failure() !== undefined);
-        const error = failure();
+        const error = failure() ?? outside?.distrust();
         if (error !== undefined) throw error;
         if (clock.isOver()) return;
         outside?.stubs.finish();
@@ -199,7 +199,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     };
   } catch (error) {
     await close().catch(() => {});
-    throw outside?.failure() ?? (error instanceof HarnessError ? error : startupError(target.name, error));
+    throw outside?.failure() ?? outside?.distrust() ?? startupError(target.name, error);
   }
 }
 
@@ -274,9 +274,11 @@ function connectionsTo(
 }
 
 const startupError = (target: string, cause: unknown): HarnessError =>
-  new HarnessError({
-    code: statusOf(cause) === 404 ? 'missing' : 'broken',
-    message: `The containers of \`${target}\` did not come up (${reasonOf(cause)}).`,
-    hint: `Run \`pitchpole doctor\` to see what this machine supports.`,
-    cause,
-  });
+  cause instanceof HarnessError
+    ? cause
+    : new HarnessError({
+        code: statusOf(cause) === 404 ? 'missing' : 'broken',
+        message: `The containers of \`${target}\` did not come up (${reasonOf(cause)}).`,
+        hint: `Run \`pitchpole doctor\` to see what this machine supports.`,
+        cause,
+      });

@@ -7,7 +7,7 @@ import { learnArguments, learnOutput } from '../../core/secrets/tool.ts';
 import { defined } from '../../core/util/defined.ts';
 import { errorMessage } from '../../core/util/errors.ts';
 import { learnVariables } from '../../core/util/secrets.ts';
-import { lastOutputOf, recentLineCount } from '../../system/last-output.ts';
+import { failureOutputOf } from '../../system/last-output.ts';
 import { reasonOf } from '../engine/engine.ts';
 import type { ContainerNode } from './container-node.ts';
 
@@ -34,8 +34,8 @@ export async function execIn(node: ContainerNode, command: Hook, timeoutMs: numb
   });
   for (const output of [stdout, stderr]) learnOutput(node.secrets, command.command, output);
   if (code === 0) return stdout;
-  const lines = node.redact(`${stdout.trim()}\n${stderr}`).trim().split('\n');
-  throw new Error(`exit code ${code}: ${lastOutputOf(lines.slice(-recentLineCount)) || 'no output'}`);
+  const outputs = [stdout, stderr].map((output) => failureOutputOf(node.redact(output))).filter(Boolean);
+  throw new Error(`exit code ${code}: ${outputs.join(' | ') || 'no output'}`);
 }
 
 async function run({ container }: ContainerNode, hook: Hook, signal: AbortSignal) {

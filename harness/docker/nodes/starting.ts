@@ -4,6 +4,7 @@ import { milliseconds } from '../../core/model/define.ts';
 import { HarnessError } from '../../core/util/errors.ts';
 import type { StartClock, StartingNode } from '../../system/start-up/model.ts';
 import type { AgentLink } from '../agent-link.ts';
+import { reasonOf } from '../engine/engine.ts';
 import type { ContainerNode } from './container-node.ts';
 import { runHooks } from './exec.ts';
 import { isServed } from './ports.ts';
@@ -40,7 +41,9 @@ export function startingContainer(
     mainPort: node.setting.ports[0],
     async start() {
       await installTrust();
-      await node.start();
+      await node.start().catch((error: unknown) => {
+        throw executableError(node, error) ?? error;
+      });
       const failure = await runHooks(node, 'post_start');
       if (failure === undefined) return;
       const hint = 'Fix that command, or remove it for the test.';
@@ -55,4 +58,20 @@ export function startingContainer(
     },
     listeners: async () => (await listeners()) ?? [],
   };
+}
+
+/** As runc and crun report it. */
+const unusableExecutable = /exec: \\?"(?<runc>[^"\\]+)|executable file `(?<crun>[^`]+)`/;
+
+function executableError({ id, setting, redact }: ContainerNode, cause: unknown): HarnessError | undefined {
+  const reason = reasonOf(cause);
+  const { crun, runc: name = crun } = unusableExecutable.exec(reason)?.groups ?? {};
+  if (name === undefined) return undefined;
+  const problem = /not found|no such file/i.test(reason) ? 'was not found' : 'is not executable';
+  return new HarnessError({
+    code: 'bad-usage',
+    message: `${id} cannot start, because \`${redact(name)}\` ${problem} in its image \`${setting.image}\`.`,
+    hint: 'Check its `command`, its `entrypoint` and its mounts. If the image is out of date, add `--build`.',
+    cause,
+  });
 }

@@ -6,7 +6,7 @@ import { errorMessage, HarnessError } from '../../core/util/errors.ts';
 import { createStubServer, type StubServer, type StubServerOptions } from '../../system/stubs/server.ts';
 import type { Relayed } from '../agent/protocol.ts';
 import type { AgentLink } from '../agent-link.ts';
-import { createTls } from './tls.ts';
+import { createTls, type Tls } from './tls.ts';
 
 /** What the containers need in order to reach the stubs. */
 export interface OutsideAccess {
@@ -16,7 +16,7 @@ export interface OutsideAccess {
   readonly authority: string | undefined;
 }
 
-export interface Outside {
+export interface Outside extends Pick<Tls, 'distrust'> {
   readonly stubs: StubServer;
   /** Call it before any container is created. Resolves to undefined if the engine does not allow it and no stub needs it. */
   start(agent: AgentLink, addresses: Readonly<Record<NodeId, string>>): Promise<OutsideAccess | undefined>;
@@ -34,6 +34,7 @@ const tlsHandshake = 0x16;
 export function createOutside(options: OutsideOptions): Outside {
   const { run, containers } = options;
   let failure: HarnessError | undefined;
+  let tls: Tls | undefined;
   const fail = (error: HarnessError): void => {
     failure ??= error;
   };
@@ -46,7 +47,7 @@ export function createOutside(options: OutsideOptions): Outside {
     const address = (Object.values(addresses)[0] ?? '').replace(/\d+$/, '3');
     const certificates =
       hosts.length === 0 ? undefined : await (await import('./certificates.ts')).createCertificates(run, hosts);
-    const secure = certificates && createTls(certificates, fail);
+    tls = certificates && createTls(certificates, fail, options.progress);
     const streams = new Map<number, Duplex>();
     const receive = ({ connection, from = '', port, data }: Relayed): void => {
       const known = streams.get(connection);
@@ -62,7 +63,7 @@ export function createOutside(options: OutsideOptions): Outside {
         streams.set(connection, stream);
         const caller = names.get(from) ?? from;
         const serve = (plain: Duplex): void => stubs.accept(plain, caller, () => send({ end: 'reset' }), port);
-        if (bytes[0] === tlsHandshake && secure) secure(stream, caller, serve);
+        if (bytes[0] === tlsHandshake && tls) tls.accept(stream, caller, serve);
         else serve(stream);
       }
       stream.push(bytes);
@@ -84,7 +85,7 @@ export function createOutside(options: OutsideOptions): Outside {
       throw new HarnessError({ code: 'missing', message, hint: 'Use Docker Engine or Docker Desktop.', cause });
     }
   };
-  return { stubs, start, failure: () => failure };
+  return { stubs, start, failure: () => failure, distrust: () => tls?.distrust() };
 }
 
 const streamTo = (send: (part: Omit<Relayed, 'connection'>) => void): Duplex =>
