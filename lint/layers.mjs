@@ -43,7 +43,7 @@ const layers = [
   { files: ['harness/histories'], folders: ['core'], packages: ['node:*', 'zod'] },
   { files: ['harness/compose'], folders: ['core', 'docker'] },
   { files: ['harness/service', 'harness/points', 'harness/*.ts'], folders: ['core', 'service', 'points', 'record'] },
-  { files: ['harness/record'], folders: ['core', 'service', 'points'] },
+  { files: ['harness/record'], folders: ['core', 'system', 'service', 'points'] },
   { files: ['harness/record/command'], folders: ['core'], packages: ['node:*', 'execa'] },
   { files: ['harness/run'], folders: ['core', 'sim', 'docker'] },
   { files: ['harness/suite', 'harness/mutate'], folders: ['core', 'sim', 'run', 'suite', 'histories'] },

@@ -4,7 +4,7 @@
  */
 import type { HistoryHeader } from './types.ts';
 
-export const currentRevision = 1;
+export const currentRevision = 2;
 
 const firstRevisionWith = {
   /** The steps of a contract's scenario vary with the seed. */
@@ -23,6 +23,8 @@ const firstRevisionWith = {
   tornPrograms: 1,
   /** The note of a request to a stub has the names of its headers and its fault, and a contract records more requests. */
   stubDetails: 1,
+  /** A stub decompresses a request, and keeps all values of a repeated field. */
+  wholeStubRequests: 2,
 };
 
 export const runsWith = (change: keyof typeof firstRevisionWith, { revision = 0 }: HistoryHeader): boolean =>

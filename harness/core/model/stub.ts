@@ -15,12 +15,13 @@ export interface StubRequest<Body = JsonObject> {
   readonly path: string;
   /** The values of the route's `:name` segments. */
   readonly params: Readonly<Record<string, string>>;
+  /** The values of a repeated parameter are joined with commas. */
   readonly query: Readonly<Record<string, string>>;
   /** The names are in lower case. */
   readonly headers: Readonly<Record<string, string>>;
-  /** Parsed from JSON or a URL-encoded form. Empty for any other body. */
+  /** Parsed from JSON or a URL-encoded form, in which a repeated field is a list. Empty for any other body. */
   readonly body: Body;
-  /** The body as it was sent. */
+  /** The body. It is decompressed if it was sent as `gzip`, `deflate`, `br` or, from Node.js 22.15, `zstd`. */
   readonly text: string;
 }
 

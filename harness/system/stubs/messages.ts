@@ -3,24 +3,43 @@ import { type IncomingMessage, STATUS_CODES } from 'node:http';
 import { parseExactly, withPlainDigits } from '../../core/history/exact-json.ts';
 import type { RetryAfter, StubRequest, StubResponse } from '../../core/model/stub.ts';
 import type { Json, JsonObject } from '../../core/model/types.ts';
+import { groupBy } from '../../core/util/groups.ts';
+import { decodedBody } from '../content-encoding.ts';
 
+const maxDecodedBytes = 100e6;
+
+/** @param isWhole false for a revision before `wholeStubRequests` */
 export function contentOf(
   { method = '', url = '', headers }: IncomingMessage,
   bytes: Buffer,
+  isWhole = true,
 ): Omit<StubRequest, 'id' | 'from' | 'route' | 'params'> {
   const [path = '', query = ''] = url.split(/\?(.*)/);
-  const text = bytes.toString();
+  const decoded = isWhole ? decodedBody(bytes, headers['content-encoding'], maxDecodedBytes) : undefined;
+  const text = (decoded ?? bytes).toString();
+  const fieldsOf = isWhole ? allFieldsOf : lastFieldsOf;
   return {
     method,
     path,
-    query: fieldsOf(query),
-    headers: Object.fromEntries(Object.entries(headers).map(([name, value]) => [name, String(value)])),
+    query: withCommas(fieldsOf(query)),
+    headers: withCommas(headers),
     body: jsonOf(text) ?? (/x-www-form-urlencoded/i.test(headers['content-type'] ?? '') ? fieldsOf(text) : {}),
     text,
   };
 }
 
-const fieldsOf = (text: string): Record<string, string> => Object.fromEntries(new URLSearchParams(text));
+const withCommas = (fields: object): Record<string, string> =>
+  Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, String(value)]));
+
+/** A field that is repeated becomes a list. */
+function allFieldsOf(text: string): JsonObject {
+  const fields = [...groupBy(new URLSearchParams(text), ([name]) => name)];
+  return Object.fromEntries(
+    fields.map(([name, same]) => [name, same.length > 1 ? same.map(([, value]) => value) : same[0][1]]),
+  );
+}
+
+const lastFieldsOf = (text: string): JsonObject => Object.fromEntries(new URLSearchParams(text));
 
 /** As in the responses to actions, an integer that a number would round becomes a string of digits. */
 function jsonOf(text: string): JsonObject | undefined {

@@ -8,6 +8,7 @@ import type { Duplex } from 'node:stream';
 import { type Cluster, stubFaults } from '../../core/faults/cluster.ts';
 import { truncate } from '../../core/measure/format.ts';
 import type { SystemContainer } from '../../core/model/container.ts';
+import { runsWith } from '../../core/model/revision.ts';
 import { type ResolvedStub, type StubResponse, type Stubs, unknownHostNote } from '../../core/model/stub.ts';
 import type { Nanos, NodeId } from '../../core/model/types.ts';
 import type { WorldOptions } from '../../core/model/world.ts';
@@ -109,7 +110,8 @@ export function createStubServer(options: StubServerOptions): StubServer {
     const hit = await pass('request', requestBytes(message, bytes));
     if (hit === 'reset') return;
     const refusal = stubFaults.some((fault) => fault === hit) ? injectedError(Number(hit?.slice(-3))) : undefined;
-    const reply = await exchange(flow, contentOf(message, bytes), gone, refusal);
+    const content = contentOf(message, bytes, runsWith('wholeStubRequests', recorder.header));
+    const reply = await exchange(flow, content, gone, refusal);
     if (reply === undefined) {
       drop();
       if (!message.socket.destroyed) flow.reset();
