@@ -243,6 +243,37 @@ function testSql(name: string): void {
 }
 
 function testPostgres(isDecoded: boolean): void {
+  test('partitions are observed as one table, and a renamed row is rewound into its new partition', async () => {
+    const sql = openSql();
+    await sql(
+      'CREATE TABLE orders (id int GENERATED ALWAYS AS IDENTITY, name text) PARTITION BY HASH (name)',
+      'CREATE TABLE half PARTITION OF orders FOR VALUES WITH (MODULUS 2, REMAINDER 0) PARTITION BY RANGE (id)',
+      'CREATE TABLE other.leaf PARTITION OF half DEFAULT',
+      'CREATE TABLE attached (name text, id int NOT NULL)',
+      'ALTER TABLE orders ATTACH PARTITION attached FOR VALUES WITH (MODULUS 2, REMAINDER 1)',
+    );
+    const insert = "INSERT INTO orders (name) SELECT 'old-name-' || n FROM generate_series(1, 9) n";
+    const { observer, stack } = subject;
+    await observer.mark();
+    await sql('DROP PUBLICATION IF EXISTS pitchpole_0, pitchpole_1');
+    const unmarked = await observe(stack.connect(), (row) => row);
+    onTestFinished(unmarked.close);
+    await observer.drain();
+    await sql(insert);
+    for (const { drain, sequences } of [observer, unmarked]) {
+      expect((await drain()).stores.map(({ table }) => table)).toEqual(Array(9).fill('orders'));
+      expect(sequences).toContain('orders.id');
+    }
+    const mark = await observer.mark();
+    await sql('TRUNCATE orders');
+    expect((await unmarked.drain()).stores).toHaveLength(isDecoded ? 0 : 9);
+    expect(unmarked.gaps()).toEqual(isDecoded ? ['the rows that `TRUNCATE` removed from `orders`'] : []);
+    for (const name of ['new-name', 'old-name']) {
+      await observer.rewind(mark, { ...marked, renames: new Map([['old-name', name]]) });
+      expect(await sql(`SELECT name = '${name}-' || id FROM orders`)).toEqual(Array(9).fill(true));
+    }
+  });
+
   test("a fixture may end the rewinder's connections", async () => {
     const [{ observer }, sql] = [subject, openSql()];
     const mark = await observer.mark();

@@ -6,6 +6,7 @@
 import { isWrite } from '../../core/calls/effects.ts';
 import { serviceOf } from '../../core/faults/topology.ts';
 import type { Call, Nanos, Operation } from '../../core/model/types.ts';
+import { truncatedRows } from '../../service/changes/postgres.ts';
 import { NotRewound } from '../../service/changes/rewind.ts';
 import { saveVisitors } from '../../service/users/visitors.ts';
 import { signatureOf } from '../calls/traffic.ts';
@@ -31,7 +32,8 @@ export function mayRewind({ executor, observer, tails }: FlowRunner, steps: read
   const isRewound = ({ to, isToStub }: Call): boolean => !isToStub && observer.observed.has(serviceOf(to));
   return (
     !executor.isSimulated() &&
-    invariants.length + tails.size + observer.gaps().length === 0 &&
+    invariants.length + tails.size === 0 &&
+    observer.gaps().every((gap) => gap.startsWith(truncatedRows)) &&
     steps.every(({ calls }) => calls.filter(isWrite).every(isRewound))
   );
 }

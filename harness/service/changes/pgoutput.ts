@@ -3,8 +3,12 @@ import type { Change } from './source.ts';
 
 type Row = Record<string, string | null>;
 
-/** Returns a function that takes the messages in order. A table's columns are announced before its first change. */
-export function createPgoutputDecoder(): (message: Buffer) => readonly Change[] {
+/**
+ * Returns a function that takes the messages in order. A table's columns are announced before its first change.
+ *
+ * @param truncated receives each table of a `TRUNCATE`, whose message has no rows
+ */
+export function createPgoutputDecoder(truncated?: Set<string>): (message: Buffer) => readonly Change[] {
   const relations = new Map<number, { readonly table: string; readonly columns: readonly string[] }>();
   return (message) => {
     let at = 0;
@@ -20,6 +24,14 @@ export function createPgoutputDecoder(): (message: Buffer) => readonly Change[] 
         .slice(0, -1);
 
     const type = letter();
+    if (type === 'T') {
+      // The number of tables, and the options.
+      take(5);
+      while (at < message.length) {
+        const relation = relations.get(integer(4));
+        if (relation !== undefined) truncated?.add(relation.table);
+      }
+    }
     if (!'RIUD'.includes(type)) return [];
     const id = integer(4);
     if (type === 'R') {

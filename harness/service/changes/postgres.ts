@@ -25,6 +25,8 @@ export function withLogicalDecoding(container: SystemContainer): SystemContainer
 
 interface Table {
   readonly name: string;
+  /** See `rootName`. */
+  readonly root: string;
   /** As SQL. */
   readonly quoted: string;
   readonly oid: number;
@@ -43,11 +45,12 @@ export const observePostgres: Observe = async (store, address, opened) => {
   };
   const first = open(store.database);
   const { rows } = await first.query(databasesQuery, []);
+  const hasRoots = (await first.query("SELECT FROM pg_proc WHERE proname = 'pg_partition_root'", [])).rows.length > 0;
   const sources: Source[] = [];
   const sequences: string[] = [];
   for (const [index, [database]] of rows.entries()) {
     const connection = database === store.database ? first : open(String(database));
-    const tables = await tablesOf(connection);
+    const tables = await tablesOf(connection, hasRoots);
     const published = tables.filter(({ canPublish }) => canPublish);
     // Another `wal_level`, a missing right or a lock that is held for long leaves only snapshots.
     const decoded =
@@ -56,13 +59,16 @@ export const observePostgres: Observe = async (store, address, opened) => {
         : await decoding(connection, published, `pitchpole_${index}`).catch(() => undefined);
     if (decoded !== undefined) sources.push(decoded);
     if (tables.length > 0 || connection === first)
-      sources.push(await snapshotsOf(connection, decoded === undefined ? [] : published));
+      sources.push(await snapshotsOf(connection, hasRoots, decoded === undefined ? [] : published));
     for (const [schema, table, column] of (await connection.query(sequencesQuery, [])).rows)
       sequences.push(`${tableName(String(schema), String(table))}.${column}`);
   }
   const isBlocked = async (): Promise<boolean> => (await first.query(blockedQuery, [])).rows.length > 0;
   return Object.assign(joined(sources), { isBlocked, sequences });
 };
+
+/** The start of a gap that rewinding closes, because it keeps all rows. */
+export const truncatedRows = 'the rows that `TRUNCATE` removed from';
 
 export const blockedQuery = 'SELECT FROM pg_locks WHERE NOT granted LIMIT 1';
 
@@ -73,6 +79,13 @@ export const canPublish = `relpersistence = 'p'
          OR NOT EXISTS (SELECT FROM pg_attribute a WHERE attrelid = c.oid AND to_jsonb(a) ->> 'attgenerated' <> ''))`;
 export const isUsersTable = `relkind = 'r' AND relpersistence <> 't' AND nspname NOT IN ('pg_catalog', 'information_schema')
        AND NOT EXISTS (SELECT FROM pg_depend WHERE objid = c.oid AND classid = 'pg_class'::regclass AND deptype = 'e')`;
+
+/**
+ * The name of the partitioned table that `c` is a part of, or its own. Changes are reported under this name, because equal requests
+ * may write to different partitions. From version 12.
+ */
+export const rootName = `(SELECT concat_ws('.', nullif(s.nspname, 'public'), r.relname)
+       FROM pg_class r JOIN pg_namespace s ON s.oid = r.relnamespace WHERE r.oid = coalesce(pg_partition_root(c.oid), c.oid))`;
 
 /** Every write gives its row a new place or a new transaction. */
 export const contentVersion = "concat(count(*), ' ', sum(hashtext(concat(ctid, xmin))))";
@@ -91,17 +104,22 @@ export const databasesQuery = `SELECT datname FROM pg_database
 const sequencesQuery = `SELECT table_schema, table_name, column_name FROM information_schema.columns
   WHERE is_identity = 'YES' OR column_default LIKE 'nextval(%'`;
 
-async function tablesOf(connection: StoreConnection, except: readonly Table[] = []): Promise<readonly Table[]> {
+async function tablesOf(
+  connection: StoreConnection,
+  hasRoots: boolean,
+  except: readonly Table[] = [],
+): Promise<readonly Table[]> {
   const { rows } = await connection.query(
-    `SELECT nspname, relname, format('%I.%I', nspname, relname), c.oid, ${canPublish}
+    `SELECT nspname, relname, format('%I.%I', nspname, relname), c.oid, ${canPublish}, ${hasRoots ? rootName : 'NULL'}
      FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
      WHERE ${isUsersTable}
        AND c.oid <> ALL ($1::oid[])
      ORDER BY 1, 2`,
     [except.map(({ oid }) => oid)],
   );
-  return rows.map(([schema, table, quoted, oid, canPublish]) => ({
+  return rows.map(([schema, table, quoted, oid, canPublish, root]) => ({
     name: tableName(String(schema), String(table)),
+    root: String(root ?? tableName(String(schema), String(table))),
     quoted: String(quoted),
     oid: Number(oid),
     canPublish: canPublish === true,
@@ -122,24 +140,34 @@ async function decoding(connection: StoreConnection, tables: readonly Table[], s
   // With FOR ALL TABLES, the server would refuse the updates of a later table that has no primary key.
   await run(`CREATE PUBLICATION ${slot} FOR TABLE ${tables.map(({ quoted }) => `ONLY ${quoted}`).join(', ')}`);
   await run(`SELECT pg_create_logical_replication_slot('${slot}', 'pgoutput', true)`);
-  const decode = createPgoutputDecoder();
+  const truncated = new Set<string>();
+  const decode = createPgoutputDecoder(truncated);
+  const roots = new Map(tables.map(({ name, root }) => [name, root]));
   const first = [await latestRows(connection, tables)];
   return {
     method: 'logical decoding',
     altered: ['wal_level=logical', 'REPLICA IDENTITY FULL and a publication for its tables'],
+    get unseen() {
+      const names = new Set([...truncated].map((name) => roots.get(name) ?? name));
+      return [...names].map((name) => `${truncatedRows} \`${name}\``);
+    },
     async drain() {
       if (first.length > 0) return first.splice(0).flat();
       await run(flushQuery);
       const rows = await run(changesQuery(slot));
-      return rows.flatMap(([hex]) => decode(Buffer.from(String(hex), 'hex')));
+      const changes = rows.flatMap(([hex]) => decode(Buffer.from(String(hex), 'hex')));
+      return underRoots(changes, roots);
     },
   };
 }
 
+const underRoots = (changes: readonly Change[], roots: ReadonlyMap<string, string>): readonly Change[] =>
+  changes.map((change) => ({ ...change, table: roots.get(change.table) ?? change.table }));
+
 /** The rows in the last two pages of each table, where new ones go. */
 async function latestRows(connection: StoreConnection, tables: readonly Table[]): Promise<readonly Change[]> {
   const found: Change[][] = [];
-  for (const { name: table, quoted } of tables) {
+  for (const { root: table, quoted } of tables) {
     const { rows } = await connection.query(
       `SELECT to_jsonb(t.*) FROM ONLY ${quoted} t
        WHERE ctid >= (SELECT format('(%s,0)', greatest(pg_relation_size($1::regclass) / 8192 - 2, 0))::tid)`,
@@ -151,13 +179,16 @@ async function latestRows(connection: StoreConnection, tables: readonly Table[])
 }
 
 /** Also covers the tables that are created later. */
-async function snapshotsOf(connection: StoreConnection, except: readonly Table[]): Promise<Source> {
+async function snapshotsOf(connection: StoreConnection, hasRoots: boolean, except: readonly Table[]): Promise<Source> {
   let tables: readonly Table[] = [];
+  /** Keeps a partition that was dropped, because its rows are then reported as gone. */
+  const roots = new Map<string, string>();
   const versionOf = ({ quoted }: Table, index: number): string =>
     `SELECT ${index}, ${contentVersion} FROM ONLY ${quoted}`;
   const source = await snapshots({
     async versions(skipped) {
-      tables = await tablesOf(connection, except);
+      tables = await tablesOf(connection, hasRoots, except);
+      for (const { name, root } of tables) roots.set(name, root);
       const wanted = tables.filter(({ name }) => !skipped.has(name));
       if (wanted.length === 0) return new Map();
       const { rows } = await connection.query(wanted.map(versionOf).join(' UNION ALL '), []);
@@ -169,5 +200,7 @@ async function snapshotsOf(connection: StoreConnection, except: readonly Table[]
       return rows.map(([row]) => row as Json);
     },
   });
+  const { drain } = source;
+  source.drain = async () => underRoots(await drain(), roots);
   return Object.assign(source, tables.length === 0 && { method: '' });
 }

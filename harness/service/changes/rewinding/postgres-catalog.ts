@@ -1,6 +1,6 @@
 /** What rewinding must know about the tables and sequences of a PostgreSQL database. */
 import { tableName } from '../pgoutput.ts';
-import { canPublish, isUsersTable } from '../postgres.ts';
+import { canPublish, isUsersTable, rootName } from '../postgres.ts';
 import type { Counters } from './counters.ts';
 import type { Run } from './session.ts';
 
@@ -15,6 +15,10 @@ export interface Column {
 export interface Table {
   readonly name: string;
   readonly quoted: string;
+  /** See `rootName`. */
+  readonly root: string;
+  /** The condition that the rows of a partition meet, as SQL. */
+  readonly bounds: string | null;
   /** Changes when the table is truncated, rewritten or created again. */
   readonly storage: string;
   /** Without the generated ones. */
@@ -40,6 +44,8 @@ export const catalogVersion = `concat_ws(' ', ${versionOf('pg_class', 'oid')}, $
 
 const tablesQuery = `SELECT nspname, relname, json_build_object(
     'quoted', format('%I.%I', nspname, relname),
+    'root', ${rootName},
+    'bounds', CASE WHEN relispartition THEN pg_get_partition_constraintdef(c.oid) END,
     'storage', concat_ws(' ', c.oid, relfilenode, relnatts),
     'canPublish', ${canPublish},
     'logsWholeRows', relreplident = 'f',
@@ -50,7 +56,8 @@ const tablesQuery = `SELECT nspname, relname, json_build_object(
         'isKey', EXISTS (SELECT FROM pg_constraint WHERE conrelid = c.oid AND contype = 'p' AND attnum = ANY (conkey)
           AND NOT EXISTS (SELECT FROM pg_attribute g WHERE g.attrelid = c.oid AND g.attnum = ANY (conkey) AND g.attgenerated <> '')),
         'isSerial', attidentity <> '' OR atthasdef AND EXISTS (SELECT FROM pg_attrdef
-          WHERE adrelid = c.oid AND adnum = attnum AND pg_get_expr(adbin, adrelid) LIKE 'nextval(%'))
+          WHERE adrelid = c.oid AND adnum = attnum AND pg_get_expr(adbin, adrelid) LIKE 'nextval(%')
+          OR attname IN (SELECT r.attname FROM pg_attribute r WHERE r.attrelid = pg_partition_root(c.oid) AND r.attidentity <> ''))
       FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attnum)),
     concat(array(SELECT contype FROM pg_constraint WHERE conrelid = c.oid ORDER BY 1),
       (SELECT count(*) FROM pg_index WHERE indrelid = c.oid AND indisunique))
@@ -62,7 +69,7 @@ export async function readTables(run: Run): Promise<ReadonlyMap<string, Table>> 
     return {
       ...table,
       name: tableName(String(schema), String(name)),
-      shape: JSON.stringify([table.columns, constraints]),
+      shape: JSON.stringify([table.root, table.columns, constraints]),
     };
   });
   return new Map(tables.map((table) => [table.name, table]));

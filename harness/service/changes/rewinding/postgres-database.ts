@@ -9,7 +9,7 @@ import { maxRows, tooLarge } from '../snapshots.ts';
 import type { Change } from '../source.ts';
 import { type Cell, cellsOf, renamingCells } from './cells.ts';
 import type { Counters } from './counters.ts';
-import { Journal } from './journal.ts';
+import { Journal, type Row } from './journal.ts';
 import {
   catalogVersion,
   countersOf,
@@ -19,6 +19,7 @@ import {
   type Sequence,
   type Table,
 } from './postgres-catalog.ts';
+import { inItsPartition } from './postgres-partitions.ts';
 import { cellsExpression, statementsOf } from './postgres-rows.ts';
 import type { Edit, RowStore } from './rows.ts';
 import { type Run, withRetries } from './session.ts';
@@ -64,6 +65,8 @@ export class PostgresDatabase implements RowStore {
 
   pull = (): Promise<void> => withRetries(() => this.pullOnce());
   renaming = (renames: ReadonlyMap<string, string>) => renamingCells(renames, ['utf8', 'hex']);
+  placed = (row: Row): Promise<Row> => inItsPartition(this.run, this.tables, row);
+  rootOf = (table: string): string => this.tables.get(table)?.root ?? table;
   keepsOrder = (table: string): boolean => this.readings.get(table)?.isUnread === false;
   shapes = (): ReadonlyMap<string, string> =>
     new Map([...this.readings].map(([name, { table, version, isUnread }]) => [name, isUnread ? version : table.shape]));
@@ -78,9 +81,10 @@ export class PostgresDatabase implements RowStore {
     await this.pull();
     this.journal.onChange ??= (row, isNew) => {
       const cells = cellsOf(row);
-      const { columns = [] } = (isNew ? this.tables.get(row.table) : this.readings.get(row.table)?.table) ?? {};
+      const { columns = [], root = row.table } =
+        (isNew ? this.tables.get(row.table) : this.readings.get(row.table)?.table) ?? {};
       const named = Object.fromEntries(columns.map(({ name }, index) => [name, cells[index] ?? null]));
-      this.changes.push({ table: row.table, row: named, isNew });
+      this.changes.push({ table: root, row: named, isNew });
     };
     return this.changes.splice(0);
   }

@@ -53,7 +53,10 @@ export const rewindPostgres: OpenRewinder = async (own) => {
       ...databases.flatMap(({ skipped, others }) => [...skipped.values(), ...others]),
       ...later.map((name) => `the database \`${name}\`, which was created during the run`),
     ],
-    sequences: () => databases.flatMap(({ tables }) => serialColumnsOf(tables.values())),
+    sequences: () =>
+      databases.flatMap(({ tables }) =>
+        serialColumnsOf([...tables.values()].map(({ root, columns }) => ({ name: root, columns }))),
+      ),
     source: {
       method: 'logical decoding',
       get unseen() {

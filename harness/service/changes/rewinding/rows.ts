@@ -24,6 +24,10 @@ export interface RowStore {
   write(edits: readonly Edit[]): Promise<void>;
   /** Returns the function that gives a row's text after the renames. */
   renaming?(renames: ReadonlyMap<string, string>): (row: Row) => string;
+  /** Moves a renamed row to the partition in which it now belongs. */
+  placed?(row: Row): Promise<Row>;
+  /** The table that a partition is a part of, and whose counters it uses. */
+  rootOf?(table: string): string;
   /** Whether the last `pull` found its container down. It is then left to the next rewind. */
   isAway?(): boolean;
   /** The definition of each table. */
@@ -57,11 +61,21 @@ export function rewinderOf(store: RowStore): Rewinder {
         for (const [table, shape] of shapes ?? [])
           if (now?.get(table) !== shape) throw new NotRewound(`the table \`${table}\` was altered or dropped`);
         const rename = renames?.size ? store.renaming?.(renames) : undefined;
-        const busy = await restore(store, rename === undefined ? position : rewritten(position, rename));
+        const busy = await restore(
+          store,
+          rename === undefined ? position : await placed(store, rewritten(position, rename)),
+        );
         await restoreCounters?.(counters, busy);
       };
     },
   };
+}
+
+async function placed(store: RowStore, renamed: Position): Promise<Position> {
+  if (store.placed === undefined) return renamed;
+  const delta: Delta = new Map();
+  for (const [row, count] of renamed.delta) delta.set(count > 0 ? await store.placed(row) : row, count);
+  return { ...renamed, delta };
 }
 
 /** Resolves to the tables that background work has changed again. */
@@ -90,7 +104,7 @@ async function restore(store: RowStore, position: Position): Promise<ReadonlySet
     unproven = edits.map(({ table }) => table).filter((table) => unproven?.includes(table) ?? true);
   }
   await requireBackgroundWrites(store, unproven ?? []);
-  return new Set(edits.map(({ table }) => table));
+  return new Set(edits.flatMap(({ table }) => [table, store.rootOf?.(table) ?? table]));
 }
 
 /** Work that has got in between every write and its check is frequent enough to show again. */
