@@ -125,6 +125,7 @@ describe('the command line', () => {
     const error = Object.assign(new Error('ENOSPC: no space left on device, write'), { code: 'ENOSPC' });
     expect(reportError(error, { stderr, variables: {} })).toBe(69);
     expect(written).toContain('There is no space left on the disk: ENOSPC');
+    expect(written).toContain('--results');
   });
 
   it('shows the stack trace with PITCHPOLE_DEBUG', async () => {

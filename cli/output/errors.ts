@@ -20,7 +20,7 @@ function describe(error: unknown): Pick<HarnessError, 'code' | 'message' | 'hint
     return {
       code: 'missing',
       message: `There is no space left on the disk: ${errorMessage(error)}.`,
-      hint: 'Free some space, or write the results elsewhere with --out.',
+      hint: 'Free some space, or write to another disk: results go to --results if that is given, and otherwise to --out.',
     };
   }
   return {

@@ -10,7 +10,7 @@ const mark = '\u0000whole:';
 const escapedMark = JSON.stringify(mark).slice(1, -1);
 const manyDigits = /\d{16}/;
 const stringOrNumber = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?/g;
-const whole = /^-?[1-9]\d{15,}$/;
+const whole = /^-?[1-9]\d{15}\d*$/;
 const marked = new RegExp(`"${escapedMark.replace('\\', '\\\\')}(-?\\d+)"`, 'g');
 
 const isRounded = (token: string): boolean => whole.test(token) && !Number.isSafeInteger(Number(token));

@@ -18,7 +18,7 @@ const randomWord = /(?<![\w+])(?=[\w+]{20})[\w+]+/g;
 
 const namesSecret = (name: string): boolean => isSecretName(name, 'field') || storedSecret.test(name);
 const holdsSecrets = (table: string): boolean => mentionsSecret(table) || /sess(ion|:)/i.test(table);
-const looksRandom = (text: string): boolean => /^\S{16,}$/.test(text) && /\d|[a-z][A-Z].*[a-z][A-Z]/.test(text);
+const looksRandom = (text: string): boolean => /^\S{16}\S*$/.test(text) && /\d|[a-z][A-Z].*[a-z][A-Z]/.test(text);
 /** As in base64. In a name such as `lastLoginAttempt`, each capital starts a word. */
 const hasRandomCase = (text: string): boolean => /[a-z]/.test(text) && text.split(/[A-Z](?![a-z]{2})/).length > 3;
 const keyOfToken = /(^|[:_.-])(o?auth|refresh|access|reset|verify|confirm|invite|login|magic|remember|csrf|sid)[:_.-]/i;
@@ -43,7 +43,7 @@ export function createDataMask(
   const maskText = memoizedText((text) =>
     secrets.mask(text) === text
       ? text.replace(randomWord, (word) =>
-          /\d/.test(word) && !/^([\da-f]{24,}|\d+)$/i.test(word) ? placeholderOf(word) : word,
+          /\d/.test(word) && !/^([\da-f]{24}[\da-f]*|\d+)$/i.test(word) ? placeholderOf(word) : word,
         )
       : placeholderOf(text),
   );

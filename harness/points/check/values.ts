@@ -17,7 +17,7 @@ const port = /(:|%3A)\d+/;
 const address = new RegExp(host.source + port.source, 'gi');
 const hostOrAddress = new RegExp(`${host.source}(${port.source})?`, 'gi');
 const uuid = /\b[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}\b/gi;
-const longId = new RegExp(`${uuid.source}|${/\b(?!\d+\b)[\da-f]{24,}\b/.source}`, 'gi');
+const longId = new RegExp(`${uuid.source}|${/\b(?!\d+\b)[\da-f]{24}[\da-f]*\b/.source}`, 'gi');
 /** Times as pages show them. */
 const writtenTimes = [
   /\d{4}[-/]\d\d[-/]\d\d([T ][\d:.]+(Z|[+-][\d:]+)?)?/,
@@ -62,7 +62,7 @@ export const general: Clean = (text) =>
     .replace(hostOrAddress, '‹host›')
     .replace(uuid, '‹id›')
     .replace(writtenTime, '‹time›')
-    .replace(/[\w+]{10,}/g, (word) => (looksGenerated(word) ? '‹id›' : word))
+    .replace(/[\w+]{10}[\w+]*/g, (word) => (looksGenerated(word) ? '‹id›' : word))
     .replace(/^.{0,40}\b(ago|just now)\b.{0,20}$/is, '‹time›');
 
 /** Replaces names in any case, the longest first. The keys are in lower case. */

@@ -9,8 +9,8 @@ import { leavesOf } from '../../service/json.ts';
 import { cookiesSetBy, sentTextOf } from './fields.ts';
 import type { Captured, Given, Recorded } from './model.ts';
 
-const isGenerated = (value: string): boolean => looksGenerated(value) || /^[A-Z]{10,}$/.test(value);
-const runsIn = (text: string): readonly string[] => text.match(/[a-z\d]{4,}/gi) ?? [];
+const isGenerated = (value: string): boolean => looksGenerated(value) || /^[A-Z]{10}[A-Z]*$/.test(value);
+const runsIn = (text: string): readonly string[] => text.match(/[a-z\d]{4}[a-z\d]*/gi) ?? [];
 /** A name and a number, as in `orders/7`, `"orderId": 7` and `order_id=7`. */
 const namedNumber = /(?<![a-z_-])([a-z_-]+)((?:%5[BD]|%2F|[\]"\\ :=/[]){1,8})(\d+)(?![\w-])/gi;
 
@@ -42,7 +42,8 @@ export function valuesOfAnswer(exchange: Exchange): ReadonlyMap<string, string> 
       addText(`page ${name}`, value);
     }
     // A page may show a link or a key to copy.
-    for (const [word] of exchange.response.replace(/<[^<>]*>/g, ' ').matchAll(/[\w-]{20,}/g)) add('page text', word);
+    for (const [word] of exchange.response.replace(/<[^<>]*>/g, ' ').matchAll(/[\w-]{20}[\w-]*/g))
+      add('page text', word);
   } else add('text', exchange.response.trim().replace(/^"|"$/g, ''));
   return values;
 }

@@ -8,7 +8,7 @@ import { cookiesSetBy, fieldsOf, segmentsOf } from './fields.ts';
 
 /** Such a word may be the token of a link. UUIDs and MongoDB's IDs name rows, and stay readable. */
 export const isLongRandom = (word: string): boolean =>
-  /^[\w+=.-]{20,}$/.test(word) &&
+  /^[\w+=.-]{20}[\w+=.-]*$/.test(word) &&
   word.split(/\d+|[A-Z](?![a-z]{2})/).length > 2 &&
   /[a-z\d]/.test(word) &&
   !/^\d{4}-\d\d-/.test(word) &&

@@ -75,7 +75,7 @@ export const bodyOf = (bytes: Buffer): Pick<Exchange, 'body' | 'bytes'> => ({
 export const withoutHeaders = (headers: Headers, names: RegExp): Headers =>
   Object.fromEntries(Object.entries(headers).filter(([name]) => !names.test(name)));
 
-const stringOrLongInteger = /("[^"\\]*(?:\\.[^"\\]*)*")|(?<![.\d])-?\d{16,}(?![.\deE])/g;
+const stringOrLongInteger = /("[^"\\]*(?:\\.[^"\\]*)*")|(?<![.\d])-?\d{16}\d*(?![.\deE])/g;
 
 /** Undefined unless the text is an object or a list. An ID of 64 bits stays text, as it does in an action. */
 export function jsonIn(text: string): Json | undefined {

@@ -88,8 +88,9 @@ function usesIn(all: readonly Saved[]): readonly Use[] {
   });
 }
 
+/** With `{8,}`, a word of some megabytes would overflow the stack. */
 const tokensIn = (...texts: readonly (string | undefined)[]): readonly string[] =>
-  (texts.join(' ').match(/[\w-]{8,}/g) ?? []).filter((word) => /\d/.test(word));
+  (texts.join(' ').match(/[\w-]{8}[\w-]*/g) ?? []).filter((word) => /\d/.test(word));
 
 /** A small number counts only as an ID in a path of the same host. */
 const valuesSent = ({ path, body, headers }: Exchange, host: string): readonly string[] => [

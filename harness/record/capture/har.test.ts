@@ -154,3 +154,8 @@ test("a sanitized file gets the login's token back, not that of an invitation", 
   const sent = read(harOf(...entries)).exchanges.map(({ headers }) => headers.authorization);
   expect(sent).toEqual([undefined, 'Bearer login-1234', 'Bearer login-1234']);
 });
+
+test('a word of 8 MB is read', () => {
+  const word = 'a1'.repeat(4e6);
+  expect(read(harOf(post('http://localhost/a', {}, { word }))).exchanges).toHaveLength(1);
+});

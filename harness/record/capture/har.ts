@@ -99,7 +99,7 @@ function tokenFrom({ path, body, response }: Exchange): string | undefined {
     [...leavesOf((isLogin && jsonIn(response)) || null)].find(
       ([place, value]) =>
         /^((access|auth|session)_?)?token$|^(jwt|access)$/i.test(String(place.at(-1))) &&
-        /^[!-~]{8,}$/.test(String(value)),
+        /^[!-~]{8}[!-~]*$/.test(String(value)),
     ) ?? [];
   return typeof token === 'string' ? token : undefined;
 }

@@ -77,7 +77,7 @@ export function warningsAbout(plan: Plan): string[] {
       if (/^(\d{4}-\d\d-\d\dT|20\d{12}$)/.test(recorded))
         return `${start} as it was recorded. If that time must be recent, compute it.`;
       const isLargeNumber =
-        part === 'body' && /^\d{16,}$/.test(recorded) && !step.exchange.body.includes(`"${recorded}"`);
+        part === 'body' && /^\d{16}\d*$/.test(recorded) && !step.exchange.body.includes(`"${recorded}"`);
       return isLargeNumber && step.content.kind === 'json'
         ? `${start} as text, because it is too large for a number.`
         : [];

@@ -9,7 +9,7 @@ export const isUuid = (text: string): boolean => /^[\da-f]{8}(-[\da-f]{4}){3}-[\
 
 /** Such as `a1c07e55`, `PROJ-12` or `kTzQvbXw`, but not `lastLogin`. */
 export const looksGenerated = (text: string): boolean =>
-  /^\S{6,}$/.test(text) && (/\d|^[a-z]{20,}$/i.test(text) || /[a-z][A-Z](?![a-z]{2}|d$)/.test(text));
+  /^\S{6}\S*$/.test(text) && (/\d|^[a-z]{20}[a-z]*$/i.test(text) || /[a-z][A-Z](?![a-z]{2}|d$)/.test(text));
 
 /** The `field` of the account in Basic authentication. */
 export const basicUser = 'Basic username';
