@@ -1,4 +1,5 @@
 #!/usr/bin/env node
+
 /**
  * The process entry point, and the only file that handles arguments, signals and the exit code.
  *
@@ -6,12 +7,14 @@
  * 129 (terminal closed), 130 (Ctrl-C), 141 (broken pipe) or 143 (SIGTERM). A second signal removes the containers and
  * exits immediately.
  */
+
 import { getEventListeners } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
 import { createScreen } from '../controller/screen.ts';
 import { errorMessage, exitCodes } from '../harness/core/util/errors.ts';
+import { isLaunchedByNpm, watchLauncher } from './launcher.ts';
 import { runProgram } from './program.ts';
 
 // Each thread compiles the simulator and the targets again, which takes a third of the CPU time of a short suite.
@@ -28,7 +31,13 @@ if (command === 'run') (await import('./tune-v8.ts')).tuneForSuites();
 const interruption = new AbortController();
 const brokenPipeExitCode = 128 + constants.signals.SIGPIPE;
 let signalExitCode: number = exitCodes.interrupted;
+/** A signal to the process group may arrive twice within this time, because npm passes on its own. */
+const echoMs = isLaunchedByNpm(process.env) ? 500 : 0;
+/** The simulator replaces `performance.now`. */
+const now = performance.now.bind(performance);
+let firstSignalAt: number | undefined;
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, onSignal);
+if (isLaunchedByNpm(process.env)) watchLauncher(() => interruption.abort());
 
 // EPIPE means that the reader is gone (`| head`), and EIO that the terminal is. The report must still be written.
 for (const stream of [process.stdout, process.stderr]) {
@@ -64,13 +73,15 @@ function onSignal(signal: 'SIGINT' | 'SIGTERM' | 'SIGHUP'): void {
   // A closed terminal and its shell each send SIGHUP. That is not a request to exit immediately.
   if (signal === 'SIGHUP' && interruption.signal.aborted) return;
   signalExitCode = 128 + constants.signals[signal];
-  if (!interruption.signal.aborted) {
+  if (firstSignalAt === undefined) {
+    firstSignalAt = now();
     // These commands have no faults to heal.
     if (command !== 'serve' && command !== 'record' && !readsFiles)
       process.stderr.write('\nStopping: healing faults and writing the report. Press Ctrl-C again to stop at once.\n');
     interruption.abort();
     return;
   }
+  if (now() - firstSignalAt < echoMs) return;
   import('./force-cleanup.ts')
     .then(({ forceCleanup }) => forceCleanup())
     .catch((error: unknown) => process.stderr.write(`${errorMessage(error)}\n`))

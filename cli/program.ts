@@ -1,12 +1,18 @@
 /** Builds the command line from the table of commands, runs it, and turns errors into exit codes. */
+
 import { Command } from 'commander';
 import type { Context, Work } from '../controller/context.ts';
 import { withOffline } from '../controller/options/offline.ts';
+import { withoutRunnerCommands } from '../controller/screen.ts';
 import { commandGroups, introduction } from './help/commands.ts';
 import { reportError } from './output/errors.ts';
 
 /** Runs one command line and returns the exit code. It never throws. */
-export async function runProgram(words: readonly string[], context: Context): Promise<number> {
+export async function runProgram(words: readonly string[], given: Context): Promise<number> {
+  const context: Context =
+    given.variables.GITHUB_ACTIONS === 'true'
+      ? { ...given, stdout: withoutRunnerCommands(given.stdout), stderr: withoutRunnerCommands(given.stderr) }
+      : given;
   let code = 0;
   const afterDashes = words.includes('--') ? words.slice(words.indexOf('--') + 1) : [];
   const program = createProgram(context);

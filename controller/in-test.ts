@@ -1,8 +1,10 @@
 /** The implementation of `holds` from `pitchpole/test`: runs tests in this process, and turns their result into an error. */
+
 import type { SuiteResult } from '../harness/core/model/finding.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { HarnessError, messageWithHint } from '../harness/core/util/errors.ts';
 import { findingReplay, findingSentence, pageOf } from '../reports/model.ts';
+import { partialText, untestedServices } from '../reports/partial.ts';
 import type { Reporter, Screen } from '../reports/reporter.ts';
 import type { Context } from './context.ts';
 import { withOffline } from './options/offline.ts';
@@ -68,7 +70,7 @@ function flagsOf(settings: NonNullable<HoldsOptions['settings']>): Readonly<Reco
   );
 }
 
-function describeFailures({ findings }: SuiteResult, paths: readonly string[]): string {
+function describeFailures({ findings, interrupted }: SuiteResult, paths: readonly string[]): string {
   const failures = findings.filter((finding) => !isAcceptable(finding) || finding.outcome === 'INCONCLUSIVE');
   const paragraphs = failures.map((finding) => {
     const report = pageOf(finding, paths);
@@ -79,5 +81,10 @@ function describeFailures({ findings }: SuiteResult, paths: readonly string[]): 
       ...(replay === undefined ? [] : [`replay  ${replay}`]),
     ].join('\n');
   });
-  return paragraphs.join('\n\n');
+  const reasons = [...untestedServices(findings), ...paragraphs];
+  if (reasons.length > 0 || interrupted) return reasons.join('\n\n');
+  // Only `failOn: 'partial'` fails a suite without any of those.
+  const skipped = findings.flatMap(({ pattern }) => pattern.contract?.skipped ?? []);
+  const gaps = [partialText(findings) ?? [], skipped.map(({ name, because }) => `${name} ${because}`)].flat();
+  return `The pass is partial: ${gaps.join('; ')}.`;
 }

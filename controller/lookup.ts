@@ -50,6 +50,8 @@ export async function openProject(
 export interface SelectedPattern {
   readonly target: Target;
   readonly pattern: FailurePattern;
+  /** Why the target could not be prepared on this machine. */
+  readonly unavailable?: string;
 }
 
 export const allPatterns = ({ targets }: Registry): SelectedPattern[] =>

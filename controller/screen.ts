@@ -17,6 +17,17 @@ export const createScreen = (stream: Stream, variables: Variables): Screen => ({
   now: performance.now.bind(performance),
 });
 
+/**
+ * GitHub's runner obeys `##[name]` anywhere in a line, and `::name::` at its start, so a target's text could be a command. The
+ * escapes are those of JSON, whose values therefore stay the same.
+ */
+export const withoutRunnerCommands = (screen: Screen): Screen => ({
+  ...screen,
+  write: (text) =>
+    screen.write(text.replaceAll('##[', '##\\u005b').replace(/^((?:[^\S\n]|\u0085)*)::/gm, '$1:\\u003a')),
+  writeCommands: screen.write,
+});
+
 /** Replaces the current line. Does nothing unless the stream is an interactive terminal. */
 export function overwrite(screen: Screen, text: string): void {
   if (screen.live) screen.write(`\r\u001b[K${text}`);

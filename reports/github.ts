@@ -3,7 +3,7 @@
 import type { Finding, SuiteResult } from '../harness/core/model/finding.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { displayStatus, findingExplanation, findingReplay, totalsOf } from './model.ts';
-import { partialText } from './partial.ts';
+import { partialText, untestedServices } from './partial.ts';
 import { pointSummary } from './points.ts';
 import { type Outcome, outcomeOf, outcomesText, statusGlyph, statusLabel } from './status.ts';
 import { durationText, plural } from './text.ts';
@@ -29,7 +29,10 @@ export function annotations(suite: SuiteResult, workspace?: string): string {
     return [`::${level} title=${inProperty(title)}::${inData(textOf(finding, suite, workspace).join('\n'))}\n`];
   });
   const missing = (suite.missing ?? []).map((sentence) => `::error title=Missing::${inData(sentence)}\n`);
-  return [...missing, ...lines].join('');
+  const untested = untestedServices(suite.findings).map(
+    (sentence) => `::error title=Not tested::${inData(sentence)}\n`,
+  );
+  return [...missing, ...untested, ...lines].join('');
 }
 
 function textOf(finding: Finding, suite: SuiteResult, workspace: string | undefined): string[] {
@@ -49,18 +52,17 @@ export function markdownSummary(suite: SuiteResult, workspace?: string): string 
   const done = [plural(runs, 'run'), plural(operations, 'operation'), plural(faults, 'fault')].join(', ');
   const bad = suite.findings.filter((finding) => levelOf(finding) !== undefined);
   const partial = partialText(suite.findings);
-  const rows = suite.findings
-    .filter(({ skipped }) => skipped === undefined)
-    .map((finding) => {
-      const status = displayStatus(finding);
-      const until = finding.accepted === undefined ? '' : `, accepted until ${finding.accepted.until}`;
-      const time = durationText(finding.milliseconds * 1e6);
-      return `| ${statusGlyph(status)} ${statusLabel(status)}${until} | ${escaped(finding.pattern.id)} | ${escaped(finding.pattern.title)} | ${time} |`;
-    });
+  const rows = suite.findings.map((finding) => {
+    const status = displayStatus(finding);
+    const until = finding.accepted === undefined ? '' : `, accepted until ${finding.accepted.until}`;
+    const reason = finding.skipped === undefined ? '' : `: ${escaped(finding.skipped)}`;
+    const time = durationText(finding.milliseconds * 1e6);
+    return `| ${statusGlyph(status)} ${statusLabel(status)}${until}${reason} | ${escaped(finding.pattern.id)} | ${escaped(finding.pattern.title)} | ${time} |`;
+  });
   return [
     `## pitchpole: ${outcomesText(statuses) || 'nothing was run'}${partial === undefined ? '' : ` (partial: ${partial})`}`,
     `${done} in ${durationText(suite.milliseconds * 1e6)}, base seed \`${seedText(suite.baseSeed)}\`.`,
-    ...(suite.missing ?? []).map((sentence) => `**${escaped(sentence)}**`),
+    ...[...(suite.missing ?? []), ...untestedServices(suite.findings)].map((sentence) => `**${escaped(sentence)}**`),
     ...(suite.interrupted ? ['Interrupted. These are the results so far.'] : []),
     ...bad.map((finding) => {
       const [sentence = '', replay] = textOf(finding, suite, workspace);

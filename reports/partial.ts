@@ -1,8 +1,19 @@
-/** Says how much of their points some tests have tried, if that is not all. */
+/** Says what a suite has left out: whole services, and the points that tests have not tried. */
+
 import { formatCount } from '../harness/core/measure/format.ts';
 import type { Finding } from '../harness/core/model/finding.ts';
 import { type Sweep, suiteFailure } from '../harness/core/test/points.ts';
-import { plural } from './text.ts';
+import { groupsOf } from '../harness/core/util/groups.ts';
+import { plural, sentence } from './text.ts';
+
+/** One sentence for each service of which nothing was run, with the reason. */
+export function untestedServices(findings: readonly Finding[]): string[] {
+  const untested = findings.filter((finding) => finding.untested);
+  return groupsOf(untested, ({ target }) => target).map((own) => {
+    const { target, skipped = '' } = own.find(({ pattern }) => pattern.contract?.notCheckable === undefined) ?? own[0];
+    return `${target} was not tested. ${sentence(skipped)}`;
+  });
+}
 
 /** `no finding in 15 of 87 points`, for all of these tests together. Undefined if none is partial. */
 export function partialText(findings: readonly Finding[]): string | undefined {

@@ -4,6 +4,8 @@ import type { WorldKind } from '../harness/core/model/types.ts';
 
 export interface Screen {
   write(text: string): void;
+  /** Writes commands for the CI runner. Set if `write` would escape them. */
+  readonly writeCommands?: (text: string) => void;
   /** True for a TTY, on which earlier lines can be redrawn. */
   readonly live: boolean;
   readonly columns: number;

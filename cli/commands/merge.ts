@@ -9,11 +9,12 @@ import type { Context } from '../../controller/context.ts';
 import { openProject } from '../../controller/lookup.ts';
 import { resolveSettings } from '../../controller/options/options.ts';
 import { isAcceptable } from '../../controller/results/outcome.ts';
+import { reservedIn } from '../../controller/results/own-files.ts';
 import { publish, type Request } from '../../controller/results/publish.ts';
 import { type Finding, type RunResult, type SuiteResult, shardText } from '../../harness/core/model/finding.ts';
 import { mapRuns } from '../../harness/core/test/map-runs.ts';
-import { HarnessError } from '../../harness/core/util/errors.ts';
-import { readSuite, withHistories } from '../../harness/histories/store.ts';
+import { errorMessage, HarnessError } from '../../harness/core/util/errors.ts';
+import { readHistory, readSuite } from '../../harness/histories/store.ts';
 import { mergeShards } from '../../harness/suite/results/merge.ts';
 import { readProgress } from '../../harness/suite/results/progress.ts';
 import { targetsOf } from '../../reports/reporter.ts';
@@ -32,7 +33,7 @@ export async function merge(context: Context, folders: readonly string[], flags:
   const runs = named.flatMap((folder) => runsBelow(folder));
   const shards = runs
     .filter(isDone)
-    .map((folder) => ({ folder, suite: readSuite(folder, 'findings') }))
+    .flatMap((folder) => unlessDamaged(context, () => ({ folder, suite: readSuite(folder, 'findings') })))
     // An earlier merged result may be next to the shards.
     .filter(({ folder, suite }) => suite.shard !== undefined || named.includes(folder));
   const [first] = shards;
@@ -46,7 +47,7 @@ export async function merge(context: Context, folders: readonly string[], flags:
   const newest = new Map(shards.map((shard) => [shard.suite.shard?.index, shard]));
   const merged = mergeShards(
     [...newest.values()].map(({ folder, suite }) => withFiles(suite, (file) => join(folder, file))),
-    { id: first.suite.id, unfinished: unfinishedOf(runs) },
+    { id: first.suite.id, unfinished: unfinishedOf(context, runs) },
   );
   const { results } = settings;
   if (results !== undefined && shards.some(({ folder }) => isSameFile(context.folder, folder, results))) {
@@ -81,7 +82,13 @@ export async function merge(context: Context, folders: readonly string[], flags:
     };
     const findings = merged.findings.map((finding) => withAcceptance(finding, parts));
     const copied = withFiles({ ...merged, findings, id: store.id }, copyToStore, store.folder);
-    const { suite } = await withOmitted(context, withHistories(copied, store.folder), store.folder, flags.config);
+    for (const shard of newest.values()) logsOfErrors(shard.folder, shard.suite).forEach(copyToStore);
+    const { suite } = await withOmitted(
+      context,
+      withReadableHistories(context, copied, store.folder),
+      store.folder,
+      flags.config,
+    );
     return { ...suite, findings: suite.findings.map(show) };
   });
   return exitCode;
@@ -92,6 +99,34 @@ function withAcceptance({ accepted: _, ...finding }: Finding, parts: readonly Fi
   const own = parts.filter(({ pattern }) => pattern.id === finding.pattern.id);
   const accepted = own.every(isAcceptable) ? own.find((part) => part.accepted !== undefined)?.accepted : undefined;
   return accepted === undefined || isAcceptable(finding) ? finding : { ...finding, accepted };
+}
+
+/** An aborted run is in no result, but its logs say what happened. */
+function logsOfErrors(folder: string, { findings }: SuiteResult): string[] {
+  const patterns = findings.filter(({ outcome }) => outcome === 'ERROR').map(({ pattern }) => pattern.id);
+  return reservedIn(folder, patterns).filter((path) => path.endsWith('.log'));
+}
+
+/** One damaged file must not cost the results of all shards. */
+function unlessDamaged<T>({ stderr }: Context, read: () => T): T[] {
+  try {
+    return [read()];
+  } catch (error) {
+    stderr.write(`Left out: ${errorMessage(error)}\n`);
+    return [];
+  }
+}
+
+/** A run whose history is lost keeps its verdicts. */
+function withReadableHistories(context: Context, suite: SuiteResult, folder: string): SuiteResult {
+  const load = (run: RunResult): RunResult => {
+    const { file, compressedFile, ...rest } = run;
+    const name = file ?? compressedFile;
+    if (name === undefined) return run;
+    const [read] = unlessDamaged(context, () => readHistory(join(folder, name)));
+    return read === undefined ? rest : { ...run, history: read.history };
+  };
+  return { ...suite, findings: suite.findings.map((finding) => mapRuns(finding, load)) };
 }
 
 const isDone = (folder: string): boolean => existsSync(join(folder, 'result.json'));
@@ -115,8 +150,10 @@ function runsBelow(folder: string, depth = 3): string[] {
 }
 
 /** Describes the shards that left a progress file but no result. */
-function unfinishedOf(runs: readonly string[]): ReadonlyMap<number, string> {
-  const unfinished = runs.filter((folder) => !isDone(folder)).map((folder) => readProgress(folder));
+function unfinishedOf(context: Context, runs: readonly string[]): ReadonlyMap<number, string> {
+  const unfinished = runs
+    .filter((folder) => !isDone(folder))
+    .flatMap((folder) => unlessDamaged(context, () => readProgress(folder)));
   return new Map(
     unfinished.flatMap(({ shard, tests }) => {
       if (shard === undefined) return [];

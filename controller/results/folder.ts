@@ -68,19 +68,25 @@ export function applyRetention(
   if (keep !== 'all') prune(dirname(store.folder), keep);
 }
 
-/** The most recent result, without its histories. */
+/** The most recent result that is not a replay, without its histories. */
 export function lastResult(folder: string, { out, results }: Folders): SuiteResult {
   const root = resolve(folder, out);
   const explicit = results === undefined ? undefined : resolve(folder, results);
   if (explicit !== undefined && existsSync(join(explicit, 'result.json'))) return readSuite(explicit, 'findings');
-  const latest = latestRun(root);
-  if (latest !== undefined) return readSuite(join(root, latest), 'findings');
+  for (let id = latestRun(root); id !== undefined; id = latestRun(root, id)) {
+    const suite = readSuite(join(root, id), 'findings');
+    if (!isFollowUp(suite)) return suite;
+  }
   throw new HarnessError({
     code: 'bad-input',
     message: `There is no previous run in \`${explicit ?? root}\`.`,
     hint: 'Remove --last-failed, or pass the folder of that run with --out or --results.',
   });
 }
+
+/** The command tells it for earlier releases, and for the replay of a point, which is a `run` with `--point`. */
+export const isFollowUp = ({ followUp, environment }: SuiteResult): boolean =>
+  followUp === true || /^pitchpole (replay|shrink|stability) | --point /.test(environment?.command ?? '');
 
 /** Deletes nothing if it refuses the folder. Keeps the folder itself, which may be a mounted volume. */
 function removeEarlierRun(folder: string, patterns: readonly string[]): void {

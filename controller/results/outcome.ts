@@ -13,24 +13,28 @@ import type { Settings } from '../options/options.ts';
 /** True unless the finding is a failure that needs attention. */
 export const isAcceptable = ({ outcome, accepted }: Finding): boolean => accepted !== undefined || !isFailure(outcome);
 
-/** In order of precedence: interrupted, error, failure, inconclusive, pass. A suite with a missing shard does not pass. */
+/** In order of precedence: interrupted, error, failure, inconclusive, pass. A missing shard or an untested service prevents a pass. */
 export function exitCodeOfSuite(
-  { findings, interrupted, missing, shard }: SuiteResult,
+  { findings, interrupted, missing }: SuiteResult,
   { failOn }: Pick<Settings, 'failOn'>,
 ): number {
   if (interrupted) return exitCodes.interrupted;
-  const done = findings.filter(({ accepted }) => accepted === undefined);
+  const done = findings.map(withoutAccepted);
   const outcome = worstOutcome(done.map((finding) => finding.outcome));
   if (outcome === 'ERROR') return exitCodes.broken;
   if (outcome === 'FAIL') return 1;
-  if (missing !== undefined) return inconclusiveExitCode;
-  // Every scenario lacked a hook or a promise.
-  if (findings.every((one) => one.outcome === 'SKIPPED') && shard === undefined && findings[0]?.pattern.contract)
-    return inconclusiveExitCode;
+  if (missing !== undefined || findings.some(({ untested }) => untested)) return inconclusiveExitCode;
   if (failOn === 'partial' && findings.some(isPartial)) return inconclusiveExitCode;
   if (outcome !== 'INCONCLUSIVE') return 0;
   const isOpen = done.some(({ target, tests }) => tests.some((result) => isUndecided(result, target)));
   return failOn !== undefined || isOpen ? inconclusiveExitCode : 0;
+}
+
+/** The other tests of a known failure's pattern still count. */
+function withoutAccepted(finding: Finding): Finding {
+  if (finding.accepted === undefined) return finding;
+  const tests = finding.tests.filter(({ outcome }) => outcome !== 'FAIL');
+  return { ...finding, tests, outcome: worstOutcome(tests.map(({ outcome }) => outcome)) };
 }
 
 /** A known failure does not accept what its test has left out. */
@@ -92,11 +96,11 @@ export function acceptance(known: readonly KnownFailure[], patterns: readonly st
   };
 }
 
-/** The entries that accept the failure. None unless they cover all of its anomalies. An error has no anomaly. */
+/** The entries that accept the failure. None unless they cover all of its anomalies. Only violations are accepted. */
 function covering(entries: readonly KnownFailure[], result: Finding): readonly KnownFailure[] {
+  if (result.tests.some(({ outcome, failure }) => isFailure(outcome) && failure !== 'violation')) return [];
   const general = entries.find(({ anomaly, finding }) => anomaly === undefined && finding === undefined);
   if (general !== undefined) return [general];
-  if (result.tests.some(({ outcome, failure }) => isFailure(outcome) && failure !== 'violation')) return [];
   const found = anomaliesOf(result).map(({ name, id }) =>
     entries.find(({ anomaly = name, finding = id }) => anomaly === name && finding === id),
   );

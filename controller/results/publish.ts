@@ -47,6 +47,8 @@ export interface Request extends Omit<SuiteStart, 'version' | 'resume'> {
   readonly resumes?: string | undefined;
   /** The command that continues the run in this folder. */
   resumeCommand?(folder: string): string;
+  /** The suite runs only to be compared with another one. */
+  readonly isBaseline?: boolean | undefined;
   /** Other patterns whose files the run writes. */
   readonly alsoWrites?: readonly string[];
   readonly group?: RunGroup | undefined;
@@ -145,6 +147,7 @@ async function runAndStore(context: Context, request: Request, produce: Produce)
       milliseconds: findings.reduce((sum, { milliseconds }) => sum + milliseconds, 0),
       ...produced,
       findings,
+      ...((isFollowUp || context.isFollowUp || request.isBaseline) && { followUp: true }),
       interrupted: signal.aborted || (purpose === 'merge' && produced.interrupted === true),
       environment: {
         ...describeMachine(version, command),
@@ -160,7 +163,8 @@ async function runAndStore(context: Context, request: Request, produce: Produce)
         : await writeReportFiles(result, store.folder, settings, isFollowUp ? {} : context.variables);
     for (const reporter of reporters) reporter.end(result, paths);
     for (const remark of known.remarks(findings)) context.stderr.write(`${remark}\n`);
-    if (signal.reason === 'full') throw diskFullError(store.folder);
+    if (signal.reason === 'full')
+      throw diskFullError(store.folder, settings.results === undefined ? '--out' : '--results');
     const exitCode = exitCodeOfSuite(result, settings);
     // A resumed run may be in a folder that was named with `--results`.
     if (isFirstHand && resumes === undefined) {
@@ -201,9 +205,9 @@ function withReplayInfo(finding: Finding, { project, replay }: Request, folder: 
   };
 }
 
-const diskFullError = (folder: string): HarnessError =>
+const diskFullError = (folder: string, flag: string): HarnessError =>
   new HarnessError({
     code: 'missing',
     message: `The disk of \`${folder}\` was full before the suite was done. The report has the results so far.`,
-    hint: 'Free some space, or choose another folder with --out.',
+    hint: `Free some space, or choose another folder with ${flag}.`,
   });

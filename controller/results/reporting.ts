@@ -49,7 +49,7 @@ export function createReporters(choice: Choice, context: Context, jsonOf: JsonOf
     ...(reporter === undefined ? [] : [reporter]),
     ...(json ? [createJsonReporter(stdout.write, jsonOf)] : []),
     ...(names.has('github') || isOnGithub(choice, variables)
-      ? [createGithubReporter(stderr.write, variables.GITHUB_WORKSPACE)]
+      ? [createGithubReporter(stderr.writeCommands ?? stderr.write, variables.GITHUB_WORKSPACE)]
       : []),
     ...(wantsText || !json ? [forShard(createTerminalReporter(terminal))] : []),
   ];

@@ -29,6 +29,7 @@ import type { JsonOf } from '../results/reporting.ts';
 import { imageFlags } from './against.ts';
 import type { Clusters } from './clusters.ts';
 import type { Stopped } from './resume.ts';
+import { isOwnService } from './select.ts';
 import { isSimulatedService, type Simulation, worldFlags } from './simulated-services.ts';
 
 /** The default number of seeds in the simulator. The buggy variant gets as many more as it needs. */
@@ -50,6 +51,8 @@ export interface SuiteRequest extends Partial<Simulation> {
   readonly program?: { readonly createWorld: WorldFactory; readonly flags: readonly string[] };
   readonly configuration?: ConfigurationTest;
   readonly shortcut?: Shortcut | undefined;
+  /** The second suite of `--against`. */
+  readonly isBaseline?: boolean;
 }
 
 /** A command that stands for `run` with one test of points, such as `crash shop`. */
@@ -96,6 +99,7 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
     alsoWrites: configuration === undefined ? [] : chosen.map(({ target }) => `${target.name}/config-start`),
     command: commandOf(request, overrides),
     replay: (finding) => replayInfoOf(finding, request, overrides, baseSeed),
+    isBaseline: request.isBaseline,
     resumes: stopped?.id,
     group: groupOf(settings, baseSeed, shard),
     json: request.shortcut?.json,
@@ -110,6 +114,7 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
     const hasKnownFailure = project.config.knownFailures?.some(({ pattern }) => wanted.patterns.includes(pattern));
     const tested = await runSuite({
       patterns: started?.serves === false ? [] : chosen,
+      required: requiredAmong(request),
       world,
       baseSeed,
       seeds,
@@ -147,6 +152,15 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
 function besideCommands(context: Context, chosen: SuiteRequest['chosen']): Context {
   const runsCommand = chosen.some(({ pattern }) => testsOf(pattern).some(({ explore }) => explore?.runsCommand));
   return runsCommand ? { ...context, stderr: { ...context.stderr, live: false } } : context;
+}
+
+/** A built-in target may be skipped if it is for another world, but not because its preparation failed. */
+function requiredAmong({ chosen, project, filters }: SuiteRequest): string[] {
+  const isRequired = ({ target, pattern, unavailable }: SelectedPattern): boolean =>
+    isOwnService(target, project) ||
+    unavailable !== undefined ||
+    (filters.length > 0 && pattern.contract !== undefined);
+  return chosen.filter(isRequired).map(({ target }) => target.name);
 }
 
 const servicesAmong = (chosen: SuiteRequest['chosen']): string[] =>

@@ -2,9 +2,8 @@
 
 import type { DownloadOptions } from '../../harness/core/model/target.ts';
 import { testsOf, variantsOf } from '../../harness/core/test/test.ts';
-import { HarnessError } from '../../harness/core/util/errors.ts';
-import { isPlanned, runConfigOf } from '../../harness/run/run-config.ts';
-import { hasImageTools, refuseUninstalled } from '../../harness/run/uninstalled.ts';
+import { runConfigOf } from '../../harness/run/run-config.ts';
+import { refuseUninstalled } from '../../harness/run/uninstalled.ts';
 import { configurableTarget } from '../configuration/choose.ts';
 import type { Context } from '../context.ts';
 import { commandNeeded, openProject, type Project, type SelectedPattern, selectPatterns } from '../lookup.ts';
@@ -20,7 +19,6 @@ import {
 } from '../options/contracts.ts';
 import { overridesOf, type ResolvedSettings, type Settings } from '../options/options.ts';
 import { refuseForPoints } from '../options/points.ts';
-import { underSet } from '../options/set.ts';
 import {
   refuseBuild,
   refuseForPrograms,
@@ -34,10 +32,12 @@ import {
 } from '../options/validate-options.ts';
 import { lastResult } from '../results/folder.ts';
 import { baselineImages, comparison, onImage } from './against.ts';
-import { defaultRun, type Selection } from './default-run.ts';
+import type { Selection } from './default-run.ts';
 import { findStopped } from './resume.ts';
 import { runChosen, type Shortcut } from './run-suite.ts';
-import { howToSimulate, inChosenWorld, prepareServices, refuseForSimulatedServices } from './simulated-services.ts';
+import { select } from './select.ts';
+import { prepareServices, refuseForSimulatedServices } from './simulated-services.ts';
+import { prepareEach } from './unavailable.ts';
 
 export interface Flags {
   readonly config?: string;
@@ -123,10 +123,13 @@ export async function runSelection(context: Context, request: Request): Promise<
     if (untested !== undefined)
       log(`Warning: \`${name}\` is untested: ${untested}. If it fails, suspect its definition first.`);
   }
-  await download(wanted, settings, { progress: log, signal: context.signal });
+  const downloaded = await prepareEach(wanted, (target, own) => {
+    refuseUninstalled(target);
+    return download(own, settings, { progress: log, signal: context.signal });
+  });
   const { chosen: runnable, ...simulation } = docker
-    ? { chosen: wanted }
-    : await prepareServices(context, { chosen: wanted, nodes, mayOmit: filters.length === 0 });
+    ? { chosen: downloaded }
+    : await prepareServices(context, { chosen: downloaded, nodes });
   const clusters = docker
     ? await (await import('./clusters.ts')).openClusters(project, settings.keepCluster, log, settings)
     : undefined;
@@ -155,7 +158,7 @@ export async function runSelection(context: Context, request: Request): Promise<
       };
       const compared = await runChosen(
         { ...context, stdout: context.stderr },
-        { settings: comparisonSettings, chosen: others, project, clusters, filters },
+        { settings: comparisonSettings, isBaseline: true, chosen: others, project, clusters, filters },
       );
       (settings.json ? context.stderr : context.stdout).write(comparison(result, compared.result, against));
     }
@@ -166,27 +169,6 @@ export async function runSelection(context: Context, request: Request): Promise<
     await clusters?.close();
   }
 }
-
-/** @param only the IDs of the patterns that failed in the last run */
-function select(
-  project: Project,
-  filters: readonly string[],
-  resolved: ResolvedSettings,
-  only?: readonly string[],
-): Selection {
-  const { settings } = resolved;
-  const matching = selectPatterns(project.registry, filters, settings.grep, only)
-    .filter(({ pattern }) => only?.includes(pattern.id) !== false)
-    .filter(({ pattern }) => pattern.isGenerated !== true || filters.includes(pattern.id) || wantsFaultMatrix(settings))
-    .map((selected) => inChosenWorld(selected, resolved));
-  const chosen = underSet(installed(inWorld(matching, settings.world, filters), filters, settings), settings.set);
-  const isSelected = filters.length > 0 || settings.grep !== undefined || only !== undefined;
-  return isSelected ? { chosen, settings } : defaultRun(chosen, settings, project.config);
-}
-
-/** The fault matrix only adds faults to the fixed variant's own load in the simulator. Otherwise it runs only if it is named. */
-const wantsFaultMatrix = (settings: Settings): boolean =>
-  settings.world === 'sim' && settings.variant !== 'flawed' && !settings.sabotage && isPlanned(overridesOf(settings));
 
 /** The targets and patterns that the command will look up, or undefined if it may need any. */
 function neededTargets(filters: readonly string[], { bin, world, resume }: Flags): readonly string[] | undefined {
@@ -215,54 +197,13 @@ async function resumeRun(
 function lastFailed({ folder }: Context, { settings, origins }: ResolvedSettings) {
   const { findings, baseSeed, seeds } = lastResult(folder, settings);
   const patterns = findings
-    .filter(({ outcome }) => outcome !== 'SKIPPED' && outcome !== 'PASS')
+    .filter(({ outcome, untested }) => untested || (outcome !== 'SKIPPED' && outcome !== 'PASS'))
     .map(({ pattern }) => pattern.id);
   const own = {
     ...(origins.seed === 'default' ? { seed: baseSeed } : {}),
     ...(origins.seeds === 'default' ? { seeds } : {}),
   };
   return { patterns, seeds: own, suite: findings[0]?.provenance?.suite };
-}
-
-/**
- * Patterns that were named stay in the list and are reported as skipped. Without names, only those that run in this world are
- * chosen.
- */
-function inWorld(
-  chosen: readonly SelectedPattern[],
-  world: Settings['world'],
-  filters: readonly string[],
-): readonly SelectedPattern[] {
-  const runnable = chosen.filter(
-    ({ target, pattern }) => target.worlds.includes(world) && pattern.worlds.includes(world),
-  );
-  if (runnable.length > 0) return filters.length === 0 ? runnable : chosen;
-  const other = world === 'sim' ? 'docker' : 'sim';
-  throw new HarnessError({
-    code: 'no-match',
-    message: `No pattern of ${filters.length === 0 ? 'the selection' : filters.map((name) => `\`${name}\``).join(', ')} runs in the world \`${world}\`.`,
-    hint: `Run \`pitchpole run ${[...filters, '-w', other].join(' ')}\`.${world === 'sim' ? howToSimulate(chosen) : ''}`,
-  });
-}
-
-/**
- * A missing dependency is an error for a target that was named, and otherwise leaves the target out. Under custom faults,
- * libraries run only if named, because they make no promises about clock skew or crashes.
- */
-function installed(
-  chosen: readonly SelectedPattern[],
-  filters: readonly string[],
-  settings: Settings,
-): readonly SelectedPattern[] {
-  if (filters.length === 0) {
-    const asPlanned = isPlanned(overridesOf(settings));
-    return chosen.filter(
-      ({ target }) =>
-        target.install?.() === undefined && hasImageTools(target) && (asPlanned || target.kind !== 'library'),
-    );
-  }
-  for (const { target } of chosen) refuseUninstalled(target);
-  return chosen;
 }
 
 /** A run would do this itself, but without progress, and each worker thread on its own. */
@@ -298,8 +239,14 @@ async function holdCluster({ stderr, signal }: Context, id: string, leave: () =>
 function showConfig({ settings, origins }: ResolvedSettings, { configFile }: Project, { stdout }: Context): number {
   if (configFile !== undefined) stdout.write(`# ${configFile}\n`);
   for (const [name, value] of Object.entries(settings)) {
-    const shown = value === undefined || (Array.isArray(value) && value.length === 0) ? '-' : String(value);
-    stdout.write(`${name.padEnd(12)} ${shown.padEnd(20)} ${origins[name as keyof typeof origins]}\n`);
+    stdout.write(`${name.padEnd(12)} ${valueText(value).padEnd(20)} ${origins[name as keyof typeof origins]}\n`);
   }
   return 0;
+}
+
+function valueText(value: unknown): string {
+  const items = [value ?? []].flat();
+  if (items.length === 0) return '-';
+  const isData = items.some((item) => typeof item === 'object' && !(item instanceof RegExp));
+  return isData ? JSON.stringify(value) : String(value);
 }

@@ -3,11 +3,12 @@
 import type { Target } from '../../harness/core/model/target.ts';
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import type { Provenance, WorldKind } from '../../harness/core/model/types.ts';
-import { HarnessError, messageWithHint } from '../../harness/core/util/errors.ts';
+import { HarnessError } from '../../harness/core/util/errors.ts';
 import type { Context } from '../context.ts';
 import type { Project, SelectedPattern } from '../lookup.ts';
 import type { ResolvedSettings } from '../options/options.ts';
 import { overwrite } from '../screen.ts';
+import { prepareEach } from './unavailable.ts';
 
 /** What the report says about the simulated services. */
 export interface Simulation {
@@ -68,36 +69,25 @@ interface Request {
   readonly chosen: readonly SelectedPattern[];
   /** The value of `--nodes`. */
   readonly nodes?: number | undefined;
-  /** Leave out a service that cannot be simulated, if anything else remains. Default: false. */
-  readonly mayOmit?: boolean;
 }
 
-/** @throws HarnessError if a service cannot be simulated */
+/** @throws HarnessError if the only target cannot be simulated */
 export async function prepareServices(
   { stderr }: Context,
-  { chosen, nodes, mayOmit = false }: Request,
+  { chosen, nodes }: Request,
 ): Promise<Simulation & Pick<Request, 'chosen'>> {
   const servers: Record<string, string> = {};
   const provenances: Record<string, Provenance> = {};
-  let remaining = chosen;
-  const services = chosen.filter((selected) => isSimulatedService(selected, 'sim'));
-  for (const target of new Set(services.map((selected) => selected.target))) {
+  const prepared = await prepareEach(chosen, async (target, own) => {
+    if (!own.some((selected) => isSimulatedService(selected, 'sim'))) return;
     const { name, reference: variant, defaultNodes } = target;
     const { prepareService, provenanceOf } = await import('../../harness/sim/services/world.ts');
     overwrite(stderr, `Preparing the servers of ${name}`);
-    try {
-      const count = nodes ?? defaultNodes;
-      const { versions, differences } = await prepareService(target, variant, count).finally(() =>
-        overwrite(stderr, ''),
-      );
-      for (const [id, version] of Object.entries(versions)) servers[`${name}: ${id}`] = version;
-      for (const difference of differences) stderr.write(`${name}, ${difference}\n`);
-      provenances[name] = provenanceOf({ target, variant, roles: target.roles(count) });
-    } catch (error) {
-      remaining = remaining.filter((selected) => selected.target !== target);
-      if (!(error instanceof HarnessError) || !mayOmit || remaining.length === 0) throw error;
-      stderr.write(`Skipping ${name}. ${messageWithHint(error)}\n`);
-    }
-  }
-  return { chosen: remaining, servers, provenances };
+    const count = nodes ?? defaultNodes;
+    const { versions, differences } = await prepareService(target, variant, count).finally(() => overwrite(stderr, ''));
+    for (const [id, version] of Object.entries(versions)) servers[`${name}: ${id}`] = version;
+    for (const difference of differences) stderr.write(`${name}, ${difference}\n`);
+    provenances[name] = provenanceOf({ target, variant, roles: target.roles(count) });
+  });
+  return { chosen: prepared, servers, provenances };
 }

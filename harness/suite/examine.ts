@@ -25,6 +25,8 @@ export interface ExamineOptions extends NamedTest {
   readonly signal: AbortSignal;
   /** Receives unexpected errors. The first one ends the test, and the other test of its pair. */
   readonly errors: RunError[];
+  /** A mistake that every run would repeat refuses the suite. Otherwise it is an error of this test. */
+  readonly mayRefuse: boolean;
   /** Called when runs have finished. */
   tick(test: NamedTest['test'], runs: number): void;
   /** Reports the current activity. @param isStep it is worth a line in a log */

@@ -2,6 +2,7 @@
 
 import { withoutPlans } from '../core/matrix/fault-matrix.ts';
 import type { Finding, TestResult } from '../core/model/finding.ts';
+import { isSystem } from '../core/model/target-kinds.ts';
 import type { WorldKind } from '../core/model/types.ts';
 import { worstOutcome } from '../core/test/outcome.ts';
 import { mustPass, testsOf, variantLabel } from '../core/test/test.ts';
@@ -96,6 +97,8 @@ export function jobsOf(
     store,
     signal,
     errors: [],
+    // One service must not take the results of the others with it.
+    mayRefuse: !isSystem(target) || options.patterns.every((other) => other.target.name === target.name),
     index,
     state,
     isFirst: test.name === testsOf(pattern)[0]?.name,

@@ -15,6 +15,8 @@ export interface SuitePattern {
   readonly pattern: FailurePattern;
   /** Spends less time on presenting expected results (`SimOptions.brief`). Simulator only. */
   readonly brief?: boolean;
+  /** Why the target could not be prepared on this machine. The pattern is then skipped. */
+  readonly unavailable?: string;
 }
 
 /** The progress of one pattern, in runs of all its tests. */
@@ -41,6 +43,8 @@ export interface SuiteProgress {
 
 export interface SuiteOptions {
   readonly patterns: readonly SuitePattern[];
+  /** The names of the targets of which something must run for the suite to pass. */
+  readonly required?: readonly string[];
   /** The scenario that the patterns were narrowed to, which a resumed suite needs. */
   readonly scenario?: string | undefined;
   readonly world: WorldKind;

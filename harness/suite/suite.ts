@@ -33,15 +33,19 @@ export async function runSuite(options: SuiteOptions): Promise<SuiteResult> {
   );
   const signal = options.signal ?? new AbortController().signal;
   const findings = new Map<FailurePattern, Finding>();
-  const runnable: SuitePattern[] = [];
+  const reasonOf = ({ target, pattern, unavailable }: SuitePattern) =>
+    unavailable ?? skipReason(world, target, pattern);
+  const tested = new Set(patterns.filter((one) => reasonOf(one) === undefined).map(({ target }) => target.name));
   for (const suitePattern of patterns) {
     const { target, pattern } = suitePattern;
-    const skipped = skipReason(world, target, pattern);
-    if (skipped === undefined) runnable.push(suitePattern);
-    else findings.set(pattern, skippedFinding(suitePattern, world, skipped));
+    const skipped = reasonOf(suitePattern);
+    if (skipped === undefined) continue;
+    const untested = options.required?.includes(target.name) === true && !tested.has(target.name);
+    findings.set(pattern, { ...skippedFinding(suitePattern, world, skipped), ...(untested && { untested }) });
   }
   // A contract lists every pattern of its mechanism.
   for (const finding of findings.values()) if (finding.pattern.contract) options.finding?.(finding);
+  const runnable = patterns.filter(({ target, pattern }) => skipReason(world, target, pattern) === undefined);
   const log = world === 'sim' ? createLog(options) : undefined;
   const all: Counts = { done: 0, planned: 0, before: 0 };
   const { shard, guided = false, overrides = {}, variants = 'both' } = options;
@@ -63,6 +67,8 @@ export async function runSuite(options: SuiteOptions): Promise<SuiteResult> {
       variants,
       share: test.explore === undefined ? shareOf(variants === 'flawed' ? 0 : fixedSeeds) : onEveryShard,
     }));
+    // It has taken its shares, because another shard may be able to run it, and all must count alike.
+    if (suitePattern.unavailable !== undefined) return [];
     const local = planned.filter(({ share }) => share.isHome || share.from < share.to);
     if (local.length === 0 && planned.length > 0)
       findings.set(pattern, skippedFinding(suitePattern, world, doneByOthers));

@@ -250,6 +250,8 @@ export interface Finding {
   readonly milliseconds: number;
   /** Why the pattern was not run. */
   readonly skipped?: string;
+  /** Set with `skipped` if no pattern of the service was run. The suite then does not pass. */
+  readonly untested?: true;
   /** Set if the failure is listed in `knownFailures` and has not expired. */
   readonly accepted?: { readonly until: string; readonly because?: string };
   /** The user's overrides as command-line flags, which a replay needs. */
@@ -304,6 +306,8 @@ export interface SuiteResult {
   readonly environment: Readonly<Record<string, string>>;
   /** Absent for a single run, such as a replay. */
   readonly asked?: Asked;
+  /** The run looks into another result, as a replay does, and says nothing about the current state. */
+  readonly followUp?: true;
   /** Set in a shard. `elsewhere` lists the tests (`pattern test`) that only other shards run. */
   readonly shard?: Shard & { readonly elsewhere: readonly string[] };
   /** Set in a merged result: one sentence per missing shard. */

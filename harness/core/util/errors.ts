@@ -42,7 +42,7 @@ export class HarnessError extends Error {
   }
 }
 
-/** A mistake that only a run can find. Every other run would find it too, so it ends the whole suite. */
+/** A mistake that only a run can find. Every other run would find it too, so it ends a suite that has no other target. */
 export class Refusal extends HarnessError {
   constructor(message: string, hint: string) {
     super({ code: 'bad-usage', message, hint });

@@ -4,13 +4,22 @@
  */
 
 import { mergeFaultCoverage } from '../../core/matrix/fault-coverage.ts';
-import { type Coverage, type Finding, type SuiteResult, shardText, type TestResult } from '../../core/model/finding.ts';
+import {
+  type Coverage,
+  type Finding,
+  type RunResult,
+  type ShrunkRun,
+  type SuiteResult,
+  shardText,
+  type TestResult,
+} from '../../core/model/finding.ts';
 import { worst } from '../../core/model/verdict.ts';
 import { isFailure, worstOutcome } from '../../core/test/outcome.ts';
 import { type Test, testsOf } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
 import { HarnessError } from '../../core/util/errors.ts';
 import { doneByOthers } from '../shard.ts';
+import { mergeSweeps } from './merge-sweeps.ts';
 import { progressKey } from './progress.ts';
 import { compact, noSearch, sumVerified } from './runs.ts';
 import { resultOf, type TestRuns } from './test-result.ts';
@@ -35,6 +44,7 @@ export function mergeShards(results: readonly SuiteResult[], { id, unfinished }:
   const missing = Array.from({ length: first.shard.of }, (_, index) => index + 1)
     .filter((index) => !present.has(index))
     .map((index) => unfinished?.get(index) ?? `shard ${shardText({ index, of: first.shard.of })} is missing`);
+  const gaps = [...missing, ...partlyUntested(shards)];
   const { shard: _, ...suite } = first;
   const coverage = mergeCoverage(shards);
   const faultCoverage = mergeFaultCoverage(shards.flatMap((shard) => shard.faultCoverage ?? []));
@@ -47,8 +57,20 @@ export function mergeShards(results: readonly SuiteResult[], { id, unfinished }:
     environment: mergeEnvironments(shards),
     milliseconds: Math.max(...shards.map(({ milliseconds }) => milliseconds)),
     interrupted: shards.some(({ interrupted }) => interrupted),
-    ...(missing.length === 0 ? {} : { missing }),
+    ...(gaps.length === 0 ? {} : { missing: gaps }),
   };
+}
+
+/** A sentence for each service that a shard could not test, although another one could. */
+function partlyUntested(shards: readonly ShardResult[]): string[] {
+  const untestedIn = ({ findings }: ShardResult): string[] => [
+    ...new Set(findings.filter(({ untested }) => untested).map(({ target }) => target)),
+  ];
+  return shards.flatMap((one) =>
+    untestedIn(one)
+      .filter((target) => shards.some((other) => !untestedIn(other).includes(target)))
+      .map((target) => `shard ${shardText(one.shard)} did not test ${target}`),
+  );
 }
 
 /** Describes the first shard's machine. Shards that build their own images have different image IDs, so those are all listed. */
@@ -102,15 +124,23 @@ function mergeFinding(pattern: string, shards: readonly ShardResult[], missing: 
   const failed = findings.filter(({ outcome }) => isFailure(outcome));
   // The acceptance and the replay variables are those of the worst shard: a known failure in one does not cover a new one in another.
   const worstShard = failed.find(({ accepted }) => accepted === undefined) ?? failed[0];
-  const first = (worstShard ?? findings.find(({ skipped }) => skipped !== doneByOthers) ?? findings[0]) as Finding;
+  const first = (worstShard ??
+    findings.find(({ tests }) => tests.length > 0) ??
+    findings.find(({ skipped }) => skipped !== doneByOthers) ??
+    findings[0]) as Finding;
+  const skips = shards.flatMap(({ shard, findings }) => {
+    const { skipped = doneByOthers } = findings.find((finding) => finding.pattern.id === pattern) ?? {};
+    return skipped === doneByOthers ? [] : `shard ${shardText(shard)} skipped it (${skipped})`;
+  });
   const tests = testsOf(first.pattern).flatMap((test): TestResult[] => {
     const parts = findings.flatMap(({ tests }) => tests.filter((part) => part.test.name === test.name));
     const isPlanned = shards.some(({ shard }) => shard.elsewhere.includes(progressKey(pattern, test.name)));
     if (parts.length === 0 && !isPlanned) return [];
-    return [mergeTest(parts[0]?.test ?? test, parts, shards[0] as ShardResult, missing)];
+    return [mergeTest(parts[0]?.test ?? test, parts, shards[0] as ShardResult, [...missing, ...skips])];
   });
-  if (tests.length === 0) return first;
-  const { skipped: _, ...finding } = first;
+  const { untested: __, ...skippedFinding } = first;
+  if (tests.length === 0) return findings.every(({ untested }) => untested) ? first : skippedFinding;
+  const { skipped: _, ...finding } = skippedFinding;
   return {
     ...finding,
     outcome: worstOutcome(tests.map(({ outcome }) => outcome)),
@@ -140,7 +170,7 @@ function mergeTest(
     verified: compact(sumVerified(verified, baseSeed)),
     interrupted: evidence.some(({ interrupted }) => interrupted),
     ...defined({ buggy: home?.buggy?.shown, resolved: home?.buggy?.resolved, claims: home?.claims, error, sweep }),
-    ...defined({ shrunk: home?.shrunk, paired: home?.evidence?.paired ?? home?.shown }),
+    ...defined({ paired: home?.evidence?.paired ?? home?.shown }),
   };
   // The home shard also has seeds of the fixed variant, unless that variant was not requested. Every shard has points.
   const { tried } = runs.verified;
@@ -155,22 +185,17 @@ function mergeTest(
     const { decisiveRun } = resultOf({ ...runs, shown }, context);
     return decisiveRun?.variant === 'fixed' && decisiveRun.seed === shown.seed;
   });
-  return resultOf({ ...runs, ...defined({ shown: decisive ?? home?.shown ?? stored[0] }) }, context);
+  const shown = decisive ?? stored.find(({ valid }) => valid === 'invalid') ?? home?.shown ?? stored[0];
+  const shrunk = home === undefined ? smallestShrunk(parts, shown) : home.shrunk;
+  return resultOf({ ...runs, ...defined({ shown, shrunk }) }, context);
 }
 
-/** Each shard lists its own points, and has observed the same system. */
-function mergeSweeps(sweeps: readonly NonNullable<TestResult['sweep']>[]): TestResult['sweep'] {
-  const [first] = sweeps;
-  return (
-    first && {
-      ...first,
-      partial: sweeps.some(({ partial }) => partial),
-      ...(sweeps.some(({ hasUnplanned }) => hasUnplanned) && { hasUnplanned: true }),
-      points: sweeps.flatMap(({ points }) => points),
-      notes: [...new Set(sweeps.flatMap(({ notes }) => notes))],
-      runs: sweeps.flatMap(({ runs }) => runs),
-    }
-  );
+/** One with an anomaly of the shown run comes first, because the report presents the two together. */
+function smallestShrunk(parts: readonly TestResult[], shown: RunResult | undefined): ShrunkRun | undefined {
+  const all = parts
+    .flatMap(({ shrunk }) => shrunk ?? [])
+    .sort((a, b) => a.run.operations - b.run.operations || a.run.faults - b.run.faults);
+  return all.find(({ run }) => run.anomalies.some((name) => shown?.anomalies.includes(name))) ?? all[0];
 }
 
 /** Each shard counted only its own runs. */

@@ -84,8 +84,9 @@ export async function attemptLive<Result>(
     return result;
   } catch (error) {
     if (error instanceof HarnessError && error.code === 'interrupted') return undefined;
-    if (error instanceof Refusal) throw error;
-    if (error instanceof HarnessError && (error.code === 'missing' || isRefusal(error))) throw error;
+    const isMistake =
+      error instanceof Refusal || (error instanceof HarnessError && (error.code === 'missing' || isRefusal(error)));
+    if (isMistake && options.mayRefuse) throw error;
     const message = `${runLabel(options, seed)}: ${messageWithHint(error)}`;
     errors.push({ message, ...(schedule === undefined && { run: { variant: variantOf(test), seed } }) });
     return undefined;

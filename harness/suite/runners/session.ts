@@ -66,10 +66,10 @@ export async function attempt(session: Session, task: Task, pool = session.pool)
   try {
     const result = await pool.run(task);
     if (result.kind !== 'crash') return result;
-    if (result.refused !== undefined) throw new HarnessError(result.refused);
+    if (result.refused !== undefined && session.options.mayRefuse) throw new HarnessError(result.refused);
     noteError(session, result.seed, result.message, result.isRepeatable === true);
   } catch (error) {
-    if (error instanceof HarnessError) throw error;
+    if (error instanceof HarnessError && session.options.mayRefuse) throw error;
     if (!session.options.signal.aborted) session.options.errors.push({ message: messageWithHint(error) });
   }
   return undefined;

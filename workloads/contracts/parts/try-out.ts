@@ -4,7 +4,7 @@ import { commonestError } from '../../../harness/core/measure/serving.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../harness/core/model/steps.ts';
 import type { Invocation, Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
-import { Refusal } from '../../../harness/core/util/errors.ts';
+import { HarnessError, Refusal } from '../../../harness/core/util/errors.ts';
 
 /** A service may be healthy a while before its dependencies are. */
 const patience = seconds(15);
@@ -41,6 +41,9 @@ function neverWorked({ giveUp }: StepControls, action: string, attempts: readonl
   const problem = `\`${action}\` never succeeded, even without faults (${commonestError(attempts)})`;
   const isSlow = attempts.length === 0 || attempts.some(({ completion }) => hasErrorKind(completion, 'timeout'));
   if (isSlow) return giveUp(problem);
+  // A server error is an ordinary regression, which needs a report with the logs.
+  if (/HTTP 5\d\d/.test(problem))
+    throw new HarnessError({ code: 'broken', message: `The operation ${problem}.`, hint: "See the service's log." });
   const hint = problem.includes('HTTP 202')
     ? 'If that status means that it took effect, give the service `http: { trustAccepted: true }`.'
     : 'Check its request, and the port of the container.';

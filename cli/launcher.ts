@@ -1,0 +1,33 @@
+/**
+ * Notices that the `npx` or `npm run` that started this process has gone. npm passes a signal only to its shell, and dash does not
+ * pass it on, so a cancelled job would otherwise keep running.
+ */
+import { readFileSync } from 'node:fs';
+import type { Variables } from '../controller/context.ts';
+
+const pollMs = 200;
+
+/** False if the script runs something in the background, which is meant to outlive it. */
+export const isLaunchedByNpm = ({ npm_lifecycle_script: script = '' }: Variables): boolean =>
+  /(^|[\s/"'])pitchpole($|[\s"'])/.test(script) && !/(?<![&>])&(?![&>])/.test(script);
+
+/** Calls `gone` once. An orphan gets another parent, so the IDs change even if npm was killed with SIGKILL. */
+export function watchLauncher(gone: () => void): void {
+  const parent = process.ppid;
+  const grandparent = parentOfShell(parent);
+  const timer = setInterval(() => {
+    if (process.ppid === parent && (parentOfShell(parent) ?? grandparent) === grandparent) return;
+    clearInterval(timer);
+    gone();
+  }, pollMs).unref();
+}
+
+/** Undefined if the process is no shell. It is then npm itself, whose parent may leave, as under `nohup`. */
+function parentOfShell(pid: number): string | undefined {
+  try {
+    return /^\d+ \((?:ba|da|a|z)?sh\) \S (\d+)/.exec(readFileSync(`/proc/${pid}/stat`, 'utf8'))?.[1];
+  } catch {
+    // Only Linux has /proc.
+    return undefined;
+  }
+}
