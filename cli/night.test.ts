@@ -8,7 +8,7 @@ import { pipelineOf, shardOf } from '../controller/options/ci-options.ts';
 import { encodeSuite } from '../harness/core/codec/results.ts';
 import { readSuite } from '../harness/histories/store.ts';
 import { runCli } from './testing/run-cli.ts';
-import { tinyConfig } from './testing/tiny-config.ts';
+import { forgetfulConfig, tinyConfig } from './testing/tiny-config.ts';
 
 let folder = '';
 beforeEach(() => {
@@ -58,12 +58,27 @@ describe('a known failure', () => {
     writeConfig(`knownFailures: [{ pattern: '${pattern}', until: '${until}', because: 'ticket 7' }]`);
 
   test('is tolerated until its date, and reported', async () => {
-    known('2999-12-31');
-    const { code, out } = await runCli(folder, ['run', '--reporter', 'list', '--reporter', 'junit', '--results', 'r']);
+    const entry = "knownFailures: [{ pattern: 'broken/p0', until: '2999-12-31', because: 'ticket 7' }]";
+    writeFileSync(join(folder, 'violation.config.ts'), forgetfulConfig.replace('builtIn:', `${entry}, builtIn:`));
+    const words = ['run', 'broken', 'a/p0', '--config', 'violation.config.ts'];
+    const { code, out } = await runCli(folder, [
+      ...words,
+      '--reporter',
+      'list',
+      '--reporter',
+      'junit',
+      '--results',
+      'r',
+    ]);
     expect([code, out]).toEqual([0, expect.stringContaining('accepted until 2999-12-31: ticket 7')]);
     expect(out).toContain('1 KNOWN, 1 PASS');
     expect(out).not.toMatch(/FAIL|✕/);
     expect(readFileSync(join(folder, 'r/junit.xml'), 'utf8')).toContain('failures="0"');
+  });
+
+  test('must be a violation', async () => {
+    known('2999-12-31');
+    expect((await runCli(folder, ['run'])).code).toBe(1);
   });
 
   test.each([

@@ -3,6 +3,16 @@
 import type { Finding, SuiteResult } from '../harness/core/model/finding.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { displayStatus, findingExplanation, findingReplay, totalsOf } from './model.ts';
+import {
+  changeRows,
+  changesHeading,
+  measurementsHeading,
+  mostUrgentFirst,
+  notableMeasurements,
+  sourceText,
+  sparkline,
+  trendText,
+} from './nights/changes.ts';
 import { partialText, untestedServices } from './partial.ts';
 import { pointSummary } from './points.ts';
 import { type Outcome, outcomeOf, outcomesText, statusGlyph, statusLabel } from './status.ts';
@@ -22,7 +32,8 @@ const levelOf = (finding: Finding) => levels[outcomeOf(displayStatus(finding))];
  * @param workspace the checkout on the runner. Paths are made relative to it, so that replay commands work in any checkout.
  */
 export function annotations(suite: SuiteResult, workspace?: string): string {
-  const lines = suite.findings.flatMap((finding) => {
+  // GitHub shows only the first annotations of a step.
+  const lines = mostUrgentFirst(suite).flatMap((finding) => {
     const level = levelOf(finding);
     if (level === undefined) return [];
     const title = `${finding.pattern.id} ${statusLabel(displayStatus(finding))}`;
@@ -50,7 +61,6 @@ const inProperty = (text: string): string => inData(text).replaceAll(':', '%3A')
 export function markdownSummary(suite: SuiteResult, workspace?: string): string {
   const { statuses, runs, operations, faults } = totalsOf(suite);
   const done = [plural(runs, 'run'), plural(operations, 'operation'), plural(faults, 'fault')].join(', ');
-  const bad = suite.findings.filter((finding) => levelOf(finding) !== undefined);
   const partial = partialText(suite.findings);
   const rows = suite.findings.map((finding) => {
     const status = displayStatus(finding);
@@ -64,7 +74,8 @@ export function markdownSummary(suite: SuiteResult, workspace?: string): string 
     `${done} in ${durationText(suite.milliseconds * 1e6)}, base seed \`${seedText(suite.baseSeed)}\`.`,
     ...[...(suite.missing ?? []), ...untestedServices(suite.findings)].map((sentence) => `**${escaped(sentence)}**`),
     ...(suite.interrupted ? ['Interrupted. These are the results so far.'] : []),
-    ...bad.map((finding) => {
+    ...changeBlocks(suite),
+    ...mostUrgentFirst(suite).map((finding) => {
       const [sentence = '', replay] = textOf(finding, suite, workspace);
       return [
         `### ${statusGlyph(displayStatus(finding))} ${escaped(finding.pattern.id)}: ${statusLabel(displayStatus(finding))}`,
@@ -78,6 +89,29 @@ export function markdownSummary(suite: SuiteResult, workspace?: string): string 
     `<details><summary>${plural(rows.length, 'pattern')}</summary>\n\n| result | pattern | title | duration |\n| --- | --- | --- | --- |\n${rows.join('\n')}\n\n</details>`,
     '',
   ].join('\n\n');
+}
+
+function changeBlocks(suite: SuiteResult): string[] {
+  const { changes } = suite;
+  if (changes === undefined) return [];
+  const heading = changesHeading(changes);
+  const failures = changeRows(changes).map(({ label, pattern, what, nights }) => [label, pattern, what, nights]);
+  const measurements = notableMeasurements(suite).map((trend) => {
+    const { pattern, name, earlier, value } = trend;
+    return [pattern, name, trendText(trend), sparkline([...earlier, value]), sourceText(trend)];
+  });
+  return [
+    ...(heading === undefined ? [] : [`### ${heading}`]),
+    ...table(['change', 'pattern', 'what', 'oldest to newest'], failures),
+    ...(measurements.length === 0 ? [] : [`### ${measurementsHeading}`]),
+    ...table(['pattern', 'measurement', 'worst', 'oldest to newest', 'run'], measurements),
+  ];
+}
+
+/** One block, or none without rows. */
+function table(heads: readonly string[], rows: readonly (readonly string[])[]): string[] {
+  const lines = [heads, heads.map(() => '---'), ...rows].map((cells) => `| ${cells.map(escaped).join(' | ')} |`);
+  return rows.length === 0 ? [] : [lines.join('\n')];
 }
 
 /** Escapes Markdown and HTML in text from the system under test. */

@@ -8,40 +8,27 @@
 
 import { Chalk, type ChalkInstance } from 'chalk';
 import { formatCount } from '../harness/core/measure/format.ts';
-import { type Coverage, type Finding, runName, type SuiteResult, shardText } from '../harness/core/model/finding.ts';
-import { pointTotals } from '../harness/core/test/points.ts';
+import { type Coverage, type Finding, type SuiteResult, shardText } from '../harness/core/model/finding.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { configurationLines } from './configuration.ts';
-import { scenarioLines } from './contract.ts';
 import { failureDetails } from './failure-details.ts';
 import { untestedLine } from './fault-coverage.ts';
 import {
   displayStatus,
   findingSentence,
   findingShrunk,
-  hasPairs,
   isSabotage,
   measures,
-  minSuccessRateText,
-  ranBuggy,
-  runsOf,
   skippedChecks,
   sweepOf,
   totalsOf,
 } from './model.ts';
-import { partialText } from './partial.ts';
+import { changeLines, mostUrgentFirst } from './nights/changes.ts';
+import { partialText, untestedServices } from './partial.ts';
 import { pointTables, withoutRepeats } from './points.ts';
 import type { Reporter, Screen, SuiteProgress, SuiteStart } from './reporter.ts';
-import {
-  displayStatuses,
-  needsAttention,
-  outcomeColors,
-  outcomeGlyphs,
-  outcomeOf,
-  outcomesText,
-  statusGlyph,
-  statusLabel,
-} from './status.ts';
+import { findingLine, hasPassed, scenarioList, targetLine } from './result-lines.ts';
+import { needsAttention, outcomeGlyphs, outcomesText } from './status.ts';
 import { durationText, plural, visible } from './text.ts';
 import { unpromisedOf } from './unpromised.ts';
 
@@ -49,7 +36,7 @@ export interface TerminalOptions {
   readonly screen: Screen;
   /** Receives progress: the live display or the heartbeat. */
   readonly progressScreen: Screen;
-  /** Explain a failure only at the end. */
+  /** Leave out the tables of points, and the explanations of known failures. */
   readonly brief?: boolean;
   /** Print a line for every pattern, and the checks that were skipped. */
   readonly verbose?: boolean;
@@ -98,28 +85,6 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
     if (line !== undefined) print(line);
     targets?.delete(name);
   };
-  const printPattern = (finding: Finding): void => {
-    const sweep = sweepOf(finding);
-    if (sweep !== undefined) for (const line of pointTables(sweep, chalk, brief, verbose)) print(line);
-    print(findingLine(finding, nameWidth, chalk));
-    const sabotages = finding.tests.filter(isSabotage);
-    for (const { test, outcome, because } of sabotages) {
-      print(`     ${outcomeGlyphs[outcome]} ${test.name}: ${visible(because)}`);
-    }
-    const isOfContract = finding.pattern.contract !== undefined;
-    const isExplained =
-      brief ||
-      isOfContract ||
-      sabotages.length > 0 ||
-      finding.outcome === 'PASS' ||
-      (sweep !== undefined && finding.accepted === undefined);
-    if (!isExplained) print(`     ${findingSentence(finding)}`);
-    const shrunk = isExplained ? undefined : findingShrunk(finding);
-    if (shrunk !== undefined) print(`     Shrunk to ${shrunk.size}.`);
-    if (finding.accepted !== undefined) print(`     ${acceptedText(finding.accepted)}`);
-    const details = isOfContract ? scenarioLines(finding) : measures(finding);
-    for (const line of [...(verbose ? skippedChecks(finding) : []), ...details]) print(`     ${line}`);
-  };
 
   return {
     start(suite) {
@@ -164,7 +129,8 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
       finished++;
       erase();
       const target = targets?.get(finding.target);
-      if (target === undefined || !(hasPassed(finding) || finding.skipped !== undefined)) printPattern(trim(finding));
+      if (target === undefined || !(hasPassed(finding) || finding.skipped !== undefined))
+        printPattern(trim(finding), nameWidth, chalk, options);
       if (target !== undefined && target.findings.push(finding) === target.expected) printTarget(finding.target);
     },
     end(suite, paths) {
@@ -172,13 +138,15 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
       // These targets have patterns that were skipped or left to other shards.
       for (const name of [...(targets?.keys() ?? [])]) printTarget(name);
       for (const line of unpromisedLines(suite)) print(line);
-      const bad = suite.findings.filter((finding) => needsAttention(displayStatus(finding)));
+      const bad = mostUrgentFirst(suite);
       const { configuration } = suite;
       // The answers about a configuration say why it does not start.
       const explained = configuration === undefined || configuration.start.outcome === 'serves' ? bad : [];
       for (const finding of explained) for (const line of failureDetails(finding, suite, paths, chalk)) print(line);
       if (configuration !== undefined) for (const line of configurationLines(configuration, verbose)) print(line);
+      for (const line of changeLines(suite)) print(line);
       print('');
+      for (const sentence of untestedServices(suite.findings)) print(chalk.red(sentence));
       if (suite.interrupted) print(chalk.yellow('interrupted: these are the results so far'));
       for (const sentence of suite.missing ?? []) print(chalk.red(`missing: ${sentence}`));
       print(totalsLine(suite));
@@ -195,8 +163,42 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
   };
 }
 
+function printPattern(
+  finding: Finding,
+  nameWidth: number,
+  chalk: ChalkInstance,
+  { screen, brief = false, verbose = false }: TerminalOptions,
+): void {
+  const print = (line: string): void => screen.write(`${line}\n`);
+  const sweep = sweepOf(finding);
+  if (sweep !== undefined) for (const line of pointTables(sweep, chalk, brief, verbose)) print(line);
+  print(findingLine(finding, nameWidth, chalk));
+  const sabotages = finding.tests.filter(isSabotage);
+  for (const { test, outcome, because } of sabotages) {
+    print(`     ${outcomeGlyphs[outcome]} ${test.name}: ${visible(because)}`);
+  }
+  const isOfContract = finding.pattern.contract !== undefined;
+  const isExplained =
+    brief ||
+    needsAttention(displayStatus(finding)) ||
+    isOfContract ||
+    sabotages.length > 0 ||
+    finding.outcome === 'PASS' ||
+    (sweep !== undefined && finding.accepted === undefined);
+  if (!isExplained) print(`     ${findingSentence(finding)}`);
+  const shrunk = isExplained ? undefined : findingShrunk(finding);
+  if (shrunk !== undefined) print(`     Shrunk to ${shrunk.size}.`);
+  if (finding.accepted !== undefined) print(`     ${acceptedText(finding.accepted)}`);
+  const details = isOfContract ? scenarioList(finding) : measures(finding);
+  for (const line of [...(verbose ? skippedChecks(finding) : []), ...details]) print(`     ${line}`);
+}
+
 const unpromisedLines = ({ findings }: SuiteResult): string[] =>
-  unpromisedOf(findings).flatMap(({ title, lines }) => ['', title, ...lines.map((line) => `    ${line}`)]);
+  unpromisedOf(findings.filter(({ untested }) => !untested)).flatMap(({ title, lines }) => [
+    '',
+    title,
+    ...lines.map((line) => `    ${line}`),
+  ]);
 
 const acceptedText = ({ until, because }: NonNullable<Finding['accepted']>): string =>
   `accepted until ${until}${because === undefined ? '' : `: ${because}`}`;
@@ -228,90 +230,6 @@ export function paceText({ all }: Pick<SuiteProgress, 'all'>, elapsed: number): 
   const [count, unit] = rate < 0.001 ? [60_000 * rate, 'min'] : [1000 * rate, 's'];
   const speed = count < 10 ? count.toFixed(1) : formatCount(Math.round(count));
   return ` · ${formatCount(all.done)}/${formatCount(all.planned)} runs (${speed}/${unit})${left}`;
-}
-
-const labelWidth = Math.max(...displayStatuses.map((status) => statusLabel(status).length));
-
-const hasPassed = (finding: Finding): boolean => outcomeOf(displayStatus(finding)) === 'PASS';
-
-/** Sums up the patterns of a target that passed. The others have their own lines. */
-function targetLine(
-  name: string,
-  findings: readonly Finding[],
-  width: number,
-  chalk: ChalkInstance,
-): string | undefined {
-  const tested = findings.filter(({ skipped }) => skipped === undefined).length;
-  const passed = findings.filter(hasPassed);
-  if (passed.length === 0) return undefined;
-  const tests = passed.flatMap((finding) => finding.tests);
-  const reproduced = tests.filter(ranBuggy).length;
-  const runs = tests.reduce((sum, result) => sum + runsOf(result), 0);
-  const least = reproduced === 0 ? minSuccessRateText(tests) : undefined;
-  const details = [
-    `${passed.length === tested ? '' : `${passed.length} of `}${plural(tested, 'pattern')}`,
-    ...(reproduced === 0 ? [] : [`${plural(reproduced, 'flaw')} reproduced`]),
-    plural(runs, 'run'),
-    ...(least === undefined ? [] : [`${least} of operations succeeded`]),
-  ];
-  return ` ${chalk.green(outcomeGlyphs.PASS)} ${name.padEnd(width)}  ${chalk.green('PASS')}  ${details.join(' · ')}`;
-}
-
-function findingLine(finding: Finding, width: number, chalk: ChalkInstance): string {
-  const status = displayStatus(finding);
-  const color = chalk[outcomeColors[outcomeOf(status)]];
-  // A pass without a reproduced failure is only as strong as the share of operations that succeeded.
-  const least =
-    status === 'held' && (sweepOf(finding) ?? finding.pattern.contract) === undefined
-      ? minSuccessRateText(finding.tests)
-      : undefined;
-  const succeeded = least === undefined ? '' : `${least} of operations succeeded`;
-  const details =
-    finding.skipped ??
-    [runsText(finding), triesText(finding), succeeded, chalk.dim(durationText(finding.milliseconds * 1e6))]
-      .filter(Boolean)
-      .join(' · ');
-  const label = statusLabel(status).padEnd(labelWidth);
-  return ` ${color(statusGlyph(status))} ${finding.pattern.id.padEnd(width)}  ${color(label)} ${details}`;
-}
-
-/** `200 runs passed`, or for a pair `buggy: failed on seed 0x5eed1a7e · fixed: 200 runs passed`. */
-function runsText(finding: Finding): string {
-  const sabotages = finding.tests.filter(isSabotage);
-  const caught = sabotages.filter(({ outcome }) => outcome === 'PASS').length;
-  if (sabotages.length > 0) return `${caught} of ${plural(sabotages.length, 'kind')} caught`;
-  const sweep = sweepOf(finding);
-  if (sweep !== undefined) return pointTotals(sweep);
-  const [buggy, fixed] = [buggyText(finding), passText(finding)];
-  if (!hasPairs(finding)) return fixed;
-  return [buggy && `buggy: ${buggy}`, fixed && `fixed: ${fixed}`].filter(Boolean).join(' · ');
-}
-
-/** Container runs are not deterministic, so the number of tries shows how likely a replay is to fail. */
-const triesText = ({ world, tests }: Finding): string =>
-  tests
-    .filter(({ buggy }) => world === 'docker' && buggy?.shown?.valid === 'invalid' && buggy.tried > 1)
-    .map(({ test, buggy }) => `${test.name} took ${buggy?.tried} tries`)
-    .join(', ');
-
-function buggyText({ tests }: Finding): string {
-  const tried = tests.filter(ranBuggy);
-  const failed = tried.flatMap(({ buggy }) => (buggy?.shown?.valid === 'invalid' ? [buggy.shown] : []));
-  if (tried.length === 0) return '';
-  if (tried.length > 1) return `${failed.length} of ${tried.length} variants failed`;
-  return failed[0] === undefined ? 'did not fail' : `failed on seed ${runName(failed[0])}`;
-}
-
-function passText({ tests, outcome }: Finding): string {
-  const [failedSeed] = tests.flatMap(({ failedSeeds }) => failedSeeds);
-  if (failedSeed !== undefined) return `failed on seed ${seedText(failedSeed)}`;
-  const tried = tests.reduce((sum, result) => sum + result.tried, 0);
-  const unknown = tests.reduce((sum, result) => sum + result.inconclusive, 0);
-  if (tried === 0) return '';
-  // An aborted run is counted as tried, but did not pass.
-  if (outcome === 'ERROR') return plural(tried, 'run');
-  if (unknown === tried) return `${plural(tried, 'run')} inconclusive`;
-  return `${plural(tried - unknown, 'run')} passed${unknown > 0 ? `, ${formatCount(unknown)} inconclusive` : ''}`;
 }
 
 /** How many of the target's marked code paths were reached, and which were reached too rarely. */

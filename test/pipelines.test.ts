@@ -31,7 +31,7 @@ const mergeCommand = /`(npx pitchpole merge \/results[^`]+)`/.exec(page)?.[1] ??
 /** Kubernetes writes a variable as `$(NAME)`. */
 const podCommand = `npx pitchpole ${/args: \[(.*)\]/.exec(kubernetes?.text ?? '')?.[1]?.replace(/[,()]/g, '')}`;
 /** The pitchpole commands of an example: the one for each shard, then the one for the report. */
-const commandsOf = (text = ''): string[] => text.match(/npx pitchpole [^\n|]+/g) ?? [];
+const commandsOf = (text = ''): string[] => text.match(/(npx |exec \S+)pitchpole [^\n|]+/g) ?? [];
 
 it('the GitLab example uses an image that has npm', () => {
   expect(gitlab?.parsed).toMatchObject({ default: { image: expect.stringMatching(/^node:2\d$/) } });

@@ -38,7 +38,7 @@ jobs:
       matrix:
         shard: [1, 2, 3, 4]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - uses: ./.github/actions/setup
@@ -54,7 +54,7 @@ jobs:
         if: always()
         run: sudo chown -R "$USER" .
       - name: Upload the report and the logs
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         if: always()
         with:
           name: night-${{ matrix.shard }}
@@ -62,7 +62,7 @@ jobs:
           include-hidden-files: true
           retention-days: 30
       - name: Upload the histories of a failed night
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: runs-${{ matrix.shard }}

@@ -1,9 +1,11 @@
 /** `pitchpole report`: regenerates the reports of a stored run and prints the path. */
+
 import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import type { Context } from '../../controller/context.ts';
 import { openProject } from '../../controller/lookup.ts';
 import { resolveSettings } from '../../controller/options/options.ts';
+import { comparedWithNeighbours } from '../../controller/results/nights.ts';
 import { refuseForeign, reservedIn } from '../../controller/results/own-files.ts';
 import { writeReportFiles } from '../../controller/results/reporting.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
@@ -28,7 +30,9 @@ export async function report(context: Context, run: string | undefined, { out, c
   refuseForeign(reservedIn(folder, patterns).filter((path) => /\.(html|js|xml)$/.test(path)));
   // The original page shows histories that a new one would lack.
   const keptPages = incomplete.map(pageName).filter((name) => existsSync(join(folder, name)));
-  const paths = await writeReportFiles(suite, folder, { reporter: ['junit', 'html'], json: false, keptPages });
+  // Earlier releases did not store the comparison.
+  const compared = suite.changes === undefined ? comparedWithNeighbours(suite, folder) : suite;
+  const paths = await writeReportFiles(compared, folder, { reporter: ['junit', 'html'], json: false, keptPages });
   addToManifest(folder, [...paths.map((path) => basename(path)), appName]);
   context.stdout.write(`${paths.at(-1)}\n`);
   return 0;

@@ -43,7 +43,7 @@ export const resultCommands: Commands = {
     details:
       'Reads the results of `pitchpole run --shard`, writes one report, and exits with the code of the whole suite. Missing shards are listed.',
     argument: ['<folder...>', 'The result folders of the shards, or folders that contain them'],
-    options: [config, ...settings('out', 'results', 'reporter', 'json', 'verbose', 'failOn')],
+    options: [config, ...settings('out', 'results', 'nights', 'reporter', 'json', 'verbose', 'failOn')],
     examples: ['pitchpole merge shards', 'pitchpole merge shard-* --results report --reporter junit'],
     load: async () => (await import('../commands/merge.ts')).merge,
   },

@@ -231,6 +231,12 @@ const output = inGroup('Output', {
     read: read.word,
     fallbackText: 'a new subfolder of --out',
   }),
+  nights: optional({
+    flags: '--nights <folder>',
+    about: 'Compare the results with the earlier nights in this folder, and add this run to them',
+    read: read.word,
+    fallbackText: 'compare with the earlier runs in --out',
+  }),
   keep: row({
     flags: '--keep <count>',
     about: 'Keep this many runs in --out, or `all`. Older runs are deleted, unless they failed',

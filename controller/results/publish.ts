@@ -1,6 +1,6 @@
 /**
  * The one path from runs to results. A command only produces findings. This file stores them, adds what a replay needs, applies
- * `knownFailures`, notifies the reporters, deletes old runs and decides the exit code.
+ * `knownFailures`, compares with earlier nights, notifies the reporters, deletes old runs and decides the exit code.
  */
 
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -26,6 +26,7 @@ import type { Settings } from '../options/options.ts';
 import { applyRetention, discardRun, openStore } from './folder.ts';
 import { lockFolder } from './lock.ts';
 import { describeMachine } from './machine.ts';
+import { comparedWithNeighbours, comparedWithNights, prepareNights } from './nights.ts';
 import { acceptance, exitCodeOfSuite } from './outcome.ts';
 import { describeProvenance, provenanceOf } from './provenance.ts';
 import { createReporters, type JsonOf, writeReportFiles } from './reporting.ts';
@@ -38,7 +39,7 @@ export interface Request extends Omit<SuiteStart, 'version' | 'resume'> {
    */
   readonly purpose: 'tests' | 'merge' | 'follow-up' | 'listing';
   readonly project: Project;
-  readonly settings: Pick<Settings, 'out' | 'results' | 'keep' | 'reporter' | 'json' | 'verbose' | 'failOn'>;
+  readonly settings: Pick<Settings, 'out' | 'results' | 'nights' | 'keep' | 'reporter' | 'json' | 'verbose' | 'failOn'>;
   /** The arguments of the command, for the report. */
   readonly command: readonly string[];
   /** What a finding's replay command needs besides the seed and the config file. */
@@ -83,7 +84,7 @@ export async function publish(context: Context, request: Request, produce: Produ
   const { purpose, settings, resumes } = request;
   if (purpose === 'listing') {
     const out = mkdtempSync(join(tmpdir(), 'pitchpole-listing-'));
-    const elsewhere = { ...request, settings: { ...settings, out, results: undefined } };
+    const elsewhere = { ...request, settings: { ...settings, out, results: undefined, nights: undefined } };
     return runAndStore(context, elsewhere, produce).finally(() => rmSync(out, { recursive: true }));
   }
   // Any other run gets a new folder.
@@ -102,6 +103,8 @@ async function runAndStore(context: Context, request: Request, produce: Produce)
   const known = acceptanceOf(isFirstHand ? (project.config.knownFailures ?? []) : [], project);
   const complete = (finding: Finding): Finding =>
     purpose === 'merge' ? finding : known.accept(withReplayInfo(finding, request, context.folder));
+  const nights = settings.nights && resolve(context.folder, settings.nights);
+  if (nights) prepareNights(nights, settings.results && resolve(context.folder, settings.results));
   const stop = new AbortController();
   const interrupt = (): void => stop.abort();
   const suffix = shard === undefined ? '' : `-${shardText(shard).replace('/', 'of')}`;
@@ -138,7 +141,7 @@ async function runAndStore(context: Context, request: Request, produce: Produce)
     });
     const findings = produced.findings.map(complete);
     const command = [...request.command, ...configFlags(project.configFile, context.folder), ...suiteWords(project)];
-    const result: SuiteResult = {
+    const suite: SuiteResult = {
       id: store.id,
       version,
       world,
@@ -156,13 +159,15 @@ async function runAndStore(context: Context, request: Request, produce: Produce)
       },
     };
     store.release();
+    const warn = (text: string): void => context.stderr.write(`${text}\n`);
+    const result = nights ? comparedWithNights(suite, nights, warn) : comparedWithNeighbours(suite, store.folder);
     store.saveResult(result);
     const paths =
       purpose === 'listing'
         ? []
         : await writeReportFiles(result, store.folder, settings, isFollowUp ? {} : context.variables);
     for (const reporter of reporters) reporter.end(result, paths);
-    for (const remark of known.remarks(findings)) context.stderr.write(`${remark}\n`);
+    for (const remark of known.remarks(findings)) warn(remark);
     if (signal.reason === 'full')
       throw diskFullError(store.folder, settings.results === undefined ? '--out' : '--results');
     const exitCode = exitCodeOfSuite(result, settings);
@@ -183,7 +188,13 @@ async function runAndStore(context: Context, request: Request, produce: Produce)
   }
 }
 
-const pagesOnly = { results: undefined, reporter: ['html'], json: false, failOn: undefined } as const;
+const pagesOnly = {
+  results: undefined,
+  nights: undefined,
+  reporter: ['html'],
+  json: false,
+  failOn: undefined,
+} as const;
 
 function acceptanceOf(entries: readonly KnownFailure[], { registry }: Project) {
   const configurable = Object.values(registry.targets).filter(({ configuration }) => configuration);

@@ -5,12 +5,10 @@ import { dirname, join } from 'node:path';
 import { encodeFinding, encodeSuite } from '../../harness/core/codec/results.ts';
 import type { SuiteResult } from '../../harness/core/model/finding.ts';
 import { mapRuns } from '../../harness/core/test/map-runs.ts';
-import type { Outcome } from '../../harness/core/test/outcome.ts';
 import { readMutations } from '../../harness/histories/mutations.ts';
-import { latestRun, readSuite } from '../../harness/histories/store.ts';
 import { doneByOthers } from '../../harness/suite/shard.ts';
 import { annotations, markdownSummary } from '../../reports/github.ts';
-import { findingBlame, findingReplay, findingSentence, pageOf, resultKey } from '../../reports/model.ts';
+import { findingBlame, findingReplay, findingSentence, pageOf } from '../../reports/model.ts';
 import type { Reporter } from '../../reports/reporter.ts';
 import { createTerminalReporter } from '../../reports/terminal.ts';
 import type { Context, Variables } from '../context.ts';
@@ -81,7 +79,7 @@ export async function writeReportFiles(
     const { writePages } = await import('../../reports/html/write.ts');
     const root = dirname(folder);
     const targets = [...new Set(suite.findings.map(({ target }) => target))];
-    paths.push(...writePages(suite, folder, previousTo(suite, root), readMutations(root, targets), choice.keptPages));
+    paths.push(...writePages(suite, folder, readMutations(root, targets), choice.keptPages));
   }
   return paths;
 }
@@ -124,30 +122,3 @@ const suiteJson: JsonOf = (suite, paths) => {
   }));
   return { ...encodeSuite({ ...suite, findings: [] }), findings, reports: paths };
 };
-
-/** How many earlier runs to search. The latest ones may have run only a single pattern. */
-const maxEarlierRuns = 20;
-
-/** The previous status of each pattern, so that the index can show what is new, still failing or resolved. */
-function previousTo(suite: SuiteResult, root: string): ReadonlyMap<string, Outcome> | undefined {
-  const found = new Map<string, Outcome>();
-  let before = latestRun(root, suite.id);
-  for (let searched = 0; before !== undefined && searched < maxEarlierRuns; searched++) {
-    for (const finding of findingsOf(join(root, before))) {
-      const key = resultKey(finding);
-      if (finding.skipped === undefined && !found.has(key)) found.set(key, finding.outcome);
-    }
-    if (suite.findings.every((finding) => found.has(resultKey(finding)))) break;
-    before = latestRun(root, before);
-  }
-  return found.size === 0 ? undefined : found;
-}
-
-function findingsOf(folder: string): SuiteResult['findings'] {
-  try {
-    return readSuite(folder, 'findings').findings;
-  } catch {
-    // A result of an incompatible version cannot be compared.
-    return [];
-  }
-}

@@ -31,6 +31,7 @@ import {
   refuseWorkload,
 } from '../options/validate-options.ts';
 import { lastResult } from '../results/folder.ts';
+import { refuseNights } from '../results/nights.ts';
 import { baselineImages, comparison, onImage } from './against.ts';
 import type { Selection } from './default-run.ts';
 import { findStopped } from './resume.ts';
@@ -108,6 +109,7 @@ export async function runSelection(context: Context, request: Request): Promise<
   refuseForSimulatedServices(chosen, request);
   refuseForPoints(chosen, request);
   refuseForContracts(chosen, request);
+  refuseNights(request);
   if (settings.list && chosen.every(isOfContract)) {
     context.stdout.write(scenarioList(chosen, settings));
     return 0;
@@ -116,7 +118,6 @@ export async function runSelection(context: Context, request: Request): Promise<
   const baseline = against === undefined ? undefined : baselineImages(image, against);
   const others = onImage(chosen, baseline, { nodes, flag: '--against' });
   refuseWorkload(settings, wanted, project);
-  refuseScenarios(wanted, project, settings);
   const docker = settings.world === 'docker';
   if (!docker) refuseBuild(request);
   for (const { name, untested } of new Set(wanted.map(({ target }) => target))) {
@@ -125,6 +126,7 @@ export async function runSelection(context: Context, request: Request): Promise<
   }
   const downloaded = await prepareEach(wanted, (target, own) => {
     refuseUninstalled(target);
+    refuseScenarios(own, project, settings);
     return download(own, settings, { progress: log, signal: context.signal });
   });
   const { chosen: runnable, ...simulation } = docker

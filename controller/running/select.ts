@@ -4,7 +4,7 @@ import type { Target } from '../../harness/core/model/target.ts';
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { isPlanned } from '../../harness/run/run-config.ts';
-import { hasImageTools, refuseUninstalled } from '../../harness/run/uninstalled.ts';
+import { hasImageTools } from '../../harness/run/uninstalled.ts';
 import { type Project, type SelectedPattern, selectPatterns } from '../lookup.ts';
 import { overridesOf, type ResolvedSettings, type Settings } from '../options/options.ts';
 import { underSet } from '../options/set.ts';
@@ -62,7 +62,7 @@ function inWorld(
 }
 
 /**
- * A missing dependency is an error for a target that was named, and otherwise leaves the target out. Under custom faults,
+ * A missing dependency leaves a target out, unless it was named. Under custom faults,
  * libraries run only if named, because they make no promises about clock skew or crashes.
  */
 function installed(
@@ -77,6 +77,5 @@ function installed(
         target.install?.() === undefined && hasImageTools(target) && (asPlanned || target.kind !== 'library'),
     );
   }
-  for (const { target } of chosen) refuseUninstalled(target);
   return chosen;
 }

@@ -35,19 +35,7 @@ it("omits variants that were not run, and names none for a user's program", () =
   expect(renderIndex(fixtureSuite([asOwnTest(finding)]))).toContain('stale-read: failed on 1');
 });
 
-it('marks patterns as new, still failing or resolved, and shows the totals', () => {
-  const page = renderIndex(
-    { ...fixtureSuite([fixtureFinding({ status: 'regressed' })]), coverage: [{ target: 'raft', marks }] },
-    new Map([['consensus/split-brain', 'PASS']]),
-  );
-  expect(page).toMatch(/<b>new<\/b>: +<a href="\.\/consensus-split-brain\.html">/);
+it('counts the code paths that were never reached', () => {
+  const page = renderIndex({ ...fixtureSuite(), coverage: [{ target: 'raft', marks }] });
   expect(page).toContain('<dt>code paths never reached</dt><dd>1 of 3</dd>');
-  const changeOf = (now: 'regressed' | 'reproduced' | 'unknown', before: 'FAIL' | 'INCONCLUSIVE'): string | undefined =>
-    /<b>(new|still failing|resolved)<\/b>: /.exec(
-      renderIndex(fixtureSuite([fixtureFinding({ status: now })]), new Map([['consensus/split-brain', before]])),
-    )?.[1];
-  expect(changeOf('regressed', 'FAIL')).toBe('still failing');
-  expect(changeOf('reproduced', 'FAIL')).toBe('resolved');
-  expect(changeOf('unknown', 'FAIL')).toBeUndefined();
-  expect(changeOf('regressed', 'INCONCLUSIVE')).toBe('new');
 });

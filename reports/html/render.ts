@@ -22,7 +22,7 @@ import { pack } from './columnar.ts';
 import { Chain } from './view/chain.ts';
 import { ClaimsPage } from './view/claims-page.ts';
 import { Foot, Head } from './view/frame.ts';
-import { IndexPage, type PreviousStatuses } from './view/index-page.ts';
+import { IndexPage } from './view/index-page.ts';
 import { MutantsPage } from './view/mutants-page.ts';
 import { Page } from './view/page.ts';
 import { firstState, noActions } from './view/state.ts';
@@ -74,17 +74,11 @@ export function renderMutants(result: MutationResult, index?: string): string {
  * @param previous the earlier status of each pattern, used to mark new failures
  * @param mutations mutation results to link to
  */
-export function renderIndex(
-  suite: SuiteResult,
-  previous?: PreviousStatuses,
-  mutations: readonly MutationResult[] = [],
-): string {
+export function renderIndex(suite: SuiteResult, mutations: readonly MutationResult[] = []): string {
   return document({
     title: `pitchpole ${suite.id}`,
     kind: 'index',
-    body: render(
-      html`<div id="page"><${IndexPage} suite=${suite} previous=${previous} mutations=${mutations} /></div>` as VNode,
-    ),
+    body: render(html`<div id="page"><${IndexPage} suite=${suite} mutations=${mutations} /></div>` as VNode),
     data: '',
   });
 }

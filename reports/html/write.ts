@@ -7,7 +7,6 @@ import { pageName } from '../model.ts';
 import { mutantsPageName } from '../mutants.ts';
 import { appName, assets } from './assets.ts';
 import { renderFinding, renderIndex, renderMutants } from './render.ts';
-import type { PreviousStatuses } from './view/index-page.ts';
 
 /** If a suite stores less of a pattern that passed, so does its page. Any other page is complete and can be sent on its own. */
 const isAbridged = ({ outcome, tests }: Finding): boolean =>
@@ -21,7 +20,6 @@ const isAbridged = ({ outcome, tests }: Finding): boolean =>
 export function writePages(
   suite: SuiteResult,
   folder: string,
-  previous?: PreviousStatuses,
   mutations: readonly MutationResult[] = [],
   kept: readonly string[] = [],
 ): string[] {
@@ -40,5 +38,5 @@ export function writePages(
     write(pageName(finding), renderFinding(finding, suite, mayAbridge && isAbridged(finding), folder)),
   );
   for (const result of mutations) write(mutantsPageName(result), renderMutants(result, 'index.html'));
-  return [...pages, write('index.html', renderIndex(suite, previous, mutations))];
+  return [...pages, write('index.html', renderIndex(suite, mutations))];
 }

@@ -1,9 +1,15 @@
 /** Summarizes the runs in the runs folder and in other results folders. A summary is cached until the run's result changes. */
+
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { SuiteResult } from '../../harness/core/model/finding.ts';
+import { worstValues } from '../../harness/core/nights/measurements.ts';
+import type { WorstValue } from '../../harness/core/nights/model.ts';
+import { worstValuesOf } from '../../harness/core/nights/night.ts';
 import { errorMessage } from '../../harness/core/util/errors.ts';
+import { groupsOf } from '../../harness/core/util/groups.ts';
 import { displayStatus, findingSentence, pageName, resultKey, totalsOf } from '../model.ts';
+import { amountText, sparkline } from '../nights/changes.ts';
 import { readLive } from './live.ts';
 import type { Overview, StoredRun, Trend, TrendPoint } from './overview.ts';
 
@@ -109,6 +115,7 @@ function summarized(idOf: (suite?: SuiteResult) => string, folder: string, read:
         status: displayStatus(finding),
         sentence: findingSentence(finding),
         page: pageName(finding),
+        measurements: worstValues(finding.tests.flatMap(worstValuesOf)),
       })),
     },
   };
@@ -122,16 +129,26 @@ function withoutResults({ summary, ...run }: StoredRun): Overview['runs'][number
 }
 
 function trendsOf(runs: readonly StoredRun[]): Trend[] {
-  const trends = new Map<string, { readonly page: string; readonly points: TrendPoint[] }>();
+  const trends = new Map<
+    string,
+    { readonly page: string; readonly points: TrendPoint[]; readonly values: WorstValue[] }
+  >();
   for (const { id, summary } of runs.toReversed()) {
-    for (const { pattern, page, status } of summary?.results ?? []) {
+    for (const { pattern, page, status, measurements } of summary?.results ?? []) {
       if (status === 'skipped') continue;
-      const trend = trends.get(pattern) ?? { page, points: [] };
+      const trend = trends.get(pattern) ?? { page, points: [], values: [] };
       trend.points.push({ run: id, status, hasPage: summary?.hasPage ?? false });
+      trend.values.push(...measurements);
       trends.set(pattern, trend);
     }
   }
   return [...trends]
-    .map(([pattern, trend]) => ({ pattern, ...trend }))
+    .map(([pattern, { values, ...trend }]) => ({ pattern, ...trend, measurements: measurementLines(values) }))
     .sort((a, b) => (a.pattern < b.pattern ? -1 : 1));
 }
+
+const measurementLines = (values: readonly WorstValue[]): string[] =>
+  groupsOf(values, ({ name }) => name).map((same) => {
+    const { name, value, unit } = same.at(-1) ?? same[0];
+    return `${name} ${amountText(value, unit)} ${sparkline(same.map((one) => one.value))}`;
+  });

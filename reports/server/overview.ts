@@ -1,5 +1,7 @@
 /** The data about past and current runs that the run list polls. */
+
 import type { WorldKind } from '../../harness/core/model/types.ts';
+import type { WorstValue } from '../../harness/core/nights/model.ts';
 import type { SuiteProgress } from '../reporter.ts';
 import type { DisplayStatus } from '../status.ts';
 
@@ -20,6 +22,7 @@ export interface PatternResult {
   readonly sentence: string;
   /** The file name of its HTML report. */
   readonly page: string;
+  readonly measurements: readonly WorstValue[];
 }
 
 export interface RunSummary {
@@ -60,6 +63,8 @@ export interface Trend {
   readonly page: string;
   /** Oldest first. Never empty. */
   readonly points: readonly TrendPoint[];
+  /** A line for each measurement, with its latest worst value and a plot of the earlier ones. */
+  readonly measurements: readonly string[];
 }
 
 export interface Overview {

@@ -99,7 +99,7 @@ function Trends({ trends }: Pick<Overview, 'trends'>): VNode {
       .toSorted((a, b) => Number(isFailing(b)) - Number(isFailing(a)))
       .map(
         (trend) => html`<tr key=${trend.pattern}><td><code>${trend.pattern}</code></td>
-          <td class="trend">${pointsOf(trend)}</td><td>${sinceText(trend)}</td></tr>`,
+          <td class="trend">${pointsOf(trend)}</td><td>${sinceText(trend)}${trend.measurements.map((line) => html`<br />${line}`)}</td></tr>`,
       )}<//></section>` as VNode;
 }
 

@@ -72,11 +72,11 @@ it("the config's code has pitchpole's variables and console", async () => {
   expect([code, out], err).toEqual([0, expect.stringContaining('token: abc')]);
 });
 
-it('a service that cannot be simulated is refused if it is named, and otherwise left out', async () => {
+it('a service that cannot be simulated is refused if it is alone, and otherwise reported as not tested', async () => {
   const named = await run(['run', 'proxied', '-w', 'sim'], folder);
   expect([named.code, named.err]).toEqual([64, expect.stringContaining('in `proxy`, the image `nginx`')]);
   const all = await run(['run', '-w', 'sim', '--grep', 'keys|proxied', ...quick], folder);
-  expect([all.code, all.err]).toEqual([0, expect.stringContaining('Skipping proxied.')]);
+  expect([all.code, all.out]).toEqual([2, expect.stringContaining('proxied was not tested.')]);
   const unasked = await run(['run', 'proxied'], folder);
   expect(unasked.err).toContain('Run `pitchpole run proxied -w docker`.');
 });

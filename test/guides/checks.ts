@@ -143,12 +143,12 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
       after: `head -1 ${newest('shop-kill*.jsonl')} | grep shop:rc1`,
     },
     {
-      command: 'npx pitchpole run --last-failed',
-      before: 'npx pitchpole run shop/none; test $? = 1',
+      command: 'npx pitchpole run --last-failed --results report',
       ...doubleCharge,
     },
     {
       command: 'npx pitchpole run --last-failed --repeat 10',
+      before: 'npx pitchpole run shop/none; test $? = 1',
       narrow: '--repeat 2',
       exit: 1,
       shows: /duplicate-effect on [12] of 2 runs/,

@@ -3,7 +3,7 @@ description: Install the tools that the tests need and that a GitHub runner lack
 runs:
   using: composite
   steps:
-    - uses: actions/setup-node@v4
+    - uses: actions/setup-node@v7
       with:
         node-version: 20
     # npm 10 runs the build on `npm pack --ignore-scripts`, which would delete `dist` while other tests use it.

@@ -46,7 +46,16 @@ export interface FlawEvidence {
   readonly interrupted: boolean;
 }
 
-type Unchanged = 'because' | 'decisiveRun' | 'claims' | 'leastServed' | 'marks' | 'faultPairs' | 'stability';
+type Unchanged =
+  | 'because'
+  | 'decisiveRun'
+  | 'claims'
+  | 'leastServed'
+  | 'marks'
+  | 'faultPairs'
+  | 'stability'
+  | 'measurements'
+  | 'anomalyRuns';
 
 export interface FlawFinding extends Pick<model.TestResult, Unchanged | 'otherAnomalies' | 'operations' | 'faults'> {
   readonly flaw: Flaw;

@@ -1,6 +1,7 @@
 /** The results of runs, tests, patterns and suites. `harness/core/codec` translates them from and to the stored format. */
 
 import type { MatrixFault } from '../matrix/fault-model.ts';
+import type { NightlyChanges, WorstValue } from '../nights/model.ts';
 import type { Failure, Outcome } from '../test/outcome.ts';
 import type { Sweep } from '../test/points.ts';
 import type { Test, VariantName } from '../test/test.ts';
@@ -149,6 +150,8 @@ export interface Verified<Run = RunResult> extends RunTotals {
   readonly alarmed: readonly Run[];
   /** The lowest `RunResult.served` of any passing run. The fewer operations succeed, the less a pass proves. */
   readonly leastServed?: number;
+  /** The worst value of each measurement in any run. */
+  readonly measurements?: readonly WorstValue[];
   /** The number of runs that reached each mark. */
   readonly marks: Readonly<Record<string, number>>;
   /** The pairs of role and fault that any run injected. */
@@ -173,7 +176,8 @@ export interface TestEvidence {
 }
 
 /** The result of a test that must pass. If it has a buggy variant, the outcome and the totals are those of both. */
-export interface TestResult extends Pick<Verified, 'leastServed' | 'faultPairs' | 'operations' | 'faults'> {
+export interface TestResult
+  extends Pick<Verified, 'leastServed' | 'measurements' | 'faultPairs' | 'operations' | 'faults'> {
   readonly test: Test;
   readonly outcome: Outcome;
   /** Set if the outcome is `FAIL`. */
@@ -187,6 +191,8 @@ export interface TestResult extends Pick<Verified, 'leastServed' | 'faultPairs' 
   readonly failedSeeds: readonly number[];
   /** The anomalies that failed runs have, but `shown` does not. */
   readonly otherAnomalies?: readonly string[];
+  /** The number of failed runs that have each anomaly. */
+  readonly anomalyRuns?: Readonly<Record<string, number>>;
   /** The number of inconclusive runs. */
   readonly inconclusive: number;
   /** The first run that did not pass cleanly, or else a typical one. */
@@ -312,6 +318,8 @@ export interface SuiteResult {
   readonly shard?: Shard & { readonly elsewhere: readonly string[] };
   /** Set in a merged result: one sentence per missing shard. */
   readonly missing?: readonly string[];
+  /** The failures and measurements, compared with earlier nights. Absent for a shard or a replay. */
+  readonly changes?: NightlyChanges;
   /** Set if a real system ran with the user's configuration. */
   readonly configuration?: ConfigurationReport;
 }

@@ -2,6 +2,8 @@
 
 import { leastServed, type RunResult, type Searched, type Verified } from '../../core/model/finding.ts';
 import type { Anomaly } from '../../core/model/verdict.ts';
+import { measurementsOf, worstValues } from '../../core/nights/measurements.ts';
+import type { WorstValue } from '../../core/nights/model.ts';
 import { expects, type Test } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
 import { addMarks } from '../search/coverage.ts';
@@ -58,8 +60,12 @@ export function verifiedOf(run: RunResult): Verified {
     ...(valid === 'valid' ? defined({ leastServed: served }) : {}),
     marks: Object.fromEntries(marks.map((mark) => [mark, 1])),
     ...defined({ faultPairs }),
+    ...worstOf(measurementsOf(run)),
   };
 }
+
+const worstOf = (values: readonly WorstValue[]): Pick<Verified, 'measurements'> =>
+  values.length === 0 ? {} : { measurements: worstValues(values) };
 
 /** The summary of the first checker that failed. */
 export const violationOf = ({ verdicts }: RunResult): string | undefined =>
@@ -83,6 +89,7 @@ export function addVerified(a: Verified, b: Verified, baseSeed?: number): Verifi
     inconclusive: join('inconclusive'),
     alarmed: join('alarmed'),
     ...defined({ leastServed: leastServed([a.leastServed, b.leastServed]) }),
+    ...worstOf([...(a.measurements ?? []), ...(b.measurements ?? [])]),
     marks: addMarks(a.marks, b.marks),
     ...(faultPairs.length === 0 ? {} : { faultPairs }),
   };

@@ -4,6 +4,7 @@ import type { ResolvedRun, RunResult, TestEvidence, TestResult } from '../../cor
 import type { WorldKind } from '../../core/model/types.ts';
 import { inVariant, isPaired, type Test } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
+import { groupsOf } from '../../core/util/groups.ts';
 import { isPlanned, type Overrides } from '../../run/run-config.ts';
 import { concludePair } from '../pairs/conclude-pair.ts';
 import { type Circumstances, type Conclusion, conclude } from './conclude.ts';
@@ -44,9 +45,11 @@ export function resultOf(runs: TestRuns, context: TestContext): TestResult {
   // A guided run can only be replayed from its stored history.
   const stored = run?.variant === 'flawed' ? buggy : shown;
   const canReplay = run !== undefined && (run.schedule === undefined || stored?.seed === run.seed);
-  const others = new Set(
-    all.failed.flatMap(({ anomalies }) => anomalies).filter((name) => !shown?.anomalies.includes(name)),
+  const anomalies = groupsOf(
+    all.failed.flatMap((failed) => failed.anomalies),
+    String,
   );
+  const others = anomalies.map(([name]) => name).filter((name) => !shown?.anomalies.includes(name));
   return {
     test,
     ...conclusion,
@@ -55,9 +58,10 @@ export function resultOf(runs: TestRuns, context: TestContext): TestResult {
     ...defined({ shown, shrunk, claims, sweep }),
     tried: all.tried,
     failedSeeds: all.failed.map(({ seed }) => seed),
-    ...(others.size > 0 && { otherAnomalies: [...others] }),
+    ...(others.length > 0 && { otherAnomalies: others }),
+    ...(anomalies.length > 0 && { anomalyRuns: Object.fromEntries(anomalies.map((same) => [same[0], same.length])) }),
     inconclusive: all.inconclusive.length,
-    ...defined({ leastServed: verified.leastServed, faultPairs: verified.faultPairs }),
+    ...defined({ leastServed: verified.leastServed, faultPairs: verified.faultPairs, measurements: all.measurements }),
     operations: searched.operations + all.operations,
     faults: searched.faults + all.faults,
     ...(Object.keys(verified.marks).length === 0 ? {} : { marks: verified.marks }),

@@ -106,6 +106,13 @@ function shrinkUnlessKnown(suite: Suite, session: Session, failure: RunResult): 
   return own;
 }
 
+/** `Stale read`. The finding explains it. */
+const titleOf = ({ anomalies }: RunResult): string =>
+  anomalies
+    .join(', ')
+    .replaceAll('-', ' ')
+    .replace(/^./, (first) => first.toUpperCase());
+
 const isShort = (shrunk: ShrunkRun | undefined): boolean =>
   shrunk?.run.history !== undefined &&
   (lineageOf(shrunk.run.history.header).script?.operations.length ?? Number.POSITIVE_INFINITY) <= maxShortScript;
@@ -157,7 +164,7 @@ async function verify(
     const [failure] = result.failed;
     if (failure !== undefined) {
       failed.add(target);
-      if (total.failed.length === 0) announce(`failed on seed ${seedText(failure.seed)}: ${violationOf(failure)}`);
+      if (total.failed.length === 0) announce(`failed on seed ${seedText(failure.seed)}: ${titleOf(failure)}`);
     }
     total = compact(addVerified(total, result, baseSeed));
     done = withInterval(done, [index, index + 1]);

@@ -1,12 +1,12 @@
-/** The index page of a suite: the totals, and a tile for each pattern, grouped by mechanism. */
+/** The index page of a suite: the totals, what has changed, and a tile for each pattern. Failures come first. */
 
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { formatCount } from '../../../harness/core/measure/format.ts';
 import type { Coverage, FaultCoverage, Finding, SuiteResult, TestResult } from '../../../harness/core/model/finding.ts';
 import type { MutationResult } from '../../../harness/core/model/mutants.ts';
-import { isFailure, type Outcome } from '../../../harness/core/test/outcome.ts';
 import { pointTotals } from '../../../harness/core/test/points.ts';
+import { groupBy } from '../../../harness/core/util/groups.ts';
 import { seedText } from '../../../harness/core/util/random.ts';
 import { scenarioLines } from '../../contract.ts';
 import { groupPairs, testedText } from '../../fault-coverage.ts';
@@ -16,11 +16,13 @@ import {
   findingReplay,
   isSabotage,
   pageName,
-  resultKey,
   testStatus,
   totalsOf,
 } from '../../model.ts';
 import { mutantsPageName, scoreText } from '../../mutants.ts';
+import { changeLabel, changeOfPattern, mostUrgentFirst } from '../../nights/changes.ts';
+import { ChangesSection, MeasurementsSection } from '../../nights/sections.ts';
+import { untestedServices } from '../../partial.ts';
 import {
   displayStatuses,
   needsAttention,
@@ -30,52 +32,34 @@ import {
   statusLabel,
   statusMeaning,
 } from '../../status.ts';
-import { durationText, plural } from '../../text.ts';
+import { durationText, plural, sentence } from '../../text.ts';
 import { type Proposal, unpromisedOf } from '../../unpromised.ts';
 import { withCode } from './code.ts';
 import { ConfigurationSections } from './configuration.ts';
 
-/** The previous outcome of each pattern, by `resultKey`. */
-export type PreviousStatuses = ReadonlyMap<string, Outcome>;
-
-const changes = ['new', 'still failing', 'resolved'] as const;
-type Change = (typeof changes)[number];
-
-/** An inconclusive result neither counts as a failure nor resolves one. */
-function changeOf(finding: Finding, previous: PreviousStatuses | undefined): Change | undefined {
-  if (previous === undefined) return undefined;
-  const hadFailed = isFailure(previous.get(resultKey(finding)) ?? 'SKIPPED');
-  if (isFailure(finding.outcome)) return hadFailed ? 'still failing' : 'new';
-  return hadFailed && finding.outcome === 'PASS' ? 'resolved' : undefined;
-}
-
-export function IndexPage({
-  suite,
-  previous,
-  mutations,
-}: {
-  suite: SuiteResult;
-  previous: PreviousStatuses | undefined;
-  mutations: readonly MutationResult[];
-}): VNode {
+export function IndexPage({ suite, mutations }: { suite: SuiteResult; mutations: readonly MutationResult[] }): VNode {
   const totals = totalsOf(suite);
   const present = displayStatuses.filter((status) => totals.statuses.has(status));
-  const worst = present[0] ?? 'skipped';
-  const mechanisms = [...new Set(suite.findings.map(mechanismOf))];
+  const gaps = [...(suite.missing ?? []).map(sentence), ...untestedServices(suite.findings)];
+  const worst = present.find(needsAttention) ?? (gaps.length > 0 ? 'unknown' : (present[0] ?? 'skipped'));
+  const urgent = mostUrgentFirst(suite);
+  const others = suite.findings.filter((finding) => !urgent.includes(finding));
+  const tiles = (title: string, findings: readonly Finding[]): VNode =>
+    html`<section class="mechanism"><h2>${title}</h2><ul class="tiles">${findings.map((finding) => tile(finding, suite))}</ul></section>` as VNode;
   return html`<main class="static index">
     <header class=${`verdict ${statusClass(worst)}`}>
       <p class="crumb">pitchpole ${suite.version}, run ${suite.id}</p>
       <h1><span class="word"><span aria-hidden="true">${statusGlyph(worst)}</span> ${outcomesText(totals.statuses) || 'nothing was run'}</span></h1>
       ${suite.interrupted ? html`<p class="sentence">Interrupted: these are the results so far.</p>` : null}
-      ${previous === undefined ? null : html`<${Changes} suite=${suite} previous=${previous} />`}
+      ${gaps.map((gap) => html`<p class="sentence">${withCode(gap)}</p>`)}
       <dl class="facts">${factsOf(suite).map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
     </header>
+    <${ChangesSection} suite=${suite} />
     ${suite.configuration && html`<${ConfigurationSections} report=${suite.configuration} findings=${suite.findings} />`}
     <p class="filter needs-js"><label>Filter <input type="search" id="filter" placeholder="name, fail …" /></label> <span id="filter-count" role="status"></span></p>
-    ${mechanisms.map(
-      (mechanism) => html`<section class="mechanism"><h2>${mechanism}</h2><ul class="tiles">
-      ${suite.findings.filter((finding) => mechanismOf(finding) === mechanism).map((finding) => tile(finding, suite, previous))}</ul></section>`,
-    )}
+    ${urgent.length > 0 && tiles('Needs attention', urgent)}
+    <${MeasurementsSection} suite=${suite} />
+    ${[...groupBy(others, mechanismOf)].map(([mechanism, findings]) => tiles(mechanism, findings))}
     ${unpromisedSection(unpromisedOf(suite.findings))}
     ${(suite.coverage ?? []).map(coverageSection)}
     ${suite.faultCoverage && faultCoverageSection(suite.faultCoverage)}
@@ -90,17 +74,6 @@ export function IndexPage({
     <section><h2>Legend</h2><dl class="facts wide">${present.map((status) => html`<div><dt>${statusGlyph(status)} ${statusLabel(status)}</dt><dd>${statusMeaning(status)}</dd></div>`)}</dl></section>
     <section><h2>Environment</h2><dl class="facts wide">${Object.entries(suite.environment).map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl></section>
   </main>` as VNode;
-}
-
-/** The patterns that started failing, still fail or were resolved since their last run. */
-function Changes({ suite, previous }: { suite: SuiteResult; previous: PreviousStatuses }): VNode {
-  const items = changes.flatMap((change) => {
-    const findings = suite.findings.filter((finding) => changeOf(finding, previous) === change);
-    const links = findings.map((finding) => html` <a href=${`./${pageName(finding)}`}>${finding.pattern.id}</a>`);
-    return findings.length === 0 ? [] : [html`<li><b>${change}</b>: ${links}</li>`];
-  });
-  if (items.length === 0) return html`<p class="changes">No new failures since the last run.</p>` as VNode;
-  return html`<div class="changes">Since the last run:<ul class="plain">${items}</ul></div>` as VNode;
 }
 
 function unpromisedSection(proposals: readonly Proposal[]): VNode | null {
@@ -152,18 +125,24 @@ function faultCoverageSection(coverage: readonly FaultCoverage[]): VNode {
 
 const mechanismOf = (finding: Finding): string => finding.pattern.id.split('/')[0] ?? finding.target;
 
-function tile(finding: Finding, suite: SuiteResult, previous: PreviousStatuses | undefined): VNode {
+function tile(finding: Finding, suite: SuiteResult): VNode {
   const status = displayStatus(finding);
-  const change = changeOf(finding, previous);
+  const change = changeOfPattern(finding, suite);
   const replay = needsAttention(status) ? findingReplay(finding) : undefined;
-  const words = [finding.pattern.id, finding.pattern.title, statusLabel(status), status, change ?? '']
+  const words = [
+    finding.pattern.id,
+    finding.pattern.title,
+    statusLabel(status),
+    status,
+    change === undefined ? '' : changeLabel(change),
+  ]
     .join(' ')
     .toLowerCase();
   return html`<li class=${`tile ${statusClass(status)}`} data-words=${words}>
     <p class="head"><span class=${`status ${statusClass(status)}`}><span aria-hidden="true">${statusGlyph(status)}</span> ${statusLabel(status)}</span>
-      ${change === undefined ? null : html`<span class="change">${change}</span>`}</p>
-    <h3><a href=${`./${pageName(finding)}`}>${finding.pattern.title}</a></h3>
-    <p class="id">${finding.pattern.id}${finding.world === 'sim' ? '' : ` · ${finding.world}`}</p>
+      ${change === undefined ? null : html`<span class="change">${changeLabel(change)}</span>`}</p>
+    <h3>${finding.skipped === undefined ? html`<a href=${`./${pageName(finding)}`}>${finding.pattern.id}</a>` : finding.pattern.id}</h3>
+    <p class="id">Pattern “${finding.pattern.title}”${finding.world === 'sim' ? '' : ` · ${finding.world}`}</p>
     <p>${withCode(findingExplanation(finding, suite))}</p>
     <ul class="plain flaws">${finding.tests.map((result) => {
       const status = testStatus(result);

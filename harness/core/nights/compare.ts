@@ -1,0 +1,150 @@
+/** Decides, for all reporters, which failures are new, still failing, intermittent or fixed, and which measurements got worse. */
+import { defined } from '../util/defined.ts';
+import { groupsOf } from '../util/groups.ts';
+import { worstValues } from './measurements.ts';
+import {
+  type ChangeKind,
+  changeKinds,
+  type FailureChange,
+  type MeasurementTrend,
+  type Night,
+  type NightFailure,
+  type NightlyChanges,
+  type NightTest,
+} from './model.ts';
+import { errorName, failureKey } from './night.ts';
+
+/** A failure that some runs did not have is fixed only after this many nights without it, … */
+const cleanNights = 3;
+/** … and only if, at its former rate, so many clean runs are less likely than this. */
+const maxChance = 0.05;
+/** After this many nights with the same result, what came before no longer matters. */
+const recentNights = 7;
+/** A measurement is worse if it exceeds those of the recent nights by this factor. */
+const worseFactor = 1.2;
+
+/**
+ * @param earlier oldest first
+ * @param patterns the IDs of tonight's patterns, including those that were skipped
+ */
+export function compareNights(earlier: readonly Night[], tonight: Night, patterns: readonly string[]): NightlyChanges {
+  const isChosen = ({ pattern }: NightTest): boolean => patterns.includes(pattern);
+  const before = earlier.filter(({ world, tests }) => world === tonight.world && tests.some(isChosen));
+  const nights = [...before, tonight];
+  const failedTests = nights.flatMap(({ tests }) => tests).filter((one) => one.failures.length > 0 && isChosen(one));
+  const failures = groupsOf(
+    before.length === 0 ? [] : failedTests,
+    ({ pattern, test }) => `${pattern} ${test}`,
+  ).flatMap((same) => {
+    const latestFirst = same.flatMap((test) => test.failures.map((failure) => ({ test, failure }))).reverse();
+    return groupsOf(latestFirst, ({ failure }) => failureKey(failure)).flatMap(
+      ([latest]) => changeOf(latest, nights) ?? [],
+    );
+  });
+  return {
+    nights: before.map(({ id }) => id),
+    failures: failures.sort((a, b) => changeKinds.indexOf(a.change) - changeKinds.indexOf(b.change)),
+    measurements: groupsOf(tonight.tests, ({ pattern }) => pattern).flatMap((tests) => trendsOf(tests, before)),
+  };
+}
+
+interface Occurrence {
+  readonly test: NightTest;
+  readonly failure: NightFailure;
+}
+
+/** What one night says about one failure: `failed` of its `runs` had it. */
+interface Evidence {
+  readonly failed: number;
+  readonly runs: number;
+  /** The base seed, if it determines the runs. */
+  readonly seed: number | undefined;
+}
+
+const hasFailed = ({ failed }: Evidence): boolean => failed > 0;
+
+const sameTestIn = ({ tests }: Night, { pattern, test }: NightTest): NightTest | undefined =>
+  tests.find((other) => other.pattern === pattern && other.test === test);
+
+function changeOf(latest: Occurrence, nights: readonly Night[]): FailureChange | undefined {
+  const evidence = nights.map((night) => evidenceOf(night, latest));
+  const change = kindOf(
+    evidence.slice(0, -1).filter((one) => one !== undefined),
+    evidence.at(-1),
+  );
+  if (change === undefined) return undefined;
+  const { pattern, test } = latest.test;
+  const { anomaly, finding, point } = latest.failure;
+  const results = evidence.map((one) => (one === undefined ? 'untested' : hasFailed(one) ? 'failed' : 'passed'));
+  return { pattern, test, anomaly, ...defined({ finding, point }), change, nights: results };
+}
+
+/** Undefined if the night could not have shown the failure. */
+function evidenceOf(night: Night, { test, failure }: Occurrence): Evidence | undefined {
+  const own = sameTestIn(night, test);
+  if (own === undefined) return undefined;
+  const failed = own.failures.find((other) => failureKey(other) === failureKey(failure))?.runs ?? 0;
+  if (failed === 0 && (own.options !== test.options || !rulesOut(own, failure))) return undefined;
+  return { failed, runs: Math.max(own.runs, failed), seed: night.world === 'sim' ? night.baseSeed : undefined };
+}
+
+/** A pass may not have reached the point, and another failure may hide this one. */
+function rulesOut({ passed, passedParts, runs }: NightTest, { anomaly, point, checker }: NightFailure): boolean {
+  if (point !== undefined) return passedParts.includes(point);
+  if (anomaly === errorName) return runs > 0;
+  return passed || (checker !== undefined && passedParts.includes(checker));
+}
+
+/** Undefined if an earlier night has already reported the fix. */
+function kindOf(all: readonly Evidence[], tonight: Evidence | undefined): ChangeKind | undefined {
+  const before = sinceItAppeared(all);
+  if (tonight !== undefined && hasFailed(tonight)) {
+    if (before.length === 0) return 'new';
+    return before.slice(-recentNights).every(hasFailed) ? 'still-failing' : 'intermittent';
+  }
+  if (before.length === 0 || isFixed(before)) return undefined;
+  if (tonight === undefined) return 'not-retested';
+  return isFixed([...before, tonight]) ? 'fixed' : 'intermittent';
+}
+
+/** The nights from the first failure on. A failure that returns long after its fix starts again. */
+function sinceItAppeared(all: readonly Evidence[]): readonly Evidence[] {
+  let nights: Evidence[] = [];
+  for (const night of all) {
+    if (nights.length === 0 && !hasFailed(night)) continue;
+    nights.push(night);
+    if (!nights.slice(-recentNights).some(hasFailed) && isFixed(nights)) nights = [];
+  }
+  return nights;
+}
+
+/** @param nights the first one has the failure */
+function isFixed(nights: readonly Evidence[]): boolean {
+  const end = nights.findLastIndex(hasFailed) + 1;
+  const [failing, clean] = [nights.slice(0, end), nights.slice(end)];
+  if (clean.length === 0) return false;
+  const rate = sumOf(failing, 'failed') / sumOf(failing, 'runs');
+  // One failed run does not show that every run fails, unless the same run is made again.
+  const isRepeated = clean.some(({ seed }) => seed !== undefined && seed === failing[0]?.seed);
+  if (rate === 1 && (sumOf(failing, 'runs') > 1 || isRepeated)) return true;
+  return clean.length >= cleanNights && (1 - rate) ** sumOf(clean, 'runs') <= maxChance;
+}
+
+const sumOf = (nights: readonly Evidence[], what: 'failed' | 'runs'): number =>
+  nights.reduce((sum, night) => sum + night[what], 0);
+
+/** @param tests tonight's tests of one pattern */
+function trendsOf(tests: readonly NightTest[], before: readonly Night[]): MeasurementTrend[] {
+  const all = tests.flatMap((source) => source.measurements.map((measurement) => ({ ...measurement, source })));
+  return worstValues(all).map(({ source, ...worst }) => {
+    const valueIn = (night: Night): number | null => {
+      if (sameTestIn(night, source)?.options !== source.options) return null;
+      const values = tests.flatMap((test) => sameTestIn(night, test)?.measurements ?? []);
+      return worstValues(values).find(({ name }) => name === worst.name)?.value ?? null;
+    };
+    const earlier = before.map(valueIn);
+    const recent = earlier.filter((value) => value !== null).slice(-recentNights);
+    const isWorse = recent.length > 0 && worst.value > Math.max(0, worseFactor * Math.max(...recent));
+    return { pattern: source.pattern, test: source.test, ...worst, earlier, isWorse };
+  });
+}

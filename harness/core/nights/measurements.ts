@@ -1,0 +1,34 @@
+/** Finds the figures in a run's verdicts that are worth following from night to night. */
+import type { RunResult } from '../model/finding.ts';
+import type { Verdict } from '../model/verdict.ts';
+import { groupsOf } from '../util/groups.ts';
+import type { WorstValue } from './model.ts';
+
+const nanosPerMs = 1e6;
+
+export const measurementsOf = ({ verdicts, seed }: RunResult): WorstValue[] =>
+  verdicts
+    .flatMap(figuresOf)
+    .filter(({ value }) => Number.isFinite(value))
+    .map((figure) => ({ ...figure, seed }));
+
+/** The highest value of each name. The result does not depend on the order in which runs or shards finish. */
+export function worstValues<Value extends WorstValue>(values: readonly Value[]): Value[] {
+  const sorted = values.toSorted((a, b) => b.value - a.value || a.seed - b.seed);
+  return groupsOf(sorted, ({ name }) => name)
+    .map(([worst]) => worst)
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+/** A contract's limit has one figure, and `slo` has a latency for each phase. */
+function figuresOf({ checker, details, measured: isMeasurement }: Verdict): Omit<WorstValue, 'seed'>[] {
+  const { measured, unit }: Record<string, unknown> = Object(details);
+  if (typeof measured === 'number' && typeof unit === 'string') return [{ name: checker, value: measured, unit }];
+  if (!isMeasurement) return [];
+  return Object.entries(details ?? {}).flatMap(([phase, figures]) => {
+    const { p99Ms }: Record<string, unknown> = Object(figures);
+    return typeof p99Ms === 'number'
+      ? { name: `${checker} p99 (${phase})`, value: p99Ms * nanosPerMs, unit: 'time' }
+      : [];
+  });
+}

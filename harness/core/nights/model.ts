@@ -1,0 +1,76 @@
+/** What is kept of a suite to compare it with later ones, and the results of that comparison. */
+
+/** The worst value of a measurement, which is the highest. */
+export interface WorstValue {
+  /** The promise or checker that measures it, such as `failoverWithin`. */
+  readonly name: string;
+  readonly value: number;
+  /** `time` for nanoseconds, or the plural of what is counted. */
+  readonly unit: string;
+  readonly seed: number;
+}
+
+/** One suite, such as that of a nightly job. */
+export interface Night {
+  readonly id: string;
+  readonly baseSeed: number;
+  readonly world: string;
+  readonly tests: readonly NightTest[];
+}
+
+export interface NightTest {
+  readonly pattern: string;
+  readonly test: string;
+  /** Stands for the user's changes to the test. A pass under other options says nothing about a failure. */
+  readonly options: string;
+  /** The number of runs that reached a verdict. */
+  readonly runs: number;
+  readonly failures: readonly NightFailure[];
+  /** The whole test passed. */
+  readonly passed: boolean;
+  /** The points that passed, or the checkers that passed in a test that failed. */
+  readonly passedParts: readonly string[];
+  readonly measurements: readonly WorstValue[];
+}
+
+export interface NightFailure {
+  /** The name of the anomaly. Without one: `error`, `not-reproduced` or `false-alarm`. */
+  readonly anomaly: string;
+  /** The ID of a finding at a point. */
+  readonly finding?: string | undefined;
+  readonly point?: string | undefined;
+  readonly checker?: string | undefined;
+  /** The number of runs that had it. */
+  readonly runs: number;
+}
+
+/** The most urgent first. `not-retested`: it failed before, and this suite has no evidence either way. */
+export const changeKinds = ['new', 'intermittent', 'still-failing', 'not-retested', 'fixed'] as const;
+export type ChangeKind = (typeof changeKinds)[number];
+
+/** How a failure compares with earlier nights. */
+export interface FailureChange extends Pick<NightFailure, 'anomaly' | 'finding' | 'point'> {
+  readonly pattern: string;
+  readonly test: string;
+  readonly change: ChangeKind;
+  /** One entry for each earlier night, oldest first, and then one for this suite. */
+  readonly nights: readonly ('failed' | 'passed' | 'untested')[];
+}
+
+/** The worst value of a measurement in all tests and seeds of a pattern. */
+export interface MeasurementTrend extends WorstValue {
+  readonly pattern: string;
+  readonly test: string;
+  /** The value of each earlier night, oldest first. Null if that night did not measure it. */
+  readonly earlier: readonly (number | null)[];
+  /** It is clearly above the values of the last nights. */
+  readonly isWorse: boolean;
+}
+
+/** What has changed since earlier nights. */
+export interface NightlyChanges {
+  /** The IDs of the earlier suites, oldest first. */
+  readonly nights: readonly string[];
+  readonly failures: readonly FailureChange[];
+  readonly measurements: readonly MeasurementTrend[];
+}

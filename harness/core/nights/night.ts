@@ -1,0 +1,72 @@
+/** Reduces a suite's result, of any release, to what a comparison needs. */
+import type { Finding, SuiteResult, TestResult } from '../model/finding.ts';
+import { defined } from '../util/defined.ts';
+import { groupsOf } from '../util/groups.ts';
+import { measurementsOf } from './measurements.ts';
+import type { Night, NightFailure, NightTest, WorstValue } from './model.ts';
+
+/** The anomaly of a test that aborted. */
+export const errorName = 'error';
+
+export function nightOf(suite: SuiteResult): Night {
+  const { id, baseSeed, world, findings } = suite;
+  return { id, baseSeed, world, tests: findings.flatMap((finding) => testsOf(finding, suite)) };
+}
+
+/** What tells the failures of one test apart. A finding may show at several points. */
+export const failureKey = ({ anomaly, finding, point }: NightFailure): string =>
+  JSON.stringify([anomaly, finding ?? point]);
+
+/** Earlier releases have only the values of the run that they show. */
+export const worstValuesOf = ({ measurements, shown }: TestResult): readonly WorstValue[] =>
+  measurements ?? (shown === undefined ? [] : measurementsOf(shown));
+
+function testsOf({ pattern, tests, flags }: Finding, { asked, missing, interrupted }: SuiteResult): NightTest[] {
+  const isComplete = missing === undefined && !interrupted;
+  return tests.map((result) => ({
+    pattern: pattern.id,
+    test: result.test.name,
+    options: JSON.stringify(asked === undefined ? (flags ?? []) : [asked.variants, asked.overrides]),
+    // A point is tried once, however often the service starts.
+    runs: Math.min(result.tried - result.inconclusive, result.sweep === undefined ? result.tried : 1),
+    failures: failuresOf(result),
+    passed: result.outcome === 'PASS',
+    passedParts: result.sweep !== undefined || isComplete ? passedPartsOf(result) : [],
+    measurements: worstValuesOf(result),
+  }));
+}
+
+function passedPartsOf({ sweep, failure, shown }: TestResult): string[] {
+  if (sweep !== undefined) {
+    // A suspicion may be the finding that could not be confirmed this time.
+    const suspected: unknown[] = [sweep.details.suspicions ?? []].flat().map((one) => Object(one).point);
+    return sweep.points.filter(({ id, outcome }) => outcome === 'PASS' && !suspected.includes(id)).map(({ id }) => id);
+  }
+  const verdicts = failure === 'violation' ? (shown?.verdicts ?? []) : [];
+  return verdicts.filter(({ valid, abstained }) => valid === 'valid' && !abstained).map(({ checker }) => checker);
+}
+
+function failuresOf(result: TestResult): NightFailure[] {
+  const { outcome, failure } = result;
+  const violations = violationsOf(result);
+  if (outcome === 'ERROR') return [{ anomaly: errorName, runs: 1 }, ...violations];
+  if (failure === undefined || violations.length > 0) return violations;
+  return [{ anomaly: failure === 'missed' ? 'not-reproduced' : failure, runs: 1 }];
+}
+
+function violationsOf({ shown, sweep, failedSeeds, anomalyRuns, otherAnomalies = [] }: TestResult): NightFailure[] {
+  const verdicts = (sweep?.runs ?? [shown]).flatMap((run) => (run?.valid === 'invalid' ? run.verdicts : []));
+  // Earlier releases do not count the runs of each anomaly.
+  const estimate = otherAnomalies.length === 0 ? failedSeeds.length : 1;
+  const runsOf = (name: string): number => (sweep === undefined ? (anomalyRuns?.[name] ?? estimate) : 1);
+  const seen = verdicts.flatMap(({ checker, anomalies }) =>
+    anomalies.map(({ name, id, point }) => ({
+      anomaly: name,
+      ...defined({ finding: id, point }),
+      checker,
+      runs: runsOf(name),
+    })),
+  );
+  const others = sweep === undefined ? otherAnomalies.map((name) => ({ anomaly: name, runs: runsOf(name) })) : [];
+  return groupsOf<NightFailure>([...seen, ...others], failureKey).map(([first]) => first);
+}

@@ -1,0 +1,121 @@
+/** Puts the comparison with earlier nights into the words that all reporters use. */
+
+import { formatCount, formatDuration } from '../../harness/core/measure/format.ts';
+import type { Finding, SuiteResult } from '../../harness/core/model/finding.ts';
+import { worstValues } from '../../harness/core/nights/measurements.ts';
+import type { ChangeKind, FailureChange, MeasurementTrend, NightlyChanges } from '../../harness/core/nights/model.ts';
+import { groupsOf } from '../../harness/core/util/groups.ts';
+import { seedText } from '../../harness/core/util/random.ts';
+import { displayStatus } from '../model.ts';
+import { needsAttention, outcomeGlyphs, outcomes } from '../status.ts';
+import { plural, visible } from '../text.ts';
+
+export interface ChangeRow {
+  readonly label: string;
+  readonly pattern: string;
+  /** The anomaly, and where it showed. */
+  readonly what: string;
+  /** A glyph for each of the last nights, ending with this one. */
+  readonly nights: string;
+}
+
+/** Text shows this many nights. */
+const shownNights = 14;
+const glyphs = { failed: outcomeGlyphs.FAIL, passed: outcomeGlyphs.PASS, untested: outcomeGlyphs.SKIPPED };
+const bars = '▁▂▃▄▅▆▇█';
+
+export const changeLabel = (change: ChangeKind): string => change.replace('-', ' ');
+
+/** The most urgent change of a pattern. A failure that it has now comes before one that it had. */
+export function changeOfPattern({ pattern }: Finding, { changes }: SuiteResult): ChangeKind | undefined {
+  const own = changes?.failures.filter((failure) => failure.pattern === pattern.id) ?? [];
+  return (own.find(({ nights }) => nights.at(-1) === 'failed') ?? own[0])?.change;
+}
+
+/** The patterns that need attention: new failures, and then the others from worst to best. */
+export function mostUrgentFirst(suite: SuiteResult): Finding[] {
+  const rankOf = (finding: Finding): number =>
+    changeOfPattern(finding, suite) === 'new' ? -1 : outcomes.indexOf(finding.outcome);
+  return suite.findings
+    .filter((finding) => needsAttention(displayStatus(finding)))
+    .sort((a, b) => rankOf(a) - rankOf(b));
+}
+
+/** Undefined if there is no earlier night. */
+export function changesHeading({ nights, failures }: NightlyChanges): string | undefined {
+  if (nights.length === 0) return undefined;
+  const hasNew = failures.some(({ change }) => change === 'new');
+  return `Compared with ${plural(nights.length, 'earlier run')}${hasNew ? '' : ': no new failures'}`;
+}
+
+/** The scenarios of a pattern share a row if they have the same failure on the same nights. */
+export const changeRows = ({ failures }: NightlyChanges): ChangeRow[] =>
+  groupsOf(failures, ({ test: _, ...rest }) => JSON.stringify(rest)).map((same) => {
+    const [{ change, pattern, anomaly, finding, point, nights }] = same;
+    const place = finding ?? point ?? same.map(({ test }) => test).join(', ');
+    return {
+      label: changeLabel(change),
+      pattern,
+      what: visible(`${anomaly} in ${place}${remarkOf(same[0])}`),
+      nights: nights
+        .slice(-shownNights)
+        .map((result) => glyphs[result])
+        .join(''),
+    };
+  });
+
+const remarkOf = ({ change, nights }: FailureChange): string =>
+  change === 'intermittent' && nights.at(-1) === 'passed' ? ' (not seen this time, which may be chance)' : '';
+
+/** The measurements that got worse, and then the worst value of each name in each service. */
+export function notableMeasurements({ changes, findings }: SuiteResult): MeasurementTrend[] {
+  const all = changes?.measurements ?? [];
+  const targetOf = ({ pattern }: MeasurementTrend): string =>
+    findings.find((one) => one.pattern.id === pattern)?.target ?? '';
+  return [...new Set([...all.filter(({ isWorse }) => isWorse), ...groupsOf(all, targetOf).flatMap(worstValues)])];
+}
+
+export const amountText = (value: number, unit: string): string =>
+  unit === 'time' ? formatDuration(value) : formatCount(Number(value.toFixed(2)));
+
+/** `slower: 3.1 s, was 1.2 s`. */
+export function trendText({ value, unit, earlier, isWorse }: MeasurementTrend): string {
+  const previous = earlier.findLast((one) => one !== null);
+  const mark = unit === 'time' ? 'slower: ' : 'higher: ';
+  return `${isWorse ? mark : ''}${amountText(value, unit)}${previous === undefined ? '' : `, was ${amountText(previous, unit)}`}`;
+}
+
+export const sourceText = ({ test, seed }: MeasurementTrend): string => `${test}, seed ${seedText(seed)}`;
+
+/** A bar for each night, measured from zero. Empty for a single night. */
+export function sparkline(values: readonly (number | null)[]): string {
+  const shown = values.length < 2 ? [] : values.slice(-shownNights);
+  const highest = Math.max(Number.MIN_VALUE, ...shown.map((value) => value ?? 0));
+  const barOf = (value: number): string => bars.charAt(Math.round(((bars.length - 1) * Math.max(0, value)) / highest));
+  return shown.map((value) => (value === null ? '·' : barOf(value))).join('');
+}
+
+/** For the terminal. The line of each scenario already has the measurements of a single seed. */
+export function changeLines(suite: SuiteResult): string[] {
+  const { changes, seeds } = suite;
+  if (changes === undefined) return [];
+  const rows = changeRows(changes);
+  const width = Math.max(0, ...rows.map(({ label }) => label.length));
+  const failures = rows.map(
+    ({ label, nights, pattern, what }) => `  ${label.padEnd(width)}  ${nights}  ${pattern}: ${what}`,
+  );
+  const measurements = notableMeasurements(suite)
+    .filter(({ earlier }) => seeds > 1 || earlier.length > 0)
+    .map((trend) => {
+      const { pattern, name, earlier, value } = trend;
+      return visible(
+        `  ${pattern}  ${name}  ${trendText(trend)} (${sourceText(trend)})  ${sparkline([...earlier, value])}`.trimEnd(),
+      );
+    });
+  return [
+    ...(measurements.length === 0 ? [] : ['', measurementsHeading, ...measurements]),
+    ...(failures.length === 0 ? [] : ['', changesHeading(changes) ?? '', ...failures]),
+  ];
+}
+
+export const measurementsHeading = 'Worst values over all seeds';

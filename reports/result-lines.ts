@@ -1,0 +1,133 @@
+/** The terminal's list of results: a line for a target, a pattern or a scenario. */
+
+import type { ChalkInstance } from 'chalk';
+import { formatCount } from '../harness/core/measure/format.ts';
+import type { TestResult } from '../harness/core/model/finding.ts';
+import { type Finding, runName } from '../harness/core/model/finding.ts';
+import { pointTotals } from '../harness/core/test/points.ts';
+import { seedText } from '../harness/core/util/random.ts';
+import { scenarioLines } from './contract.ts';
+import {
+  decisiveTest,
+  displayStatus,
+  hasPairs,
+  isSabotage,
+  minSuccessRateText,
+  ranBuggy,
+  runsOf,
+  sweepOf,
+  testSentence,
+} from './model.ts';
+import {
+  displayStatuses,
+  needsAttention,
+  outcomeColors,
+  outcomeGlyphs,
+  outcomeOf,
+  outcomes,
+  statusGlyph,
+  statusLabel,
+} from './status.ts';
+import { durationText, plural, visible } from './text.ts';
+
+const labelWidth = Math.max(...displayStatuses.map((status) => statusLabel(status).length));
+
+export const hasPassed = (finding: Finding): boolean => outcomeOf(displayStatus(finding)) === 'PASS';
+
+/** The worst outcome of a target, and the sum of its patterns that passed. The others have their own lines. */
+export function targetLine(
+  name: string,
+  findings: readonly Finding[],
+  width: number,
+  chalk: ChalkInstance,
+): string | undefined {
+  const tested = findings.filter(({ skipped }) => skipped === undefined).length;
+  const passed = findings.filter(hasPassed);
+  if (passed.length === 0) return undefined;
+  const tests = passed.flatMap((finding) => finding.tests);
+  const reproduced = tests.filter(ranBuggy).length;
+  const runs = tests.reduce((sum, result) => sum + runsOf(result), 0);
+  const least = reproduced === 0 ? minSuccessRateText(tests) : undefined;
+  const details = [
+    passed.length === tested ? plural(tested, 'pattern') : `${passed.length} of ${plural(tested, 'pattern')} passed`,
+    ...(reproduced === 0 ? [] : [`${plural(reproduced, 'flaw')} reproduced`]),
+    plural(runs, 'run'),
+    ...(least === undefined ? [] : [`${least} of operations succeeded`]),
+  ];
+  const worst = outcomes.find((outcome) => findings.some((one) => outcomeOf(displayStatus(one)) === outcome)) ?? 'PASS';
+  const color = chalk[outcomeColors[worst]];
+  return ` ${color(outcomeGlyphs[worst])} ${name.padEnd(width)}  ${color(worst)}  ${details.join(' · ')}`;
+}
+
+export function findingLine(finding: Finding, width: number, chalk: ChalkInstance): string {
+  const status = displayStatus(finding);
+  const color = chalk[outcomeColors[outcomeOf(status)]];
+  // A pass without a reproduced failure is only as strong as the share of operations that succeeded.
+  const least =
+    status === 'held' && (sweepOf(finding) ?? finding.pattern.contract) === undefined
+      ? minSuccessRateText(finding.tests)
+      : undefined;
+  const succeeded = least === undefined ? '' : `${least} of operations succeeded`;
+  const details =
+    (finding.untested && status !== 'not-checkable' ? '' : finding.skipped) ??
+    [runsText(finding), triesText(finding), succeeded, chalk.dim(durationText(finding.milliseconds * 1e6))]
+      .filter(Boolean)
+      .join(' · ');
+  const label = statusLabel(status).padEnd(labelWidth);
+  return ` ${color(statusGlyph(status))} ${finding.pattern.id.padEnd(width)}  ${color(label)} ${details}`.trimEnd();
+}
+
+/** One line for each scenario. What the details of the failure will explain is only named. */
+export function scenarioList(finding: Finding): readonly string[] {
+  const decisive = needsAttention(displayStatus(finding)) ? decisiveTest(finding) : undefined;
+  const shortText = ({ outcome, failure, shown }: TestResult): string | undefined => {
+    if (decisive === undefined || outcome === 'PASS') return undefined;
+    if (failure !== 'violation') return decisive.failure === 'violation' ? undefined : 'see below';
+    const names = shown?.anomalies ?? [];
+    return names.every((name) => decisive.shown?.anomalies.includes(name)) ? names.join(', ') : undefined;
+  };
+  const lines = finding.tests.map(
+    (result) =>
+      `${outcomeGlyphs[result.outcome]} ${result.test.name}: ${visible(shortText(result) || testSentence(result))}`,
+  );
+  return [...lines, ...scenarioLines({ ...finding, tests: [] })];
+}
+
+/** `200 runs passed`, or for a pair `buggy: failed on seed 0x5eed1a7e · fixed: 200 runs passed`. */
+function runsText(finding: Finding): string {
+  const sabotages = finding.tests.filter(isSabotage);
+  const caught = sabotages.filter(({ outcome }) => outcome === 'PASS').length;
+  if (sabotages.length > 0) return `${caught} of ${plural(sabotages.length, 'kind')} caught`;
+  const sweep = sweepOf(finding);
+  if (sweep !== undefined) return pointTotals(sweep);
+  const [buggy, fixed] = [buggyText(finding), passText(finding)];
+  if (!hasPairs(finding)) return fixed;
+  return [buggy && `buggy: ${buggy}`, fixed && `fixed: ${fixed}`].filter(Boolean).join(' · ');
+}
+
+/** Container runs are not deterministic, so the number of tries shows how likely a replay is to fail. */
+const triesText = ({ world, tests }: Finding): string =>
+  tests
+    .filter(({ buggy }) => world === 'docker' && buggy?.shown?.valid === 'invalid' && buggy.tried > 1)
+    .map(({ test, buggy }) => `${test.name} took ${buggy?.tried} tries`)
+    .join(', ');
+
+function buggyText({ tests }: Finding): string {
+  const tried = tests.filter(ranBuggy);
+  const failed = tried.flatMap(({ buggy }) => (buggy?.shown?.valid === 'invalid' ? [buggy.shown] : []));
+  if (tried.length === 0) return '';
+  if (tried.length > 1) return `${failed.length} of ${tried.length} variants failed`;
+  return failed[0] === undefined ? 'did not fail' : `failed on seed ${runName(failed[0])}`;
+}
+
+function passText({ tests, outcome }: Finding): string {
+  const [failedSeed] = tests.flatMap(({ failedSeeds }) => failedSeeds);
+  if (failedSeed !== undefined) return `failed on seed ${seedText(failedSeed)}`;
+  const tried = tests.reduce((sum, result) => sum + result.tried, 0);
+  const unknown = tests.reduce((sum, result) => sum + result.inconclusive, 0);
+  if (tried === 0) return '';
+  // An aborted run is counted as tried, but did not pass.
+  if (outcome === 'ERROR') return plural(tried, 'run');
+  if (unknown === tried) return `${plural(tried, 'run')} inconclusive`;
+  return `${plural(tried - unknown, 'run')} passed${unknown > 0 ? `, ${formatCount(unknown)} inconclusive` : ''}`;
+}
