@@ -5,12 +5,14 @@ import { isSystem } from '../core/model/target-kinds.ts';
 import type { Explore } from '../core/test/points.ts';
 import { inVariant, isPaired } from '../core/test/test.ts';
 import { defined } from '../core/util/defined.ts';
+import { messageWithHint } from '../core/util/errors.ts';
 import { groupsOf } from '../core/util/groups.ts';
 import { examine, type SearchingRunner } from './examine.ts';
 import type { Job } from './jobs.ts';
 import type { SuiteOptions } from './options.ts';
 import { examinePair } from './pairs/examine-pair.ts';
 import { sharingRuns } from './pairs/shared-runs.ts';
+import { noneVerified, noSearch } from './results/runs.ts';
 import type { TestRuns } from './results/test-result.ts';
 import { createLiveRunner } from './runners/live-runner.ts';
 import { createPointRunner, type PointRunner, runTogether } from './runners/point-runner.ts';
@@ -90,19 +92,28 @@ const liveOptionsOf = ({ world, registry: registries, createDockerWorld: createW
 async function onThisThread(job: Job, options: SuiteOptions, isAlone: boolean, finish: Finish): Promise<void> {
   if (job.test.explore === undefined)
     return run(job, (own) => createLiveRunner({ ...own, ...liveOptionsOf(options) }), finish);
-  finish(job, await examine(pointRunnerOf(job, options, isAlone), job));
+  const runner = pointRunnerOf(job, options, isAlone, finish);
+  if (runner !== undefined) finish(job, await examine(runner, job));
 }
 
-function pointRunnerOf(job: Job, options: SuiteOptions, isAlone: boolean): PointRunner {
+/** If the selection does not apply to this service, the job ends with that error and has no runner. */
+function pointRunnerOf(job: Job, options: SuiteOptions, isAlone: boolean, finish: Finish): PointRunner | undefined {
   const { points: selection = {}, shard = { index: 1, of: 1 } } = options;
   job.state.startedAt ??= performance.now();
-  return createPointRunner(job.test.explore as Explore, {
-    ...job,
-    ...liveOptionsOf(options),
-    selection,
-    shard,
-    isAlone,
-  });
+  try {
+    return createPointRunner(job.test.explore as Explore, {
+      ...job,
+      ...liveOptionsOf(options),
+      selection,
+      shard,
+      isAlone,
+    });
+  } catch (cause) {
+    if (job.mayRefuse) throw cause;
+    const error = { message: messageWithHint(cause) };
+    finish(job, { verified: noneVerified, searched: noSearch, interrupted: false, error });
+    return undefined;
+  }
 }
 
 /** After the shared run, each test makes the runs that it still needs. */
@@ -112,7 +123,11 @@ async function onOneStack(
   isAlone: boolean,
   finish: Finish,
 ): Promise<void> {
-  const tests = jobs.map((job) => ({ job, runner: pointRunnerOf(job, options, false) }));
+  const tests = jobs.flatMap((job) => {
+    const runner = pointRunnerOf(job, options, false, finish);
+    return runner === undefined ? [] : { job, runner };
+  });
+  if (tests.length === 0) return;
   await runTogether(
     tests.map(({ runner }) => runner),
     isAlone,

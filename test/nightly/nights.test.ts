@@ -85,6 +85,22 @@ test.each(['e7ee2eb', '34a9c90', '1f1cbc9', 'df2d2cfd'])('a run that %s stored c
   expect(changes?.failures.filter(({ change }) => change !== 'still-failing')).toEqual([]);
 });
 
+test('a race is fixed without its point only if the test left nothing out', () => {
+  const suite = readSuite(restoreRun('df2d2cfd', scratch), 'findings');
+  const changeAfter = (partial: boolean, command: string): string | undefined => {
+    const sweep = { partial, points: [], runs: [], account: [], notes: [], details: {} };
+    const findings = suite.findings.map((finding) => ({
+      ...finding,
+      tests: finding.tests.map(({ failure: _, ...result }) => ({ ...result, outcome: 'PASS' as const, sweep })),
+    }));
+    const { changes } = comparedWithNights({ ...suite, findings, environment: { command } }, scratch, () => {});
+    return changes?.failures.find(({ finding }) => finding === 'race/buy.pay')?.change;
+  };
+  expect(changeAfter(true, 'pitchpole run')).toBe('not-retested');
+  expect(changeAfter(false, 'pitchpole run --action other')).toBe('not-retested');
+  expect(changeAfter(false, 'pitchpole run')).toBe('fixed');
+});
+
 test('30 nights are kept, and nothing else is deleted or compared', () => {
   const warnings = new Set<string>();
   const add = (milliseconds: number) =>

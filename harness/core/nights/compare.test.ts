@@ -80,8 +80,8 @@ test('a pass under other options fixes nothing', () => {
 test('a finding is the same at any point, and is fixed only if its point was tried', () => {
   const at = (point: string) => failing({ finding: 'race/buy', point });
   expect(marks(at('p'), at('q'))).toBe('still-failing');
-  expect(marks(at('p'), { passedParts: ['q'] })).toBe('not-retested');
-  expect(marks(at('p'), { passedParts: ['p'] })).toBe('fixed');
+  expect(marks(at('p'), { passed: false, passedParts: ['q'] })).toBe('not-retested');
+  expect(marks(at('p'), { passed: false, passedParts: ['p'] })).toBe('fixed');
 });
 
 test('a measurement is worse only if it is clearly above the recent nights', () => {

@@ -90,9 +90,9 @@ function evidenceOf(night: Night, { test, failure }: Occurrence): Evidence | und
 
 /** A pass may not have reached the point, and another failure may hide this one. */
 function rulesOut({ passed, passedParts, runs }: NightTest, { anomaly, point, checker }: NightFailure): boolean {
-  if (point !== undefined) return passedParts.includes(point);
   if (anomaly === errorName) return runs > 0;
-  return passed || (checker !== undefined && passedParts.includes(checker));
+  const part = point ?? checker;
+  return passed || (part !== undefined && passedParts.includes(part));
 }
 
 /** Undefined if an earlier night has already reported the fix. */

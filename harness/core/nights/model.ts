@@ -26,7 +26,7 @@ export interface NightTest {
   /** The number of runs that reached a verdict. */
   readonly runs: number;
   readonly failures: readonly NightFailure[];
-  /** The whole test passed. */
+  /** The test passed, and left no point out. */
   readonly passed: boolean;
   /** The points that passed, or the checkers that passed in a test that failed. */
   readonly passedParts: readonly string[];

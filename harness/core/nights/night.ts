@@ -1,5 +1,7 @@
 /** Reduces a suite's result, of any release, to what a comparison needs. */
+
 import type { Finding, SuiteResult, TestResult } from '../model/finding.ts';
+import type { Sweep } from '../test/points.ts';
 import { defined } from '../util/defined.ts';
 import { groupsOf } from '../util/groups.ts';
 import { measurementsOf } from './measurements.ts';
@@ -21,8 +23,12 @@ export const failureKey = ({ anomaly, finding, point }: NightFailure): string =>
 export const worstValuesOf = ({ measurements, shown }: TestResult): readonly WorstValue[] =>
   measurements ?? (shown === undefined ? [] : measurementsOf(shown));
 
-function testsOf({ pattern, tests, flags }: Finding, { asked, missing, interrupted }: SuiteResult): NightTest[] {
+function testsOf(
+  { pattern, tests, flags }: Finding,
+  { asked, missing, interrupted, environment }: SuiteResult,
+): NightTest[] {
   const isComplete = missing === undefined && !interrupted;
+  const hasAllActions = !environment?.command?.includes(' --action ');
   return tests.map((result) => ({
     pattern: pattern.id,
     test: result.test.name,
@@ -30,11 +36,18 @@ function testsOf({ pattern, tests, flags }: Finding, { asked, missing, interrupt
     // A point is tried once, however often the service starts.
     runs: Math.min(result.tried - result.inconclusive, result.sweep === undefined ? result.tried : 1),
     failures: failuresOf(result),
-    passed: result.outcome === 'PASS',
+    passed: result.outcome === 'PASS' && (result.sweep === undefined || (hasAllActions && isExhaustive(result.sweep))),
     passedParts: result.sweep !== undefined || isComplete ? passedPartsOf(result) : [],
     measurements: worstValuesOf(result),
   }));
 }
+
+/** A fix may remove the call of a point, which only a test that left nothing out can show. */
+const isExhaustive = ({ partial, hasUnplanned, points, details }: Sweep): boolean =>
+  !partial &&
+  !hasUnplanned &&
+  [details.unstaged ?? []].flat().length === 0 &&
+  points.every(({ outcome }) => outcome === 'PASS');
 
 function passedPartsOf({ sweep, failure, shown }: TestResult): string[] {
   if (sweep !== undefined) {
