@@ -191,7 +191,7 @@ export interface TestResult
   readonly failedSeeds: readonly number[];
   /** The anomalies that failed runs have, but `shown` does not. */
   readonly otherAnomalies?: readonly string[];
-  /** The number of failed runs that have each anomaly. */
+  /** The number of failed runs that have each anomaly, if there are several anomalies. */
   readonly anomalyRuns?: Readonly<Record<string, number>>;
   /** The number of inconclusive runs. */
   readonly inconclusive: number;

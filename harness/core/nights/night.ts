@@ -69,7 +69,7 @@ function failuresOf(result: TestResult): NightFailure[] {
 
 function violationsOf({ shown, sweep, failedSeeds, anomalyRuns, otherAnomalies = [] }: TestResult): NightFailure[] {
   const verdicts = (sweep?.runs ?? [shown]).flatMap((run) => (run?.valid === 'invalid' ? run.verdicts : []));
-  // Earlier releases do not count the runs of each anomaly.
+  // There are no counts for a single anomaly, and none in earlier releases.
   const estimate = otherAnomalies.length === 0 ? failedSeeds.length : 1;
   const runsOf = (name: string): number => (sweep === undefined ? (anomalyRuns?.[name] ?? estimate) : 1);
   const seen = verdicts.flatMap(({ checker, anomalies }) =>

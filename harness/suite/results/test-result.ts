@@ -59,7 +59,7 @@ export function resultOf(runs: TestRuns, context: TestContext): TestResult {
     tried: all.tried,
     failedSeeds: all.failed.map(({ seed }) => seed),
     ...(others.length > 0 && { otherAnomalies: others }),
-    ...(anomalies.length > 0 && { anomalyRuns: Object.fromEntries(anomalies.map((same) => [same[0], same.length])) }),
+    ...(anomalies.length > 1 && { anomalyRuns: Object.fromEntries(anomalies.map((same) => [same[0], same.length])) }),
     inconclusive: all.inconclusive.length,
     ...defined({ leastServed: verified.leastServed, faultPairs: verified.faultPairs, measurements: all.measurements }),
     operations: searched.operations + all.operations,
