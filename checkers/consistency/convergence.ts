@@ -11,12 +11,13 @@ import type { Anomaly, Checker, Verdict } from '../../harness/core/model/verdict
 import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { clientNodesOf, withEmptyReads } from '../lib/services.ts';
+import { withProofs } from '../lib/with-proofs.ts';
 
 const name = 'convergence';
 /** Anomalies of one kind that are listed. The rest are only counted. */
 const maxListed = 5;
 
-export const convergence = (): Checker => ({ name, check });
+export const convergence = (): Checker => withProofs({ name, check });
 
 function check(history: History): Verdict {
   const operations = withEmptyReads(history, []);

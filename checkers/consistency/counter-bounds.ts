@@ -5,14 +5,16 @@
  * Jepsen allows only increments. Here a decrement moves the lower bound when it is attempted and the upper bound when it is
  * acknowledged.
  */
+
 import type { History, Nanos, Operation } from '../../harness/core/model/types.ts';
 import { type Anomaly, type Checker, invalid, unknown, type Verdict, valid } from '../../harness/core/model/verdict.ts';
+import { withProofs } from '../lib/with-proofs.ts';
 import { prefixLength } from '../models/collections.ts';
 
 const name = 'counter-bounds';
 const maxListed = 8;
 
-export const counterBounds = (): Checker => ({ name, check });
+export const counterBounds = (): Checker => withProofs({ name, check });
 
 function check({ operations }: History): Verdict {
   const adds = operations.filter(({ action, completion }) => action === 'add' && completion.type !== 'fail');

@@ -11,11 +11,12 @@ import type { Anomaly, Checker, Verdict } from '../../harness/core/model/verdict
 import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { clientNodesOf, withEmptyReads } from '../lib/services.ts';
+import { withProofs } from '../lib/with-proofs.ts';
 
 const name = 'counter-sums';
 const maxListed = 5;
 
-export const counterSums = (): Checker => ({ name, check });
+export const counterSums = (): Checker => withProofs({ name, check });
 
 function check(history: History): Verdict {
   const operations = withEmptyReads(history, 0);

@@ -33,7 +33,7 @@ describe('a register', () => {
     expect(verdict.valid).toBe('invalid');
     expect(names(verdict)).toEqual(['stale-read']);
     const [anomaly] = verdict.anomalies;
-    expect(anomaly?.operations).toEqual([2, 1]);
+    expect(anomaly?.operations).toEqual([2, 1, 0]);
     expect(anomaly?.because).toBe('Stale read: n3 returned k0 = 1 after 2 had replaced it.');
     const faults = [fault('partition', ['n3'], 30, 60, { what: '{n1 n2} | {n3}' })];
     const partitioned = linearizable({ model: 'cas-register' }).check(historyOf({ operations: stale, faults }));

@@ -11,9 +11,11 @@ import { type History, type Json, type Operation, unknownNode } from '../../harn
 import type { Anomaly, Checker, Watch } from '../../harness/core/model/verdict.ts';
 import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
 import { defined } from '../../harness/core/util/defined.ts';
+import { createEffort, indicesOf } from '../lib/proof.ts';
 import { append } from '../models/collections.ts';
 import type { ModelAdapter, Refutation } from '../models/model-adapter.ts';
 import { models } from '../models/models.ts';
+import { citedBy, type Violation } from './linearizable-proof.ts';
 
 export interface LinearizableOptions {
   /** The name of the model, such as `cas-register`. Default: the model in the history's header. */
@@ -82,7 +84,7 @@ function checkKeys(history: History, modelName: string, model: ModelAdapter, opt
   const { operations: all } = history;
   const included = except.length === 0 ? all : all.filter(({ action }) => !except.includes(action));
   const groups = byKey(included);
-  const failures: { anomaly: Anomaly; core: Json }[] = [];
+  const violations: Violation[] = [];
   const undecided: string[] = [];
   const orders: Json[] = [];
   let remaining = options.configurations ?? defaultConfigurations;
@@ -96,8 +98,9 @@ function checkKeys(history: History, modelName: string, model: ModelAdapter, opt
     if (result === undefined || result.verdict === 'unknown') {
       undecided.push(`${keyPrefix(key)}${result?.reason ?? 'the budget was spent on other keys'}`);
     } else if (result.verdict === 'invalid') {
-      const core = { ...defined({ key }), operations: result.refutation.core };
-      failures.push({ anomaly: anomalyOf(history, modelName, key, result.refutation), core });
+      const { refutation } = result;
+      const stuck = operations.find(({ index }) => index === refutation.stuck) as Operation;
+      violations.push({ key, operations, refutation, stuck });
     } else if (options.certificate === true) {
       for (const { partition, order } of result.orders()) {
         const within = partition ?? key;
@@ -106,9 +109,13 @@ function checkKeys(history: History, modelName: string, model: ModelAdapter, opt
     }
   }
   // Earliest first, because later anomalies may only be its consequences.
-  failures.sort((a, b) => (a.anomaly.at ?? history.endedAt) - (b.anomaly.at ?? history.endedAt));
-  const anomalies = failures.map(({ anomaly }) => anomaly);
-  const cores = failures.map(({ core }) => core);
+  violations.sort((a, b) => (a.stuck.returnedAt ?? history.endedAt) - (b.stuck.returnedAt ?? history.endedAt));
+  const effort = createEffort();
+  const anomalies = violations.map((violation) => {
+    const missed = missedWrites(violation);
+    return anomalyOf(modelName, violation, missed, citedBy(violation, missed, model, effort));
+  });
+  const cores = violations.map(({ key, refutation }) => ({ ...defined({ key }), operations: refutation.core }));
   const counted = `${included.length} operations on ${groups.size} ${groups.size === 1 ? 'key' : 'keys'}`;
   const certificate = anomalies.length > 0 ? { cores } : { orders };
   const details = {
@@ -142,15 +149,15 @@ function byKey(operations: readonly Operation[]): ReadonlyMap<string | undefined
 const keyPrefix = (key: string | undefined): string => (key === undefined ? '' : `${key}: `);
 
 /** porcupine-ts knows only processes, so the node is added to its message. */
-const withNode = (message: string, operation: Operation | undefined): string =>
-  operation === undefined || operation.node === unknownNode ? message : `${message} (sent to ${operation.node})`;
+const withNode = (message: string, operation: Operation): string =>
+  operation.node === unknownNode ? message : `${message} (sent to ${operation.node})`;
 
 /** A set may have a million elements. */
 const maxValueLength = 200;
 
 /** Describes a wrong read in plain terms. Returns undefined for other operations. */
-function wrongRead({ possibleStates, stale }: Refutation, operation: Operation | undefined): string | undefined {
-  if (operation?.action !== 'read' || operation.completion.type !== 'ok') return undefined;
+function wrongRead({ possibleStates, stale }: Refutation, operation: Operation): string | undefined {
+  if (operation.action !== 'read' || operation.completion.type !== 'ok') return undefined;
   const { key, node, process, completion } = operation;
   const isKnown = node !== unknownNode;
   if (!stale && !isKnown) return undefined;
@@ -167,42 +174,49 @@ function wrongRead({ possibleStates, stale }: Refutation, operation: Operation |
 }
 
 /** Two truncated values may look the same, so this says how a long result differs from the state. */
-function differenceText(read: Operation | undefined, missing: readonly Json[] | undefined, state: string): string {
-  if (read?.action !== 'read' || read.completion.type !== 'ok') return '';
+function differenceText(read: Operation, missing: readonly Json[] | undefined, state: string): string {
+  if (read.action !== 'read' || read.completion.type !== 'ok') return '';
   const value = JSON.stringify(read.completion.output);
   if (missing === undefined || Math.max(value.length, state.length) <= maxValueLength) return '';
   return ` The result lacks ${truncate(JSON.stringify(missing[0]), maxValueLength)}${missing.length > 1 ? ' and others' : ''}.`;
 }
 
-/** For a read of a collection, the acknowledged elements that it lacks. Otherwise the default, the inputs, is right. */
-function staleValues({ operations }: History, { stuck }: Refutation): readonly Json[] | undefined {
-  const read = operations[stuck];
-  if (read?.action !== 'read' || read.completion.type !== 'ok' || !Array.isArray(read.completion.output))
-    return undefined;
+/** For a read of a collection, the acknowledged writes whose elements it lacks. */
+function missedWrites({ operations, stuck: read }: Violation): readonly Operation[] {
+  if (read.action !== 'read' || read.completion.type !== 'ok' || !Array.isArray(read.completion.output)) return [];
   const seen = new Set(read.completion.output.map((value: Json) => JSON.stringify(value)));
-  const missing = operations.filter(
+  return operations.filter(
     (write) =>
       (write.action === 'add' || write.action === 'append') &&
-      write.key === read.key &&
       write.completion.type === 'ok' &&
       precedes(write, read) &&
       !seen.has(JSON.stringify(write.input)),
   );
-  return missing.length === 0 ? undefined : missing.slice(0, 10).map(({ input }) => input);
 }
 
-function anomalyOf(history: History, model: string, key: string | undefined, refutation: Refutation): Anomaly {
-  const { stuck, stations, state, blocked, message, stale } = refutation;
-  const operation = history.operations[stuck];
-  const lastChange = stations.findLast(({ changed }) => changed);
-  const at = operation?.returnedAt;
-  const values = staleValues(history, refutation);
-  const finding = wrongRead(refutation, operation) ?? `${keyPrefix(key)}${withNode(message, operation)}.`;
+/** If no write of the newer value was acknowledged in time, only an earlier read shows that it had taken effect. */
+function witnessText({ stuck, refutation }: Violation, [, witness]: readonly Operation[]): string {
+  if (!refutation.stale || witness?.action !== 'read' || witness.completion.type !== 'ok') return '';
+  const value = JSON.stringify(witness.completion.output);
+  if (!precedes(witness, stuck) || value.length > maxValueLength) return '';
+  return ` An earlier read${witness.node === unknownNode ? '' : ` at ${witness.node}`} had already returned ${value}.`;
+}
+
+function anomalyOf(
+  model: string,
+  violation: Violation,
+  missed: readonly Operation[],
+  proof: readonly Operation[],
+): Anomaly {
+  const { key, stuck, refutation } = violation;
+  const { stations, state, blocked, message, stale } = refutation;
+  const values = missed.length === 0 ? undefined : missed.slice(0, 10).map(({ input }) => input);
+  const finding = wrongRead(refutation, stuck) ?? `${keyPrefix(key)}${withNode(message, stuck)}.`;
   return {
     name: stale ? 'stale-read' : 'nonlinearizable',
-    because: `${finding}${differenceText(operation, values, state)}`,
-    operations: [stuck, ...(lastChange && lastChange.operation !== stuck ? [lastChange.operation] : [])],
-    ...defined({ at, values }),
+    because: `${finding}${differenceText(stuck, values, state)}${witnessText(violation, proof)}`,
+    operations: indicesOf(proof),
+    ...defined({ at: stuck.returnedAt, values }),
     counterexample: {
       ...defined({ key }),
       model,

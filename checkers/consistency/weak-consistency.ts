@@ -4,6 +4,7 @@
  *
  * Sequential consistency does not compose, so it is checked on all keys together. The other levels are checked per key.
  */
+
 import {
   checkRegular,
   checkSafe,
@@ -14,6 +15,7 @@ import {
 } from 'pitchpole/porcupine-ts';
 import type { History, Json, Operation } from '../../harness/core/model/types.ts';
 import { type Checker, invalid, unknown, type Verdict, valid } from '../../harness/core/model/verdict.ts';
+import { withProofs } from '../lib/with-proofs.ts';
 import { append } from '../models/collections.ts';
 import { models } from '../models/models.ts';
 
@@ -32,10 +34,15 @@ export interface WeakerOptions {
   readonly configurations?: number;
 }
 
-export const weakConsistency = (options: WeakerOptions): Checker => ({
-  name: options.level,
-  check: (history) => (options.level === 'sequential' ? sequential(history, options) : register(history, options)),
-});
+const configurationsPerProof = 2_000;
+
+export function weakConsistency(options: WeakerOptions): Checker {
+  const check = options.level === 'sequential' ? sequential : register;
+  return withProofs(
+    { name: options.level, check: (history) => check(history, options) },
+    { recheck: (history) => check(history, { ...options, configurations: configurationsPerProof }) },
+  );
+}
 
 function sequential({ operations }: History, { model: name, initial, configurations }: WeakerOptions): Verdict {
   const base = Object.hasOwn(models, name) ? models[name] : undefined;

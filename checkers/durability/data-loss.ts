@@ -5,12 +5,14 @@
  * A single read that misses a value may just be stale. A value is lost only if every final read lacks it and at least one of
  * them began after its acknowledgement. A key without such a read makes the verdict unknown.
  */
+
 import { milliseconds } from '../../harness/core/model/define.ts';
 import type { History, Json, JsonObject, Operation } from '../../harness/core/model/types.ts';
 import type { Anomaly, Checker, Verdict } from '../../harness/core/model/verdict.ts';
 import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { withEmptyReads } from '../lib/services.ts';
+import { withProofs } from '../lib/with-proofs.ts';
 import { append } from '../models/collections.ts';
 import { lossAtFailover } from './loss-at-failover.ts';
 
@@ -26,10 +28,11 @@ export interface DataLossOptions {
   readonly lossWithinMs?: number;
 }
 
-export const dataLoss = (options: DataLossOptions = {}): Checker => ({
-  name,
-  check: (history) => check(history, options),
-});
+export const dataLoss = (options: DataLossOptions = {}): Checker =>
+  withProofs({
+    name,
+    check: (history) => check(history, options),
+  });
 
 interface Counts {
   acknowledged: number;

@@ -3,38 +3,41 @@
  * and the events of a key must be handled in the order in which they were published. Concurrent events may be handled in either
  * order, and an unacknowledged event may have no effect.
  */
+
 import { precedes } from '../../harness/core/history/precedes.ts';
 import type { History, Json, Operation } from '../../harness/core/model/types.ts';
 import { type Anomaly, type Checker, invalid, unknown, type Verdict, valid } from '../../harness/core/model/verdict.ts';
+import { withProofs } from '../lib/with-proofs.ts';
 import { append } from '../models/collections.ts';
 
 const name = 'effects';
 
 type Effect = readonly [key: string, id: number];
 
-export const effects = (): Checker => ({
-  name,
-  check({ operations }: History): Verdict {
-    const published = operations.filter(({ action }) => action === 'publish');
-    const lists = effectsByNode(operations);
-    if (lists === undefined) return unknown(name, 'the effects were not read at the end');
-    const positions = new Map<number, number[]>();
-    for (const [position, [, id]] of lists.flat().entries()) append(positions, id, position);
-    const miscounted = published.flatMap(({ index, key, input, completion }): Anomaly[] => {
-      const times = positions.get(input as number)?.length ?? 0;
-      if (times === 1 || (times === 0 && completion.type !== 'ok')) return [];
-      const event = `event ${input} of ${key} (operation ${index})`;
-      const [kind, because] =
-        times > 1
-          ? ['duplicate-effect', `Duplicate effect: ${event} was handled ${times} times.`]
-          : ['lost-event', `Lost event: ${event} was published but never handled.`];
-      return [{ name: kind, because, operations: [index], values: [input] }];
-    });
-    const anomalies = [...miscounted, ...reordered(published, positions)];
-    const text = `${published.length} events, ${positions.size} handled, ${anomalies.length} anomalies`;
-    return anomalies.length > 0 ? invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`) : valid(name, text);
-  },
-});
+export const effects = (): Checker =>
+  withProofs({
+    name,
+    check({ operations }: History): Verdict {
+      const published = operations.filter(({ action }) => action === 'publish');
+      const lists = effectsByNode(operations);
+      if (lists === undefined) return unknown(name, 'the effects were not read at the end');
+      const positions = new Map<number, number[]>();
+      for (const [position, [, id]] of lists.flat().entries()) append(positions, id, position);
+      const miscounted = published.flatMap(({ index, key, input, completion }): Anomaly[] => {
+        const times = positions.get(input as number)?.length ?? 0;
+        if (times === 1 || (times === 0 && completion.type !== 'ok')) return [];
+        const event = `event ${input} of ${key} (operation ${index})`;
+        const [kind, because] =
+          times > 1
+            ? ['duplicate-effect', `Duplicate effect: ${event} was handled ${times} times.`]
+            : ['lost-event', `Lost event: ${event} was published but never handled.`];
+        return [{ name: kind, because, operations: [index], values: [input] }];
+      });
+      const anomalies = [...miscounted, ...reordered(published, positions)];
+      const text = `${published.length} events, ${positions.size} handled, ${anomalies.length} anomalies`;
+      return anomalies.length > 0 ? invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`) : valid(name, text);
+    },
+  });
 
 /** The effects in each node's last successful final read. Undefined if a node has none. */
 function effectsByNode(operations: readonly Operation[]): readonly (readonly Effect[])[] | undefined {

@@ -15,6 +15,7 @@
 import { compareWhole, plus, type Whole } from '../../harness/core/history/exact-json.ts';
 import type { Fault, History, Operation } from '../../harness/core/model/types.ts';
 import type { Anomaly, Checker, Verdict } from '../../harness/core/model/verdict.ts';
+import { withProofs } from '../lib/with-proofs.ts';
 import { append } from '../models/collections.ts';
 import {
   type Advance,
@@ -39,10 +40,11 @@ export interface KafkaOptions {
   readonly monotonicCommits?: boolean;
 }
 
-export const kafka = (options: KafkaOptions = {}): Checker => ({
-  name: 'kafka',
-  check: (history) => check(history, options),
-});
+export const kafka = (options: KafkaOptions = {}): Checker =>
+  withProofs({
+    name: 'kafka',
+    check: (history) => check(history, options),
+  });
 
 type Logs = ReadonlyMap<string, Log>;
 

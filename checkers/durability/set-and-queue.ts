@@ -4,8 +4,10 @@
  * Stale reads are allowed: an element may be missing for a while if it is present in the end. The `set` and `queue` models
  * check linearizability instead.
  */
+
 import type { History, Json, Operation } from '../../harness/core/model/types.ts';
 import { type Anomaly, type Checker, invalid, unknown, type Verdict, valid } from '../../harness/core/model/verdict.ts';
+import { withProofs } from '../lib/with-proofs.ts';
 import { append } from '../models/collections.ts';
 import { list } from '../models/model-adapter.ts';
 
@@ -34,7 +36,7 @@ function verdictOf(name: string, counts: string, anomalies: readonly Anomaly[]):
  * For each element, the read that began last decides. The element is stable if that read has it, and lost if that read lacks
  * it although it was acknowledged or read before the read began. Without any stable element the verdict is unknown.
  */
-export const setFull = (): Checker => ({ name: 'set-full', check: checkSet });
+export const setFull = (): Checker => withProofs({ name: 'set-full', check: checkSet });
 
 function checkSet({ operations }: History): Verdict {
   const adds = new Map<Element, Operation>();
@@ -85,7 +87,7 @@ function checkSet({ operations }: History): Verdict {
     );
     if (proof === undefined) continue;
     const because = `Lost element: ${element} was ${proof === add ? 'added' : 'read'} by operation ${proof.index}, but is missing from the last read (operation ${last.index}).`;
-    anomalies.push(anomaly('lost-element', because, element, add, last));
+    anomalies.push(anomaly('lost-element', because, element, ...new Set([add, proof, last])));
   }
   const counts = `${adds.size} elements added, ${reads.length} reads`;
   if (anomalies.length > 0 || stable > 0) return verdictOf('set-full', counts, anomalies);
@@ -95,7 +97,7 @@ function checkSet({ operations }: History): Verdict {
 const returnOf = ({ returnedAt }: Operation): number => returnedAt ?? Infinity;
 
 /** Every acknowledged enqueue must be dequeued, so the history must end by draining the queue. */
-export const totalQueue = (): Checker => ({ name: 'total-queue', check: checkQueue });
+export const totalQueue = (): Checker => withProofs({ name: 'total-queue', check: checkQueue });
 
 function checkQueue({ operations }: History): Verdict {
   const enqueues = new Map<string, Operation[]>();

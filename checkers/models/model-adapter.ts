@@ -7,6 +7,7 @@
 import {
   type Budget,
   type Operation as Call,
+  type Counterexample,
   checkOperations,
   type Model,
   type Result,
@@ -33,7 +34,7 @@ export interface Refutation {
   /** The operations that can be ordered before it. If they are many or the state is large, only the last ones. */
   readonly stations: readonly { readonly operation: number; readonly state: string; readonly changed: boolean }[];
   readonly state: string;
-  /** The states that the object could be in before the blocked operation returned. */
+  /** The states that the object could be in before the blocked operation returned. For a stale read, none that is unobserved. */
   readonly possibleStates: readonly string[];
   readonly blocked: readonly { readonly operation: number; readonly why: string }[];
   /** A minimal invalid subset (`Counterexample.core` of porcupine-ts) if one was requested, otherwise all operations. */
@@ -175,9 +176,10 @@ function toResult<S, I, O>(
     const orders = () => linearizations.map(({ partition, order }) => ({ partition, order: order.map(indexOf) }));
     return { verdict, configurations, orders };
   }
-  const { counterexample, configurations } = result;
   const key = (state: S): string => JSON.stringify(model.key ? model.key(state) : state);
   const describe = (state: S): string => model.describeState?.(state) ?? JSON.stringify(state);
+  const { configurations } = result;
+  const counterexample = withoutUnobserved(result.counterexample, calls, model.init, describe);
   const { linearization } = counterexample;
   const lastKey = key(counterexample.state);
   const stuck = calls[counterexample.stuck];
@@ -211,7 +213,10 @@ function toResult<S, I, O>(
       stuck: indexOf(counterexample.stuck),
       stations: steps,
       state: describe(counterexample.state),
-      possibleStates: counterexample.states.map(describe),
+      possibleStates: (stale && counterexample !== result.counterexample
+        ? [counterexample.state]
+        : counterexample.states
+      ).map(describe),
       blocked: counterexample.blocked.map(({ operation, because }) => ({
         operation: indexOf(operation),
         why: because,
@@ -220,6 +225,25 @@ function toResult<S, I, O>(
       stale,
     },
   };
+}
+
+/** The longest order may end with writes that timed out and that nothing has observed. They would look like the cause. */
+function withoutUnobserved<S>(
+  found: Counterexample<S>,
+  calls: readonly Call[],
+  init: S,
+  describe: (state: S) => string,
+): Counterexample<S> {
+  const length = found.linearization.findLastIndex(({ operation }) => calls[operation]?.return !== undefined) + 1;
+  if (length === found.linearization.length) return found;
+  const linearization = found.linearization.slice(0, length);
+  const { state } = linearization.at(-1) ?? { state: init };
+  // Only the first is known to be illegal in every possible state.
+  const blocked = found.blocked.slice(0, 1).map(({ operation, because }) => ({
+    operation,
+    because: because.replace(/(?<= is not legal in state ).*/s, () => describe(state)),
+  }));
+  return { ...found, linearization, state, blocked };
 }
 
 /** Translates a read. A read that did not succeed is dropped. */

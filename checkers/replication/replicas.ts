@@ -7,17 +7,19 @@
  *
  * Anomalies: `diverged-replicas`, `lost-write`, `phantom-read`, `duplicated-write`.
  */
+
 import { formatCount } from '../../harness/core/measure/format.ts';
 import type { History, Json, NodeId, Operation } from '../../harness/core/model/types.ts';
 import { type Anomaly, type Checker, invalid, unknown, type Verdict, valid } from '../../harness/core/model/verdict.ts';
 import { unexpectedValues } from '../consistency/convergence.ts';
 import { clientNodesOf } from '../lib/services.ts';
+import { withProofs } from '../lib/with-proofs.ts';
 
 const name = 'replicas';
 /** Anomalies of one kind that are listed. The rest are only counted. */
 const maxListed = 5;
 
-export const replicas = (): Checker => ({ name, check });
+export const replicas = (): Checker => withProofs({ name, check });
 
 /** A final read that contains a marker. */
 interface Snapshot {

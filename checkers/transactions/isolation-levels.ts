@@ -68,12 +68,14 @@ export function checkRegisterLevels(
   transactions: readonly Transaction<RegisterOp>[],
   level: string,
   options: RegisterOptions = {},
+  probes = true,
 ): LevelResult {
   const { initialValue } = options;
   const graph = checkRegister(transactions, { ...options, consistency: [level] });
   if (graph.verdict === 'unknown') return graph;
   return settle(graph, level, {
     unseen: unseenByGraph(transactions, initialValue),
+    probes,
     decided: weak,
     decide: (candidate) => decide(candidate, (name) => decideRegister(transactions, name, { initialValue })),
     refute: () => refuteByKeys(transactions, level, initialValue),
@@ -81,7 +83,11 @@ export function checkRegisterLevels(
   });
 }
 
-export function checkListLevels(transactions: readonly Transaction<AppendOp>[], level: string): LevelResult {
+export function checkListLevels(
+  transactions: readonly Transaction<AppendOp>[],
+  level: string,
+  probes = true,
+): LevelResult {
   const graph = checkListAppend(transactions, { consistency: [level] });
   // A history without anomalies is strict-serializable, which implies every level.
   if (graph.verdict === 'unknown' || graph.anomalyTypes.length === 0) return graph;
@@ -92,6 +98,7 @@ export function checkListLevels(transactions: readonly Transaction<AppendOp>[], 
   }
   return settle(graph, level, {
     unseen: typeof missed === 'string' ? [] : missed,
+    probes,
     decided: listLevels,
     decide(candidate) {
       if (isImplied(graph.anomalyTypes, candidate, serial)) return { verdict: 'valid' };
@@ -128,12 +135,14 @@ interface Strategies {
   refute?(): Decided | undefined;
   /** Like `decide`, with the smaller budget for levels that were not requested. */
   probe(level: string): Decided;
+  /** False if only the requested level matters. */
+  readonly probes: boolean;
 }
 
 function settle(
   graph: Result,
   level: string,
-  { unseen, decided, decide: search, refute, probe }: Strategies,
+  { unseen, decided, decide: search, refute, probe, probes }: Strategies,
 ): LevelResult {
   const anomalies = [...graph.anomalies, ...unseen.filter(({ type }) => !graph.anomalyTypes.includes(type))];
   const types = new Set([...graph.anomalyTypes, ...anomalies.map(({ type }) => type)]);
@@ -153,7 +162,7 @@ function settle(
   const implied = [...graph.not, ...graph.alsoNot].includes('update-serializable') ? ['G-update'] : [];
   // Probe the strongest remaining levels until none of them can be refuted.
   const known = new Set(requested === undefined ? decided : [...decided, level]);
-  for (let open = requested?.verdict !== 'unknown'; open; ) {
+  for (let open = probes && requested?.verdict !== 'unknown'; open; ) {
     open = false;
     for (const candidate of ruledOut([...types, ...implied]).strongest) {
       if (known.has(candidate)) continue;

@@ -18,6 +18,7 @@ import type { History, Json, Nanos } from '../../harness/core/model/types.ts';
 import type { Anomaly, Checker, Verdict } from '../../harness/core/model/verdict.ts';
 import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
 import { defined } from '../../harness/core/util/defined.ts';
+import { withProofs } from '../lib/with-proofs.ts';
 import { checkListLevels, checkRegisterLevels, type LevelResult } from './isolation-levels.ts';
 import { serialLevels, serialOrder } from './serial-order.ts';
 import { appendsOf, registersOf, type TransactionWorkload } from './transactions.ts';
@@ -40,12 +41,14 @@ const name = 'transactional';
  * registers. The output is the same list with the values that were read. The verdict's details list the `anomalyTypes`, the
  * weakest levels that are ruled out (`not`), and the strongest that are not (`strongest`). `T3` in a message is operation 3.
  */
-export const transactional = ({
-  workload = 'list-append',
-  consistency,
-  registers = {},
-  certificate = false,
-}: TransactionalOptions = {}): Checker => ({
+export const transactional = (options: TransactionalOptions = {}): Checker =>
+  withProofs(levelChecker(options, true), { recheck: levelChecker(options, false).check });
+
+/** @param probes also find out which other levels are ruled out */
+const levelChecker = (
+  { workload = 'list-append', consistency, registers = {}, certificate = false }: TransactionalOptions,
+  probes: boolean,
+): Checker => ({
   name,
   check(history) {
     if (history.operations.length === 0) return valid(name, 'no transactions to check');
@@ -55,7 +58,7 @@ export const transactional = ({
       const near = suggestModel(level);
       return unknown(name, `no consistency model \`${level}\`${near === undefined ? '' : `; did you mean ${near}?`}`);
     }
-    const result = analyze(history, workload, level, registers);
+    const result = analyze(history, workload, level, registers, probes);
     if (typeof result === 'string') return unknown(name, result);
     const searched =
       workload === 'rw-register' && result.verdict === 'unknown' && searchOrder(history, level, registers);
@@ -78,14 +81,15 @@ function analyze(
   workload: TransactionWorkload,
   level: string,
   options: RegisterOptions,
+  probes: boolean,
 ): LevelResult | string {
   if (workload === 'rw-register') {
     const transactions = registersOf(operations);
     if (typeof transactions === 'string') return transactions;
-    return checkRegisterLevels(transactions, level, options);
+    return checkRegisterLevels(transactions, level, options, probes);
   }
   const transactions = appendsOf(operations);
-  return typeof transactions === 'string' ? transactions : checkListLevels(transactions, level);
+  return typeof transactions === 'string' ? transactions : checkListLevels(transactions, level, probes);
 }
 
 function verdictOf(history: History, result: LevelResult, level: string, timeless: boolean): Verdict {

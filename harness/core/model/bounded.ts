@@ -4,7 +4,7 @@ import type { Json } from './types.ts';
 import type { Anomaly, Counterexample } from './verdict.ts';
 
 const maxAnomaliesPerName = 10_000;
-const maxEntries = 1_000;
+export const maxEntries = 1_000;
 const maxCharacters = 10_000;
 
 /** Keeps both ends of a text that is too long, because a sentence often ends with its conclusion. */

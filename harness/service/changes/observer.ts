@@ -12,7 +12,7 @@ import { observeMysql } from './mysql.ts';
 import { observePostgres } from './postgres.ts';
 import { observeProvider, type Provider } from './providers.ts';
 import { observeRedis } from './redis.ts';
-import { type Mark, NotRewound, type Rewinder, type RewindOptions } from './rewind.ts';
+import { isLockTimeout, type Mark, NotRewound, type Rewinder, type RewindOptions } from './rewind.ts';
 import { markAll, restoreAll, rewinderFor, rewindersBesideStores } from './rewinding/stack.ts';
 import { type Change, joined, type Observe, type Source, unobservable } from './source.ts';
 import { unpacked } from './unpack.ts';
@@ -134,7 +134,10 @@ export async function observe(connection: Connection, mask: DataMask, sleep?: Co
       inTurn(async () => {
         if (stack?.own === undefined) throw new NotRewound('only containers can be rewound');
         // The calls may quote the secrets in the rows that are about to go.
-        await drain();
+        await drain().catch((error: Error) => {
+          // The restore meets the same lock, and names its store.
+          if (!isLockTimeout(error.cause)) throw error;
+        });
         await restoreAll(mark, options);
         // The mask learns the secrets in these rows too, which renames may have changed.
         await drain();

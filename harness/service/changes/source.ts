@@ -70,5 +70,7 @@ export function reconnecting(store: Store, address: string): StoreConnection {
 }
 
 export function unobservable(error: unknown): never {
-  throw new Unobservable(`a store could no longer be observed (${errorMessage(error)}): see its log in the report`);
+  throw new Unobservable(`a store could no longer be observed (${errorMessage(error)}): see its log in the report`, {
+    cause: error,
+  });
 }

@@ -41,7 +41,10 @@ function problemsOf(seed: number, design: (typeof designs)[number], corrupt = (p
   }
   for (const value of ['a', 'b', 'c']) run.alone('append', value, store(value, true));
   run.alone('poll', records.at(-3)?.offset ?? 0, corrupt(records.slice(-3)));
-  return run.problems(modelOf(design === 'retention' ? { retains: kept } : {}));
+  // What retention may remove follows from all appends.
+  return design === 'retention'
+    ? run.problems(modelOf({ retains: kept }), { hasProofs: false })
+    : run.problems(modelOf());
 }
 
 it('fails its opening example', () => {

@@ -1,4 +1,5 @@
 /** Turns the plan of a scenario into a test: its steps, the contract's model, and the recovery at its end. */
+
 import { situation } from '../../../harness/core/measure/situation.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { RecoveryControls } from '../../../harness/core/model/steps.ts';
@@ -9,6 +10,7 @@ import { defined } from '../../../harness/core/util/defined.ts';
 import type { ContractService } from '../../../harness/service/contracts/contract.ts';
 import { usableResults } from './client.ts';
 import { type ContractDefinition, functionNameOf, type Given, type Plan } from './definition.ts';
+import { proving } from './proofs.ts';
 import { recovered, unrepairedNodes } from './recovery.ts';
 import { triesCandidates, withValidProposal } from './unpromised.ts';
 
@@ -33,7 +35,7 @@ export function scenarioOf<Promises extends object>(
   } = plan;
   const model = definition
     .model(given)
-    .map((rule) => withValidProposal(adaptRule(rule), definition, given))
+    .map((rule) => withValidProposal(proving(adaptRule(rule)), definition, given))
     .map((rule) => (shows.includes(rule.name) ? rule : unprinted(rule)));
   const mayRefuse = (history: History): readonly NodeId[] =>
     (definition.mayRefuse ?? unrepairedNodes)(history, promises);

@@ -1,10 +1,12 @@
 /** Records a simulated store for the property tests of the models. Times are in milliseconds. */
+
 import { type Draft, fault, historyOf, info, note, ok } from '../../../checkers/lib/history.fixture.ts';
 import { hookFault, hookOutcomeNote } from '../../../harness/core/model/steps.ts';
 import type { Fault, Json, NodeEvent } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { createRandom } from '../../../harness/core/util/random.ts';
 import type { Given } from './definition.ts';
+import { checkWithProof } from './proofs.fixture.ts';
 
 export const seeds = Array.from({ length: 25 }, (_, position) => position + 1);
 
@@ -59,9 +61,9 @@ export function createRecording(seed: number) {
       wait(2);
     },
     /** The anomalies, and the reasons why a rule was inconclusive. */
-    problems(model: readonly Checker[]): string[] {
+    problems(model: readonly Checker[], { hasProofs = true } = {}): string[] {
       const history = historyOf({ operations, faults, events, header: { nodes: ['n1'] } });
-      const verdicts = model.map((rule) => rule.check(history));
+      const verdicts = model.map((rule) => (hasProofs ? checkWithProof(rule, history) : rule.check(history)));
       const found = verdicts.flatMap((one) =>
         one.valid === 'unknown' ? one.summary : one.anomalies.map(({ name }) => name),
       );

@@ -1,4 +1,5 @@
 /** For the property tests of the models. Times are in milliseconds. */
+
 import { fault, historyOf, names, note } from '../../../../checkers/lib/history.fixture.ts';
 import { seconds } from '../../../../harness/core/model/define.ts';
 import { stubNotes } from '../../../../harness/core/model/stub.ts';
@@ -7,6 +8,7 @@ import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { createRandom, type Random } from '../../../../harness/core/util/random.ts';
 import type { ContractService } from '../../../../harness/service/contracts/contract.ts';
 import type { Given } from '../definition.ts';
+import { checkWithProof } from '../proofs.fixture.ts';
 
 export type Parts = Parameters<typeof historyOf>[0];
 
@@ -19,7 +21,7 @@ export function givenOf<Promises>(promises: Promises, hosts: readonly string[] =
 /** The anomalies that the rules find, and `unknown` if one is inconclusive. */
 export function problemsOf(rules: readonly Checker[], parts: Parts): string[] {
   const history = historyOf(parts);
-  const verdicts = rules.map((rule) => rule.check(history));
+  const verdicts = rules.map((rule) => checkWithProof(rule, history));
   return [...new Set(verdicts.flatMap((verdict) => (verdict.valid === 'unknown' ? 'unknown' : names(verdict))))];
 }
 

@@ -1,9 +1,11 @@
 /** Histories of a sound key-value store, for the tests of the models. Times are in milliseconds. */
+
 import { type Draft, historyOf, info, names, ok } from '../../../../checkers/lib/history.fixture.ts';
 import type { Json, NodeId } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import type { Random } from '../../../../harness/core/util/random.ts';
 import type { Given } from '../definition.ts';
+import { checkWithProof } from '../proofs.fixture.ts';
 
 export const threeNodes = ['n1', 'n2', 'n3'];
 export const seeds = Array.from({ length: 12 }, (_, position) => position + 1);
@@ -18,7 +20,7 @@ export const givenOf = <Promises>(promises: Promises): Given<Promises> =>
 /** The names of the anomalies, and the summaries of the rules that were inconclusive. */
 export function problemsOf(rules: readonly Checker[], parts: Parameters<typeof historyOf>[0]): string[] {
   const history = historyOf(parts);
-  const verdicts = rules.map(({ check }) => check(history));
+  const verdicts = rules.map((rule) => checkWithProof(rule, history));
   return [...new Set(verdicts.flatMap((verdict) => (verdict.valid === 'unknown' ? verdict.summary : names(verdict))))];
 }
 

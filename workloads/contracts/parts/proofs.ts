@@ -1,0 +1,24 @@
+/** Completes the citations of the anomalies that a few results prove. A rate or a delay has no such proof. */
+import { withProofs } from '../../../checkers/lib/with-proofs.ts';
+import type { Checker } from '../../../harness/core/model/verdict.ts';
+
+const names = [
+  'double-grant',
+  'duplicate-effect',
+  'lost-event',
+  'lost-events',
+  'lost-lock',
+  'lost-write',
+  'missing-entry',
+  'not-converged',
+  'phantom-entry',
+  'reordered-events',
+  'stale-entry',
+  'stale-index',
+  'stale-read',
+  'too-stale',
+  'two-primaries',
+  'unexpected-value',
+];
+
+export const proving = (rule: Checker): Checker => withProofs(rule, { names });
