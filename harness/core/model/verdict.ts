@@ -31,6 +31,8 @@ export interface Anomaly {
   readonly values?: readonly Json[];
   /** When it happened, if there is a single moment. */
   readonly at?: Nanos;
+  /** When the time began that `at` ends, if the anomaly is about one. Reports show what happened since then. */
+  readonly since?: Nanos;
   /** The `id` of the fault that caused it, if the run tried its faults one at a time, as `pitchpole crash` does. */
   readonly fault?: number;
   /** The ID of that fault's point. */
@@ -194,10 +196,13 @@ export const measured = (verdict: Verdict): Verdict => ({ ...verdict, measured: 
 export const measuresOf = (verdicts: readonly Verdict[]): readonly string[] =>
   verdicts.filter(({ measured }) => measured).map(({ summary }) => summary);
 
+/** These checks of a contract abstain when all is well, so that they alone cannot make a run pass. */
+const auxiliaryCheckers = ['results', 'unpromised'];
+
 /** One sentence per skipped checker, without a full stop. */
 export const abstentionsOf = (verdicts: readonly Verdict[]): readonly string[] =>
   verdicts
-    .filter(({ abstained }) => abstained)
+    .filter(({ abstained, checker }) => abstained && !auxiliaryCheckers.includes(checker))
     .map(({ checker, summary }) => `${checker} was skipped: ${summary.replace(/^skipped: /, '')}`);
 
 function verdict(

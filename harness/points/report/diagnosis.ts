@@ -7,7 +7,7 @@ import { httpStatusOf } from '../../service/actions/answers.ts';
 import { errorOf } from '../check/answers.ts';
 import type { Assessment } from '../check/assess.ts';
 import { type Difference, isRowCount } from '../check/rules.ts';
-import { type FlowPoint, injectionOf, isRace, type Setup } from '../model.ts';
+import { type FlowPoint, injectionOf, isRace, isTwice, type Setup } from '../model.ts';
 import { quotedName, requestNames } from '../plan/races.ts';
 
 interface Diagnosis extends Pick<Comparison, 'requests'> {
@@ -63,8 +63,14 @@ function diagnoseRace(point: FlowPoint, assessment: Assessment): Diagnosis {
   const counts = differences.filter(isRowCount);
   const isDuplicate = a?.step === b?.step && counts.some(({ value, expected }) => Number(value) > Number(expected));
   const two = b?.from === 'another-user' ? "Two users'" : 'Two';
+  // Two orders from two requests are wrong only because the second was a repeat of the first.
+  const isRepeat = isDuplicate && isTwice(point.schedule.requests);
+  // The step of a suite is named after its route, and sends no key of ours.
+  const sameKey = isRepeat ? ` with the same ${names[0]?.includes(' /') ? 'content' : 'key'}` : '';
   const subject =
-    a?.step === b?.step ? `${two} \`${names[0]}\` requests` : `\`${names[0]}\` and ${quotedName(names[1] ?? '')}`;
+    a?.step === b?.step
+      ? `${two} \`${names[0]}\` requests${sameKey}`
+      : `\`${names[0]}\` and ${quotedName(names[1] ?? '')}`;
   const result = ['both failed', 'one succeeded', 'both succeeded'][tried.accepted.filter(Boolean).length];
   const wording = wordingOf(point, assessment, subject);
   const ofData = counts.length === 0 ? 'lost-update' : isDuplicate ? 'duplicate-effect' : 'write-skew';

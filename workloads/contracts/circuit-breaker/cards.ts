@@ -3,7 +3,7 @@
 export const cards = {
   falsePositives: {
     id: 'circuit-breaker/false-positive',
-    title: 'False positives',
+    title: 'Circuits that open or close at the wrong time',
     card: {
       section: 'Mechanism Specifications, M9: Circuit Breaker (P9)',
       symptoms:

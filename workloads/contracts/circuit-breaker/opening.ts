@@ -31,7 +31,7 @@ export const staysClosed = (promises: Promises): Checker =>
         closedAt = undefined;
         if (mayOpen(promises, results)) return [{ at, breach: undefined }];
         const failed = results.filter(({ mayHaveFailed }) => mayHaveFailed).length;
-        const breach = `False positive: a call did not reach ${nameOf(promises.dependency)} although the threshold was never met. At most ${failed} of the last ${results.length} requests had failed${promises.ignoresClientErrors ? ', apart from client errors' : ''} (${describeThreshold(promises)}).`;
+        const breach = `Opened too early: a call did not reach ${nameOf(promises.dependency)} although the threshold was never met. At most ${failed} of the last ${results.length} requests had failed${promises.ignoresClientErrors ? ', apart from client errors' : ''} (${describeThreshold(promises)}).`;
         return [{ at, operations: citedUpTo(rounds, position), breach }];
       });
     },

@@ -94,7 +94,7 @@ function imbalanceOf(sample: readonly Operation[], promises: Promises, what: str
   const seen = `${most[0].completion.output} owns ${formatCount(most.length)} of ${formatCount(sample.length)} ${what}, ${ratio} times an even share`;
   // Any of the shards could have been the largest.
   const chance = shards * atLeastProbability(most.length, sample.length, largestShare(promises));
-  return { seen, promised: `${maxImbalance}`, chance, examples: most };
+  return { seen, promised: `${maxImbalance}`, chance, examples: sample };
 }
 
 /** The first answers of `owner` after the first `join`, one for each prefix. A shard that fails may lose keys to others too. */
@@ -137,5 +137,5 @@ function verdictOf(promise: string, title: string, { seen, promised, chance, exa
   const text = `${seen} (\`${promise}\`: promised at most ${promised}, plus the sampling error; false-alarm rate: 1 in ${formatCount(1 / falseAlarmRate)}).`;
   if (chance >= falseAlarmRate) return measured(valid(promise, text));
   const [name, because] = [title.toLowerCase().replaceAll(' ', '-'), `${title}: ${text}`];
-  return invalid(promise, [{ name, because, operations: examples.slice(0, 5).map(({ index }) => index) }], because);
+  return invalid(promise, [{ name, because, operations: examples.map(({ index }) => index) }], because);
 }

@@ -10,7 +10,7 @@ import type { Anomaly } from '../../../harness/core/model/verdict.ts';
 export const summarizing =
   <Case>(
     extent: (count: number) => string,
-    shownBy: (first: Case, all: readonly Case[]) => Pick<Anomaly, 'operations' | 'at'>,
+    shownBy: (first: Case, all: readonly Case[]) => Pick<Anomaly, 'operations' | 'at' | 'values'>,
   ) =>
   (name: string, cases: readonly Case[], describe: (first: Case) => string): Anomaly[] =>
     cases

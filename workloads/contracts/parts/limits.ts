@@ -67,8 +67,10 @@ export const limit = ({ promise, atMost, margin = 0, unit, anomaly, measure, isR
     );
     if (proof === undefined) return unknown(promise, `${beside(largest)}, which a busy host could explain`, details);
     const because = `${anomaly.charAt(0).toUpperCase()}${anomaly.slice(1).replaceAll('-', ' ')}: ${beside(proof)}.`;
-    const { operations = [], to: at } = proof;
-    return invalid(promise, [{ name: anomaly, because, operations, at }], because, details);
+    const { operations = [], from, to: at } = proof;
+    // A count over the whole run has no start of its own.
+    const since = from > 0 ? { since: from } : {};
+    return invalid(promise, [{ name: anomaly, because, operations, at, ...since }], because, details);
   },
 });
 

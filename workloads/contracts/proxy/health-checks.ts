@@ -40,7 +40,9 @@ export function healthChecks(promises: Promises, size: number): readonly Checker
         const next = countBefore(checks, request.startedAt + 1);
         const recent = checks.slice(Math.max(0, next - fall - rise - spareChecks), next + 1);
         const known = (noise: Nanos): string => resultsBefore(request, recent, checkInterval / 2 + noise);
-        return { host, shown, likely: known(0), certain: known(noiseOf(history, shown)) };
+        // The checks that should have decided the call belong to the evidence.
+        const from = checks[Math.max(0, next - fall - rise)]?.startedAt ?? shown.from;
+        return { host, shown: { ...shown, from }, likely: known(0), certain: known(noiseOf(history, shown)) };
       });
     });
   const failuresIn = (results: string): number => results.length - 1 - results.lastIndexOf('+');

@@ -96,8 +96,7 @@ const failed = (
   name: string,
   because: string,
   shownBy: readonly { readonly index: number }[],
-): Verdict =>
-  invalid(checker, [{ name, because, operations: shownBy.slice(0, 20).map(({ index }) => index) }], because);
+): Verdict => invalid(checker, [{ name, because, operations: shownBy.map(({ index }) => index) }], because);
 
 /** @param fixedGroupings Default: those that fit the traffic. */
 export function unbiased(promises: Promises, fixedGroupings?: readonly Grouping[], rate = falseAlarmRate): Checker {

@@ -88,8 +88,20 @@ interface Run {
   readonly damaged: readonly Injected[];
 }
 
-const anomaly = (name: string, because: string, earlier: Operation, read: Operation): Anomaly[] => [
-  { name, because, operations: [earlier.index, read.index], at: endOf(read) },
+const anomaly = (
+  name: string,
+  because: string,
+  earlier: Operation,
+  read: Operation,
+  statement?: Statement,
+): Anomaly[] => [
+  {
+    name,
+    because,
+    operations: [earlier.index, read.index],
+    at: endOf(read),
+    ...(statement && { keys: [statement.account] }),
+  },
 ];
 
 function wrongTotal(first: Operation, read: Operation): Anomaly[] {
@@ -132,7 +144,7 @@ function excess(run: Run, statement: Statement, comparison: Comparison): Anomaly
   if (!(statement.moved(comparison) > most)) return [];
   const which = restore === undefined ? 'its transfers' : 'its transfers up to the snapshot';
   const because = `Wrong balance: ${changeOf(statement, comparison)}, but ${which} add up to only ${most}.`;
-  return anomaly('wrong-balance', because, base, read);
+  return anomaly('wrong-balance', because, base, read, statement);
 }
 
 /** Undefined if another call may have saved a later state. One with an unknown outcome may go on until the next crash. */
@@ -153,11 +165,11 @@ function forbiddenLoss(run: Run, statement: Statement, comparison: Comparison): 
   if (lost === undefined) return [];
   const because = `Lost write: ${changeOf(statement, comparison)}, so it lacks a transfer that had been acknowledged`;
   if (first === undefined || (run.promises.loses === 'nothing' && !rollbacks.some(isRestore)))
-    return anomaly('lost-write', `${because}.`, lost, read);
+    return anomaly('lost-write', `${because}.`, lost, read, statement);
   if (rollbacks.some(({ nemesis }) => damage.includes(nemesis))) return [];
   const saved = snapshotBefore(run, first);
   return saved !== undefined && endOf(lost) <= saved.from
-    ? anomaly('lost-write', `${because} before a complete snapshot began.`, lost, read)
+    ? anomaly('lost-write', `${because} before a complete snapshot began.`, lost, read, statement)
     : [];
 }
 

@@ -42,7 +42,7 @@ export const countsEvents = (promises: Promises, recovery: Nanos): Checker => ({
     const promised = `\`delivery\`: promised ${promises.delivery}`;
     const anomalyOf = summarizing<Window>(
       (count) => `${count} of ${windows.length} windows; ${promised}`,
-      ({ operations }) => ({ operations: [...operations, last.index] }),
+      ({ operations, start }) => ({ operations: [...operations, last.index], values: [start] }),
     );
     const anomalies = [
       ...anomalyOf(

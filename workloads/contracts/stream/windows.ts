@@ -15,6 +15,7 @@ type Event = { readonly operation: Operation; readonly time: number; readonly am
 
 export interface Window {
   readonly name: string;
+  readonly start: number;
   /** The sum of the events that must count, and of all that may. */
   readonly least: number;
   readonly most: number;
@@ -80,6 +81,7 @@ export function windowsOf(history: History, promises: Promises, reads = successe
     const sumIn = (read: Operation): number => sumsOf(read).get(id) ?? 0;
     return {
       name: `the window ${key === null ? '' : `of ${key} `}from ${clockOf(start)} (\`start\`: ${start})`,
+      start,
       least: total(required),
       most: total(own.filter(({ operation }) => operation.completion.type !== 'fail')),
       operations: own.map(({ operation }) => operation.index),
