@@ -73,8 +73,7 @@ describe('stale reads before and during a partition', () => {
 
 describe('a stale read during a partition', () => {
   const finding = register('store/partition', staleRead('k1', 3000), [partition]);
-  const coincidence =
-    'Operation #2 coincided with the fault `partition {n1 n2} | {n3}` (from 1.980 s to 4.000 s), which may or may not be the cause.';
+  const coincidence = 'Operation #2 coincided with the fault `partition {n1 n2} | {n3}` (from 1.980 s to 4.000 s).';
 
   it('names the fault as a coincidence', () => {
     expect(blame(finding)).toBe(coincidence);

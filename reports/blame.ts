@@ -8,7 +8,7 @@
 import { firstFaultAt, type Interval, injectedFaults } from '../harness/core/measure/phases.ts';
 import type { Finding, RunResult } from '../harness/core/model/finding.ts';
 import type { Fault, History, Nanos, Operation } from '../harness/core/model/types.ts';
-import type { Anomaly, Verdict } from '../harness/core/model/verdict.ts';
+import type { Anomaly, Comparison, Verdict } from '../harness/core/model/verdict.ts';
 import { durationText, faultText, plural, timestampText, visible } from './text.ts';
 
 /** A fault this close to an operation still counts as coinciding with it. */
@@ -91,6 +91,7 @@ export function blameOf(anomaly: Anomaly, run: RunResult, peers: readonly Findin
   if (verdict === undefined) return undefined;
   if (isFaultFree(run)) return 'This happens without faults: the run injected none.';
   const tried = history?.faults.find(({ id }) => id === anomaly.fault);
+  if (anomaly.comparison?.requests.length === 2) return overlapOf(anomaly.comparison);
   if (tried !== undefined)
     return `Faults were tried one at a time, and this followed the one at ${timestampText(tried.from)}.`;
   const early = history === undefined ? undefined : seenBeforeFaults(anomaly, verdict, history);
@@ -99,6 +100,10 @@ export function blameOf(anomaly: Anomaly, run: RunResult, peers: readonly Findin
   if (test !== undefined) return `This also happens without faults: ${test.pattern.id} failed with the same anomaly.`;
   return history === undefined ? undefined : coincidence(timingOf(anomaly, verdict.checker, history), history);
 }
+
+/** A race needs no fault: holding a call only brings about an order that bad timing could. */
+const overlapOf = ({ requests: [held, other] }: Comparison): string =>
+  visible(`One call of ${held} was delayed while ${other} ran, as can happen under load.`);
 
 const isFaultFree = ({ history, faults }: RunResult): boolean =>
   history === undefined ? faults === 0 : injectedFaults(history).length === 0;
@@ -145,7 +150,7 @@ function coincidence({ subjects, seenAt }: Timing, history: History): string {
   const more = new Set(pairs.filter((pair) => pair.distance === 0 && pair.fault !== fault).map((pair) => pair.fault));
   const also = more.size === 0 ? '' : ` ${plural(more.size, 'other fault')} coincided too.`;
   const name = subject.name.charAt(0).toUpperCase() + subject.name.slice(1);
-  return `${name} ${relation} the fault ${described(fault)}, which may or may not be the cause.${also}`;
+  return `${name} ${relation} the fault ${described(fault)}.${also}`;
 }
 
 const described = (fault: Fault): string =>

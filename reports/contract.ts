@@ -1,10 +1,10 @@
 /** What the reporters say about a pattern that a service has from `implements`. */
-import type { Finding, TestResult } from '../harness/core/model/finding.ts';
-import type { History } from '../harness/core/model/types.ts';
-import type { Anomaly } from '../harness/core/model/verdict.ts';
-import { decisiveTest, firstAnomaly, testSentence } from './model.ts';
+
+import type { Finding } from '../harness/core/model/finding.ts';
+import { firstAnomaly, testSentence, violationOf } from './model.ts';
 import { outcomeGlyphs } from './status.ts';
-import { plural, requestText, resultText, timestampText, visible } from './text.ts';
+import { plural, timestampText, visible } from './text.ts';
+import { type Waterfall, waterfallOf } from './waterfall/rows.ts';
 
 /** One line for each scenario, including those that were skipped. Empty for any other pattern. */
 export function scenarioLines({ pattern: { contract }, tests }: Finding): readonly string[] {
@@ -15,51 +15,46 @@ export function scenarioLines({ pattern: { contract }, tests }: Finding): readon
   ];
 }
 
-/** For a violation: whether it is a symptom of the pattern, and if so the advice for that pattern. */
+/** For a violation: the advice for the pattern, if it is a symptom of that. */
 export function symptomLines(finding: Finding): readonly string[] {
   const { contract, title, card } = finding.pattern;
   const result = violationOf(finding);
   if (contract === undefined || result === undefined) return [];
-  const situation = `Scenario \`${result.test.name}\`: ${result.test.about}`;
-  if (contract.symptoms.length === 0) return [situation];
-  const symptom = finding.tests
-    .flatMap(({ shown }) => shown?.anomalies ?? [])
-    .find((name) => contract.symptoms.includes(name));
-  if (symptom === undefined) return [situation, `This is no usual symptom of “${title}”. The cause is not known.`];
-  return [
-    situation,
-    `\`${symptom}\` is a symptom of “${title}”. The cause is not known.`,
-    ...(card?.prevention === undefined
-      ? []
-      : [`Usual prevention of that pattern, which may not fit this cause: ${card.prevention}`]),
-  ];
+  const unknown = 'The test sees the service from outside, so the cause is not known.';
+  if (contract.symptoms.length === 0) return [unknown];
+  if (!result.shown?.anomalies.some((name) => contract.symptoms.includes(name)))
+    return [`${unknown} This is no usual symptom of “${title}”.`];
+  return [card?.prevention === undefined ? unknown : `${unknown} Usual prevention: ${card.prevention}`];
 }
 
-/** The operations that show a violation and the steps that lead to it, for reporters without a timeline. */
+const maxProofLines = 7;
+
+/** What led to a violation, and the steps that bring it about, for reporters without a picture. */
 export function proofLines(finding: Finding): readonly string[] {
   const result = finding.pattern.contract && violationOf(finding);
   const history = result?.shown?.history;
   const anomaly = result && firstAnomaly(result.shown, result);
   if (anomaly === undefined) return [];
-  const operations = history === undefined ? [] : operationLines(anomaly, history);
-  return [...operations, ...(anomaly.reproduction ?? []).map(visible)];
+  const steps = (anomaly.reproduction ?? []).map(visible);
+  if (history === undefined) return steps;
+  const lines = linesOf(waterfallOf(history, anomaly, 2 * maxProofLines));
+  return [
+    ...(lines.length <= maxProofLines ? lines : linesOf(waterfallOf(history, anomaly, maxProofLines - 1))),
+    ...steps,
+  ];
 }
 
-function violationOf(finding: Finding): TestResult | undefined {
-  const result = decisiveTest(finding);
-  return result?.failure === 'violation' ? result : undefined;
-}
+const timeWidth = 9;
 
-const maxOperations = 6;
-
-function operationLines(anomaly: Anomaly, { operations }: History): readonly string[] {
-  const proof = operations.filter(({ index }) => anomaly.operations.includes(index));
-  const lines = proof.slice(-maxOperations).map((operation) => {
-    const { index, node, calledAt, returnedAt } = operation;
-    const time = `${timestampText(calledAt)} to ${returnedAt === undefined ? 'the end' : timestampText(returnedAt)}`;
-    return visible(`  #${index}  ${time}  ${node}  ${requestText(operation)} ${resultText(operation)}`);
-  });
-  return proof.length > lines.length
-    ? [`  … ${plural(proof.length - lines.length, 'earlier operation')}`, ...lines]
-    : lines;
+/** An operation shares its line with its requests, if they are all alike. */
+function linesOf({ rows, leftOut }: Waterfall): string[] {
+  const lines: string[] = [];
+  for (const [position, { kind, depth, text, result, bars, isWrong }] of rows.entries()) {
+    const start = timestampText(bars[0]?.from ?? 0).padStart(timeWidth);
+    const end = result === '' ? `until ${timestampText(bars.at(-1)?.to ?? 0)}` : result;
+    const isOnlyRequest = depth === 1 && rows[position - 1]?.depth === 0 && (rows[position + 1]?.depth ?? 0) === 0;
+    const before = isOnlyRequest ? `${lines.pop()}  ↳ ` : `${isWrong ? '✕' : ' '}${start}  ${'  '.repeat(depth)}`;
+    lines.push(`${before}${kind === 'fault' ? 'fault: ' : ''}${text}  ${end}`);
+  }
+  return leftOut === 0 ? lines : [...lines, `  … ${plural(leftOut, 'more row')} in the report`];
 }

@@ -1,18 +1,20 @@
 /** What the terminal says about each failure after the list of results. */
 import type { ChalkInstance } from 'chalk';
 import type { Finding, SuiteResult } from '../harness/core/model/finding.ts';
-import { proofLines, symptomLines } from './contract.ts';
+import { proofLines } from './contract.ts';
 import {
   displayStatus,
   findingBlame,
   findingReplay,
   findingSentence,
   findingShrunk,
+  findingSituation,
   hasPairs,
   otherViolations,
   pageOf,
   sweepOf,
   violationCycle,
+  violationOf,
 } from './model.ts';
 import { pointDetails } from './points.ts';
 import { outcomeColors, outcomeOf, statusGlyph, statusLabel, statusMeaning } from './status.ts';
@@ -42,22 +44,32 @@ export function failureDetails(
 
 function runDetails(finding: Finding, suite: SuiteResult): string[] {
   const replay = findingReplay(finding);
-  const blame = findingBlame(finding, suite);
-  const others = otherViolations(finding);
   const shrunk = findingShrunk(finding);
+  const isOfContract = finding.pattern.contract !== undefined && violationOf(finding) !== undefined;
   return [
-    ...finding.tests
-      .filter(({ outcome }) => outcome !== 'PASS')
-      .flatMap((result) => [
-        `${finding.tests.length > 1 || hasPairs(finding) ? `${result.test.name}: ` : ''}${visible(result.because)}`,
-        ...cycleLines(violationCycle(result)),
-      ]),
-    ...(blame === undefined && others.length === 0 ? [] : [findingSentence(finding)]),
-    ...proofLines(finding),
-    ...(blame === undefined ? [] : [blame]),
-    ...others,
-    ...symptomLines(finding),
+    ...(isOfContract ? contractLines(finding, suite) : testLines(finding, suite)),
     ...(replay === undefined ? [] : [`${finding.world === 'process' ? 'rerun ' : 'replay'}  ${replay}`]),
     ...(shrunk === undefined ? [] : [`shrunk  to ${shrunk.size}:`, `        ${shrunk.replay}`]),
   ];
+}
+
+/** Only the decisive scenario: the list of results has the others, and the page has the advice. */
+const contractLines = (finding: Finding, suite: SuiteResult): string[] =>
+  [
+    findingSentence(finding),
+    findingSituation(finding, suite) ?? [],
+    proofLines(finding),
+    otherViolations(finding),
+  ].flat();
+
+function testLines(finding: Finding, suite: SuiteResult): string[] {
+  const isNamed = finding.tests.length > 1 || hasPairs(finding);
+  const reasons = finding.tests
+    .filter(({ outcome }) => outcome !== 'PASS')
+    .flatMap((result) => [
+      `${isNamed ? `${result.test.name}: ` : ''}${visible(result.because)}`,
+      ...cycleLines(violationCycle(result)),
+    ]);
+  if (violationOf(finding) === undefined) return reasons;
+  return [reasons, findingSentence(finding), findingBlame(finding, suite) ?? [], otherViolations(finding)].flat();
 }

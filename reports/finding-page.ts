@@ -22,17 +22,20 @@ import { type Divergence, divergenceOf } from './divergence.ts';
 import {
   decisiveVariant,
   displayStatus,
-  findingBlame,
   findingReplay,
   findingSentence,
+  findingSituation,
+  firstAnomaly,
   isSabotage,
   minSuccessRateText,
   otherViolations,
   runOf,
   runsOf,
+  shrunkSize,
   testReplay,
   testSentence,
   testStatus,
+  violationOf,
 } from './model.ts';
 import { storedReplay } from './replay-command.ts';
 import { type RunPage, runPage } from './run-page.ts';
@@ -48,6 +51,7 @@ import {
   variantDifferences,
 } from './text.ts';
 import { type Traffic, trafficOf } from './traffic.ts';
+import { waterfallOf } from './waterfall/rows.ts';
 
 export interface Cell {
   readonly variant: VariantName;
@@ -78,10 +82,10 @@ export interface FlawPage {
   readonly fixed?: RunPage;
   /** Each variant's outcomes by node and by action, over all of its operations. */
   readonly breakdowns: Readonly<Partial<Record<VariantName, Breakdown>>>;
-  /** The minimized failing run. It is shown first. */
+  /** The minimized failing run. */
   readonly shrunk?: RunPage;
   /** The size of the original run, and when the failure became inevitable. */
-  readonly shrinkage?: Omit<ShrunkRun, 'run'>;
+  readonly shrinkage?: Omit<ShrunkRun, 'run'> & { readonly size: string };
   /** The variant whose evidence is shown: the fixed one if it regressed. */
   readonly primary: VariantName;
   readonly divergence?: Divergence;
@@ -92,12 +96,14 @@ export interface FlawPage {
 export interface FindingPage {
   readonly id: string;
   readonly title: string;
+  /** The mechanism that a service implements. */
+  readonly contract?: string;
   readonly target: string;
   readonly world: WorldKind;
   readonly status: DisplayStatus;
   readonly sentence: string;
-  /** Whether the failure happens without faults, or else which fault coincided with it. */
-  readonly blame?: string;
+  /** Under which circumstances a violation happened. Absent for any other result. */
+  readonly situation?: string;
   /** The other violations of the failing run. For a contract, also its advice, and the scenarios without a heading of their own. */
   readonly others: readonly string[];
   readonly replay?: string;
@@ -112,7 +118,11 @@ export interface FindingPage {
 }
 
 export function findingPage(finding: Finding, suite: SuiteResult): FindingPage {
-  const replay = findingReplay(finding);
+  const sections = sectionsOf(finding);
+  // After a merge, the run that a test of points shows need not be that of its first section.
+  const asShown = { ...finding, tests: sections };
+  const replay = findingReplay(asShown);
+  const situation = findingSituation(asShown, suite);
   const { card, contract, source = card?.section } = finding.pattern;
   const sample = finding.tests.map((result) => runOf(result)?.history).find((history) => history !== undefined);
   return {
@@ -121,7 +131,7 @@ export function findingPage(finding: Finding, suite: SuiteResult): FindingPage {
     target: finding.target,
     world: finding.world,
     status: displayStatus(finding),
-    sentence: findingSentence(finding),
+    sentence: findingSentence(asShown),
     others: [
       ...otherViolations(finding),
       ...symptomLines(finding),
@@ -129,7 +139,7 @@ export function findingPage(finding: Finding, suite: SuiteResult): FindingPage {
         ? []
         : scenarioLines({ ...finding, tests: finding.tests.length === 1 ? finding.tests : [] })),
     ],
-    ...defined({ replay, blame: findingBlame(finding, suite) }),
+    ...defined({ replay, situation, contract: contract?.mechanism }),
     facts: [
       ['world', finding.world === 'sim' ? 'simulator (virtual time)' : finding.world],
       ...(sample === undefined ? [] : [['nodes', sample.header.nodes.join(' ')] as const]),
@@ -143,7 +153,7 @@ export function findingPage(finding: Finding, suite: SuiteResult): FindingPage {
       ['duration', durationText(finding.milliseconds * 1e6)],
     ],
     ...defined({ card, source }),
-    flaws: sectionsOf(finding).map((result) => flawPage(result, finding, suite)),
+    flaws: sections.map((result) => flawPage(result, finding, suite)),
     environment: Object.entries(suite.environment),
     version: suite.version,
     run: suite.id,
@@ -151,13 +161,16 @@ export function findingPage(finding: Finding, suite: SuiteResult): FindingPage {
   };
 }
 
-/** Each test has a section of the page. A test of points with several violations has one for each. */
-export const sectionsOf = ({ tests }: Finding): readonly TestResult[] =>
-  tests.flatMap((result) => {
+/** Each test has a section of the page, and that of the headline's violation comes first. A test of points with several violations has one for each. */
+export function sectionsOf(finding: Finding): readonly TestResult[] {
+  const first = violationOf(finding);
+  const tests = finding.tests.toSorted((a, b) => Number(b === first) - Number(a === first));
+  return tests.flatMap((result) => {
     const failed = result.sweep?.runs.filter(({ valid }) => valid === 'invalid') ?? [];
     if (failed.length < 2) return [result];
     return failed.map((shown, index) => ({ ...result, shown, test: { ...result.test, name: `failure-${index + 1}` } }));
   });
+}
 
 const sum = (tests: readonly TestResult[], what: 'operations' | 'faults'): number =>
   tests.reduce((total, result) => total + result[what], 0);
@@ -169,7 +182,12 @@ function flawPage(result: TestResult, finding: Finding, suite: SuiteResult): Fla
   const primary = runOf(result) === undefined && buggy?.shown !== undefined ? 'flawed' : decisive;
   const run = (variant: VariantName, like?: Summary): RunPage | undefined => {
     const found = runOf(result, variant);
-    return found && runPage(earliestFirst(found), variant, result, testReplay(finding, result, variant) ?? '', like);
+    return (
+      found && {
+        ...runPage(earliestFirst(found), variant, result, testReplay(finding, result, variant) ?? '', like),
+        ...waterfallIn(found, result, finding),
+      }
+    );
   };
   const first = run(primary);
   const second = run(primary === 'fixed' ? 'flawed' : 'fixed', first?.summary);
@@ -210,6 +228,16 @@ function flawPage(result: TestResult, finding: Finding, suite: SuiteResult): Fla
   };
 }
 
+/** As many as fit on a laptop's first screen. */
+const maxWaterfallRows = 16;
+
+function waterfallIn(run: RunResult, result: TestResult, { pattern }: Finding): Pick<RunPage, 'waterfall'> {
+  const anomaly = pattern.contract && firstAnomaly(run, result);
+  if (anomaly === undefined || run.history === undefined) return {};
+  const waterfall = waterfallOf(run.history, anomaly, maxWaterfallRows);
+  return waterfall.rows.length === 0 ? {} : { waterfall };
+}
+
 const breakdown = (run: RunResult | undefined): Breakdown | undefined =>
   run?.history &&
   breakdownOf(
@@ -236,7 +264,11 @@ function shrunkOf(result: TestResult, finding: Finding, run: string): Pick<FlawP
     file === undefined
       ? (testReplay(finding, result, 'flawed') ?? '')
       : storedReplay(small.replayFile ?? `.pitchpole/runs/${run}/${file}`, finding);
-  return { shrunk: runPage(earliestFirst(small), 'shrunk', result, replay, undefined), shrinkage };
+  const page = runPage(earliestFirst(small), 'shrunk', result, replay, undefined);
+  return {
+    shrunk: { ...page, ...waterfallIn(small, result, finding) },
+    shrinkage: { ...shrinkage, size: shrunkSize(result.shrunk) },
+  };
 }
 
 function cellsOf(result: TestResult, finding: Finding, suite: SuiteResult): Cell[] {

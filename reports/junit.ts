@@ -8,7 +8,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import type { SuiteResult } from '../harness/core/model/finding.ts';
 import { proofLines, scenarioLines, symptomLines } from './contract.ts';
-import { displayStatus, findingExplanation, findingReplay } from './model.ts';
+import { displayStatus, findingExplanation, findingReplay, findingSituation } from './model.ts';
 import { pointSummary } from './points.ts';
 import { type Outcome, outcomeOf, statusLabel } from './status.ts';
 
@@ -29,6 +29,7 @@ export function junitText(suite: SuiteResult): string {
     const lines = [
       until,
       `${statusLabel(status)}: ${findingExplanation(finding, suite)}`,
+      finding.pattern.contract && findingSituation(finding, suite),
       ...proofLines(finding),
       ...symptomLines(finding),
       findingReplay(finding),

@@ -6,6 +6,7 @@ import {
   type Finding,
   leastServed,
   type RunResult,
+  type ShrunkRun,
   type SuiteResult,
   type TestResult,
 } from '../harness/core/model/finding.ts';
@@ -69,6 +70,12 @@ export function decisiveTest(finding: Finding): TestResult | undefined {
   return finding.tests.find((result) => testStatus(result) === status);
 }
 
+/** The decisive test, if it found a violation. */
+export function violationOf(finding: Finding): TestResult | undefined {
+  const result = decisiveTest(finding);
+  return result?.failure === 'violation' ? result : undefined;
+}
+
 /** The variant that decided the outcome. Results of older versions do not record it. */
 export const decisiveVariant = ({ failure, buggy, decisiveRun }: TestResult): VariantName =>
   decisiveRun?.variant ?? (failure === 'violation' || buggy?.shown === undefined ? 'fixed' : 'flawed');
@@ -107,6 +114,12 @@ export function findingBlame(finding: Finding, { findings }: Pick<SuiteResult, '
   if (run === undefined || anomaly === undefined) return undefined;
   const peers = findings.filter(({ target, world }) => target === finding.target && world === finding.world);
   return blameOf(anomaly, run, peers);
+}
+
+/** For a violation: what the scenario of a contract does, or else the part that faults had in it. */
+export function findingSituation(finding: Finding, suite: Pick<SuiteResult, 'findings'>): string | undefined {
+  const test = finding.pattern.contract && violationOf(finding)?.test;
+  return test === undefined ? findingBlame(finding, suite) : `Scenario \`${test.name}\`: ${test.about}`;
 }
 
 /** How often the violation of the finding's sentence occurred, and the first of each other kind in the same run. */
@@ -169,12 +182,15 @@ export function findingShrunk(finding: Finding): { readonly size: string; readon
   const result = decisiveTest(finding);
   const shrunk = result?.failure === 'violation' && result.buggy?.shown === undefined ? result.shrunk : undefined;
   if (shrunk?.run.replayFile === undefined) return undefined;
-  const { run, of } = shrunk;
+  return { size: shrunkSize(shrunk), replay: storedReplay(shrunk.run.replayFile, finding) };
+}
+
+/** `7 of 10 operations, 1 of 2 faults` */
+export function shrunkSize({ run, of }: ShrunkRun): string {
   const faults = of.faults === 0 ? '' : `, ${run.faults} of ${plural(of.faults, 'fault')}`;
   // The final reads of a service are not part of its script.
   const operations = (run.history && lineageOf(run.history.header).script)?.operations.length ?? run.operations;
-  const size = `${formatCount(operations)} of ${plural(of.operations, 'operation')}${faults}`;
-  return { size, replay: storedReplay(shrunk.run.replayFile, finding) };
+  return `${formatCount(operations)} of ${plural(of.operations, 'operation')}${faults}`;
 }
 
 export function testReplay(

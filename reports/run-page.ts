@@ -15,6 +15,7 @@ import { mainAnomaly, type Summary, summarize } from './summary.ts';
 import { plural, type Shown, sentence, visible } from './text.ts';
 import type { Records } from './trace/attribution.ts';
 import type { Race } from './trace/competing.ts';
+import type { Waterfall } from './waterfall/rows.ts';
 
 export const historyCap = 10_000;
 const observationCap = 5_000;
@@ -56,6 +57,8 @@ export interface RunPage {
   readonly outcomes?: readonly Outcome[];
   readonly totals: { readonly operations: number; readonly observations: number; readonly messages: number };
   readonly summary?: Summary;
+  /** For a violation of a contract. It is drawn in place of the excerpt. */
+  readonly waterfall?: Waterfall;
   readonly trace?: PageTrace;
 }
 

@@ -4,7 +4,9 @@
  *
  * Unlike shrinking, this runs nothing.
  */
+
 import { deathsOf } from '../harness/core/measure/deaths.ts';
+import { stubNotes } from '../harness/core/model/stub.ts';
 import {
   assembledNote,
   type Fault,
@@ -13,6 +15,7 @@ import {
   type Nanos,
   type NodeId,
   type Operation,
+  substitutionNote,
 } from '../harness/core/model/types.ts';
 import type { Anomaly } from '../harness/core/model/verdict.ts';
 import { idOf } from './gist.ts';
@@ -180,6 +183,14 @@ export interface NodeLane {
   readonly marks: readonly { readonly at: Nanos; readonly label: string }[];
 }
 
+/** These say nothing about the state of a node, and other parts of the page show them. */
+const notesOfHarness: readonly (string | undefined)[] = [
+  assembledNote,
+  substitutionNote,
+  stubNotes.start,
+  stubNotes.end,
+];
+
 /**
  * Builds a lane per node that shows when it was leader (sampled), down or paused, and a lane per state machine that it reports.
  * A note reports a state if its data is a string, has a `state`, has `from` and `to`, or is a flag such as
@@ -188,8 +199,7 @@ export interface NodeLane {
 export function nodeLanes(history: History): NodeLane[] {
   const killers = new Map(deathsOf(history).map(({ event, of, fault }) => [event, of === 'fault' ? fault : undefined]));
   return history.header.nodes.flatMap((node) => {
-    // The cluster's readiness check is not a node state. It is shown with the checkers.
-    const events = history.events.filter((event) => event.node === node && event.name !== assembledNote);
+    const events = history.events.filter((event) => event.node === node && !notesOfHarness.includes(event.name));
     const spans: Span[] = [...leadership(history, node)];
     const marks: { at: Nanos; label: string }[] = [];
     const states = new Map<string, Span[]>();

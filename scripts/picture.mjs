@@ -20,12 +20,12 @@ try {
   });
 
   await page.goto(pathToFileURL(raft).href);
-  const timeline = page.locator('main.live .what-happened svg').first().locator('..');
+  const timeline = page.locator('main.live .waterfall').first();
   await save('stale-read.png', timeline, timeline);
 
   await page.goto(pathToFileURL(oscar).href);
   const finding = page.locator('main.live .comparison', { hasText: 'basket_basket got 2 rows' }).first();
-  await save('report.png', finding, finding.locator('table').first());
+  await save('report.png', finding, finding.locator('.brief'));
 } finally {
   await browser.close();
 }

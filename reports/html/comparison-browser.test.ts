@@ -50,7 +50,7 @@ test.skipIf(lacksChromium('a finding'))(
       true,
       true,
     ]);
-    expect(await page.innerText('.comparison')).toMatch(/race\/buy\.add.*rose by 2\s+rose by 4.*held:.*Lock the row/s);
+    expect(await page.innerText('.comparison')).toMatch(/race\/buy\.add.*held:.*rose by 2\s+rose by 4.*Lock the row/s);
     expect([await violationsIn(page), complaints]).toEqual([[], []]);
     const screenshots = process.env.PITCHPOLE_SCREENSHOTS;
     if (screenshots !== undefined) await page.screenshot({ path: join(screenshots, 'comparison.png') });

@@ -4,6 +4,7 @@
  * Text from the system under test is never concatenated into markup. The renderer escapes it, the data is base64, and the
  * content security policy allows only the page's own script and style.
  */
+
 import { createHash } from 'node:crypto';
 import { gzipSync } from 'node:zlib';
 import { html } from 'htm/preact';
@@ -21,10 +22,13 @@ import { appName, assets } from './assets.ts';
 import { pack } from './columnar.ts';
 import { Chain } from './view/chain.ts';
 import { ClaimsPage } from './view/claims-page.ts';
+import { ComparisonSection } from './view/comparison.ts';
 import { Foot, Head } from './view/frame.ts';
 import { IndexPage } from './view/index-page.ts';
 import { MutantsPage } from './view/mutants-page.ts';
 import { Page } from './view/page.ts';
+import { Particulars } from './view/particulars.ts';
+import { Stability } from './view/stability.ts';
 import { firstState, noActions } from './view/state.ts';
 
 /**
@@ -37,7 +41,7 @@ export function renderFinding(finding: Finding, suite: SuiteResult, isAbridged =
   const whole = isAbridged ? findingPage(finding, suite) : tracedPage(finding, suite, folder);
   const page = isAbridged ? { ...whole, flaws: whole.flaws.map(abridgedFlaw) } : whole;
   const body = html`<main class="static"><${Head} page=${page} /><${Chain} finding=${finding} />
-    <div id="page"><${Page} page=${page} state=${firstState(page)} actions=${noActions} slots=${{}} /></div>
+    <div id="page"><${Page} page=${page} state=${firstState(page)} actions=${noActions} slots=${{ Particulars, ComparisonSection, Stability }} /></div>
     <${Foot} page=${page} /></main>` as VNode;
   return document({
     title: `${statusGlyph(page.status)} ${page.id} ${statusLabel(page.status)}`,

@@ -38,9 +38,9 @@ describe.skipIf(lacksChromium('the trace'))('the trace in a browser', { timeout:
 
   const rowsOf = (page: Page): Promise<string[]> => page.locator('.trace-rows td.text').allInnerTexts();
 
-  it.each(['light', 'dark'] as const)('explains a lost job one click from the headline: %s', async (colorScheme) => {
+  it.each(['light', 'dark'] as const)('explains a lost job one click from the picture: %s', async (colorScheme) => {
     const { page, complaints } = await open('plain', '', { colorScheme, bypassCSP: true });
-    await page.locator('header').getByRole('link', { name: 'Open the trace of order-3' }).click();
+    await page.locator('.particulars').getByRole('link', { name: 'Open the trace of order-3' }).click();
     let above = 0;
     for (const text of ['COMMIT', 'order placed key=order-3', 'api-1 killed', 'order repeated key=order-3']) {
       const box = await page.locator('.trace-rows tr', { hasText: text }).boundingBox();

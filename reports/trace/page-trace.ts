@@ -154,8 +154,10 @@ function subjectsOf({ anomaly, verdicts }: RunPage, { operations }: History): Op
 }
 
 /** The cause is usually in the attempt that was cut off, not in the one that was accepted. */
-function startOf(subject: Attribution | undefined, { history }: RunPage): number | undefined {
+function startOf(subject: Attribution | undefined, { history, waterfall }: RunPage): number | undefined {
   const shown = new Set(history?.operations.map(({ index }) => index));
+  const wrong = waterfall?.rows.find(({ isWrong }) => isWrong)?.operation;
+  if (wrong !== undefined && shown.has(wrong)) return wrong;
   const attempts = subject?.attempts.filter(({ index }) => shown.has(index)) ?? [];
   return (attempts.find(({ completion }) => completion.type === 'info') ?? attempts[0])?.index;
 }

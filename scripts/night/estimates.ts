@@ -165,6 +165,7 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/test/contracts/outside/shadow': 200,
   'containers/test/contracts/outside/rate-limit': 150,
   'containers/test/contracts/hooks': 80,
+  'containers/test/contracts/pages': 70,
   'containers/test/contracts/guarded': 240,
   'containers/test/contracts/stateless': 90,
   'containers/test/contracts/outside/retry': 60,

@@ -33,9 +33,16 @@ test('every reporter lists every pattern, and a failure shrinks and replays', ()
       expect(output.replace(/<\/?code>/g, '`')).toContain(part);
   }
   for (const output of [text, html, junit]) expect(output).toContain('SKIPPED (not checkable)');
-  for (const output of [text, junit])
-    expect(output).toMatch(/#\d+ .* read .*The cause is not known.*Usual prevention/s);
+  for (const output of [text, junit]) expect(output).toMatch(/#\d+ write .*✕.* #\d+ read /s);
+  expect(junit).toContain('the cause is not known. Usual prevention');
+  const details = /^✕ kv\/split-brain .*?report /ms.exec(text)?.[0];
+  expect(details?.split('\n').length).toBeLessThanOrEqual(15);
+  // The page has a shrunk run too, whose operations have other numbers.
+  const [page] = readFileSync(join(out, 'kv-split-brain.html'), 'utf8').split('class="particulars"');
+  expect(page).toContain(/✕.* (#\d+ read \w+)/.exec(details ?? '')?.[1]);
+  expect(page).toContain('kv broke its consensus contract');
   for (const file of readdirSync(out).filter((name) => /leader-paused\.(shrunk|fixed\.0x\w+)\.jsonl$/.test(name))) {
+    expect(pitchpole(`check out/${file}`).text).not.toMatch(/(results|unpromised) was skipped/);
     expect(pitchpole(`replay out/${file}`)).toEqual({ status: 1, text: expect.stringContaining('stale-read') });
   }
   expect(text).toMatch(/shrunk +to \d of/);

@@ -150,7 +150,7 @@ function press(key: string, page: FindingPage, state: ViewState): Partial<ViewSt
     case 'k': {
       const shown = state.full
         ? (run?.history?.operations.map(({ index }) => index) ?? [])
-        : (run?.summary?.operations ?? []);
+        : (run?.waterfall?.rows.flatMap(({ operation }) => operation ?? []) ?? run?.summary?.operations ?? []);
       if (shown.length === 0) return undefined;
       const at = state.selected === undefined ? -1 : shown.indexOf(state.selected);
       const to = key === 'j' ? Math.min(shown.length - 1, at + 1) : Math.max(0, at < 0 ? shown.length - 1 : at - 1);

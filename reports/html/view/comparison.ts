@@ -4,10 +4,15 @@ import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import type { Anomaly } from '../../../harness/core/model/verdict.ts';
 import { shellWord } from '../../../harness/core/util/shell.ts';
+import { keyStatements } from '../../key-statements.ts';
 import { visible } from '../../text.ts';
 import { withCode } from './code.ts';
 
-export function ComparisonSection({ anomaly }: { anomaly: Anomaly }): VNode | null {
+/** The differences that are shown at first. */
+const keyDifferences = 3;
+
+/** @param props.isHeadline the page's header has its sentence already */
+export function ComparisonSection({ anomaly, isHeadline }: { anomaly: Anomaly; isHeadline: boolean }): VNode | null {
   if (anomaly.comparison === undefined) return null;
   const { requests, statements, runs, rows, remedy } = anomaly.comparison;
   const differenceRows = rows.map(
@@ -16,18 +21,22 @@ export function ComparisonSection({ anomaly }: { anomaly: Anomaly }): VNode | nu
   );
   const statementRows = statements.map(({ request, text, fault }) => {
     const content = html`${fault !== undefined && html`<b>${fault}:</b> `}<span class="mono">${visible(text)}</span>`;
-    return html`<tr>${requests.map((_, index) => html`<td class=${index === request && fault !== undefined ? 'hit' : undefined}>${index === request && content}</td>`)}</tr>`;
+    return html`<tr>${request > 0 && html`<td></td>`}<td colspan=${requests.length - request} class=${fault === undefined ? `request-${request}` : 'hit'}>${content}</td></tr>`;
   });
+  const key = keyStatements(anomaly.comparison);
+  const keyRows = key.map((statement) => statementRows[statements.indexOf(statement)]);
+  const heads = ['What differs', ...runs];
+  const hasMore = key.length < statements.length || rows.length > keyDifferences;
   return html`<section class="comparison">
     <h3>${anomaly.name} <span class="quiet mono">${anomaly.id}</span></h3>
-    <p>${withCode(anomaly.because)}</p>
-    ${table(['What differs', ...runs], differenceRows)}
-    ${table(requests, statementRows)}
+    ${!isHeadline && html`<p>${withCode(anomaly.because)}</p>`}
+    <div class="brief">${table(requests, keyRows, 'calls')}${table(heads, differenceRows.slice(0, keyDifferences))}</div>
+    <details><summary>${hasMore ? 'Show all' : 'Show the full text of the'} calls and differences</summary>${table(requests, statementRows, 'calls')}${table(heads, differenceRows)}</details>
     <p><strong>The usual remedy:</strong> ${withCode(remedy)}</p>
     <p class="quiet">Repeat it with <code>--point ${shellWord(visible(anomaly.point ?? ''))}</code></p>
   </section>` as VNode;
 }
 
-const table = (heads: readonly string[], rows: readonly unknown[]): unknown =>
+const table = (heads: readonly string[], rows: readonly unknown[], name?: string): unknown =>
   rows.length > 0 &&
-  html`<table><thead><tr>${heads.map((name) => html`<th scope="col">${visible(name)}</th>`)}</tr></thead><tbody>${rows}</tbody></table>`;
+  html`<table class=${name}><thead><tr>${heads.map((name) => html`<th scope="col">${visible(name)}</th>`)}</tr></thead><tbody>${rows}</tbody></table>`;

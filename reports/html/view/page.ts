@@ -12,11 +12,9 @@ import { statusClass, statusGlyph, statusLabel } from '../../status.ts';
 import type { Shown } from '../../text.ts';
 import { hasDescription, PatternCard } from './card.ts';
 import { withCode } from './code.ts';
-import { ComparisonSection } from './comparison.ts';
 import { EvidenceSections } from './evidence.ts';
 import { Goodput } from './goodput.ts';
-import { Stability } from './stability.ts';
-import { firstRun, type ViewProps } from './state.ts';
+import { firstRun, opensWithPicture, type ViewProps } from './state.ts';
 import { CounterexampleSection, SummarySection } from './summary.ts';
 import { TrafficPlot } from './traffic.ts';
 
@@ -30,20 +28,8 @@ export function Page(props: ViewProps): VNode {
     [open, state.variant, state.width, state.live],
   );
   return html`${page.flaws.map((flaw, position) => {
-    const goodput = html`<${Goodput} flaw=${flaw} position=${position} width=${state.width} />
-        ${flaw.stability === undefined ? null : html`<${Stability} map=${flaw.stability} />`}`;
-    const anomalies = flaw[flaw.primary]?.verdicts.flatMap((verdict) => verdict.anomalies) ?? [];
-    const findings = anomalies.map((anomaly) => html`<${ComparisonSection} anomaly=${anomaly} />`);
-    const excerpt = html`${findings}<${SummarySection} ...${props} flaw=${flaw} position=${position} />
-        ${anomalies.map(reproductionOf)}
-        <${Counterexample} flaw=${flaw} variant=${position === state.flaw ? state.variant : firstRun(flaw)} />`;
-    // Show the failure first.
-    const isGoodputFailure = flaw[flaw.primary]?.verdicts.some(
-      ({ checker, valid }) => checker === 'goodput' && valid === 'invalid',
-    );
-    const traffic =
-      flaw.traffic && html`<${TrafficPlot} traffic=${flaw.traffic} position=${position} width=${state.width} />`;
-    const sections = [traffic, ...(isGoodputFailure ? [goodput, excerpt] : [excerpt, goodput])];
+    const isHeadline = position === 0 && opensWithPicture(page);
+    const sections = sectionsOf(props, flaw, position, isHeadline);
     if (!several) return html`<div class="flaw">${sections}</div>`;
     const isOpen = position === state.flaw;
     const toggle = (event: Event): void => {
@@ -53,7 +39,7 @@ export function Page(props: ViewProps): VNode {
     };
     return html`<details class="flaw" open=${isOpen} onToggle=${toggle}>
         <summary><h2><span class=${`status ${statusClass(flaw.status)}`}><span aria-hidden="true">${statusGlyph(flaw.status)}</span> ${statusLabel(flaw.status)}</span>
-          <span class="name">${flaw.name}</span></h2><span class="about">${withCode(flaw.sentence)}</span></summary>
+          <span class="name">${flaw.name}</span></h2>${!isHeadline && html`<span class="about">${withCode(flaw.sentence)}</span>`}</summary>
         ${sections}
       </details>`;
   })}
@@ -61,6 +47,35 @@ export function Page(props: ViewProps): VNode {
     ${evidence}
     ${state.help ? html`<${Help} close=${() => actions.set({ help: false })} />` : null}` as unknown as VNode;
 }
+
+/** The picture that shows the failure comes first. */
+function sectionsOf(props: ViewProps, flaw: FlawPage, position: number, isHeadline: boolean): unknown[] {
+  const { page, state, slots } = props;
+  const { verdicts = [], anomaly: main } = flaw[flaw.primary] ?? {};
+  const anomalies = verdicts.flatMap((verdict) => verdict.anomalies);
+  const comparisons = anomalies
+    .filter(({ comparison }) => comparison !== undefined)
+    .map((anomaly) =>
+      unchanging(slots.ComparisonSection, { anomaly, isHeadline: isHeadline && anomaly.id === main?.id }),
+    );
+  const excerpt = html`<${SummarySection} ...${props} flaw=${flaw} position=${position} />${anomalies.map(reproductionOf)}`;
+  const proof = html`<${Counterexample} flaw=${flaw} variant=${position === state.flaw ? state.variant : firstRun(flaw)} />`;
+  const evidence = main?.comparison ? [...comparisons, excerpt, proof] : [excerpt, proof, ...comparisons];
+  const goodput = html`<${Goodput} flaw=${flaw} position=${position} width=${state.width} />
+    ${flaw.stability && unchanging(slots.Stability, { map: flaw.stability })}`;
+  const isGoodputFailure = verdicts.some(({ checker, valid }) => checker === 'goodput' && valid === 'invalid');
+  const [picture, ...rest] = isGoodputFailure ? [goodput, ...evidence] : [...evidence, goodput];
+  const traffic =
+    flaw.traffic && html`<${TrafficPlot} traffic=${flaw.traffic} position=${position} width=${state.width} />`;
+  if (main === undefined) return [traffic, picture, ...rest];
+  return [picture, isHeadline && unchanging(slots.Particulars, { page }), traffic, ...rest];
+}
+
+/** Hydration leaves the content of an element with inner HTML as it is, so the app needs no code for it. */
+const unchanging = <Props>(Component: ((props: Props) => unknown) | undefined, props: Props): unknown =>
+  Component === undefined
+    ? html`<div dangerouslySetInnerHTML=${{ __html: '' }} />`
+    : html`<div><${Component} ...${props} /></div>`;
 
 function reproductionOf({ name, reproduction }: Anomaly): VNode | null {
   if (reproduction === undefined) return null;

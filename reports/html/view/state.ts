@@ -1,6 +1,10 @@
 /** The view state of a finding's page. The static markup and the app start from the same state, which hydration requires. */
+
+import type { StabilityMap } from '../../../harness/core/model/stability.ts';
+import type { Anomaly } from '../../../harness/core/model/verdict.ts';
 import type { FindingPage, FlawPage } from '../../finding-page.ts';
 import type { RunPage } from '../../run-page.ts';
+import { outcomeOf } from '../../status.ts';
 import type { Shown } from '../../text.ts';
 
 export interface ViewState {
@@ -26,8 +30,11 @@ export interface Actions {
   download(run: RunPage, page: FindingPage): void;
 }
 
-/** Components that need JavaScript, and are missing from the static markup. */
+/** Components that only one side has. The first three never change, so the app keeps their markup. The others need JavaScript. */
 export interface Slots {
+  readonly Particulars?: (props: { page: FindingPage }) => unknown;
+  readonly ComparisonSection?: (props: { anomaly: Anomaly; isHeadline: boolean }) => unknown;
+  readonly Stability?: (props: { map: StabilityMap }) => unknown;
   readonly Plots?: (props: { run: RunPage; loadEnd: number; width: number }) => unknown;
   readonly Timeline?: (props: {
     run: RunPage;
@@ -61,9 +68,16 @@ export const firstState = (page: FindingPage): ViewState => {
   };
 };
 
-/** The run shown first: the shrunk run if there is one, otherwise the primary variant. */
+/** The run that the sentence is about. Only that of an expected failure is taken from the shrunk run. */
 export const firstRun = (flaw: FlawPage | undefined): Shown =>
-  flaw === undefined ? 'flawed' : flaw.shrunk === undefined ? flaw.primary : 'shrunk';
+  flaw === undefined
+    ? 'flawed'
+    : flaw.shrunk !== undefined && outcomeOf(flaw.status) === 'PASS'
+      ? 'shrunk'
+      : flaw.primary;
+
+/** The page of a violation opens with its picture, and has the particulars below that. */
+export const opensWithPicture = ({ situation }: FindingPage): boolean => situation !== undefined;
 
 export const noActions: Actions = { set: () => {}, download: () => {} };
 

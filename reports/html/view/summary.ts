@@ -1,4 +1,5 @@
 /** The first sections of a finding's page: the excerpt's timeline, and the counterexample as numbered steps. */
+
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { formatCount } from '../../../harness/core/measure/format.ts';
@@ -15,11 +16,13 @@ import { type Focus, focusOf, occurrences } from '../../gist.ts';
 import { operationsByIndex, type RunPage } from '../../run-page.ts';
 import { isAcknowledgement, nodeLanes, withLast } from '../../summary.ts';
 import { jsonText, plural, requestText, resultText, timestampText, visible } from '../../text.ts';
+import { withCode } from './code.ts';
 import { Cycle } from './cycle.ts';
 import { Futures } from './futures.ts';
 import { Lanes, type Moment } from './lanes.ts';
 import { anchorOf, firstRun, type ViewProps } from './state.ts';
 import { operationCells, operationHeads, Table } from './table.ts';
+import { WaterfallPicture } from './waterfall.ts';
 
 const focusIn = ({ anomaly, history, verdicts }: RunPage): Focus =>
   focusOf(
@@ -102,11 +105,21 @@ export function SummarySection({
       ${choice('View', ['excerpt', 'full history'], full ? 'full history' : 'excerpt', (which) => actions.set({ flaw: position, variant, full: which !== 'excerpt' }))}
       ${!full && choice('Axis', ['order', 'time'], state.axis, (axis) => actions.set({ axis }))}
     </div>
+    ${variant === 'shrunk' && html`<${ShrunkNote} flaw=${flaw} />`}
     ${run === undefined ? html`<p>There is no run to show.</p>` : null}
     ${run !== undefined && full ? html`<${Timeline} key=${`${position}-${variant}`} run=${run} width=${state.width} selected=${state.selected} select=${select} />` : null}
     ${run !== undefined && !full ? html`<${SummaryPicture} state=${state} flaw=${flaw} position=${position} run=${run} />` : null}
     ${variant === 'shrunk' && flaw.shrinkage?.futures !== undefined ? html`<${Futures} futures=${flaw.shrinkage.futures} width=${state.width} />` : null}
   </section>` as VNode;
+}
+
+/** A shrunk run has values and operation numbers of its own, so it needs its own sentence and command. */
+function ShrunkNote({ flaw }: { flaw: FlawPage }): VNode | null {
+  const { shrunk, shrinkage } = flaw;
+  if (shrunk === undefined || shrinkage === undefined) return null;
+  const size = `${shrinkage.size}, ${shrinkage.nodes} of ${plural(shrinkage.of.nodes, 'node')}`;
+  return html`<div><p class="quiet">The smallest run that still fails: ${size}. Replay it: <code>${shrunk.replay}</code></p>
+    ${firstRun(flaw) !== 'shrunk' && html`<p>${withCode(shrunk.anomaly?.because ?? '')}</p>`}</div>` as VNode;
 }
 
 /** A group of toggle buttons with one selected. */
@@ -132,6 +145,11 @@ function SummaryPicture({
   if (history === undefined || summary === undefined) {
     return html`<p>The history of this run was not kept. Replay it: <code>${run.replay}</code></p>` as VNode;
   }
+  const selected = position === state.flaw ? state.selected : undefined;
+  const hrefOf = (index: number): string => anchorOf(flaw, run.variant, index);
+  if (run.waterfall !== undefined) {
+    return html`<${WaterfallPicture} waterfall=${run.waterfall} at=${run.anomaly?.at} axis=${state.axis} selected=${selected} hrefOf=${hrefOf} />` as VNode;
+  }
   const byIndex = operationsByIndex(history);
   const operations = summary.operations.flatMap((index) => byIndex.get(index) ?? []);
   const faults = history.faults.filter(({ id }) => summary.faults.includes(id));
@@ -143,8 +161,7 @@ function SummaryPicture({
     return html`<p>This run has no violation, fault or node event to show.</p>` as VNode;
   }
   const wrong = wrongOperations(run);
-  const small = run.variant === 'shrunk' ? flaw.shrinkage : undefined;
-  const shown = `${formatCount(operations.length)} of ${plural(small?.of.operations ?? run.totals.operations, 'operation')}${faultsText(faults.length, small?.of.faults ?? summary.totals.faults)}${small === undefined ? '' : `, ${small.nodes} of ${plural(small.of.nodes, 'node')}`}`;
+  const shown = `${formatCount(operations.length)} of ${plural(run.totals.operations, 'operation')}${faultsText(faults.length, summary.totals.faults)}`;
   const left = summary.leftOut > 0 ? ` Not shown: ${plural(summary.leftOut, 'more operation')} of the proof.` : '';
   // On the order axis, showing the full duration of each fault takes little room.
   const [from, to] =
@@ -156,12 +173,11 @@ function SummaryPicture({
       : [summary.from, summary.to];
   const moments = momentsOf(run).filter(({ at, kind }) => kind === 'anomaly' || (at >= from && at <= to));
   return html`<div>
-    <p class="quiet">${small === undefined ? `Excerpt of the ${run.name}` : 'The smallest run that still fails'}: ${shown}.${left}
+    <p class="quiet">Excerpt of the ${run.name}: ${shown}.${left}
       ${state.axis === 'order' ? ' In order, not to scale.' : ' To scale.'}</p>
     <${Lanes} id=${`excerpt-${position}`} label=${`Timeline of the ${run.name}: ${shown}`} axis=${state.axis} width=${state.width}
       from=${from} to=${to} endedAt=${to} operations=${operations} wrong=${wrong} focus=${focusIn(run)} faults=${faults}
-      nodes=${nodeLanes(withFewStalls(history, from, to))} moments=${moments} selected=${position === state.flaw ? state.selected : undefined}
-      hrefOf=${(index: number) => anchorOf(flaw, run.variant, index)} />
+      nodes=${nodeLanes(withFewStalls(history, from, to))} moments=${moments} selected=${selected} hrefOf=${hrefOf} />
     <${Key} hasLeaders=${history.observations.some(({ leads }) => leads !== undefined)} />
     ${
       operations.length === 0
@@ -219,6 +235,8 @@ export function CounterexampleSection({ run }: { run: RunPage }): VNode | null {
   const { anomaly } = run;
   if (anomaly === undefined) return null;
   const { counterexample, cycle } = anomaly;
+  // A plain list of the evidence would only repeat the waterfall.
+  if (run.waterfall !== undefined && (counterexample ?? cycle) === undefined) return null;
   const byIndex = operationsByIndex(run.history);
   const line = (index: number): VNode => operationLine(byIndex, index);
   return html`<section class="counterexample">

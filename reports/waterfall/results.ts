@@ -1,0 +1,58 @@
+/** Shortens what an operation returned to the part that an anomaly is about. */
+import { formatCount } from '../../harness/core/measure/format.ts';
+import type { Json, JsonObject, Operation } from '../../harness/core/model/types.ts';
+import type { Anomaly } from '../../harness/core/model/verdict.ts';
+import { jsonText, plural, resultText } from '../text.ts';
+
+const maxLength = 64;
+const maxMatches = 2;
+
+/** The values to look for in a long result. */
+export function subjectsOf({ values, keys, operations }: Anomaly, shown: readonly Operation[]): readonly Json[] {
+  const cited = operations.flatMap((index) => shown.find((one) => one.index === index) ?? []);
+  const inputs = cited.filter(({ action }) => action === cited[0]?.action).map(({ input }) => input);
+  return values ?? keys ?? inputs.flatMap((input) => (isRecord(input) ? input.id : input) ?? []);
+}
+
+export function outcomeText(operation: Operation, subjects: readonly Json[]): string {
+  const { completion, action } = operation;
+  if (completion.type !== 'ok') return resultText(operation, maxLength).replaceAll('`', '');
+  const { output } = completion;
+  if (output === null && !action.startsWith('read')) return 'ok';
+  const gist = JSON.stringify(output).length > maxLength ? gistOf(output, subjects) : undefined;
+  return gist === undefined ? resultText(operation, maxLength) : `→ ${gist}`;
+}
+
+function gistOf(output: Json, subjects: readonly Json[]): string | undefined {
+  if (Array.isArray(output)) return listText(output, subjects);
+  if (!isRecord(output)) return undefined;
+  const values = Object.values(output);
+  const named = Object.entries(output).filter(([key]) => subjects.includes(key));
+  if (named.length > 0) return `${plural(values.length, 'value')}, with ${jsonText(Object.fromEntries(named))}`;
+  if (!values.every((value) => typeof value === 'number')) return undefined;
+  return `${plural(values.length, 'value')} that add up to ${formatCount(values.reduce((sum, value) => sum + value, 0))}`;
+}
+
+function listText(list: readonly Json[], subjects: readonly Json[]): string | undefined {
+  const [first] = subjects;
+  if (first === undefined) return undefined;
+  const size = plural(list.length, 'value');
+  const entriesWith = (wanted: readonly Json[]): string[] => {
+    const ids = new Set(wanted.map(String));
+    return list.filter((entry) => leavesOf(entry).some((leaf) => ids.has(leaf))).map((entry) => jsonText(entry));
+  };
+  const ofFirst = entriesWith([first]);
+  if (ofFirst.length > 1 && new Set(ofFirst).size === 1) return `${size}, with ${ofFirst[0]} (${ofFirst.length} times)`;
+  const matches = [...new Set(entriesWith(subjects))];
+  const others = subjects.length > 1 ? ` and ${plural(subjects.length - 1, 'other')}` : '';
+  if (matches.length === 0) return `${size}, without ${jsonText(first)}${others}`;
+  if (subjects.length > maxMatches)
+    return `${size}, with ${formatCount(matches.length)} of these ${formatCount(subjects.length)}`;
+  return `${size}, with ${matches.slice(0, maxMatches).join(', then ')}${matches.length > maxMatches ? ', …' : ''}`;
+}
+
+const leavesOf = (value: Json): string[] =>
+  value !== null && typeof value === 'object' ? Object.values(value).flatMap(leavesOf) : [String(value)];
+
+const isRecord = (value: Json): value is JsonObject =>
+  value !== null && typeof value === 'object' && !Array.isArray(value);
