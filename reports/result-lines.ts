@@ -1,7 +1,7 @@
 /** The terminal's list of results: a line for a target, a pattern or a scenario. */
 
 import type { ChalkInstance } from 'chalk';
-import { formatCount } from '../harness/core/measure/format.ts';
+import { anomaliesTitle, formatCount } from '../harness/core/measure/format.ts';
 import type { TestResult } from '../harness/core/model/finding.ts';
 import { type Finding, runName } from '../harness/core/model/finding.ts';
 import { pointTotals } from '../harness/core/test/points.ts';
@@ -84,7 +84,7 @@ export function scenarioList(finding: Finding): readonly string[] {
     if (decisive === undefined || outcome === 'PASS') return undefined;
     if (failure !== 'violation') return decisive.failure === 'violation' ? undefined : 'see below';
     const names = shown?.anomalies ?? [];
-    return names.every((name) => decisive.shown?.anomalies.includes(name)) ? names.join(', ') : undefined;
+    return names.every((name) => decisive.shown?.anomalies.includes(name)) ? anomaliesTitle(names) : undefined;
   };
   const lines = finding.tests.map(
     (result) =>

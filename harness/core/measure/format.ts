@@ -54,3 +54,10 @@ export const visible = (text: string): string =>
 /** @example counted(3, 'write') // 3 writes */
 export const counted = (count: number, noun: string): string =>
   `${formatCount(count)} ${noun}${count === 1 ? '' : 's'}`;
+
+/** `Stale read, lost write`, for a line that only names a failure. */
+export const anomaliesTitle = (names: readonly string[]): string =>
+  names
+    .join(', ')
+    .replaceAll('-', ' ')
+    .replace(/^./, (first) => first.toUpperCase());

@@ -7,7 +7,7 @@
  */
 
 import { lineageOf } from '../../core/codec/header.ts';
-import { formatCount } from '../../core/measure/format.ts';
+import { anomaliesTitle, formatCount } from '../../core/measure/format.ts';
 import type { RunResult, ShrunkRun, Verified } from '../../core/model/finding.ts';
 import type { Target } from '../../core/model/target.ts';
 import { mustPass } from '../../core/test/test.ts';
@@ -106,13 +106,6 @@ function shrinkUnlessKnown(suite: Suite, session: Session, failure: RunResult): 
   return own;
 }
 
-/** `Stale read`. The finding explains it. */
-const titleOf = ({ anomalies }: RunResult): string =>
-  anomalies
-    .join(', ')
-    .replaceAll('-', ' ')
-    .replace(/^./, (first) => first.toUpperCase());
-
 const isShort = (shrunk: ShrunkRun | undefined): boolean =>
   shrunk?.run.history !== undefined &&
   (lineageOf(shrunk.run.history.header).script?.operations.length ?? Number.POSITIVE_INFINITY) <= maxShortScript;
@@ -164,7 +157,8 @@ async function verify(
     const [failure] = result.failed;
     if (failure !== undefined) {
       failed.add(target);
-      if (total.failed.length === 0) announce(`failed on seed ${seedText(failure.seed)}: ${titleOf(failure)}`);
+      if (total.failed.length === 0)
+        announce(`failed on seed ${seedText(failure.seed)}: ${anomaliesTitle(failure.anomalies)}`);
     }
     total = compact(addVerified(total, result, baseSeed));
     done = withInterval(done, [index, index + 1]);
