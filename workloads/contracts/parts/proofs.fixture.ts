@@ -16,7 +16,7 @@ const ratesAndTotals = [
   'wrong-balance',
   'wrong-remaining',
 ];
-/** These rules excuse the service while any other call may still be running, or compare a call with the others. */
+/** These rules report nothing while any other call may still be running, or compare a call with the others. */
 const delaysAndCalls = [
   'blocked-read',
   'cached-failure',
@@ -42,7 +42,7 @@ const delaysAndCalls = [
 /** @throws if the first anomaly does not remain when only the outcomes of its operations are known */
 export function checkWithProof(rule: Checker, history: History): Verdict {
   const verdict = proving(rule).check(history);
-  // A refresh is due only if no other call may be waiting for it.
+  // Any earlier write to the key may have filled the cache, so the proof would be too long.
   if (rule.name === 'refreshesAfter') return verdict;
   for (const { name, operations: cited } of verdict.anomalies.slice(0, 1)) {
     if (cited.length === 0 || ratesAndTotals.includes(name) || delaysAndCalls.includes(name)) continue;
