@@ -9,7 +9,7 @@ import { injectedFaults } from '../core/measure/phases.ts';
 import type { SystemContainer } from '../core/model/container.ts';
 import type { Nanos, NodeId, Operation } from '../core/model/types.ts';
 import { masked } from '../core/secrets/classify.ts';
-import { createRecordMask, mapStrings } from '../core/secrets/records.ts';
+import { createRecordMask, mapStrings, memoizedText } from '../core/secrets/records.ts';
 import type { Secrets } from '../core/secrets/secrets.ts';
 import { distanceTo, sizeOfLine, sizeOfRequest, totalSize, withinBudget } from '../core/trace/budget.ts';
 import type { BodyExcerpt, LogLine, Omission, RequestRecorder, Trace, TracedRequest } from '../core/trace/trace.ts';
@@ -177,7 +177,8 @@ function maskedRequest(request: TracedRequest, secrets: Secrets): TracedRequest 
 function maskedOperations(operations: readonly Operation[], secrets: Secrets): NonNullable<Trace['masked']> {
   const inHistory = createRecordMask(secrets);
   inHistory.learn(operations);
-  const hide = <T>(data: T): T => mapStrings(data, (text) => secrets.replaceLearned(text, () => masked));
+  const hideText = memoizedText((text) => secrets.replaceLearned(text, () => masked));
+  const hide = <T>(data: T): T => mapStrings(data, hideText);
   return inHistory.apply(operations).flatMap(({ index, input, completion }) => {
     const [shown, output] = [hide(input), hide(completion.output)];
     if (shown === input && output === completion.output) return [];

@@ -127,12 +127,29 @@ function mapChildren(
   return entries.every(([key, child]) => child === Reflect.get(value, key)) ? value : Object.fromEntries(entries);
 }
 
+/** V8 hashes a longer string by its length alone, which would make a map quadratic. */
+const maxHashedLength = 16_383;
+
 export function memoizedText<T>(compute: (text: string) => T): (text: string) => T {
-  const results = new Map<string, T>();
+  const ofShort = new Map<string, T>();
+  const ofLong = new Map<string, T>();
+  const pieceNumbers = new Map<string, number>();
+
+  function shortened(text: string): string {
+    let key = '';
+    for (let at = 0; at < text.length; at += maxHashedLength) {
+      const piece = text.slice(at, at + maxHashedLength);
+      if (!pieceNumbers.has(piece)) pieceNumbers.set(piece, pieceNumbers.size);
+      key += `${pieceNumbers.get(piece)},`;
+    }
+    return key;
+  }
+
   return (text) => {
-    // V8 hashes a string of 16,384 characters or more by its length alone, which would make the map quadratic.
-    if (text.length >= 16_384) return compute(text);
-    if (!results.has(text)) results.set(text, compute(text));
-    return results.get(text) as T;
+    const isLong = text.length > maxHashedLength;
+    const results = isLong ? ofLong : ofShort;
+    const key = isLong ? shortened(text) : text;
+    if (!results.has(key)) results.set(key, compute(text));
+    return results.get(key) as T;
   };
 }
