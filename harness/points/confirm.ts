@@ -18,6 +18,8 @@ const maxMisses = 3;
 export const notInjected = `the fault was not injected: ${maxMisses} requests did not make this call`;
 /** How often the nearest baseline runs again before a finding is reported. */
 const moreRuns = 4;
+/** How often each serial order must have run without a wrong answer. */
+const serialRuns = 3;
 
 /** Executes the point's schedule, and compares it with the baselines. Resolves to the reason if that proves nothing. */
 export async function tryOnce(
@@ -40,7 +42,7 @@ export async function tryOnce(
   return notInjected;
 }
 
-/** Tries the point without its reads, if they could show nothing more. They are sent only if the rows or answers differ. */
+/** Tries the point without its reads, if they could show nothing more. They are sent only if the rows differ. */
 export async function tryFirst(
   baselines: Baselines,
   point: FlowPoint,
@@ -53,7 +55,7 @@ export async function tryFirst(
   for (const baseline of point.baselines) others.push(await baselines.quickest(baseline));
   const unread = { ...quick, baselines: others };
   const first = await tryOnce(baselines, unread);
-  if (typeof first === 'string' || isUsual(first)) return { point: unread, first };
+  if (typeof first === 'string' || first.kind === 'same') return { point: unread, first };
   const second = await tryOnce(baselines, point);
   // A difference that comes and goes is still a suspicion.
   return { point, first: typeof second !== 'string' && isUsual(second) ? first : second };
@@ -111,7 +113,9 @@ async function confirm(baselines: Baselines, point: FlowPoint, first: Assessment
   const tries = [first.tried];
   let last = first;
   let hasWrongAnswer = first.wrongAnswer !== undefined;
-  for (const isPatient of [false, mayRepair]) {
+  // After a rewind, the try from a clean start is the third one.
+  const patiences = first.tried.isRewound && !mayRepair ? [false] : [false, mayRepair];
+  for (const isPatient of patiences) {
     const again = await tryOnce(baselines, point, { isThorough, isPatient });
     if (typeof again === 'string') return { kind: 'inconclusive', because: again };
     const next = tries.length === 1 ? await baselines.withoutTimes(point, again) : again;
@@ -127,7 +131,7 @@ async function confirm(baselines: Baselines, point: FlowPoint, first: Assessment
   }
   // A random value, such as the group in an A/B test, may have been the same in a few runs by chance.
   if (last.kind !== 'same') await baselines.run(last.baseline, last.runs.length + moreRuns);
-  if (last.kind !== 'visible') for (const order of serialOrdersOf(point)) await baselines.run(order, tries.length);
+  if (last.kind !== 'visible') for (const order of serialOrdersOf(point)) await baselines.run(order, serialRuns);
   last = await baselines.assess(point, last.tried);
   // No proof of a rewind shows that every cache is clean.
   if (last.tried.isRewound && !isUsual(last)) {
