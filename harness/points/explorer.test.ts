@@ -115,7 +115,7 @@ test('the budget does not wait for a heal', async () => {
       return { holds: true, outcome: 'PASS' };
     },
   }));
-  expect(doubts).toEqual(['the time budget left no time for a point']);
+  expect(doubts).toEqual(['the time budget ran out before any point had a verdict']);
 });
 
 const postponing: Change = () => ({

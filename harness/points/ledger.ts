@@ -177,7 +177,7 @@ export class Ledger implements Supervisor {
   /** Without a single point, there is no evidence for a pass. */
   #withEvidence(reasons: readonly string[]): readonly string[] {
     if (this.#budgetNote !== undefined && [...this.#results.keys()].every(this.#isOpen))
-      return [...reasons, 'the time budget left no time for a point'];
+      return [...reasons, 'the time budget ran out before any point had a verdict'];
     const hasNone = reasons.length === 0 && !this.#hasPoints && !this.#options.list;
     return hasNone ? ['no point was tried, because the chosen actions have none: choose one that writes'] : reasons;
   }

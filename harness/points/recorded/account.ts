@@ -29,9 +29,10 @@ export function accountOfSuite(
   const byWay = groupsOf([...rewinding.replayed.values()], ({ way }) => way.name);
   const leftOut = omissionsOf(flows, rewinding);
   const unread = [...new Set([...rewinding.unread].map(stepNameOf))];
+  const shortened = [...rewinding.replayed.values()].filter(({ way }) => way.omitsJobs);
   const unrewound = observer.unrewound();
   return {
-    partial: failure !== undefined || unread.length > 0 || leftOut.some(({ isGap }) => isGap),
+    partial: failure !== undefined || unread.length + shortened.length > 0 || leftOut.some(({ isGap }) => isGap),
     account: [
       `Recorded ${counted(requests.length, 'request')}, with ${counted(writes.length, 'write')} of ${counted(shapes, 'shape')}.`,
       ...byWay.map((same) => `Replayed ${counted(same.length, 'write')} after ${same[0].way.name}.`),
@@ -48,6 +49,9 @@ export function accountOfSuite(
         'No read of the suite shows a change by these other than a time, so wrong data is only a suspicion',
         unread,
       ),
+      ...listed('Replayed without some of their recorded writes, which were taken for those of a job', [
+        ...new Set(shortened.map(({ request }) => request.route)),
+      ]),
       ...listed('Not rewound', unrewound),
     ],
     details: {
@@ -73,7 +77,8 @@ function omissionsOf({ requests }: RecordedRunner, { replayed, reasons }: Record
     if (role === 'write' && !tested.has(stepIdOf(step))) {
       return { because: failed.get(stepIdOf(step)) ?? 'the run did not come to it', isGap: true };
     }
-    if (role === 'reset') return { because: 'it empties a table, as a fixture does', isGap: false };
+    // With an ID, it is more likely to delete something that has a table of its own.
+    if (role === 'reset') return { because: 'it empties a table, as a fixture does', isGap: route.includes('/:id') };
     if (writingRoutes.has(route) || !asksToWrite(exchange)) return undefined;
     if (role === 'refused') return { because: 'it was always refused', isGap: false };
     if (role === 'read') return { because: 'it only reads', isGap: false };

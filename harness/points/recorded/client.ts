@@ -8,13 +8,13 @@ import type { ClientFactory, Connection } from '../../core/model/target.ts';
 import type { Completion, Invocation, Json } from '../../core/model/types.ts';
 import { mapStrings } from '../../core/secrets/records.ts';
 import { decompressed } from '../../record/capture/compression.ts';
-import { type Exchange, hasFailed, isHtml, isRedirect, typeOf, withoutHeaders } from '../../record/capture/exchange.ts';
+import { type Exchange, isHtml, typeOf, withoutHeaders } from '../../record/capture/exchange.ts';
 import { headersOf, maxHeaderSize } from '../../record/capture/relay.ts';
-import { isSmallNumber, looksGenerated } from '../../record/plan/hints.ts';
 import { perRun } from '../../service/context.ts';
 import { givenAgain, withValues } from './givens.ts';
 import type { Given, Recorded } from './model.ts';
 import { isLongRandom, secretsOf } from './secrets.ts';
+import { isSuccess } from './success.ts';
 
 /** A request may be held, or be the first one after a restart. */
 const timeoutMs = 30_000;
@@ -103,23 +103,6 @@ async function send(address: string, request: Recorded, values: ReadonlyMap<Give
   const plain = decompressed(await buffer(reply), headersOf(reply));
   const answer = { status: reply.statusCode ?? 0, responseHeaders: plain.headers, response: String(plain.bytes) };
   return { ...exchange, path, headers, body: String(body), ...answer };
-}
-
-/** A form that is refused comes back with HTTP 200 in place of a redirect, or redirects elsewhere, as to the login. */
-function isSuccess(answer: Exchange, { exchange: recorded, role }: Recorded): boolean {
-  if (hasFailed(answer)) return false;
-  if (role === 'refused' || hasFailed(recorded)) return true;
-  if (!isRedirect(answer) || !isRedirect(recorded)) return isRedirect(answer) === isRedirect(recorded);
-  const [now, then] = [targetOf(answer), targetOf(recorded)];
-  // The last part may be the name of what was created.
-  return now.length === then.length && now[0] === then[0];
-}
-
-function targetOf({ responseHeaders: { location = '' } }: Exchange): readonly string[] {
-  const path = URL.parse(location, 'http://site')?.pathname ?? '';
-  return path
-    .split('/')
-    .flatMap((part) => (part === '' ? [] : looksGenerated(part) || isSmallNumber(part) ? '*' : part));
 }
 
 /** With the plain sentences of its body, which may pass on the error of a store. A single word may be a secret. */

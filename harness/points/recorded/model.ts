@@ -41,6 +41,8 @@ export interface Recorded extends Captured {
   readonly writes: readonly string[];
   /** The statements that the suite's reads or the background made too, by `statementOf`. */
   readonly incidental: ReadonlySet<string>;
+  /** Its service also writes when it has no request. */
+  readonly mayHaveJobs: boolean;
   readonly gives: readonly Given[];
   readonly needs: readonly Given[];
 }

@@ -194,3 +194,16 @@ test('a token in the text of a page is followed into a later path', () => {
     'Zr4TbW819fK2mQ7xLp0a',
   ]);
 });
+
+test('procedures that only share their housekeeping are reads, and one with a write of its own is not', () => {
+  const call = (method: string, ...calls: string[]) =>
+    captured('POST /rpc', { sends: { jsonrpc: '2.0', method }, calls: ['CREATE', 'INSERT logins', ...calls] });
+  const requests = recording([
+    ...['getTask', 'searchTasks', 'isActive'].map((method) => call(method, 'SELECT tasks')),
+    call('getNextTicket', 'UPDATE tickets'),
+    call('createTask', 'INSERT tasks'),
+  ]);
+
+  expect(requests.map(({ role }) => role)).toEqual(['read', 'read', 'read', 'write', 'write']);
+  expect(requests.map(({ writes }) => writes.length)).toEqual([0, 0, 0, 1, 1]);
+});

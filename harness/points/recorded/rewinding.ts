@@ -121,7 +121,7 @@ export class RecordedRewinding implements Rewinding {
 
   check(operation: Operation, calls: readonly Call[]): void {
     const step = operation.action;
-    const reason = whyUnlike(this.#flows.requestOf(step), operation, calls);
+    const reason = whyUnlike(this.#proven.get(step)?.request ?? this.#flows.requestOf(step), operation, calls);
     if (reason === undefined) return;
     const lapses = (this.#lapses.get(step) ?? 0) + 1;
     this.#lapses.set(step, lapses);

@@ -15,6 +15,7 @@ import { updatedIn } from '../plan/order.ts';
 import type { Capture } from './capture.ts';
 import { hasPassword } from './fields.ts';
 import { needsOf } from './givens.ts';
+import { lookupsAmong } from './lookups.ts';
 import type { Captured, Recorded, Role } from './model.ts';
 import { routesOf, shapeOf } from './routes.ts';
 
@@ -25,12 +26,14 @@ export function recordingOf({ requests, between }: Pick<Capture, 'requests' | 'b
   const needs = needsOf(requests, routes);
   const gives = groupBy(new Set(needs.flat()), ({ giver }) => giver);
 
-  const lookups = requests.filter(({ exchange, calls }) => !asksToWrite(exchange) && calls.length > 0);
-  const routine = routineOf(lookups);
+  const lookups = lookupsAmong(requests, routes);
+  const routine = routineOf([...lookups]);
   const workOf = ({ calls }: Captured): readonly Call[] =>
     calls.filter((call) => isWrite(call) && !routine.has(statementOf(call)));
   // A job that is seen outside the writes may also have run during one of them, by chance.
-  const incidental = new Set([...between, ...lookups.flatMap(({ calls }) => calls)].filter(isWrite).map(statementOf));
+  const ofLookups = [...lookups].flatMap(({ calls }) => calls);
+  const incidental = new Set([...between, ...ofLookups].filter(isWrite).map(statementOf));
+  const withJobs = new Set(between.filter(isWrite).map(({ from }) => from));
   const writingRoutes = new Set(routes.filter((_, position) => workOf(requests[position] as Captured).length > 0));
 
   return requests.map((request, position) => {
@@ -38,14 +41,16 @@ export function recordingOf({ requests, between }: Pick<Capture, 'requests' | 'b
     const work = workOf(request);
     const own = work.filter((call) => !incidental.has(statementOf(call)));
     const writes = [...new Set(own.map(signatureOf))];
+    const isPostedLookup = lookups.has(request) && asksToWrite(request.exchange);
     return {
       ...request,
       position,
       route,
       step: recordedStep(route, shapeOf(request.exchange, own), position),
-      role: roleOf(request, work, writingRoutes.has(route)),
+      role: isPostedLookup ? 'read' : roleOf(request, work, writingRoutes.has(route)),
       writes,
       incidental,
+      mayHaveJobs: own.some(({ from }) => withJobs.has(from)),
       gives: gives.get(position) ?? [],
       needs: needs[position] ?? [],
     };

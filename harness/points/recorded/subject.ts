@@ -43,7 +43,7 @@ export async function learnSuite(executor: Executor, observer: Observer, selecti
   for (const column of touchedByReads(flows.requests, flows.originOf([]))) flows.profile.ignored.set(column, 'time');
 
   const baselines = new Baselines(flows);
-  const reads = flows.requests.filter(({ exchange }) => !asksToWrite(exchange));
+  const reads = flows.requests.filter(({ exchange, role }) => role === 'read' || !asksToWrite(exchange));
   const routine = new Set(reads.flatMap(({ calls }) => calls.filter(isWrite).map(statementOf)));
   const examples = flows.neighbours.examples();
   const pairs = flows.neighbours.pairs();

@@ -1,9 +1,10 @@
 /** Finds out by experiment whether a way back makes a recorded write do what it did. */
 
 import { isWrite } from '../../core/calls/effects.ts';
+import { transactionsOf } from '../../core/calls/transactions.ts';
 import { stepNameOf } from '../../core/model/flow-step.ts';
 import type { Call, Nanos, Operation } from '../../core/model/types.ts';
-import { linkOf, signatureOf, statementOf } from '../calls/traffic.ts';
+import { linkOf, signatureOf, statementOf, tableOf } from '../calls/traffic.ts';
 import { factsOfRows } from '../check/facts.ts';
 import { unevenIn, valuesIn, varyingIn } from '../check/rules.ts';
 import { sampleQuiet } from '../execute/steps.ts';
@@ -16,7 +17,7 @@ import { type RecordedRunner, recordedInstance } from './runner.ts';
 import { goBack, type Way } from './ways.ts';
 
 export interface Trial {
-  /** With a mark that is past the jobs which earlier requests had left. */
+  /** With a mark that is past the jobs which earlier requests had left, and without the writes that its way omits. */
   readonly request: Recorded;
   /** The second one had other IDs, which shows what depends on them. */
   readonly samples: readonly [Sample, Sample];
@@ -33,7 +34,7 @@ export async function tryWay(
   pause: Nanos,
 ): Promise<Trial | string> {
   const { step } = recorded;
-  const request = await withoutPendingJobs(flows, recorded, pause);
+  let request = await withoutPendingJobs(flows, recorded, pause);
   await goBack(flows, request, way);
   const before = await flows.view(recordedInstance, step);
   const samples: Sample[] = [];
@@ -42,7 +43,8 @@ export async function tryWay(
     await goBack(flows, request, way, counters);
     const wait = samples.every(hasTail) ? pause : shortPause;
     const sample = await sampleStep(flows, recordedInstance, step, before, wait);
-    const reason = whyUnlike(recorded, sample.operation, sample.calls);
+    if (way.omitsJobs && samples.length === 0) request = withOwnWrites(request, sample.calls);
+    const reason = whyUnlike(request, sample.operation, sample.calls);
     if (reason !== undefined) return reason;
     samples.push(sample);
   }
@@ -55,6 +57,23 @@ export async function tryWay(
     if (stale !== undefined) return `\`${stepNameOf(stale)}\` still shows its effect`;
   }
   return { request, samples: [first, second] };
+}
+
+/**
+ * Without the writes to tables that the replay has not even looked at. If it has, or if the write shares a transaction with one that
+ * was replayed, the application has skipped that write itself.
+ */
+export function withOwnWrites(request: Recorded, replayed: readonly Call[]): Recorded {
+  const tables = new Set(replayed.map(tableOf));
+  const transactions = transactionsOf(request.calls);
+  function isOwn(write: Call): boolean {
+    const transaction = transactions.get(write.id);
+    const together = transaction?.isAtomic ? transaction.calls.filter(isWrite) : [write];
+    return together.some((call) => tables.has(tableOf(call)));
+  }
+  const own = new Set(request.calls.filter(isWrite).filter(isOwn).map(signatureOf));
+  const writes = request.writes.filter((write) => own.has(write));
+  return writes.length > 0 ? { ...request, writes } : request;
 }
 
 /** If a cached session has forgotten its cart, a request succeeds all the same, but with a new cart. */

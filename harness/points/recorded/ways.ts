@@ -11,6 +11,8 @@ export interface Way {
   /** `renamed` tokens get new values in the rows, and `renewed` ones come from a new login. */
   readonly sessions: 'recorded' | 'renamed' | 'renewed';
   readonly restarts: boolean;
+  /** Some of the recorded writes may be those of a job that ran in the same process meanwhile. */
+  readonly omitsJobs?: true;
   readonly name: string;
 }
 
@@ -19,11 +21,13 @@ export const ways: readonly Way[] = [
   { sessions: 'recorded', restarts: false, name: 'a rewind' },
   { sessions: 'renamed', restarts: false, name: 'a rewind with other session tokens' },
   { sessions: 'renewed', restarts: false, name: 'a new login' },
+  { sessions: 'recorded', restarts: false, omitsJobs: true, name: 'a rewind, without the writes of jobs' },
   { sessions: 'recorded', restarts: true, name: 'a restart' },
   { sessions: 'renewed', restarts: true, name: 'a restart and a new login' },
 ];
 
-export function appliesTo({ sessions }: Way, flows: RecordedRunner, request: Recorded): boolean {
+export function appliesTo({ sessions, omitsJobs }: Way, flows: RecordedRunner, request: Recorded): boolean {
+  if (omitsJobs) return request.mayHaveJobs && request.writes.length > 1;
   if (sessions === 'renamed') return sessionsAt(flows, request).length > 0;
   return sessions === 'recorded' || loginsFor(flows, request).length > 0;
 }

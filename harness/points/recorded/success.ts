@@ -1,0 +1,39 @@
+/** Tells whether a replay has succeeded, from how its answer differs from the recorded one. */
+
+import { type Exchange, hasFailed, isRedirect, jsonIn } from '../../record/capture/exchange.ts';
+import { isSmallNumber, looksGenerated } from '../../record/plan/hints.ts';
+import type { Recorded } from './model.ts';
+
+export function isSuccess(answer: Exchange, { exchange: recorded, role }: Recorded): boolean {
+  if (hasFailed(answer)) return false;
+  // For a read, `false` is data. So it is for a write that said the same when it did its work.
+  const isData = role === 'read' || (role === 'write' && saysNo(recorded));
+  if (saysNo(answer) && !isData) return false;
+  if (role === 'refused' || hasFailed(recorded)) return true;
+  return !isErrorPage(answer, recorded) && leadsToSamePlace(answer, recorded);
+}
+
+/** JSON-RPC and many other APIs refuse with HTTP 200. */
+function saysNo({ response }: Exchange): boolean {
+  const { error, result, ok, success } = Object(jsonIn(response));
+  return Boolean(error) || [result, ok, success].includes(false);
+}
+
+/** PHP may print an uncaught error after it has sent HTTP 200. */
+const isErrorPage = ({ response }: Exchange, recorded: Exchange): boolean =>
+  jsonIn(recorded.response) !== undefined && jsonIn(response) === undefined && /error|exception/i.test(response);
+
+/** A form that is refused comes back with HTTP 200 in place of a redirect, or redirects elsewhere, as to the login. */
+function leadsToSamePlace(answer: Exchange, recorded: Exchange): boolean {
+  if (!isRedirect(answer) || !isRedirect(recorded)) return isRedirect(answer) === isRedirect(recorded);
+  const [now, then] = [targetOf(answer), targetOf(recorded)];
+  // The last part may be the name of what was created.
+  return now.length === then.length && now[0] === then[0];
+}
+
+function targetOf({ responseHeaders: { location = '' } }: Exchange): readonly string[] {
+  const path = URL.parse(location, 'http://site')?.pathname ?? '';
+  return path
+    .split('/')
+    .flatMap((part) => (part === '' ? [] : looksGenerated(part) || isSmallNumber(part) ? '*' : part));
+}
