@@ -32,6 +32,9 @@ const applications = {
   parse: { npm: ['parse-server@9.12.0'], store: 'mongodb' },
   vendure: { npm: ['@vendure/core@3.8.2', 'pg@8.23.1'] },
   miniflux: { go: 'miniflux.app/v2@v2.3.5' },
+  unleash: { npm: ['unleash-server@6.10.1'] },
+  keystone: { pip: ['keystone==30.0.0', 'pymysql', 'waitress'], store: 'mariadb' },
+  gnocchi: { pip: ['gnocchi[mysql,redis]==4.7.1', 'async-timeout', 'psycopg2-binary', 'waitress'] },
   // Not in the trial: the tests of `record` use its admin site.
   django: { pip: ['django==5.2.*', 'psycopg2-binary', 'waitress', 'tzdata'] },
 } satisfies Record<string, Packages>;

@@ -121,23 +121,41 @@ export async function showCut(
   });
 }
 
-/**
- * Compares the answers to a request that is sent twice. A lock on the table could already stop the login, so a trigger makes the insert slow.
- *
- * @param prepare returns the request, for fresh data
- */
-export async function showDoubleClick(table: string, prepare: () => Promise<Request>): Promise<void> {
-  const [first, second] = [await prepare(), await prepare()];
-  const serial = [await answerTo(first), await answerTo(first)];
-  sql("CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(2); RETURN NEW; END'");
-  sql(`CREATE TRIGGER slow BEFORE INSERT ON ${table} FOR EACH ROW EXECUTE FUNCTION slow()`);
-  const overlapping = await Promise.all([answerTo(second), answerTo(second)]);
-  sql(`DROP TRIGGER slow ON ${table}; DROP FUNCTION slow`);
+/** Makes a write such as `INSERT ON users` take two seconds, and returns the function that ends this. */
+export type SlowDown = (write: string) => () => unknown;
+
+const slowInPostgres: SlowDown = (write) => {
+  sql("CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(2); RETURN NULL; END'");
+  sql(`CREATE TRIGGER slow BEFORE ${write} EXECUTE FUNCTION slow()`);
+  return () => sql('SET client_min_messages = warning; DROP FUNCTION slow CASCADE');
+};
+
+/** Compares the answers to two requests. A lock on the table could already stop the login, so a trigger makes the write slow. */
+export async function showAnswers(
+  write: string,
+  prepare: () => Promise<readonly [Request, Request]>,
+  slowDown = slowInPostgres,
+): Promise<void> {
+  const inTurn = async (a: Request, b: Request) => [await answerTo(a), await answerTo(b)];
+  const described = (answers: string[]): string => `one ${answers.sort().join(', and one ')}`;
+  const forwards = await prepare().then(([a, b]) => inTurn(a, b));
+  const backwards = await prepare().then(([a, b]) => inTurn(b, a));
+  const [a, b] = await prepare();
+  const restore = slowDown(write);
+  const overlapping = await Promise.all([answerTo(a), setTimeout(500, b).then(answerTo)]);
+  restore();
   compare({
-    [`${table}, one after the other`]: `one ${serial.sort().join(', and one ')}`,
-    [`${table}, overlapping`]: `one ${overlapping.sort().join(', and one ')}`,
+    'A, then B': described(forwards),
+    'B, then A': described(backwards),
+    [`overlapping at ${write}`]: described(overlapping),
   });
 }
+
+export const twice = (request: Request) => [request, request] as const;
+
+/** @param prepare returns the request, for fresh data */
+export const showDoubleClick = (table: string, prepare: () => Promise<Request>): Promise<void> =>
+  showAnswers(`INSERT ON ${table}`, () => prepare().then(twice));
 
 /** The last outcome is the disturbed one. */
 export function compare(outcomes: Record<string, string>): void {
