@@ -1,9 +1,8 @@
 /** Runs the user's command that sends requests. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { HarnessError } from '../../core/util/errors.ts';
 import type { Ports } from '../capture/ports.ts';
 import type { RecordingProxy } from '../capture/proxy.ts';
+import { runAtTheEnd } from './at-the-end.ts';
 
 interface CommandOptions {
   readonly folder: string;
@@ -14,9 +13,8 @@ interface CommandOptions {
   readonly isInteractive: boolean;
 }
 
-/** Ends the process group `$1` once its input closes, which also happens if this process is killed. The group gets 2 s to end. */
-const guardScript = `
-read -r _
+/** The process group `$1` gets 2 s to end. */
+const endGroupScript = `
 kill -s TERM -- "-$1" || exit
 for _ in 1 2 3 4 5 6 7 8 9 10; do
   sleep 0.2
@@ -43,7 +41,8 @@ export async function runCommand(
     detached: !isInteractive,
     stdio: isInteractive ? 'inherit' : ['ignore', 2, 2],
   });
-  const endGroup = isInteractive || child.pid === undefined ? undefined : guard(child.pid);
+  const endGroup =
+    isInteractive || child.pid === undefined ? undefined : runAtTheEnd(endGroupScript, String(child.pid));
   const { failed, code, exitCode, signal: killedBy } = await child;
   await endGroup?.();
   if (code === 'ENOENT' || code === 'EACCES') {
@@ -51,20 +50,6 @@ export async function runCommand(
     throw new HarnessError({ code: 'bad-usage', message, hint: 'Correct the command.' });
   }
   return failed ? (killedBy ?? `exit code ${exitCode}`) : undefined;
-}
-
-/** Returns the function that ends the group. */
-function guard(group: number): () => Promise<unknown> {
-  const shell = spawn('/bin/sh', ['-c', guardScript, 'sh', String(group)], {
-    detached: true,
-    stdio: ['pipe', 'ignore', 'ignore'],
-  });
-  // Windows has neither this shell nor process groups.
-  const ended = once(shell, 'exit').catch(() => {});
-  return () => {
-    shell.stdin.destroy();
-    return ended;
-  };
 }
 
 /** @param sender such as "the suite" */

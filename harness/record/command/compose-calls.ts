@@ -1,14 +1,15 @@
 /** Notices that a suite calls `docker compose`, which does not know the run's containers. The call itself goes ahead. */
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { shellWord } from '../../core/util/shell.ts';
+import { runAtTheEnd } from './at-the-end.ts';
 
 interface ComposeCalls {
   /** The suite's `PATH`. */
   readonly path: string;
   wereMade(): boolean;
-  close(): void;
+  close(): Promise<unknown>;
 }
 
 /** By program: the shell's condition for a call of Compose. */
@@ -32,6 +33,6 @@ export function watchComposeCalls(): ComposeCalls {
   return {
     path: [folder, ...folders].join(delimiter),
     wereMade: () => existsSync(mark),
-    close: () => rmSync(folder, { recursive: true, force: true }),
+    close: runAtTheEnd('command -p rm -rf -- "$1"', folder),
   };
 }

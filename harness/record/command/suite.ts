@@ -111,7 +111,7 @@ async function record(
     await over;
     proxy.close();
     callsCompose = compose.wereMade();
-    compose.close();
+    await compose.close();
     await watcher.idle();
   }
   if (watcher.errors.length > 0) throw watcher.errors[0];
