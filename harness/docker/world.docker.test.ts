@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createRecorder } from '../core/history/history.ts';
 import type { HistoryHeader } from '../core/model/types.ts';
-import { HarnessError } from '../core/util/errors.ts';
+import { HarnessError, Refusal } from '../core/util/errors.ts';
 import { defineService } from '../service/service.ts';
 import { worldOptionsOf } from '../system/stubs/testing/stubbed.ts';
 import { connectEngine, ownerLabel, partLabel, runLabel } from './engine/engine.ts';
@@ -189,8 +189,9 @@ test.each([
   const image = await baseImage({ engine });
   const container = () => ({ image, entrypoint: [name], ports: [80] });
   const target = defineService({ name: 'shop', nodes: ['api'], container, clients: {}, faults: ['none'] });
-  await expect(createDockerWorld(worldOptionsOf(target))).rejects.toMatchObject({
-    code: 'bad-usage',
+  const error = await createDockerWorld(worldOptionsOf(target)).catch((reason: unknown) => reason);
+  expect(error).toBeInstanceOf(Refusal);
+  expect(error).toMatchObject({
     message: expect.stringContaining(`api cannot start, because \`${name}\` ${problem}`),
   });
 });

@@ -1,7 +1,7 @@
 /** Containers and real time, as the start-up procedure in `harness/system` sees them. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { milliseconds } from '../../core/model/define.ts';
-import { HarnessError } from '../../core/util/errors.ts';
+import { HarnessError, Refusal } from '../../core/util/errors.ts';
 import type { StartClock, StartingNode } from '../../system/start-up/model.ts';
 import type { AgentLink } from '../agent-link.ts';
 import { reasonOf } from '../engine/engine.ts';
@@ -68,10 +68,8 @@ function executableError({ id, setting, redact }: ContainerNode, cause: unknown)
   const { crun, runc: name = crun } = unusableExecutable.exec(reason)?.groups ?? {};
   if (name === undefined) return undefined;
   const problem = /not found|no such file/i.test(reason) ? 'was not found' : 'is not executable';
-  return new HarnessError({
-    code: 'bad-usage',
-    message: `${id} cannot start, because \`${redact(name)}\` ${problem} in its image \`${setting.image}\`.`,
-    hint: 'Check its `command`, its `entrypoint` and its mounts. If the image is out of date, add `--build`.',
-    cause,
-  });
+  return new Refusal(
+    `${id} cannot start, because \`${redact(name)}\` ${problem} in its image \`${setting.image}\`.`,
+    'Check its `command`, its `entrypoint` and its mounts. If the image is out of date, add `--build`.',
+  );
 }
