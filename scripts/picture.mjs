@@ -33,7 +33,7 @@ try {
 /** Saves the part of the page from the top of one element to the bottom of another. */
 async function save(name, first, last) {
   const [top, bottom] = [await first.boundingBox(), await last.boundingBox()];
-  const margin = 6;
+  const margin = 4;
   const clip = {
     x: top.x - margin,
     y: top.y - margin,
