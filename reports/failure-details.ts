@@ -30,6 +30,8 @@ export function failureDetails(
   const status = displayStatus(finding);
   const sweep = finding.outcome === 'ERROR' ? undefined : sweepOf(finding);
   const points = sweep === undefined ? [] : pointDetails(finding, sweep);
+  // The names of the anomalies are what `knownFailures` takes.
+  const meaning = (finding.pattern.contract && violationOf(finding)?.because) ?? statusMeaning(status);
   const page = pageOf(finding, paths);
   const lines = [
     ...(points.length > 0 ? points : runDetails(finding, suite)),
@@ -37,7 +39,7 @@ export function failureDetails(
   ];
   return [
     '',
-    `${chalk[outcomeColors[outcomeOf(status)]](`${statusGlyph(status)} ${finding.pattern.id} ${statusLabel(status)}`)}  ${statusMeaning(status)}`,
+    `${chalk[outcomeColors[outcomeOf(status)]](`${statusGlyph(status)} ${finding.pattern.id} ${statusLabel(status)}`)}  ${visible(meaning)}`,
     ...lines.map((line) => `     ${line}`),
   ];
 }

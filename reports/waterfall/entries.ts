@@ -44,7 +44,8 @@ export function entriesOf(history: History, anomaly: Anomaly): Entry[] {
   const isAboutLeaders = anomaliesOfLeaders.includes(anomaly.name);
   const subjects = subjectsOf(anomaly, operations);
   const ofOperations = operations.map((operation): Entry => {
-    const isSilent = noRequest !== undefined && !senders.has(operation) && namesOf(operation).length > 0;
+    const isForStub = operation.action === 'call' || namesOf(operation).length > 0;
+    const isSilent = noRequest !== undefined && !senders.has(operation) && isForStub;
     return {
       kind: 'operation',
       ...intervalOf(operation, history),

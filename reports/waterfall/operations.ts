@@ -60,12 +60,11 @@ function explaining(
   if (!isRead(operation)) return [];
   const earlier = onKey.filter((one) => one.index < index);
   const source = earlier.findLast((one) => isWrite(one) && one.input === completion.output);
-  if (cited.some((one) => isWrite(one) && isOk(one))) return [source];
-  return [
-    source,
-    earlier.findLast((one) => isWrite(one) && isOk(one)),
-    earlier.findLast((one) => isRead(one) && one.completion.output !== completion.output),
-  ];
+  const dissent = earlier.findLast((one) => isRead(one) && one.completion.output !== completion.output);
+  // Once an acknowledged write is cited, another read adds something only if nodes disagree at the same time.
+  if (cited.some((one) => isWrite(one) && isOk(one)))
+    return (dissent?.returnedAt ?? 0) > operation.calledAt ? [source, dissent] : [source];
+  return [source, earlier.findLast((one) => isWrite(one) && isOk(one)), dissent];
 }
 
 /** What else changed the keys of the proof, such as the release between two grants. */
@@ -82,6 +81,8 @@ function between(cited: readonly Operation[], all: readonly Operation[]): readon
 function wrongAmong(cited: readonly Operation[], { at, counterexample }: Anomaly): readonly Operation[] {
   if (counterexample !== undefined)
     return cited.filter(({ index }) => counterexample.blocked.some(({ operation }) => operation === index));
+  const listing = cited.findLast(({ action }) => action === 'effects' || action === 'results');
+  if (listing !== undefined) return [listing];
   const last = cited.at(-1);
   const isFinalRead = last?.input === null && cited.slice(0, -1).every(({ action }) => action !== last.action);
   if (isFinalRead) return [last];

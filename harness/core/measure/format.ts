@@ -58,6 +58,8 @@ export const counted = (count: number, noun: string): string =>
 /** `Stale read, lost write`, for a line that only names a failure. */
 export const anomaliesTitle = (names: readonly string[]): string =>
   names
+    // "False positive" would read as a mistake of the test, and not of the circuit breaker.
+    .map((name) => (name === 'false-positive' ? 'opened too early' : name))
     .join(', ')
     .replaceAll('-', ' ')
     .replace(/^./, (first) => first.toUpperCase());
