@@ -1,14 +1,13 @@
 /** The data of a finding's HTML page. */
 
 import { formatCount } from '../harness/core/measure/format.ts';
-import {
-  type ClaimFinding,
-  type Finding,
-  type RunResult,
-  runName,
-  type ShrunkRun,
-  type SuiteResult,
-  type TestResult,
+import type {
+  ClaimFinding,
+  Finding,
+  RunResult,
+  ShrunkRun,
+  SuiteResult,
+  TestResult,
 } from '../harness/core/model/finding.ts';
 import type { StabilityMap } from '../harness/core/model/stability.ts';
 import type { DocumentCard } from '../harness/core/model/target.ts';
@@ -18,7 +17,6 @@ import { seedText } from '../harness/core/util/random.ts';
 import { earliestFirst } from './blame.ts';
 import { type Breakdown, breakdownOf } from './breakdown.ts';
 import { scenarioLines, symptomLines } from './contract.ts';
-import { type Divergence, divergenceOf } from './divergence.ts';
 import {
   decisiveVariant,
   displayStatus,
@@ -51,14 +49,9 @@ import {
   variantDifferences,
 } from './text.ts';
 import { type Traffic, trafficOf } from './traffic.ts';
+import { type Cell, cellsOf } from './variants/cells.ts';
+import { type Divergence, divergenceOf } from './variants/divergence.ts';
 import { waterfallOf } from './waterfall/rows.ts';
-
-export interface Cell {
-  readonly variant: VariantName;
-  readonly world: WorldKind;
-  readonly text: string;
-  readonly mark: 'failed' | 'passed' | 'unknown' | 'none';
-}
 
 export interface FlawPage {
   readonly name: string;
@@ -269,37 +262,4 @@ function shrunkOf(result: TestResult, finding: Finding, run: string): Pick<FlawP
     shrunk: { ...page, ...waterfallIn(small, result, finding) },
     shrinkage: { ...shrinkage, size: shrunkSize(result.shrunk) },
   };
-}
-
-function cellsOf(result: TestResult, finding: Finding, suite: SuiteResult): Cell[] {
-  const elsewhere = (world: WorldKind): TestResult | undefined =>
-    suite.findings
-      .find((other) => other.pattern.id === finding.pattern.id && other.world === world && other.skipped === undefined)
-      ?.tests.find((other) => other.test.name === result.test.name);
-  return (['sim', 'docker'] as const).flatMap((world) => {
-    const here = world === finding.world ? result : elsewhere(world);
-    return [
-      { variant: 'flawed', world, ...buggyCell(here?.buggy) },
-      { variant: 'fixed', world, ...fixedCell(here) },
-    ] as const;
-  });
-}
-
-type Content = Pick<Cell, 'text' | 'mark'>;
-
-const notRun: Content = { text: 'not run', mark: 'none' };
-
-function buggyCell({ tried, shown }: TestResult['buggy'] = { tried: 0 }): Content {
-  if (tried === 0) return notRun;
-  if (shown?.valid !== 'invalid') return { text: `did not fail in ${plural(tried, 'run')}`, mark: 'passed' };
-  return { text: `failed on seed ${runName(shown)}${tried === 1 ? '' : `, run ${tried}`}`, mark: 'failed' };
-}
-
-function fixedCell(result: TestResult | undefined): Content {
-  if (result === undefined || result.tried === 0) return notRun;
-  const { failedSeeds, inconclusive } = result;
-  const runs = plural(result.tried, 'run');
-  if (failedSeeds.length > 0) return { text: `failed in ${failedSeeds.length} of ${runs}`, mark: 'failed' };
-  if (inconclusive > 0) return { text: `inconclusive in ${inconclusive} of ${runs}`, mark: 'unknown' };
-  return { text: `passed ${runs}`, mark: 'passed' };
 }

@@ -22,12 +22,12 @@ import { appName, assets } from './assets.ts';
 import { pack } from './columnar.ts';
 import { Chain } from './view/chain.ts';
 import { ClaimsPage } from './view/claims-page.ts';
-import { ComparisonSection } from './view/comparison.ts';
 import { Foot, Head } from './view/frame.ts';
 import { IndexPage } from './view/index-page.ts';
 import { MutantsPage } from './view/mutants-page.ts';
 import { Page } from './view/page.ts';
 import { Particulars } from './view/particulars.ts';
+import { ComparisonSection } from './view/proof/comparison.ts';
 import { Stability } from './view/stability.ts';
 import { firstState, noActions } from './view/state.ts';
 

@@ -14,8 +14,9 @@ import { hasDescription, PatternCard } from './card.ts';
 import { withCode } from './code.ts';
 import { EvidenceSections } from './evidence.ts';
 import { Goodput } from './goodput.ts';
+import { CounterexampleSection } from './proof/counterexample.ts';
 import { firstRun, opensWithPicture, type ViewProps } from './state.ts';
-import { CounterexampleSection, SummarySection } from './summary.ts';
+import { SummarySection } from './summary.ts';
 import { TrafficPlot } from './traffic.ts';
 
 export function Page(props: ViewProps): VNode {

@@ -2,12 +2,13 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { groupsOf } from '../../../harness/core/util/groups.ts';
-import type { Cell, FindingPage, FlawPage } from '../../finding-page.ts';
+import type { FindingPage, FlawPage } from '../../finding-page.ts';
 import { operationsByIndex } from '../../run-page.ts';
 import { statusMeaning } from '../../status.ts';
 import { variantLabel, visible } from '../../text.ts';
+import type { Cell } from '../../variants/cells.ts';
 import { withCode } from './code.ts';
-import { CompetingWrite } from './race.ts';
+import { CompetingWrite } from './proof/race.ts';
 import { anchorOf, firstState, runSlug } from './state.ts';
 
 export function Particulars({ page }: { page: FindingPage }): VNode {

@@ -1,12 +1,12 @@
 /** A lost write and the write that competed with it, in order of time. */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import { truncate } from '../../../harness/core/measure/format.ts';
-import type { FlawPage } from '../../finding-page.ts';
-import { operationsByIndex, type RunPage } from '../../run-page.ts';
-import { timestampText, visible } from '../../text.ts';
-import type { Write } from '../../trace/competing.ts';
-import { anchorOf } from './state.ts';
+import { truncate } from '../../../../harness/core/measure/format.ts';
+import type { FlawPage } from '../../../finding-page.ts';
+import { operationsByIndex, type RunPage } from '../../../run-page.ts';
+import { timestampText, visible } from '../../../text.ts';
+import type { Write } from '../../../trace/competing.ts';
+import { anchorOf } from '../state.ts';
 
 /** A list grows at its end, so both ends are kept. */
 const shortened = (text: string): string => (text.length > 240 ? `${truncate(text, 100)} ${text.slice(-140)}` : text);

@@ -1,6 +1,6 @@
 /** Finds the first operation or event that differs between two runs with the same seed. */
-import type { History, Nanos, Operation } from '../harness/core/model/types.ts';
-import { requestText, resultText } from './text.ts';
+import type { History, Nanos, Operation } from '../../harness/core/model/types.ts';
+import { requestText, resultText } from '../text.ts';
 
 export interface Divergence {
   readonly at: Nanos;

@@ -2,11 +2,11 @@
 
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import type { Anomaly } from '../../../harness/core/model/verdict.ts';
-import { shellWord } from '../../../harness/core/util/shell.ts';
-import { keyStatements } from '../../key-statements.ts';
-import { visible } from '../../text.ts';
-import { withCode } from './code.ts';
+import type { Anomaly } from '../../../../harness/core/model/verdict.ts';
+import { shellWord } from '../../../../harness/core/util/shell.ts';
+import { visible } from '../../../text.ts';
+import { withCode } from '../code.ts';
+import { keyStatements } from './key-statements.ts';
 
 /** The differences that are shown at first. */
 const keyDifferences = 3;

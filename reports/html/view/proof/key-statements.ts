@@ -1,5 +1,5 @@
 /** Picks the few statements that tell the story of a finding, of the dozens that an ORM sends. */
-import type { Comparison } from '../harness/core/model/verdict.ts';
+import type { Comparison } from '../../../../harness/core/model/verdict.ts';
 
 type Statement = Comparison['statements'][number];
 
