@@ -67,7 +67,7 @@ describe('stale reads before and during a partition', () => {
   });
 
   it('draws the earliest, without the fault', () => {
-    expect(findingPage(finding, suite).flaws[0]?.fixed?.summary).toMatchObject({ evidence: [1, 2], faults: [] });
+    expect(findingPage(finding, suite).flaws[0]?.fixed?.summary).toMatchObject({ evidence: [0, 1, 2], faults: [] });
   });
 });
 
@@ -96,7 +96,7 @@ describe('a stale read during a partition', () => {
 });
 
 it.each([
-  [4500, /^Operation #1 came 470 ms after the fault `partition/],
+  [4500, /^Operation #0 came 460 ms after the fault `partition/],
   [9000, /^No fault was active within 1 s of its operations, which ended at 9.000 s/],
 ])('relates a stale read at %i ms to a partition that has ended', (at, expected) => {
   expect(blame(register('store/partition', staleRead('k1', at), [partition]))).toMatch(expected);
