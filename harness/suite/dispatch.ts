@@ -5,14 +5,12 @@ import { isSystem } from '../core/model/target-kinds.ts';
 import type { Explore } from '../core/test/points.ts';
 import { inVariant, isPaired } from '../core/test/test.ts';
 import { defined } from '../core/util/defined.ts';
-import { messageWithHint } from '../core/util/errors.ts';
 import { groupsOf } from '../core/util/groups.ts';
 import { examine, type SearchingRunner } from './examine.ts';
 import type { Job } from './jobs.ts';
 import type { SuiteOptions } from './options.ts';
 import { examinePair } from './pairs/examine-pair.ts';
 import { sharingRuns } from './pairs/shared-runs.ts';
-import { noneVerified, noSearch } from './results/runs.ts';
 import type { TestRuns } from './results/test-result.ts';
 import { createLiveRunner } from './runners/live-runner.ts';
 import { createPointRunner, type PointRunner, runTogether } from './runners/point-runner.ts';
@@ -32,6 +30,7 @@ export async function inSimulator(
   finish: Finish,
 ): Promise<void> {
   if (jobs.length === 0) return;
+  refuseWrongSelection(jobs, options);
   const { registry, registryUrl, workers = defaultWorkers(), stopAtFailure = false, shrinkFirst = false } = options;
   // Runs without faults are the shortest, and their failures the easiest to understand.
   const hasFaults = ({ test }: Job): number => Math.sign(test.scenario.faults.length);
@@ -66,6 +65,7 @@ export async function inSimulator(
 }
 
 export async function inRealTime(jobs: readonly Job[], options: SuiteOptions, finish: Finish): Promise<void> {
+  refuseWrongSelection(jobs, options);
   const { parallel = 2 } = options;
   const groups = groupsOf(jobs, (job) =>
     job.test.explore?.sharesStack ? `of ${job.target.name}` : String(jobs.indexOf(job)),
@@ -92,28 +92,25 @@ const liveOptionsOf = ({ world, registry: registries, createDockerWorld: createW
 async function onThisThread(job: Job, options: SuiteOptions, isAlone: boolean, finish: Finish): Promise<void> {
   if (job.test.explore === undefined)
     return run(job, (own) => createLiveRunner({ ...own, ...liveOptionsOf(options) }), finish);
-  const runner = pointRunnerOf(job, options, isAlone, finish);
-  if (runner !== undefined) finish(job, await examine(runner, job));
+  job.state.startedAt ??= performance.now();
+  finish(job, await examine(pointRunnerOf(job, options, isAlone), job));
 }
 
-/** If the selection does not apply to this service, the job ends with that error and has no runner. */
-function pointRunnerOf(job: Job, options: SuiteOptions, isAlone: boolean, finish: Finish): PointRunner | undefined {
+/** @throws HarnessError if --action or --point names something that the service lacks */
+function pointRunnerOf(job: Job, options: SuiteOptions, isAlone: boolean): PointRunner {
   const { points: selection = {}, shard = { index: 1, of: 1 } } = options;
-  job.state.startedAt ??= performance.now();
-  try {
-    return createPointRunner(job.test.explore as Explore, {
-      ...job,
-      ...liveOptionsOf(options),
-      selection,
-      shard,
-      isAlone,
-    });
-  } catch (cause) {
-    if (job.mayRefuse) throw cause;
-    const error = { message: messageWithHint(cause) };
-    finish(job, { verified: noneVerified, searched: noSearch, interrupted: false, error });
-    return undefined;
-  }
+  return createPointRunner(job.test.explore as Explore, {
+    ...job,
+    ...liveOptionsOf(options),
+    selection,
+    shard,
+    isAlone,
+  });
+}
+
+/** A mistake in the command is refused before any service has results that would be lost. */
+function refuseWrongSelection(jobs: readonly Job[], options: SuiteOptions): void {
+  for (const job of jobs) if (job.test.explore !== undefined) pointRunnerOf(job, options, false);
 }
 
 /** After the shared run, each test makes the runs that it still needs. */
@@ -123,11 +120,8 @@ async function onOneStack(
   isAlone: boolean,
   finish: Finish,
 ): Promise<void> {
-  const tests = jobs.flatMap((job) => {
-    const runner = pointRunnerOf(job, options, false, finish);
-    return runner === undefined ? [] : { job, runner };
-  });
-  if (tests.length === 0) return;
+  for (const { state } of jobs) state.startedAt ??= performance.now();
+  const tests = jobs.map((job) => ({ job, runner: pointRunnerOf(job, options, false) }));
   await runTogether(
     tests.map(({ runner }) => runner),
     isAlone,

@@ -39,6 +39,11 @@ const targets = process.env.SERVICES.split(' ').map((name) => defineService({
 }));
 const knownFailures = process.env.SERVICES.includes('dead') ? [{ pattern: 'dead/retry-storm', until: '2999-01-01' }] : [];
 export default { targets, knownFailures, builtIn: false, world: 'sim', workers: 1, seeds: 1, scenario: 'long-outage', reporter: ['list', 'junit', 'github', 'html'] };`,
+  'flows.config.ts': `
+import { composeFile, defineService, flow } from 'pitchpole';
+const actions = { buy: flow().step('pay', ({ post }) => post('/pay', {})).read('paid', ({ get }) => get('/pay')) };
+const targets = process.env.SERVICES.split(' ').map((name) => defineService({ name, ...composeFile(name + '.yaml'), actions }));
+export default { targets, builtIn: false, world: 'sim' };`,
   'tiny.config.ts': tinyConfig(),
 };
 for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
@@ -88,6 +93,11 @@ test.each([
   ['http500', 70],
 ])('%s alone exits with %d', async (service, code) => {
   expect((await runServices(service, 'run')).code).toBe(code);
+});
+
+test('a mistyped flag is refused, also for several services', async () => {
+  const { code, err } = await runServices('good eager', 'run --config flows.config.ts --action biy');
+  expect([code, err]).toEqual([64, expect.stringContaining('there is no action `biy`')]);
 });
 
 test('a failure is explained once, and merge keeps its shrunk run and what a shard did not test', async () => {
