@@ -21,3 +21,10 @@ test('each bug is found although a restart ends the sessions, and again in a cha
   const again = await runPolls(['polls/races', '--point', point], { BUG: '1', ROUNDS: '20' });
   expect(again.anomalies).toMatchObject([{ id, point }]);
 });
+
+test('a request is tested although a job wrote during its recording', { timeout }, async () => {
+  const flags = ['polls/races', '--action', 'POST /polls/:id/vote', '--points', '1'];
+  const { anomalies, out } = await runPolls(flags, { BUG: '1', JOBS: '1' });
+  expect(anomalies).toMatchObject([{ id: 'race/suite.POST /polls/:id/vote' }]);
+  expect(out).toContain('taken for those of a job');
+});
