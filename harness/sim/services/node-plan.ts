@@ -1,12 +1,13 @@
 /** Finds the files and the commands of a Node.js service on this machine. */
 import { dirname, join, relative, resolve } from 'node:path';
-import type { SystemContainer } from '../../core/model/container.ts';
+import type { ImageBuild, SystemContainer } from '../../core/model/container.ts';
 import type { ServiceProgram } from '../../core/model/service-program.ts';
 import { defined } from '../../core/util/defined.ts';
 import { HarnessError } from '../../core/util/errors.ts';
 import { repositoryOf } from '../../core/util/image-choice.ts';
 import { readDockerfile, type Stage } from '../../system/dockerfile.ts';
-import { isHostFile } from '../node/fs/host.ts';
+import { missingSources } from '../node/fs/build.ts';
+import { isHostFile, isOnHost } from '../node/fs/host.ts';
 import { type ImageOptions, imageOf } from '../node/fs/image.ts';
 import { ancestorsOf, isWithin } from '../node/fs/paths.ts';
 import { filesOfImage } from '../node/loader/packages.ts';
@@ -44,6 +45,9 @@ export function nodePlanOf(service: string, container: SystemContainer, program:
     const hint = `Write that in another way, or run on containers (\`-w docker\`). ${nameTheEntry(service)}`;
     throw refusal(`its Dockerfile has \`${stage.unsupported[0]}\`, which the simulator cannot follow`, hint);
   }
+  const defect = container.build && whyNotBuilt(container.build, stage);
+  if (defect !== undefined && program.entry === undefined)
+    throw refusal(defect, `Correct that, because the image cannot be built from these files. ${nameTheEntry(service)}`);
   const notApplied = new Set(stage && [...stage.unsupported, ...stage.skipped]);
   const start = startOf(service, container, stage);
   const plan = program.entry === undefined ? planOfCommand(service, start, program) : planOfEntry(start, program);
@@ -56,11 +60,25 @@ export function nodePlanOf(service: string, container: SystemContainer, program:
     main: commandsOf(plan.steps).at(-1) as NodeCommand,
     substitutions: [
       ...plan.substitutions,
+      ...(defect === undefined ? [] : [defect]),
       ...[...notApplied].map((form) => `\`${form}\` in its Dockerfile was not applied`),
       ...(stage === undefined || program.entry !== undefined ? [] : gapsOf(stage)),
     ],
     stopSignal: container.stopSignal ?? stage?.stopSignal,
   };
+}
+
+function whyNotBuilt(build: ImageBuild, stage: Stage | undefined): string | undefined {
+  const { context, dockerfile = 'Dockerfile', inline, target } = build;
+  // The address may have a token.
+  if (/:\/|git@/.test(context) && !isOnHost(context)) return 'its `build` context is not on this machine';
+  if (!isOnHost(context)) return `its \`build\` folder \`${context}\` does not exist`;
+  if (inline === undefined && !isHostFile(resolve(context, dockerfile)))
+    return `there is no \`${dockerfile}\` in \`${context}\``;
+  if (stage === undefined)
+    return `its Dockerfile has no ${target === undefined ? '`FROM` at its start' : `stage \`${target}\``}`;
+  const [source] = missingSources(build, stage);
+  return source && `its Dockerfile copies \`${source}\`, which is missing or excluded by \`.dockerignore\``;
 }
 
 /** The parts of an image that have no effect. */

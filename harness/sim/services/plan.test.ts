@@ -186,3 +186,14 @@ test('a stage that files are copied from must be understood too, but a tool from
   expect(refusalOf(() => plan(built(copying)))).toContain('has `COPY --parents`');
   expect(JSON.stringify(plan(built(`${simple}\nCOPY --from=tools /tini /bin/`)))).toContain('`COPY --from=tools` in');
 });
+
+test.each([
+  ['copies `gone.json`', { inline: `${simple}\nCOPY api.js gone.json ./` }],
+  ['copies `gone/`', { inline: `FROM node\nADD gone/ /a\n${simple}\nCOPY --from=0 /a .` }],
+  ['no refusal', { inline: `FROM node\nCOPY unused .\n${simple}\nCOPY optional* ./dist/ ./` }],
+  ['gone` does not exist', { context: join(folder, 'gone') }],
+  ['no `Dockerfile` in', {}],
+  ['no stage `prod`', { inline: simple, target: 'prod' }],
+])('what a build lacks is named: %s', (text, build) => {
+  expect(refusalOf(() => plan({ build: { context: app, ...build } }))).toContain(text);
+});

@@ -31,6 +31,17 @@ export function filesOfBuild(build: ImageBuild, borrowed: Set<string>): Files | 
   return stage && filesOfStage(stage, filesOfContext(build), borrowed);
 }
 
+/** The sources that Docker would not find in the build context. A wildcard may match nothing. */
+export function missingSources(build: ImageBuild, { copies }: Stage): string[] {
+  const context = filesOfContext(build);
+  return copies.flatMap(({ origin, source }) => {
+    if (typeof origin !== 'string') return missingSources(build, origin);
+    return wildcardSign.test(source) || context.find(resolve('/', source)) !== undefined ? [] : source;
+  });
+}
+
+const wildcardSign = /[*?[]/;
+
 function filesOfContext({ context, dockerfile = 'Dockerfile' }: ImageBuild): Files {
   const file = [`${dockerfile}.dockerignore`, '.dockerignore'].map((name) => resolve(context, name)).find(isHostFile);
   const lines = file === undefined ? [] : readFileSync(file, 'utf8').split('\n');
@@ -95,7 +106,7 @@ function layersOf({ source, destination, isIntoFolder }: Copy, origin: Files): L
   for (const part of source.split('/')) {
     const namesIn = (folder: string): string[] => origin.list(folder).filter((name) => wildcard(part).test(name));
     matches = matches.flatMap((folder) =>
-      (/[*?[]/.test(part) ? namesIn(folder) : [part]).map((name) => join(folder, name)),
+      (wildcardSign.test(part) ? namesIn(folder) : [part]).map((name) => join(folder, name)),
     );
   }
   return matches.flatMap((from) => {
