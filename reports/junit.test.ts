@@ -52,3 +52,14 @@ describe('JUnit', () => {
     expect(xml).not.toMatch(/<(img|script|svg|b )/);
   });
 });
+
+it.each([
+  ['shard 2/2 is missing', { missing: ['shard 2/2 is missing'] }],
+  ['was not tested', { findings: [{ ...fixtureFinding(), tests: [], skipped: 'no', untested: true as const }] }],
+  ['interrupted', { interrupted: true }],
+  ['inconclusive or partial', {}],
+])('a red job without a failure has the error "%s"', (text, change) => {
+  expect(junitText({ ...fixtureSuite([fixtureFinding()]), ...change }, 2)).toMatch(
+    new RegExp(`errors="1".*<error message="[^"]*${text}`, 's'),
+  );
+});

@@ -7,8 +7,10 @@
 
 import { stripVTControlCharacters } from 'node:util';
 import type { SuiteResult } from '../harness/core/model/finding.ts';
+import { inconclusiveExitCode } from '../harness/core/util/errors.ts';
 import { proofLines, scenarioLines, symptomLines } from './contract.ts';
 import { displayStatus, findingExplanation, findingReplay, findingSituation } from './model.ts';
+import { untestedServices } from './partial.ts';
 import { pointSummary } from './points.ts';
 import { type Outcome, outcomeOf, statusLabel } from './status.ts';
 
@@ -22,8 +24,38 @@ const tags: Readonly<Partial<Record<Outcome, Tag>>> = {
   SKIPPED: 'skipped',
 };
 
-export function junitText(suite: SuiteResult): string {
-  const cases = suite.findings.map((finding) => {
+interface Case {
+  readonly target: string;
+  readonly name: string;
+  readonly seconds: number;
+  readonly tag: Tag | undefined;
+  readonly type: Outcome;
+  readonly output: string;
+  readonly text: string;
+}
+
+/** An error for what fails the job without failing a pattern, so that the file is not green when the job is red. */
+function gapsOf({ findings, missing = [], interrupted }: SuiteResult, exitCode: number): Case[] {
+  const gaps = [...missing, ...untestedServices(findings)];
+  if (interrupted) gaps.push('The suite was interrupted.');
+  if (gaps.length === 0 && exitCode === inconclusiveExitCode)
+    gaps.push('A result is inconclusive or partial, which fails this job.');
+  if (gaps.length === 0) return [];
+  return [
+    {
+      target: 'pitchpole',
+      name: 'everything was tested',
+      seconds: 0,
+      tag: 'error',
+      type: 'INCONCLUSIVE',
+      output: '',
+      text: gaps.join('\n'),
+    },
+  ];
+}
+
+export function junitText(suite: SuiteResult, exitCode = 0): string {
+  const cases = suite.findings.map((finding): Case => {
     const status = displayStatus(finding);
     const until = finding.accepted && `Accepted until ${finding.accepted.until}.`;
     const lines = [
@@ -44,7 +76,8 @@ export function junitText(suite: SuiteResult): string {
       text: lines.filter((line) => line !== undefined).join('\n'),
     };
   });
-  const totalsOf = (chosen: typeof cases): Attributes => {
+  cases.push(...gapsOf(suite, exitCode));
+  const totalsOf = (chosen: readonly Case[]): Attributes => {
     const count = (wanted: Tag): number => chosen.filter(({ tag }) => tag === wanted).length;
     return {
       tests: chosen.length,

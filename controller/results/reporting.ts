@@ -13,8 +13,10 @@ import type { Reporter } from '../../reports/reporter.ts';
 import { createTerminalReporter } from '../../reports/terminal.ts';
 import type { Context, Variables } from '../context.ts';
 import type { ReporterName, Settings } from '../options/options.ts';
+import { exitCodeOfSuite } from './outcome.ts';
 
 interface Choice extends Pick<Settings, 'reporter' | 'json'> {
+  readonly failOn?: Settings['failOn'];
   readonly verbose?: boolean;
   /** The names of existing pages that must not be replaced. */
   readonly keptPages?: readonly string[];
@@ -73,7 +75,7 @@ export async function writeReportFiles(
   if (names.has('junit')) {
     const { junitText } = await import('../../reports/junit.ts');
     paths.push(join(folder, 'junit.xml'));
-    writeFileSync(join(folder, 'junit.xml'), junitText(suite));
+    writeFileSync(join(folder, 'junit.xml'), junitText(suite, exitCodeOfSuite(result, { failOn: choice.failOn })));
   }
   if (names.has('html')) {
     const { writePages } = await import('../../reports/html/write.ts');
