@@ -50,8 +50,10 @@ export async function openProject(
 export interface SelectedPattern {
   readonly target: Target;
   readonly pattern: FailurePattern;
-  /** Why the target could not be prepared on this machine. */
+  /** Why the target could not be prepared on this machine, or why a flag leaves it out. */
   readonly unavailable?: string;
+  /** What its preparation threw. */
+  readonly error?: unknown;
 }
 
 export const allPatterns = ({ targets }: Registry): SelectedPattern[] =>

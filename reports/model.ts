@@ -11,6 +11,7 @@ import {
   type TestResult,
 } from '../harness/core/model/finding.ts';
 import { type Anomaly, abstentionsOf, type CycleStep, measuresOf } from '../harness/core/model/verdict.ts';
+import { unacceptedIn } from '../harness/core/test/known.ts';
 import { pointTotals } from '../harness/core/test/points.ts';
 import { inVariant } from '../harness/core/test/test.ts';
 import { blameOf, distinctViolations, earliestFirst } from './blame.ts';
@@ -18,7 +19,7 @@ import { coverageText } from './partial.ts';
 import { pointReplay, seedReplay, storedReplay } from './replay-command.ts';
 import { anomalyOf } from './run-page.ts';
 import { type DisplayStatus, displayStatuses } from './status.ts';
-import { plural, selectionOf, sentence, type VariantName } from './text.ts';
+import { plural, selectionOf, sentence, type VariantName, visible } from './text.ts';
 
 export function displayStatus(finding: Finding): DisplayStatus {
   if (finding.accepted !== undefined) return 'known';
@@ -64,10 +65,11 @@ export const ranBuggy = ({ buggy }: TestResult): boolean => (buggy?.tried ?? 0) 
 /** The number of runs, with those of the buggy variant. */
 export const runsOf = ({ tried, buggy }: TestResult): number => tried + (buggy?.tried ?? 0);
 
-/** The test that decides the finding: the worst one. */
+/** The test that decides the finding: the worst one, and if possible one that `knownFailures` does not accept. */
 export function decisiveTest(finding: Finding): TestResult | undefined {
   const status = worstStatus(finding);
-  return finding.tests.find((result) => testStatus(result) === status);
+  const worst = finding.tests.filter((result) => testStatus(result) === status);
+  return worst.find(({ shown, known }) => known === undefined || unacceptedIn(shown, known).length > 0) ?? worst[0];
 }
 
 /** The decisive test, if it found a violation. */
@@ -139,9 +141,17 @@ export function otherViolations(finding: Finding): string[] {
   ];
 }
 
+/** The sentence is about a single anomaly, so this names them all if there are several. */
+function allAnomalies({ tests }: Finding): string | undefined {
+  const names = new Set(tests.flatMap(({ violations = [] }) => violations.map(({ anomaly }) => anomaly)));
+  return names.size > 1 ? `The runs had these anomalies: ${visible([...names].join(', '))}.` : undefined;
+}
+
 /** What happened, followed by the part that faults had in it. */
 export const findingExplanation = (finding: Finding, suite: Pick<SuiteResult, 'findings'>): string =>
-  [findingSentence(finding), findingBlame(finding, suite)].filter((part) => part !== undefined).join(' ');
+  [findingSentence(finding), findingBlame(finding, suite), allAnomalies(finding)]
+    .filter((part) => part !== undefined)
+    .join(' ');
 
 /** One sentence for the whole finding. */
 export function findingSentence(finding: Finding): string {

@@ -17,6 +17,7 @@ import {
   runsOf,
   sweepOf,
   testSentence,
+  violationOf,
 } from './model.ts';
 import {
   displayStatuses,
@@ -120,8 +121,9 @@ function buggyText({ tests }: Finding): string {
   return failed[0] === undefined ? 'did not fail' : `failed on seed ${runName(failed[0])}`;
 }
 
-function passText({ tests, outcome }: Finding): string {
-  const [failedSeed] = tests.flatMap(({ failedSeeds }) => failedSeeds);
+function passText(finding: Finding): string {
+  const { tests, outcome } = finding;
+  const failedSeed = violationOf(finding)?.decisiveRun?.seed ?? tests.flatMap(({ failedSeeds }) => failedSeeds)[0];
   if (failedSeed !== undefined) return `failed on seed ${seedText(failedSeed)}`;
   const tried = tests.reduce((sum, result) => sum + result.tried, 0);
   const unknown = tests.reduce((sum, result) => sum + result.inconclusive, 0);

@@ -8,6 +8,7 @@ import type { Outcome } from '../harness/core/measure/series.ts';
 import type { RunResult, TestResult } from '../harness/core/model/finding.ts';
 import type { History, Json, Nanos, NodeId, Observation, Operation } from '../harness/core/model/types.ts';
 import type { Anomaly, Validity } from '../harness/core/model/verdict.ts';
+import { unacceptedIn } from '../harness/core/test/known.ts';
 import type { Trace } from '../harness/core/trace/trace.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { seedText } from '../harness/core/util/random.ts';
@@ -222,13 +223,11 @@ function causeOf({ verdicts }: RunResult, anomaly: Anomaly | undefined): Pick<Ru
 
 const readable = (anomaly: Anomaly): Anomaly => ({ ...anomaly, because: sentence(anomaly.because) });
 
-export const anomalyOf = (run: RunResult | undefined, { test }: TestResult): Anomaly | undefined =>
-  run === undefined
-    ? undefined
-    : mainAnomaly(
-        run.verdicts.flatMap(({ anomalies }) => anomalies),
-        test.flaw?.expect ?? [],
-      );
+export function anomalyOf(run: RunResult | undefined, { test, known }: TestResult): Anomaly | undefined {
+  const expected = test.flaw?.expect ?? [];
+  const all = run?.verdicts.flatMap(({ anomalies }) => anomalies) ?? [];
+  return mainAnomaly(unacceptedIn(run, known), expected) ?? mainAnomaly(all, expected);
+}
 
 /** The outcomes of all operations, including those omitted from the page. */
 export const outcomesOf = ({ outcomes, history }: RunPage): readonly Outcome[] => outcomes ?? history?.operations ?? [];

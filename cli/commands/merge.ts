@@ -3,7 +3,7 @@
  * code is that of the whole suite.
  */
 
-import { copyFileSync, existsSync, lstatSync, readdirSync } from 'node:fs';
+import { copyFileSync, existsSync, lstatSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import type { Context } from '../../controller/context.ts';
 import { openProject } from '../../controller/lookup.ts';
@@ -16,7 +16,9 @@ import { mapRuns } from '../../harness/core/test/map-runs.ts';
 import { errorMessage, HarnessError } from '../../harness/core/util/errors.ts';
 import { readHistory, readSuite } from '../../harness/histories/store.ts';
 import { mergeShards } from '../../harness/suite/results/merge.ts';
+import { latestAttempts } from '../../harness/suite/results/merge-attempts.ts';
 import { readProgress } from '../../harness/suite/results/progress.ts';
+import { withLogIn } from '../../harness/system/start-up/errors.ts';
 import { targetsOf } from '../../reports/reporter.ts';
 import { isSameFile } from '../files.ts';
 import { withOmitted } from '../regenerate.ts';
@@ -30,9 +32,10 @@ export async function merge(context: Context, folders: readonly string[], flags:
   const project = await openProject(context.folder, flags.config, []);
   const { settings } = resolveSettings(flags, context.variables, { ...project.config });
   const named = folders.map((folder) => resolve(context.folder, folder));
-  const runs = named.flatMap((folder) => runsBelow(folder));
+  const runs = [...new Set(named.flatMap((folder) => runsBelow(folder)))];
   const shards = runs
     .filter(isDone)
+    .sort((a, b) => writtenAt(a) - writtenAt(b))
     .flatMap((folder) => unlessDamaged(context, () => ({ folder, suite: readSuite(folder, 'findings') })))
     // An earlier merged result may be next to the shards.
     .filter(({ folder, suite }) => suite.shard !== undefined || named.includes(folder));
@@ -44,9 +47,11 @@ export async function merge(context: Context, folders: readonly string[], flags:
       hint: 'Pass the folders of runs that were started with --shard.',
     });
   }
-  const newest = new Map(shards.map((shard) => [shard.suite.shard?.index, shard]));
+  const { shards: latest, replaced } = latestAttempts(shards.map(({ suite }) => suite));
+  for (const sentence of replaced) context.stderr.write(`${sentence}\n`);
+  const newest = latest.flatMap((attempt) => shards.filter(({ suite }) => suite === attempt));
   const merged = mergeShards(
-    [...newest.values()].map(({ folder, suite }) => withFiles(suite, (file) => join(folder, file))),
+    newest.map(({ folder, suite }) => withFiles(suite, (file) => join(folder, file))),
     { id: first.suite.id, unfinished: unfinishedOf(context, runs) },
   );
   const { results } = settings;
@@ -70,7 +75,7 @@ export async function merge(context: Context, folders: readonly string[], flags:
     command: ['merge', ...folders],
     ...(patterns.length > 1 && { targets: targetsOf(merged.findings) }),
   };
-  const parts = [...newest.values()].flatMap(({ suite }) => suite.findings);
+  const parts = newest.flatMap(({ suite }) => suite.findings);
   const { exitCode } = await publish(context, request, async ({ store, finding: show }) => {
     /** Copies a file next to the report, under the name that it would have in an unsharded run. */
     const copyToStore = (path: string): string => {
@@ -80,16 +85,17 @@ export async function merge(context: Context, folders: readonly string[], flags:
       if (existsSync(path) && !lstatSync(copy, { throwIfNoEntry: false })) copyFileSync(path, copy);
       return name;
     };
-    const findings = merged.findings.map((finding) => withAcceptance(finding, parts));
+    const findings = merged.findings.map((finding) => withMovedLogs(withAcceptance(finding, parts), store.folder));
     const copied = withFiles({ ...merged, findings, id: store.id }, copyToStore, store.folder);
-    for (const shard of newest.values()) logsOfErrors(shard.folder, shard.suite).forEach(copyToStore);
+    for (const shard of newest) logsOfErrors(shard.folder, shard.suite).forEach(copyToStore);
     const { suite } = await withOmitted(
       context,
       withReadableHistories(context, copied, store.folder),
       store.folder,
       flags.config,
     );
-    return { ...suite, findings: suite.findings.map(show) };
+    const environment = { ...suite.environment, ...(replaced.length > 0 && { retries: replaced.join(' ') }) };
+    return { ...suite, environment, findings: suite.findings.map(show) };
   });
   return exitCode;
 }
@@ -106,6 +112,11 @@ function logsOfErrors(folder: string, { findings }: SuiteResult): string[] {
   const patterns = findings.filter(({ outcome }) => outcome === 'ERROR').map(({ pattern }) => pattern.id);
   return reservedIn(folder, patterns).filter((path) => path.endsWith('.log'));
 }
+
+const withMovedLogs = (finding: Finding, folder: string): Finding => ({
+  ...finding,
+  tests: finding.tests.map((result) => ({ ...result, because: withLogIn(folder, result.because) })),
+});
 
 /** One damaged file must not cost the results of all shards. */
 function unlessDamaged<T>({ stderr }: Context, read: () => T): T[] {
@@ -130,6 +141,7 @@ function withReadableHistories(context: Context, suite: SuiteResult, folder: str
 }
 
 const isDone = (folder: string): boolean => existsSync(join(folder, 'result.json'));
+const writtenAt = (folder: string): number => statSync(join(folder, 'result.json')).mtimeMs;
 
 /** Finds run folders in a folder or below it. CI systems download artifacts into subfolders. */
 function runsBelow(folder: string, depth = 3): string[] {

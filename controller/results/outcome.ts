@@ -2,9 +2,11 @@
 
 import type { KnownFailure } from '../../harness/config.ts';
 import { actionsWorkload } from '../../harness/core/measure/application.ts';
-import type { Finding, SuiteResult, TestResult } from '../../harness/core/model/finding.ts';
+import type { Finding, KnownViolation, SuiteResult, TestResult } from '../../harness/core/model/finding.ts';
 import type { Anomaly } from '../../harness/core/model/verdict.ts';
+import { isKnown } from '../../harness/core/test/known.ts';
 import { isFailure, worstOutcome } from '../../harness/core/test/outcome.ts';
+import { defined } from '../../harness/core/util/defined.ts';
 import { exitCodes, HarnessError, inconclusiveExitCode } from '../../harness/core/util/errors.ts';
 import { displayStatus } from '../../reports/model.ts';
 import { partialText } from '../../reports/partial.ts';
@@ -46,6 +48,14 @@ function isUndecided({ test, outcome, tried, inconclusive, buggy }: TestResult, 
   if (outcome !== 'INCONCLUSIVE') return false;
   if (tried === 0) return (buggy?.shown?.valid ?? 'unknown') === 'unknown';
   return test.scenario.workload === actionsWorkload(target) ? inconclusive > 0 : 2 * inconclusive > tried;
+}
+
+export const currentDay = (): string => new Date().toISOString().slice(0, 10);
+
+/** What is accepted of a pattern today, if anything. */
+export function knownViolations(entries: readonly KnownFailure[], id: string): KnownViolation[] | undefined {
+  const own = entries.filter(({ pattern, until }) => pattern === id && until >= currentDay());
+  return own.length === 0 ? undefined : own.map(({ anomaly, finding }) => defined({ anomaly, finding }));
 }
 
 /**
@@ -101,9 +111,7 @@ function covering(entries: readonly KnownFailure[], result: Finding): readonly K
   if (result.tests.some(({ outcome, failure }) => isFailure(outcome) && failure !== 'violation')) return [];
   const general = entries.find(({ anomaly, finding }) => anomaly === undefined && finding === undefined);
   if (general !== undefined) return [general];
-  const found = anomaliesOf(result).map(({ name, id }) =>
-    entries.find(({ anomaly = name, finding = id }) => anomaly === name && finding === id),
-  );
+  const found = anomaliesOf(result).map((anomaly) => entries.find((entry) => isKnown(anomaly, [entry])));
   return found.every((entry) => entry !== undefined) ? found : [];
 }
 

@@ -27,7 +27,7 @@ import { applyRetention, discardRun, openStore } from './folder.ts';
 import { lockFolder } from './lock.ts';
 import { describeMachine } from './machine.ts';
 import { comparedWithNeighbours, comparedWithNights, prepareNights } from './nights.ts';
-import { acceptance, exitCodeOfSuite } from './outcome.ts';
+import { acceptance, currentDay, exitCodeOfSuite } from './outcome.ts';
 import { describeProvenance, provenanceOf } from './provenance.ts';
 import { createReporters, type JsonOf, writeReportFiles } from './reporting.ts';
 
@@ -202,7 +202,7 @@ function acceptanceOf(entries: readonly KnownFailure[], { registry }: Project) {
     ...(entries.length === 0 ? [] : allPatterns(registry).map(({ pattern }) => pattern.id)),
     ...configurable.flatMap(({ name }) => configPatternIds(name)),
   ];
-  return acceptance(entries, all, new Date().toISOString().slice(0, 10));
+  return acceptance(entries, all, currentDay());
 }
 
 function withReplayInfo(finding: Finding, { project, replay }: Request, folder: string): Finding {

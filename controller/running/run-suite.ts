@@ -23,7 +23,7 @@ import { pipelineOf, shardOf } from '../options/ci-options.ts';
 import { hasSteps } from '../options/contracts.ts';
 import { flagsOf, overridesOf, type Settings } from '../options/options.ts';
 import { pointFlags, pointSelectionOf } from '../options/points.ts';
-import { isAcceptable } from '../results/outcome.ts';
+import { isAcceptable, knownViolations } from '../results/outcome.ts';
 import { type Published, publish, type Request } from '../results/publish.ts';
 import type { JsonOf } from '../results/reporting.ts';
 import { imageFlags } from './against.ts';
@@ -42,6 +42,8 @@ const packageSeeds = 40;
 export interface SuiteRequest extends Partial<Simulation> {
   readonly settings: Settings;
   readonly chosen: readonly SelectedPattern[];
+  /** Only reported, as skipped. */
+  readonly leftOut?: readonly SelectedPattern[];
   readonly project: Project;
   readonly clusters?: Clusters | undefined;
   /** The pattern and target names from the command line. */
@@ -78,6 +80,7 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
   const { settings, project, clusters, stopped, program, configuration } = request;
   const { world, seeds = defaultSeeds(request), variant, workers, guided, repeat, sabotage } = settings;
   const chosen = sabotage ? withSabotage(request.chosen, project.registry.workloads) : request.chosen;
+  const reported = [...chosen, ...(request.leftOut ?? [])];
   const { version, variables } = context;
   const shard =
     stopped?.progress.shard ?? (settings.shard === undefined ? undefined : shardOf(settings.shard, variables));
@@ -95,7 +98,7 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
     seeds,
     ...defined({ shard, targets: summarized(request) }),
     ...(isResumable && { resumeCommand }),
-    patterns: chosen.map(({ pattern }) => pattern.id),
+    patterns: reported.map(({ pattern }) => pattern.id),
     alsoWrites: configuration === undefined ? [] : chosen.map(({ target }) => `${target.name}/config-start`),
     command: commandOf(request, overrides),
     replay: (finding) => replayInfoOf(finding, request, overrides, baseSeed),
@@ -113,8 +116,9 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
     // A known failure passes the suite, so it must not keep other points and seeds from being tried.
     const hasKnownFailure = project.config.knownFailures?.some(({ pattern }) => wanted.patterns.includes(pattern));
     const tested = await runSuite({
-      patterns: started?.serves === false ? [] : chosen,
-      required: requiredAmong(request),
+      patterns: started?.serves === false ? [] : reported,
+      required: requiredAmong({ ...request, chosen: reported }),
+      knownOf: (pattern) => knownViolations(project.config.knownFailures ?? [], pattern),
       world,
       baseSeed,
       seeds,

@@ -36,7 +36,7 @@ import { baselineImages, comparison, onImage } from './against.ts';
 import type { Selection } from './default-run.ts';
 import { findStopped } from './resume.ts';
 import { runChosen, type Shortcut } from './run-suite.ts';
-import { select } from './select.ts';
+import { namedButLeftOut, select } from './select.ts';
 import { prepareServices, refuseForSimulatedServices } from './simulated-services.ts';
 import { prepareEach } from './unavailable.ts';
 
@@ -140,6 +140,7 @@ export async function runSelection(context: Context, request: Request): Promise<
       settings,
       shortcut,
       chosen: runnable,
+      leftOut: namedButLeftOut(project, filters, { chosen, settings }),
       project,
       clusters,
       filters,
@@ -192,7 +193,8 @@ async function resumeRun(
     settings.scenario,
   );
   const prepared = await prepareServices(context, { chosen, nodes: settings.nodes });
-  return (await runChosen(context, { ...prepared, settings, project, filters: [], stopped })).exitCode;
+  const leftOut = namedButLeftOut(project, stopped.progress.patterns, { chosen, settings });
+  return (await runChosen(context, { ...prepared, leftOut, settings, project, filters: [], stopped })).exitCode;
 }
 
 /** The patterns that did not pass in the last run, and the seeds that it used. */

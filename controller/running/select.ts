@@ -33,6 +33,25 @@ export function select(
   return isSelected ? { chosen, settings } : defaultRun(chosen, settings, project.config);
 }
 
+/** The services, or patterns of services, that were named but of which `--grep` or `--scenario` has left nothing. */
+export function namedButLeftOut(
+  project: Project,
+  filters: readonly string[],
+  { chosen, settings }: Selection,
+): SelectedPattern[] {
+  const { grep, scenario, lastFailed, list } = settings;
+  const flags = Object.entries({ grep, scenario }).flatMap(([name, value]) =>
+    value === undefined ? [] : `--${name} ${value}`,
+  );
+  const lost = filters.filter(
+    (name) => !chosen.some(({ target, pattern }) => name === target.name || name === pattern.id),
+  );
+  if (flags.length === 0 || lost.length === 0 || lastFailed || list) return [];
+  return selectPatterns(project.registry, lost, undefined)
+    .filter(({ target, pattern }) => isSystem(target) && (lost.includes(target.name) || lost.includes(pattern.id)))
+    .map((selected) => ({ ...selected, unavailable: `nothing of it matches ${flags.join(' ')}` }));
+}
+
 export const isOwnService = (target: Target, { config }: Project): boolean =>
   isSystem(target) && (config.targets ?? []).some(({ name }) => name === target.name);
 

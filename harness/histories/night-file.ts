@@ -50,12 +50,15 @@ const failureSchema = z.object({
   finding: text.optional(),
   point: text.optional(),
   checker: text.optional(),
+  isApproximate: z.boolean().optional(),
   runs: number,
 });
 const testSchema = z.object({
   pattern: text,
   test: text,
   options: text,
+  demands: z.array(text),
+  checkers: z.array(text),
   runs: number,
   failures: z.array(failureSchema),
   passed: z.boolean(),

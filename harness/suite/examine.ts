@@ -1,6 +1,6 @@
 /** Runs a test that must pass on every seed, and picks the run that the report shows. A `Runner` performs the runs. */
 
-import type { RunError, RunResult, Searched, ShrunkRun, Verified } from '../core/model/finding.ts';
+import type { KnownViolation, RunError, RunResult, Searched, ShrunkRun, Verified } from '../core/model/finding.ts';
 import type { Sweep } from '../core/test/points.ts';
 import { defined } from '../core/util/defined.ts';
 import type { RunStore } from '../histories/store.ts';
@@ -21,6 +21,7 @@ export interface ExamineOptions extends NamedTest {
   /** The part of the work that this shard does. */
   readonly share: Share;
   readonly overrides: Overrides;
+  readonly known?: readonly KnownViolation[] | undefined;
   readonly store: RunStore;
   readonly signal: AbortSignal;
   /** Receives unexpected errors. The first one ends the test, and the other test of its pair. */
@@ -63,9 +64,9 @@ export interface SearchingRunner extends Runner {
 }
 
 /** @throws HarnessError if no run is possible: an override is invalid, or the world is not available. */
-export async function examine(runner: Runner, { signal, errors }: ExamineOptions): Promise<TestRuns> {
+export async function examine(runner: Runner, { signal, errors, known }: ExamineOptions): Promise<TestRuns> {
   const verified = await runner.verify();
-  const { shown, paired } = await chooseShown(runner, verified);
+  const { shown, paired } = await chooseShown(runner, verified, undefined, known);
   const shrunk = shown?.valid === 'invalid' ? await runner.shrink?.(shown, false) : undefined;
   return {
     verified,
@@ -84,12 +85,14 @@ export async function chooseShown(
   runner: Runner,
   runs: Verified,
   buggy?: RunResult,
+  known?: readonly KnownViolation[],
 ): Promise<{ readonly shown?: RunResult | undefined; readonly paired?: RunResult | undefined }> {
   const needsSample = runs.failed.length === 0 && (buggy !== undefined || suspectOf(runs) === undefined);
   const sample = needsSample ? await runner.sample(buggy) : undefined;
   // The sample may fail even though all other seeds passed.
   const suspect = suspectOf(
     sample === undefined ? runs : { ...addVerified(runs, verifiedOf(sample)), tried: runs.tried },
+    known,
   );
   const shown = suspect === undefined || suspect === sample ? undefined : await runner.record(suspect);
   return shown === undefined ? { shown: sample } : { shown, paired: sample };

@@ -97,6 +97,7 @@ export function jobsOf(
     store,
     signal,
     errors: [],
+    known: options.knownOf?.(pattern.id),
     // One service must not take the results of the others with it.
     mayRefuse: !isSystem(target) || options.patterns.every((other) => other.target.name === target.name),
     index,

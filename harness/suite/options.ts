@@ -1,6 +1,6 @@
 /** What a caller passes to `runSuite`, and the progress that it gets back. */
 
-import type { Finding, Shard } from '../core/model/finding.ts';
+import type { Finding, KnownViolation, Shard } from '../core/model/finding.ts';
 import type { FailurePattern, Target } from '../core/model/target.ts';
 import type { WorldKind } from '../core/model/types.ts';
 import type { PointSelection } from '../core/test/points.ts';
@@ -15,7 +15,7 @@ export interface SuitePattern {
   readonly pattern: FailurePattern;
   /** Spends less time on presenting expected results (`SimOptions.brief`). Simulator only. */
   readonly brief?: boolean;
-  /** Why the target could not be prepared on this machine. The pattern is then skipped. */
+  /** Why the target could not be prepared on this machine, or why a flag leaves it out. The pattern is then skipped. */
   readonly unavailable?: string;
 }
 
@@ -45,6 +45,8 @@ export interface SuiteOptions {
   readonly patterns: readonly SuitePattern[];
   /** The names of the targets of which something must run for the suite to pass. */
   readonly required?: readonly string[];
+  /** What `knownFailures` accepts of a pattern. The report prefers a run with another violation. */
+  knownOf?(pattern: string): readonly KnownViolation[] | undefined;
   /** The scenario that the patterns were narrowed to, which a resumed suite needs. */
   readonly scenario?: string | undefined;
   readonly world: WorldKind;

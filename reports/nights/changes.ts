@@ -44,19 +44,27 @@ export function mostUrgentFirst(suite: SuiteResult): Finding[] {
 /** Undefined if there is no earlier night. */
 export function changesHeading({ nights, failures }: NightlyChanges): string | undefined {
   if (nights.length === 0) return undefined;
-  const hasNew = failures.some(({ change }) => change === 'new');
-  return `Compared with ${plural(nights.length, 'earlier run')}${hasNew ? '' : ': no new failures'}`;
+  const heading = `Compared with ${plural(nights.length, 'earlier run')}`;
+  if (failures.some(({ change }) => change === 'new')) return heading;
+  return `${heading}: ${failures.some(isBack) ? 'an earlier failure is back' : 'no new failures'}`;
 }
+
+/** It failed this time, but not when it was last tested. */
+const isBack = ({ change, nights }: FailureChange): boolean =>
+  change === 'intermittent' &&
+  nights.at(-1) === 'failed' &&
+  nights.filter((one) => one !== 'untested').at(-2) === 'passed';
 
 /** The scenarios of a pattern share a row if they have the same failure on the same nights. */
 export const changeRows = ({ failures }: NightlyChanges): ChangeRow[] =>
   groupsOf(failures, ({ test: _, ...rest }) => JSON.stringify(rest)).map((same) => {
-    const [{ change, pattern, anomaly, finding, point, nights }] = same;
+    const [{ change, pattern, anomaly, finding, point, checker, nights }] = same;
     const place = finding ?? point ?? same.map(({ test }) => test).join(', ');
+    const source = finding !== undefined || checker === undefined || checker === anomaly ? '' : ` (${checker})`;
     return {
       label: changeLabel(change),
       pattern,
-      what: visible(`${anomaly} in ${place}${remarkOf(same[0])}`),
+      what: visible(`${anomaly}${source} in ${place}${remarkOf(same[0])}`),
       nights: nights
         .slice(-shownNights)
         .map((result) => glyphs[result])
@@ -64,8 +72,11 @@ export const changeRows = ({ failures }: NightlyChanges): ChangeRow[] =>
     };
   });
 
-const remarkOf = ({ change, nights }: FailureChange): string =>
-  change === 'intermittent' && nights.at(-1) === 'passed' ? ' (not seen this time, which may be chance)' : '';
+function remarkOf(failure: FailureChange): string {
+  if (isBack(failure)) return ' (back again)';
+  const isAbsent = failure.change === 'intermittent' && failure.nights.at(-1) === 'passed';
+  return isAbsent ? ' (not seen this time, which may be chance)' : '';
+}
 
 /** The measurements that got worse, and then the worst value of each name in each service. */
 export function notableMeasurements({ changes, findings }: SuiteResult): MeasurementTrend[] {

@@ -62,6 +62,7 @@ test.each([
       ['rare intermittent', ...steady],
       ['fresh new', 'rare intermittent', 'none still-failing', 'repaired fixed'],
     ]);
+    expect(mornings[3]?.out).toMatch(/an earlier failure is back.*back again/s);
     const { folder, code, out } = mornings.at(-1) as Morning;
     const read = (file: string): string => readFileSync(join(folder, file), 'utf8');
     expect([code, out]).toEqual([1, expect.stringMatching(/✕ twice +FAIL +3 of 5 patterns passed/)]);
@@ -88,7 +89,10 @@ test.each(['e7ee2eb', '34a9c90', '1f1cbc9', 'df2d2cfd'])('a run that %s stored c
 test('a race is fixed without its point only if the test left nothing out', () => {
   const suite = readSuite(restoreRun('df2d2cfd', scratch), 'findings');
   const changeAfter = (partial: boolean, command: string): string | undefined => {
-    const sweep = { partial, points: [], runs: [], account: [], notes: [], details: {} };
+    const runs = suite.findings
+      .flatMap(({ tests }) => tests.flatMap(({ sweep }) => sweep?.runs ?? []))
+      .map((run) => ({ ...run, valid: 'valid' as const }));
+    const sweep = { partial, points: [], runs, account: [], notes: [], details: {} };
     const findings = suite.findings.map((finding) => ({
       ...finding,
       tests: finding.tests.map(({ failure: _, ...result }) => ({ ...result, outcome: 'PASS' as const, sweep })),
@@ -150,4 +154,42 @@ test('--show-config prints a fault plan', async () => {
   expect((await cli('run --show-config --fault-plan {"nemesis":"kill","lasts":"1s"}')).out).toContain(
     '"nemesis":"kill"',
   );
+});
+
+test.each([
+  ['the checker is removed', '[checker]', '[checkers.rare]'],
+  ['the load is changed', '...scenario, checkers', '...scenario, rate: scenario.rate + 1, checkers'],
+])('a failure is not retested if %s', async (_, from, to) => {
+  configure(1);
+  await cli('run twice/repaired --seed 1 --seeds 2 --nights n');
+  writeFileSync(join(scratch, 'easier.ts'), configOf(5).replace(from, to));
+  expect(await cli('run twice/repaired --seed 1 --seeds 2 --nights n --config easier.ts')).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('not retested'),
+  });
+});
+
+test.each([
+  ['on its own', '!isRare(history)', 11],
+  ['beside the known one', 'true', 12],
+])('the anomaly that is not accepted is shown and replayed if a late seed has it %s', async (_, when, count) => {
+  const config = configOf(2)
+    .replace(
+      '[checker]',
+      `[fails('lost-write', (history) => ${when}), { ...checker, check: (history) => JSON.parse(JSON.stringify(checker.check(history)).replace('It went wrong', 'Two leaders')) }]`,
+    )
+    .replace(
+      'builtIn',
+      "knownFailures: [{ pattern: 'twice/rare', anomaly: 'lost-write', until: '2999-01-01' }], builtIn",
+    );
+  writeFileSync(join(scratch, 'pitchpole.config.ts'), config);
+  const run = 'run twice/rare --seed 1 --seeds 12';
+  for (const index of [1, 2]) await cli(`${run} --shard ${index}/2 --results shards/${index}`);
+  for (const command of [run, 'merge shards']) {
+    const { code, out } = await cli(`${command} --results r --reporter junit --reporter github --reporter html`);
+    expect([code, out]).toEqual([1, expect.stringContaining('split-brain on 1 of 12 seeds')]);
+    expect(out).toContain(`lost-write on ${count} of 12 seeds`);
+    for (const file of ['junit.xml', 'summary.md', 'index.html'])
+      expect(readFileSync(join(scratch, 'r', file), 'utf8')).toMatch(/Two leaders.*split-brain.*0x00000007/s);
+  }
 });

@@ -57,7 +57,7 @@ function runServices(services: string, words: string, limited = 'limited') {
       volumes: ['./relay.mjs:/relay.mjs:ro'],
       ports: ['127.0.0.1::8080'],
       environment: { MODE: name },
-      ...(name === limited && { mem_limit: '256m' }),
+      ...(name.startsWith(limited) && { mem_limit: '256m' }),
     };
     writeFileSync(join(folder, `${name}.yaml`), JSON.stringify({ services: { api } }));
   }
@@ -91,8 +91,27 @@ test('a broken service is an error beside the results of the others, even as a k
 test.each([
   ['http404', 64],
   ['http500', 70],
+  ['limited limited2', 64],
 ])('%s alone exits with %d', async (service, code) => {
   expect((await runServices(service, 'run')).code).toBe(code);
+});
+
+test('a named service that a filter leaves out is not tested', async () => {
+  const { code, out } = await runServices('good eager', 'run good eager --grep good');
+  expect([code, out]).toEqual([2, expect.stringMatching(/eager was not tested.*--grep good/)]);
+});
+
+test('any shard keeps the log of a failed start, and the merged report points to its own copy', async () => {
+  await runServices('dead', 'run --seeds 2 --shard 2/2 --results second');
+  const { out } = await runServices('dead', 'merge second --results logs');
+  expect(read(/Its log is \S+\/(logs\/\S+\.log)/.exec(out)?.[1] ?? '')).toContain('from the target');
+});
+
+test('a looser promise is no fix', async () => {
+  writeFileSync(join(folder, 'loose.config.ts'), files['pitchpole.config.ts'].replace('attempts: 2', 'attempts: 3'));
+  await runServices('eager', 'run --nights nights');
+  const { code, out } = await runServices('eager', 'run --nights nights --config loose.config.ts');
+  expect([code, out]).toEqual([0, expect.stringContaining('not retested')]);
 });
 
 test('a mistyped flag is refused, also for several services', async () => {

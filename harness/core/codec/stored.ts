@@ -55,7 +55,8 @@ type Unchanged =
   | 'faultPairs'
   | 'stability'
   | 'measurements'
-  | 'anomalyRuns';
+  | 'violations'
+  | 'known';
 
 export interface FlawFinding extends Pick<model.TestResult, Unchanged | 'otherAnomalies' | 'operations' | 'faults'> {
   readonly flaw: Flaw;

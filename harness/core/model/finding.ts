@@ -142,9 +142,23 @@ export interface Searched<Run = RunResult> extends RunTotals {
   readonly last?: Run;
 }
 
+/** The number of runs in which a checker, such as an invariant, found an anomaly. */
+export interface ViolationCount {
+  readonly checker: string;
+  readonly anomaly: string;
+  readonly runs: number;
+}
+
+/** What an entry of `knownFailures` accepts. */
+export interface KnownViolation {
+  readonly anomaly?: string;
+  readonly finding?: string;
+}
+
 /** The runs of a test that must pass. */
 export interface Verified<Run = RunResult> extends RunTotals {
   readonly failed: readonly Run[];
+  readonly violations?: readonly ViolationCount[];
   readonly inconclusive: readonly Run[];
   /** The runs that passed although the signal fired. */
   readonly alarmed: readonly Run[];
@@ -177,7 +191,7 @@ export interface TestEvidence {
 
 /** The result of a test that must pass. If it has a buggy variant, the outcome and the totals are those of both. */
 export interface TestResult
-  extends Pick<Verified, 'leastServed' | 'measurements' | 'faultPairs' | 'operations' | 'faults'> {
+  extends Pick<Verified, 'violations' | 'leastServed' | 'measurements' | 'faultPairs' | 'operations' | 'faults'> {
   readonly test: Test;
   readonly outcome: Outcome;
   /** Set if the outcome is `FAIL`. */
@@ -191,8 +205,8 @@ export interface TestResult
   readonly failedSeeds: readonly number[];
   /** The anomalies that failed runs have, but `shown` does not. */
   readonly otherAnomalies?: readonly string[];
-  /** The number of failed runs that have each anomaly, if there are several anomalies. */
-  readonly anomalyRuns?: Readonly<Record<string, number>>;
+  /** The entries of `knownFailures` for its pattern that have not expired. */
+  readonly known?: readonly KnownViolation[];
   /** The number of inconclusive runs. */
   readonly inconclusive: number;
   /** The first run that did not pass cleanly, or else a typical one. */

@@ -247,4 +247,6 @@ export interface PatternOfContract {
   readonly skipped: readonly { readonly name: string; readonly because: string }[];
   /** Why the pattern cannot be seen from outside. */
   readonly notCheckable?: string;
+  /** A hash of each promise and its value, by which a later night knows that it was changed. */
+  readonly promiseHashes?: readonly string[];
 }

@@ -6,6 +6,8 @@ const passing: NightTest = {
   pattern: 'a/b',
   test: 'kill',
   options: '',
+  demands: [],
+  checkers: ['linearizable', 'billed'],
   runs: 20,
   failures: [],
   passed: true,
@@ -61,6 +63,7 @@ test.each([
 
 test.each([
   ['anomaly', failing({ anomaly: 'lost-write' })],
+  ['checker', failing({ checker: 'billed' })],
   ['scenario', { ...failing(), test: 'pause' }],
   ['finding ID', failing({ finding: 'race/buy' })],
 ])('a failure with another %s is new, and does not fix the old one', (_, tonight) => {
@@ -84,8 +87,31 @@ test('a finding is the same at any point, and is fixed only if its point was tri
   expect(marks(at('p'), { passed: false, passedParts: ['p'] })).toBe('fixed');
 });
 
-test('a measurement is worse only if it is clearly above the recent nights', () => {
-  const took = (value: number) => ({ measurements: [{ name: 'failoverWithin', value, unit: 'time', seed: 1 }] });
-  expect(compare(took(10), took(5), took(11)).measurements).toMatchObject([{ isWorse: false }]);
-  expect(compare(took(10), {}, took(13)).measurements).toMatchObject([{ isWorse: true, earlier: [10, null] }]);
+test('a pass without the checker or one of the promises fixes nothing', () => {
+  expect(marks(failing(), { checkers: ['billed'] })).toBe('not-retested');
+  expect(marks({ ...failing(), demands: ['a'] }, { demands: ['b'] })).toBe('not-retested');
+  expect(marks({ ...failing(), demands: ['a'] }, { demands: ['a', 'b'] })).toBe('fixed');
+});
+
+test.each([
+  [undefined, 'still-failing'],
+  ['renamed', 'still-failing'],
+  ['billed', 'new,not-retested'],
+])('after an earlier release with the checker %s, a failure is %s', (checker, mark) => {
+  expect(marks(failing({ checker, isApproximate: true }), failing())).toBe(mark);
+});
+
+test.each([
+  ['time', [10e9, 5e9, 11e9], false],
+  ['time', [10e9, null, 13e9], true],
+  ['time', [1.4e6, 4e6], false],
+  ['time', [150e6, 300e6], true],
+  ['retries', [24, 72], false],
+  ['retries', [48, 72, 56, 96], false],
+  ['retries', [48, 72, 56, 200], true],
+])('whether the last %s of %j is worse: %s', (unit, values, isWorse) => {
+  const nights = values.map((value) =>
+    value === null ? {} : { measurements: [{ name: 'it', value, unit, seed: 1 }] },
+  );
+  expect(compare(...nights).measurements).toMatchObject([{ isWorse, earlier: values.slice(0, -1) }]);
 });

@@ -11,6 +11,7 @@ import {
   type NightFailure,
   type NightlyChanges,
   type NightTest,
+  type WorstValue,
 } from './model.ts';
 import { errorName, failureKey } from './night.ts';
 
@@ -20,8 +21,14 @@ const cleanNights = 3;
 const maxChance = 0.05;
 /** After this many nights with the same result, what came before no longer matters. */
 const recentNights = 7;
-/** A measurement is worse if it exceeds those of the recent nights by this factor. */
-const worseFactor = 1.2;
+/** A time is worse if it exceeds those of the recent nights by this factor, … */
+const slowerFactor = 1.2;
+/** … and by more than a brief stall explains, in nanoseconds. */
+const timeNoise = 100e6;
+/** A count follows the load that the seed draws, so it needs a larger factor, … */
+const higherFactor = 2;
+/** … and this many nights that show its range. */
+const nightsForCounts = 3;
 
 /**
  * @param earlier oldest first
@@ -30,7 +37,7 @@ const worseFactor = 1.2;
 export function compareNights(earlier: readonly Night[], tonight: Night, patterns: readonly string[]): NightlyChanges {
   const isChosen = ({ pattern }: NightTest): boolean => patterns.includes(pattern);
   const before = earlier.filter(({ world, tests }) => world === tonight.world && tests.some(isChosen));
-  const nights = [...before, tonight];
+  const nights = withLaterCheckers([...before, tonight]);
   const failedTests = nights.flatMap(({ tests }) => tests).filter((one) => one.failures.length > 0 && isChosen(one));
   const failures = groupsOf(
     before.length === 0 ? [] : failedTests,
@@ -46,6 +53,25 @@ export function compareNights(earlier: readonly Night[], tonight: Night, pattern
     failures: failures.sort((a, b) => changeKinds.indexOf(a.change) - changeKinds.indexOf(b.change)),
     measurements: groupsOf(tonight.tests, ({ pattern }) => pattern).flatMap((tests) => trendsOf(tests, before)),
   };
+}
+
+/** If an earlier release named no checker, or one that is gone, its failure is the next one with that anomaly. */
+function withLaterCheckers(nights: readonly Night[]): Night[] {
+  const named = (failure: NightFailure, test: NightTest): NightFailure => {
+    if (!failure.isApproximate) return failure;
+    const isAlike = ({ anomaly, checker }: NightFailure): boolean =>
+      anomaly === failure.anomaly && checker !== undefined;
+    const same = nights
+      .flatMap((night) => sameTestIn(night, test) ?? [])
+      .filter(({ failures }) => failures.some(isAlike));
+    const later = same.find(({ failures }) => failures.every(({ isApproximate }) => !isApproximate)) ?? same.at(-1);
+    if (later === undefined || later.checkers.includes(failure.checker ?? '')) return failure;
+    return { ...failure, checker: later.failures.find(isAlike)?.checker };
+  };
+  return nights.map((night) => ({
+    ...night,
+    tests: night.tests.map((test) => ({ ...test, failures: test.failures.map((failure) => named(failure, test)) })),
+  }));
 }
 
 interface Occurrence {
@@ -74,9 +100,9 @@ function changeOf(latest: Occurrence, nights: readonly Night[]): FailureChange |
   );
   if (change === undefined) return undefined;
   const { pattern, test } = latest.test;
-  const { anomaly, finding, point } = latest.failure;
+  const { anomaly, finding, point, checker } = latest.failure;
   const results = evidence.map((one) => (one === undefined ? 'untested' : hasFailed(one) ? 'failed' : 'passed'));
-  return { pattern, test, anomaly, ...defined({ finding, point }), change, nights: results };
+  return { pattern, test, anomaly, ...defined({ finding, point, checker }), change, nights: results };
 }
 
 /** Undefined if the night could not have shown the failure. */
@@ -84,8 +110,15 @@ function evidenceOf(night: Night, { test, failure }: Occurrence): Evidence | und
   const own = sameTestIn(night, test);
   if (own === undefined) return undefined;
   const failed = own.failures.find((other) => failureKey(other) === failureKey(failure))?.runs ?? 0;
-  if (failed === 0 && (own.options !== test.options || !rulesOut(own, failure))) return undefined;
+  if (failed === 0 && !(asksTheSame(own, { test, failure }) && rulesOut(own, failure))) return undefined;
   return { failed, runs: Math.max(own.runs, failed), seed: night.world === 'sim' ? night.baseSeed : undefined };
+}
+
+/** An easier test passes without a fix. An error, however, is often repaired in the config. */
+function asksTheSame({ options, demands, checkers }: NightTest, { test, failure }: Occurrence): boolean {
+  if (failure.anomaly === errorName) return options === test.options;
+  const isChecked = failure.checker === undefined || checkers.includes(failure.checker);
+  return isChecked && options === test.options && test.demands.every((demand) => demands.includes(demand));
 }
 
 /** A pass may not have reached the point, and another failure may hide this one. */
@@ -144,7 +177,12 @@ function trendsOf(tests: readonly NightTest[], before: readonly Night[]): Measur
     };
     const earlier = before.map(valueIn);
     const recent = earlier.filter((value) => value !== null).slice(-recentNights);
-    const isWorse = recent.length > 0 && worst.value > Math.max(0, worseFactor * Math.max(...recent));
-    return { pattern: source.pattern, test: source.test, ...worst, earlier, isWorse };
+    return { pattern: source.pattern, test: source.test, ...worst, earlier, isWorse: isWorse(worst, recent) };
   });
+}
+
+function isWorse({ value, unit }: WorstValue, recent: readonly number[]): boolean {
+  const highest = Math.max(0, ...recent);
+  if (unit === 'time') return recent.length > 0 && value > Math.max(slowerFactor * highest, highest + timeNoise);
+  return recent.length >= nightsForCounts && value > higherFactor * Math.max(1, highest);
 }

@@ -21,8 +21,12 @@ export interface Night {
 export interface NightTest {
   readonly pattern: string;
   readonly test: string;
-  /** Stands for the user's changes to the test. A pass under other options says nothing about a failure. */
+  /** Stands for the test's load and faults, and the user's changes. A pass under other options says nothing about a failure. */
   readonly options: string;
+  /** The promises and the actions. A pass says nothing about a failure if one of them has been changed or removed. */
+  readonly demands: readonly string[];
+  /** The checkers that could have failed. */
+  readonly checkers: readonly string[];
   /** The number of runs that reached a verdict. */
   readonly runs: number;
   readonly failures: readonly NightFailure[];
@@ -40,6 +44,8 @@ export interface NightFailure {
   readonly finding?: string | undefined;
   readonly point?: string | undefined;
   readonly checker?: string | undefined;
+  /** From a release that recorded the checkers of only one run, and may have had other names for them. */
+  readonly isApproximate?: boolean | undefined;
   /** The number of runs that had it. */
   readonly runs: number;
 }
@@ -49,7 +55,7 @@ export const changeKinds = ['new', 'intermittent', 'still-failing', 'not-reteste
 export type ChangeKind = (typeof changeKinds)[number];
 
 /** How a failure compares with earlier nights. */
-export interface FailureChange extends Pick<NightFailure, 'anomaly' | 'finding' | 'point'> {
+export interface FailureChange extends Pick<NightFailure, 'anomaly' | 'finding' | 'point' | 'checker'> {
   readonly pattern: string;
   readonly test: string;
   readonly change: ChangeKind;

@@ -16,8 +16,8 @@ export function nightOf(suite: SuiteResult): Night {
 }
 
 /** What tells the failures of one test apart. A finding may show at several points. */
-export const failureKey = ({ anomaly, finding, point }: NightFailure): string =>
-  JSON.stringify([anomaly, finding ?? point]);
+export const failureKey = ({ anomaly, finding, point, checker }: NightFailure): string =>
+  JSON.stringify([anomaly, finding ?? [point, checker]]);
 
 /** Earlier releases have only the values of the run that they show. */
 export const worstValuesOf = ({ measurements, shown }: TestResult): readonly WorstValue[] =>
@@ -25,14 +25,19 @@ export const worstValuesOf = ({ measurements, shown }: TestResult): readonly Wor
 
 function testsOf(
   { pattern, tests, flags }: Finding,
-  { asked, missing, interrupted, environment }: SuiteResult,
+  { asked, missing, interrupted, environment, world }: SuiteResult,
 ): NightTest[] {
   const isComplete = missing === undefined && !interrupted;
   const hasAllActions = !environment?.command?.includes(' --action ');
   return tests.map((result) => ({
     pattern: pattern.id,
     test: result.test.name,
-    options: JSON.stringify(asked === undefined ? (flags ?? []) : [asked.variants, asked.overrides]),
+    options: JSON.stringify([
+      loadOf(result, world),
+      asked === undefined ? (flags ?? []) : [asked.variants, asked.overrides],
+    ]),
+    demands: [...(pattern.contract?.promiseHashes ?? []), ...actionsOf(result)],
+    checkers: checkersOf(result),
     // A point is tried once, however often the service starts.
     runs: Math.min(result.tried - result.inconclusive, result.sweep === undefined ? result.tried : 1),
     failures: failuresOf(result),
@@ -40,6 +45,37 @@ function testsOf(
     passedParts: result.sweep !== undefined || isComplete ? passedPartsOf(result) : [],
     measurements: worstValuesOf(result),
   }));
+}
+
+/** Steps take their load from the promises, and points from the actions. */
+function loadOf({ test, sweep }: TestResult, world: string): unknown {
+  const {
+    steps,
+    workload,
+    workloadOptions = {},
+    rate,
+    concurrency,
+    duration,
+    nodes,
+    faults,
+  } = { ...test.scenario, ...(world === 'docker' && test.inDocker) };
+  return steps || sweep ? null : [workload, workloadOptions, rate, concurrency, duration, nodes, faults];
+}
+
+/** `buy` for the step `buy.add` of an application. */
+function actionsOf({ shown, sweep }: TestResult): string[] {
+  const verdict = sweep === undefined ? shown?.verdicts.find(({ checker }) => checker === 'actions') : undefined;
+  return [...new Set(Object.keys(verdict?.details ?? {}).map((step) => step.replace(/\..*/, '')))];
+}
+
+/** These check every run, but have a verdict only if they find something. */
+const silentCheckers = ['crashes', 'serving'];
+
+/** A limit that is not promised is only measured. */
+function checkersOf({ shown, sweep }: TestResult): string[] {
+  const verdicts = (sweep?.runs ?? [shown]).flatMap((run) => run?.verdicts ?? []);
+  const active = verdicts.filter(({ details }) => Object(details).promised !== null);
+  return [...new Set([...silentCheckers, ...active.map(({ checker }) => checker)])];
 }
 
 /** A fix may remove the call of a point, which only a test that left nothing out can show. */
@@ -67,19 +103,15 @@ function failuresOf(result: TestResult): NightFailure[] {
   return [{ anomaly: failure === 'missed' ? 'not-reproduced' : failure, runs: 1 }];
 }
 
-function violationsOf({ shown, sweep, failedSeeds, anomalyRuns, otherAnomalies = [] }: TestResult): NightFailure[] {
+function violationsOf({ shown, sweep, failedSeeds, violations, otherAnomalies = [] }: TestResult): NightFailure[] {
+  if (sweep === undefined && violations !== undefined) return [...violations];
   const verdicts = (sweep?.runs ?? [shown]).flatMap((run) => (run?.valid === 'invalid' ? run.verdicts : []));
-  // There are no counts for a single anomaly, and none in earlier releases.
-  const estimate = otherAnomalies.length === 0 ? failedSeeds.length : 1;
-  const runsOf = (name: string): number => (sweep === undefined ? (anomalyRuns?.[name] ?? estimate) : 1);
+  // Earlier releases have no counts.
+  const runs = sweep === undefined && otherAnomalies.length === 0 ? failedSeeds.length : 1;
+  const common = { runs, ...(violations === undefined && { isApproximate: true }) };
   const seen = verdicts.flatMap(({ checker, anomalies }) =>
-    anomalies.map(({ name, id, point }) => ({
-      anomaly: name,
-      ...defined({ finding: id, point }),
-      checker,
-      runs: runsOf(name),
-    })),
+    anomalies.map(({ name, id, point }) => ({ anomaly: name, ...defined({ finding: id, point }), checker, ...common })),
   );
-  const others = sweep === undefined ? otherAnomalies.map((name) => ({ anomaly: name, runs: runsOf(name) })) : [];
+  const others = sweep === undefined ? otherAnomalies.map((anomaly) => ({ anomaly, ...common })) : [];
   return groupsOf<NightFailure>([...seen, ...others], failureKey).map(([first]) => first);
 }

@@ -13,7 +13,7 @@ import { planResolution, resolvedBy } from './resolutions.ts';
 export async function examinePair(
   runners: { readonly buggy: SearchingRunner; readonly fixed: Runner },
   wanted: 'both' | VariantName,
-  { pattern, share, signal, errors }: ExamineOptions,
+  { pattern, share, signal, errors, known }: ExamineOptions,
 ): Promise<TestRuns> {
   const search = wanted !== 'fixed' && share.isHome ? runners.buggy.search() : Promise.resolve(noSearch);
   // The search's error is reported through `search` itself.
@@ -27,7 +27,7 @@ export async function examinePair(
   ]);
   const best = bestOf(searched);
   const buggy = best && ((await runners.buggy.record(best)) ?? best);
-  const { shown, paired } = wanted === 'flawed' ? {} : await chooseShown(runners.fixed, verified, best);
+  const { shown, paired } = wanted === 'flawed' ? {} : await chooseShown(runners.fixed, verified, best, known);
   const isIllustration = allPassed(verified) && (shown === undefined || allPassed(verifiedOf(shown)));
   const shrunk = searched.found && (await runners.buggy.shrink?.(searched.found, isIllustration));
   const plan = planResolution(pattern, buggy);

@@ -1,10 +1,19 @@
 /** Derives a test's outcome, and the reason for it, from its runs. Every command gets its outcomes from here. */
 
-import { type RunError, type RunId, type RunResult, runName, type Verified } from '../../core/model/finding.ts';
+import {
+  type KnownViolation,
+  type RunError,
+  type RunId,
+  type RunResult,
+  runName,
+  type Verified,
+} from '../../core/model/finding.ts';
 import { abstentionsOf } from '../../core/model/verdict.ts';
+import { firstUnaccepted } from '../../core/test/known.ts';
 import { type Failure, type Outcome, outcomes } from '../../core/test/outcome.ts';
 import { isPaired, type Test, variantOf } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
+import { groupsOf } from '../../core/util/groups.ts';
 
 /** What affects the outcome besides the runs. */
 export interface Circumstances {
@@ -16,6 +25,7 @@ export interface Circumstances {
   readonly repeated?: boolean;
   /** One run on its own, such as a replay. Its result counts and its signal does not. */
   readonly single?: boolean;
+  readonly known?: readonly KnownViolation[] | undefined;
 }
 
 export interface Conclusion {
@@ -43,8 +53,8 @@ export function worstOf(conclusions: readonly Conclusion[]): Conclusion | undefi
 }
 
 /** The run that `conclude` would cite, or undefined if the test passes. */
-export const suspectOf = (runs: Runs): RunResult | undefined =>
-  runs.failed[0] ?? runs.alarmed[0] ?? blockingRuns(runs)[0];
+export const suspectOf = (runs: Runs, known?: readonly KnownViolation[]): RunResult | undefined =>
+  firstUnaccepted(runs.failed, known) ?? runs.alarmed[0] ?? blockingRuns(runs)[0];
 
 /** Whether only runs that prove nothing keep the test from passing, so that more seeds could decide it. */
 export const lacksEvidence = (runs: Runs): boolean => {
@@ -72,9 +82,15 @@ function* problems(test: Test, runs: Runs, circumstances: Circumstances): Iterab
       ? `on seed ${runName(first)}`
       : `on ${all.length} of ${countOf(tried, circumstances)} (first: ${runName(first)})`;
   if (error !== undefined) yield { outcome: 'ERROR', because: error.message, ...defined({ run: error.run }) };
-  const [failure] = failed;
+  const failure = firstUnaccepted(failed, circumstances.known);
   if (failure !== undefined) {
-    const because = `${subjectOf(test)}failed with ${failure.anomalies.join(', ')} ${seedsOf(failed, failure)}`;
+    const names = new Set([failure, ...failed].flatMap(({ anomalies }) => anomalies));
+    const runsWith = (name: string): RunResult[] => failed.filter(({ anomalies }) => anomalies.includes(name));
+    const parts = groupsOf([...names], (name) => runsWith(name).map(runName).join()).map((together) => {
+      const own = runsWith(together[0]);
+      return `with ${together.join(', ')} ${seedsOf(own, own[0] ?? failure)}`;
+    });
+    const because = `${subjectOf(test)}failed ${parts.join(', and ') || seedsOf(failed, failure)}`;
     yield { outcome: 'FAIL', failure: 'violation', because, run: idOf(test, failure) };
   }
   const [alarm] = alarmed;

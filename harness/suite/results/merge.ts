@@ -14,17 +14,16 @@ import {
   type TestResult,
 } from '../../core/model/finding.ts';
 import { worst } from '../../core/model/verdict.ts';
+import { firstUnaccepted } from '../../core/test/known.ts';
 import { isFailure, worstOutcome } from '../../core/test/outcome.ts';
 import { type Test, testsOf } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
-import { HarnessError } from '../../core/util/errors.ts';
 import { doneByOthers } from '../shard.ts';
+import { latestAttempts, type ShardResult } from './merge-attempts.ts';
 import { mergeSweeps } from './merge-sweeps.ts';
 import { progressKey } from './progress.ts';
 import { compact, noSearch, sumVerified } from './runs.ts';
 import { resultOf, type TestRuns } from './test-result.ts';
-
-type ShardResult = SuiteResult & Required<Pick<SuiteResult, 'shard' | 'asked'>>;
 
 export interface MergeOptions {
   readonly id: string;
@@ -37,9 +36,8 @@ export interface MergeOptions {
  * @throws HarnessError if they are not shards of the same suite
  */
 export function mergeShards(results: readonly SuiteResult[], { id, unfinished }: MergeOptions): SuiteResult {
-  const shards = results.map(asShard).toSorted((a, b) => a.shard.index - b.shard.index);
+  const { shards } = latestAttempts(results);
   const first = shards[0] as ShardResult;
-  for (const other of shards) refuseMismatch(first, other);
   const present = new Set(shards.map(({ shard }) => shard.index));
   const missing = Array.from({ length: first.shard.of }, (_, index) => index + 1)
     .filter((index) => !present.has(index))
@@ -84,39 +82,6 @@ function mergeEnvironments(shards: readonly ShardResult[]): SuiteResult['environ
       .join('; ');
   };
   return Object.fromEntries([...names].map((name) => [name, merged(name)]));
-}
-
-function asShard(suite: SuiteResult): ShardResult {
-  const { shard, asked } = suite;
-  if (shard !== undefined && asked !== undefined) return { ...suite, shard, asked };
-  throw new HarnessError({
-    code: 'bad-input',
-    message: `Run ${suite.id} is not a shard.`,
-    hint: 'Pass the folders of runs that were started with --shard.',
-  });
-}
-
-/** Everything that determines the runs must be the same in all shards. */
-const mustMatch: Readonly<Record<string, (result: ShardResult) => unknown>> = {
-  version: ({ version }) => version,
-  world: ({ world }) => world,
-  'base seed': ({ baseSeed }) => baseSeed,
-  'number of seeds': ({ seeds }) => seeds,
-  'number of shards': ({ shard }) => shard.of,
-  patterns: ({ findings }) => findings.map(({ pattern }) => pattern.id),
-  options: ({ asked }) => asked,
-};
-
-function refuseMismatch(first: ShardResult, other: ShardResult): void {
-  const mismatch = Object.entries(mustMatch).find(
-    ([, get]) => JSON.stringify(get(first)) !== JSON.stringify(get(other)),
-  );
-  if (mismatch === undefined) return;
-  throw new HarnessError({
-    code: 'bad-input',
-    message: `Runs ${first.id} and ${other.id} are not shards of the same suite: they differ in their ${mismatch[0]}.`,
-    hint: 'Run every shard with the same --seed and the same options.',
-  });
 }
 
 function mergeFinding(pattern: string, shards: readonly ShardResult[], missing: readonly string[]): Finding {
@@ -176,12 +141,23 @@ function mergeTest(
   const { tried } = runs.verified;
   const isComplete = sweep === undefined && (tried >= seeds || (searched.tried > 0 && tried === 0));
   const reason = missing.join(', ') || (parts.length === 0 ? 'no shard finished this test' : undefined);
-  const context = { test, world, baseSeed, seeds, guided, overrides, ...(!isComplete && defined({ missing: reason })) };
+  const known = parts[0]?.known;
+  const context = {
+    known,
+    test,
+    world,
+    baseSeed,
+    seeds,
+    guided,
+    overrides,
+    ...(!isComplete && defined({ missing: reason })),
+  };
   // Show the stored run that the merged outcome refers to. The runs of a test of points all have the same seed.
   const stored = parts.flatMap(({ shown }) => shown ?? []);
   const worstRun = worst(stored.map(({ valid }) => valid));
+  const worstRuns = stored.filter(({ valid }) => valid === worstRun);
   const decisive = stored.find((shown) => {
-    if (sweep !== undefined) return shown.valid === worstRun;
+    if (sweep !== undefined) return shown === firstUnaccepted(worstRuns, known);
     const { decisiveRun } = resultOf({ ...runs, shown }, context);
     return decisiveRun?.variant === 'fixed' && decisiveRun.seed === shown.seed;
   });

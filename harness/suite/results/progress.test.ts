@@ -112,6 +112,7 @@ describe('an interrupted suite', () => {
     const expected = whole.findings[0]?.flaws[0];
     expect({ ...rest, flawed: flawed?.hash, fixed: fixed?.hash }).toEqual({
       flaw: expected?.flaw,
+      violations: expected?.violations,
       status: 'regressed',
       because: expected?.because,
       decisiveRun: expected?.decisiveRun,

@@ -1,11 +1,18 @@
 /** Adds up the runs of a test: within a batch, across batches and across shards. */
 
-import { leastServed, type RunResult, type Searched, type Verified } from '../../core/model/finding.ts';
+import {
+  leastServed,
+  type RunResult,
+  type Searched,
+  type Verified,
+  type ViolationCount,
+} from '../../core/model/finding.ts';
 import type { Anomaly } from '../../core/model/verdict.ts';
 import { measurementsOf, worstValues } from '../../core/nights/measurements.ts';
 import type { WorstValue } from '../../core/nights/model.ts';
 import { expects, type Test } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
+import { groupsOf } from '../../core/util/groups.ts';
 import { addMarks } from '../search/coverage.ts';
 
 export const noSearch: Searched = { tried: 0, operations: 0, faults: 0 };
@@ -61,7 +68,25 @@ export function verifiedOf(run: RunResult): Verified {
     marks: Object.fromEntries(marks.map((mark) => [mark, 1])),
     ...defined({ faultPairs }),
     ...worstOf(measurementsOf(run)),
+    ...addedUp(valid === 'invalid' ? violationsIn(run) : []),
   };
+}
+
+const violationKey = ({ checker, anomaly }: ViolationCount): string => `${anomaly} ${checker}`;
+
+function violationsIn({ verdicts }: RunResult): ViolationCount[] {
+  const all = verdicts.flatMap(({ checker, anomalies }) =>
+    anomalies.map(({ name }) => ({ checker, anomaly: name, runs: 1 })),
+  );
+  return groupsOf(all, violationKey).map(([first]) => first);
+}
+
+/** Sorted, so that the order in which runs or shards finish does not matter. */
+function addedUp(counts: readonly ViolationCount[]): Pick<Verified, 'violations'> {
+  const violations = groupsOf(counts, violationKey)
+    .map((same) => ({ ...same[0], runs: same.reduce((sum, { runs }) => sum + runs, 0) }))
+    .sort((a, b) => (violationKey(a) < violationKey(b) ? -1 : 1));
+  return violations.length === 0 ? {} : { violations };
 }
 
 const worstOf = (values: readonly WorstValue[]): Pick<Verified, 'measurements'> =>
@@ -90,6 +115,7 @@ export function addVerified(a: Verified, b: Verified, baseSeed?: number): Verifi
     alarmed: join('alarmed'),
     ...defined({ leastServed: leastServed([a.leastServed, b.leastServed]) }),
     ...worstOf([...(a.measurements ?? []), ...(b.measurements ?? [])]),
+    ...addedUp([...(a.violations ?? []), ...(b.violations ?? [])]),
     marks: addMarks(a.marks, b.marks),
     ...(faultPairs.length === 0 ? {} : { faultPairs }),
   };
@@ -138,8 +164,13 @@ const detailedRuns = 3;
 export function compact<T extends Verified>(runs: T): T {
   // The first inconclusive run that is not vacuous may come late, and is cited and replayed.
   const cited = runs.inconclusive.find(({ vacuous }) => vacuous === undefined);
+  // So is the first run with an anomaly or a finding, if `knownFailures` accepts the others.
+  const sightings = runs.failed.flatMap((run) =>
+    run.verdicts.flatMap(({ anomalies }) => anomalies.map(({ name, id }) => ({ run, kind: `${name} ${id}` }))),
+  );
+  const examples = groupsOf(sightings, ({ kind }) => kind).map(([{ run }]) => run);
   const shorten = (run: RunResult, index: number): RunResult => {
-    if (index < detailedRuns || run === cited) return run;
+    if (index < detailedRuns || run === cited || examples.includes(run)) return run;
     const { schedule: _, ...rest } = run;
     const reason = run.verdicts.filter(({ valid }) => valid === 'unknown').slice(0, 1);
     return { ...rest, verdicts: run.valid === 'unknown' ? reason.map(({ details: __, ...verdict }) => verdict) : [] };

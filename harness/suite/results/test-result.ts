@@ -4,14 +4,13 @@ import type { ResolvedRun, RunResult, TestEvidence, TestResult } from '../../cor
 import type { WorldKind } from '../../core/model/types.ts';
 import { inVariant, isPaired, type Test } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
-import { groupsOf } from '../../core/util/groups.ts';
 import { isPlanned, type Overrides } from '../../run/run-config.ts';
 import { concludePair } from '../pairs/conclude-pair.ts';
 import { type Circumstances, type Conclusion, conclude } from './conclude.ts';
 import { addVerified, bestOf, verifiedOf } from './runs.ts';
 
 /** How the runs were configured. */
-export interface TestContext extends Pick<Circumstances, 'repeated' | 'single' | 'missing'> {
+export interface TestContext extends Pick<Circumstances, 'repeated' | 'single' | 'missing' | 'known'> {
   /** The test that must pass. */
   readonly test: Test;
   readonly world: WorldKind;
@@ -31,12 +30,12 @@ export interface TestRuns extends TestEvidence, Pick<TestResult, 'shown' | 'shru
 const listed: Conclusion = { outcome: 'SKIPPED', because: 'the points were only listed' };
 
 export function resultOf(runs: TestRuns, context: TestContext): TestResult {
-  const { test, overrides, single, missing } = context;
+  const { test, overrides, single, missing, known } = context;
   const { searched, verified, error, interrupted, buggy, shrunk, shown, resolved, claims, sweep } = runs;
   const extra = extraRun(runs, context);
   const all = extra === undefined ? verified : addVerified(verified, verifiedOf(extra));
   const repeated = context.repeated === true || sweep !== undefined;
-  const circumstances = { interrupted, repeated, ...defined({ error, single, missing }) };
+  const circumstances = { interrupted, repeated, ...defined({ error, single, missing, known }) };
   const ofRuns = conclude(test, all, circumstances);
   const own = sweep?.isListing && ofRuns.outcome === 'PASS' ? listed : ofRuns;
   const { run, ...conclusion } = isPaired(test)
@@ -45,11 +44,8 @@ export function resultOf(runs: TestRuns, context: TestContext): TestResult {
   // A guided run can only be replayed from its stored history.
   const stored = run?.variant === 'flawed' ? buggy : shown;
   const canReplay = run !== undefined && (run.schedule === undefined || stored?.seed === run.seed);
-  const anomalies = groupsOf(
-    all.failed.flatMap((failed) => failed.anomalies),
-    String,
-  );
-  const others = anomalies.map(([name]) => name).filter((name) => !shown?.anomalies.includes(name));
+  const anomalies = new Set(all.failed.flatMap((failed) => failed.anomalies));
+  const others = [...anomalies].filter((name) => !shown?.anomalies.includes(name));
   return {
     test,
     ...conclusion,
@@ -59,7 +55,7 @@ export function resultOf(runs: TestRuns, context: TestContext): TestResult {
     tried: all.tried,
     failedSeeds: all.failed.map(({ seed }) => seed),
     ...(others.length > 0 && { otherAnomalies: others }),
-    ...(anomalies.length > 1 && { anomalyRuns: Object.fromEntries(anomalies.map((same) => [same[0], same.length])) }),
+    ...defined({ violations: all.violations, known }),
     inconclusive: all.inconclusive.length,
     ...defined({ leastServed: verified.leastServed, faultPairs: verified.faultPairs, measurements: all.measurements }),
     operations: searched.operations + all.operations,

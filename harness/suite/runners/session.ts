@@ -14,7 +14,7 @@ import type { SuiteProgress } from '../options.ts';
 import type { TestProgress } from '../results/progress.ts';
 import type { Mutator } from '../search/corpus.ts';
 import type { Pool } from '../workers/pool.ts';
-import type { Planned, RecordTask, ShrinkTask, Task, TaskBase, TaskResult } from '../workers/task.ts';
+import type { CrashResult, Planned, RecordTask, ShrinkTask, Task, TaskBase, TaskResult } from '../workers/task.ts';
 
 export interface SimOptions extends ExamineOptions {
   /** Also tries a few crash points of a test that must pass (`crash-trials.ts`). */
@@ -67,12 +67,22 @@ export async function attempt(session: Session, task: Task, pool = session.pool)
     const result = await pool.run(task);
     if (result.kind !== 'crash') return result;
     if (result.refused !== undefined && session.options.mayRefuse) throw new HarnessError(result.refused);
-    noteError(session, result.seed, result.message, result.isRepeatable === true);
+    const { message } = task.kind === 'verify' ? await withLogs(session, result, pool) : result;
+    noteError(session, result.seed, message, result.isRepeatable === true);
   } catch (error) {
     if (error instanceof HarnessError && session.options.mayRefuse) throw error;
     if (!session.options.signal.aborted) session.options.errors.push({ message: messageWithHint(error) });
   }
   return undefined;
+}
+
+/** Most seeds of a service run without logs, so one that aborts is repeated with them. */
+async function withLogs(session: Session, crash: CrashResult, pool: Pool): Promise<CrashResult> {
+  const { seed, isRepeatable } = crash;
+  const { logs } = logsOf(session, `${session.base.variant}.${seedText(seed)}`);
+  if (logs === undefined || !isRepeatable) return crash;
+  const again = await pool.run({ kind: 'record', ...session.base, seed, logs });
+  return again.kind === 'crash' ? again : crash;
 }
 
 /** @param isRepeatable the seed reproduces the error */

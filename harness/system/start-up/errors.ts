@@ -1,4 +1,6 @@
 /** A system that did not come up, with the facts that a test of a configuration reports. */
+
+import { basename, join } from 'node:path';
 import type { NodeId } from '../../core/model/types.ts';
 import { HarnessError } from '../../core/util/errors.ts';
 import type { StartingNode, StartUp } from './model.ts';
@@ -45,6 +47,10 @@ export function nodeError(
   const message = `${summary} (${failure.reason}${outputNote}).`;
   return new StartUpError({ code, message, hint: `${hint}${logNote}` }, failure);
 }
+
+/** The text of a `nodeError` whose log has been copied to this folder. */
+export const withLogIn = (folder: string, text: string): string =>
+  text.replace(/(?<= Its log is ).+\.log/, (log) => join(folder, basename(log)));
 
 export async function exitError(node: StartingNode, parts: StartUp): Promise<HarnessError> {
   const exitCode = (await node.exitCode()) ?? -1;

@@ -1,8 +1,10 @@
 /** Turns a contract's definition and a user's options into the patterns of a service. */
+
 import { z } from 'zod';
 import { nothing } from '../../../harness/core/generators/generators.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { ClientFactory, FailurePattern, Workload } from '../../../harness/core/model/target.ts';
+import { hashLabel } from '../../../harness/core/util/random.ts';
 import type { Contract, ContractTests } from '../../../harness/service/contracts/contract.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import { type HttpOptions, sessionOptions } from '../../../harness/service/http-session.ts';
@@ -94,6 +96,9 @@ function testsOf<Promises extends object>(
     clients[name] = clientFor(adapt);
     return name;
   };
+  const promiseHashes = Object.entries(given.promises)
+    .filter(([, value]) => value !== undefined)
+    .map((promise) => hashLabel(0, JSON.stringify(promise)).toString(16));
   const patternOf = (pattern: PatternDefinition<Promises>): FailurePattern => {
     const { id, title, card } = pattern;
     const common = { id: id.slice(mechanism.length + 1), title, card, worlds: service.worlds, flaws: [] };
@@ -110,7 +115,7 @@ function testsOf<Promises extends object>(
         const planned = plan(given);
         return { name, about, scenario: scenarioOf(definition, given, planned, register(name, planned)) };
       });
-    return { ...common, controls, contract: { mechanism, symptoms: pattern.symptoms, skipped } };
+    return { ...common, controls, contract: { mechanism, symptoms: pattern.symptoms, skipped, promiseHashes } };
   };
   return { patterns: patterns.map(patternOf), workloads, clients };
 }
