@@ -70,13 +70,18 @@ function phraseOf({ source, path, aspect }: Fact, value: string): string {
 }
 
 /** The most telling first: what a provider saw, a column that a client sees too, and what only a client sees. */
-function ranked(differences: readonly Difference[]): readonly Difference[] {
+export function ranked(differences: readonly Difference[]): readonly Difference[] {
   const fieldOf = ({ path }: Fact): string | undefined => /\w+(?=\W*$)/.exec(path)?.[0];
   const seen = new Set(differences.filter(isVisible).map(fieldOf));
   const tables = new Set(
     differences.filter((fact) => fact.path !== '' && seen.has(fieldOf(fact))).map(({ subject }) => subject),
   );
   const isSeen = (fact: Fact): boolean => (fact.path === '' ? tables.has(fact.subject) : seen.has(fieldOf(fact)));
+  // A log table may have a field of the same name, which differs in another way than the one that the client reads.
+  const changeIn = (fact: Difference): string => [fieldOf(fact), fact.aspect, fact.value, fact.expected].join();
+  const seenChanges = new Set(differences.filter(isVisible).map(changeIn));
+  const isNamesake = (fact: Difference): boolean =>
+    fact.path !== '' && isSeen(fact) && !seenChanges.has(changeIn(fact));
   const sources = ['provider', 'store', 'client', 'unseen store'];
   const sourceOf = (fact: Fact): string => (isVisible(fact) || isSeen(fact) ? fact.source : 'unseen store');
   const aspects = ['answer', 'count', 'shift', 'sum', 'which', 'each', 'repeated', 'added', 'removed'];
@@ -85,6 +90,7 @@ function ranked(differences: readonly Difference[]): readonly Difference[] {
     (a, b) =>
       by(Object.keys(stages), a.stage, b.stage) ||
       by(sources, sourceOf(a), sourceOf(b)) ||
+      Number(isNamesake(a)) - Number(isNamesake(b)) ||
       by(aspects, a.aspect, b.aspect),
   );
 }
