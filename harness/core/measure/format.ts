@@ -55,11 +55,16 @@ export const visible = (text: string): string =>
 export const counted = (count: number, noun: string): string =>
   `${formatCount(count)} ${noun}${count === 1 ? '' : 's'}`;
 
+/** For names that would mislead: "False positive" reads as a mistake of the test, and not of the circuit breaker. */
+const plainNames: ReadonlyMap<string, string> = new Map([
+  ['false-positive', 'opened too early'],
+  ['innocent-refused', 'valid item rejected'],
+]);
+
 /** `Stale read, lost write`, for a line that only names a failure. */
 export const anomaliesTitle = (names: readonly string[]): string =>
   names
-    // "False positive" would read as a mistake of the test, and not of the circuit breaker.
-    .map((name) => (name === 'false-positive' ? 'opened too early' : name))
+    .map((name) => plainNames.get(name) ?? name)
     .join(', ')
     .replaceAll('-', ' ')
     .replace(/^./, (first) => first.toUpperCase());

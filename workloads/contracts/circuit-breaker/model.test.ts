@@ -14,6 +14,7 @@ import {
 import { createTimeline } from '../parts/guarded/timeline.fixture.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
+import { describeFailures } from './threshold.ts';
 
 const usual: Promises = {
   dependency: { target: 'db' },
@@ -28,6 +29,14 @@ const found = (parts: Parts): string[] => problemsOf(model(givenOf(usual)), { ..
 test('reports a rejection after one failure', () => {
   const operations = [fail('call', null, 0, 2), fail('call', null, 3, 4)];
   expect(found({ operations, events: request('', 1, 1, { outcome: 503 }) })).toEqual(['false-positive']);
+});
+
+test('failures are counted in a row unless the threshold has a window', () => {
+  const results = [true, true, false, true].map((mayHaveFailed) => ({ from: 0, to: 0, mayHaveFailed }));
+  expect(describeFailures(usual, results)).toBe('2 requests in a row');
+  expect(describeFailures({ ...usual, window: { calls: 10, time: undefined } }, results)).toBe(
+    '3 of the last 4 requests',
+  );
 });
 
 function breaker(random: Random, hasFallback: boolean, { threshold = 3, openFor = 1000 } = {}): Parts {

@@ -10,7 +10,7 @@ import { limit, type Measurement } from '../parts/limits.ts';
 import { countWhile } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
 import { callsSinceReady, citedUpTo, mayHaveWaited, type Round, resultsOf, roundsOf } from './rounds.ts';
-import { describeThreshold, mayOpen, mostFailures, type Result } from './threshold.ts';
+import { describeFailures, describeThreshold, mayOpen, mostFailures, type Result } from './threshold.ts';
 
 export const staysClosed = (promises: Promises): Checker =>
   breaches({
@@ -30,8 +30,7 @@ export const staysClosed = (promises: Promises): Checker =>
         results = results.slice(firstInWindow(results, closedAt, promises));
         closedAt = undefined;
         if (mayOpen(promises, results)) return [{ at, breach: undefined }];
-        const failed = results.filter(({ mayHaveFailed }) => mayHaveFailed).length;
-        const breach = `Opened too early: a call did not reach ${nameOf(promises.dependency)} although the threshold was never met. At most ${failed} of the last ${results.length} requests had failed${promises.ignoresClientErrors ? ', apart from client errors' : ''} (${describeThreshold(promises)}).`;
+        const breach = `Opened too early: a call did not reach ${nameOf(promises.dependency)} although the threshold was never met. At most ${describeFailures(promises, results)} had failed${promises.ignoresClientErrors ? ', apart from client errors' : ''} (${describeThreshold(promises)}).`;
         return [{ at, operations: citedUpTo(rounds, position), breach }];
       });
     },

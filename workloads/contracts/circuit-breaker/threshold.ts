@@ -1,5 +1,5 @@
 /** When a circuit may open, and when it must. Between the two, libraries differ. */
-import { percent } from '../../../harness/core/measure/format.ts';
+import { counted, percent } from '../../../harness/core/measure/format.ts';
 import type { Interval } from '../../../harness/core/measure/phases.ts';
 import type { Promises } from './options.ts';
 
@@ -37,6 +37,18 @@ export function mayOpen(promises: Promises, results: readonly Result[]): boolean
     }
     return false;
   });
+}
+
+/** Counts the failures as the threshold does: `3 requests in a row`, or `4 of the last 9 requests`. */
+export function describeFailures({ window }: Promises, results: readonly Result[]): string {
+  if (window !== undefined)
+    return `${results.filter(({ mayHaveFailed }) => mayHaveFailed).length} of the last ${results.length} requests`;
+  let [streak, longest] = [0, 0];
+  for (const { mayHaveFailed } of results) {
+    streak = mayHaveFailed ? streak + 1 : 0;
+    longest = Math.max(longest, streak);
+  }
+  return `${counted(longest, 'request')} in a row`;
 }
 
 export const describeThreshold = ({ failures, failureRate = 0, minimumCalls, window }: Promises): string =>

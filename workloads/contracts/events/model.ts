@@ -32,7 +32,7 @@ import { callsOf, hasSucceeded } from '../parts/hooks.ts';
 import { limit, type Measurement, transitMargin } from '../parts/limits.ts';
 import { isPoisoning, whyStopped } from '../parts/pipeline.ts';
 import { runningMax } from '../parts/sorted.ts';
-import { ledgerOf, resetsOf, type Setup, setupOf } from './ledger.ts';
+import { ledgerOf, resetsOf, type Setup, setupOf, warmUpKey } from './ledger.ts';
 import type { Promises } from './options.ts';
 
 export const model = (given: Given<Promises>): Checker[] => [
@@ -90,8 +90,10 @@ function deliveryIn(history: History, setup: Setup): Verdict {
   const stopped = whyStopped(history);
   const isFinal = hasSettled() && stopped === undefined;
   const promised = `\`delivery\`: promised ${delivery}`;
+  // The list of effects has these too, so the numbers would not add up without them.
+  const warmUps = history.operations.filter((one) => one.key === warmUpKey && timesOf(one) > 0);
   const anomalyOf = summarizing(
-    (count) => `${count} of ${counted(published.length, 'event')}; ${promised}`,
+    (count) => `${count} of ${counted(published.length + warmUps.length, 'event')}; ${promised}`,
     asOperations,
   );
   const anomalies = [

@@ -45,7 +45,7 @@ const rowsChange = scenario({
 
 const allKilled = scenario({
   name: 'all-killed',
-  about: 'All nodes are killed during writes, three or four times.',
+  about: 'All nodes are killed during writes, up to four times.',
   needs: [survivesKill],
   nemeses: () => ['kill'],
   takes: ({ promises }) => seconds(9) + 3 * promises.lag,
@@ -63,7 +63,7 @@ const oneKilled = scenario({
 
 const powerLoss = scenario({
   name: 'power-loss',
-  about: 'All nodes lose power during writes, five or six times.',
+  about: 'All nodes lose power during writes, up to six times.',
   needs: [survivesPowerLoss],
   nemeses: () => ['power'],
   takes: ({ promises }) => seconds(15) + 5 * promises.lag,
@@ -89,7 +89,7 @@ const tornWrite = scenario({
 
 const rebuiltDuringWrites = scenario({
   name: 'rebuilt-during-writes',
-  about: 'The index is rebuilt during writes and searches, five times.',
+  about: 'The index is rebuilt during writes and searches, up to five times.',
   needs: [needsHook('rebuild')],
   takes: ({ promises }) => seconds(4) + 5 * promises.lag,
   async steps(table) {

@@ -38,7 +38,11 @@ const oneHolder = (promises: Promises): Checker => ({
       promises.breaksDeadlockWithin === undefined ? hold : revocable(hold),
     );
     const grants = holds.filter(({ grant }) => isGrant(grant));
-    const kinds = [doubleGrants(holds, history), promises.tokens ? regressions(grants) : [], staleWrites(history)];
+    const kinds = [
+      doubleGrants(holds, history, promises),
+      promises.tokens ? regressions(grants) : [],
+      staleWrites(history),
+    ];
     const anomalies = kinds.flatMap((found) => found.slice(0, maxReported));
     if (anomalies[0] !== undefined) return invalid(name, anomalies, anomalies[0].because);
     if (!holds.some(({ from, until }) => from < until)) return abstained(name, 'no grant arrived within its lease');
@@ -71,13 +75,13 @@ function describeGrant({ grant: { action }, owner }: Hold, lock = 'it'): string 
   return `${action === 'renew' ? 'renewed' : 'confirmed'} ${lock} for ${owner}`;
 }
 
-const doubleGrants = (holds: readonly Hold[], history: History): Anomaly[] =>
+const doubleGrants = (holds: readonly Hold[], history: History, { lease }: Promises): Anomaly[] =>
   byLock(holds)
     .flatMap(overlapsIn)
     .slice(0, maxReported)
     .map(([first, next]) => ({
       name: 'double-grant',
-      because: `Double grant: ${next.grant.node} ${describeGrant(next, next.grant.key)}, ${formatDuration(next.from - first.from)} after ${first.grant.node} had ${describeGrant(first)}, who still held it.`,
+      because: `Double grant: ${next.grant.node} ${describeGrant(next, next.grant.key)}, ${formatDuration(next.from - first.from)} after ${first.grant.node} had ${describeGrant(first)}, who had not released it${lease === 'none' ? '' : ` and whose lease of ${formatDuration(lease)} had not run out`}.`,
       operations: [first.grant.index, next.grant.index, ...changesBetween(first, next, history)],
       at: next.from,
     }));

@@ -1,6 +1,6 @@
 /** Shows a measurement beside its promise. What was not promised cannot fail. */
 import { stallsOf } from '../../../checkers/lib/stalls.ts';
-import { formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
+import { anomaliesTitle, formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
 import type { Interval } from '../../../harness/core/measure/phases.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import { hostStallNote } from '../../../harness/core/model/steps.ts';
@@ -66,7 +66,7 @@ export const limit = ({ promise, atMost, margin = 0, unit, anomaly, measure, isR
       (one) => one.value - (one.noise ?? (unit === 'time' ? noiseOf(history, one) : 0)) > atMost + margin,
     );
     if (proof === undefined) return unknown(promise, `${beside(largest)}, which a busy host could explain`, details);
-    const because = `${anomaly.charAt(0).toUpperCase()}${anomaly.slice(1).replaceAll('-', ' ')}: ${beside(proof)}.`;
+    const because = `${anomaliesTitle([anomaly])}: ${beside(proof)}.`;
     const { operations = [], from, to: at } = proof;
     // A count over the whole run has no start of its own.
     const since = from > 0 ? { since: from } : {};

@@ -1,5 +1,5 @@
 /** Compares the calls that a backend got with the health checks that it had answered by then. */
-import { formatDuration } from '../../../harness/core/measure/format.ts';
+import { counted, formatDuration } from '../../../harness/core/measure/format.ts';
 import { type StubExchange, wasServed } from '../../../harness/core/measure/stub-traffic.ts';
 import type { History, Nanos } from '../../../harness/core/model/types.ts';
 import { type Anomaly, type Checker, invalid } from '../../../harness/core/model/verdict.ts';
@@ -80,7 +80,11 @@ export function healthChecks(promises: Promises, size: number): readonly Checker
       measure(history) {
         const early = decisionsOf(history).filter(({ likely }) => isEarly(likely));
         const proven = early.filter(({ certain }) => isEarly(certain));
-        const seen = `a backend that had failed ${fall} checks in a row got ${early.length} calls before it had passed ${rise} in a row`;
+        const { host } = proven[0] ?? early[0] ?? {};
+        const seen =
+          host === undefined
+            ? `no backend that had failed ${fall} checks in a row got a call before it had passed ${rise} in a row`
+            : `${host} failed ${fall} or more checks in a row, and got a call before it had passed ${rise} in a row. The run has ${counted(early.length, 'such call')}`;
         return [
           { ...(proven[0]?.shown ?? shownBy([])), value: early.length, noise: early.length - proven.length, seen },
         ];

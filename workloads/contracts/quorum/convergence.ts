@@ -1,7 +1,7 @@
 /** Checks that the replicas come to agree whenever there are no updates and no faults. */
 import { breaches } from '../../../checkers/lib/breaches.ts';
 import { precedes } from '../../../harness/core/history/precedes.ts';
-import { formatDuration } from '../../../harness/core/measure/format.ts';
+import { counted, formatDuration } from '../../../harness/core/measure/format.ts';
 import type { History, Json, Nanos, Operation } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import type { Given } from '../parts/definition.ts';
@@ -95,10 +95,14 @@ function divergenceOf({ reads, state, quietFrom }: QuietReads, given: Given<Prom
     const read = lastAtEachNode.sort((a, b) => b.index - a.index)[nonReplicas];
     if (read === undefined) return [];
     const instead = value === null ? 'which had been deleted' : `instead of ${value}`;
+    const lastReads = [...new Map(reads.map((one) => [one.node, one])).values()];
+    const behind = lastReads.filter((one) => lastAtEachNode.includes(one)).length;
+    const extent =
+      behind > 0 ? `. At ${behind} of ${counted(lastReads.length, 'node')}, the last read missed that update` : '';
     const seen =
       nonReplicas > 0
         ? `fewer than ${replicas} nodes had the latest state of ${read.key}`
-        : `${read.node} returned ${read.completion.output} for ${read.key}, ${instead}`;
+        : `${read.node} returned ${read.completion.output} for ${read.key}, ${instead}${extent}`;
     return { read, quietFrom, seen };
   });
   if (dissents.length < values.length) return undefined;

@@ -3,7 +3,7 @@ import { formatCount, formatDuration } from '../../../harness/core/measure/forma
 import type { Nanos } from '../../../harness/core/model/types.ts';
 import type { Anomaly } from '../../../harness/core/model/verdict.ts';
 import { countWhile } from '../parts/sorted.ts';
-import { boundsOf } from './bounds.ts';
+import { boundsOf, describeLimit } from './bounds.ts';
 import { bestTime, type Counter, costBefore, costOf, type Request } from './counters.ts';
 import type { Promises } from './options.ts';
 import type { Window } from './windows.ts';
@@ -52,18 +52,24 @@ export function admittedTooMuch(
       if (excess > (worst?.excess ?? 0)) worst = { ...allowance, request, excess };
     }
   }
-  return worst === undefined ? [] : [anomalyOf(owner, admitted, worst.request, worst)];
+  return worst === undefined ? [] : [anomalyOf(owner, admitted, worst.request, worst, promises)];
 }
 
 /** `remaining` may not have seen the requests that overlap with it. */
 const countsUntil = ({ from, to, remaining }: Request): Nanos => (remaining === undefined ? to : from - 1);
 
-function anomalyOf(owner: string, admitted: readonly Request[], last: Request, { from, allowed }: Allowance): Anomaly {
+function anomalyOf(
+  owner: string,
+  admitted: readonly Request[],
+  last: Request,
+  { from, allowed }: Allowance,
+  promises: Promises,
+): Anomaly {
   const inside = admitted.filter((request) => request.from >= from && request.to <= countsUntil(last));
   const cost = costOf(inside) === inside.length ? '' : ` with a total cost of ${formatCount(costOf(inside))}`;
   const [noun, verb] = inside.length === 1 ? ['request', 'was'] : ['requests', 'were'];
   const span = formatDuration(last.to - (inside[0] ?? last).from);
-  const facts = `${formatCount(inside.length)} ${noun}${owner}${cost} ${verb} admitted in ${span} (limit for that time: ${formatCount(allowed)})`;
+  const facts = `${formatCount(inside.length)} ${noun}${owner}${cost} ${verb} admitted in ${span} (limit for that time: ${formatCount(allowed)}, from ${describeLimit(promises)})`;
   const proof = { operations: [...new Set([...inside, last])].map(({ index }) => index), at: last.to };
   if (last.remaining === undefined) return { name: 'over-admission', because: `Over-admission: ${facts}.`, ...proof };
   const because = `Wrong remaining: \`remaining\` returned ${formatCount(last.remaining)} after ${facts}.`;

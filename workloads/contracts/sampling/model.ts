@@ -130,7 +130,8 @@ export function unbiased(promises: Promises, fixedGroupings?: readonly Grouping[
       [...overall, ...groupings].flatMap((grouping) =>
         [...groupBy(pool.entries(), ([position, event]) => grouping(event, position, pool.length))].map(
           ([label, entries]) => ({
-            label: share === undefined ? `${label} at ${pool[0]?.node}` : label,
+            label,
+            pool,
             members: entries.map(([, event]) => event),
             chanceWith: (more: number) => share ?? Math.min(1, size / (pool.length + more)),
           }),
@@ -140,16 +141,18 @@ export function unbiased(promises: Promises, fixedGroupings?: readonly Grouping[
     // A bias against one group also shows in each group that contains it, but less clearly.
     const deviationOf = ({ members, chanceWith }: (typeof groups)[number]): number =>
       (keptIn(members) - chanceWith(0) * members.length) ** 2 / (chanceWith(0) * members.length);
-    for (const { label, members, chanceWith } of groups.toSorted((a, b) => deviationOf(b) - deviationOf(a))) {
+    for (const { label, pool, members, chanceWith } of groups.toSorted((a, b) => deviationOf(b) - deviationOf(a))) {
       const [least] = rangeOf(members.length, chanceWith(unsure), alpha / groups.length);
       const [, most] = rangeOf(members.length, chanceWith(0), alpha / groups.length);
       const kept = keptIn(members);
       if (kept >= least && kept <= most) continue;
-      const expected =
-        least === members.length && share === undefined
-          ? 'it has room for all'
-          : `chance explains only ${formatCount(least)} to ${formatCount(most)}`;
-      const facts = `the sample has ${formatCount(kept)} of ${formatCount(members.length)} ${label}, but ${expected}`;
+      const part = `${formatCount(kept)} of ${formatCount(members.length)} ${label}`;
+      const range = `chance explains only ${formatCount(least)} to ${formatCount(most)}`;
+      const room = `${pool[0]?.node} got ${formatCount(pool.length)} events and can keep ${formatCount(size)}`;
+      const facts =
+        share === undefined
+          ? `${room}, but kept ${part}${least === members.length ? '' : `; ${range}`}`
+          : `the sample has ${part}, but ${range}`;
       return failed(name, 'biased-sample', `Biased sample: ${facts} (${promised}; ${stated(alpha)}).`, members);
     }
     const odd = pools.find(

@@ -186,7 +186,7 @@ export function delaysOf(history: History, promises: Promises): readonly Measure
     .slice(0, leastCalls);
   if (healthy.length === 0 || slowest.length < leastCalls) return [];
   const value = Math.max(0, Math.min(...slowest.map(latencyOf)) - usual);
-  const seen = `${leastCalls} calls took at least ${formatDuration(value)} longer than any with a healthy shadow`;
+  const seen = `calls took at most ${formatDuration(usual)} while the shadow ${promises.shadow.target} was healthy. During its faults, ${leastCalls} took at least ${formatDuration(value)} longer`;
   return [{ ...shownBy(degraded.filter((call) => slowest.includes(call))), value, seen }];
 }
 

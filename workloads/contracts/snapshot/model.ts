@@ -125,8 +125,11 @@ function wrongBalances(run: Run): Anomaly[] {
   return found;
 }
 
-const changeOf = ({ account }: Statement, { base, read, rollbacks: [fault] }: Comparison): string =>
-  `${account} went from ${balanceOf(base, account)} to ${balanceOf(read, account)}${fault === undefined ? '' : ` across \`${fault.options.action ?? fault.nemesis}\``}`;
+function changeOf({ account }: Statement, { base, read, rollbacks: [fault] }: Comparison): string {
+  const [before, after] = [balanceOf(base, account), balanceOf(read, account)];
+  const change = before === after ? `still had its earlier balance of ${before}` : `went from ${before} to ${after}`;
+  return `${account} ${change}${fault === undefined ? '' : ` after \`${fault.options.action ?? fault.nemesis}\``}`;
+}
 
 const snapshotBefore = ({ snapshots }: Run, { from }: Injected): Injected | undefined =>
   snapshots.findLast((call) => hasSucceeded(call) && call.until <= from);

@@ -49,7 +49,7 @@ export const countsEvents = (promises: Promises, recovery: Nanos): Checker => ({
         'lost-events',
         owed.filter(({ dueAt }) => stopped === undefined && isOverdue(dueAt, last.calledAt, promises.emitsWithin)),
         ({ name, sum, least, dueAt }) =>
-          `Lost events: ${name} had ${sum ? `the sum ${formatCount(sum)}` : 'no result'} after it had been closed for ${formatDuration(last.calledAt - dueAt)}, but its acknowledged events add up to ${formatCount(least)}`,
+          `Lost events: ${name} is short by ${formatCount(least - sum)}. Its acknowledged events add up to ${formatCount(least)}, but ${formatDuration(last.calledAt - dueAt)} after it closed, it had ${sum ? `the sum ${formatCount(sum)}` : 'no result'}`,
       ),
       ...anomalyOf(
         'counted-twice',
