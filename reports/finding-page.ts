@@ -143,7 +143,7 @@ export function findingPage(finding: Finding, suite: SuiteResult): FindingPage {
       ['base seed', seedText(suite.baseSeed)],
       ['operations', formatCount(sum(finding.tests, 'operations'))],
       ['faults injected', formatCount(sum(finding.tests, 'faults'))],
-      ['duration', durationText(finding.milliseconds * 1e6)],
+      [finding.world === 'sim' ? 'duration (real time)' : 'duration', durationText(finding.milliseconds * 1e6)],
     ],
     ...defined({ card, source }),
     flaws: sections.map((result) => flawPage(result, finding, suite)),

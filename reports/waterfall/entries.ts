@@ -60,7 +60,10 @@ export function entriesOf(history: History, anomaly: Anomaly): Entry[] {
       children: throughServices(bySender.get(operation) ?? [], operation, history),
     };
   });
-  const unowned = (bySender.get(undefined) ?? []).map((request) => requestEntry(request, history, contentOf(request)));
+  const faulted = new Set(history.faults.flatMap(({ what }) => namesIn(what)));
+  const unowned = (bySender.get(undefined) ?? []).map((request) =>
+    requestEntry(request, history, contentOf(request, faulted)),
+  );
   const end = Math.max(window.to, requests.at(-1)?.startedAt ?? 0);
   const names = new Set([...operations.flatMap(namesOf), ...requests.flatMap((request) => request.names)]);
   const nodes = nodeEntries(history, window).map((entry) => ({ ...entry, isWrong: isAboutLeaders }));
@@ -83,9 +86,12 @@ function windowOf(history: History, { at, since }: Anomaly, operations: readonly
   };
 }
 
-function contentOf({ path, names }: Request): string {
+/** A long list gets cut off, so it starts with the keys that a fault was aimed at. */
+function contentOf({ path, names }: Request, faulted: ReadonlySet<string>): string {
   if (names.length === 0 || namesIn(path).length > 0) return '';
-  return ` with ${names.length > maxNames ? `${names.length} keys: ` : ''}${names.join(' ')}`;
+  if (names.length <= maxNames) return ` with ${names.join(' ')}`;
+  const sorted = names.toSorted((a, b) => Number(faulted.has(b)) - Number(faulted.has(a)));
+  return ` with ${names.length} keys: ${sorted.join(' ')}`;
 }
 
 const endings = { closed: 'connection closed', abandoned: 'the caller gave up', open: 'no answer' };

@@ -2,6 +2,7 @@
 import { isOk } from '../../harness/core/measure/outcomes.ts';
 import type { History, Operation } from '../../harness/core/model/types.ts';
 import type { Anomaly } from '../../harness/core/model/verdict.ts';
+import { isRecord } from './results.ts';
 
 /** A longer proof tells its own story. */
 const shortProof = 6;
@@ -10,6 +11,8 @@ const fewOperations = 8;
 
 /** The reads of the contracts that list what became of an action. */
 const listingOf: Readonly<Record<string, string>> = { publish: 'effects', emit: 'sample' };
+
+const losses = ['lost-event', 'lost-events'];
 
 export interface Chosen {
   /** In order of invocation. */
@@ -22,7 +25,9 @@ export interface Chosen {
 
 export function chooseOperations({ operations: all, endedAt }: History, anomaly: Anomaly): Chosen {
   const indices = new Set(anomaly.operations);
-  const cited = all.filter(({ index }) => indices.has(index));
+  const proof = all.filter(({ index }) => indices.has(index));
+  const cited = losses.includes(anomaly.name) ? withoutWaiting(proof) : proof;
+  if (anomaly.name === 'low-hit-rate') return sinceLastUse(cited, all);
   const listing = listingAfter(cited, all);
   if (listing !== undefined) return { operations: [...cited, listing], wrong: [listing], single: cited.slice(0, 1) };
   if (cited.length > shortProof)
@@ -32,6 +37,22 @@ export function chooseOperations({ operations: all, endedAt }: History, anomaly:
   // A call has no values.
   const single = operations.filter(({ action }) => action !== 'call');
   return { operations, wrong: wrongAmong(cited, anomaly), single };
+}
+
+/** A miss is explained by the previous use of its key, and by the reads that have pushed it out since. */
+function sinceLastUse(cited: readonly Operation[], all: readonly Operation[]): Chosen {
+  const misses = [...new Map(cited.map((one) => [one.key, one])).values()];
+  const uses = misses.map((miss) => all.findLast(({ key, index }) => key === miss.key && index < miss.index) ?? miss);
+  const [first, last] = [Math.min(...uses.map(({ index }) => index)), cited.at(-1)?.index ?? 0];
+  return { operations: all.filter(({ index }) => first <= index && index <= last), wrong: misses, single: [] };
+}
+
+const isListing = ({ action }: Operation): boolean => action === 'effects' || action === 'results';
+
+/** Earlier listings, and empty events that advance the time, prove only that the test has waited long enough. */
+function withoutWaiting(proof: readonly Operation[]): readonly Operation[] {
+  const last = proof.findLast(isListing);
+  return proof.filter((one) => (isListing(one) ? one === last : !(isRecord(one.input) && one.input.amount === 0)));
 }
 
 /** Acknowledgements alone show nothing wrong. */
@@ -81,7 +102,7 @@ function between(cited: readonly Operation[], all: readonly Operation[]): readon
 function wrongAmong(cited: readonly Operation[], { at, counterexample }: Anomaly): readonly Operation[] {
   if (counterexample !== undefined)
     return cited.filter(({ index }) => counterexample.blocked.some(({ operation }) => operation === index));
-  const listing = cited.findLast(({ action }) => action === 'effects' || action === 'results');
+  const listing = cited.findLast(isListing);
   if (listing !== undefined) return [listing];
   const last = cited.at(-1);
   const isFinalRead = last?.input === null && cited.slice(0, -1).every(({ action }) => action !== last.action);

@@ -54,5 +54,5 @@ function listText(list: readonly Json[], subjects: readonly Json[]): string | un
 const leavesOf = (value: Json): string[] =>
   value !== null && typeof value === 'object' ? Object.values(value).flatMap(leavesOf) : [String(value)];
 
-const isRecord = (value: Json): value is JsonObject =>
+export const isRecord = (value: Json): value is JsonObject =>
   value !== null && typeof value === 'object' && !Array.isArray(value);

@@ -100,6 +100,20 @@ test('a stale read comes with the source of its value, and with the read that sa
   expect(lines.map((line) => line.split(' ')[0])).toEqual(['#0', '#1', '#2', 'kill', '✕#4']);
 });
 
+test('misses come with the hits before them, and with the scan in between', () => {
+  const popular = [1, 2, 3, 4];
+  const keys = [...popular, 5, 6, 7, 8, 9, ...popular].map(keyOf);
+  const operations = keys.map((key, turn) => ok('read', null, key, 10 * turn, 10 * turn + 9, { key }));
+  const events = keys.flatMap((key, turn) => (turn < popular.length ? [] : request(10 * turn + 1, 200, key)));
+  const anomaly = { name: 'low-hit-rate', because: '', operations: [9, 10, 11, 12] };
+  const { rows } = waterfallOf(historyOf({ operations, events }), anomaly, 6);
+  expect(rows.filter(({ depth }) => depth === 0).map(({ result, isWrong }) => [result, isWrong])).toEqual([
+    ['→ 4 different values; no request to pay', false],
+    ['→ 5 different values', false],
+    ['→ 4 different values', true],
+  ]);
+});
+
 test.each([
   [[], '20 values, without event0001'],
   [['event0001', 'event0001'], '22 values, with event0001 (2 times)'],

@@ -27,6 +27,7 @@ export interface Waterfall {
 }
 
 const maxText = 160;
+const maxValues = 3;
 
 export function waterfallOf(history: History, anomaly: Anomaly, maxRows: number): Waterfall {
   const entries = withWholeSeriesWrong(entriesOf(history, anomaly));
@@ -68,16 +69,24 @@ function rowsOf(entries: readonly Entry[], folding: Folding, depth: number): Row
 
 function rowOf(group: Group, depth: number): Row {
   const [{ kind, outcome, operation, isWrong = false }] = group;
-  const results = distinct(group.map(({ result }) => result));
   return {
     kind,
     depth,
     text: visible(truncate(textOf(group), maxText)),
-    result: visible(truncate(results.join(', '), maxText)),
+    result: visible(truncate(resultOf(group), maxText)),
     bars: group.map(({ from, to }) => ({ from, to })),
     isWrong,
     ...defined({ outcome, operation: operation?.index }),
   };
+}
+
+/** Many values are counted, or they would push a remark such as "no request" out of sight. */
+function resultOf(group: Group): string {
+  const results = distinct(group.map(({ result }) => result));
+  if (results.length <= maxValues || group[0].outcome !== 'ok' || group[0].kind !== 'operation')
+    return results.join(', ');
+  const remarks = distinct(results.map((result) => /; no request to .*$/.exec(result)?.[0] ?? ''));
+  return remarks.length === 1 ? `→ ${formatCount(results.length)} different values${remarks[0]}` : results.join(', ');
 }
 
 /** `#3 write k1 5 at n1`, or `12 × write k1 at n1, n2 (4 at once)` */

@@ -18,7 +18,7 @@ import { runConfigOf } from '../../harness/run/run-config.ts';
 import { findingOfRuns } from '../../harness/suite/results/single-runs.ts';
 import { fixtureSuite } from '../../reports/fixtures.ts';
 import { renderFinding } from '../../reports/html/render.ts';
-import { findingSituation } from '../../reports/model.ts';
+import { findingSentence, findingSituation } from '../../reports/model.ts';
 import { targets } from '../../targets/catalogue.ts';
 import { contracts } from '../../workloads/contracts/index.ts';
 import { tryPoints } from '../serial/try-points.ts';
@@ -27,7 +27,7 @@ import { lacksChromium, launchChromium, openPage, violationsIn } from '../testin
 const viewport = { width: 1366, height: 768 };
 
 const cases: readonly (readonly [contract: string, flaw: string, scenario: string, picture: RegExp])[] = [
-  ['batch', 'one-for-all', 'bad-item', /submit.*POST \/batches with \d+ keys.*HTTP 400/],
+  ['batch', 'one-for-all', 'bad-item', /(sink with (\w+): .*submit.*with \d+ keys: \2 .*HTTP 400.*){3}/],
   ['bulkhead', 'shared-pool', 'pool-refills', /hang.*POST \/ \(30 at once\)/],
   ['cache', 'late-fill', 'key-rewritten', /write \w+ (\w+) .*GET.*write.*✕ #\d+ read .*→ \1/],
   ['circuit-breaker', 'opens-on-one-failure', 'brief-failures', /POST \/ HTTP 503.*✕ .*no request to/],
@@ -46,8 +46,22 @@ const cases: readonly (readonly [contract: string, flaw: string, scenario: strin
   ['sampling', 'modulo', 'skewed-traffic', /emit.*✕ .*with 41 of these 225/],
   ['shadow', 'waits-for-the-shadow', 'shadow-fails', /call.* 5\d\d ms.*v2 POST \/ connection closed/],
   ['snapshot', 'no-checksum', 'bits-flipped', /add up to 400,000.*bit-flip.*✕ .*add up to 399,992/],
-  ['stream', 'offset-before-state', 'processor-killed', /emit.*stopped.*✕ .*sum=420/],
+  ['stream', 'offset-before-state', 'processor-killed', /^(?!.*(amount=0|without)).*emit.*stopped.*✕ .*sum=420/],
 ];
+
+/** What the headline must add for the picture to be understood. */
+const headlines: Readonly<Record<string, RegExp>> = {
+  batch: /^Valid item rejected/,
+  cache: /1.61 s after a write .* at least 1.56 s before/,
+  events: /6 of 53 events/,
+  lock: /not released it and whose lease of 600 ms/,
+  proxy: /web-1 failed 3 or more .* 29 such calls/,
+  quorum: /At 3 of 5 nodes/,
+  'rate-limit': /45, from a token bucket of 20 per 1 s with a burst of 20/,
+  sampling: /s1 got 321 events and can keep 400, but kept 41 of 225 errors/,
+  shadow: /at most 2.7 ms while the shadow v2 was healthy/,
+  stream: /short by 212/,
+};
 
 function testNamed(target: Target, name: string): NamedTest {
   const all = target.patterns.flatMap((pattern) => testsOf(pattern).map((test) => ({ target, pattern, test })));
@@ -93,7 +107,9 @@ describe.skipIf(lacksChromium('the pages of failures'))('the first screen', { ti
     const { target, common } = await setUp(reference, { seed: 1, flaw, isBuggy: true });
     const named = testNamed(target, scenario);
     const fixed = await runOnce({ ...runConfigOf(named, 'sim'), ...common });
-    expect(await pictureOf(findingOfRuns({ ...named, runs: { fixed } }), '.waterfall')).toMatch(picture);
+    const finding = findingOfRuns({ ...named, runs: { fixed } });
+    expect(await pictureOf(finding, '.waterfall')).toMatch(picture);
+    if (headlines[contract] !== undefined) expect(findingSentence(finding)).toMatch(headlines[contract]);
   });
 
   test('shows the calls of a race, and what differs', async () => {

@@ -6,7 +6,7 @@ import type { Anomaly } from '../../../../harness/core/model/verdict.ts';
 import { shellWord } from '../../../../harness/core/util/shell.ts';
 import { visible } from '../../../text.ts';
 import { withCode } from '../code.ts';
-import { keyStatements } from './key-statements.ts';
+import { keyStatements, type Statement, showingField, wrongRows } from './key-statements.ts';
 
 /** The differences that are shown at first. */
 const keyDifferences = 3;
@@ -15,23 +15,26 @@ const keyDifferences = 3;
 export function ComparisonSection({ anomaly, isHeadline }: { anomaly: Anomaly; isHeadline: boolean }): VNode | null {
   if (anomaly.comparison === undefined) return null;
   const { requests, statements, runs, rows, remedy } = anomaly.comparison;
-  const differenceRows = rows.map(
-    ({ subject, cells }) =>
-      html`<tr><th scope="row" class="mono">${visible(subject)}</th>${cells.map((cell, index) => html`<td class=${index === 0 ? 'hit' : undefined}>${visible(cell)}</td>`)}</tr>`,
+  const wrong = wrongRows(anomaly.comparison);
+  const differenceRows = [...new Set([...wrong, ...rows])].map(
+    ({ subject, cells }, position) =>
+      html`<tr><th scope="row" class="mono">${visible(subject)}</th>${cells.map((cell, index) => html`<td class=${index === 0 && position < wrong.length ? 'hit' : undefined}>${visible(cell)}</td>`)}</tr>`,
   );
-  const statementRows = statements.map(({ request, text, fault }) => {
+  const statementRow = ({ request, text, fault }: Statement): unknown => {
     const content = html`${fault !== undefined && html`<b>${fault}:</b> `}<span class="mono">${visible(text)}</span>`;
     return html`<tr>${request > 0 && html`<td></td>`}<td colspan=${requests.length - request} class=${fault === undefined ? `request-${request}` : 'hit'}>${content}</td></tr>`;
-  });
+  };
   const key = keyStatements(anomaly.comparison);
-  const keyRows = key.map((statement) => statementRows[statements.indexOf(statement)]);
+  const keyRows = key.map((statement) =>
+    statementRow({ ...statement, text: showingField(statement.text, wrong[0]?.subject) }),
+  );
   const heads = ['What differs', ...runs];
   const hasMore = key.length < statements.length || rows.length > keyDifferences;
   return html`<section class="comparison">
     <h3>${anomaly.name} <span class="quiet mono">${anomaly.id}</span></h3>
     ${!isHeadline && html`<p>${withCode(anomaly.because)}</p>`}
     <div class="brief">${table(requests, keyRows, 'calls')}${table(heads, differenceRows.slice(0, keyDifferences))}</div>
-    <details><summary>${hasMore ? 'Show all' : 'Show the full text of the'} calls and differences</summary>${table(requests, statementRows, 'calls')}${table(heads, differenceRows)}</details>
+    <details><summary>${hasMore ? 'Show all' : 'Show the full text of the'} calls and differences</summary>${table(requests, statements.map(statementRow), 'calls')}${table(heads, differenceRows)}</details>
     <p><strong>The usual remedy:</strong> ${withCode(remedy)}</p>
     <p class="quiet">Repeat it with <code>--point ${shellWord(visible(anomaly.point ?? ''))}</code></p>
   </section>` as VNode;

@@ -1,7 +1,7 @@
-/** Picks the few statements that tell the story of a finding, of the dozens that an ORM sends. */
+/** Picks the few statements and differences that tell the story of a finding. An ORM sends dozens. */
 import type { Comparison } from '../../../../harness/core/model/verdict.ts';
 
-type Statement = Comparison['statements'][number];
+export type Statement = Comparison['statements'][number];
 
 /** With the commits and the faulted statement, this many fit on the first screen. */
 const mostTelling = 6;
@@ -17,8 +17,9 @@ export function keyStatements({ statements, requests, rows }: Comparison): reado
     const table = tableOf(text);
     const isOnHitTable = table !== undefined && table === tableOf(hit?.text ?? '');
     const isOnHitRow = isOnHitTable && value !== undefined && text.includes(value);
-    const isWrite = /^\S+ (INSERT|UPDATE|DELETE|POST|PUT)/i.test(text);
-    return 4 * Number(differing.includes(table)) + 2 * Number(isOnHitTable) + 2 * Number(isOnHitRow) + Number(isWrite);
+    return (
+      4 * Number(differing.includes(table)) + 2 * Number(isOnHitTable) + 2 * Number(isOnHitRow) + Number(isWrite(text))
+    );
   };
   const chosen = requests.flatMap((_, request) => {
     const own = statements.filter((statement) => statement.request === request);
@@ -31,6 +32,24 @@ export function keyStatements({ statements, requests, rows }: Comparison): reado
   });
   return statements.filter((statement) => statement === hit || chosen.includes(statement));
 }
+
+/** In characters: what surely fits on a line, what names the table, and what is kept before a field. */
+const lengths = { line: 80, start: 36, lead: 30 };
+
+/** Cuts out the middle of a write, if the field that differs would be beyond the end of the line. */
+export function showingField(text: string, subject = ''): string {
+  const field = /\.(\w+)$/.exec(subject)?.[1];
+  const at = field === undefined || !isWrite(text) ? -1 : text.search(`\\b${field}\\b`);
+  return at < lengths.line ? text : `${text.slice(0, lengths.start)} … ${text.slice(at - lengths.lead)}`;
+}
+
+/** The differences of a race that no serial order has. Without one, and after a fault, it is their combination that is wrong. */
+export function wrongRows({ rows, requests }: Comparison): Comparison['rows'] {
+  const unexplained = rows.filter(({ cells: [own = '', ...serial] }) => !serial.includes(own));
+  return requests.length > 1 && unexplained.length > 0 ? unexplained : rows;
+}
+
+const isWrite = (text: string): boolean => /^\S+ (INSERT|UPDATE|DELETE|POST|PUT)/i.test(text);
 
 const tableOf = (text: string): string | undefined =>
   /\b(?:FROM|INTO|UPDATE) (?:["`]?\w+["`]?\.)?["`]?(\w+)/i.exec(text)?.[1];

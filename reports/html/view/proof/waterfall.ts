@@ -38,7 +38,7 @@ export function WaterfallPicture({ waterfall: { rows, leftOut }, at, axis, selec
   return html`<div class="waterfall" tabindex="0" role="group" aria-label="What led to the violation"><table>
       <thead><tr>${['Start', 'Operation, ↳ its requests, ▨ fault', 'Result', 'Took', axis === 'time' ? 'To scale' : 'In order, not to scale'].map((head) => html`<th scope="col">${head}</th>`)}</tr></thead>
       <tbody>${rows.map(rowOf)}</tbody></table></div>
-    <p class="key">Red marks where the violation showed.${leftOut > 0 && ` Not shown: ${plural(leftOut, 'more row')}.`}</p>` as unknown as VNode;
+    <p class="key">Red marks where the violation showed.${rows.some(({ kind }) => kind === 'fault') && ' Gray rows (▨) are the faults around that time, related or not.'}${leftOut > 0 && ` Not shown: ${plural(leftOut, 'more row')}.`}</p>` as unknown as VNode;
 }
 
 function longestText(bars: readonly Interval[]): string {
