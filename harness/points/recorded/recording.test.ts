@@ -8,7 +8,7 @@ import { Neighbours } from './neighbours.ts';
 import { preparationsOf } from './preparations.ts';
 import { captured, cartTest, recording } from './recording.fixture.ts';
 import { secretsOf } from './secrets.ts';
-import { withCurrentShapes } from './selection.ts';
+import { withCurrentPair, withCurrentShapes } from './selection.ts';
 import { touchedByReads } from './touches.ts';
 import { whyUnlike } from './trial.ts';
 
@@ -51,6 +51,19 @@ test('IDs survive other tests, other rows and another field', () => {
   expect(withCurrentShapes(`${ids[0]}/app/cut/db:INSERT carts`, changed)).toBe(
     `${idsOf(changed)[0]}/app/cut/db:INSERT carts`,
   );
+});
+
+test('the ID of a pair survives a job that gives one of its requests another shape', () => {
+  const patch = (...calls: string[]) => captured('PATCH /flags/1', { calls: ['UPDATE flags', ...calls] });
+  const alike = recording([patch(), patch()]) as [Recorded, Recorded];
+  const apart = recording([patch(), patch('INSERT stats')]) as [Recorded, Recorded];
+  const [plain, withJob] = apart.map(({ step }) => stepIdOf(step));
+  const start = `${plain}/app/hold/db:UPDATE flags/with`;
+
+  expect(withCurrentPair(`${start}/another-request`, [apart])).toBe(`${start}/${withJob}`);
+  expect(withCurrentPair(`${start}/${withJob}/late`, [alike])).toBe(`${start}/another-request/late`);
+  expect(withCurrentPair(`${start}/${withJob}`, [alike, apart])).toBe(`${start}/${withJob}`);
+  expect(withCurrentPair(`${start}/${plain}`, [alike])).toBeUndefined();
 });
 
 test('among parallel tests, each shape is tried once, with the partner and the read of its own test', () => {

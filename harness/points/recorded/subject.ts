@@ -28,7 +28,7 @@ import { preparationsOf } from './preparations.ts';
 import { RecordedRewinding } from './rewinding.ts';
 import { recordingOf } from './roles.ts';
 import { RecordedRunner } from './runner.ts';
-import { shapesNamed, withCurrentShapes } from './selection.ts';
+import { shapesNamed, withCurrentPair, withCurrentShapes } from './selection.ts';
 import { touchedByReads } from './touches.ts';
 
 /** @throws HarnessError if a replay could reach a store outside the run, or --action names no request */
@@ -47,7 +47,7 @@ export async function learnSuite(executor: Executor, observer: Observer, selecti
   const routine = new Set(reads.flatMap(({ calls }) => calls.filter(isWrite).map(statementOf)));
   const examples = flows.neighbours.examples();
   const pairs = flows.neighbours.pairs();
-  const currentId = (id: string): string => withCurrentShapes(id, flows.requests);
+  const currentId = (id: string): string => withCurrentPair(id, pairs) ?? withCurrentShapes(id, flows.requests);
   const isWanted = wantedBy({
     named: (selection.named ?? []).map(currentId),
     actions: shapesNamed(selection, examples),
