@@ -149,11 +149,13 @@ export function unbiased(promises: Promises, fixedGroupings?: readonly Grouping[
       const part = `${formatCount(kept)} of ${formatCount(members.length)} ${label}`;
       const range = `chance explains only ${formatCount(least)} to ${formatCount(most)}`;
       const room = `${pool[0]?.node} got ${formatCount(pool.length)} events and can keep ${formatCount(size)}`;
+      const allFit = share === undefined && least === members.length;
+      const title = allFit ? 'Events dropped needlessly' : 'Biased sample';
       const facts =
         share === undefined
-          ? `${room}, but kept ${part}${least === members.length ? '' : `; ${range}`}`
+          ? `${room}, but kept ${part}${allFit ? '' : `; ${range}`}`
           : `the sample has ${part}, but ${range}`;
-      return failed(name, 'biased-sample', `Biased sample: ${facts} (${promised}; ${stated(alpha)}).`, members);
+      return failed(name, 'biased-sample', `${title}: ${facts} (${promised}; ${stated(alpha)}).`, members);
     }
     const odd = pools.find(
       (pool) => share === undefined && (keptIn(pool) > size || keptIn(pool) + unsure < Math.min(size, pool.length)),
