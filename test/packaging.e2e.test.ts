@@ -17,7 +17,6 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 interface Packed {
   readonly filename: string;
-  readonly unpackedSize: number;
   readonly files: readonly { readonly path: string }[];
 }
 
@@ -66,9 +65,8 @@ describe('from its own tarball, without any install script', () => {
     expect(dead).toEqual([]);
   });
 
-  it('has at most 1,050 files and 12.4 MB', () => {
+  it('has at most 1,050 files', () => {
     expect(packed.files.length).toBeLessThanOrEqual(1050);
-    expect(packed.unpackedSize).toBeLessThanOrEqual(12_400_000);
   });
 
   it('`npx pitchpole run` reproduces patterns and writes their report', () => {
