@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { exactlyOnce, type Service, sometimes } from '../../api/index.ts';
+import { exactlyOnce, flow, type Service, sometimes } from '../../api/index.ts';
 import { examplesOf } from '../testing/page.ts';
 import { programOf, simulate } from './simulate.ts';
 
@@ -11,11 +11,14 @@ import { programOf, simulate } from './simulate.ts';
 async function run(fields: string, ...args: string[]) {
   const folder = mkdtempSync(join(tmpdir(), 'pitchpole-guide-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(join(folder, 'example.ts'), `export default (exactlyOnce) => ({${fields}});`);
-  const example: Partial<Service> = (await import(join(folder, 'example.ts'))).default(exactlyOnce);
+  writeFileSync(join(folder, 'example.ts'), `export default (exactlyOnce, flow) => ({${fields}});`);
+  const example: Partial<Service> = (await import(join(folder, 'example.ts'))).default(exactlyOnce, flow);
   const invariants = [sometimes('ran', { check: () => true })];
   const { valid, verdicts, history } = await simulate({
-    programs: { web: programOf('shop', ...args) },
+    programs: fields.includes('inbox')
+      ? { web: programOf('invitations'), inbox: programOf('invitations') }
+      : { web: programOf('shop', ...args) },
+    clientNodes: ['web'],
     invariants,
     ...example,
   });
@@ -23,7 +26,9 @@ async function run(fields: string, ...args: string[]) {
   return { valid, verdicts, completions: requests.map(({ completion }) => completion) };
 }
 
-test.each(examplesOf('flows.md').slice(1))(
+const [, withUsers = '', withMail = '', address = '', ...others] = examplesOf('flows.md');
+
+test.each([withUsers, withMail, withMail + address, ...others])(
   'example %$ after the storefront has every request accepted',
   async (code) => {
     const { valid, completions } = await run(code);
