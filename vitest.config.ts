@@ -24,9 +24,7 @@ export const notSources = [...configDefaults.exclude, '**/dist/**', '**/.pitchpo
 
 const exclude = [...notSources, '**/*.{docker,e2e,night}.test.ts'];
 
-const all = [
-  '{harness,controller,cli,api,checkers,nemeses,workloads,targets,reports,claims,scripts,test}/**/*.test.ts',
-];
+const all = ['{harness,controller,cli,api,checkers,nemeses,workloads,targets,reports,scripts,test}/**/*.test.ts'];
 
 /**
  * These tests may change globals, environment variables or module state, so each file gets a process of its own. The others share

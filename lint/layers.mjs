@@ -11,7 +11,6 @@ export const topFolders = [
   'workloads',
   'reports',
   'targets',
-  'claims',
   'controller',
   'api',
   'cli',
@@ -86,16 +85,7 @@ const harnessFolders = [
   'mutate',
   'configuration',
 ];
-const catalogueFolders = [
-  'targets',
-  'mechanisms',
-  'compositions',
-  'libraries',
-  'packages',
-  'programs',
-  'systems',
-  'claims',
-];
+const catalogueFolders = ['targets', 'mechanisms', 'compositions', 'libraries', 'packages', 'programs', 'systems'];
 const allFolders = [...harnessFolders, ...parts, 'reports', ...catalogueFolders, 'controller', 'cli', 'api'];
 
 const realTime = 'Use the simulated clock and timers (Environment, World): real time makes a run unrepeatable.';

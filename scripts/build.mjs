@@ -11,7 +11,7 @@ process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 
 // In a clone, the first `npx pitchpole` links the package into npm's cache and runs `prepare` again. Skip that second build.
 const { npm_command: command, npm_lifecycle_event: event } = process.env;
-if (command === 'exec' && event === 'prepare' && existsSync('dist/claims/claims.tsv')) process.exit(0);
+if (command === 'exec' && event === 'prepare' && existsSync('dist/targets/claims/claims.tsv')) process.exit(0);
 
 const checkers = { porcupine: ['index', 'workers/index', 'workers/worker'], elle: ['index'] };
 const outputs = ['dist', ...Object.keys(checkers).map((name) => `checkers/${name}/dist`)];
@@ -60,7 +60,7 @@ run('reports/html/build.mjs');
 // Files that are read at run time. The last one marks the build as complete.
 cpSync('harness/docker/agent/perl', 'dist/container/perl', { recursive: true });
 const javaSources = filesIn('targets/systems').filter((file) => file.endsWith('.java'));
-for (const path of [...javaSources, 'harness/sim/lockstep/native', 'claims/claims.tsv'])
+for (const path of [...javaSources, 'harness/sim/lockstep/native', 'targets/claims/claims.tsv'])
   cpSync(path, `dist/${path}`, { recursive: true });
 
 chmodSync('dist/cli/main.js', 0o755);

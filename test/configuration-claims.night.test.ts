@@ -1,10 +1,10 @@
 /** Starts each server with the configuration that the specification prints, and gives the result to `pitchpole claims`. */
 import { existsSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { type PrintedFile, printedConfigurations, runArguments } from '../claims/configurations.ts';
 import { runCli } from '../cli/testing/run-cli.ts';
 import type { EvaluatedClaim } from '../harness/core/model/claims.ts';
 import type { StartResult } from '../harness/core/model/configuration-report.ts';
+import { type PrintedFile, printedConfigurations, runArguments } from '../targets/claims/configurations.ts';
 import { folderWith, runConfiguration } from '../targets/systems/testing/run-configuration.ts';
 
 const specification = new URL('../../shared/spec/mechanism-specifications.md', import.meta.url);

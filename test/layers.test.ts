@@ -86,7 +86,7 @@ const forbidden: readonly (readonly [file: string, line: string, rule: string])[
   ['harness/a.ts', "import '../controller/registry.ts';", imports],
   ['harness/b.ts', "import '../api/index.ts';", imports],
   ['harness/c.ts', "import '../targets/catalogue.ts';", imports],
-  ['harness/compose/a.ts', "import '../../claims/index.ts';", imports],
+  ['harness/compose/a.ts', "import '../../targets/claims/index.ts';", imports],
   ['harness/compose/b.ts', "import '../../cli/registry.ts';", imports],
   ['cli/cycle-a.ts', "import { b } from './cycle-b.ts';\nexport const a = () => b;", cycles],
   ['cli/cycle-b.ts', "import { a } from './cycle-a.ts';\nexport const b = () => a;", cycles],

@@ -2,8 +2,6 @@
 import { lstatSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { evaluate } from '../../claims/evaluate.ts';
-import { type Row, readRows } from '../../claims/rows.ts';
 import type { Context } from '../../controller/context.ts';
 import { refuseForeign } from '../../controller/results/own-files.ts';
 import type { EvaluatedClaim } from '../../harness/core/model/claims.ts';
@@ -12,6 +10,8 @@ import { errorMessage, exitCodes, HarnessError } from '../../harness/core/util/e
 import { readSuite } from '../../harness/histories/store.ts';
 import { claimLines, errorLines, tallyText } from '../../reports/claims.ts';
 import { renderClaims } from '../../reports/html/render.ts';
+import { evaluate } from '../../targets/claims/evaluate.ts';
+import { type Row, readRows } from '../../targets/claims/rows.ts';
 
 interface Flags {
   readonly with?: readonly string[];

@@ -1,6 +1,6 @@
 /** The server configurations that the specification prints. Stored runs with `--system-config` decide whether they work. */
 
-import type { ConfigurationReport, StartResult } from '../harness/core/model/configuration-report.ts';
+import type { ConfigurationReport, StartResult } from '../../harness/core/model/configuration-report.ts';
 import type { Evidence } from './evidence.ts';
 
 /** A block of the specification. The project has only its place and its digest, by which a stored run is recognized. */

@@ -1,7 +1,7 @@
 /** Experiments that compare one measurement between runs that differ in one respect. */
 
-import { formatCount, percent } from '../harness/core/measure/format.ts';
-import type { Scenario } from '../harness/core/model/pattern.ts';
+import { formatCount, percent } from '../../harness/core/measure/format.ts';
+import type { Scenario } from '../../harness/core/model/pattern.ts';
 import { type Evidence, mapSeries, seeds, shared, verdictOf } from './evidence.ts';
 import type { Gauge } from './gauges.ts';
 import { changed, type FlawName, fixed, flawed, run, type Setup } from './setups.ts';

@@ -1,11 +1,11 @@
 /** M11: Cache. */
 
-import { seconds } from '../../harness/core/model/define.ts';
-import type { Scenario } from '../../harness/core/model/pattern.ts';
-import { callsBetween, shareOf } from '../../targets/compositions/checkers/figures.ts';
-import { allAs, numbered } from '../../targets/compositions/parts/host.ts';
-import { field } from '../../targets/mechanisms/parts/fields.ts';
-import { notesOf } from '../../targets/mechanisms/parts/notes.ts';
+import { seconds } from '../../../harness/core/model/define.ts';
+import type { Scenario } from '../../../harness/core/model/pattern.ts';
+import { callsBetween, shareOf } from '../../compositions/checkers/figures.ts';
+import { allAs, numbered } from '../../compositions/parts/host.ts';
+import { field } from '../../mechanisms/parts/fields.ts';
+import { notesOf } from '../../mechanisms/parts/notes.ts';
 import { between, compared, grows, type Rule, ratio, rises, shrinks, swept, varying } from '../comparisons.ts';
 import {
   type Evidence,

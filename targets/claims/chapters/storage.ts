@@ -1,7 +1,7 @@
 /** Durable log, quorum, events, lock, snapshot, index and stream processing. */
 
-import { milliseconds, seconds } from '../../harness/core/model/define.ts';
-import { notesOf } from '../../targets/mechanisms/parts/notes.ts';
+import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import { notesOf } from '../../mechanisms/parts/notes.ts';
 import { atMost, compared, grows, ratio, shrinks, stops, swept, varying } from '../comparisons.ts';
 import { byConfiguration, type Evidence, illustrated, notTried, rowsOf, withNote } from '../evidence.ts';
 import { failures, type Gauge, latency, maxOf, peak, successesDuringFault, total } from '../gauges.ts';

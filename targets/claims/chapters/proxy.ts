@@ -1,9 +1,9 @@
 /** M12: Proxy and load balancer. */
 
-import { seconds } from '../../harness/core/model/define.ts';
-import type { Scenario } from '../../harness/core/model/pattern.ts';
-import { shareOf } from '../../targets/compositions/checkers/figures.ts';
-import { field } from '../../targets/mechanisms/parts/fields.ts';
+import { seconds } from '../../../harness/core/model/define.ts';
+import type { Scenario } from '../../../harness/core/model/pattern.ts';
+import { shareOf } from '../../compositions/checkers/figures.ts';
+import { field } from '../../mechanisms/parts/fields.ts';
 import { atMost, compared, grows, rises, shrinks, varying } from '../comparisons.ts';
 import { byDefinition, type Evidence, illustrated, notTried, outOfReach, rowsOf, withNote } from '../evidence.ts';
 import { failures, type Gauge, latency, maxOf, noteCount } from '../gauges.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, test, vi } from 'vitest';
-import type { ClaimVerdict, EvaluatedClaim } from '../harness/core/model/claims.ts';
-import type { Finding } from '../harness/core/model/finding.ts';
-import { errorsOf, tallyText } from '../reports/claims.ts';
-import { renderClaims } from '../reports/html/render.ts';
+import type { ClaimVerdict, EvaluatedClaim } from '../../harness/core/model/claims.ts';
+import type { Finding } from '../../harness/core/model/finding.ts';
+import { errorsOf, tallyText } from '../../reports/claims.ts';
+import { renderClaims } from '../../reports/html/render.ts';
 import { atMost, compared, grows, shrinks, swept } from './comparisons.ts';
 import { chapterRows, evaluate, evidenceOf, limitToBasis } from './evaluate.ts';
 import { both, counterexample, type Evidence, illustrated, inconclusive, type Session } from './evidence.ts';

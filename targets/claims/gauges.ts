@@ -1,11 +1,11 @@
 /** Measurements that reduce a history to one number, or to NaN if the history does not contain it. */
 
-import { percentile } from '../harness/core/measure/latency.ts';
-import { increasesOf } from '../harness/core/measure/series.ts';
-import { seconds } from '../harness/core/model/define.ts';
-import type { History, Nanos, Operation } from '../harness/core/model/types.ts';
-import { callsBetween, isOk, shareOf, tookMs } from '../targets/compositions/checkers/figures.ts';
-import { notesOf } from '../targets/mechanisms/parts/notes.ts';
+import { percentile } from '../../harness/core/measure/latency.ts';
+import { increasesOf } from '../../harness/core/measure/series.ts';
+import { seconds } from '../../harness/core/model/define.ts';
+import type { History, Nanos, Operation } from '../../harness/core/model/types.ts';
+import { callsBetween, isOk, shareOf, tookMs } from '../compositions/checkers/figures.ts';
+import { notesOf } from '../mechanisms/parts/notes.ts';
 
 export interface Gauge {
   /** The quantity and its unit: `successful calls per second`. */

@@ -1,17 +1,17 @@
 /** Simulator configurations for experiments: a variant of a pattern, or a target under a custom load. */
 
-import { milliseconds, seconds } from '../harness/core/model/define.ts';
-import type { NodeFactory } from '../harness/core/model/node.ts';
-import type { FaultRule, Scenario } from '../harness/core/model/pattern.ts';
-import type { Target, Workload } from '../harness/core/model/target.ts';
-import type { JsonObject } from '../harness/core/model/types.ts';
-import { inVariant, testsOf } from '../harness/core/test/test.ts';
-import { assert } from '../harness/core/util/errors.ts';
-import { type FullRunResult, type RunConfig, runOnce } from '../harness/run/run.ts';
-import { runConfigOf, type VariantName } from '../harness/run/run-config.ts';
-import { nemeses, targets, workloads } from '../targets/catalogue.ts';
-import { usual } from '../targets/mechanisms/parts/scenario.ts';
-import { createService } from '../targets/mechanisms/parts/service.ts';
+import { milliseconds, seconds } from '../../harness/core/model/define.ts';
+import type { NodeFactory } from '../../harness/core/model/node.ts';
+import type { FaultRule, Scenario } from '../../harness/core/model/pattern.ts';
+import type { Target, Workload } from '../../harness/core/model/target.ts';
+import type { JsonObject } from '../../harness/core/model/types.ts';
+import { inVariant, testsOf } from '../../harness/core/test/test.ts';
+import { assert } from '../../harness/core/util/errors.ts';
+import { type FullRunResult, type RunConfig, runOnce } from '../../harness/run/run.ts';
+import { runConfigOf, type VariantName } from '../../harness/run/run-config.ts';
+import { nemeses, targets, workloads } from '../catalogue.ts';
+import { usual } from '../mechanisms/parts/scenario.ts';
+import { createService } from '../mechanisms/parts/service.ts';
 
 export type Setup = Omit<RunConfig, 'seed'>;
 export type PatternSetup = Setup & Required<Pick<Setup, 'pattern' | 'test'>>;
