@@ -1,4 +1,4 @@
-// Starts the nightly suite in scripts/night. This file is JavaScript so that it can install the dependencies of a fresh clone.
+// Starts the release suite or the soak job in scripts/night. This file is JavaScript so that it can install the dependencies of a fresh clone.
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

@@ -21,6 +21,7 @@ function ensureTools() {
   if (spawnSync('unshare', ['--net', '--mount', 'true']).status !== 0) return 'they need root on Linux';
   // Other distributions have no Debian mirror to fetch an engine from, so the test uses the host's engine and its registry.
   if (!/^ID=debian$/m.test(readFileSync('/etc/os-release', 'utf8'))) {
+    if ((process.argv[2] ?? 'first-run') !== 'first-run') return 'they need Debian';
     return existsSync('/var/run/docker.sock') ? undefined : 'they need Debian, or Docker with a registry';
   }
   const tools = Object.entries(process.argv[2] === 'guests' ? forGuests : forEngines);

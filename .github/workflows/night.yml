@@ -2,12 +2,16 @@ name: Night
 
 on:
   schedule:
-    - cron: "17 1 * * *"
+    - cron: "17 1 * * *" # the release suite
+    - cron: "17 9 * * 6" # the soak job
   workflow_dispatch:
     inputs:
-      date:
-        description: Repeat the night of this date, such as 2027-01-31 (default is today)
-        type: string
+      suite:
+        type: choice
+        options: [release, soak]
+
+env:
+  SUITE: ${{ inputs.suite || (github.event.schedule == '17 9 * * 6' && 'soak') || 'release' }}
 
 permissions:
   contents: read
@@ -16,23 +20,9 @@ concurrency:
   group: night
 
 jobs:
-  # The date selects the pieces and the seeds. It is read once, so that a shard that starts late or is re-run agrees with the others.
-  date:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 5
-    outputs:
-      date: ${{ steps.date.outputs.date }}
-    steps:
-      - id: date
-        env:
-          REQUESTED: ${{ inputs.date }}
-        run: date --utc --date "${REQUESTED:-today}" +date=%F >> "$GITHUB_OUTPUT"
-
   shard:
-    needs: date
     runs-on: ubuntu-24.04
-    # The suite ends itself after two hours. The rest is for the setup and the uploads.
-    timeout-minutes: 140
+    timeout-minutes: 240
     strategy:
       fail-fast: false
       matrix:
@@ -43,13 +33,12 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/setup
       # Root may install the missing packages. Git must then trust the runner's checkout.
-      - name: Run the nightly suite
+      - name: Run the suite
         env:
-          DATE: ${{ needs.date.outputs.date }}
           SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
         run: |
           sudo git config --system --add safe.directory "$GITHUB_WORKSPACE"
-          sudo --preserve-env=CI,GITHUB_STEP_SUMMARY env "PATH=$PATH" npm run test:night -- --date "$DATE" --shard "$SHARD"
+          sudo --preserve-env=CI,GITHUB_STEP_SUMMARY env "PATH=$PATH" npm run "test:$SUITE" -- --shard "$SHARD"
       - name: Make the results readable for the upload
         if: always()
         run: sudo chown -R "$USER" .
@@ -57,8 +46,8 @@ jobs:
         uses: actions/upload-artifact@v7
         if: always()
         with:
-          name: night-${{ matrix.shard }}
-          path: .pitchpole/night
+          name: ${{ env.SUITE }}-${{ matrix.shard }}
+          path: .pitchpole/${{ env.SUITE }}
           include-hidden-files: true
           retention-days: 30
       - name: Upload the histories of a failed night

@@ -1,6 +1,6 @@
 /**
  * How many seconds each piece takes on an idle machine with two cores and empty caches. The report prints the actual times beside
- * these. Changing a number can move pieces to other nights.
+ * these. They balance the shards, and set the timeouts.
  */
 const seconds: Readonly<Record<string, number>> = {
   build: 25,
@@ -31,6 +31,8 @@ const seconds: Readonly<Record<string, number>> = {
   libraries: 20,
   differential: 220,
   'etcd-3.7': 220,
+  vitess: 1300,
+  'first-flaws': 700,
   valkey: 280,
   claims: 480,
 
@@ -88,7 +90,7 @@ const seconds: Readonly<Record<string, number>> = {
   'systems/serf': 100,
   'systems/sharded-mysql': 60,
   'systems/varnish': 40,
-  'systems/vitess': 1300,
+  'systems/vitess': 400,
   'systems/zookeeper': 80,
   'systems/zuul': 50,
 
@@ -217,5 +219,4 @@ const defaultSeconds = 300;
 
 export const estimatedPieces = Object.keys(seconds);
 
-/** In milliseconds. */
-export const estimateOf = (name: string): number => (seconds[name] ?? defaultSeconds) * 1000;
+export const estimateOf = (name: string): number => seconds[name] ?? defaultSeconds;

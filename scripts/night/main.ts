@@ -1,12 +1,15 @@
-/** `npm run test:night`: plans tonight's pieces, runs them within the budget, and writes one report. */
-import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+/** `npm run test:release` and `npm run test:soak`: selects the pieces, runs them, and reports their results. */
+import { execFileSync } from 'node:child_process';
+import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { exitCodes, HarnessError, messageWithHint } from '../../harness/core/util/errors.ts';
 import { type Options, readOptions, usage } from './options.ts';
-import { type Plan, planNight, selectPieces } from './plan.ts';
-import { clock, createReport, dateOf, formatPlan, formatReport, type Report } from './report.ts';
+import type { Piece } from './pieces.ts';
+import { piecesOfShard, selectPieces, setupOf } from './plan.ts';
+import { releasePieces } from './release.ts';
+import { clock, conclusionOf, describeResult, formatReport } from './report.ts';
 import { type RunOptions, runPieces } from './run.ts';
-import { allPieces, firstSeedOf, type Piece } from './stages.ts';
+import { soakPieces } from './soak.ts';
 
 const minute = 60_000;
 const codes = { passed: 0, failed: 1, incomplete: 2, interrupted: 130 };
@@ -23,69 +26,64 @@ try {
 }
 
 async function main(options: Options): Promise<number> {
-  const { day, budget, filters } = options;
   if (options.help) {
     console.log(usage);
     return 0;
   }
-  const plan = planNight(selectPieces(allPieces(firstSeedOf(day)), filters), options);
-  console.log(formatPlan(plan, day));
-  if (options.list) return 0;
+  const all = options.seed === undefined ? releasePieces() : soakPieces(options.seed);
+  const pieces = piecesOfShard(selectPieces(all, options.filters), options.shard);
+  const folder = options.seed === undefined ? '.pitchpole/release' : `.pitchpole/soak/${options.seed}`;
+  const commit = execFileSync('git', ['describe', '--always', '--dirty'], { encoding: 'utf8' }).trim();
+  const report = (): string => formatReport(pieces, { ...options, folder, commit });
+  if (options.list) {
+    console.log(report());
+    return 0;
+  }
 
+  mkdirSync(folder, { recursive: true });
+  const interrupt = listenForInterrupt();
+  const { resume } = options;
+  await runPieces(pieces, { folder, commit, resume, setupOf, grace: 30_000, timeoutOf, interrupt, ...showProgress() });
+  publish(report(), folder);
+  return codes[interrupt.aborted ? 'interrupted' : conclusionOf(pieces, folder)];
+}
+
+function listenForInterrupt(): AbortSignal {
   const interrupt = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
     process.on(signal, () => {
-      if (!interrupt.signal.aborted) console.log('\nStopping the current piece, which may take 30 s.');
+      if (!interrupt.signal.aborted) console.log('\nStopping, which may take 30 s. Continue later with --resume.');
       interrupt.abort();
     });
   }
-  mkdirSync('.pitchpole/night', { recursive: true });
-  const folder = mkdtempSync(`.pitchpole/night/${dateOf(day)}-`);
-  const outcomes = await runPieces(plan.tonight, {
-    folder,
-    // `performance.now()` counts from the start of the process, so the budget includes `npm ci`. The report needs a moment too.
-    deadline: budget - 5000,
-    grace: 30_000,
-    timeoutOf,
-    interrupt: interrupt.signal,
-    ...showProgress(plan),
-  });
-  const wasInterrupted = interrupt.signal.aborted;
-  const report = createReport(plan, options, outcomes, { took: performance.now(), wasInterrupted });
-  publish(report, folder);
-  return codes[wasInterrupted ? 'interrupted' : report.result];
+  return interrupt.signal;
 }
 
-/** Generous, because estimates are rough and machines differ, but short enough to leave time for the other pieces. */
+/** Generous, because machines differ, and a first run also builds images. */
 function timeoutOf({ estimate }: Piece): number {
-  return estimate + Math.min(10 * minute + 2 * estimate, 30 * minute);
+  return 3 * estimate * 1000 + 15 * minute;
 }
 
 /** Prints a line when a piece starts or ends, and the last line of its log once a minute. */
-function showProgress({ tonight }: Plan): Pick<RunOptions, 'onStart' | 'onEnd'> {
+function showProgress(): Pick<RunOptions, 'onStart' | 'onEnd'> {
   let ticker: NodeJS.Timeout | undefined;
-  const print = (piece: Piece, text: string): void => {
-    const position = `[${tonight.indexOf(piece) + 1}/${tonight.length}]`;
-    console.log(`${clock(performance.now() / 1000)} ${position} ${piece.name}: ${text}`);
-  };
+  const print = ({ name }: Piece, text: string): void => console.log(`${clock(process.uptime())} ${name}: ${text}`);
   const lastLine = (log: string): string => readFileSync(log, 'utf8').trim().split('\n').at(-1)?.trim() ?? '';
   return {
     onStart(piece, log) {
       print(piece, `started, log in ${log}`);
       ticker = setInterval(() => print(piece, `… ${lastLine(log).slice(0, 100)}`), minute);
     },
-    onEnd({ piece, status, reason }) {
+    onEnd(piece, result) {
       clearInterval(ticker);
-      print(piece, reason === undefined ? status : `${status} (${reason})`);
+      print(piece, describeResult(result));
     },
   };
 }
 
-function publish(report: Report, folder: string): void {
-  const markdown = formatReport(report);
+function publish(markdown: string, folder: string): void {
   writeFileSync(join(folder, 'report.md'), markdown);
-  writeFileSync(join(folder, 'report.json'), `${JSON.stringify(report, null, 2)}\n`);
   const summary = process.env.GITHUB_STEP_SUMMARY;
   if (summary) appendFileSync(summary, markdown);
-  console.log(`\n${markdown}Report: ${join(folder, 'report.md')}, and report.json beside it`);
+  console.log(`\n${markdown}`);
 }

@@ -1,7 +1,7 @@
 /** Runs a command in a process group of its own, so that it can be stopped together with everything that it started. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import type { Command } from './stages.ts';
+import type { Command } from './pieces.ts';
 
 export interface GroupOptions {
   /** The file descriptor for both output streams. */

@@ -2,70 +2,66 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
-import { readOptions } from './options.ts';
-import { createReport, formatReport } from './report.ts';
-import { type Outcome, type RunOptions, runPieces } from './run.ts';
-import type { Piece } from './stages.ts';
+import { beforeEach, expect, it } from 'vitest';
+import type { Piece } from './pieces.ts';
+import { conclusionOf, formatReport } from './report.ts';
+import { readResult } from './results.ts';
+import { type RunOptions, runPieces } from './run.ts';
 
-const piece = (name: string, programs: readonly string[], options: Partial<Piece> = {}): Piece => ({
+const piece = (name: string, programs: readonly string[]): Piece => ({
   name,
   commands: programs.map((program) => ['-e', program]),
   estimate: 1,
-  schedule: 'rotating',
   needs: [],
-  ...options,
 });
 
-const endless = 'setInterval(() => {}, 1000)';
+let folder = '';
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'pitchpole-night-'));
+  return () => rmSync(folder, { recursive: true });
+});
 
-function run(pieces: readonly Piece[], options: Partial<RunOptions> = {}): Promise<Outcome[]> {
-  const folder = mkdtempSync(join(tmpdir(), 'pitchpole-night-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+async function run(pieces: readonly Piece[], options: Partial<RunOptions> = {}) {
   const interrupt = new AbortController().signal;
-  const deadline = Number.POSITIVE_INFINITY;
-  return runPieces(pieces, { folder, deadline, grace: 50, timeoutOf: () => 20_000, interrupt, ...options });
-}
-
-const statusesOf = (outcomes: readonly Outcome[]): string[] => outcomes.map(({ status }) => status);
-
-function reportOf(outcomes: readonly Outcome[], wasInterrupted = false) {
-  const plan = { nights: 2, tonight: [], others: [{ piece: piece('later', []), inNights: 1, shard: 1 }] };
-  return createReport(plan, readOptions(['--date', '2027-01-31']), outcomes, { took: 61_000, wasInterrupted });
+  const defaults = { commit: 'old', resume: false, grace: 50, setupOf: () => [], timeoutOf: () => 20_000 };
+  await runPieces(pieces, { folder, interrupt, ...defaults, ...options });
+  return pieces.map((each) => readResult(folder, each));
 }
 
 it('continues after a failure, and reports it with its command and log', async () => {
-  const outcomes = await run([
+  const pieces = [
     piece('stage/bad', ['process.exit(3)', 'console.log(6 * 7)']),
-    piece('unavailable', ['process.exit(75)']),
+    piece('unavailable', ['process.exit(75)', 'process.exit(1)']),
     piece('good', ['0']),
-  ]);
-  expect(statusesOf(outcomes)).toEqual(['failed', 'skipped', 'passed']);
-  const log = outcomes[0]?.log ?? '';
+  ];
+  expect(await run(pieces)).toMatchObject([{ status: 'failed' }, { status: 'skipped' }, { status: 'passed' }]);
+  const log = join(folder, 'stage_bad.log');
   expect(readFileSync(log, 'utf8')).toMatch(/^42$/m);
-  const text = formatReport(reportOf(outcomes));
-  expect(text).toMatch(/^# Nightly suite, 2027-01-31: failed$/m);
-  expect(text).toContain(`\`npm run test:night -- stage/bad --date 2027-01-31\`\n  - Log: \`${log}\``);
-  expect(text).toContain('- 2027-02-01: later');
-  expect(text).toContain('1 passed, 1 failed, 1 skipped, 0 postponed in 0:01:01 of 2:00:00.');
+  const text = formatReport(pieces, { suite: 'soak', seed: 7, folder, commit: 'old' });
+  expect(text).toContain('# test:soak on old: failed');
+  expect(text).toContain(`\`npm run test:soak -- stage/bad --seed 7\`, log in \`${log}\``);
 });
 
 it('a piece that hangs fails, and the next one runs', async () => {
   const timeoutOf = ({ name }: Piece): number => (name === 'hangs' ? 50 : 20_000);
-  const outcomes = await run([piece('hangs', [endless]), piece('good', ['0'])], { timeoutOf });
-  expect(outcomes).toMatchObject([{ status: 'failed', reason: 'timed out' }, { status: 'passed' }]);
+  const results = await run([piece('hangs', ['setInterval(() => {}, 1000)']), piece('good', ['0'])], { timeoutOf });
+  expect(results).toMatchObject([{ status: 'failed', reason: 'timed out' }, { status: 'passed' }]);
 });
 
-it('the end of the budget postpones a rotating piece, and fails one that is due every night', async () => {
-  const pieces = [
-    piece('too-long', ['0'], { estimate: 60_000 }),
-    piece('late', [endless]),
-    piece('due', [endless], { schedule: 'always' }),
-  ];
-  const outcomes = await run(pieces, { deadline: performance.now() + 300 });
-  expect(statusesOf(outcomes)).toEqual(['postponed', 'postponed', 'failed']);
-  expect(outcomes[0]?.log).toBeUndefined();
-  expect(reportOf(outcomes.slice(0, 2)).result).toBe('incomplete');
+it('resumes with what has not passed, and counts the passes of other commits', async () => {
+  await run([piece('good', ['0']), piece('fixed', ['process.exit(1)'])]);
+  const pieces = ['good', 'fixed', 'left'].map((name) => piece(name, ['0']));
+  const results = await run(pieces, { resume: true, commit: 'new' });
+  expect(results.map((result) => result?.commit)).toEqual(['old', 'new', 'new']);
+  expect(formatReport(pieces, { suite: 'release', folder, commit: 'new' })).toContain('3 passed (1 of them on another');
+});
+
+it('after a failed build, nothing runs and no earlier pass counts', async () => {
+  const pieces = [piece('good', ['0'])];
+  await run(pieces);
+  expect(conclusionOf(pieces, folder)).toBe('passed');
+  await run(pieces, { setupOf: () => [piece('build', ['process.exit(1)'])] });
+  expect(conclusionOf(pieces, folder)).toBe('incomplete');
 });
 
 it('an interrupt ends the whole process group even if it ignores SIGTERM, and removes its temporary files', async () => {
@@ -85,9 +81,7 @@ it('an interrupt ends the whole process group even if it ignores SIGTERM, and re
   const [, pid, temporary = ''] = ready() ?? [];
   expect(existsSync(temporary)).toBe(true);
   interrupt.abort();
-  const outcomes = await running;
-  expect(statusesOf(outcomes)).toEqual(['postponed', 'postponed']);
-  expect(reportOf(outcomes, true).result).toBe('incomplete');
+  expect(await running).toEqual([undefined, undefined]);
   expect(existsSync(temporary)).toBe(false);
   // In a container without an init process, a killed orphan stays a zombie.
   const state = () => spawnSync('ps', ['-o', 'state=', '-p', String(pid)], { encoding: 'utf8' }).stdout.trim();

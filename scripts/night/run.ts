@@ -1,90 +1,81 @@
-/** Runs pieces one after another until the deadline. A piece that fails or hangs does not stop the others. */
+/** Runs pieces one after another, and stores each result at once. A piece that fails or hangs does not stop the others. */
 import { chmodSync, closeSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { type Piece, setupScripts } from './pieces.ts';
 import { runInGroup } from './process-group.ts';
-import type { Piece } from './stages.ts';
-
-export interface Outcome {
-  readonly piece: Piece;
-  /** A `skipped` piece lacks a tool or data. A `postponed` piece was not started, or was stopped before it finished. */
-  readonly status: 'passed' | 'failed' | 'skipped' | 'postponed';
-  readonly reason?: string;
-  /** In milliseconds. Like `log`, it is absent if the piece was not started. */
-  readonly took?: number;
-  readonly log?: string;
-}
+import { fileOf, forgetResult, type Result, readResult, writeResult } from './results.ts';
 
 export interface RunOptions {
-  /** Receives a log for each piece. */
+  /** Receives a log and a result for each piece. */
   readonly folder: string;
-  /** The value of `performance.now()` by which every process has ended. May be infinite. */
-  readonly deadline: number;
+  readonly commit: string;
+  /** Leaves out the pieces whose stored result is a pass. */
+  readonly resume: boolean;
   /** Milliseconds that a stopped piece gets to remove its containers. */
   readonly grace: number;
+  readonly interrupt: AbortSignal;
+  setupOf(pieces: readonly Piece[]): readonly Piece[];
   /** Milliseconds after which a piece counts as hung. */
   timeoutOf(piece: Piece): number;
-  readonly interrupt: AbortSignal;
   onStart?(piece: Piece, log: string): void;
-  onEnd?(outcome: Outcome): void;
+  onEnd?(piece: Piece, result: Result | undefined): void;
 }
 
 /** The exit code of a command that skipped its work and has printed the reason. */
 const skippedCode = 75;
 
-export async function runPieces(pieces: readonly Piece[], options: RunOptions): Promise<Outcome[]> {
-  const outcomes: Outcome[] = [];
-  for (const piece of pieces) {
-    const outcome = await runPiece(piece, options);
-    outcomes.push(outcome);
-    options.onEnd?.(outcome);
+export async function runPieces(pieces: readonly Piece[], options: RunOptions): Promise<void> {
+  const { folder, resume } = options;
+  const due = resume ? pieces.filter((piece) => readResult(folder, piece)?.status !== 'passed') : pieces;
+  // If this run is interrupted, the results of an earlier one must not stand in for the rest.
+  for (const piece of due) forgetResult(folder, piece);
+  for (const setup of options.setupOf(due)) {
+    const result = await runPiece(setup, options);
+    // After a failed build, the pieces would test the previous one.
+    if (result?.status === 'failed') return;
   }
-  return outcomes;
+  for (const piece of due) {
+    const result = await runPiece(piece, options);
+    if (result !== undefined) writeResult(folder, piece, result);
+  }
 }
 
-async function runPiece(piece: Piece, options: RunOptions): Promise<Outcome> {
-  const { folder, deadline, grace, interrupt } = options;
-  const startedAt = performance.now();
-  const timeLeft = deadline - grace - startedAt;
-  const isOptional = piece.schedule === 'rotating';
-  const outOfTime = (reason: string): Outcome => ({ piece, status: isOptional ? 'postponed' : 'failed', reason });
-  if (interrupt.aborted) return { piece, status: 'postponed', reason: 'not started: interrupted' };
-  if (timeLeft <= (isOptional ? piece.estimate : 0)) return outOfTime('not started: too little of the budget was left');
-
-  const log = join(folder, `${piece.name.replaceAll('/', '_')}.log`);
-  const timeout = options.timeoutOf(piece);
-  const stop = new AbortController();
-  const abort = (): void => stop.abort();
-  const timer = setTimeout(abort, Math.min(timeout, timeLeft));
-  interrupt.addEventListener('abort', abort);
+/** An interrupted piece has no result. */
+async function runPiece(piece: Piece, options: RunOptions): Promise<Result | undefined> {
+  const { folder, commit, grace, interrupt } = options;
+  if (interrupt.aborted) return undefined;
+  const log = fileOf(folder, piece, 'log');
   options.onStart?.(piece, log);
-  const codes = await runCommands(piece, log, stop.signal, grace);
-  clearTimeout(timer);
-  interrupt.removeEventListener('abort', abort);
+  const startedAt = performance.now();
+  const timeout = AbortSignal.timeout(options.timeoutOf(piece));
+  const codes = await runCommands(piece, log, AbortSignal.any([interrupt, timeout]), grace);
+  const seconds = Math.round((performance.now() - startedAt) / 1000);
+  const result = interrupt.aborted ? undefined : { ...statusOf(codes, timeout), seconds, commit };
+  options.onEnd?.(piece, result);
+  return result;
+}
 
-  const ran = { piece, log, took: performance.now() - startedAt };
+function statusOf(codes: readonly (number | string)[], timeout: AbortSignal): Pick<Result, 'status' | 'reason'> {
   const failure = codes.find((code) => code !== 0 && code !== skippedCode);
-  if (failure !== undefined) {
-    return { ...ran, status: 'failed', reason: `${typeof failure === 'number' ? 'exit code' : 'ended by'} ${failure}` };
-  }
-  if (interrupt.aborted) return { ...ran, status: 'postponed', reason: 'interrupted' };
-  if (stop.signal.aborted && timeout <= timeLeft) return { ...ran, status: 'failed', reason: 'timed out' };
-  if (stop.signal.aborted) return { ...ran, ...outOfTime('stopped at the end of the budget') };
-  if (codes.includes(skippedCode)) return { ...ran, status: 'skipped', reason: 'a tool or data is missing' };
-  return { ...ran, status: 'passed' };
+  if (typeof failure === 'number') return { status: 'failed', reason: `exit code ${failure}` };
+  if (typeof failure === 'string') return { status: 'failed', reason: `ended by ${failure}` };
+  if (timeout.aborted) return { status: 'failed', reason: 'timed out' };
+  if (codes.includes(skippedCode)) return { status: 'skipped', reason: 'a tool or data is missing' };
+  return { status: 'passed' };
 }
 
 /** Returns the exit codes of the commands that ended by themselves. */
 async function runCommands(piece: Piece, logFile: string, signal: AbortSignal, grace: number) {
-  const log = openSync(logFile, 'a');
+  const log = openSync(logFile, 'w');
   // A stopped test cannot remove its temporary files. Some tests run programs as another user.
   const temporary = mkdtempSync(join(tmpdir(), 'night-'));
   chmodSync(temporary, 0o1777);
-  // Only the night's report goes into GitHub's step summary, and the tests expect the reporters of a terminal.
+  // Only the suite's report goes into GitHub's step summary, and the tests expect the reporters of a terminal.
   const { GITHUB_ACTIONS: _, GITHUB_STEP_SUMMARY: __, FORCE_COLOR: ___, ...inherited } = process.env;
   const env: NodeJS.ProcessEnv = { ...inherited, NO_COLOR: '1', PITCHPOLE_FORBID_SKIPS: '1' };
   // The setup may start a Docker daemon, which outlives the folder.
-  if (piece.schedule !== 'setup') env.TMPDIR = temporary;
+  if (!(piece.name in setupScripts)) env.TMPDIR = temporary;
   const codes: (number | string)[] = [];
   try {
     for (const command of piece.commands) {
@@ -93,6 +84,7 @@ async function runCommands(piece: Piece, logFile: string, signal: AbortSignal, g
       if (signal.aborted) break;
       if (code !== 0) writeSync(log, `The command ended with ${code}.\n`);
       codes.push(code);
+      if (code === skippedCode) break;
     }
     return codes;
   } finally {

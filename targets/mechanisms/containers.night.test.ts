@@ -27,7 +27,13 @@ const flaws = testedTargets.flatMap((target) =>
     ),
 );
 
-describe.each(flaws)('$name', (testCase) => {
+/** The release suite selects the first flaw of each target by this title. */
+const titled = flaws.map((testCase) => {
+  const isFirst = flaws.find(({ target }) => target === testCase.target) === testCase;
+  return [isFirst ? `${testCase.name}, the first flaw` : testCase.name, testCase] as const;
+});
+
+describe.each(titled)('%s', (_, testCase) => {
   const { target, pattern, flaw } = testCase;
   // Flaws that share a scenario share a fixed variant, so run it only for the first of them.
   const isRepeat =
