@@ -44,7 +44,8 @@ export function readNight(file: string): StoredNight | undefined {
   }
 }
 
-const [text, number] = [z.string(), z.number()];
+const text = z.string();
+const number = z.number();
 const failureSchema = z.object({
   anomaly: text,
   finding: text.optional(),

@@ -85,7 +85,8 @@ export function budgetNote(
   if (left <= 0 || tried === 0)
     return `${start} before all points were planned and tried: raise --budget to try the rest`;
   const rest = (onPoints * left) / tried;
-  const [minutes, shards] = [Math.ceil((elapsed + rest) / seconds(60)), Math.ceil(1 + left / tried)];
+  const minutes = Math.ceil((elapsed + rest) / seconds(60));
+  const shards = Math.ceil(1 + left / tried);
   const estimate = `The remaining ${left === 1 ? 'point' : `${left} points`} would take about ${Math.ceil(rest / seconds(60))} min`;
   return `${start}. ${estimate}: run ${hasUnplanned ? 'these' : 'all'} with --budget ${minutes}m, or in parts with --shard 1/${shards} and so on`;
 }

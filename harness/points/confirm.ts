@@ -1,67 +1,47 @@
-/** Decides what a point of a flow showed. A finding is a difference that recurs, and that a client or provider can see. */
+/**
+ * Decides what a point of a flow showed. A finding is a difference that recurs, and that a client or provider can see:
+ *
+ *     one after the other:  add, add   →  1 basket
+ *     overlapping:          add | add  →  2 baskets, in each of three tries
+ *
+ * Each of the `stages` looks for a harmless cause of the difference. If none finds one, `conclude` names the finding.
+ */
 
 import type { Operation } from '../core/model/types.ts';
 import { answerOf, isError } from '../service/actions/answers.ts';
 import { serverError } from './check/answers.ts';
 import { type Assessment, baselinesFor, hasSameAnswers, serialOrdersOf } from './check/assess.ts';
 import { keyOf } from './check/facts.ts';
-import { isVisible, valuesIn } from './check/rules.ts';
+import { type Difference, isVisible, valuesIn } from './check/rules.ts';
 import { execute } from './execute/schedule.ts';
 import type { Baselines } from './learn/baselines.ts';
 import { type Baseline, type Execution, type FlowPoint, injectionOf, isRace } from './model.ts';
 import type { NoFinding, Result } from './report/account.ts';
 import { diagnose } from './report/diagnosis.ts';
 import { anomalyOf, sentenceOf } from './report/finding.ts';
+import { isUsual, tryOnce } from './try.ts';
 
-/** How often a request may pass the trap before its point is given up. */
-const maxMisses = 3;
-export const notInjected = `the fault was not injected: ${maxMisses} requests did not make this call`;
 /** How often the nearest baseline runs again before a finding is reported. */
 const moreRuns = 4;
 /** How often each serial order must have run without a wrong answer. */
 const serialRuns = 3;
 
-/** Executes the point's schedule, and compares it with the baselines. Resolves to the reason if that proves nothing. */
-export async function tryOnce(
-  baselines: Baselines,
-  point: FlowPoint,
-  { isThorough = false, isPatient = false } = {},
-): Promise<Assessment | string> {
-  const isRepaired = (soFar: Execution): boolean =>
-    baselinesFor(point, soFar)
-      .map((baseline) => baselines.compare(soFar, baseline))
-      .some(({ runs, differences }) => runs.length > 0 && differences.length === 0);
-  for (let misses = 0; misses < maxMisses; misses++) {
-    const tried = await execute(baselines.flows, point.schedule, {
-      point,
-      isThorough,
-      ...(isPatient && { isRepaired }),
-    });
-    if (tried.snapshots.length > 0) return tried.injected?.inconclusive ?? baselines.assess(point, tried);
-  }
-  return notInjected;
+/** What is known about a difference while it is being confirmed. */
+interface Candidate {
+  readonly baselines: Baselines;
+  readonly point: FlowPoint;
+  readonly first: Assessment;
+  /** The tries that showed it. */
+  readonly tries: Execution[];
+  last: Assessment;
+  /** Whether every try got the same wrong answer, such as a server error. */
+  hasWrongAnswer: boolean;
 }
 
-/** Tries the point without its reads, if they could show nothing more. They are sent only if the rows differ. */
-export async function tryFirst(
-  baselines: Baselines,
-  point: FlowPoint,
-): Promise<{ readonly point: FlowPoint; readonly first: Assessment | string }> {
-  const quick = await baselines.quickest(point);
-  // A second kill would cost more than the reads.
-  if (quick === point || injectionOf(point)?.site.fault === 'kill-after')
-    return { point, first: await tryOnce(baselines, point) };
-  const others: Baseline[] = [];
-  for (const baseline of point.baselines) others.push(await baselines.quickest(baseline));
-  const unread = { ...quick, baselines: others };
-  const first = await tryOnce(baselines, unread);
-  if (typeof first === 'string' || first.kind === 'same') return { point: unread, first };
-  const second = await tryOnce(baselines, point);
-  // A difference that comes and goes is still a suspicion.
-  return { point, first: typeof second !== 'string' && isUsual(second) ? first : second };
-}
+/** Resolves to a result if the difference is no finding, and to undefined if the next stage is needed. */
+type Stage = (candidate: Candidate) => Promise<Result | undefined>;
 
-export const isUsual = ({ kind, wrongAnswer }: Assessment): boolean => kind === 'same' && wrongAnswer === undefined;
+const stages: readonly Stage[] = [repeat, waitForRepair, widenBaselines, repeatFromCleanStart];
 
 /** Points that differ in the same way share one confirmation. */
 export function createConfirmer(baselines: Baselines): (point: FlowPoint, first: Assessment) => Promise<Result> {
@@ -97,68 +77,128 @@ export function suspicionOf(point: FlowPoint, assessment: Assessment, reason: No
   return { kind: 'suspicion', id: diagnose(point, ofData).id, sentence: sentenceOf(point, ofData), reason };
 }
 
-/** Each try is assessed anew at the end, when the baselines have more runs and so show more of what varies. */
 async function confirm(baselines: Baselines, point: FlowPoint, first: Assessment): Promise<Result> {
-  const { executor, tails, observer } = baselines.flows;
-  executor.progress(['step', 'confirming a difference']);
-  function suspicion(assessment: Assessment, reason: NoFinding): Result {
-    if (assessment.kind === 'same') return sameAsUsual(baselines, point, first.tried);
-    return suspicionOf(point, assessment, reason);
+  baselines.flows.executor.progress(['step', 'confirming a difference']);
+  const hasWrongAnswer = first.wrongAnswer !== undefined;
+  const candidate: Candidate = { baselines, point, first, tries: [first.tried], last: first, hasWrongAnswer };
+  for (const stage of stages) {
+    const result = await stage(candidate);
+    if (result !== undefined) return result;
   }
-  // The later steps may bring a hidden difference to light, or show that a retry has not repaired it.
-  const isThorough = !isRace(point) || !['visible', 'same'].includes(first.kind);
-  const mayRepair = isRace(point)
-    ? first.staleFor !== undefined || point.schedule.requests.some(({ step }) => tails.has(step))
-    : first.tried.injected !== undefined;
-  const tries = [first.tried];
-  let last = first;
-  let hasWrongAnswer = first.wrongAnswer !== undefined;
+  return conclude(candidate);
+}
+
+/** The difference may have been chance, or a time. */
+async function repeat(candidate: Candidate): Promise<Result | undefined> {
+  const { baselines, point } = candidate;
+  const again = await tryOnce(baselines, point, { isThorough: needsLaterSteps(candidate) });
+  if (typeof again === 'string') return { kind: 'inconclusive', because: again };
+  return addTry(candidate, await baselines.withoutTimes(point, again), 'once');
+}
+
+/** A job or an expiring cache may repair the difference. If there is none to wait for, this is a plain third try. */
+async function waitForRepair(candidate: Candidate): Promise<Result | undefined> {
+  const { baselines, point, first } = candidate;
+  const isPatient = mayBeRepaired(candidate);
   // After a rewind, the try from a clean start is the third one.
-  const patiences = first.tried.isRewound && !mayRepair ? [false] : [false, mayRepair];
-  for (const isPatient of patiences) {
-    const again = await tryOnce(baselines, point, { isThorough, isPatient });
-    if (typeof again === 'string') return { kind: 'inconclusive', because: again };
-    const next = tries.length === 1 ? await baselines.withoutTimes(point, again) : again;
-    hasWrongAnswer &&= next.wrongAnswer?.name === first.wrongAnswer?.name;
-    if (next.kind === 'same' && !hasWrongAnswer) {
-      if (isPatient && first.staleFor !== undefined) return { kind: 'expired', staleFor: first.staleFor };
-      const isUnread = last.baseline.schedule.isUnread === true;
-      return suspicion(isUnread ? last : await baselines.assess(point, last.tried), isPatient ? 'repaired' : 'once');
-    }
-    if (next.kind !== 'visible' && next.kind !== 'same' && !hasWrongAnswer) return suspicion(next, next.kind);
-    tries.push(next.tried);
-    last = next;
-  }
-  // A random value, such as the group in an A/B test, may have been the same in a few runs by chance.
+  if (first.tried.isRewound && !isPatient) return undefined;
+  const again = await tryOnce(baselines, point, { isThorough: needsLaterSteps(candidate), isPatient });
+  if (typeof again === 'string') return { kind: 'inconclusive', because: again };
+  return addTry(candidate, again, isPatient ? 'repaired' : 'once');
+}
+
+/** A random value, such as the group in an A/B test, may have been the same in a few runs of the baselines by chance. */
+async function widenBaselines(candidate: Candidate): Promise<undefined> {
+  const { baselines, point, last } = candidate;
   if (last.kind !== 'same') await baselines.run(last.baseline, last.runs.length + moreRuns);
-  if (last.kind !== 'visible') for (const order of serialOrdersOf(point)) await baselines.run(order, serialRuns);
-  last = await baselines.assess(point, last.tried);
-  // No proof of a rewind shows that every cache is clean.
-  if (last.tried.isRewound && !isUsual(last)) {
-    const clean = await execute(baselines.flows, point.schedule, { point, isThorough, isClean: true });
-    const lacksError = last.wrongAnswer?.name === 'server-error' && serverError(clean, []) === undefined;
-    if (clean.snapshots.length === 0 || !hasSameAnswers(clean, tries) || lacksError) return suspicion(last, 'once');
-    tries.push(clean);
+  if (last.kind !== 'visible') {
+    for (const order of serialOrdersOf(point)) await baselines.run(order, serialRuns);
   }
-  const differences = last.differences.filter(
-    (difference) =>
-      baselines.countVarying(difference, last.baseline) < 2 && new Set(valuesIn(tries, difference)).size === 1,
-  );
-  if (last.kind !== 'visible' || !differences.some(isVisible)) {
-    const isSteady =
-      differences.length > 0 || last.differences.length === 0 || last.wrongAnswer?.name === 'server-error';
-    if (!hasWrongAnswer || !last.wrongAnswer || !isSteady || (await failsWhenSlow(baselines, point, last)))
-      return suspicion(last, 'once');
-    const anomaly = anomalyOf(point, { ...last, kind: last.kind === 'same' ? 'same' : 'answers', differences });
-    return { kind: 'finding', id: anomaly.id as string, anomaly };
-  }
+  candidate.last = await baselines.assess(point, last.tried);
+}
+
+/** The rewind may be the cause, because no proof of it shows that every cache is clean. */
+async function repeatFromCleanStart(candidate: Candidate): Promise<Result | undefined> {
+  const { baselines, point, last, tries } = candidate;
+  if (!last.tried.isRewound || isUsual(last)) return undefined;
+  const isThorough = needsLaterSteps(candidate);
+  const clean = await execute(baselines.flows, point.schedule, { point, isThorough, isClean: true });
+  const wasInjected = clean.snapshots.length > 0;
+  const lacksError = hasServerError(last) && serverError(clean, []) === undefined;
+  if (!wasInjected || !hasSameAnswers(clean, tries) || lacksError) return dismiss(candidate, last, 'once');
+  tries.push(clean);
+  return undefined;
+}
+
+/** Only a steady difference counts: one that does not vary in the baseline, and that had one value in all tries. */
+async function conclude(candidate: Candidate): Promise<Result> {
+  const { baselines, last, tries } = candidate;
+  const steady = last.differences
+    .filter((difference) => baselines.countVarying(difference, last.baseline) < 2)
+    .filter((difference) => new Set(valuesIn(tries, difference)).size === 1);
+  if (last.kind === 'visible' && steady.some(isVisible)) return concludeFromData(candidate, steady);
+  return concludeFromAnswer(candidate, steady);
+}
+
+function concludeFromData({ baselines, point, last }: Candidate, differences: readonly Difference[]): Result {
   const anomaly = anomalyOf(point, { ...last, differences });
-  if (differences.filter(isVisible).every(({ subject }) => observer.mayOnlyRead(subject))) {
+  if (differences.filter(isVisible).every(({ subject }) => baselines.flows.observer.mayOnlyRead(subject))) {
     const because = `${anomaly.because} The route answers like a lookup, so this proves nothing until its \`effects\` entry is \`'none'\` or \`'lasting'\``;
     return { kind: 'inconclusive', because };
   }
   return { kind: 'finding', id: anomaly.id as string, anomaly };
 }
+
+async function concludeFromAnswer(candidate: Candidate, differences: readonly Difference[]): Promise<Result> {
+  const { baselines, point, last } = candidate;
+  if (!candidate.hasWrongAnswer || last.wrongAnswer === undefined) return dismiss(candidate, last, 'once');
+  // A server error is wrong whatever the data is. Another answer is wrong only in view of the data.
+  const isDataUnsteady = last.differences.length > 0 && differences.length === 0;
+  if (isDataUnsteady && !hasServerError(last)) return dismiss(candidate, last, 'once');
+  if (await failsWhenSlow(baselines, point, last)) return dismiss(candidate, last, 'once');
+  const anomaly = anomalyOf(point, { ...last, kind: last.kind === 'same' ? 'same' : 'answers', differences });
+  return { kind: 'finding', id: anomaly.id as string, anomaly };
+}
+
+/**
+ * Keeps a try in which a client still sees something wrong, and otherwise resolves to the result.
+ * @param ifGone what it means if the try shows no difference at all
+ */
+async function addTry(
+  candidate: Candidate,
+  next: Assessment,
+  ifGone: 'once' | 'repaired',
+): Promise<Result | undefined> {
+  const { baselines, point, first, last } = candidate;
+  if (next.wrongAnswer?.name !== first.wrongAnswer?.name) candidate.hasWrongAnswer = false;
+  if (next.kind === 'visible' || candidate.hasWrongAnswer) {
+    candidate.tries.push(next.tried);
+    candidate.last = next;
+    return undefined;
+  }
+  if (next.kind !== 'same') return suspicionOf(point, next, next.kind);
+  if (ifGone === 'repaired' && first.staleFor !== undefined) return { kind: 'expired', staleFor: first.staleFor };
+  // The baselines have more runs by now, which may explain the earlier try, unless it was made without its reads.
+  const earlier = last.baseline.schedule.isUnread ? last : await baselines.assess(point, last.tried);
+  return dismiss(candidate, earlier, ifGone);
+}
+
+function dismiss({ baselines, point, first }: Candidate, assessment: Assessment, reason: NoFinding): Result {
+  if (assessment.kind === 'same') return sameAsUsual(baselines, point, first.tried);
+  return suspicionOf(point, assessment, reason);
+}
+
+/** The later steps may bring a hidden difference to light, or show that a retry has not repaired it. */
+const needsLaterSteps = ({ point, first }: Candidate): boolean =>
+  !isRace(point) || !['visible', 'same'].includes(first.kind);
+
+function mayBeRepaired({ baselines, point, first }: Candidate): boolean {
+  if (!isRace(point)) return first.tried.injected !== undefined;
+  const hasDelayedWork = point.schedule.requests.some(({ step }) => baselines.flows.tails.has(step));
+  return hasDelayedWork || first.staleFor !== undefined;
+}
+
+const hasServerError = ({ wrongAnswer }: Assessment): boolean => wrongAnswer?.name === 'server-error';
 
 /** Whether the hold alone causes the server error, as it does if a call has a short timeout. */
 async function failsWhenSlow(
@@ -168,13 +208,11 @@ async function failsWhenSlow(
 ): Promise<boolean> {
   if (wrongAnswer?.name !== 'server-error' || injected === undefined) return false;
   const injection = injectionOf(point);
-  const { schedule } = serialOrdersOf(point).find(
-    ({
-      schedule: {
-        moves: [move],
-      },
-    }) => move?.do === 'send' && move.request === injection?.request,
-  ) as Baseline;
+  function startsWithHeldRequest(order: Baseline): boolean {
+    const [move] = order.schedule.moves;
+    return move?.do === 'send' && move.request === injection?.request;
+  }
+  const { schedule } = serialOrdersOf(point).find(startsWithHeldRequest) as Baseline;
   const slow = { ...injection, by: injected.healedAt - injected.call.sentAt };
   return serverError(await execute(flows, { ...schedule, slow }), []) !== undefined;
 }

@@ -43,6 +43,7 @@ export class Course {
   readonly #ids: readonly string[];
   readonly #inconclusive = new Set<string>();
   #rounds: readonly Round<PointInfo>[] = [];
+  /** How many rounds have been planned. The queue has what is left of the last one. */
   #planned = 0;
   #queue: PointInfo[] = [];
   #hasRunOut = false;
@@ -66,7 +67,8 @@ export class Course {
 
   /** That of the next turn. */
   get priority(): number {
-    return this.#rounds[this.#queue.length > 0 ? this.#planned - 1 : this.#planned]?.priority ?? 0;
+    const round = this.#queue.length > 0 ? this.#planned - 1 : this.#planned;
+    return this.#rounds[round]?.priority ?? 0;
   }
 
   /** Resolves to whether the invariants hold. */

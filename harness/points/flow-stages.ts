@@ -8,7 +8,7 @@ import type { Observer } from '../service/changes/observer.ts';
 import { NotRewound } from '../service/changes/rewind.ts';
 import { areStrangers } from './check/answers.ts';
 import { findingNotes, isServerError } from './check/findings.ts';
-import { createConfirmer, isUsual, notInjected, suspicionOf, tryFirst } from './confirm.ts';
+import { createConfirmer, suspicionOf } from './confirm.ts';
 import type { Executor } from './execute/executor.ts';
 import { Refusal } from './execute/flows.ts';
 import { observerOf } from './learn/flows.ts';
@@ -24,6 +24,7 @@ import { LeftOut, Stale } from './rewind/proof.ts';
 import { roundsOf } from './rounds.ts';
 import { type Round, type Run, type Stages, skipped, type Tried } from './run.ts';
 import { priorityOfHidden, type Subject, type Task } from './subject.ts';
+import { isUsual, notInjected, tryFirst } from './try.ts';
 import { learnWritten } from './written.ts';
 
 export type TasksOf = (subject: Subject) => readonly Task[];

@@ -77,7 +77,11 @@ export class Ledger implements Supervisor {
     const planned = [...own, ...later.filter(({ id }) => isOwn(id))];
     const shown = new Set(list ? planned.slice(0, most - this.#results.size) : planned);
     for (const point of all) if (shown.has(point)) this.#add(point);
-    if (list) return [];
+    return list ? [] : this.#withinLimit(own, most);
+  }
+
+  /** The points that are still open, as far as the limit on their number allows after those of earlier rounds and runs. */
+  #withinLimit(own: readonly PointInfo[], most: number): readonly PointInfo[] {
     const begun = new Set(this.run.points);
     const tried = [...this.#results.keys()].filter((id) => !this.#isOpen(id) || begun.has(id));
     const open = own.filter(({ id }) => this.#isOpen(id));
@@ -90,10 +94,12 @@ export class Ledger implements Supervisor {
   extend = (point: PointInfo): boolean => {
     this.#add(point);
     this.#extra.add(point.id);
-    const hasRoom = this.#chosen.length < (this.#options.most ?? Number.POSITIVE_INFINITY);
-    if (hasRoom) this.#chosen.push(point.id);
-    return hasRoom;
+    if (!this.#mayChooseMore()) return false;
+    this.#chosen.push(point.id);
+    return true;
   };
+
+  #mayChooseMore = (): boolean => this.#chosen.length < (this.#options.most ?? Number.POSITIVE_INFINITY);
 
   admit(point: PointInfo, reserve: Nanos = 0): boolean {
     if (!this.#hasTime(Math.min(reserve, maxReserve * (this.#options.budget ?? 0)))) return false;
@@ -105,7 +111,7 @@ export class Ledger implements Supervisor {
 
   admitRound(): boolean {
     const { list, most = Number.POSITIVE_INFINITY } = this.#options;
-    const isAdmitted = list ? this.#results.size < most : this.#chosen.length < most && this.#hasTime();
+    const isAdmitted = list ? this.#results.size < most : this.#mayChooseMore() && this.#hasTime();
     if (isAdmitted) this.run.rounds++;
     this.#isShortened ||= !isAdmitted;
     return isAdmitted;
@@ -186,9 +192,8 @@ export class Ledger implements Supervisor {
 
   /** Whether another run would get further than this one. */
   hasMore(): boolean {
-    const hasRoom = this.#chosen.length < (this.#options.most ?? Number.POSITIVE_INFINITY);
     const hasProgress = this.run.stoppedAt !== undefined || this.run.passed.length > 0;
-    return hasProgress && (this.#chosen.some(this.#isOpen) || (this.#hasUnplanned && hasRoom));
+    return hasProgress && (this.#chosen.some(this.#isOpen) || (this.#hasUnplanned && this.#mayChooseMore()));
   }
 
   /** The start of a stack cannot be cut short. */

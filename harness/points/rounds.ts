@@ -30,6 +30,7 @@ export function roundsOf(
       async plan() {
         const all = await plan(task);
         const ordered = inOrder(all);
+        // The order starts with the likeliest point of each group.
         const count = first === others ? ordered.length : new Set(ordered.map(({ group }) => group)).size;
         const later = ordered.slice(count);
         waiting.push(...later);

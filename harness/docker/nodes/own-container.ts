@@ -48,7 +48,8 @@ export async function ownFolders(
       taken.add(Name);
     }
     for (const path of paths) {
-      const [place, scanner] = [{ container: node.container.id, folder: path }, randomUUID()];
+      const place = { container: node.container.id, folder: path };
+      const scanner = randomUUID();
       folders.push({
         node: node.id,
         path,

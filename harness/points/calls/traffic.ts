@@ -161,3 +161,6 @@ export const familyOf = (call: Call): string => (call.label.includes(' ') ? sign
 
 /** `orders` for `INSERT orders`. */
 export const tableOf = ({ label }: Call): string | undefined => label.split(' ')[1];
+
+/** A label starts with the verb of its statement, as in `INSERT orders`. */
+export const isInsert = ({ label }: Pick<Call, 'label'>): boolean => /^insert /i.test(label);

@@ -53,6 +53,10 @@ export function cleaner({ keys, clock, constants }: Origin): Clean {
   );
 }
 
+const longWord = /[\w+]{10}[\w+]*/g;
+/** A short text such as `edited 3 minutes ago`. */
+const relativeTime = /^.{0,40}\b(ago|just now)\b.{0,20}$/is;
+
 /**
  * A coarser `cleaner`, for comparing a replay with a recording that may be from another day and host. It also hides how far away
  * a date is, and every generated word, so it must not decide a finding.
@@ -62,8 +66,8 @@ export const general: Clean = (text) =>
     .replace(hostOrAddress, '‹host›')
     .replace(uuid, '‹id›')
     .replace(writtenTime, '‹time›')
-    .replace(/[\w+]{10}[\w+]*/g, (word) => (looksGenerated(word) ? '‹id›' : word))
-    .replace(/^.{0,40}\b(ago|just now)\b.{0,20}$/is, '‹time›');
+    .replace(longWord, (word) => (looksGenerated(word) ? '‹id›' : word))
+    .replace(relativeTime, '‹time›');
 
 /** Replaces names in any case, the longest first. The keys are in lower case. */
 export function renamer(placeholders: ReadonlyMap<string, string>): Clean {

@@ -3,7 +3,7 @@
 import { isWrite } from '../../core/calls/effects.ts';
 import { groupsOf } from '../../core/util/groups.ts';
 import { isAccepted } from '../../service/actions/answers.ts';
-import { type NumberedCall, tableOf } from '../calls/traffic.ts';
+import { isInsert, type NumberedCall, tableOf } from '../calls/traffic.ts';
 import type { FlowRunner } from '../execute/flows.ts';
 import type { FlowPoint, StepProfile } from '../model.ts';
 import { racePoints } from '../plan/races.ts';
@@ -11,7 +11,7 @@ import { racePoints } from '../plan/races.ts';
 /** Sends nothing. It compares the first request of each step with the other runs without faults, so call it right after those. */
 export function firstUsePoints(flows: FlowRunner): readonly FlowPoint[] {
   const { executor } = flows;
-  const inserts = executor.answeredSince(0).filter((call) => /^insert /i.test(call.label) && isWrite(call));
+  const inserts = executor.answeredSince(0).filter((call) => isInsert(call) && isWrite(call));
   const once = groupsOf(inserts, ({ label }) => label).flatMap((same) => (same.length === 1 ? same[0].id : []));
   return groupsOf(executor.requests(), ({ action }) => action).flatMap(([operation]) => {
     const [step, calls] = [operation.action, executor.callsDuring(operation)];

@@ -2,16 +2,21 @@
 
 import { isWrite } from '../../core/calls/effects.ts';
 import { milliseconds, seconds } from '../../core/model/define.ts';
-import type { Nanos } from '../../core/model/types.ts';
+import type { Call, Nanos } from '../../core/model/types.ts';
 import { nextStep } from '../../service/actions/steps.ts';
 import { startOf, statementOf } from '../calls/traffic.ts';
 import type { Executor } from '../execute/executor.ts';
 import { sampleQuiet } from '../execute/steps.ts';
 
+/** How long to watch for delayed work and for polls. Simulated time is free, so it covers a job that runs each minute. */
 const waits = {
   simulated: { delayed: seconds(65), periodic: seconds(65) },
   real: { delayed: seconds(5), periodic: seconds(12) },
 };
+
+/** Margins for a poll or a job that is later than it was when measured. Without them, its work would look lost. */
+const periodsToWait = 1.5;
+const delayMargin = seconds(1);
 
 /** How long to wait for more calls of a step that has shown no delayed work. */
 export const shortPause = milliseconds(200);
@@ -68,18 +73,14 @@ export async function watchDelayedWork(executor: Executor, since: Nanos, key: st
   const periods = own
     .filter(({ isPush }) => !isPush)
     .filter((call) => call.isPoll || idle.some(({ request }) => request === call.request))
-    .map(
-      (poll) =>
-        periodic /
-        Math.max(1, idle.filter((call) => call.from === poll.from && statementOf(call) === statementOf(poll)).length),
-    );
-  return Math.round(
-    Math.max(
-      sampleQuiet,
-      ...late()
-        .filter(isWrite)
-        .map((call) => startOf(call) - end + seconds(1)),
-      ...periods.map((period) => 1.5 * period),
-    ),
-  );
+    .map((poll) => periodOf(poll, idle, periodic));
+  const ofPolls = periods.map((period) => periodsToWait * period);
+  const lateWrites = late().filter(isWrite);
+  const ofLateWrites = lateWrites.map((call) => startOf(call) - end + delayMargin);
+  return Math.round(Math.max(sampleQuiet, ...ofLateWrites, ...ofPolls));
+}
+
+function periodOf(poll: Call, idle: readonly Call[], watchedFor: Nanos): Nanos {
+  const repeats = idle.filter((call) => call.from === poll.from && statementOf(call) === statementOf(poll));
+  return watchedFor / Math.max(1, repeats.length);
 }

@@ -2,10 +2,10 @@
 
 import { isWrite } from '../../core/calls/effects.ts';
 import { type RequestEdit, stepInputOf, stepNameOf } from '../../core/model/flow-step.ts';
-import type { JsonPath } from '../../core/model/types.ts';
+import type { Call, JsonPath } from '../../core/model/types.ts';
 import { groupsOf } from '../../core/util/groups.ts';
 import { leavesOf, valueAt } from '../../service/json.ts';
-import { tableOf } from '../calls/traffic.ts';
+import { isInsert, tableOf } from '../calls/traffic.ts';
 import type { Execution, StepProfile } from '../model.ts';
 import { mayLock } from './holds.ts';
 
@@ -29,24 +29,34 @@ export function sharedAmong(steps: readonly StepProfile[], count: number): reado
     .map(({ step }) => step);
 }
 
-/** Whether a repeat of the step wrote to no table before it inserted there, and returned other IDs than those that `next` sends. */
-export function onlyCreatesAnother(
-  { step, operation }: StepProfile,
-  next: StepProfile,
-  { operations: [repeat], calls }: Execution,
-): boolean {
-  const [sent, before] = [wordsIn(next.sent?.parts), stepInputOf(repeat ?? {})?.outputs[stepNameOf(step)]];
-  const ids = [...leavesOf(operation.completion.output)].filter(([, leaf]) => sent.includes(String(leaf)));
-  const isNew = ([path]: (typeof ids)[number]): boolean =>
-    valueAt(before, path) !== valueAt(repeat?.completion.output, path);
+/** Whether a repeat of the step only makes a second thing, such as another cart, which `next` does not use. */
+export function onlyCreatesAnother(profile: StepProfile, next: StepProfile, { operations, calls }: Execution): boolean {
+  const [repeat] = operations;
+  const firstOutput = stepInputOf(repeat ?? {})?.outputs[stepNameOf(profile.step)];
+  const secondOutput = repeat?.completion.output;
+  const ids = placesOfIds(profile, next);
+  const returnsNewIds =
+    ids.length > 0 && ids.every((path) => valueAt(firstOutput, path) !== valueAt(secondOutput, path));
+  return returnsNewIds && firstWritesOfTables(calls).every(isInsert);
+}
+
+/** The places in the step's output whose values `next` sends. */
+function placesOfIds({ operation }: StepProfile, next: StepProfile): readonly JsonPath[] {
+  const sent = wordsIn(next.sent?.parts);
+  const leaves = [...leavesOf(operation.completion.output)];
+  return leaves.filter(([, leaf]) => sent.includes(String(leaf))).map(([path]) => path);
+}
+
+function firstWritesOfTables(calls: readonly Call[]): readonly Call[] {
   const byTable = groupsOf(calls.filter(isWrite), (call) => tableOf(call) ?? '');
-  return ids.length > 0 && ids.every(isNew) && byTable.every(([{ label }]) => /^insert /i.test(label));
+  return byTable.map(([first]) => first);
 }
 
 /** For each kind of statement that locks several rows one by one, the values that tell the first from the last. */
 export const lockedInTurn = ({ calls }: Pick<StepProfile, 'calls'>): readonly (readonly [string[], string[]])[] =>
   groupsOf(calls.filter(mayLock), ({ label }) => label).flatMap((same) => {
-    const [first, last] = [wordsOf(same[0].request), wordsOf(same.at(-1)?.request)];
+    const first = wordsOf(same[0].request);
+    const last = wordsOf(same.at(-1)?.request);
     const isSameStatement = first.length === last.length;
     const differing = (words: readonly string[]): string[] =>
       words.filter((_, at) => isSameStatement && first[at] !== last[at]);
@@ -74,13 +84,16 @@ function listsIn(value: unknown, path: JsonPath): readonly JsonPath[] {
   return Object.entries(value).flatMap(([key, item]) => listsIn(item, [...path, key]));
 }
 
+/** Such as `5` or `5.00`. Ten digits or more are a time or an ID. */
+const wholeAmount = /^[1-9]\d{0,8}(\.0+)?$/;
+
 /** Sets one number of an earlier request, which may be a stock or a capacity, to what a single request takes. */
 export function loweringsOf(earlier: readonly StepProfile[], to: number) {
   return earlier.flatMap(({ step, sent }) => {
     const used = earlier.filter((other) => sent?.uses.has(stepNameOf(other.step)));
     const ids = used.flatMap(({ operation }) => wordsIn(operation.completion.output));
     return [...leavesOf(sent?.parts?.body, ['body'])]
-      .filter(([, leaf]) => /^[1-9]\d{0,8}(\.0+)?$/.test(String(leaf)) && Number(leaf) > to)
+      .filter(([, leaf]) => wholeAmount.test(String(leaf)) && Number(leaf) > to)
       .filter(([, leaf]) => !ids.includes(String(leaf)))
       .map(([path, leaf]) => ({ step, from: Number(leaf), edit: { do: 'set', at: [path], to } as const }));
   });

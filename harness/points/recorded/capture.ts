@@ -89,11 +89,9 @@ export function withoutWorkers(
 ): Pick<Capture, 'requests' | 'between'> {
   const all = [...between, ...requests.flatMap(({ calls }) => calls)];
   const isPoll = (call: Call): boolean => 'isPoll' in call && call.isPoll === true;
-  const serving = new Set(
-    [...clientNodes, ...all.map(({ to }) => to), ...requests.flatMap(({ exchange }) => exchange.to?.service ?? [])].map(
-      serviceOf,
-    ),
-  );
+  const called = all.map(({ to }) => to);
+  const requested = requests.flatMap(({ exchange }) => exchange.to?.service ?? []);
+  const serving = new Set([...clientNodes, ...called, ...requested].map(serviceOf));
   const workers = new Set(
     all.filter((call) => isPoll(call) && !serving.has(serviceOf(call.from))).map(({ from }) => from),
   );

@@ -20,6 +20,11 @@ import { isSuccess } from './success.ts';
 const timeoutMs = 30_000;
 const maxErrorLength = 300;
 
+/** A replay has its own connection, and its body may have another length. */
+const framingHeader = /^(connection|content-length|transfer-encoding)$/;
+/** Two or more ordinary words, such as `Deadlock detected`. */
+const plainSentence = /\b[A-Z]?[a-z]+( [a-z]+\b)+/g;
+
 export interface Answer {
   readonly body: string;
   readonly values: ReadonlyMap<Given, string>;
@@ -85,7 +90,7 @@ async function send(address: string, request: Recorded, values: ReadonlyMap<Give
   // Latin-1 keeps each byte of an upload.
   const recorded = Buffer.from(exchange.bytes ?? exchange.body).toString('latin1');
   const body = Buffer.from(withValues(recorded, request, values, isForm), 'latin1');
-  const kept = withoutHeaders(exchange.headers, /^(connection|content-length|transfer-encoding)$/);
+  const kept = withoutHeaders(exchange.headers, framingHeader);
   const headers = mapStrings(kept, (value) => withValues(value, request, values));
   const path = withValues(exchange.path, request, values);
 
@@ -107,6 +112,6 @@ async function send(address: string, request: Recorded, values: ReadonlyMap<Give
 
 /** With the plain sentences of its body, which may pass on the error of a store. A single word may be a secret. */
 function refusalIn(answer: Exchange): string {
-  const sentences = isHtml(answer) ? [] : (answer.response.match(/\b[A-Z]?[a-z]+( [a-z]+\b)+/g) ?? []);
+  const sentences = isHtml(answer) ? [] : (answer.response.match(plainSentence) ?? []);
   return truncate(`HTTP ${answer.status} ${sentences.join(' … ')}`.trim(), maxErrorLength);
 }

@@ -41,3 +41,6 @@ export function sentTextOf(exchange: Exchange): string {
   const values = fieldsOf(exchange).map(([, value]) => value);
   return [percentDecode(exchange.path), ...headers, exchange.bytes ? '' : exchange.body, ...values].join('\n');
 }
+
+/** Such as `7` or `item-3f9a`, which is likely to be another one in the next recording. */
+export const wordWithDigit = /[\w-]*\d[\w-]*/g;

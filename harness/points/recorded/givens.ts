@@ -1,52 +1,22 @@
 /** Follows the values that pass from an answer into later requests, and puts those of a replay in their place. */
 
-import { unescape as percentDecode } from 'node:querystring';
 import { groupsOf } from '../../core/util/groups.ts';
-import { type Exchange, isHtml, jsonIn } from '../../record/capture/exchange.ts';
+import type { Exchange } from '../../record/capture/exchange.ts';
 import { isIdName, isSmallNumber, looksGenerated, nounOf } from '../../record/plan/hints.ts';
 import type { Change } from '../../service/changes/source.ts';
-import { leavesOf } from '../../service/json.ts';
-import { cookiesSetBy, sentTextOf } from './fields.ts';
+import { valuesOfAnswer } from './answer-values.ts';
+import { sentTextOf } from './fields.ts';
 import type { Captured, Given, Recorded } from './model.ts';
 
-const isGenerated = (value: string): boolean => looksGenerated(value) || /^[A-Z]{10}[A-Z]*$/.test(value);
-const runsIn = (text: string): readonly string[] => text.match(/[a-z\d]{4}[a-z\d]*/gi) ?? [];
+/** Such as the device ID `QBUAZIFURK`. */
+const codeOfCapitals = /^[A-Z]{10}[A-Z]*$/;
+/** Four or more letters and digits, which no encoding of a value changes. */
+const longRun = /[a-z\d]{4}[a-z\d]*/gi;
+
+const isGenerated = (value: string): boolean => looksGenerated(value) || codeOfCapitals.test(value);
+const runsIn = (text: string): readonly string[] => text.match(longRun) ?? [];
 /** A name and a number, as in `orders/7`, `"orderId": 7` and `order_id=7`. */
 const namedNumber = /(?<![a-z_-])([a-z_-]+)((?:%5[BD]|%2F|[\]"\\ :=/[]){1,8})(\d+)(?![\w-])/gi;
-
-/** The values of an answer by their places. */
-export function valuesOfAnswer(exchange: Exchange): ReadonlyMap<string, string> {
-  const values = new Map<string, string>();
-  const counts = new Map<string, number>();
-  function add(place: string, value: string): void {
-    const count = (counts.get(place) ?? 0) + 1;
-    counts.set(place, count);
-    values.set(count === 1 ? place : `${place} ${count}`, value);
-  }
-  function addText(place: string, text: string): void {
-    const parts = /^(https?:\/)?\/[\w.:-]+[/?]/.test(text) ? text.split(/[/?&=#]/) : [text];
-    for (const part of parts) add(place, part);
-  }
-
-  for (const [name, value] of cookiesSetBy(exchange)) add(`cookie ${name}`, percentDecode(value));
-  for (const [name, value] of Object.entries(exchange.responseHeaders)) {
-    if (name !== 'set-cookie') addText(`header ${name}`, value.replace(/^(W\/)?"|"$|^Bearer /g, ''));
-  }
-  const json = jsonIn(exchange.response);
-  if (json !== undefined) {
-    for (const [keys, leaf] of leavesOf(json)) addText(`json ${keys.join('.')}`, String(leaf));
-  } else if (isHtml(exchange)) {
-    for (const [tag] of exchange.response.matchAll(/<(input|meta|form|a)\s[^<>]*>/gi)) {
-      const value = /\s(?:value|content|action|href)=["']([^"']*)/.exec(tag)?.[1] ?? '';
-      const name = /\sname=["']([^"']*)/.exec(tag)?.[1] ?? value.replace(/[\w-]*\d[\w-]*/g, '');
-      addText(`page ${name}`, value);
-    }
-    // A page may show a link or a key to copy.
-    for (const [word] of exchange.response.replace(/<[^<>]*>/g, ' ').matchAll(/[\w-]{20}[\w-]*/g))
-      add('page text', word);
-  } else add('text', exchange.response.trim().replace(/^"|"$/g, ''));
-  return values;
-}
 
 /** For each request, the values that it took from earlier answers. */
 export function needsOf(requests: readonly Captured[], routes: readonly string[]): readonly (readonly Given[])[] {
@@ -64,19 +34,28 @@ export function needsOf(requests: readonly Captured[], routes: readonly string[]
     for (const [place, value] of valuesOfAnswer(request.exchange)) {
       if (isGenerated(value)) texts.add({ value, place, giver: position });
       const nouns = inserted.get(value);
-      if (nouns === undefined || !(isIdName(place) || /^(header location|text)/.test(place))) continue;
-      // The route may use another word than the table, but `add-product` does not create the product that exists already.
-      const ofRoute = nounOf(route) ?? '';
-      if (!numbers.has(`${ofRoute} ${value}`)) nouns.add(ofRoute);
-      const given = { value, place, giver: position, nouns };
-      for (const noun of nouns) {
-        const rival = numbers.get(`${noun} ${value}`);
-        const isBetter = rival?.giver !== position || fitOf(given, noun) > fitOf(rival, noun);
-        if (isBetter) numbers.set(`${noun} ${value}`, { ...given, nouns: new Set([noun]) });
-      }
+      if (nouns !== undefined && mayHoldId(place)) addNumber(numbers, { value, place, giver: position }, nouns, route);
     }
     return [...needs];
   });
+}
+
+/** As in `{ "id": 7 }`, `Location: /orders/7`, or a body that is only `7`. */
+const mayHoldId = (place: string): boolean =>
+  isIdName(place) || place.startsWith('header location') || place.startsWith('text');
+
+/** Files a new row's small ID under each noun by which later requests may call it, such as `order 7`. */
+function addNumber(numbers: Map<string, Given>, given: Given, nouns: Set<string>, route: string): void {
+  // The route may use another word than the table, but `add-product` does not create the product that exists already.
+  const ofRoute = nounOf(route) ?? '';
+  if (!numbers.has(`${ofRoute} ${given.value}`)) nouns.add(ofRoute);
+  for (const noun of nouns) {
+    const key = `${noun} ${given.value}`;
+    const rival = numbers.get(key);
+    const isOfSameAnswer = rival?.giver === given.giver;
+    if (isOfSameAnswer && fitOf(rival, noun) >= fitOf(given, noun)) continue;
+    numbers.set(key, { ...given, nouns: new Set([noun]) });
+  }
 }
 
 /** In a new database, many IDs are 1. That of an order is in `order.id`, or else in a plain `id`, but hardly in `user_id`. */
@@ -92,7 +71,9 @@ function insertedIds(changes: readonly Change[]): Map<string, Set<string>> {
   const inserted = new Map<string, Set<string>>();
   for (const versions of groupsOf(changes, (change) => `${change.table} ${idOf(change)}`)) {
     const id = idOf(versions[0]);
-    const isInserted = 2 * versions.filter(({ isNew }) => isNew).length > versions.length;
+    // An update has an old and a new version, and an insert has only a new one.
+    const newVersions = versions.filter(({ isNew }) => isNew).length;
+    const isInserted = newVersions > versions.length - newVersions;
     if (!isInserted || !isSmallNumber(id)) continue;
     inserted.set(id, (inserted.get(id) ?? new Set<string>()).add(nounOf(versions[0].table) ?? ''));
   }
@@ -113,7 +94,9 @@ class GivenTexts {
       .sort((a, b) => crowdOf(a) - crowdOf(b));
     if (rarest === undefined || this.#values.has(given.value)) return;
     this.#values.add(given.value);
-    if (this.#byRun.get(rarest)?.push(given) === undefined) this.#byRun.set(rarest, [given]);
+    const crowd = this.#byRun.get(rarest) ?? [];
+    crowd.push(given);
+    this.#byRun.set(rarest, crowd);
   }
 
   takenBy(sent: string): readonly Given[] {

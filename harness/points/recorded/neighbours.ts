@@ -11,22 +11,27 @@ import { asRead } from './roles.ts';
 
 /** How many requests away a neighbour may be. It keeps the work linear in the size of the suite. */
 const horizon = 60;
+/** A write races with this many other shapes. More would find rarer races, and take more of the budget. */
 const maxPartners = 4;
+/** Each try sends these reads. With too few, wrong data is only a suspicion. */
 const maxReads = 5;
 /** Of each shape, this many requests are considered. */
 const maxExamples = 20;
+/** Beyond this many changed rows, more show nothing new. */
 const maxEffect = 10;
 
 export type RecordedPair = readonly [earlier: Recorded, later: Recorded];
 
 const tablesOf = memoized(({ changes }: Recorded) => new Set(changes.map(({ table }) => table)));
 
-/** A statement may write a row without changing it. Beyond a few rows, more show nothing new. */
+/** A statement may write a row without changing it. */
 function effectOf({ changes }: Recorded): number {
   const textsOf = (isNew: boolean): string[] =>
     changes.filter((one) => one.isNew === isNew).map(({ row }) => JSON.stringify(row));
-  const [gone, come] = [textsOf(false), textsOf(true)];
-  return Math.min(maxEffect, Math.max(1, without(gone, come).length, without(come, gone).length));
+  const before = textsOf(false);
+  const after = textsOf(true);
+  const changedRows = Math.max(without(before, after).length, without(after, before).length);
+  return Math.min(maxEffect, Math.max(1, changedRows));
 }
 
 const affects = (a: Recorded, b: Recorded): boolean =>
@@ -132,6 +137,7 @@ export class Neighbours {
   #closeness(a: Recorded, b: Recorded): number {
     let sum = 0;
     for (const thing of thingsOf(a)) if (thingsOf(b).has(thing)) sum += 1 / (this.#counts.get(thing) as number);
+    // Any later request is nearer than an earlier one.
     const distance = b.position > a.position ? b.position - a.position : horizon + a.position - b.position;
     return sum / (horizon + distance);
   }

@@ -1,7 +1,7 @@
 /** Gives each recorded write the cheapest way back that works, when the write is first needed, and another one if that stops working. */
 
 import type { Call, Nanos, Operation } from '../../core/model/types.ts';
-import { heldLock, NotRewound } from '../../service/changes/rewind.ts';
+import { BlockedByLock, NotRewound } from '../../service/changes/rewind.ts';
 import { batchesOf, isEffect } from '../calls/batches.ts';
 import { factsOf } from '../check/facts.ts';
 import { isVisible } from '../check/rules.ts';
@@ -69,7 +69,7 @@ export class RecordedRewinding implements Rewinding {
         if (!(error instanceof NotRewound || error instanceof LeftOut)) throw error;
         this.reasons.set(step, error.message);
         // A restart ends a transaction that the application keeps open.
-        if (error.message.endsWith(heldLock)) left.shift();
+        if (error instanceof BlockedByLock) left.shift();
         else left.length = 0;
       }
     }

@@ -8,7 +8,7 @@ import { memoized } from '../../core/util/memoized.ts';
 import { isWrite as asksToWrite, hasFailed } from '../../record/capture/exchange.ts';
 import type { Change } from '../../service/changes/source.ts';
 import { mayWrite } from '../calls/batches.ts';
-import { signatureOf, statementOf, tableOf } from '../calls/traffic.ts';
+import { isInsert, signatureOf, statementOf, tableOf } from '../calls/traffic.ts';
 import { factsOfRows } from '../check/facts.ts';
 import { followsRead } from '../plan/holds.ts';
 import { updatedIn } from '../plan/order.ts';
@@ -19,7 +19,11 @@ import { lookupsAmong } from './lookups.ts';
 import type { Captured, Recorded, Role } from './model.ts';
 import { routesOf, shapeOf } from './routes.ts';
 
+/** Such as `TRUNCATE orders`, or `DELETE FROM orders` without a condition. */
 const emptiesTable = /^\s*(TRUNCATE|DROP|FLUSHALL|FLUSHDB|dropDatabase)\b|^\s*DELETE FROM \S+\s*(;|$)/i;
+
+/** Sets a GET that is used as a read apart from the same GET as a write. */
+const shapeOfRead = '0000';
 
 export function recordingOf({ requests, between }: Pick<Capture, 'requests' | 'between'>): readonly Recorded[] {
   const routes = routesOf(requests);
@@ -64,34 +68,45 @@ function routineOf(lookups: readonly Captured[]): ReadonlySet<string> {
   return new Set(common.flat());
 }
 
-function roleOf({ exchange, calls, changes }: Captured, work: readonly Call[], isWritingRoute: boolean): Role {
-  if (calls.some(({ request }) => emptiesTable.test(request))) return 'reset';
-  if (!asksToWrite(exchange)) {
-    const lasting = hasFailed(exchange) ? [] : work.filter(({ label }) => !/session/i.test(label));
-    return lasting.some((call) => createsMissingRow(call, calls) || changesReadRow(call, calls, changes))
-      ? 'write'
-      : 'read';
-  }
+function roleOf(request: Captured, work: readonly Call[], isWritingRoute: boolean): Role {
+  const { exchange, calls, changes } = request;
+  if (calls.some((call) => emptiesTable.test(call.request))) return 'reset';
+  if (!asksToWrite(exchange)) return isWritingGet(request, work) ? 'write' : 'read';
   if (hasFailed(exchange)) return 'refused';
-  if (work.length > 0 || (changes.length > 0 && !calls.some(isWrite))) return 'write';
-  const isQuery = exchange.method === 'POST' && calls.length > 0 && !isWritingRoute && !hasPassword(exchange);
-  return isQuery && !calls.some((call) => mayWrite(call) && !isWrite(call)) ? 'read' : 'idle';
+  const hasUnseenWrite = changes.length > 0 && !calls.some(isWrite);
+  if (work.length > 0 || hasUnseenWrite) return 'write';
+  return !isWritingRoute && isPostedQuery(request) ? 'read' : 'idle';
+}
+
+function isWritingGet({ exchange, calls, changes }: Captured, work: readonly Call[]): boolean {
+  if (hasFailed(exchange)) return false;
+  const beyondSession = work.filter(({ label }) => !label.toLowerCase().includes('session'));
+  return beyondSession.some((call) => createsMissingRow(call, calls) || changesReadRow(call, calls, changes));
+}
+
+/** Such as `POST /search`, but not a login. */
+function isPostedQuery({ exchange, calls }: Captured): boolean {
+  if (exchange.method !== 'POST' || calls.length === 0 || hasPassword(exchange)) return false;
+  const hasUnclearCall = calls.some((call) => mayWrite(call) && !isWrite(call));
+  return !hasUnclearCall;
 }
 
 /** As the first look at a cart creates it. */
 const createsMissingRow = (write: Call, calls: readonly Call[]): boolean =>
-  /^insert /i.test(write.label) &&
+  isInsert(write) &&
   calls.some((call) => call.sentAt < write.sentAt && call.isEmpty === true && tableOf(call) === tableOf(write));
 
 /** As a link counts its visits, or is used up. The time of the last visit is no such change. */
 function changesReadRow(write: Call, calls: readonly Call[], changes: readonly Change[]): boolean {
   if (write.from !== calls[0]?.from || !followsRead(write, calls)) return false;
   const updated = updatedIn(factsOfRows(changes, { keys: [], clock: Date.now(), constants: new Map() }));
-  return [...updated].some((table) => table.split('.').at(-1) === tableOf(write)?.split('.').at(-1));
+  return [...updated].some((table) => withoutSchema(table) === withoutSchema(tableOf(write)));
 }
+
+const withoutSchema = (table: string | undefined): string | undefined => table?.split('.').at(-1);
 
 /** A GET that writes still shows the effects of other requests. Any other request stays as it is. */
 export const asRead = memoized((request: Recorded): Recorded => {
   if (request.role !== 'write' || asksToWrite(request.exchange)) return request;
-  return { ...request, role: 'read', step: recordedStep(request.route, '0000', request.position) };
+  return { ...request, role: 'read', step: recordedStep(request.route, shapeOfRead, request.position) };
 });

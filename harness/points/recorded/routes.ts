@@ -7,13 +7,19 @@ import type { Exchange } from '../../record/capture/exchange.ts';
 import { looksGenerated, operationOf, singular, wordsOf } from '../../record/plan/hints.ts';
 import { leavesOf } from '../../service/json.ts';
 import { statementOf, tableOf } from '../calls/traffic.ts';
-import { fieldsOf, segmentsOf } from './fields.ts';
+import { fieldsOf, segmentsOf, wordWithDigit } from './fields.ts';
 import type { Captured } from './model.ts';
 
+/** Such as `v2`, `v1beta1`, `r0` or `3.1`. */
 const isVersion = (segment: string): boolean => /^([vr]\d\w{0,7}|v?\d\.\d+)$/.test(segment);
+
 /** Such as `orders`, `add-product`, `createRoom`, `oauth2` or `index.php`. */
-const isWord = (segment: string): boolean =>
-  /^[a-z_.@$:-]*\d?$/i.test(segment) && !/^\d|.@/.test(segment) && !looksGenerated(segment.replace(/\d$/, ''));
+function isWord(segment: string): boolean {
+  const hasDigitOnlyAtEnd = /^[a-z_.@$:-]*\d?$/i.test(segment);
+  const isNumberOrEmail = /^\d|.@/.test(segment);
+  const stem = segment.replace(/\d$/, '');
+  return hasDigitOnlyAtEnd && !isNumberOrEmail && !looksGenerated(stem);
+}
 
 /** Returns the route of each request, such as `POST /carts/:id/pay` or `POST /graphql addItem`. */
 export function routesOf(requests: readonly Captured[]): readonly string[] {
@@ -49,7 +55,7 @@ function templateOf({ exchange, calls }: Captured, stored: ReadonlySet<string>):
 /** Requests of one route have the same shape if they have the same fields, and write with the same statements, once or more often. */
 export function shapeOf(exchange: Exchange, writes: readonly Call[]): string {
   const statements = groupsOf(writes.map(statementOf), String).map((same) => same.slice(0, 2).join());
-  const fields = fieldsOf(exchange).map(([name]) => name.replace(/[\w-]*\d[\w-]*/g, '#'));
+  const fields = fieldsOf(exchange).map(([name]) => name.replace(wordWithDigit, '#'));
   const parts = [...new Set([...fields, ...statements])].sort();
   return createHash('sha256').update(parts.join('\n')).digest('hex').slice(0, 4);
 }

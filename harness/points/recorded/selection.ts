@@ -20,9 +20,12 @@ export function shapesNamed({ actions }: PointSelection, writes: readonly Record
   });
 }
 
+/** Such as `suite.POST /orders#3f9a`. */
+const shapeInId = /suite\..+?#[\da-f]{4}/g;
+
 /** If a test has got another field since the ID was printed, the ID stands for the first write of its route. */
 export function withCurrentShapes(id: string, requests: readonly Recorded[]): string {
-  return id.replace(/suite\..+?#[\da-f]{4}/g, (shape) => {
+  return id.replace(shapeInId, (shape) => {
     if (requests.some(({ step }) => stepIdOf(step) === shape)) return shape;
     const heir = requests.find(({ role, route }) => role === 'write' && route === stepNameOf(shape));
     return heir === undefined ? shape : stepIdOf(heir.step);

@@ -20,7 +20,9 @@ function tokensOf({ exchange, needs }: Recorded): readonly Given[] {
   return needs.filter(({ value, nouns }) => nouns === undefined && text.includes(value));
 }
 
+/** A character is replaced within its group, so that a hexadecimal token stays one. */
 const alphabets = ['0123456789', 'abcdef', 'ghijklmnopqrstuvwxyz', 'ABCDEF', 'GHIJKLMNOPQRSTUVWXYZ'];
+/** Only the end changes, because the start may name the kind of token or its user. */
 const renamedLength = 12;
 
 /** With a new token of the same format, in the rows and in the requests, a cache that is keyed by the token misses. */

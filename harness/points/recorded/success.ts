@@ -26,14 +26,14 @@ const isErrorPage = ({ response }: Exchange, recorded: Exchange): boolean =>
 /** A form that is refused comes back with HTTP 200 in place of a redirect, or redirects elsewhere, as to the login. */
 function leadsToSamePlace(answer: Exchange, recorded: Exchange): boolean {
   if (!isRedirect(answer) || !isRedirect(recorded)) return isRedirect(answer) === isRedirect(recorded);
-  const [now, then] = [targetOf(answer), targetOf(recorded)];
+  const now = targetOf(answer);
+  const then = targetOf(recorded);
   // The last part may be the name of what was created.
   return now.length === then.length && now[0] === then[0];
 }
 
 function targetOf({ responseHeaders: { location = '' } }: Exchange): readonly string[] {
   const path = URL.parse(location, 'http://site')?.pathname ?? '';
-  return path
-    .split('/')
-    .flatMap((part) => (part === '' ? [] : looksGenerated(part) || isSmallNumber(part) ? '*' : part));
+  const parts = path.split('/').filter((part) => part !== '');
+  return parts.map((part) => (looksGenerated(part) || isSmallNumber(part) ? '*' : part));
 }

@@ -4,7 +4,7 @@ import { isWrite } from '../../core/calls/effects.ts';
 import { transactionsOf } from '../../core/calls/transactions.ts';
 import { stepNameOf } from '../../core/model/flow-step.ts';
 import type { Call, Nanos, Operation } from '../../core/model/types.ts';
-import { linkOf, signatureOf, statementOf, tableOf } from '../calls/traffic.ts';
+import { isInsert, linkOf, signatureOf, statementOf, tableOf } from '../calls/traffic.ts';
 import { factsOfRows } from '../check/facts.ts';
 import { unevenIn, valuesIn, varyingIn } from '../check/rules.ts';
 import { sampleQuiet } from '../execute/steps.ts';
@@ -80,12 +80,9 @@ export function withOwnWrites(request: Recorded, replayed: readonly Call[]): Rec
 export function whyUnlike(recorded: Recorded, operation: Operation, calls: readonly Call[]): string | undefined {
   const known = new Set(recorded.calls.map(signatureOf));
   const callers = new Set(recorded.calls.map(linkOf));
-  const extra = calls
-    .filter((call) => /^insert /i.test(call.label) && isWrite(call) && call.sentAt < (operation.returnedAt ?? 0))
-    .find(
-      (call) =>
-        callers.has(linkOf(call)) && !known.has(signatureOf(call)) && !recorded.incidental.has(statementOf(call)),
-    );
+  const beforeAnswer = calls.filter(({ sentAt }) => sentAt < (operation.returnedAt ?? 0));
+  const ownInserts = beforeAnswer.filter((call) => isInsert(call) && isWrite(call) && callers.has(linkOf(call)));
+  const extra = ownInserts.find((call) => !known.has(signatureOf(call)) && !recorded.incidental.has(statementOf(call)));
   return whyUnfaithful(operation, calls, recorded.writes) ?? (extra && `it also sends \`${extra.label}\``);
 }
 

@@ -95,11 +95,10 @@ function tokenFrom({ path, body, response }: Exchange): string | undefined {
   const isLogin =
     /passw|\bpwd?\b/i.test(body) ||
     /log[-_]?[io]n|sign[-_]?(in|up)|register|session|token\b|auth(?!or)|refresh/i.test(path);
-  const [, token] =
-    [...leavesOf((isLogin && jsonIn(response)) || null)].find(
-      ([place, value]) =>
-        /^((access|auth|session)_?)?token$|^(jwt|access)$/i.test(String(place.at(-1))) &&
-        /^[!-~]{8}[!-~]*$/.test(String(value)),
-    ) ?? [];
+  const tokenField = /^((access|auth|session)_?)?token$|^(jwt|access)$/i;
+  const longPrintableWord = /^[!-~]{8}[!-~]*$/;
+  const leaves = isLogin ? [...leavesOf(jsonIn(response) ?? null)] : [];
+  const named = leaves.filter(([place]) => tokenField.test(String(place.at(-1))));
+  const token = named.map(([, value]) => value).find((value) => longPrintableWord.test(String(value)));
   return typeof token === 'string' ? token : undefined;
 }

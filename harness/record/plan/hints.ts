@@ -8,8 +8,15 @@ export const isSmallNumber = (text: string): boolean => /^\d{1,5}$/.test(text);
 export const isUuid = (text: string): boolean => /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i.test(text);
 
 /** Such as `a1c07e55`, `PROJ-12` or `kTzQvbXw`, but not `lastLogin`. */
-export const looksGenerated = (text: string): boolean =>
-  /^\S{6}\S*$/.test(text) && (/\d|^[a-z]{20}[a-z]*$/i.test(text) || /[a-z][A-Z](?![a-z]{2}|d$)/.test(text));
+export function looksGenerated(text: string): boolean {
+  const isLongWord = /^\S{6}\S*$/.test(text);
+  if (!isLongWord) return false;
+  const hasDigit = /\d/.test(text);
+  const isTooLongForAWord = /^[a-z]{20}[a-z]*$/i.test(text);
+  // In camel case, a capital starts a word of three letters or more, or the final `Id`.
+  const hasStrayCapital = /[a-z][A-Z](?![a-z]{2}|d$)/.test(text);
+  return hasDigit || isTooLongForAWord || hasStrayCapital;
+}
 
 /** The `field` of the account in Basic authentication. */
 export const basicUser = 'Basic username';

@@ -10,6 +10,20 @@ import { slotsIn } from './plan.ts';
 import type { Request } from './requests.ts';
 import { Slots } from './slots.ts';
 
+/** The three parts of `https://shop/cart?item=7`. Each may be missing. */
+const sitePathAndQuery = /^(https?:\/\/[^/]*)?([^?]*)(?:\?(.*))?$/s;
+/** Each value of such an object is a password, as in `{ "newPassword": { "first": "…", "second": "…" } }`. */
+const holdsPasswords = /password$/i;
+/** The values of such an object are secrets, as in `{ "credentials": { "pin": "…" } }`, unless their key `describesAccount`. */
+const holdsSecrets = /(secret|credential)s?$/i;
+const describesAccount = /user|mail|name|type/i;
+/** These are sent as they were recorded, even if an earlier answer had `application/json` as a value. */
+const formatHeader = /^(accept|content-type|x-requested-with)$/;
+/** Submitting a form needs none of these from the recording: `x-csrf-token`, for example, comes from its page. */
+const headerOfForm = /^(accept|origin|x-requested-with|content-type)$|csrf/;
+/** The `Bearer ` of `Bearer abc123`. */
+const authScheme = /^[a-z]+ (?=\S+$)/i;
+
 export function stepsFor(requests: readonly Request[]): Step[] {
   const slots = new Slots(requests);
   return requests.map((request) => stepFor(request, slots));
@@ -21,7 +35,7 @@ function stepFor(request: Request, slots: Slots): Step {
     slots.partsOf(text, { part, field }, as);
 
   function urlOf(url: string, as = request): Template {
-    const [, site = '', path = '', query] = /^(https?:\/\/[^/]*)?([^?]*)(?:\?(.*))?$/s.exec(url) ?? [];
+    const [, site = '', path = '', query] = sitePathAndQuery.exec(url) ?? [];
     const decoded = (text: string, part: 'path' | 'query', field: string): Template['parts'] =>
       partsOf(converted(decodeURIComponent, text), part, field, as).map((one) =>
         typeof one === 'string' ? encodedForUrl(one) : one,
@@ -49,24 +63,26 @@ function stepFor(request: Request, slots: Slots): Step {
   }
 
   function fieldFor(key: string, object: object, outer: string): string {
-    if ((form?.passwordNames.includes(key) || /password$/i.test(outer)) && !isPasswordName(key)) return 'password';
-    if (/(secret|credential)s?$/i.test(outer) && !/user|mail|name|type/i.test(key)) return `${outer}.${key}`;
-    // As in `{ "name": "API_TOKEN", "value": "…" }` and `{ "owner": { "id": 7 } }`.
-    const labels = key === 'value' ? [outer, ...['name', 'key', 'type'].map((one) => String(Object(object)[one]))] : [];
-    return labels.find((label) => isSecretName(label, 'field')) ?? (key === 'id' && outer !== '' ? `${outer}.id` : key);
+    if ((form?.passwordNames.includes(key) || holdsPasswords.test(outer)) && !isPasswordName(key)) return 'password';
+    if (holdsSecrets.test(outer) && !describesAccount.test(key)) return `${outer}.${key}`;
+    // As in `{ "owner": { "id": 7 } }`.
+    if (key === 'id' && outer !== '') return `${outer}.id`;
+    if (key !== 'value') return key;
+    // As in `{ "name": "API_TOKEN", "value": "…" }`.
+    const siblings = ['name', 'key', 'type'].map((sibling) => String(Object(object)[sibling]));
+    return [outer, ...siblings].find((label) => isSecretName(label, 'field')) ?? key;
   }
 
   const onlyReading = { ...request, isWrite: false };
   function headerOf(name: string, value: string): Template {
     if (name === 'referer') return urlOf(value, onlyReading);
-    if (isIncidentalHeader(name, value) || /^(accept|content-type|x-requested-with)$/.test(name))
-      return { kind: 'text', parts: [value] };
-    const [user = '', password] = /^Basic /i.test(value) ? converted(atob, value.slice(6)).split(/:(.*)/s) : [];
+    if (isIncidentalHeader(name, value) || formatHeader.test(name)) return { kind: 'text', parts: [value] };
+    const [user = '', password] = basicCredentialsIn(value);
     if (password !== undefined) {
       const account = partsOf(user, 'header', basicUser);
       return { kind: 'basic-auth', parts: [...account, ':', ...partsOf(password, 'header', 'password')] };
     }
-    const scheme = /^[a-z]+ (?=\S+$)/i.exec(value)?.[0] ?? '';
+    const scheme = authScheme.exec(value)?.[0] ?? '';
     return { kind: 'text', parts: [scheme, ...partsOf(value.slice(scheme.length), 'header', name)] };
   }
 
@@ -75,11 +91,6 @@ function stepFor(request: Request, slots: Slots): Step {
   const headers = Object.entries(request.headers).map(([name, value]) => [name, headerOf(name, value)] as const);
   function submitting({ page, changed, action }: FilledForm): Message {
     // A list has a form in each row. The recorded one may be the only one, but that of a replay is not.
-    const isOwn = ({ choices: [first] }: Slot): boolean =>
-      first?.kind === 'same'
-        ? isOwn(first.slot)
-        : first?.kind === 'fresh' ||
-          (first?.kind === 'taken' && (first.source.part !== 'text' || first.source.cut?.near !== undefined));
     const namesRow = (slot: Slot): boolean => isOwn(slot) && !page.includes(slot.recorded);
     const ids = slotsIn(body).filter(
       (slot) => isIdName(slot.field) && namesRow(slot) && Object(content.value)[slot.field] === slot.recorded,
@@ -89,15 +100,27 @@ function stepFor(request: Request, slots: Slots): Step {
       : action;
     return {
       path: urlOf(page, onlyReading),
-      headers: Object.fromEntries(
-        headers.filter(([name]) => !/^(accept|origin|x-requested-with|content-type)$|csrf/.test(name)),
-      ),
+      headers: Object.fromEntries(headers.filter(([name]) => !headerOfForm.test(name))),
       body: bodyOf({ ...changed, ...Object.fromEntries(ids.map(({ field, recorded }) => [field, recorded])) }, ''),
       ...(target !== undefined && { action: urlOf(target, onlyReading) }),
     };
   }
   const asForm = form && submitting(form);
   return { ...request, message: { path, body, headers: Object.fromEntries(headers) }, asForm };
+}
+
+/** Whether the value belongs to this run of the flow: it is fresh, or taken from a known place in an answer. */
+function isOwn({ choices: [likeliest] }: Slot): boolean {
+  if (likeliest?.kind === 'same') return isOwn(likeliest.slot);
+  if (likeliest?.kind === 'taken') return likeliest.source.part !== 'text' || likeliest.source.cut?.near !== undefined;
+  return likeliest?.kind === 'fresh';
+}
+
+/** The user and the password of `Basic YW5uOnNlY3JldA==`. The password may contain colons. */
+function basicCredentialsIn(header: string): readonly string[] {
+  const scheme = 'basic ';
+  if (!header.toLowerCase().startsWith(scheme)) return [];
+  return converted(atob, header.slice(scheme.length)).split(/:(.*)/s);
 }
 
 /** Leaves the characters that a route may have, as in `/v1/orders:cancel`. */

@@ -11,6 +11,9 @@ export interface RewindOptions {
 /** The message is a clause in lower case. It never has a value of a row. */
 export class NotRewound extends Error {}
 
+/** Another connection holds a lock, perhaps in a transaction that the application keeps open. */
+export class BlockedByLock extends NotRewound {}
+
 export type Restore = (options: RewindOptions) => Promise<void>;
 
 /** A state of everything, for `Observer.rewind`. Its rows are in closures, so it cannot be printed or stored. */
@@ -35,14 +38,15 @@ export const leaving = (...unrewound: readonly string[]): Rewinder => ({
   unrewound: () => unrewound,
 });
 
-export const heldLock = 'another connection holds a lock';
+/** Of PostgreSQL, MySQL and MongoDB. */
+const deniedCode = /^42501$|ACCESS_DENIED|^Unauthorized$|NEED_SUPER/;
 
 /** A server's message may quote a row, so only its code is passed on. */
 export function reasonOf(error: unknown): string {
   if (error instanceof NotRewound) return error.message;
   const { code, codeName = code, name } = Object(error);
-  if (isLockTimeout(error)) return heldLock;
-  if (/^42501$|ACCESS_DENIED|^Unauthorized$|NEED_SUPER/.test(codeName)) return 'its user lacks a right';
+  if (isLockTimeout(error)) return 'another connection holds a lock';
+  if (deniedCode.test(codeName)) return 'its user lacks a right';
   if (code === 'TOO_MANY_FILES') return 'there are too many';
   if (code === 'NOT_OWNED') return 'it is not a container of this run';
   if (code === 'NOT_RUNNING') return 'it is down';

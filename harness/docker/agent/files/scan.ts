@@ -16,6 +16,7 @@ import { inOwnFolder, isSameMount, namesIn, pathOf, unless, using } from './conf
 /** Logs, the files of running processes, and installed code. */
 const ignoredName =
   /^(logs?|pids|nohup\.out|lost\+found|node_modules|(site|dist)-packages|__pycache__|bootsnap.*|.*compile-cache.*|hsperfdata_.*)$|[._]log([.-]\d.*)?$|\.(pid|lock|sock)$/;
+/** The system's programs, settings and caches, such as `usr/local/lib`, `var/cache` and `app/vendor`. */
 const ignoredInLayer =
   /^((usr\/(local\/)?)?(s?bin|lib\w*|include|etc|go|bundle)|usr\/(local\/)?share|run|var\/(cache|lib\/(apt|dpkg)))$|(^|\/)(\.git|\.cache|\.npm|vendor|gems)$/;
 

@@ -70,7 +70,8 @@ export const rewindMongodb: OpenRewinder = async ({ store, container, opened }) 
   return {
     unrewound: rows.unrewound,
     async mark() {
-      const [restoreCollections, restoreRows] = [await withRetries(markCollections), await rows.mark()];
+      const restoreCollections = await withRetries(markCollections);
+      const restoreRows = await rows.mark();
       return async (options) => {
         // The driver reconnects by itself, and the port of a stopped container may be another's by now.
         if ((await container.address(store.port)) !== address) throw new NotRewound('it has restarted');
@@ -112,7 +113,8 @@ async function send(database: Db, command: Document): Promise<void> {
 
 function renaming(renames: ReadonlyMap<string, string>): (row: Row) => string {
   const { BSON } = library<typeof import('mongodb')>('mongodb');
-  const [inBytes, inText] = [replacing(renames, ['latin1']), replacing(renames, ['utf8'])];
+  const inBytes = replacing(renames, ['latin1']);
+  const inText = replacing(renames, ['utf8']);
   return (row) =>
     inBytes(row.text) === row.text ? row.text : textOf(BSON.serialize(documentOf(bytesOf(row), inText)));
 }

@@ -32,6 +32,11 @@ export const rewindingVariable = '@pitchpole_rewinding';
 /** Takes back every value that a table can hold, such as an ID of 0. */
 export const lenientMode = "sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES'";
 
+/** Such as `ALTER TABLE orders …`. */
+const definingStatement = /^\s*(create|alter|drop|rename)\s/i;
+/** All but the body of `CREATE TRIGGER … FOR EACH ROW body;`. */
+const aroundTriggerBody = /^.*?\bFOR\s+EACH\s+ROW\b|;\s*$/gis;
+
 export async function readTables(run: Run, store: Store): Promise<ReadonlyMap<string, Table>> {
   const byTable = async (query: string) =>
     groupBy((await run(query)) as readonly string[][], ([schema, table]) => nameIn(store, schema, table));
@@ -88,9 +93,7 @@ export async function countDefinitions(run: Run): Promise<number> {
 }
 
 export const isDefining = async (run: Run): Promise<boolean> =>
-  (await run('SHOW PROCESSLIST')).some((row) =>
-    row.some((cell) => /^\s*(create|alter|drop|rename)\s/i.test(String(cell))),
-  );
+  (await run('SHOW PROCESSLIST')).some((row) => row.some((cell) => definingStatement.test(String(cell))));
 
 const integerBits: Readonly<Record<string, bigint>> = { tinyint: 8n, smallint: 16n, mediumint: 24n, int: 32n };
 
@@ -127,7 +130,7 @@ export async function guardTriggers(run: Run, { schema, quoted, triggers }: Tabl
   await run(`LOCK TABLES ${quoted} WRITE`);
   for (const [name = '', time, event, definer = ''] of triggers) {
     const [[, mode, definition] = []] = await run(`SHOW CREATE TRIGGER ${quote(name)}`);
-    const body = String(definition).replace(/^.*?\bFOR\s+EACH\s+ROW\b|;\s*$/gis, '');
+    const body = String(definition).replace(aroundTriggerBody, '');
     const account = definer
       .split(/@(?=[^@]*$)/)
       .map(quote)

@@ -62,7 +62,9 @@ export const rewindRedis: OpenRewinder = async ({ store, container, opened }) =>
     client = redisClient(store, { host, port: Number(port), commandTimeout: commandTimeoutMs }).on('error', () => {});
     return client;
   }
-  if (/^role:slave|_mode:sentinel/m.test(await (await connected()).info())) return replica;
+  const server = await connected();
+  const isReplicaOrSentinel = /^role:slave|_mode:sentinel/m.test(await server.info());
+  if (isReplicaOrSentinel) return replica;
   const journal = new Journal();
   const skipped = new Map<string, string>();
   /** Each database that has had a key, by a name such as `db0`. */

@@ -4,6 +4,8 @@ import { type Store, type StoreKind, storesIn } from '../../stores/find.ts';
 import { applicationIn } from '../application.ts';
 import type { Provider } from '../providers.ts';
 import {
+  BlockedByLock,
+  isLockTimeout,
   leaving,
   type Mark,
   NotRewound,
@@ -71,7 +73,8 @@ export async function markAll(parts: ReadonlyMap<string, Rewinder>): Promise<Mar
     );
     return (options) =>
       restore(options).catch((error: unknown) => {
-        throw new NotRewound(`${name} could not be rewound: ${reasonOf(error)}`);
+        const message = `${name} could not be rewound: ${reasonOf(error)}`;
+        throw isLockTimeout(error) ? new BlockedByLock(message) : new NotRewound(message);
       });
   });
   return { restores: await Promise.all(restores) };

@@ -15,7 +15,8 @@ export function rewindStubs(memory: StubMemory, providers: readonly Provider[]):
   return {
     unrewound: () => ["any variables that the stubs' routes keep outside their `log`"],
     async mark() {
-      const [restoreLogs, restoreIds] = [memory.mark(), await markIds()];
+      const restoreLogs = memory.mark();
+      const restoreIds = await markIds();
       return async ({ counters }) => {
         restoreLogs();
         for (const provider of providers) provider.reread();
