@@ -13,11 +13,21 @@ import { pages } from '../scripts/docs/pages.ts';
 import { fromRoot } from '../scripts/docs/source.ts';
 import { systems } from '../targets/systems/index.ts';
 import { untestedSystems } from '../targets/systems/untested/index.ts';
+import { contracts } from '../workloads/contracts/index.ts';
+import { diskPromises } from '../workloads/contracts/parts/promises.ts';
 import { workloads } from '../workloads/index.ts';
 import { planOf } from '../workloads/lib/drive.fixture.ts';
 
 it.each(Object.entries(pages))('%s is up to date (if not, run `npm run docs`)', async (path, generate) => {
   expect(readFileSync(fromRoot(path), 'utf8')).toBe(await generate());
+});
+
+it.each([...contracts.values()])('the built types of $mechanism document each promise', ({ mechanism, promises }) => {
+  const undocumented = Object.keys(promises.shape).filter((name) => {
+    const module = name in diskPromises ? 'parts/promises' : `${mechanism}/options`;
+    return !readFileSync(fromRoot(`dist/workloads/contracts/${module}.d.ts`), 'utf8').includes(`*/\n    ${name}:`);
+  });
+  expect(undocumented).toEqual([]);
 });
 
 it('the README counts the catalogue correctly', () => {

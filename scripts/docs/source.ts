@@ -1,5 +1,6 @@
 /** Reads declarations and doc comments from source text. It relies on the layout that the formatter enforces. */
 import { readFileSync } from 'node:fs';
+import { withPromisesAsMembers } from './promises.ts';
 
 /** A source file and a name in it. */
 export interface Location {
@@ -98,7 +99,10 @@ function declaredIn({ file, name }: Location): Declaration | undefined {
   const head = String.raw`(?:async )?(?:const|function|class|interface|type|\* as) ${name}\b`;
   const indentedLines = String.raw`(?:\n+[ })\]>].*)*`;
   const match = new RegExp(`${docComment}(?:^//.*\n)*^(?:export )?(${head}.*${indentedLines})`, 'm').exec(read(file));
-  return match ? { file, name, comment: match[1], code: match[2] ?? '' } : undefined;
+  if (match === null) return undefined;
+  const [, comment, code = ''] = match;
+  const codeOf = (constant: string): string => declarationOf({ file, name: constant }).code;
+  return { file, name, comment, code: withPromisesAsMembers(file, code, codeOf) };
 }
 
 function importedInto({ file, name }: Location): Declaration | undefined {

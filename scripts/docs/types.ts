@@ -1,5 +1,14 @@
 /** Finds the types that a declaration names, so that a page can define or link each of them. */
-import { type Declaration, declarationOf, fail, findDeclaration, keyOf, type Location, masked } from './source.ts';
+import {
+  type Declaration,
+  declarationOf,
+  fail,
+  findDeclaration,
+  fromRoot,
+  keyOf,
+  type Location,
+  masked,
+} from './source.ts';
 
 type Code = Pick<Declaration, 'file' | 'code'>;
 
@@ -12,7 +21,13 @@ const typeName = /\b(?:[a-z]\w*\.)?[A-Z]\w*/g;
 
 /** Leaves out type parameters, and the types of TypeScript and Node.js. */
 export const typesIn = ({ file, code }: Code): Declaration[] =>
-  distinct([...new Set(masked(code).match(typeName))].flatMap((name) => findDeclaration({ file, name }) ?? []));
+  distinct([...new Set(masked(code).match(typeName))].flatMap((name) => findType({ file, name }) ?? []));
+
+/** A contract's options get it from their schemas, without an import. */
+const durationText = { file: fromRoot('harness/core/util/duration.ts'), name: 'DurationText' };
+
+const findType = (at: Location): Declaration | undefined =>
+  findDeclaration(at.name === durationText.name ? durationText : at);
 
 /**
  * For each entry of a page, the types that it must define: those that it names, directly or through each other, and that are not

@@ -1,29 +1,12 @@
 /** What a user says about a bulkhead. */
 import { z } from 'zod';
-import type { DurationText } from '../../../harness/core/util/duration.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall } from '../parts/client.ts';
 import { dependency } from '../parts/dependency.ts';
-import { duration, flag } from '../parts/promises.ts';
+import { duration, flag, type Stated } from '../parts/promises.ts';
 
 /** The promises and the operations of `bulkhead`. */
-export interface BulkheadOptions {
-  /** The stub behind the bulkhead, such as `'pay.example'`, or one route: `'pay.example POST /charges'`. */
-  readonly dependency: string;
-  /** The size of the pool: how many requests the dependency gets at once from one node. Up to 1,000, but above 200 no promise about waiting times or order is accepted. */
-  readonly concurrency: number;
-  /** The most calls that wait for the pool. With 0, a full pool rejects at once. */
-  readonly queue?: number;
-  /** The longest time for which a call waits for the pool. */
-  readonly maxWait?: DurationText;
-  /** A call waits at least this long before it is rejected, unless `queue` calls are already waiting. */
-  readonly minWait?: DurationText;
-  /** While a permit is free, no call waits for longer than this. */
-  readonly admitsWithin?: DurationText;
-  /** The service's timeout for a request to the dependency. The test waits that long, to check that the permit is then returned. */
-  readonly requestTimeout?: DurationText;
-  /** Calls get their permits in the order of their arrival. */
-  readonly fifo?: boolean;
+export interface BulkheadOptions extends Stated<typeof fields> {
   readonly client: BulkheadClient | Pick<HttpClient, 'actions'>;
 }
 
@@ -36,24 +19,33 @@ interface BulkheadClient {
   callOther?(call: ContractCall): Promise<unknown>;
 }
 
-export const promises = z.object({
+const fields = {
+  /** The stub behind the bulkhead, such as `'pay.example'`, or one route: `'pay.example POST /charges'`. */
   dependency,
+  /** The size of the pool: how many requests the dependency gets at once from one node. Up to 1,000, but above 200 no promise about waiting times or order is accepted. */
   concurrency: z
     .int()
     .min(1)
     .max(1000)
     .describe('a whole number from 1 to 1,000, and configure that size for the test'),
+  /** The most calls that wait for the pool. With 0, a full pool rejects at once. */
   queue: z
     .int()
     .min(0)
     .max(200)
     .describe('a whole number from 0 to 200, and configure that length for the test')
     .optional(),
+  /** The longest time for which a call waits for the pool. */
   maxWait: duration.optional(),
+  /** A call waits at least this long before it is rejected, unless `queue` calls are already waiting. */
   minWait: duration.optional(),
+  /** While a permit is free, no call waits for longer than this. */
   admitsWithin: duration.optional(),
+  /** The service's timeout for a request to the dependency. The test waits that long, to check that the permit is then returned. */
   requestTimeout: duration.optional(),
+  /** Calls get their permits in the order of their arrival. */
   fifo: flag.optional(),
-});
+};
 
+export const promises = z.object(fields);
 export type Promises = z.output<typeof promises>;

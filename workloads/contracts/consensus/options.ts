@@ -1,29 +1,12 @@
 /** What a user says about a replicated store with a leader. */
 import { z } from 'zod';
 import type { NodeId } from '../../../harness/core/model/types.ts';
-import type { DurationText } from '../../../harness/core/util/duration.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall, WithHooks } from '../parts/client.ts';
-import { diskPromises, duration, flag, type Survives, survives, type WithDisk } from '../parts/promises.ts';
+import { diskPromises, duration, flag, type Stated, survives, type WithDisk } from '../parts/promises.ts';
 
 /** The promises, operations and hooks of `consensus`. */
-export interface ConsensusOptions extends WithHooks<ConsensusHooks>, WithDisk {
-  /** The longest time for which a follower waits for its leader. If it is drawn from 1 s to 2 s, give `'2s'`. */
-  readonly electionTimeout: DurationText;
-  /** What an acknowledged write survives on all nodes at once: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
-  readonly survives: Survives;
-  /** A write succeeds again within this time after the leader is lost. */
-  readonly failoverWithin?: DurationText;
-  /** A leader that is cut off from the majority stops leading within this time. */
-  readonly stepDownWithin?: DurationText;
-  /** A healthy leader stays, even when a follower returns from a partition. Raft needs pre-vote for that. */
-  readonly stableLeader?: boolean;
-  /** The leader stays while each packet between the nodes is delayed by up to this time. */
-  readonly toleratedDelay?: DurationText;
-  /** Reads stay correct when a wall clock is set back. */
-  readonly toleratesClockJumps?: boolean;
-  /** A repeated `write` is applied once. Only a repeat has the same `key` and `input`, so build the request ID from them. */
-  readonly deduplicates?: boolean;
+export interface ConsensusOptions extends WithHooks<ConsensusHooks>, WithDisk, Stated<typeof fields> {
   readonly client: ConsensusClient | HttpClient;
 }
 
@@ -49,16 +32,25 @@ interface ConsensusHooks {
   snapshot?(call: ContractCall): Promise<unknown>;
 }
 
-export const promises = z.object({
+const fields = {
+  /** The longest time for which a follower waits for its leader. If it is drawn from 1 s to 2 s, give `'2s'`. */
   electionTimeout: duration,
+  /** What an acknowledged write survives on all nodes at once: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
   survives,
   ...diskPromises,
+  /** A write succeeds again within this time after the leader is lost. */
   failoverWithin: duration.optional(),
+  /** A leader that is cut off from the majority stops leading within this time. */
   stepDownWithin: duration.optional(),
+  /** A healthy leader stays, even when a follower returns from a partition. Raft needs pre-vote for that. */
   stableLeader: flag.optional(),
+  /** The leader stays while each packet between the nodes is delayed by up to this time. */
   toleratedDelay: duration.optional(),
+  /** Reads stay correct when a wall clock is set back. */
   toleratesClockJumps: flag.optional(),
+  /** A repeated `write` is applied once. Only a repeat has the same `key` and `input`, so build the request ID from them. */
   deduplicates: flag.optional(),
-});
+};
 
+export const promises = z.object(fields);
 export type Promises = z.output<typeof promises>;

@@ -1,30 +1,13 @@
 /** What a user says about producers, a broker and consumers. */
 import { z } from 'zod';
-import type { DurationText } from '../../../harness/core/util/duration.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall, WithHooks } from '../parts/client.ts';
 import { dependency } from '../parts/dependency.ts';
 import { delivery } from '../parts/pipeline.ts';
-import { diskPromises, duration, flag, nodeNames, type Survives, survives, type WithDisk } from '../parts/promises.ts';
+import { diskPromises, duration, flag, nodeNames, type Stated, survives, type WithDisk } from '../parts/promises.ts';
 
 /** The promises, operations and hooks of `events`. */
-export interface EventsOptions extends WithHooks<EventsHooks>, WithDisk {
-  /** The nodes or services that handle the events, such as `['worker']`. */
-  readonly consumers: readonly string[];
-  /** The stub that a consumer calls with the ID of each event, such as `'mail'` or `'mail POST /send'`. Without `effects`, that call is the effect. */
-  readonly dependency?: string;
-  /** How often an acknowledged event takes effect, also if a consumer fails. Calls with the same `idempotencyKey` of the stub count once. */
-  readonly delivery: 'at-most-once' | 'at-least-once' | 'exactly-once';
-  /** While events are waiting, the next one is handled within this time. Include the backoff, and the time to notice a dead consumer, but not its start. */
-  readonly deliversWithin: DurationText;
-  /** What an acknowledged event survives on all nodes at once, including the broker: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
-  readonly survives: Survives;
-  /** The events of a key first take effect in the order in which one producer acknowledged them. */
-  readonly ordered?: boolean;
-  /** An event that can never be handled does not block others. It comes from `poison`, or else `dependency` refuses one with HTTP 400. */
-  readonly skipsPoison?: boolean;
-  /** A consumer that has lost its disk restores its `effects` without help. */
-  readonly rebuilds?: boolean;
+export interface EventsOptions extends WithHooks<EventsHooks>, WithDisk, Stated<typeof fields> {
   readonly client: EventsClient | HttpClient;
 }
 
@@ -46,16 +29,25 @@ interface EventsHooks {
   replay?(call: ContractCall): Promise<unknown>;
 }
 
-export const promises = z.object({
+const fields = {
+  /** The nodes or services that handle the events, such as `['worker']`. */
   consumers: nodeNames,
+  /** The stub that a consumer calls with the ID of each event, such as `'mail'` or `'mail POST /send'`. Without `effects`, that call is the effect. */
   dependency: dependency.optional(),
+  /** How often an acknowledged event takes effect, also if a consumer fails. Calls with the same `idempotencyKey` of the stub count once. */
   delivery,
+  /** While events are waiting, the next one is handled within this time. Include the backoff, and the time to notice a dead consumer, but not its start. */
   deliversWithin: duration,
+  /** What an acknowledged event survives on all nodes at once, including the broker: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
   survives,
   ...diskPromises,
+  /** The events of a key first take effect in the order in which one producer acknowledged them. */
   ordered: flag.optional(),
+  /** An event that can never be handled does not block others. It comes from `poison`, or else `dependency` refuses one with HTTP 400. */
   skipsPoison: flag.optional(),
+  /** A consumer that has lost its disk restores its `effects` without help. */
   rebuilds: flag.optional(),
-});
+};
 
+export const promises = z.object(fields);
 export type Promises = z.output<typeof promises>;

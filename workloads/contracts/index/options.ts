@@ -1,18 +1,11 @@
 /** What a user says about a table with a secondary index. */
 import { z } from 'zod';
-import type { DurationText } from '../../../harness/core/util/duration.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall, WithHooks } from '../parts/client.ts';
-import { diskPromises, durationOrNone, flag, type Survives, survives, type WithDisk } from '../parts/promises.ts';
+import { diskPromises, durationOrNone, flag, type Stated, survives, type WithDisk } from '../parts/promises.ts';
 
 /** The promises, operations and hooks of `index`. */
-export interface IndexOptions extends WithHooks<IndexHooks>, WithDisk {
-  /** How long the index may be behind the table: `'none'`, or a time such as `'2s'`. An index that lags has the service's `recoverWithin` to catch up after a crash. */
-  readonly lag: 'none' | DurationText;
-  /** What an acknowledged write survives: `'nothing'`, a `'kill'`, or also a `'power-loss'`. The index then agrees with the table without help. */
-  readonly survives: Survives;
-  /** A search that succeeds is right also during a rebuild, and after an interrupted one. */
-  readonly searchableDuringRebuild?: boolean;
+export interface IndexOptions extends WithHooks<IndexHooks>, WithDisk, Stated<typeof fields> {
   readonly client: IndexClient | HttpClient;
 }
 
@@ -46,11 +39,15 @@ interface IndexHooks {
   rebuild?(call: ContractCall): Promise<unknown>;
 }
 
-export const promises = z.object({
+const fields = {
+  /** How long the index may be behind the table: `'none'`, or a time such as `'2s'`. An index that lags has the service's `recoverWithin` to catch up after a crash. */
   lag: durationOrNone,
+  /** What an acknowledged write survives: `'nothing'`, a `'kill'`, or also a `'power-loss'`. The index then agrees with the table without help. */
   survives,
   ...diskPromises,
+  /** A search that succeeds is right also during a rebuild, and after an interrupted one. */
   searchableDuringRebuild: flag.optional(),
-});
+};
 
+export const promises = z.object(fields);
 export type Promises = z.output<typeof promises>;

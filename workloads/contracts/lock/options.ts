@@ -1,34 +1,11 @@
 /** What a user says about a lock. */
 import { z } from 'zod';
-import type { DurationText } from '../../../harness/core/util/duration.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall } from '../parts/client.ts';
-import { duration, flag, type Survives, survives } from '../parts/promises.ts';
+import { duration, flag, type Stated, survives } from '../parts/promises.ts';
 
 /** The promises and operations of `lock`. */
-export interface LockOptions {
-  /** The shortest time for which a grant lasts, or `'none'` if it lasts until it is released. */
-  readonly lease: DurationText | 'none';
-  /** What grants, the order of tokens and the newest token that `write` has seen survive on all nodes at once: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
-  readonly survives: Survives;
-  /** A lock that is never released is free again within this time after its grant or its last renewal. After a restart, twice this time is allowed. */
-  readonly freedWithin?: DurationText;
-  /** A request for a lock that is new, released or past `freedWithin` is granted, unless another owner asks at the same time. */
-  readonly grantsWhenFree?: boolean;
-  /** The longest time for which a lock stays free while an owner waits for it. Include the pause between two polls. */
-  readonly handsOverWithin?: DurationText;
-  /** `acquire` waits at least this long before it says that the lock is taken. */
-  readonly minWait?: DurationText;
-  /** `acquire` waits at most this long for a lock that is taken. */
-  readonly maxWait?: DurationText;
-  /** Each grant of a lock has a greater `token` than the one before. */
-  readonly tokens?: boolean;
-  /** `acquire` waits, and those who wait at one node get the lock in the order in which they asked. */
-  readonly fair?: boolean;
-  /** If two owners wait for each other's lock, one gets an answer within this time. At most half of the lease. */
-  readonly breaksDeadlockWithin?: DurationText;
-  /** A lease does not end early when the wall clocks are set forward. */
-  readonly toleratesClockJumps?: boolean;
+export interface LockOptions extends Stated<typeof fields> {
   readonly client: LockClient | HttpClient;
 }
 
@@ -51,20 +28,32 @@ interface LockClient {
   write?(call: ContractCall<Holder>): Promise<unknown>;
 }
 
-export const promises = z.object({
+const fields = {
+  /** The shortest time for which a grant lasts, or `'none'` if it lasts until it is released. */
   lease: z.union([z.literal('none'), duration]).describe("a duration with a unit, such as '2s', or 'none'"),
+  /** What grants, the order of tokens and the newest token that `write` has seen survive on all nodes at once: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
   survives,
+  /** A lock that is never released is free again within this time after its grant or its last renewal. After a restart, twice this time is allowed. */
   freedWithin: duration.optional(),
+  /** A request for a lock that is new, released or past `freedWithin` is granted, unless another owner asks at the same time. */
   grantsWhenFree: flag.optional(),
+  /** The longest time for which a lock stays free while an owner waits for it. Include the pause between two polls. */
   handsOverWithin: duration.optional(),
+  /** `acquire` waits at least this long before it says that the lock is taken. */
   minWait: duration.optional(),
+  /** `acquire` waits at most this long for a lock that is taken. */
   maxWait: duration.optional(),
+  /** Each grant of a lock has a greater `token` than the one before. */
   tokens: flag.optional(),
+  /** `acquire` waits, and those who wait at one node get the lock in the order in which they asked. */
   fair: flag.optional(),
+  /** If two owners wait for each other's lock, one gets an answer within this time. At most half of the lease. */
   breaksDeadlockWithin: duration.optional(),
+  /** A lease does not end early when the wall clocks are set forward. */
   toleratesClockJumps: flag.optional(),
-});
+};
 
+export const promises = z.object(fields);
 export type Promises = z.output<typeof promises>;
 
 export const leaseOf = ({ lease }: Promises): number => (lease === 'none' ? Number.POSITIVE_INFINITY : lease);

@@ -2,28 +2,10 @@
 import { z } from 'zod';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall, WithHooks } from '../parts/client.ts';
-import { count, diskPromises, flag, oneOf, type Survives, survives, type WithDisk } from '../parts/promises.ts';
+import { count, diskPromises, flag, oneOf, type Stated, survives, type WithDisk } from '../parts/promises.ts';
 
 /** The promises, operations and hooks of `log`. */
-export interface LogOptions extends WithHooks<LogHooks>, WithDisk {
-  /** What an acknowledged record survives on all nodes at once: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
-  readonly survives: Survives;
-  /** No acknowledged record is lost if a replica is killed, paused or cut off, even if it leads. Configure it to fail over within 5 s. */
-  readonly failsOver?: boolean;
-  /** A record that a consumer has read survives as much as an acknowledged one. */
-  readonly durableReads?: boolean;
-  /** A record that was damaged on disk is never served. The log may drop records, answer with an error, or refuse to start. */
-  readonly detectsDamage?: boolean;
-  /** A flipped bit makes the log drop at most this many records without an error. With 0, it takes at least two bits for each dropped record, since they may hit both of its copies. */
-  readonly lossPerBitFlip?: number;
-  /** The offset of a record that was lost to damage is not given to another. */
-  readonly keepsOffsets?: boolean;
-  /** A repeated `append` is stored once. Only a repeat has the same `input`, so use that as the message ID or producer ID. */
-  readonly deduplicates?: 'until-restart' | 'across-restarts';
-  /** The log removes old records by itself, but keeps at least this many. Without it, only `trim` may remove any. */
-  readonly retains?: number;
-  /** A poll for a removed record says so or fails, instead of continuing with a later one. */
-  readonly reportsExpiry?: boolean;
+export interface LogOptions extends WithHooks<LogHooks>, WithDisk, Stated<typeof fields> {
   readonly client: LogClient | HttpClient;
 }
 
@@ -39,17 +21,27 @@ interface LogHooks {
   trim?(call: ContractCall<number>): Promise<unknown>;
 }
 
-export const promises = z.object({
+const fields = {
+  /** What an acknowledged record survives on all nodes at once: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
   survives,
+  /** No acknowledged record is lost if a replica is killed, paused or cut off, even if it leads. Configure it to fail over within 5 s. */
   failsOver: flag.optional(),
+  /** A record that a consumer has read survives as much as an acknowledged one. */
   durableReads: flag.optional(),
   ...diskPromises,
+  /** A record that was damaged on disk is never served. The log may drop records, answer with an error, or refuse to start. */
   detectsDamage: flag.optional(),
+  /** A flipped bit makes the log drop at most this many records without an error. With 0, it takes at least two bits for each dropped record, since they may hit both of its copies. */
   lossPerBitFlip: z.int().nonnegative().describe('a whole number, such as 0 or 1').optional(),
+  /** The offset of a record that was lost to damage is not given to another. */
   keepsOffsets: flag.optional(),
+  /** A repeated `append` is stored once. Only a repeat has the same `input`, so use that as the message ID or producer ID. */
   deduplicates: oneOf('until-restart', 'across-restarts').optional(),
+  /** The log removes old records by itself, but keeps at least this many. Without it, only `trim` may remove any. */
   retains: count.optional(),
+  /** A poll for a removed record says so or fails, instead of continuing with a later one. */
   reportsExpiry: flag.optional(),
-});
+};
 
+export const promises = z.object(fields);
 export type Promises = z.output<typeof promises>;

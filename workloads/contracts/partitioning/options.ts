@@ -1,7 +1,6 @@
 /** What a user says about a sharded store. */
 import { z } from 'zod';
 import type { NodeId } from '../../../harness/core/model/types.ts';
-import type { DurationText } from '../../../harness/core/util/duration.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall, WithHooks } from '../parts/client.ts';
 import {
@@ -10,37 +9,13 @@ import {
   duration,
   durationOrNone,
   flag,
-  type Survives,
+  type Stated,
   survives,
   type WithDisk,
 } from '../parts/promises.ts';
 
 /** The promises, operations and hooks of `partitioning`. */
-export interface PartitioningOptions extends WithHooks<PartitioningHooks>, WithDisk {
-  /** The number of shards that own keys at the start. */
-  readonly shards: number;
-  /** What an acknowledged write survives at its owner: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
-  readonly survives: Survives;
-  /** How long a read may miss an acknowledged write, also during a move: `'none'`, or a time. */
-  readonly maxStaleness: DurationText | 'none';
-  /** While one shard hangs or is down, a write to another succeeds within this time. The fault lasts three times as long, and at least 4 s. */
-  readonly othersServeWithin?: DurationText;
-  /** No shard owns more than this multiple of an even share of random keys, such as 1.3. */
-  readonly maxImbalance?: number;
-  /** `maxImbalance` also holds for keys that share a prefix and count up, as it does with a hash of the whole key. */
-  readonly spreadsSimilarKeys?: boolean;
-  /** A `join` moves at most this share of the keys, such as 0.3. */
-  readonly maxMoved?: number;
-  /** A move without faults refuses or delays the writes to a key for at most this time. */
-  readonly maxWritePause?: DurationText;
-  /** `scan` has each key once or fails, also during a move and while a shard is down. */
-  readonly completeScans?: boolean;
-  /** A `transfer` that a crash interrupts is completed or undone within this time after the restart. */
-  readonly atomicWithin?: DurationText;
-  /** `balances` never shows half of a `transfer`. */
-  readonly snapshotReads?: boolean;
-  /** A running node that owns no keys at the start. `join` adds it. Without that hook, it is the target of `move`. */
-  readonly spare?: NodeId;
+export interface PartitioningOptions extends WithHooks<PartitioningHooks>, WithDisk, Stated<typeof fields> {
   readonly client: PartitioningClient | HttpClient;
 }
 
@@ -74,20 +49,33 @@ interface PartitioningHooks {
   move?(call: ContractCall<{ readonly from: NodeId; readonly to: NodeId }>): Promise<unknown>;
 }
 
-export const promises = z.object({
+const fields = {
+  /** The number of shards that own keys at the start. */
   shards: count,
+  /** What an acknowledged write survives at its owner: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
   survives,
   ...diskPromises,
+  /** How long a read may miss an acknowledged write, also during a move: `'none'`, or a time. */
   maxStaleness: durationOrNone,
+  /** While one shard hangs or is down, a write to another succeeds within this time. The fault lasts three times as long, and at least 4 s. */
   othersServeWithin: duration.optional(),
+  /** No shard owns more than this multiple of an even share of random keys, such as 1.3. */
   maxImbalance: z.number().min(1).describe('a number of at least 1, such as 1.3').optional(),
+  /** `maxImbalance` also holds for keys that share a prefix and count up, as it does with a hash of the whole key. */
   spreadsSimilarKeys: flag.optional(),
+  /** A `join` moves at most this share of the keys, such as 0.3. */
   maxMoved: z.number().min(0.05).lt(1).describe('a share from 0.05 to below 1, such as 0.3').optional(),
+  /** A move without faults refuses or delays the writes to a key for at most this time. */
   maxWritePause: duration.optional(),
+  /** `scan` has each key once or fails, also during a move and while a shard is down. */
   completeScans: flag.optional(),
+  /** A `transfer` that a crash interrupts is completed or undone within this time after the restart. */
   atomicWithin: duration.optional(),
+  /** `balances` never shows half of a `transfer`. */
   snapshotReads: flag.optional(),
+  /** A running node that owns no keys at the start. `join` adds it. Without that hook, it is the target of `move`. */
   spare: z.string().describe('the name of a node').optional(),
-});
+};
 
+export const promises = z.object(fields);
 export type Promises = z.output<typeof promises>;

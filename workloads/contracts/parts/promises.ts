@@ -1,15 +1,32 @@
 /** The kinds of promise that several contracts have, and how a user's promises are read. */
 import { z } from 'zod';
-import { parseDuration } from '../../../harness/core/util/duration.ts';
+import { type DurationText, parseDuration } from '../../../harness/core/util/duration.ts';
 import { mistake, preview } from '../../../harness/service/mistakes.ts';
 import { type ContractDefinition, needsPromise } from './definition.ts';
 
-/** Only text: a bare number could be meant as seconds, milliseconds or nanoseconds. */
-export const duration = z
-  .string()
-  .transform(parseDuration)
-  .pipe(z.number().positive())
-  .describe("a duration with a unit, such as '2s'");
+/**
+ * The promises as a user writes them, with the doc comments of their schemas. `Fields` must be the type of a plain object: the
+ * compiler leaves the comments out of the declaration of a `z.object`, and editors would have none to show.
+ */
+export type Stated<Fields> = {
+  readonly [Name in keyof Fields as Fields[Name] extends z.ZodOptional ? never : Name]: InputOf<Fields[Name]>;
+} & {
+  readonly [Name in keyof Fields as Fields[Name] extends z.ZodOptional ? Name : never]?: InputOf<Fields[Name]>;
+};
+
+type InputOf<Field> = DeepReadonly<Exclude<z.input<Field>, undefined>>;
+
+type DeepReadonly<Value> = Value extends RegExp ? Value : { readonly [Key in keyof Value]: DeepReadonly<Value[Key]> };
+
+/** Only text: a bare number could be meant as seconds, milliseconds or nanoseconds. The title is its type in the reference. */
+const parsedDuration = z
+  .custom<DurationText>((value) => typeof value === 'string')
+  .meta({ title: 'DurationText' })
+  .transform(parseDuration);
+
+export const duration = parsedDuration.pipe(z.number().positive()).describe("a duration with a unit, such as '2s'");
+
+export const durationOrZero = parsedDuration.pipe(z.number().nonnegative());
 
 export const count = z.int().positive().describe('a whole number above 0');
 
@@ -19,20 +36,21 @@ export const oneOf = <const Values extends readonly [string, ...string[]]>(...va
   z.enum(values).describe(`one of ${values.map((value) => `'${value}'`).join(', ')}`);
 
 /** What acknowledged data survives if it happens to all nodes at once: nothing, `kill -9`, or also a power loss. */
-export type Survives = 'nothing' | 'kill' | 'power-loss';
+export type Survives = z.output<typeof survives>;
 
 export const survives = oneOf('nothing', 'kill', 'power-loss');
 
 export const survivesKill = needsPromise<{ readonly survives: Survives }>('survives', 'kill', 'power-loss');
 export const survivesPowerLoss = needsPromise<{ readonly survives: Survives }>('survives', 'power-loss');
 
-/** The promise that all contracts with data on disk share. */
-export interface WithDisk {
+// A spread also loses its comments, so the options of a contract extend `WithDisk` before `Stated`.
+export const diskPromises = {
   /** A node starts without help after a power loss in the middle of a write. Without this promise, it may refuse to work on such a file. */
-  readonly repairsTornWrites?: boolean;
-}
+  repairsTornWrites: flag.optional(),
+};
 
-export const diskPromises = { repairsTornWrites: flag.optional() };
+/** The promise that all contracts with data on disk share. */
+export interface WithDisk extends Stated<typeof diskPromises> {}
 
 /** @throws HarnessError that names the first promise that is missing or invalid */
 export function readPromises<Promises>(

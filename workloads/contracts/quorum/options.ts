@@ -1,6 +1,5 @@
 /** What a user says about a store with read and write quorums. */
 import { z } from 'zod';
-import type { DurationText } from '../../../harness/core/util/duration.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall, WithHooks } from '../parts/client.ts';
 import type { Given } from '../parts/definition.ts';
@@ -11,32 +10,14 @@ import {
   flag,
   nodeNames,
   oneOf,
-  type Survives,
+  type Stated,
   survives,
   type WithDisk,
 } from '../parts/promises.ts';
 import { nodesNamed } from '../parts/validation.ts';
 
 /** The promises, operations and hooks of `quorum`. */
-export interface QuorumOptions extends WithHooks<QuorumHooks>, WithDisk {
-  /** N: the number of nodes that store each key. */
-  readonly replicas: number;
-  /** R: the number of nodes that must answer a read. */
-  readonly readQuorum: number;
-  /** W: the number of nodes that must store a write before it is acknowledged. */
-  readonly writeQuorum: number;
-  /** `'eventual'`: a read may be stale, as with a sloppy quorum. `'read-after-write'`: it sees every acknowledged write. `'linearizable'`: it also never returns an older value than an earlier read did. */
-  readonly consistency: 'eventual' | 'read-after-write' | 'linearizable';
-  /** What an acknowledged write survives on all nodes at once: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
-  readonly survives: Survives;
-  /** After a partition begins, a side with enough replicas serves every key within this time. */
-  readonly availableWithin?: DurationText;
-  /** All replicas agree within this time of the last write and the last fault, without the hook `repair`. */
-  readonly repairedWithin?: DurationText;
-  /** A later write wins even if the clock of its node is behind. */
-  readonly toleratesClockSkew?: boolean;
-  /** The nodes or services that store data. The others, such as gateways, stay on the clients' side of each partition. Default: all `nodes`. */
-  readonly storageNodes?: readonly string[];
+export interface QuorumOptions extends WithHooks<QuorumHooks>, WithDisk, Stated<typeof fields> {
   readonly client: QuorumClient | HttpClient;
 }
 
@@ -62,19 +43,29 @@ interface QuorumHooks {
   repair?(call: ContractCall): Promise<unknown>;
 }
 
-export const promises = z.object({
+const fields = {
+  /** N: the number of nodes that store each key. */
   replicas: count,
+  /** R: the number of nodes that must answer a read. */
   readQuorum: count,
+  /** W: the number of nodes that must store a write before it is acknowledged. */
   writeQuorum: count,
+  /** `'eventual'`: a read may be stale, as with a sloppy quorum. `'read-after-write'`: it sees every acknowledged write. `'linearizable'`: it also never returns an older value than an earlier read did. */
   consistency: oneOf('eventual', 'read-after-write', 'linearizable'),
+  /** What an acknowledged write survives on all nodes at once: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
   survives,
   ...diskPromises,
+  /** After a partition begins, a side with enough replicas serves every key within this time. */
   availableWithin: duration.optional(),
+  /** All replicas agree within this time of the last write and the last fault, without the hook `repair`. */
   repairedWithin: duration.optional(),
+  /** A later write wins even if the clock of its node is behind. */
   toleratesClockSkew: flag.optional(),
+  /** The nodes or services that store data. The others, such as gateways, stay on the clients' side of each partition. Default: all `nodes`. */
   storageNodes: nodeNames.optional(),
-});
+};
 
+export const promises = z.object(fields);
 export type Promises = z.output<typeof promises>;
 
 export const storageOf = ({ promises: { storageNodes }, service }: Given<Promises>): readonly string[] =>

@@ -1,32 +1,13 @@
 /** What a user says about a primary with replicas. */
 import { z } from 'zod';
 import type { NodeId } from '../../../harness/core/model/types.ts';
-import type { DurationText } from '../../../harness/core/util/duration.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall, WithHooks } from '../parts/client.ts';
 import type { Given } from '../parts/definition.ts';
-import { diskPromises, duration, durationOrNone, flag, type WithDisk } from '../parts/promises.ts';
+import { diskPromises, duration, durationOrNone, flag, type Stated, type WithDisk } from '../parts/promises.ts';
 
 /** The promises, operations and hooks of `replication`. */
-export interface ReplicationOptions extends WithHooks<ReplicationHooks>, WithDisk {
-  /** A replica has the primary's data within this time after a write, a restart or the end of a partition. */
-  readonly catchUpWithin: DurationText;
-  /** The acknowledged writes that may be lost with a primary, even an isolated one: `'none'`, those of a time such as `'5s'`, or `'unbounded'`. */
-  readonly maxLoss: DurationText | 'none' | 'unbounded';
-  /** A replica that is further behind than this refuses reads. `'none'` if every read has every acknowledged write. */
-  readonly maxStaleness?: DurationText | 'none';
-  /** A write succeeds again within this time after the primary dies. Without the hook `promote`, the failover is automatic. */
-  readonly failoverWithin?: DurationText;
-  /** A former primary acknowledges no writes of its own once its successor does. */
-  readonly fenced?: boolean;
-  /** A former primary becomes a replica by itself, and drops the writes that only it has. */
-  readonly rejoins?: boolean;
-  /** A killed primary may be restarted at once, before any failover. */
-  readonly toleratesRestart?: boolean;
-  /** If the members are one shard of several: `writeElsewhere` succeeds within this time, whatever happens to them. */
-  readonly othersServeWithin?: DurationText;
-  /** The primary and its replicas, which must store every key. Any other client node is a gateway. Default: the client nodes. */
-  readonly members?: readonly NodeId[];
+export interface ReplicationOptions extends WithHooks<ReplicationHooks>, WithDisk, Stated<typeof fields> {
   readonly client: ReplicationClient | HttpClient;
 }
 
@@ -54,26 +35,36 @@ interface ReplicationHooks {
   switchover?(call: ContractCall<NodeId>): Promise<unknown>;
 }
 
-export const promises = z.object({
+const fields = {
+  /** A replica has the primary's data within this time after a write, a restart or the end of a partition. */
   catchUpWithin: duration,
+  /** The acknowledged writes that may be lost with a primary, even an isolated one: `'none'`, those of a time such as `'5s'`, or `'unbounded'`. */
   maxLoss: z
     .union([z.literal('unbounded'), durationOrNone])
     .describe("'none', 'unbounded', or a duration with a unit, such as '2s'"),
+  /** A replica that is further behind than this refuses reads. `'none'` if every read has every acknowledged write. */
   maxStaleness: durationOrNone.optional(),
+  /** A write succeeds again within this time after the primary dies. Without the hook `promote`, the failover is automatic. */
   failoverWithin: duration.optional(),
   ...diskPromises,
+  /** A former primary acknowledges no writes of its own once its successor does. */
   fenced: flag.optional(),
+  /** A former primary becomes a replica by itself, and drops the writes that only it has. */
   rejoins: flag.optional(),
+  /** A killed primary may be restarted at once, before any failover. */
   toleratesRestart: flag.optional(),
+  /** If the members are one shard of several: `writeElsewhere` succeeds within this time, whatever happens to them. */
   othersServeWithin: duration.optional(),
+  /** The primary and its replicas, which must store every key. Any other client node is a gateway. Default: the client nodes. */
   members: z
     .array(z.string())
     .min(1)
     .refine((names) => new Set(names).size === names.length)
     .describe("a list of different nodes, such as ['db1', 'db2']")
     .optional(),
-});
+};
 
+export const promises = z.object(fields);
 export type Promises = z.output<typeof promises>;
 
 export const membersOf = ({ promises, service }: Given<Promises>): readonly NodeId[] =>

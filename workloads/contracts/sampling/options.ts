@@ -1,26 +1,11 @@
 /** What a user says about a sampler. */
 import { z } from 'zod';
-import type { DurationText } from '../../../harness/core/util/duration.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall } from '../parts/client.ts';
-import { duration, flag } from '../parts/promises.ts';
+import { duration, flag, type Stated } from '../parts/promises.ts';
 
 /** The promises and operations of `sampling`. Give either `share` or `size`. */
-export interface SamplingOptions {
-  /** The chance that an event is kept. From 0 to 1. Below 0.05, a run has 20,000 events: it finds a share of 0.01 that is halved, and one of 0.001 that is tripled or rounded to 0. Below that, it finds only a share that is too large. */
-  readonly share?: number;
-  /** Each client node keeps a reservoir of this many of its events, from 100 to 2,000. For a shared reservoir, list only one client node. */
-  readonly size?: number;
-  /** The time until a kept event shows in `sample`, such as the interval of the exporter. The sample is read after it. */
-  readonly visibleWithin: DurationText;
-  /** Every error is kept, and `share` applies to the other events. */
-  readonly keepsErrors?: boolean;
-  /** Periodic traffic cannot bias the sample, as it does if every tenth event or ID is kept. */
-  readonly random?: boolean;
-  /** Events with the same `traceId` are all kept or all dropped, on every node and after a restart. */
-  readonly consistent?: boolean;
-  /** An event with `parentSampled` is kept if that is true, and dropped if it is false. `share` applies to the events without it. */
-  readonly followsParent?: boolean;
+export interface SamplingOptions extends Stated<typeof fields> {
   readonly client: SamplingClient | HttpClient;
 }
 
@@ -35,19 +20,27 @@ interface SamplingClient {
   estimate?(call: ContractCall): Promise<number>;
 }
 
-export const promises = z.object({
+const fields = {
+  /** The chance that an event is kept. From 0 to 1. Below 0.05, a run has 20,000 events: it finds a share of 0.01 that is halved, and one of 0.001 that is tripled or rounded to 0. Below that, it finds only a share that is too large. */
   share: z.number().min(0).max(1).describe('a number from 0 to 1').optional(),
+  /** Each client node keeps a reservoir of this many of its events, from 100 to 2,000. For a shared reservoir, list only one client node. */
   size: z
     .int()
     .min(100)
     .max(2000)
     .describe('a whole number from 100 to 2,000, and configure that size for the test')
     .optional(),
+  /** The time until a kept event shows in `sample`, such as the interval of the exporter. The sample is read after it. */
   visibleWithin: duration,
+  /** Every error is kept, and `share` applies to the other events. */
   keepsErrors: flag.optional(),
+  /** Periodic traffic cannot bias the sample, as it does if every tenth event or ID is kept. */
   random: flag.optional(),
+  /** Events with the same `traceId` are all kept or all dropped, on every node and after a restart. */
   consistent: flag.optional(),
+  /** An event with `parentSampled` is kept if that is true, and dropped if it is false. `share` applies to the events without it. */
   followsParent: flag.optional(),
-});
+};
 
+export const promises = z.object(fields);
 export type Promises = z.output<typeof promises>;

@@ -1,20 +1,11 @@
 /** What a user says about a service that saves its state in snapshots. */
 import { z } from 'zod';
-import type { DurationText } from '../../../harness/core/util/duration.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall, WithHooks } from '../parts/client.ts';
-import { diskPromises, duration, flag, oneOf, type Survives, survives, type WithDisk } from '../parts/promises.ts';
+import { diskPromises, duration, flag, oneOf, type Stated, survives, type WithDisk } from '../parts/promises.ts';
 
 /** The promises, operations and hooks of `snapshot`. */
-export interface SnapshotOptions extends WithHooks<SnapshotHooks>, WithDisk {
-  /** What the saved state survives on all nodes at once: `'nothing'`, a `'kill'`, or also a `'power-loss'`. The service then starts without help. */
-  readonly survives: Survives;
-  /** The acknowledged transfers that a crash may lose: `'nothing'` (there is a log too), those `'since-snapshot'`, or those of a time such as the last `'2s'`. Required, unless the state survives nothing. */
-  readonly loses?: 'nothing' | 'since-snapshot' | DurationText;
-  /** Matches the paths of the snapshot files in the data folder, such as `/\.rdb$/`. If one is damaged, the service refuses to work or uses an earlier one. It never starts empty. */
-  readonly detectsDamageIn?: RegExp;
-  /** With one damaged snapshot, the service still starts. */
-  readonly fallsBack?: boolean;
+export interface SnapshotOptions extends WithHooks<SnapshotHooks>, WithDisk, Stated<typeof fields> {
   readonly client: SnapshotClient | HttpClient;
 }
 
@@ -34,19 +25,25 @@ interface SnapshotHooks {
   restore?(call: ContractCall): Promise<unknown>;
 }
 
-export const promises = z.object({
+const fields = {
+  /** What the saved state survives on all nodes at once: `'nothing'`, a `'kill'`, or also a `'power-loss'`. The service then starts without help. */
   survives,
   ...diskPromises,
+  /** The acknowledged transfers that a crash may lose: `'nothing'` (there is a log too), those `'since-snapshot'`, or those of a time such as the last `'2s'`. Required, unless the state survives nothing. */
   loses: z
     .union([oneOf('nothing', 'since-snapshot'), duration])
     .describe("'nothing', 'since-snapshot', or a duration such as '2s'")
     .optional(),
+  /** Matches the paths of the snapshot files in the data folder, such as `/\.rdb$/`. If one is damaged, the service refuses to work or uses an earlier one. It never starts empty. */
   detectsDamageIn: z
     .custom<RegExp>((value) => value instanceof RegExp && value.flags === '')
+    .meta({ title: 'RegExp' })
     .transform(({ source }) => source)
     .describe('a regular expression without flags, such as /^snapshot-/')
     .optional(),
+  /** With one damaged snapshot, the service still starts. */
   fallsBack: flag.optional(),
-});
+};
 
+export const promises = z.object(fields);
 export type Promises = z.output<typeof promises>;

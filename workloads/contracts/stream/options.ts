@@ -1,31 +1,21 @@
 /** What a user says about a stream processor. */
 import { z } from 'zod';
-import { type DurationText, parseDuration } from '../../../harness/core/util/duration.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall, WithHooks } from '../parts/client.ts';
 import { delivery } from '../parts/pipeline.ts';
-import { diskPromises, duration, flag, nodeNames, type Survives, survives, type WithDisk } from '../parts/promises.ts';
+import {
+  diskPromises,
+  duration,
+  durationOrZero,
+  flag,
+  nodeNames,
+  type Stated,
+  survives,
+  type WithDisk,
+} from '../parts/promises.ts';
 
 /** The promises, operations and hooks of `stream`. */
-export interface StreamOptions extends WithHooks<StreamHooks>, WithDisk {
-  /** The nodes or services that hold the open windows, such as `['taskmanager']`. */
-  readonly processors: readonly string[];
-  /** The length of a window in event time. Windows are aligned to the Unix epoch, and exclude their end. A long one does not slow the test. */
-  readonly window: DurationText;
-  /** The distance between the starts of sliding windows. Leave it out for tumbling windows. */
-  readonly slide?: DurationText;
-  /** How far the watermark trails the newest event, or `'0s'`. An event that is at most this far behind must count. It is tested with half of it. */
-  readonly lateness: DurationText;
-  /** An event also counts if it is up to three windows later than that, by correcting the result. Otherwise it may count or not. */
-  readonly correctsResults?: boolean;
-  /** How often an acknowledged event counts, also if a processor fails. */
-  readonly delivery: 'at-most-once' | 'at-least-once' | 'exactly-once';
-  /** The real time from the event that closes a window until `results` has it. After a restart, `recoverWithin` of the service is added. */
-  readonly emitsWithin: DurationText;
-  /** The real time between automatic checkpoints, if there are any. Windows stay open for longer than this before a kill. */
-  readonly checkpointInterval?: DurationText;
-  /** What events and results survive on all nodes at once, including source and sink: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
-  readonly survives: Survives;
+export interface StreamOptions extends WithHooks<StreamHooks>, WithDisk, Stated<typeof fields> {
   readonly client: StreamClient | HttpClient;
 }
 
@@ -45,21 +35,27 @@ const wholeMs = duration
   .refine((nanos) => nanos % 1e6 === 0)
   .describe("a duration in whole milliseconds, such as '1m'");
 
-export const promises = z.object({
+const fields = {
+  /** The nodes or services that hold the open windows, such as `['taskmanager']`. */
   processors: nodeNames,
+  /** The length of a window in event time. Windows are aligned to the Unix epoch, and exclude their end. A long one does not slow the test. */
   window: wholeMs,
+  /** The distance between the starts of sliding windows. Leave it out for tumbling windows. */
   slide: wholeMs.optional(),
-  lateness: z
-    .string()
-    .transform(parseDuration)
-    .pipe(z.number().nonnegative())
-    .describe("a duration with a unit, such as '30s' or '0s'"),
+  /** How far the watermark trails the newest event, or `'0s'`. An event that is at most this far behind must count. It is tested with half of it. */
+  lateness: durationOrZero.describe("a duration with a unit, such as '30s' or '0s'"),
+  /** An event also counts if it is up to three windows later than that, by correcting the result. Otherwise it may count or not. */
   correctsResults: flag.optional(),
+  /** How often an acknowledged event counts, also if a processor fails. */
   delivery,
+  /** The real time from the event that closes a window until `results` has it. After a restart, `recoverWithin` of the service is added. */
   emitsWithin: duration,
+  /** The real time between automatic checkpoints, if there are any. Windows stay open for longer than this before a kill. */
   checkpointInterval: duration.optional(),
+  /** What events and results survive on all nodes at once, including source and sink: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
   survives,
   ...diskPromises,
-});
+};
 
+export const promises = z.object(fields);
 export type Promises = z.output<typeof promises>;
