@@ -67,8 +67,15 @@ const doubleCharge = {
 
 export const checks: Readonly<Record<string, readonly Check[]>> = {
   '../../README.md': [
+    { command: 'git clone <url> pitchpole && cd pitchpole', exempt: 'The test copies this checkout instead.' },
     { command: 'npm ci && npx pitchpole run', in: '../pitchpole', shows: /\d+ PASS\b.* runs/ },
     { command: 'npm cit', exempt: 'It installs what the tests need on the machine, and CI runs it on every commit.' },
+    {
+      command: 'npm install --save-dev ../pitchpole/pitchpole-*.tgz',
+      before: 'cd ../pitchpole && npm pack --ignore-scripts',
+      ...installs,
+    },
+    { command: 'npx pitchpole run -- npm test', ...findsKintosRace },
     {
       command: 'npx pitchpole run kv/split-brain --config examples/raft/pitchpole.config.ts',
       in: '../pitchpole',
@@ -77,16 +84,10 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
       after: 'FIXED=1 npx pitchpole run kv/split-brain --config examples/raft/pitchpole.config.ts',
     },
     {
-      command: 'npm install --save-dev ../pitchpole/pitchpole-*.tgz',
-      before: 'cd ../pitchpole && npm pack --ignore-scripts',
-      ...installs,
-    },
-    {
       command: 'npx pitchpole new kv --implements consensus --compose compose.yaml',
       in: 'raft',
       after: 'npx pitchpole run --list | grep kv/split-brain',
     },
-    { command: 'npx pitchpole run -- npm test', ...findsKintosRace },
     {
       command: 'npx pitchpole explain consensus/split-brain',
       in: '../pitchpole',
