@@ -16,7 +16,7 @@ interface Output {
   readonly stored: readonly unknown[];
 }
 
-const recorded = ['1f1cbc9', 'df2d2cfd'].flatMap((commit) =>
+const recorded = ['1f1cbc9', 'df2d2cfd', '7f2163ce'].flatMap((commit) =>
   Object.entries(readRecord<Record<string, Output & { words: string[] }>>(`${commit}-output.json.gz`)),
 );
 
@@ -39,21 +39,16 @@ it.each(recorded)('%s', async (_, { words, ...before }) => {
   expect([...new Set(factsOf(expected))].filter((fact) => !now.has(fact))).toEqual([]);
 });
 
-it('the stored failure of a service is still a failure when it is checked or replayed', async () => {
-  const history = join(restoreRun('1f1cbc9', folder), 'twice-none.none.shrunk.jsonl');
+it.each([
+  ['1f1cbc9', 'twice-none.none.shrunk.jsonl', 'pitchpole.config.ts', '"duplicate-effect"'],
+  ['df2d2cfd', 'tickets-races.races.fixed.jsonl', 'flows.config.ts', 'race/buy.pay'],
+  ['7f2163ce', 'limiter-false-limiting.user-returns.shrunk.jsonl', 'contract.config.ts', '"over-admission"'],
+])('a failure that %s stored is still one when it is checked or replayed', async (commit, file, config, finding) => {
+  const history = join(restoreRun(commit, folder), file);
   for (const command of ['check', 'replay']) {
-    const { code, out, err } = await run([command, history, '--json'], folder);
+    const { code, out, err } = await run([command, history, '--config', config, '--json'], folder);
     expect(code, err).toBe(1);
-    expect(out).toContain('"duplicate-effect"');
-  }
-});
-
-it('a stored race is still a failure when it is checked or replayed', async () => {
-  const history = join(restoreRun('df2d2cfd', folder), 'tickets-races.races.fixed.jsonl');
-  for (const command of ['check', 'replay']) {
-    const { code, out, err } = await run([command, history, '--config', 'flows.config.ts', '--json'], folder);
-    expect(code, err).toBe(1);
-    expect(out).toContain('race/buy.pay');
+    expect(out).toContain(finding);
   }
 });
 

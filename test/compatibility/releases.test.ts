@@ -118,7 +118,7 @@ const missing = (expected: Lists, actual: (group: string) => readonly string[] |
     return names.filter((name) => !present.includes(name)).map((name) => `${group}: ${name}`);
   });
 
-describe.each(['34a9c90', 'e7ee2eb', '1f1cbc9', 'df2d2cfd'])('release %s', (commit) => {
+describe.each(['34a9c90', 'e7ee2eb', '1f1cbc9', 'df2d2cfd', '7f2163ce'])('release %s', (commit) => {
   const release = readRecord<Release>(`${commit}.json`);
 
   it('every value is still exported', () => {
