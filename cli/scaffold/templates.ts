@@ -35,7 +35,7 @@ actions: {
 // The path is a guess. Remove this line when \`visit\` requests one that exists.
 accept: { statuses: { visit: [404] } },
 
-// What must be true despite the faults. See node_modules/pitchpole/docs/guides/test-an-application.md.
+// What must be true despite the faults. See node_modules/pitchpole/docs/reference/actions.md.
 invariants: [
   eventually('recovers', {
     read: async ({ address }) => (await fetch(\`http://\${address(${quoted(clientNode)})}${path}\`, { redirect: 'manual' })).status,

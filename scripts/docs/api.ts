@@ -36,7 +36,7 @@ const linkedTypes: readonly (readonly [name: string, path: string, page: string]
   ['TestResult', 'harness/core/model/finding.ts', 'results.md#test'],
   ['Configuration', 'harness/core/model/configuration.ts', '../contributing/add-a-system.md#a-users-configuration'],
   ['ConfigurationReport', 'harness/core/model/configuration-report.ts', 'system-configurations.md#the-three-answers'],
-  ['RequestRecorder', 'harness/core/trace/trace.ts', '../guides/reports.md#the-trace'],
+  ['RequestRecorder', 'harness/core/trace/trace.ts', 'reports.md#the-trace'],
   ['Driver', 'harness/core/model/driver.ts', '../architecture.md#tests-of-points'],
   ['Steps', 'harness/core/model/steps.ts', '../architecture.md#from-a-config-file-to-a-report'],
   ['Test', 'harness/core/test/test.ts', '../architecture.md#from-a-config-file-to-a-report'],

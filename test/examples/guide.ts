@@ -1,12 +1,11 @@
 /** The parts of docs/guides/test-an-application.md that its tests use. */
 import { examplesOf, stepsOf } from '../testing/page.ts';
 
-const page = 'test-an-application.md';
-export const steps = stepsOf(page);
+export const steps = stepsOf('test-an-application.md');
 export const config = steps.find(({ kind }) => kind === 'create')?.text ?? '';
 
-/** The examples after the tutorial. Each one is a few fields of `defineService`. */
-const examples = examplesOf(page).filter((code) => code !== config);
+/** The examples of its reference page. Each one is a few fields of `defineService`. */
+const examples = examplesOf('../reference/actions.md');
 const importLine = /^import .*\n/gm;
 
 /** The name of the service that an example gets: its first field, such as `faults`, and its number. */
@@ -29,9 +28,10 @@ export const configWithExamples = [
   "export default defineConfig({ targets, builtIn: false, world: 'docker' });",
 ].join('\n');
 
-const [flowsConfig, ...flowsExamples] = examplesOf('flows.md');
+const [flowsConfig] = examplesOf('flows.md');
+const flowsExamples = examplesOf('../reference/flows.md');
 
-/** The config file of "Flows and users", and a service for each of its later examples. */
+/** The config file of the guide on flows, and a service for each example of its reference page. */
 export const flowsWithExamples = [
   flowsConfig,
   ...flowsExamples.map((code) => `defineService({ name: 'example',\n${code}});`),

@@ -26,17 +26,18 @@ async function run(fields: string, ...args: string[]) {
   return { valid, verdicts, completions: requests.map(({ completion }) => completion) };
 }
 
-const [, withUsers = '', withMail = '', address = '', ...others] = examplesOf('flows.md');
+const [withUsers = '', withMail = '', address = '', ...others] = examplesOf('../reference/flows.md');
 
 test.each([withUsers, withMail, withMail + address, ...others])(
-  'example %$ after the storefront has every request accepted',
+  'example %$ of the reference has every request accepted',
   async (code) => {
     const { valid, completions } = await run(code);
     expect([valid, new Set(completions.map(({ type }) => type))]).toEqual(['valid', new Set(['ok'])]);
   },
 );
 
-const [service = '', lookup = ''] = examplesOf('stubs.md');
+const [service = ''] = examplesOf('stubs.md');
+const [lookup = ''] = examplesOf('../reference/stubs.md');
 const stubbed = service.replace(/^.*composeFile.*?\n|\}\);\n$/gs, '').replace("'pay.example': {", `$& ${lookup}`);
 
 test('the stub charges each order once, and its second route finds the charge', async () => {

@@ -26,7 +26,6 @@ export interface Check {
 }
 
 const passes = (test: string) => ({ shows: new RegExp(`${test} +PASS \\(no violation\\)`) });
-const installs = { after: 'test -x node_modules/.bin/pitchpole' };
 const newest = (file: string): string => `$(ls -t .pitchpole/runs/*/${file} | head -1)`;
 const runWith = (file: string): string => `$(basename $(dirname ${newest(file)}))`;
 const nodeFor = (workload: string): string =>
@@ -73,7 +72,7 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
     {
       command: 'npm install --save-dev ../pitchpole/pitchpole-*.tgz',
       before: 'cd ../pitchpole && npm pack --ignore-scripts',
-      ...installs,
+      after: 'test -x node_modules/.bin/pitchpole',
     },
     { command: 'npx pitchpole run -- npm test', ...findsKintosRace },
     {
@@ -99,6 +98,19 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
       before: "echo 'appendonly no' > redis.conf",
       exit: 1,
       shows: /Writes lost on power loss +[1-9][\d,]* of /,
+    },
+  ],
+
+  '../reference/contract-tests.md': [
+    { command: 'cp -r node_modules/pitchpole/examples/checkout .' },
+    {
+      command: 'npx pitchpole run --config checkout/pitchpole.config.ts',
+      exit: 1,
+      shows: /one call caused 9 requests/,
+    },
+    {
+      command: 'GATEWAY_ATTEMPTS=1 npx pitchpole run --config checkout/pitchpole.config.ts',
+      shows: /One call caused 3 requests/,
     },
   ],
 
@@ -195,7 +207,6 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
   'mutants.md': [
     {
       command: 'npm install --save-dev @stryker-mutator/instrumenter@9',
-      before: 'npm install ../pitchpole-*.tgz',
       after: 'test -d node_modules/@stryker-mutator/instrumenter',
     },
     { command: 'npx pitchpole mutate store', shows: /^store: 90%/m },
@@ -292,8 +303,13 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
     { command: 'npx pitchpole run redis --system-config redis.conf --set appendfsync=always' },
   ],
 
+  'test-a-library.md': [
+    { command: 'npm install opossum@9' },
+    { command: 'npx pitchpole run', exit: 1, shows: /Stuck closed: a call reached pay\.example/ },
+    { command: 'npx pitchpole run', shows: /^2 PASS/m },
+  ],
+
   'test-a-mechanism.md': [
-    { command: 'npm install ../pitchpole-*.tgz', ...installs },
     { command: 'cp node_modules/pitchpole/examples/raft/app/* .' },
     { command: 'docker build -t kv .' },
     { command: 'npx pitchpole new kv --implements consensus', after: 'test -s pitchpole.config.ts' },
@@ -301,16 +317,6 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
     { command: 'npx pitchpole run kv/split-brain', exit: 1, shows: /✕ leader-in-minority: Stale read/ },
     { command: 'docker build -t kv .' },
     { command: 'npx pitchpole run kv', shows: /^5 PASS, 2 SKIPPED/m },
-    { command: 'cp -r node_modules/pitchpole/examples/checkout .' },
-    {
-      command: 'npx pitchpole run --config checkout/pitchpole.config.ts',
-      exit: 1,
-      shows: /one call caused 9 requests/,
-    },
-    {
-      command: 'GATEWAY_ATTEMPTS=1 npx pitchpole run --config checkout/pitchpole.config.ts',
-      shows: /One call caused 3 requests/,
-    },
     { command: 'cp -r node_modules/pitchpole/examples/raft .' },
     { command: 'cd raft && npx pitchpole run kv/split-brain -w sim', exit: 1, shows: /shrunk +to \d+ of/ },
   ],
@@ -318,7 +324,6 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
   'test-a-suite.md': [{ command: 'npx pitchpole run --budget 10m -- npm test', ...findsKintosRace }],
 
   'test-an-application.md': [
-    { command: 'npm install ../pitchpole-*.tgz', ...installs },
     {
       command: 'cp -r node_modules/pitchpole/examples/shop/app node_modules/pitchpole/examples/shop/compose.yaml .',
       after: 'test -s app/package-lock.json',
@@ -334,7 +339,6 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
   ],
 
   'test-your-own-system.md': [
-    { command: 'npm install ../pitchpole-*.tgz', ...installs },
     { command: 'npx pitchpole new store', after: 'test -s pitchpole.config.ts' },
     { command: 'docker build -t store .' },
     { command: 'npx pitchpole run store/kill', exit: 1, shows: /store\/kill +FAIL \(violation\)/ },

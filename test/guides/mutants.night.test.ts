@@ -1,4 +1,4 @@
 import { follow } from './follow.ts';
-import { packPackage } from './project.ts';
+import { installPackage } from './project.ts';
 
-follow('mutants.md', packPackage);
+follow('mutants.md', installPackage);

@@ -39,12 +39,11 @@ export function linkPackage(folder: string): void {
   symlinkSync(program, join(folder, 'node_modules/.bin/pitchpole'));
 }
 
-/** Puts the `.tgz` file next to the folder. */
-export function packPackage(folder: string): void {
-  execFileSync('npm', ['pack', '--ignore-scripts', '--pack-destination', dirname(folder)], {
-    cwd: root,
-    stdio: 'pipe',
-  });
+/** Installs the packed package, which the guides leave to the README. */
+export function installPackage(folder: string): void {
+  const npm = (...args: string[]): string => execFileSync('npm', args, { cwd: root, encoding: 'utf8', stdio: 'pipe' });
+  const tarball = npm('pack', '--ignore-scripts', '--pack-destination', dirname(folder)).trim();
+  npm('install', '--save-dev', '--prefix', folder, join(dirname(folder), tarball));
 }
 
 export const copyShop = (folder: string): void => cpSync(folderOf('shop'), folder, { recursive: true });

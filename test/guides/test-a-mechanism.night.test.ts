@@ -1,10 +1,10 @@
 import { provideOfficialImages } from '../examples/images.ts';
 import { follow } from './follow.ts';
-import { packPackage } from './project.ts';
+import { installPackage } from './project.ts';
 
 async function prepare(folder: string): Promise<void> {
   await provideOfficialImages('shop');
-  packPackage(folder);
+  installPackage(folder);
 }
 
 follow('test-a-mechanism.md', prepare, ['kv']);

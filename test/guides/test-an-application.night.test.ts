@@ -1,8 +1,8 @@
 import { provideOfficialImages } from '../examples/images.ts';
 import { follow } from './follow.ts';
-import { packPackage } from './project.ts';
+import { installPackage } from './project.ts';
 
 follow('test-an-application.md', async (folder) => {
   await provideOfficialImages('shop');
-  packPackage(folder);
+  installPackage(folder);
 });

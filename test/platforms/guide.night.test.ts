@@ -33,6 +33,7 @@ test('the guide finds the double charge, and passes once it is fixed', { timeout
   const cwd = join(home(), folder);
   const findsTheBug = 'BUG=idempotency npx pitchpole run shop/actions-none';
   const outputs = new Map<string, string>();
+  await shell('npm install --save-dev ../pitchpole-*.tgz', { folder });
   for (const step of steps) {
     const { text } = step;
     if (step.kind === 'create') writeFileSync(join(cwd, step.path), text);

@@ -3,18 +3,19 @@
 import type { PatternDefinition } from './definition.ts';
 import { functionNameOf } from './definition.ts';
 
+/** For example: "Yes, with `bulkhead`. `healthy-neighbor` needs the operation `callOther`." */
 export function testabilityOf(mechanism: string, pattern: PatternDefinition<unknown>): string {
   if ('notCheckable' in pattern) return `No: ${pattern.notCheckable}.`;
-  const needs = pattern.scenarios.map((scenario) => (scenario.needs ?? []).map(({ text }) => text));
-  const least = needs.filter((own) => !needs.some((other) => other.length < own.length && isPartOf(other, own)));
-  const required = [...new Set(least.map((texts) => texts.join(' and ')))].join(', or ');
-  const optional = [...new Set(needs.flat())].filter((text) => !least.flat().includes(text)).join('; ');
-  return [
-    `Yes, with \`${functionNameOf(mechanism)}\`.`,
-    required && ` It needs ${required}.`,
-    optional && ` More scenarios run with: ${optional}.`,
-  ].join('');
-}
 
-const isPartOf = (part: readonly string[], whole: readonly string[]): boolean =>
-  part.every((text) => whole.includes(text));
+  const scenariosByNeed = new Map<string, string[]>();
+  for (const { name, needs = [] } of pattern.scenarios) {
+    for (const { text } of needs) scenariosByNeed.set(text, [...(scenariosByNeed.get(text) ?? []), `\`${name}\``]);
+  }
+
+  const sentences = [...scenariosByNeed].map(([need, names]) => {
+    if (names.length === pattern.scenarios.length) return `The pattern needs ${need}.`;
+    if (names.length === 1) return `${names[0]} needs ${need}.`;
+    return `${names.slice(0, -1).join(', ')} and ${names.at(-1)} need ${need}.`;
+  });
+  return [`Yes, with \`${functionNameOf(mechanism)}\`.`, ...sentences].join(' ');
+}
