@@ -1,0 +1,108 @@
+import { whyNoTraffic } from '../../core/faults/traffic.ts';
+import { faultPairsOf } from '../../core/matrix/fault-coverage.ts';
+import { isApplication } from '../../core/measure/application.ts';
+import { gapsOf } from '../../core/measure/coverage.ts';
+import { successShare } from '../../core/measure/serving.ts';
+import { type RunResult, validityOf } from '../../core/model/finding.ts';
+import { isSystem } from '../../core/model/target-kinds.ts';
+import type { History, NodeId } from '../../core/model/types.ts';
+import { type Checker, unknown, type Verdict } from '../../core/model/verdict.ts';
+import { checkedPart } from '../../core/test/points.ts';
+import { defined } from '../../core/util/defined.ts';
+import { errorMessage, HarnessError } from '../../core/util/errors.ts';
+import { crashesOf, crashVerdicts } from '../crashes.ts';
+import type { RunConfig } from '../run-config.ts';
+import { whyTooLittle } from '../vacuity/too-little.ts';
+import {
+  refuseUnknownRoute,
+  refuseUnreachable,
+  servingVerdicts,
+  vacuityOf,
+  whyNoFault,
+  withCoverage,
+  withSubstitutions,
+  withUnknownHosts,
+} from '../vacuity/vacuity.ts';
+import type { PerformedRun } from './perform.ts';
+import type { PreparedRun } from './prepare.ts';
+
+/** @throws HarnessError if the history shows a mistake in the user's config */
+export function check(
+  { config, workload, checkers, roles, clientNodes }: PreparedRun,
+  performed: PerformedRun,
+  cleanupErrors: readonly string[],
+): Omit<RunResult, 'milliseconds'> {
+  const { target, scenario, settings, script, seed } = config;
+  const { history, inconclusiveReasons, interrupted, stoppedAt, isExhausted = false } = performed;
+  if (isSystem(target)) refuseUnreachable(history);
+  if (script === undefined) refuseUnknownRoute(workload, history);
+
+  const decisive = config.driver === undefined ? history : checkedPart(history);
+  const checked = checkHistory(decisive, checkers, config);
+
+  const problems = [...inconclusiveReasons, ...crashesOf(decisive, scenario), ...cleanupErrors];
+  const { noFault, gaps } = untestedIn(history, config, clientNodes);
+  const endedEarly = interrupted || stoppedAt !== undefined;
+  const tooLittle = noFault ?? (endedEarly ? undefined : whyTooLittle(config, { history, ...checked, isExhausted }));
+  const vacuous =
+    problems.length + gaps.length === 0 ? vacuityOf(checked.verdicts, tooLittle, isApplication(history)) : undefined;
+  const warnings = [...problems, ...gaps, ...(tooLittle === undefined ? [] : [tooLittle])];
+
+  const { world, hash, trail, sabotaged } = performed;
+  return {
+    seed,
+    variant: settings,
+    ...checked,
+    valid: validityOf(checked.verdicts, warnings),
+    operations: history.operations.length,
+    faults: history.faults.filter(({ skipped }) => skipped === undefined).length,
+    doubts: warnings,
+    ...defined({ vacuous, stoppedAt, hash, sabotaged, served: successShare(history) }),
+    ...(trail.length === 0 ? {} : { marks: [...new Set(trail)].sort() }),
+    ...(world === 'sim' && !isSystem(target) ? { faultPairs: faultPairsOf(history, roles) } : {}),
+  };
+}
+
+/** Runs the checkers and the signal. A checker that throws is inconclusive, but a mistake in an invariant is an error. */
+function checkHistory(
+  history: History,
+  checkers: readonly Checker[],
+  { target, scenario, test, driver }: RunConfig,
+): Pick<RunResult, 'verdicts' | 'anomalies' | 'signal'> {
+  let mistake: HarnessError | undefined;
+  const verdicts = [
+    // A driver says by itself why it has sent nothing.
+    ...(driver !== undefined && history.operations.length === 0
+      ? crashVerdicts(history, scenario)
+      : servingVerdicts(history, isSystem(target), scenario)),
+    ...checkers.map((checker): Verdict => {
+      try {
+        return checker.check(history);
+      } catch (error) {
+        if (error instanceof HarnessError && isApplication(history)) mistake ??= error;
+        return unknown(checker.name, `the checker threw: ${errorMessage(error)}`);
+      }
+    }),
+  ];
+  const names = new Set(verdicts.flatMap(({ anomalies }) => anomalies.map(({ name }) => name)));
+  if (mistake !== undefined && names.size === 0) throw mistake;
+  const signal = test?.signal?.fires(history);
+  const all = scenario.checkCoverage === true ? withCoverage(verdicts, history) : verdicts;
+  return {
+    verdicts: withSubstitutions(withUnknownHosts(all, history), history),
+    anomalies: [...names].sort(),
+    ...defined({ signal }),
+  };
+}
+
+/** Why no fault had an effect, and what else the run failed to test. */
+function untestedIn(history: History, config: RunConfig, clientNodes: readonly NodeId[]) {
+  const { target, scenario, script, schedule = scenario.faults } = config;
+  // In a script, the load faults are already part of the operations.
+  const expectsFaults = script === undefined && schedule.length > 0;
+  const isReal = isSystem(target);
+  return {
+    noFault: expectsFaults ? (whyNoFault(history) ?? whyNoTraffic(history, { isSystem: isReal })) : undefined,
+    gaps: scenario.checkCoverage === true && script === undefined ? gapsOf(history, clientNodes) : [],
+  };
+}
