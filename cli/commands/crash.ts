@@ -11,7 +11,7 @@ import { Chalk, type ChalkInstance } from 'chalk';
 import type { Context } from '../../controller/context.ts';
 import { findPattern, openProject, type Project, type SelectedPattern, testNamed } from '../../controller/lookup.ts';
 import { flagsOf, overridesOf, resolveSettings } from '../../controller/options/options.ts';
-import { pointSettings } from '../../controller/options/points.ts';
+import { pointSettings } from '../../controller/options/restrictions.ts';
 import { refuseNemeses, refuseWorkload } from '../../controller/options/validate-options.ts';
 import * as read from '../../controller/options/values.ts';
 import { provenanceOf } from '../../controller/results/provenance.ts';

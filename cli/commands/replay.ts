@@ -20,8 +20,9 @@ import {
   testNamed,
 } from '../../controller/lookup.ts';
 import { flagsOf, overridesOf, resolveSettings } from '../../controller/options/options.ts';
+import { refuseInapplicable, testSubject, worldSubject } from '../../controller/options/refuse.ts';
 import { refuseUnknownSettings } from '../../controller/options/set.ts';
-import { refuseBuild, refuseNemeses, refuseWorkload } from '../../controller/options/validate-options.ts';
+import { refuseNemeses, refuseWorkload } from '../../controller/options/validate-options.ts';
 import * as read from '../../controller/options/values.ts';
 import type { Registry } from '../../controller/registry.ts';
 import { describeProvenance, provenanceOf } from '../../controller/results/provenance.ts';
@@ -31,7 +32,6 @@ import {
   inChosenWorld,
   isSimulatedService,
   prepareServices,
-  refuseForSimulatedServices,
   worldFlags,
 } from '../../controller/running/simulated-services.ts';
 import { lineageOf } from '../../harness/core/codec/header.ts';
@@ -39,7 +39,7 @@ import { encodeRun } from '../../harness/core/codec/results.ts';
 import type { Finding, RunResult } from '../../harness/core/model/finding.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import type { History, WorldKind } from '../../harness/core/model/types.ts';
-import { hasPoints, inVariant, mustPass, variantLabel, variantOf } from '../../harness/core/test/test.ts';
+import { inVariant, mustPass, variantLabel, variantOf } from '../../harness/core/test/test.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { seedText } from '../../harness/core/util/random.ts';
@@ -76,7 +76,7 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   if (stored !== undefined) refuseOtherScenario(stored.header, flags.scenario);
   const opened = await withCommand(context, configured, what, stored);
   const recorded = stored && findTest(opened.registry, lineageOf(stored.header));
-  if (stored !== undefined && recorded?.test.explore !== undefined) {
+  if (stored !== undefined && recorded?.test.kind === 'points') {
     return (await import('../replay/replay-points.ts')).replayPoints(context, opened, recorded, stored, flags);
   }
   const asked = resolveSettings({ ...flags, seed: undefined, variant: undefined }, context.variables, {
@@ -93,8 +93,9 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   const nodes = origin.nodes ?? overrides.nodes;
   const [chosen] = onImage([{ target: origin.target, pattern }], settings.image, { nodes }) as [SelectedPattern];
   refuseWorld(stored === undefined ? inChosenWorld(chosen, resolved) : chosen, world);
-  refuseForSimulatedServices([chosen], { origins, settings: { ...settings, world } });
-  if (world !== 'docker') refuseBuild(resolved);
+  // A replay accepts the flags of the load for every kind of test.
+  refuseInapplicable([testSubject(chosen, world)], resolved, ['image']);
+  refuseInapplicable([worldSubject(world)], resolved, ['build']);
   refuseUnknownSettings(chosen.target, changes.set);
   refuseNemeses(settings, project);
   refuseWorkload(settings, [chosen], project);
@@ -223,7 +224,7 @@ function namedRun(
 ): Omit<Origin, 'world' | 'overrides'> {
   const chosen = findPattern(registry, id);
   const test = testNamed(chosen, scenario ?? flaw);
-  if (hasPoints(chosen.pattern)) {
+  if (test.kind === 'points') {
     throw new HarnessError({
       code: 'bad-usage',
       message: `\`${id}\` tries points, and a seed alone does not say which.`,

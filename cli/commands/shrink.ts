@@ -222,7 +222,7 @@ async function fromPattern(
 }
 
 async function simulate(config: Original['config']): Promise<Original> {
-  if (config.test.explore !== undefined) {
+  if (config.test.kind === 'points') {
     throw new HarnessError({
       code: 'bad-usage',
       message: `\`${config.pattern.id}\` tries one point at a time, so its failures are as small as they can be.`,

@@ -2,7 +2,7 @@
 
 import type { Option } from 'commander';
 import { type Help, optionsOf, type SettingName, table } from '../../controller/options/options.ts';
-import { pointSettings } from '../../controller/options/points.ts';
+import { pointSettings } from '../../controller/options/restrictions.ts';
 import { type Commands, config, json, option, repeatable, settings } from './command.ts';
 import { unsupportedOptions } from './unsupported-flags.ts';
 

@@ -5,19 +5,14 @@ import { checkStart } from '../../harness/configuration/start.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import type { Context } from '../context.ts';
 import type { Project, SelectedPattern } from '../lookup.ts';
-import { longFlagOf, type ResolvedSettings, type Settings, table } from '../options/options.ts';
-import { refuseProgram } from '../options/validate-options.ts';
+import { type ResolvedSettings, type Settings, table } from '../options/options.ts';
+import { refuseInapplicable } from '../options/refuse.ts';
+import { settingsNotFor } from '../options/restrictions.ts';
 import { exitCodeOfSuite } from '../results/outcome.ts';
 import { onImage } from '../running/against.ts';
 import { openClusters } from '../running/clusters.ts';
 import { type ConfigurationTest, runChosen } from '../running/run-suite.ts';
 import { configureProject } from './choose.ts';
-
-/** The probes choose their own load and faults, and their figures would mean something else under others. */
-const withoutEffect = [
-  ...['variant', 'lastFailed', 'shard', 'duration', 'rate', 'concurrency', 'workload', 'nemesis', 'faultPlan'],
-  ...['guided', 'sabotage', 'stopEarly', 'against', 'keepCluster', 'build', 'grep', 'scenario'],
-] as const;
 
 export async function runConfiguration(
   context: Context,
@@ -59,20 +54,15 @@ export async function runConfiguration(
   }
 }
 
-/** A config file may set these for all runs, so only a flag is refused. */
+/** Resets what the config file or the environment has set for other tests. */
 function settingsFor({ settings, origins }: ResolvedSettings): Settings {
-  const refused = withoutEffect.find((name) => origins[name] === 'flag');
-  if (refused !== undefined) {
-    throw badUsage(`${longFlagOf(refused)} does not apply to the test of a configuration.`, 'Remove it.');
-  }
+  refuseInapplicable([{ name: '-w docker', scopes: ['configuration', 'docker'] }], { settings, origins });
   if (origins.world === 'flag' && settings.world !== 'docker') {
     throw badUsage(`A configuration is tested in containers, not in \`${settings.world}\`.`, 'Remove -w.');
   }
-  const defaults = Object.fromEntries(withoutEffect.map((name) => [name, table[name].fallback]));
+  const defaults = Object.fromEntries(settingsNotFor('configuration').map((name) => [name, table[name].fallback]));
   // The configured target has `set` and `nodes` built in.
-  const result: Settings = { ...settings, ...defaults, world: 'docker', set: undefined, nodes: undefined };
-  refuseProgram(result);
-  return result;
+  return { ...settings, ...defaults, world: 'docker', set: undefined, nodes: undefined };
 }
 
 function named(

@@ -1,7 +1,8 @@
 import { expect, it, vi } from 'vitest';
 import { vitess } from '../../targets/systems/vitess/patterns.ts';
-import { refuseForContracts, underFlags } from './contracts.ts';
+import { underFlags } from './contracts.ts';
 import { resolveSettings } from './options.ts';
+import { refuseInapplicable, testSubject } from './refuse.ts';
 
 const all = vitess.patterns.map((pattern) => ({ target: vitess, pattern }));
 const withRate = resolveSettings({ rate: '5' }, {}, {});
@@ -15,5 +16,6 @@ it('leaves out the built-in patterns that cannot honour a flag, and says so', ()
 
 it('refuses the flag if such a pattern is named', () => {
   const chosen = underFlags(all, ['vitess', 'vitess/reshard'], withRate, () => {});
-  expect(() => refuseForContracts(chosen, withRate)).toThrow('--rate does not apply to `vitess/reshard`');
+  const tests = chosen.map((selected) => testSubject(selected, 'docker'));
+  expect(() => refuseInapplicable(tests, withRate)).toThrow('--rate does not apply to `vitess/reshard`');
 });

@@ -2,19 +2,14 @@
 import { formatDuration } from '../../harness/core/measure/format.ts';
 import type { Control } from '../../harness/core/model/target.ts';
 import type { Nanos } from '../../harness/core/model/types.ts';
-import { testsOf } from '../../harness/core/test/test.ts';
+import { kindOfPattern } from '../../harness/core/test/test.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import type { SelectedPattern } from '../lookup.ts';
-import { longFlagOf, type ResolvedSettings, type SettingName, type Settings } from './options.ts';
+import { longFlagOf, type ResolvedSettings, type Settings } from './options.ts';
+import { fixedBySteps } from './restrictions.ts';
 import { noSuch } from './values.ts';
 
-export const isOfContract = ({ pattern }: SelectedPattern): boolean => pattern.contract !== undefined;
-
-/** True for those of a contract, and for a built-in pattern that borrows a contract's scenario. */
-export const hasSteps = (selected: SelectedPattern): boolean =>
-  isOfContract(selected) || testsOf(selected.pattern).some(({ scenario }) => scenario.steps !== undefined);
-
-const isOpenEnded = ({ scenario }: Control): boolean => scenario.steps?.isOpenEnded === true;
+export const isOpenEnded = ({ scenario }: Control): boolean => scenario.steps?.isOpenEnded === true;
 
 const durationOf = (control: Control, { duration }: Settings): Nanos =>
   isOpenEnded(control) && duration !== undefined ? duration : control.scenario.duration;
@@ -46,18 +41,10 @@ export function withScenario(
     const message = `The scenario \`${wanted}\` belongs to \`${owner.id}\`, which was not chosen.`;
     throw new HarnessError({ code: 'bad-usage', message, hint: 'Name that pattern, or only its service.' });
   }
-  if (names.length > 0) throw noSuch('scenario', wanted, [...new Set(names)]);
-  throw new HarnessError({
-    code: 'bad-usage',
-    message: '--scenario does not apply: none of the chosen tests has scenarios.',
-    hint: 'Remove it, or choose a service with `implements`.',
-  });
+  // Without a contract, `refuseInapplicable` has the better message.
+  if (chosen.every(({ pattern }) => kindOfPattern(pattern) !== 'contract')) return chosen;
+  throw noSuch('scenario', wanted, [...new Set(names)]);
 }
-
-const fixedSettings: readonly SettingName[] = [
-  ...(['duration', 'rate', 'concurrency', 'nodes', 'workload', 'nemesis', 'faultPlan'] as const),
-  'sabotage',
-];
 
 /** Under a flag that they cannot honour, built-in patterns with steps are left out, unless they are named or nothing else is left. */
 export function underFlags(
@@ -66,27 +53,12 @@ export function underFlags(
   { origins }: ResolvedSettings,
   log: (text: string) => void,
 ): readonly SelectedPattern[] {
-  const given = fixedSettings.find((name) => origins[name] === 'flag');
+  const given = fixedBySteps.find((name) => origins[name] === 'flag');
   if (given === undefined) return chosen;
-  const omitted = chosen.filter((one) => hasSteps(one) && !isOfContract(one) && !filters.includes(one.pattern.id));
+  const omitted = chosen.filter(({ pattern }) => kindOfPattern(pattern) === 'steps' && !filters.includes(pattern.id));
   if (omitted.length === 0 || omitted.length === chosen.length) return chosen;
   log(`Left out, because ${longFlagOf(given)} does not apply: ${omitted.map(({ pattern }) => pattern.id).join(', ')}.`);
   return chosen.filter((one) => !omitted.includes(one));
-}
-
-/** @throws HarnessError for a flag that a contract cannot honour, or for a config key that no chosen test would */
-export function refuseForContracts(chosen: readonly SelectedPattern[], { origins }: ResolvedSettings): void {
-  const example = chosen.find(hasSteps)?.pattern.id;
-  const takesDuration = chosen.some(({ pattern }) => pattern.controls?.some(isOpenEnded));
-  const given = fixedSettings
-    .filter((name) => name !== 'duration' || !takesDuration)
-    .find((name) => (chosen.every(hasSteps) ? origins[name] !== 'default' : origins[name] === 'flag'));
-  if (example === undefined || given === undefined) return;
-  throw new HarnessError({
-    code: 'bad-usage',
-    message: `${origins[given] === 'flag' ? longFlagOf(given) : `The setting \`${given}\``} does not apply to \`${example}\`, which takes its load and faults from the service and its promises.`,
-    hint: 'Remove it. To search longer, use --seeds.',
-  });
 }
 
 /** In real time, a promise such as a lease of an hour would otherwise occupy the machine for a day. */

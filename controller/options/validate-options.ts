@@ -1,4 +1,4 @@
-/** Validates settings and the names in scenarios before anything runs, so that a typo does not waste a run. */
+/** Validates the names in settings and scenarios before anything runs, so that a typo does not waste a run. */
 
 import { nemesesOf, rulesOf } from '../../harness/core/faults/fault-plan.ts';
 import { validateFaults } from '../../harness/core/faults/topology.ts';
@@ -10,63 +10,8 @@ import { testsOf } from '../../harness/core/test/test.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { withoutRotation } from '../../harness/run/sequence/rotation.ts';
 import type { Project, SelectedPattern } from '../lookup.ts';
-import { programRows } from '../maelstrom/options.ts';
-import { longFlagOf, type ResolvedSettings, type Settings, table } from './options.ts';
-import { pointSettings } from './points.ts';
+import type { Settings } from './options.ts';
 import { noSuch } from './values.ts';
-
-export function refuseProgram(settings: Settings): void {
-  const names = Object.keys(programRows) as (keyof typeof programRows)[];
-  const given = names.find((name) => settings[name] !== programRows[name].fallback);
-  if (given === undefined) return;
-  throw new HarnessError({
-    code: 'bad-usage',
-    message: `${longFlagOf(given)} applies only to Maelstrom programs, which do not run with \`-w ${settings.world}\`.`,
-    hint: 'Add `-w process`.',
-  });
-}
-
-export function refuseGuided({ world }: Settings): void {
-  if (world === 'sim') return;
-  throw new HarnessError({
-    code: 'bad-usage',
-    message: `--guided is for the simulator only: \`-w ${world}\` does not measure coverage.`,
-    hint: 'Remove --guided, or add `-w sim`.',
-  });
-}
-
-/** Refuses settings that a run of a Maelstrom program would ignore. */
-export function refuseForPrograms(settings: Settings): void {
-  const names = ['shard', 'lastFailed', 'repeat', 'image', 'against', 'set', 'scenario', ...pointSettings] as const;
-  const given = names.find((name) => settings[name] !== table[name].fallback);
-  if (given === undefined) return;
-  throw new HarnessError({
-    code: 'bad-usage',
-    message: `${longFlagOf(given)} is for patterns and does not apply to Maelstrom programs.`,
-    hint: `Remove ${longFlagOf(given)}.`,
-  });
-}
-
-/** A run with `--sabotage` only tests the checkers, so its results cannot be merged, compared or used to guide a search. */
-export function refuseWithSabotage(settings: Settings): void {
-  const names = ['shard', 'lastFailed', 'against', 'guided'] as const;
-  const given = settings.sabotage ? names.find((name) => settings[name] !== table[name].fallback) : undefined;
-  if (given === undefined) return;
-  throw new HarnessError({
-    code: 'bad-usage',
-    message: `${longFlagOf(given)} cannot be combined with --sabotage.`,
-    hint: 'Remove one of them.',
-  });
-}
-
-export function refuseRepeat({ world, repeat }: Settings): void {
-  if (world === 'docker' || repeat === 1) return;
-  throw new HarnessError({
-    code: 'bad-usage',
-    message: '--repeat is for containers only: in the simulator, the same seed always gives the same run.',
-    hint: 'Increase --seeds, or add `-w docker`.',
-  });
-}
 
 export function refuseNemeses(
   { nemesis, faultPlan = [] }: Partial<Pick<Settings, 'nemesis' | 'faultPlan'>>,
@@ -139,10 +84,4 @@ export function refuseWorkload(
     message: `The target \`${unsupported.name}\` has no client for the workload \`${workload}\`.`,
     hint: `It supports ${Object.keys(unsupported.clients).join(', ')}.`,
   });
-}
-
-export function refuseBuild({ settings, origins }: ResolvedSettings): void {
-  if (!settings.build || origins.build !== 'flag') return;
-  const message = '--build is for containers only: this run uses no images.';
-  throw new HarnessError({ code: 'bad-usage', message, hint: 'Remove it, or add `-w docker`.' });
 }

@@ -3,7 +3,7 @@
 import { createHash, randomInt } from 'node:crypto';
 import type { Finding, Shard, SuiteResult } from '../../harness/core/model/finding.ts';
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
-import { hasPoints, testsOf } from '../../harness/core/test/test.ts';
+import { kindOfPattern, testsOf } from '../../harness/core/test/test.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { seedText } from '../../harness/core/util/random.ts';
@@ -20,7 +20,6 @@ import { type SuiteStart, targetsOf } from '../../reports/reporter.ts';
 import type { Context } from '../context.ts';
 import type { Project, SelectedPattern } from '../lookup.ts';
 import { pipelineOf, shardOf } from '../options/ci-options.ts';
-import { hasSteps } from '../options/contracts.ts';
 import { flagsOf, overridesOf, type Settings } from '../options/options.ts';
 import { pointFlags, pointSelectionOf } from '../options/points.ts';
 import { isAcceptable, knownViolations } from '../results/outcome.ts';
@@ -86,7 +85,7 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
     stopped?.progress.shard ?? (settings.shard === undefined ? undefined : shardOf(settings.shard, variables));
   const baseSeed = settings.seed ?? seedFor(shard !== undefined, variables);
   const overrides = overridesOf(settings);
-  const isResumable = world === 'sim' && !chosen.every(({ pattern }) => hasPoints(pattern));
+  const isResumable = searchesSeeds({ ...request, chosen });
   const resumeCommand = (folder: string): string =>
     ['npx pitchpole run --resume', shellWord(folder), ...configFlags(project.configFile)].join(' ');
   const wanted: Request = {
@@ -163,26 +162,32 @@ function requiredAmong({ chosen, project, filters }: SuiteRequest): string[] {
   const isRequired = ({ target, pattern, unavailable }: SelectedPattern): boolean =>
     isOwnService(target, project) ||
     unavailable !== undefined ||
-    (filters.length > 0 && pattern.contract !== undefined);
+    (filters.length > 0 && kindOfPattern(pattern) === 'contract');
   return chosen.filter(isRequired).map(({ target }) => target.name);
 }
 
 const servicesAmong = (chosen: SuiteRequest['chosen']): string[] =>
   chosen.filter(({ target }) => isSystem(target)).map(({ target }) => target.name);
 
-function defaultSeeds({ chosen, settings: { world } }: SuiteRequest): number {
-  if (world !== 'sim' || chosen.every(({ pattern }) => hasPoints(pattern))) return 1;
+/** Containers are too slow for many seeds, and a test of points has only one. */
+const searchesSeeds = ({ chosen, settings }: SuiteRequest): boolean =>
+  settings.world === 'sim' && chosen.some(({ pattern }) => kindOfPattern(pattern) !== 'points');
+
+function defaultSeeds(request: SuiteRequest): number {
+  if (!searchesSeeds(request)) return 1;
+  const { chosen } = request;
   if (chosen.every(({ target }) => target.download !== undefined)) return packageSeeds;
-  return chosen.every((selected) => isSimulatedService(selected, world)) ? serviceSeeds : quickSeeds;
+  return chosen.every((selected) => isSimulatedService(selected, 'sim')) ? serviceSeeds : quickSeeds;
 }
 
 function replayInfoOf(finding: Finding, request: SuiteRequest, overrides: Overrides, seed: number) {
   const { pattern, target: name, world } = finding;
   const { project, clusters, provenances, shortcut } = request;
+  const kind = kindOfPattern(pattern);
   // A test of points may have run only on another one's stack.
-  const shared = hasPoints(pattern) ? clusters?.provenanceOf(name) : undefined;
+  const shared = kind === 'points' ? clusters?.provenanceOf(name) : undefined;
   const provenance = clusters?.provenanceOf(pattern.id) ?? shared ?? provenances?.[name];
-  const changes = changesOf(request, hasPoints(pattern) ? overridesOfPoints(overrides) : overrides);
+  const changes = changesOf(request, kind === 'points' ? overridesOfPoints(overrides) : overrides);
   if (shortcut !== undefined) return { provenance, command: shortcut.command, flags: shortcutFlags(request, seed) };
   const target = project.registry.targets[name];
   return { provenance, flags: [...(target === undefined ? [] : worldFlags(target, world, project)), ...changes] };
@@ -203,9 +208,10 @@ function summarized({ chosen, filters, project, settings, configuration }: Suite
   const areNamed = chosen.every(({ pattern }) => filters.includes(pattern.id));
   const areFewOwn = chosen.length <= fewTests && chosen.every(({ target }) => own.includes(target.name));
   if (chosen.length === 1 || areNamed || areFewOwn || settings.sabotage || configuration) return undefined;
+  const kinds = new Set(chosen.map(({ pattern }) => kindOfPattern(pattern)));
   // A line per target would hide the points and scenarios that were not tried or gave no verdict.
-  if (chosen.some(({ pattern }) => hasPoints(pattern) || pattern.contract)) return undefined;
-  if (chosen.length <= fewTests && chosen.some(hasSteps)) return undefined;
+  if (kinds.has('points') || kinds.has('contract')) return undefined;
+  if (chosen.length <= fewTests && kinds.has('steps')) return undefined;
   return targetsOf(chosen.map(({ target, pattern }) => ({ target: target.name, pattern })));
 }
 

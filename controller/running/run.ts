@@ -1,7 +1,8 @@
 /** `pitchpole run`: runs failure patterns on many seeds. The findings decide the exit code. */
 
+import type { SuiteResult } from '../../harness/core/model/finding.ts';
 import type { DownloadOptions } from '../../harness/core/model/target.ts';
-import { testsOf, variantsOf } from '../../harness/core/test/test.ts';
+import { kindOfPattern, testsOf, variantsOf } from '../../harness/core/test/test.ts';
 import { runConfigOf } from '../../harness/run/run-config.ts';
 import { refuseUninstalled } from '../../harness/run/uninstalled.ts';
 import { configurableTarget } from '../configuration/choose.ts';
@@ -9,35 +10,25 @@ import type { Context } from '../context.ts';
 import { commandNeeded, openProject, type Project, type SelectedPattern, selectPatterns } from '../lookup.ts';
 import { settleWithNames } from '../maelstrom/node-names.ts';
 import { asProgram } from '../maelstrom/options.ts';
-import {
-  isOfContract,
-  refuseForContracts,
-  scenarioList,
-  underFlags,
-  withinBudget,
-  withScenario,
-} from '../options/contracts.ts';
+import { scenarioList, underFlags, withinBudget, withScenario } from '../options/contracts.ts';
 import { overridesOf, type ResolvedSettings, type Settings } from '../options/options.ts';
-import { refuseForPoints } from '../options/points.ts';
 import {
-  refuseBuild,
-  refuseForPrograms,
-  refuseGuided,
-  refuseNemeses,
-  refuseProgram,
-  refuseRepeat,
-  refuseScenarios,
+  refuseInapplicable,
+  refusePointConflicts,
   refuseWithSabotage,
-  refuseWorkload,
-} from '../options/validate-options.ts';
+  testSubject,
+  worldSubject,
+} from '../options/refuse.ts';
+import { programSettings } from '../options/restrictions.ts';
+import { refuseNemeses, refuseScenarios, refuseWorkload } from '../options/validate-options.ts';
 import { lastResult } from '../results/folder.ts';
 import { refuseNights } from '../results/nights.ts';
 import { baselineImages, comparison, onImage } from './against.ts';
 import type { Selection } from './default-run.ts';
 import { findStopped } from './resume.ts';
-import { runChosen, type Shortcut } from './run-suite.ts';
+import { runChosen, type Shortcut, type SuiteRequest } from './run-suite.ts';
 import { namedButLeftOut, select } from './select.ts';
-import { prepareServices, refuseForSimulatedServices } from './simulated-services.ts';
+import { prepareServices } from './simulated-services.ts';
 import { prepareEach } from './unavailable.ts';
 
 export interface Flags {
@@ -63,7 +54,7 @@ export async function run(
     return (await import('../configuration/run.ts')).runConfiguration(context, project, system, filters, settled);
   }
   if (flags.resume !== undefined) return resumeRun(context, settled, filters, flags.resume, project);
-  if (settled.settings.world === 'process') refuseForPrograms(settled.settings);
+  if (settled.settings.world === 'process') refuseInapplicable([worldSubject('process')], settled);
   const failed = settled.settings.lastFailed ? lastFailed(context, settled) : undefined;
   if (failed?.patterns.length === 0) {
     context.stdout.write('Nothing to re-run: the last run had no failures.\n');
@@ -71,9 +62,6 @@ export async function run(
   }
   if (failed?.suite !== undefined && project.suite === undefined) throw commandNeeded(failed.suite);
   const asked = { ...settled.settings, ...failed?.seeds };
-  // A config file may set `guided` for all runs, so only the flag is refused where it does not apply.
-  if (settled.origins.guided === 'flag') refuseGuided(asked);
-  if (asked.world === 'process') refuseBuild(settled);
   refuseWithSabotage(asked);
   refuseNemeses(asked, project);
   if (asked.world === 'process') {
@@ -85,8 +73,8 @@ export async function run(
       settled.nodeNames,
     );
   }
-  refuseProgram(asked);
-  refuseRepeat(asked);
+  // These are wrong in this world even if no test matches.
+  refuseInapplicable([worldSubject(asked.world)], settled, ['guided', 'repeat', ...programSettings]);
   const { chosen, settings } = select(project, filters, { ...settled, settings: asked }, failed?.patterns);
   return runSelection(context, { ...settled, project, chosen, settings, filters });
 }
@@ -106,20 +94,20 @@ export async function runSelection(context: Context, request: Request): Promise<
     settings,
   );
   const { image, against, nodes } = settings;
-  refuseForSimulatedServices(chosen, request);
-  refuseForPoints(chosen, request);
-  refuseForContracts(chosen, request);
+  const tests = chosen.map((selected) => testSubject(selected, settings.world));
+  refuseInapplicable(tests, request);
+  refusePointConflicts(chosen, request);
   refuseNights(request);
-  if (settings.list && chosen.every(isOfContract)) {
+  if (settings.list && chosen.every(({ pattern }) => kindOfPattern(pattern) === 'contract')) {
     context.stdout.write(scenarioList(chosen, settings));
     return 0;
   }
+  refuseInapplicable([worldSubject(settings.world)], request);
   const wanted = onImage(chosen, image, { nodes });
   const baseline = against === undefined ? undefined : baselineImages(image, against);
   const others = onImage(chosen, baseline, { nodes, flag: '--against' });
   refuseWorkload(settings, wanted, project);
   const docker = settings.world === 'docker';
-  if (!docker) refuseBuild(request);
   for (const { name, untested } of new Set(wanted.map(({ target }) => target))) {
     if (untested !== undefined)
       log(`Warning: \`${name}\` is untested: ${untested}. If it fails, suspect its definition first.`);
@@ -147,23 +135,8 @@ export async function runSelection(context: Context, request: Request): Promise<
       ...simulation,
     });
     if (against !== undefined && !context.signal.aborted) {
-      context.stderr.write(`\nRunning the same tests with ${against}:\n`);
-      const { baseSeed: seed, seeds } = result;
-      // The comparison run gets its own results folder and prints only to stderr.
-      const comparisonSettings = {
-        ...settings,
-        image: baseline,
-        seed,
-        seeds,
-        results: undefined,
-        json: false,
-        reporter: ['line', 'html'] as const,
-      };
-      const compared = await runChosen(
-        { ...context, stdout: context.stderr },
-        { settings: comparisonSettings, isBaseline: true, chosen: others, project, clusters, filters },
-      );
-      (settings.json ? context.stderr : context.stdout).write(comparison(result, compared.result, against));
+      const suite = { settings: { ...settings, image: baseline }, chosen: others, project, clusters, filters };
+      await compareWith(context, against, suite, result);
     }
     const kept = clusters?.kept();
     if (kept !== undefined && !context.signal.aborted) await holdCluster(context, kept, () => clusters?.leave());
@@ -171,6 +144,23 @@ export async function runSelection(context: Context, request: Request): Promise<
   } finally {
     await clusters?.close();
   }
+}
+
+/** Runs the suite of `--against` on the same seeds. It gets its own results folder and prints only to stderr. */
+async function compareWith(context: Context, against: string, suite: SuiteRequest, result: SuiteResult): Promise<void> {
+  const { stdout, stderr } = context;
+  stderr.write(`\nRunning the same tests with ${against}:\n`);
+  const { baseSeed: seed, seeds } = result;
+  const settings: Settings = {
+    ...suite.settings,
+    seed,
+    seeds,
+    results: undefined,
+    json: false,
+    reporter: ['line', 'html'],
+  };
+  const baseline = await runChosen({ ...context, stdout: stderr }, { ...suite, settings, isBaseline: true });
+  (suite.settings.json ? stderr : stdout).write(comparison(result, baseline.result, against));
 }
 
 /** The targets and patterns that the command will look up, or undefined if it may need any. */

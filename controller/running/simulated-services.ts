@@ -3,7 +3,6 @@
 import type { Target } from '../../harness/core/model/target.ts';
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import type { Provenance, WorldKind } from '../../harness/core/model/types.ts';
-import { HarnessError } from '../../harness/core/util/errors.ts';
 import type { Context } from '../context.ts';
 import type { Project, SelectedPattern } from '../lookup.ts';
 import type { ResolvedSettings } from '../options/options.ts';
@@ -40,23 +39,6 @@ export function howToSimulate(chosen: readonly SelectedPattern[]): string {
   return isOwn
     ? ' To simulate a Node.js service instead, add `programs: {}` to `defineService`, which runs the command of each container.'
     : '';
-}
-
-/** @throws HarnessError for a flag that a simulated service would ignore */
-export function refuseForSimulatedServices(
-  chosen: readonly SelectedPattern[],
-  { settings, origins }: ResolvedSettings,
-): void {
-  const service = chosen.find((selected) => isSimulatedService(selected, settings.world));
-  const name = (['image', 'against', 'guided'] as const).find((flag) => origins[flag] === 'flag' && settings[flag]);
-  if (service === undefined || name === undefined) return;
-  const reason =
-    name === 'guided' ? 'measures no coverage in the programs' : 'runs the files on this machine instead of the images';
-  throw new HarnessError({
-    code: 'bad-usage',
-    message: `--${name} does not apply: the simulator ${reason} of \`${service.target.name}\`.`,
-    hint: name === 'guided' ? 'Remove it.' : 'Remove it, or add `-w docker`.',
-  });
 }
 
 /** Replay commands leave out the default world, but such a service runs there only if it is named. */

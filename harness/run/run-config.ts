@@ -208,7 +208,7 @@ export const checkersOf = (
   { test, scenario }: Pick<RunConfig, 'test' | 'scenario'>,
   workload: Workload,
   options: JsonObject,
-): readonly Checker[] => [...(test?.explore === undefined ? workload.checkers(options) : []), ...scenario.checkers];
+): readonly Checker[] => [...(test?.kind === 'points' ? [] : workload.checkers(options)), ...scenario.checkers];
 
 /** The seed of a suite's run number `index`. */
 export const seedOf = (baseSeed: number, index: number): number => (baseSeed + index) >>> 0;

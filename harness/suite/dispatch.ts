@@ -34,7 +34,7 @@ export async function inSimulator(
   const { registry, registryUrl, workers = defaultWorkers(), stopAtFailure = false, shrinkFirst = false } = options;
   // Runs without faults are the shortest, and their failures the easiest to understand.
   const hasFaults = ({ test }: Job): number => Math.sign(test.scenario.faults.length);
-  const seeded = jobs.filter(({ test }) => test.explore === undefined);
+  const seeded = jobs.filter(({ test }) => test.kind !== 'points');
   const services = seeded.filter(({ target }) => isSystem(target)).sort((a, b) => hasFaults(a) - hasFaults(b));
   const others = seeded.filter((job) => !services.includes(job));
   const tested = others.filter(({ variants }) => variants !== 'flawed');
@@ -90,7 +90,7 @@ const liveOptionsOf = ({ world, registry: registries, createDockerWorld: createW
 });
 
 async function onThisThread(job: Job, options: SuiteOptions, isAlone: boolean, finish: Finish): Promise<void> {
-  if (job.test.explore === undefined)
+  if (job.test.kind !== 'points')
     return run(job, (own) => createLiveRunner({ ...own, ...liveOptionsOf(options) }), finish);
   job.state.startedAt ??= performance.now();
   finish(job, await examine(pointRunnerOf(job, options, isAlone), job));
@@ -110,7 +110,7 @@ function pointRunnerOf(job: Job, options: SuiteOptions, isAlone: boolean): Point
 
 /** A mistake in the command is refused before any service has results that would be lost. */
 function refuseWrongSelection(jobs: readonly Job[], options: SuiteOptions): void {
-  for (const job of jobs) if (job.test.explore !== undefined) pointRunnerOf(job, options, false);
+  for (const job of jobs) if (job.test.kind === 'points') pointRunnerOf(job, options, false);
 }
 
 /** After the shared run, each test makes the runs that it still needs. */

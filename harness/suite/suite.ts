@@ -65,7 +65,7 @@ export async function runSuite(options: SuiteOptions): Promise<SuiteResult> {
     const planned = plan.tests.map(({ test, variants }) => ({
       test,
       variants,
-      share: test.explore === undefined ? shareOf(variants === 'flawed' ? 0 : fixedSeeds) : onEveryShard,
+      share: test.kind === 'points' ? onEveryShard : shareOf(variants === 'flawed' ? 0 : fixedSeeds),
     }));
     // It has taken its shares, because another shard may be able to run it, and all must count alike.
     if (suitePattern.unavailable !== undefined) return [];

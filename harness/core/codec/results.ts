@@ -10,7 +10,7 @@ import type {
   Verified,
 } from '../model/finding.ts';
 import type { Failure, Outcome } from '../test/outcome.ts';
-import { isPaired, testOf } from '../test/test.ts';
+import { isPaired, type Test, testOf } from '../test/test.ts';
 import { defined } from '../util/defined.ts';
 import type * as stored from './stored.ts';
 import { flawOf, worstStatus } from './stored.ts';
@@ -61,7 +61,7 @@ function failureOf({ status, decisiveRun, flawed }: stored.FlawFinding): Failure
 
 function encodeTest(result: TestResult): stored.FlawFinding {
   const { test, failure: _, buggy, shown, shrunk, tried, failedSeeds, inconclusive, sweep, evidence, ...same } = result;
-  const { flaw, settings: __, expectation: ___, ...control } = test;
+  const { flaw, kind: _kind, settings: _settings, expectation: _expectation, ...control } = test;
   return {
     flaw: flaw ?? flawOf(control),
     status: statusOf(result),
@@ -84,7 +84,8 @@ function encodeTest(result: TestResult): stored.FlawFinding {
 function decodeTest(found: stored.FlawFinding): TestResult {
   const { flaw, status, flawed, flawedTried, resolved, shrunk, sweep, evidence, ...rest } = found;
   const { fixed, fixedTried, fixedConvicted, fixedUnknown, ...same } = rest;
-  const test = testOf(flaw);
+  // `explore` is a function, and so is not stored.
+  const test: Test = sweep === undefined ? testOf(flaw) : { ...testOf(flaw), kind: 'points' };
   const runs = defined({ shown: flawed && decodeRun(flawed), resolved: withRun(resolved, decodeRun) });
   return {
     ...same,

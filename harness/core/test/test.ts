@@ -13,7 +13,19 @@ export type VariantName = 'flawed' | 'fixed';
 /** To pass, or to fail with one of these anomalies. */
 export type Expectation = 'pass' | { readonly anomalies: readonly string[] };
 
+/**
+ * What decides the operations and faults of a run:
+ * - `load`: a generator, and a fault schedule that is drawn from the seed;
+ * - `steps`: the scenario's `steps`, which react to the system;
+ * - `points`: the test's `explore`, which tries one point at a time.
+ */
+type TestKind = 'load' | 'steps' | 'points';
+
+/** The kind of a pattern's tests. Those of a `contract` have steps, and are the scenarios of a service's `implements`. */
+export type PatternKind = TestKind | 'contract';
+
 export interface Test extends Control {
+  readonly kind: TestKind;
   /** The settings that differ from the target's reference and from the scenario's. */
   readonly settings: VariantSettings;
   readonly expectation: Expectation;
@@ -21,7 +33,7 @@ export interface Test extends Control {
   readonly signal?: Signal;
   /** The clients report wrong results. Any anomaly then meets the expectation. */
   readonly sabotage?: Sabotage;
-  /** Set if the test tries points one at a time, in place of a load and a fault schedule. */
+  /** Plans and tries the points of a test of that kind. */
   readonly explore?: Explore;
   /** The flaw that this test is a variant of. */
   readonly flaw?: Flaw;
@@ -32,20 +44,29 @@ export type TestDefinition = Control & Pick<Test, 'explore'>;
 
 /** A flaw that expects no anomaly has only its fixed variant. */
 export function testOf(definition: TestDefinition | Flaw, variant: VariantName = 'fixed'): Test {
-  if (!('expect' in definition)) return { ...definition, settings: {}, expectation: 'pass' };
+  const kind = kindOf(definition);
+  if (!('expect' in definition)) return { ...definition, kind, settings: {}, expectation: 'pass' };
   const { name, about, scenario, inDocker, signal, switches, expect, sabotage } = definition;
-  const both = { name, about, scenario, ...defined({ inDocker, signal }), flaw: definition };
+  const both = { kind, name, about, scenario, ...defined({ inDocker, signal }), flaw: definition };
   return variant === 'fixed' || expect.length === 0
     ? { ...both, settings: {}, expectation: 'pass' }
     : { ...both, settings: switches, expectation: { anomalies: expect }, ...defined({ sabotage }) };
+}
+
+function kindOf({ scenario, explore }: TestDefinition): TestKind {
+  if (explore !== undefined) return 'points';
+  // A stored result may lack the scenario.
+  return scenario?.steps === undefined ? 'load' : 'steps';
 }
 
 /** The tests of a pattern that must pass: the fixed variants of its flaws, followed by its controls. */
 export const testsOf = ({ flaws, controls = [] }: FailurePattern): readonly Test[] =>
   [...flaws, ...controls].map((definition) => testOf(definition));
 
-export const hasPoints = (pattern: FailurePattern): boolean =>
-  testsOf(pattern).some(({ explore }) => explore !== undefined);
+export function kindOfPattern({ contract, flaws, controls = [] }: FailurePattern): PatternKind {
+  if (contract !== undefined) return 'contract';
+  return [...flaws, ...controls].map(kindOf).find((kind) => kind !== 'load') ?? 'load';
+}
 
 export const mustPass = ({ expectation }: Test): boolean => expectation === 'pass';
 

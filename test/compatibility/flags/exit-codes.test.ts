@@ -46,7 +46,7 @@ async function cellOf(folder: string, command: string, given: Values): Promise<s
   const symbolOf = async (flags: readonly string[], variables: Record<string, string>, keys: Values) => {
     configKeys = keys;
     // Shards take their seed from the pipeline.
-    const { code, err } = await runCli(folder, [name, ...flags, ...words], { CI_PIPELINE_ID: '1', ...variables });
+    const { code } = await runCli(folder, [name, ...flags, ...words], { CI_PIPELINE_ID: '1', ...variables });
     return symbols[code] ?? String(code);
   };
   const variables = Object.fromEntries(Object.entries(given).map(([key, value]) => [variableOf(key), String(value)]));

@@ -1,0 +1,87 @@
+/** Refuses the settings that a run would ignore. */
+import type { WorldKind } from '../../harness/core/model/types.ts';
+import { kindOfPattern } from '../../harness/core/test/test.ts';
+import { HarnessError } from '../../harness/core/util/errors.ts';
+import type { SelectedPattern } from '../lookup.ts';
+import { isSimulatedService } from '../running/simulated-services.ts';
+import { isOpenEnded } from './contracts.ts';
+import { longFlagOf, type ResolvedSettings, type SettingName, type Settings, table } from './options.ts';
+import { type Quantifier, restrictions, type Scope } from './restrictions.ts';
+
+/** A chosen test, or the world of all tests. */
+interface Subject {
+  readonly name: string;
+  readonly scopes: readonly Scope[];
+  /** Settings that it takes, unlike others of its kind. They are then accepted for the whole run. */
+  readonly alsoTakes?: readonly SettingName[];
+}
+
+export const worldSubject = (world: WorldKind): Subject => ({ name: `-w ${world}`, scopes: [world] });
+
+export function testSubject(selected: SelectedPattern, world: WorldKind): Subject {
+  const { pattern } = selected;
+  const kind = kindOfPattern(pattern);
+  return {
+    name: pattern.id,
+    scopes: isSimulatedService(selected, world) ? [kind, 'simulated-service'] : [kind],
+    alsoTakes: pattern.controls?.some(isOpenEnded) ? ['duration'] : [],
+  };
+}
+
+/**
+ * @param only the settings to check. Default: all
+ * @throws HarnessError for the first setting that violates one of the `restrictions`
+ */
+export function refuseInapplicable(
+  subjects: readonly Subject[],
+  { settings, origins }: ResolvedSettings,
+  only?: readonly SettingName[],
+): void {
+  const taken = subjects.flatMap(({ alsoTakes = [] }) => alsoTakes);
+  const isChecked = (name: SettingName): boolean =>
+    (only === undefined || only.includes(name)) && !taken.includes(name);
+  for (const { settings: names, notFor, refusesFlag, refusesValue, problem, hint = 'Remove it.' } of restrictions) {
+    const unable = subjects.filter(({ scopes }) => scopes.some((scope) => notFor.includes(scope)));
+    const [example] = unable;
+    if (example === undefined) continue;
+    const holdsFor = (quantifier: Quantifier | undefined): boolean =>
+      quantifier === 'any' || (quantifier === 'all' && unable.length === subjects.length);
+    for (const name of names.filter(isChecked)) {
+      const isFlag = origins[name] === 'flag';
+      if ((isFlag && holdsFor(refusesFlag)) || (isChanged(settings, name) && holdsFor(refusesValue))) {
+        const setting = isFlag ? longFlagOf(name) : `The setting \`${name}\``;
+        throw badUsage(`${setting} ${problem(`\`${example.name}\``)}.`, hint);
+      }
+    }
+  }
+}
+
+/** A run with `--sabotage` only tests the checkers, so its results cannot be merged, compared or used to guide a search. */
+export function refuseWithSabotage(settings: Settings): void {
+  const other = (['shard', 'lastFailed', 'against', 'guided'] as const).find((name) => isChanged(settings, name));
+  if (settings.sabotage && other !== undefined)
+    throw badUsage(`${longFlagOf(other)} cannot be combined with --sabotage.`, 'Remove one of them.');
+}
+
+/** @throws HarnessError if `--point` or `--list` contradicts another setting, or the choice of tests */
+export function refusePointConflicts(
+  chosen: readonly SelectedPattern[],
+  { settings, origins }: ResolvedSettings,
+): void {
+  const withPoints = chosen.filter(({ pattern }) => kindOfPattern(pattern) === 'points');
+  const nameOne = `Name the test, such as \`${withPoints[0]?.pattern.id ?? '<service>/crash-points'}\`.`;
+  if (settings.point !== undefined && chosen.length > 1)
+    throw badUsage(`A point belongs to one test, but ${chosen.length} tests are chosen.`, nameOne);
+  if (settings.point !== undefined && settings.action !== undefined)
+    throw badUsage('--action cannot be combined with --point, whose ID names its action.', 'Remove one of them.');
+  if (!settings.list || withPoints.length === 0) return;
+  const forTrying = (['budget', 'keepGoing'] as const).find((name) => origins[name] === 'flag');
+  if (forTrying !== undefined)
+    throw badUsage(`${longFlagOf(forTrying)} does not apply with --list, which tries no point.`, 'Remove one of them.');
+  if (withPoints.length < chosen.length) throw badUsage('--list prints either points or scenarios, not both.', nameOne);
+}
+
+const isChanged = (settings: Settings, name: SettingName): boolean => settings[name] !== table[name].fallback;
+
+const badUsage = (message: string, hint: string): HarnessError =>
+  new HarnessError({ code: 'bad-usage', message, hint });

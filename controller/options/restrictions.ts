@@ -1,0 +1,154 @@
+/**
+ * Which settings do not apply to which kind of test and in which world. `refuse.ts` enforces this table, `run --help --all` prints
+ * it, and `test/compatibility/flags/exit-codes.txt` shows the result for each combination.
+ */
+import type { WorldKind } from '../../harness/core/model/types.ts';
+import type { PatternKind } from '../../harness/core/test/test.ts';
+import type { SettingName } from './options.ts';
+import type { Group } from './row.ts';
+import { table } from './table.ts';
+
+/** What a test is, or where it runs. */
+export type Scope = PatternKind | WorldKind | 'simulated-service' | 'configuration';
+
+/** Of the chosen tests, how many must be unable to take a setting before it is refused. */
+export type Quantifier = 'any' | 'all';
+
+export interface Restriction {
+  readonly settings: readonly SettingName[];
+  readonly notFor: readonly Scope[];
+  /** Refuses the flag, but not a config key or an environment variable, which may be meant for other runs. */
+  readonly refusesFlag?: Quantifier;
+  /** Refuses every value but the default, wherever it was set. */
+  readonly refusesValue?: Quantifier;
+  /** Continues a sentence that starts with the setting. */
+  problem(subject: string): string;
+  /** Default: "Remove it." */
+  readonly hint?: string;
+}
+
+const settingsIn = (group: Group): SettingName[] =>
+  (Object.keys(table) as SettingName[]).filter((name) => table[name].group === group);
+
+export const pointSettings = settingsIn('Points');
+export const programSettings = settingsIn('Maelstrom programs');
+const loadSettings: readonly SettingName[] = ['duration', 'rate', 'concurrency', 'workload', 'nemesis', 'faultPlan'];
+
+/** What steps decide by themselves. */
+export const fixedBySteps: readonly SettingName[] = [...loadSettings, 'nodes', 'sabotage'];
+
+/** The first one that is violated is reported. */
+export const restrictions: readonly Restriction[] = [
+  {
+    // The probes choose their own load and faults, and their figures would mean something else under others.
+    settings: [
+      ...loadSettings,
+      'grep',
+      'scenario',
+      'variant',
+      'lastFailed',
+      'shard',
+      'guided',
+      'sabotage',
+      'stopEarly',
+      'against',
+      'build',
+      'keepCluster',
+    ],
+    notFor: ['configuration'],
+    refusesFlag: 'all',
+    problem: () => 'does not apply to the test of a configuration',
+  },
+  {
+    settings: ['shard', 'lastFailed', 'repeat', 'image', 'against', 'set', 'scenario', ...pointSettings],
+    notFor: ['process'],
+    refusesValue: 'all',
+    problem: () => 'is for patterns and does not apply to Maelstrom programs',
+  },
+  {
+    settings: ['guided'],
+    notFor: ['docker', 'process'],
+    refusesFlag: 'all',
+    problem: (world) => `is for the simulator only: ${world} does not measure coverage`,
+    hint: 'Remove it, or add `-w sim`.',
+  },
+  {
+    settings: programSettings,
+    notFor: ['sim', 'docker'],
+    refusesValue: 'all',
+    problem: (world) => `applies only to Maelstrom programs, which do not run with ${world}`,
+    hint: 'Add `-w process`.',
+  },
+  {
+    settings: ['repeat'],
+    notFor: ['sim'],
+    refusesValue: 'all',
+    problem: () => 'is for containers only: in the simulator, the same seed always gives the same run',
+    hint: 'Increase --seeds, or add `-w docker`.',
+  },
+  {
+    settings: ['build'],
+    notFor: ['sim', 'process'],
+    refusesFlag: 'all',
+    problem: () => 'is for containers only: this run uses no images',
+    hint: 'Remove it, or add `-w docker`.',
+  },
+  {
+    settings: ['image', 'against'],
+    notFor: ['simulated-service'],
+    refusesFlag: 'any',
+    problem: (test) => `does not apply to ${test}: the simulator runs the files on this machine instead of the images`,
+    hint: 'Remove it, or add `-w docker`.',
+  },
+  {
+    settings: ['guided'],
+    notFor: ['simulated-service'],
+    refusesFlag: 'any',
+    problem: (test) => `does not apply to ${test}: the simulator measures no coverage in the programs of a service`,
+  },
+  {
+    settings: ['scenario'],
+    notFor: ['load', 'steps', 'points'],
+    refusesValue: 'all',
+    problem: () => 'does not apply: none of the chosen tests has scenarios',
+    hint: 'Remove it, or choose a service with `implements`.',
+  },
+  {
+    settings: ['point', 'action', 'points', 'keepGoing'],
+    notFor: ['load', 'steps', 'contract'],
+    refusesFlag: 'all',
+    problem: () => 'does not apply: none of the chosen tests has points',
+    hint: 'Remove it, or run `<service>/crash-points`.',
+  },
+  {
+    settings: ['budget'],
+    notFor: ['load', 'steps'],
+    refusesFlag: 'all',
+    problem: () => 'does not apply: none of the chosen tests has points or scenarios',
+    hint: 'Remove it, or run `<service>/crash-points`.',
+  },
+  {
+    settings: ['list'],
+    notFor: ['load', 'steps'],
+    refusesValue: 'any',
+    problem: (test) => `does not apply to ${test}, which has no points or scenarios`,
+    hint: 'Name a test that has some, such as `<service>/races`. `pitchpole list` prints all tests.',
+  },
+  {
+    settings: [...loadSettings, 'seeds', 'repeat', 'guided', 'sabotage', 'stopEarly'],
+    notFor: ['points'],
+    refusesFlag: 'all',
+    problem: (test) => `does not apply to ${test}, which sends its own requests and faults, on one seed`,
+  },
+  {
+    settings: fixedBySteps,
+    notFor: ['steps', 'contract'],
+    refusesFlag: 'any',
+    refusesValue: 'all',
+    problem: (test) => `does not apply to ${test}, which takes its load and faults from the service and its promises`,
+    hint: 'Remove it. To search longer, use --seeds.',
+  },
+];
+
+export const settingsNotFor = (scope: Scope): SettingName[] =>
+  restrictions.filter(({ notFor }) => notFor.includes(scope)).flatMap(({ settings }) => settings);
