@@ -42,7 +42,7 @@ const isolated = [
   'harness/sim/lockstep/*.test.ts',
   'scripts/night/run.test.ts',
   'targets/packages/parts/install.test.ts',
-  'test/compatibility/{deprecated-names,flags/exit-codes}.test.ts',
+  'test/compatibility/deprecated-names.test.ts',
   'test/stub-memory.test.ts',
 ];
 

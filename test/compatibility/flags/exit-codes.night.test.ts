@@ -71,4 +71,4 @@ test('each kind of test accepts and refuses the settings of the table', async ()
     lines.push(line(flagsOf(given).join(' ') || '(nothing)', cells));
   }
   await expect(`${lines.join('\n')}\n`).toMatchFileSnapshot('exit-codes.txt');
-}, 120_000);
+});
