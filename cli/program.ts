@@ -1,10 +1,12 @@
 /** Builds the command line from the table of commands, runs it, and turns errors into exit codes. */
 
-import { Command } from 'commander';
+import { Command, Help } from 'commander';
 import type { Context, Work } from '../controller/context.ts';
 import { withOffline } from '../controller/options/offline.ts';
 import { withoutRunnerCommands } from '../controller/screen.ts';
-import { commandGroups, introduction } from './help/commands.ts';
+import type { CommandSpec, HelpTable } from './help/command.ts';
+import { commandGroups } from './help/commands.ts';
+import { mainScreen, purpose, waysIn } from './help/first-screens.ts';
 import { reportError } from './output/errors.ts';
 
 /** Runs one command line and returns the exit code. It never throws. */
@@ -15,18 +17,14 @@ export async function runProgram(words: readonly string[], given: Context): Prom
       : given;
   let code = 0;
   const afterDashes = words.includes('--') ? words.slice(words.indexOf('--') + 1) : [];
+  const wantsAll = words.includes('--all');
   const program = createProgram(context);
+  if (!wantsAll) program.helpInformation = () => mainScreen;
   for (const [group, commands] of Object.entries(commandGroups)) {
-    for (const [
-      name,
-      { summary, details, argument, takesCommand, passesOptions, options, examples, load },
-    ] of Object.entries(commands)) {
-      const command = program
-        .command(name)
-        .helpGroup(`${group}:`)
-        .summary(summary)
-        .description(`${summary}.\n\n${details}`)
-        .addHelpText('after', `\nExamples:\n${examples.map((example) => `  $ ${example}`).join('\n')}`);
+    for (const [name, spec] of Object.entries(commands)) {
+      const { argument, takesCommand, passesOptions, options, load } = spec;
+      const command = program.command(name).helpGroup(`${group}:`);
+      addHelp(command, spec, wantsAll, context.stdout.columns);
       if (argument !== undefined) command.argument(...argument);
       if (takesCommand && afterDashes.length > 0) command.allowExcessArguments();
       if (passesOptions) command.allowUnknownOption();
@@ -49,9 +47,27 @@ export async function runProgram(words: readonly string[], given: Context): Prom
   }
 }
 
+function addHelp(command: Command, spec: CommandSpec, wantsAll: boolean, columns: number): void {
+  const { summary, details, firstScreen, table, examples } = spec;
+  command.summary(summary).description(`${summary}.\n\n${details}`);
+  if (firstScreen !== undefined && !wantsAll) {
+    command.helpInformation = () => firstScreen;
+    return;
+  }
+  if (table !== undefined) command.addHelpText('after', () => tableText(table(), columns));
+  command.addHelpText('after', `\nExamples:\n${examples.map((example) => `  $ ${example}`).join('\n')}`);
+}
+
+function tableText({ heading, rows }: HelpTable, columns: number): string {
+  const wrapped = (text: string, indent: string): string =>
+    indent + new Help().boxWrap(text, columns - indent.length).replaceAll('\n', `\n${indent}`);
+  const lines = rows.flatMap(([title, text]) => [wrapped(title, '  '), wrapped(text, '      ')]);
+  return `\n${heading}:\n${lines.join('\n')}`;
+}
+
 const createProgram = ({ version, stdout, stderr }: Context): Command =>
   new Command('pitchpole')
-    .description(introduction)
+    .description(`${purpose}\n\n${waysIn}`)
     .version(`pitchpole ${version}`, '-V, --version', 'Print the version')
     .helpOption('-h, --help', 'Show this help')
     .commandsGroup('Help:')

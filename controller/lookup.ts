@@ -112,7 +112,7 @@ export function selectPatterns(
     throw new HarnessError({
       code: 'no-match',
       message: `No target and no pattern is called \`${filter}\`.`,
-      hint: suggestion(filter, names, 'See `pitchpole list`.'),
+      hint: hintForFilter(filter, filters, names),
     });
   }
   const expression = grep === undefined ? undefined : new RegExp(grep, 'i');
@@ -135,6 +135,13 @@ export function selectPatterns(
     });
   }
   return chosen;
+}
+
+function hintForFilter(unknown: string, filters: readonly string[], names: readonly string[]): string {
+  const hint = 'See `pitchpole list`. If it is a command, put `--` before it, as in `pitchpole run -- npm test`.';
+  // Several unknown words are more likely a command than typos, even if `go` resembles `log`.
+  const unknownWords = filters.filter((filter) => !names.includes(filter));
+  return unknownWords.length > 1 ? hint : suggestion(unknown, names, hint);
 }
 
 /** The test of a pattern that `--flaw` or `--scenario` names, in the variant that must pass. Default: the first one. */

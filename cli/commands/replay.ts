@@ -238,7 +238,7 @@ function namedRun(
       hint: 'Add --seed with the seed that was printed, or pass the history file instead of the pattern.',
     });
   }
-  const variant = read.choice('flawed', 'fixed')(variantName ?? 'flawed', '--variant');
+  const variant = read.variant('fixed')(variantName ?? 'flawed', '--variant');
   return { ...chosen, test: inVariant(test, variant), seed: read.seed(seed, '--seed') };
 }
 

@@ -199,7 +199,7 @@ async function fromPattern(
   const chosen = findPattern(registry, id);
   const test = inVariant(
     testNamed(chosen, flags.scenario ?? flags.flaw),
-    read.choice('flawed', 'fixed')(flags.variant ?? 'flawed', '--variant'),
+    read.variant('fixed')(flags.variant ?? 'flawed', '--variant'),
   );
   const config = { ...runConfigOf({ ...chosen, test }, 'sim'), registries: registry };
   if (flags.seed !== undefined) return simulate({ ...config, seed: read.seed(flags.seed, '--seed') });

@@ -3,7 +3,7 @@ import { type Commands, config, flaw, json, option, scenario, setting, settings 
 
 const variant = option(
   '--variant <variant>',
-  'Run the buggy variant (flawed) or the fixed variant (fixed) of a pattern that has flaws (default: flawed)',
+  'Run the `buggy` or the `fixed` variant of a pattern that has flaws. `flawed` is an alias of `buggy` (default: buggy)',
 );
 const threads = setting('workers', { about: 'Use this many threads' });
 const storedHistory = '.pitchpole/runs/20260101-120000/consensus-split-brain.stale-read.flawed.jsonl';
@@ -38,7 +38,8 @@ export const debugCommands: Commands = {
       json,
     ],
     examples: [
-      'pitchpole replay consensus/split-brain --variant flawed --seed 0x5eed1a7e',
+      'pitchpole replay kv/split-brain --scenario leader-paused --seed 0x5eed1a7e',
+      'pitchpole replay consensus/split-brain --variant buggy --seed 0x5eed1a7e',
       `pitchpole replay ${storedHistory}`,
       `pitchpole replay ${storedHistory} -w docker`,
       'pitchpole replay shop/actions-kill --seed 0x5eed1a7e -w sim --break-at op17',
@@ -152,6 +153,9 @@ export const analysisCommands: Commands = {
     examples: ['pitchpole mutate lock', 'pitchpole mutate store --changed main --min-score 80'],
     load: async () => (await import('../commands/mutate.ts')).mutate,
   },
+};
+
+export const claimCommands: Commands = {
   claims: {
     summary: 'Test the claims in "Mechanism Specifications"',
     details:

@@ -15,9 +15,18 @@ export interface CommandSpec {
   readonly passesOptions?: true;
   /** In the order of the help. */
   readonly options: readonly Option[];
+  /** Follows the options. */
+  readonly table?: () => HelpTable;
+  /** Replaces the help, unless `--all` is given. */
+  readonly firstScreen?: string;
   readonly examples: readonly string[];
   /** Imports the implementation. This is deferred so that `--help` is fast. */
   readonly load: () => Promise<Work<never>>;
+}
+
+export interface HelpTable {
+  readonly heading: string;
+  readonly rows: readonly (readonly [title: string, text: string])[];
 }
 
 export type Commands = Readonly<Record<string, CommandSpec>>;

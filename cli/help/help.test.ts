@@ -22,13 +22,37 @@ describe('--help', () => {
   const commands = Object.values(commandGroups).flatMap((group) => Object.entries(group));
 
   it('groups the commands, and the flags of `run`', async () => {
-    expect(await output('--help')).toMatch(/^Create and run tests:\n +new .*\n +record .*\n +run /m);
-    expect(await output('run --help')).toMatch(/^Containers:\n +--image /m);
+    expect(await output('--help --all')).toMatch(/^Create and run tests:\n +new .*\n +record .*\n +run /m);
+    expect(await output('run --help --all')).toMatch(/^Containers:\n +--image /m);
+  });
+
+  it.each(['--help', 'help', 'run --help', 'help run'])('`%s` fits on one screen, with both ways in', async (line) => {
+    const text = await output(line);
+    expect(text).toMatch(/run -- npm test.*--implements.*--help --all/s);
+    expect(text.split('\n').length).toBeLessThanOrEqual(24);
+    expect(text.split('\n').filter(({ length }) => length > 80)).toEqual([]);
+  });
+
+  it.each([
+    ['--help', /^ {2}\w.*/gm],
+    ['run --help', /^ {2}-.*? {2}/gm],
+  ])('each entry of `%s` is also in the full help', async (line, entry) => {
+    const squeezed = (text: string): string => text.replace(/ +/g, ' ');
+    const all = squeezed(await output(`${line} --all`));
+    expect((await output(line)).match(entry)?.filter((text) => !all.includes(squeezed(text)))).toEqual([]);
+  });
+
+  it('says which flags a kind of test refuses', async () => {
+    expect(await output('help run --all')).toMatch(/Tests of points.*\n +--concurrency, --duration/);
+  });
+
+  it.each(['buggy', 'flawed'])('`--variant %s` selects the buggy variant', async (name) => {
+    expect(await output(`run --variant ${name} --show-config`)).toMatch(/^variant +flawed +flag$/m);
   });
 
   it("shows Maelstrom's flags only for `test`, but `run` still accepts them", async () => {
     expect(await output('test --help')).toContain('--topology');
-    expect(await output('run --help')).not.toMatch(/--topology|--bin/);
+    expect(await output('run --help --all')).not.toMatch(/--topology|--bin/);
     expect(await output('run --bin cat --topology line --show-config')).toMatch(/^topology +line +flag$/m);
   });
 

@@ -4,6 +4,8 @@ import type { Option } from 'commander';
 import { type Help, optionsOf, type SettingName, table } from '../../controller/options/options.ts';
 import { pointSettings } from '../../controller/options/restrictions.ts';
 import { type Commands, config, json, option, repeatable, settings } from './command.ts';
+import { runScreen } from './first-screens.ts';
+import { refusedFlags } from './refused-flags.ts';
 import { unsupportedOptions } from './unsupported-flags.ts';
 
 const allSettings = Object.keys(table) as SettingName[];
@@ -105,7 +107,7 @@ export const testCommands: Commands = {
   run: {
     summary: 'Run fault-injection tests',
     details:
-      'With a command after `--`, it starts the Compose stack of this folder or the service of the config file, runs the command, and tests its requests for races and half-done work. A target is a system under test: a service in your config file, or a built-in one. A pattern is one of its tests: it applies a load, injects faults, and checks the recorded history. Most built-in patterns have flaws (deliberate bugs): the buggy variant must fail and the fixed variant must pass. To test a Maelstrom program, use `pitchpole test`.',
+      'With a command after `--`, it starts the Compose stack of this folder or the service of the config file, runs the command, and tests its requests for races and half-done work. Otherwise it runs the tests (patterns) of the services in the config file and of the built-in targets.',
     argument: [
       '[filter...]',
       'Targets or patterns to run, `systems` for all real systems, `libraries` for all npm libraries, or `packages` for the npm packages that are installed on demand (default: all that run in the chosen world, except the libraries and packages)',
@@ -116,9 +118,13 @@ export const testCommands: Commands = {
       option('--resume [run]', 'Continue an interrupted simulator run (default: the latest one)'),
       ...allSettings.flatMap((name) => grouped(name, table[name].group === 'Maelstrom programs')),
     ],
+    table: refusedFlags,
+    firstScreen: runScreen,
     examples: [
-      'pitchpole run',
       'pitchpole run --budget 5m -- npm test',
+      'pitchpole run kv --list',
+      'pitchpole run kv/split-brain --seeds 10',
+      'pitchpole run',
       'pitchpole run consensus --seeds 50',
       'pitchpole run consensus/split-brain -w docker',
       'pitchpole run redis --system-config redis.conf --set appendfsync=always',
@@ -127,6 +133,9 @@ export const testCommands: Commands = {
     ],
     load: async () => (await import('../commands/run.ts')).runTests,
   },
+};
+
+export const maelstromCommands: Commands = {
   test: {
     summary: 'Test a program that speaks the Maelstrom protocol',
     details:

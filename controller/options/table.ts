@@ -36,8 +36,9 @@ const selection = inGroup('Selection', {
   }),
   variant: row({
     flags: '--variant <variant>',
-    about: 'Run the buggy variant (flawed), the fixed variant (fixed), or both',
-    read: read.choice('flawed', 'fixed', 'both'),
+    about:
+      'Run only the `buggy` variant of each flaw (deliberate bug), which must fail, or only the `fixed` one, which must pass',
+    read: read.variant('fixed', 'both'),
     fallback: 'both' as 'flawed' | 'fixed' | 'both',
   }),
   set: optional({

@@ -16,7 +16,7 @@ const groups = <T>(items: readonly T[], keyOf: (item: T) => string): [string, T[
 export const cliPage = (): string =>
   page(
     'Command line',
-    'Run a command with `npx pitchpole COMMAND`. `--help` prints the same text as this page. The flags of `run` can also be set in the [config file or the environment](config.md).',
+    'Run a command with `npx pitchpole COMMAND`. `--help --all` prints the same text as this page. The flags of `run` can also be set in the [config file or the environment](config.md).',
     table(
       ['Command', 'Description'],
       Object.values(commandGroups).flatMap((commands) =>
@@ -29,7 +29,9 @@ export const cliPage = (): string =>
     ]),
   );
 
-function commandSection(name: string, { summary, details, argument, options, examples }: CommandSpec): string {
+function commandSection(name: string, spec: CommandSpec): string {
+  const { summary, details, argument, options, examples } = spec;
+  const extra = spec.table?.();
   const visible = options.filter(({ hidden }) => !hidden);
   return paragraphs(
     `### ${code(name)}`,
@@ -42,6 +44,7 @@ function commandSection(name: string, { summary, details, argument, options, exa
         flags.map(({ flags: text, description }) => [code(text), description.replace(/ \[PITCHPOLE_\w+\]$/, '')]),
       ),
     ),
+    extra && table(['Test', extra.heading], extra.rows),
     codeBlock('sh', examples.map((example) => `npx ${example}`).join('\n')),
   );
 }

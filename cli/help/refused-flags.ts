@@ -1,0 +1,27 @@
+/** Lists the flags that each kind of test and each world refuses, for the help of `run`. */
+import { longFlagOf } from '../../controller/options/options.ts';
+import { programSettings, type Scope, settingsNotFor } from '../../controller/options/restrictions.ts';
+import type { HelpTable } from './command.ts';
+
+const titles: Readonly<Record<Scope, string>> = {
+  points: 'Tests of points: `races`, `all-or-nothing`, `crash-points`, and a command after `--`',
+  contract: 'The scenarios of `implements` (the pattern `generated` does take --duration)',
+  load: 'Tests under load: the other tests of a service, and most built-in patterns',
+  steps: 'Built-in patterns that play a scenario, such as `vitess/reshard`',
+  configuration: 'The test of a configuration, with --system-config',
+  docker: 'Any test on containers',
+  sim: 'Any test in the simulator',
+  'simulated-service': 'A service in the simulator',
+  process: 'A Maelstrom program',
+};
+
+/** The help of `run` does not show the flags of Maelstrom programs at all. */
+function flagsNotFor(scope: Scope): string {
+  const shown = settingsNotFor(scope).filter((name) => !programSettings.includes(name));
+  return shown.map(longFlagOf).sort().join(', ');
+}
+
+export const refusedFlags = (): HelpTable => ({
+  heading: 'Flags that do not apply',
+  rows: (Object.keys(titles) as Scope[]).map((scope) => [titles[scope], flagsNotFor(scope)]),
+});
