@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { sectorSize } from '../../core/faults/tear.ts';
 import { createRandom } from '../../core/util/random.ts';
 import { diskDefaults } from '../options.ts';
@@ -344,15 +344,23 @@ describe('syncs', () => {
     expect(error?.message).toBe('there is no file none');
   });
 
-  it('take time proportional to the new data, not to the file size', () => {
+  it('copy bytes in proportion to the new data, not to the file size', () => {
     const { disk, scheduler } = create(8);
-    const before = process.cpuUsage();
-    for (let i = 0; i < 40_000; i++) {
+    const set = vi.spyOn(Uint8Array.prototype, 'set');
+    const slice = vi.spyOn(Uint8Array.prototype, 'slice');
+    onTestFinished(() => void vi.restoreAllMocks());
+    const written = 100_000;
+    for (let length = 0; length < written; length += 100) {
       disk.append('f', bytes(100, 1));
-      disk.sync('f', () => {});
-      scheduler.step();
+      sync(disk, scheduler, 'f');
     }
-    // This takes about 50 ms. Copying the file on each sync would move 80 GB.
-    expect(process.cpuUsage(before).user).toBeLessThan(3_000_000);
+    const copies: ArrayLike<number>[] = [
+      ...set.mock.calls.map(([source]) => source),
+      ...slice.mock.results.map(({ value }) => value),
+    ];
+    const copied = copies.reduce((sum, { length }) => sum + length, 0);
+    // A buffer that grows by doubling moves each byte twice more at most. A copy on each sync would move it 500 times.
+    expect(copied).toBeGreaterThanOrEqual(written);
+    expect(copied).toBeLessThanOrEqual(3 * written);
   });
 });
