@@ -6,10 +6,16 @@ import { readFileSync } from 'node:fs';
 import type { Variables } from '../controller/context.ts';
 
 const pollMs = 200;
+/** As in `npx pitchpole run` and `bin/pitchpole`, but not `pitchpole.config.ts`. */
+const callsPitchpole = /(^|[\s/"'])pitchpole($|[\s"'])/;
+/** A single `&`, but not `&&`, `2>&1` or `&>`. */
+const backgroundOperator = /(?<![&>])&(?![&>])/;
+/** `412 (dash) S 398 …` is a shell whose parent is 398. */
+const statOfShell = /^\d+ \((?:ba|da|a|z)?sh\) \S (\d+)/;
 
 /** False if the script runs something in the background, which is meant to outlive it. */
 export const isLaunchedByNpm = ({ npm_lifecycle_script: script = '' }: Variables): boolean =>
-  /(^|[\s/"'])pitchpole($|[\s"'])/.test(script) && !/(?<![&>])&(?![&>])/.test(script);
+  callsPitchpole.test(script) && !backgroundOperator.test(script);
 
 /** Calls `gone` once. An orphan gets another parent, so the IDs change even if npm was killed with SIGKILL. */
 export function watchLauncher(gone: () => void): void {
@@ -25,7 +31,7 @@ export function watchLauncher(gone: () => void): void {
 /** Undefined if the process is no shell. It is then npm itself, whose parent may leave, as under `nohup`. */
 function parentOfShell(pid: number): string | undefined {
   try {
-    return /^\d+ \((?:ba|da|a|z)?sh\) \S (\d+)/.exec(readFileSync(`/proc/${pid}/stat`, 'utf8'))?.[1];
+    return statOfShell.exec(readFileSync(`/proc/${pid}/stat`, 'utf8'))?.[1];
   } catch {
     // Only Linux has /proc.
     return undefined;

@@ -11,6 +11,9 @@ import { keysBesideSuite, serviceIn, withSuite } from '../harness/service/action
 import { defineService, type Service } from '../harness/service/service.ts';
 import { composeFilesIn, fromCompose, serviceNameFor } from './scaffold/containers.ts';
 
+/** `shop` in `shop/races`. */
+const serviceOfPattern = /^([a-z][a-z\d-]*)\//;
+
 const badUsage = (message: string, hint: string) => new HarnessError({ code: 'bad-usage', message, hint });
 
 /** @throws HarnessError if there is no such service, or more than one */
@@ -75,6 +78,6 @@ function composeService(
     });
   }
   // A replay command must also work in a checkout whose folder has another name.
-  const name = /^([a-z][a-z\d-]*)\//.exec(filters[0] ?? '')?.[1] ?? serviceNameFor(context.folder);
+  const name = serviceOfPattern.exec(filters[0] ?? '')?.[1] ?? serviceNameFor(context.folder);
   return { name, ...fromCompose(context, files, undefined, undefined).service };
 }

@@ -11,10 +11,7 @@ export async function runTests(context: Context, words: readonly string[], flags
   const project = await openProject(folder, flags.config, afterDashes);
   const names = filterNames(project.registry);
   if (afterDashes.every((word) => names.includes(word))) return run(context, words, flags);
-  const other =
-    flags.world !== undefined && flags.world !== 'docker'
-      ? `-w ${flags.world}`
-      : ['resume', 'bin'].filter((name) => flags[name] !== undefined).map((name) => `--${name}`)[0];
+  const other = flagAgainstCommand(flags);
   if (other !== undefined) {
     const message = `The words after \`--\` are not all targets or patterns, so they are a command, which cannot be combined with ${other}.`;
     throw new HarnessError({ code: 'bad-usage', message, hint: `Remove ${other}: a command tests containers.` });
@@ -22,4 +19,10 @@ export async function runTests(context: Context, words: readonly string[], flags
   const filters = words.slice(0, -afterDashes.length);
   const { projectWithSuite } = await import('../suite-project.ts');
   return run(context, filters, flags, projectWithSuite(context, project, filters, afterDashes));
+}
+
+function flagAgainstCommand({ world, resume, bin }: Flags): string | undefined {
+  if (world !== undefined && world !== 'docker') return `-w ${world}`;
+  if (resume !== undefined) return '--resume';
+  return bin === undefined ? undefined : '--bin';
 }

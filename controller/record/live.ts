@@ -20,6 +20,7 @@ export interface LiveRecording {
 
 /** After this many requests of a command, only their number is shown now and then. */
 const maxListed = 30;
+const requestsPerUpdate = 100;
 
 /** Without a command, the recording lasts until Enter is pressed. `onBegin` gets a view of what has been recorded so far. */
 export async function recordLive(
@@ -71,8 +72,9 @@ export async function recordLive(
 function progressOf({ stderr }: Context, listed: number): (exchange: Exchange) => void {
   let count = 0;
   return (exchange) => {
-    if (++count <= listed) stderr.write(`  ${exchange.to ? `${exchange.to.service}: ` : ''}${lineOf(exchange)}\n`);
-    else if (count === listed + 1 || count % 100 === 0) stderr.write(`  … ${count} requests so far\n`);
+    count++;
+    if (count <= listed) stderr.write(`  ${exchange.to ? `${exchange.to.service}: ` : ''}${lineOf(exchange)}\n`);
+    else if (count === listed + 1 || count % requestsPerUpdate === 0) stderr.write(`  … ${count} requests so far\n`);
   };
 }
 

@@ -71,19 +71,7 @@ export async function recordFlows(context: Context, options: RecordOptions): Pro
     ...flows.filter((flow) => !repaired.includes(flow)),
     ...(await checkOnNewStack(context, options, repaired)),
   ];
-  const errors = results.flatMap(
-    ({
-      name,
-      trial: {
-        plan,
-        errors: [error],
-        replay: last,
-      },
-    }) =>
-      error === undefined
-        ? []
-        : program.variables.masked(`The flow \`${name}\` does not do what was recorded. ${explain(plan, error, last)}`),
-  );
+  const errors = results.flatMap((flow) => problemOf(flow) ?? []).map((text) => program.variables.masked(text));
   const checked = results.filter(({ trial }) => isRight(trial)).map(({ name }) => name);
   return {
     checked,
@@ -91,6 +79,12 @@ export async function recordFlows(context: Context, options: RecordOptions): Pro
     hasUnrepaired: errors.length > 0,
     variables: [...variables.keys()],
   };
+}
+
+function problemOf({ name, trial }: Repaired): string | undefined {
+  const [error] = trial.errors;
+  if (error === undefined) return undefined;
+  return `The flow \`${name}\` does not do what was recorded. ${explain(trial.plan, error, trial.replay)}`;
 }
 
 function writeConfig(
@@ -217,10 +211,10 @@ async function checkOnNewStack(
 
 /** One that does not exist yet. */
 function uploadsFolderFor(file: string): string {
+  const [stem = ''] = basename(file).split('.');
+  const first = `${stem.replace(/[^\w-]/g, '_')}-uploads`;
   for (let count = 1; ; count++) {
-    const name = `${basename(file)
-      .replace(/\..*/, '')
-      .replace(/[^\w-]/g, '_')}-uploads${count === 1 ? '' : `-${count}`}`;
+    const name = count === 1 ? first : `${first}-${count}`;
     if (lstatSync(join(dirname(file), name), { throwIfNoEntry: false }) === undefined) return name;
   }
 }

@@ -84,9 +84,11 @@ export function lastResult(folder: string, { out, results }: Folders): SuiteResu
   });
 }
 
+const followUpCommand = /^pitchpole (replay|shrink|stability) | --point /;
+
 /** The command tells it for earlier releases, and for the replay of a point, which is a `run` with `--point`. */
 export const isFollowUp = ({ followUp, environment }: SuiteResult): boolean =>
-  followUp === true || /^pitchpole (replay|shrink|stability) | --point /.test(environment?.command ?? '');
+  followUp === true || followUpCommand.test(environment?.command ?? '');
 
 /** Deletes nothing if it refuses the folder. Keeps the folder itself, which may be a mounted volume. */
 function removeEarlierRun(folder: string, patterns: readonly string[]): void {

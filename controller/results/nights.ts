@@ -21,6 +21,8 @@ import { isFollowUp } from './folder.ts';
 const maxNights = 30;
 /** CI systems download an artifact into a subfolder. */
 const maxDepth = 2;
+/** The date, hours, minutes and seconds of a run's ID, such as `2026-12-31-235900-…`. */
+const timeInId = /^(.{10})-(\d\d)(\d\d)(\d\d)-.*/;
 
 type Warn = (text: string) => void;
 
@@ -54,8 +56,10 @@ export function comparedWithNeighbours(suite: SuiteResult, folder: string): Suit
   const root = dirname(folder);
   const earlier: StoredNight[] = [];
   let name = latestRun(root, suite.id);
-  for (let searched = 0; name !== undefined && searched < maxNights; searched++, name = latestRun(root, name))
+  for (let searched = 0; name !== undefined && searched < maxNights; searched++) {
     earlier.unshift(...nightInFolder(join(root, name), () => {}));
+    name = latestRun(root, name);
+  }
   return compared(suite, storedNightOf(suite, Date.now()), earlier);
 }
 
@@ -109,7 +113,7 @@ function nightInFolder(folder: string, warn: Warn): StoredNight[] {
     const suite = readSuite(folder, 'findings');
     if (suite.shard !== undefined) warn(`\`${folder}\` is not compared: it is a shard. Merge its night first.`);
     // A copy has a new modification time, so the time in the ID comes first.
-    const startedAt = Date.parse(suite.id.replace(/^(.{10})-(\d\d)(\d\d)(\d\d)-.*/, '$1T$2:$3:$4Z'));
+    const startedAt = Date.parse(suite.id.replace(timeInId, '$1T$2:$3:$4Z'));
     return isNight(suite) ? [storedNightOf(suite, startedAt || statSync(join(folder, 'result.json')).mtimeMs)] : [];
   } catch {
     warn(`\`${folder}\` is not compared: its \`result.json\` is damaged, or is not pitchpole's.`);

@@ -79,31 +79,28 @@ export function acceptance(known: readonly KnownFailure[], patterns: readonly st
   const entriesFor = ({ pattern }: Finding) => known.filter((entry) => entry.pattern === pattern.id);
   return {
     accept(finding: Finding): Finding {
-      const entries = isFailure(finding.outcome)
-        ? covering(
-            entriesFor(finding).filter(({ until }) => until >= today),
-            finding,
-          )
-        : [];
+      if (!isFailure(finding.outcome)) return finding;
+      const unexpired = entriesFor(finding).filter(({ until }) => until >= today);
+      const entries = covering(unexpired, finding);
       const [until] = entries.map((entry) => entry.until).sort();
       const because = [...new Set(entries.flatMap((entry) => entry.because ?? []))].join('; ');
       return until === undefined ? finding : { ...finding, accepted: { until, ...(because && { because }) } };
     },
     /** Messages about entries that should be updated. */
     remarks: (findings: readonly Finding[]): readonly string[] =>
-      findings.flatMap((finding) =>
-        entriesFor(finding).flatMap(({ until, finding: named }) => {
-          const { id } = finding.pattern;
-          if (finding.accepted !== undefined || finding.skipped !== undefined) return [];
-          const hasGaps = finding.tests.some(({ sweep }) => sweep?.partial === true);
-          if (finding.outcome === 'PASS' && !hasGaps) return [`${id} passes again: remove it from \`knownFailures\`.`];
-          if (until < today) return [`The failure of ${id} was accepted until ${until}, which has passed.`];
-          const reported = [...new Set(anomaliesOf(finding).flatMap((anomaly) => anomaly.id ?? []))];
-          if (named === undefined || reported.length === 0 || reported.includes(named)) return [];
-          return [`\`knownFailures\` names \`${named}\`, but the findings of ${id} are: ${reported.join(', ')}.`];
-        }),
-      ),
+      findings.flatMap((finding) => entriesFor(finding).flatMap((entry) => remarkOn(entry, finding, today) ?? [])),
   };
+}
+
+function remarkOn({ until, finding: named }: KnownFailure, finding: Finding, today: string): string | undefined {
+  const { id } = finding.pattern;
+  if (finding.accepted !== undefined || finding.skipped !== undefined) return undefined;
+  const hasGaps = finding.tests.some(({ sweep }) => sweep?.partial === true);
+  if (finding.outcome === 'PASS' && !hasGaps) return `${id} passes again: remove it from \`knownFailures\`.`;
+  if (until < today) return `The failure of ${id} was accepted until ${until}, which has passed.`;
+  const reported = [...new Set(anomaliesOf(finding).flatMap((anomaly) => anomaly.id ?? []))];
+  if (named === undefined || reported.length === 0 || reported.includes(named)) return undefined;
+  return `\`knownFailures\` names \`${named}\`, but the findings of ${id} are: ${reported.join(', ')}.`;
 }
 
 /** The entries that accept the failure. None unless they cover all of its anomalies. Only violations are accepted. */

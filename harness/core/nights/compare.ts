@@ -39,20 +39,21 @@ export function compareNights(earlier: readonly Night[], tonight: Night, pattern
   const before = earlier.filter(({ world, tests }) => world === tonight.world && tests.some(isChosen));
   const nights = withLaterCheckers([...before, tonight]);
   const failedTests = nights.flatMap(({ tests }) => tests).filter((one) => one.failures.length > 0 && isChosen(one));
-  const failures = groupsOf(
-    before.length === 0 ? [] : failedTests,
-    ({ pattern, test }) => `${pattern} ${test}`,
-  ).flatMap((same) => {
-    const latestFirst = same.flatMap((test) => test.failures.map((failure) => ({ test, failure }))).reverse();
-    return groupsOf(latestFirst, ({ failure }) => failureKey(failure)).flatMap(
-      ([latest]) => changeOf(latest, nights) ?? [],
-    );
-  });
+  const byTest = groupsOf(failedTests, ({ pattern, test }) => `${pattern} ${test}`);
+  // On the first night, nothing has changed.
+  const occurrences = before.length === 0 ? [] : byTest.flatMap(latestOccurrences);
+  const failures = occurrences.flatMap((latest) => changeOf(latest, nights) ?? []);
   return {
     nights: before.map(({ id }) => id),
     failures: failures.sort((a, b) => changeKinds.indexOf(a.change) - changeKinds.indexOf(b.change)),
     measurements: groupsOf(tonight.tests, ({ pattern }) => pattern).flatMap((tests) => trendsOf(tests, before)),
   };
+}
+
+/** @param results those of one test, oldest first */
+function latestOccurrences(results: readonly NightTest[]): Occurrence[] {
+  const latestFirst = results.flatMap((test) => test.failures.map((failure) => ({ test, failure }))).reverse();
+  return groupsOf(latestFirst, ({ failure }) => failureKey(failure)).map(([latest]) => latest);
 }
 
 /** If an earlier release named no checker, or one that is gone, its failure is the next one with that anomaly. */
@@ -160,7 +161,8 @@ function isFixed(nights: readonly Evidence[]): boolean {
   // One failed run does not show that every run fails, unless the same run is made again.
   const isRepeated = clean.some(({ seed }) => seed !== undefined && seed === failing[0]?.seed);
   if (rate === 1 && (sumOf(failing, 'runs') > 1 || isRepeated)) return true;
-  return clean.length >= cleanNights && (1 - rate) ** sumOf(clean, 'runs') <= maxChance;
+  const chanceWithoutFix = (1 - rate) ** sumOf(clean, 'runs');
+  return clean.length >= cleanNights && chanceWithoutFix <= maxChance;
 }
 
 const sumOf = (nights: readonly Evidence[], what: 'failed' | 'runs'): number =>

@@ -1,6 +1,6 @@
 /** Reduces a suite's result, of any release, to what a comparison needs. */
 
-import type { Finding, SuiteResult, TestResult } from '../model/finding.ts';
+import type { Finding, RunResult, SuiteResult, TestResult } from '../model/finding.ts';
 import type { Sweep } from '../test/points.ts';
 import { defined } from '../util/defined.ts';
 import { groupsOf } from '../util/groups.ts';
@@ -28,6 +28,7 @@ function testsOf(
   { asked, missing, interrupted, environment, world }: SuiteResult,
 ): NightTest[] {
   const isComplete = missing === undefined && !interrupted;
+  // A stored result has the selection of points only in its command.
   const hasAllActions = !environment?.command?.includes(' --action ');
   return tests.map((result) => ({
     pattern: pattern.id,
@@ -103,15 +104,25 @@ function failuresOf(result: TestResult): NightFailure[] {
   return [{ anomaly: failure === 'missed' ? 'not-reproduced' : failure, runs: 1 }];
 }
 
-function violationsOf({ shown, sweep, failedSeeds, violations, otherAnomalies = [] }: TestResult): NightFailure[] {
-  if (sweep === undefined && violations !== undefined) return [...violations];
-  const verdicts = (sweep?.runs ?? [shown]).flatMap((run) => (run?.valid === 'invalid' ? run.verdicts : []));
-  // Earlier releases have no counts.
-  const runs = sweep === undefined && otherAnomalies.length === 0 ? failedSeeds.length : 1;
-  const common = { runs, ...(violations === undefined && { isApproximate: true }) };
-  const seen = verdicts.flatMap(({ checker, anomalies }) =>
-    anomalies.map(({ name, id, point }) => ({ anomaly: name, ...defined({ finding: id, point }), checker, ...common })),
-  );
-  const others = sweep === undefined ? otherAnomalies.map((anomaly) => ({ anomaly, ...common })) : [];
-  return groupsOf<NightFailure>([...seen, ...others], failureKey).map(([first]) => first);
+function violationsOf(result: TestResult): NightFailure[] {
+  const { shown, sweep, failedSeeds, violations, otherAnomalies = [] } = result;
+  if (sweep !== undefined) {
+    const count = violations === undefined ? { runs: 1, isApproximate: true } : { runs: 1 };
+    return distinct(sweep.runs.flatMap(anomaliesIn).map((failure) => ({ ...failure, ...count })));
+  }
+  if (violations !== undefined) return [...violations];
+  // Earlier releases have no counts. Without other anomalies, all failed seeds are taken to be like the shown one.
+  const runs = otherAnomalies.length === 0 ? failedSeeds.length : 1;
+  const all = [...anomaliesIn(shown), ...otherAnomalies.map((anomaly) => ({ anomaly }))];
+  return distinct(all.map((failure) => ({ ...failure, runs, isApproximate: true })));
 }
+
+function anomaliesIn(run: RunResult | undefined): Omit<NightFailure, 'runs'>[] {
+  if (run?.valid !== 'invalid') return [];
+  return run.verdicts.flatMap(({ checker, anomalies }) =>
+    anomalies.map(({ name, id, point }) => ({ anomaly: name, ...defined({ finding: id, point }), checker })),
+  );
+}
+
+const distinct = (failures: readonly NightFailure[]): NightFailure[] =>
+  groupsOf(failures, failureKey).map(([first]) => first);

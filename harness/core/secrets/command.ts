@@ -6,7 +6,14 @@ import { createSecrets } from './secrets.ts';
 
 /** As in `curl -u ann:pw`, `mysql -ppw` and `redis-cli -a pw`. */
 const credentialFlag = /^(-[abpu]|--user)$/;
+/** The flag and its value in one word, as in `-ppw` or the script `curl -u ann:pw …`. */
 const withCredentials = /(^|\s)(-[pu]\s*|--user[\s=])\S/;
+const flag = /^-[\w-]+$/;
+const punctuation = /[^a-z\d]/i;
+const shellVariable = /^[a-z]\w*$/i;
+/** A lower limit would hide words such as `e2e` and `http2`. */
+const minPasswordLength = 6;
+const interpreter = /^python\d$/;
 
 /**
  * A word with a secret becomes a variable, without which the shell refuses the command: the one that holds it, or `SUITE_WORD_<n>`.
@@ -22,17 +29,18 @@ export function shownCommand(
   learnVariables(secrets, environment);
   function isSecret(word: string, before = ''): boolean {
     if (isFile(word)) return false;
-    const isLabelled = credentialFlag.test(before) || (/^-[\w-]+$/.test(before) && isSecretName(before));
+    const isLabelled = credentialFlag.test(before) || (flag.test(before) && isSecretName(before));
     const hasSecret = secrets.mask(word) !== word || secretsInVariable('', word).length > 0;
-    return isLabelled || hasSecret || withCredentials.test(word) || word.split(/[^a-z\d]/i).some(mayBePassword);
+    return isLabelled || hasSecret || withCredentials.test(word) || word.split(punctuation).some(mayBePassword);
   }
   const shown = words.map((word, index) => {
     if (!isSecret(word, words[index - 1])) return shellWord(word);
-    const holder = Object.keys(environment).find((name) => /^[a-z]\w*$/i.test(name) && environment[name] === word);
+    const holder = Object.keys(environment).find((name) => shellVariable.test(name) && environment[name] === word);
     return `"\${${holder ?? `SUITE_WORD_${index + 1}`}:?}"`;
   });
   return shown.join(' ');
 }
 
+/** Letters with digits, such as `hunter2`. */
 const mayBePassword = (part: string): boolean =>
-  part.length >= 6 && /\d/.test(part) && /[a-z]/i.test(part) && !/^python\d$/.test(part);
+  part.length >= minPasswordLength && /\d/.test(part) && /[a-z]/i.test(part) && !interpreter.test(part);

@@ -3,7 +3,7 @@
  * application, so the suite can name it in a replay command and give it to one shard.
  */
 import type { Driver } from '../model/driver.ts';
-import type { History, JsonObject, Nanos } from '../model/types.ts';
+import type { History, JsonObject, Nanos, NodeEvent } from '../model/types.ts';
 import type { Anomaly, Verdict } from '../model/verdict.ts';
 import type { Outcome } from './outcome.ts';
 
@@ -109,15 +109,9 @@ export interface Cutoff {
 
 /** What may decide a verdict: nothing after a cutoff, and no note whose data names another `test`. */
 export function checkedPart(history: History, test?: string): History {
-  const events = history.events.flatMap((event) => {
-    const { test: owner, ...data } =
-      event.kind === 'note' && test !== undefined ? Object(event.data) : { test: undefined };
-    if (owner === undefined) return event;
-    return owner === test ? { ...event, data } : [];
-  });
-  const note = events.find(
-    ({ kind, name, data }) => kind === 'note' && name === cutoffNote && !('test' in Object(data)),
-  );
+  const events =
+    test === undefined ? [...history.events] : history.events.flatMap((event) => seenBy(test, event) ?? []);
+  const note = events.find(isOwnCutoff);
   if (note === undefined) return { ...history, events };
   const { at, operations }: Cutoff = Object(note.data);
   return {
@@ -129,6 +123,18 @@ export function checkedPart(history: History, test?: string): History {
     endedAt: at,
   };
 }
+
+/** Hides a note of another test, and removes the name from a note of this one. */
+function seenBy(test: string, event: NodeEvent): NodeEvent | undefined {
+  if (event.kind !== 'note') return event;
+  const { test: owner, ...data } = Object(event.data);
+  if (owner === undefined) return event;
+  return owner === test ? { ...event, data } : undefined;
+}
+
+/** A cutoff that still names a test ends only that test's part. */
+const isOwnCutoff = ({ kind, name, data }: NodeEvent): boolean =>
+  kind === 'note' && name === cutoffNote && !('test' in Object(data));
 
 /** Leaves out the crashes that follow the fault of any other point. */
 export function withCrashesAfter(points: readonly PointInfo[], history: History): History {

@@ -65,6 +65,9 @@ const firstPause: Nanos = 50_000_000;
 const longestPause: Nanos = 1_000_000_000;
 /** A service that may refuse to work is not worth the whole limit. */
 const limitAfterDamage: Nanos = 3_000_000_000;
+/** How many characters a verdict quotes of a wrong answer, and of a node's last output. */
+const maxAnswerLength = 120;
+const maxOutputLength = 300;
 
 /** Undefined if the run has no recovery phase. */
 export function recoveryPlanOf({ scenario, script }: RunConfig, header: HistoryHeader): RecoveryPlan | undefined {
@@ -158,7 +161,7 @@ function endUnserved(
   const { action, completion } = last;
   const error =
     completion.type === 'ok'
-      ? (lacks ?? `it returned ${truncate(JSON.stringify(completion.output), 120)}`)
+      ? (lacks ?? `it returned ${truncate(JSON.stringify(completion.output), maxAnswerLength)}`)
       : commonestError(attempts);
   const problem = `\`${action}\` kept failing (${error})`;
   if (phase.mayRefuse.length > 0) {
@@ -188,7 +191,7 @@ function requireNoExit(phase: Phase): void {
   for (const node of cluster.nodes) {
     const exit = finalExitOf(soFar(), node);
     if (exit === undefined || !mustRun(phase, node)) continue;
-    const output = truncate(exit.name ?? 'no output', 300);
+    const output = truncate(exit.name ?? 'no output', maxOutputLength);
     const down = `exited at ${formatDuration(exit.at)}, and has no restart policy that starts it again (${output})`;
     failRecovery({ nodes: [node], waited: 0, down });
   }

@@ -84,12 +84,9 @@ function* problems(test: Test, runs: Runs, circumstances: Circumstances): Iterab
   if (error !== undefined) yield { outcome: 'ERROR', because: error.message, ...defined({ run: error.run }) };
   const failure = firstUnaccepted(failed, circumstances.known);
   if (failure !== undefined) {
-    const names = new Set([failure, ...failed].flatMap(({ anomalies }) => anomalies));
-    const runsWith = (name: string): RunResult[] => failed.filter(({ anomalies }) => anomalies.includes(name));
-    const parts = groupsOf([...names], (name) => runsWith(name).map(runName).join()).map((together) => {
-      const own = runsWith(together[0]);
-      return `with ${together.join(', ')} ${seedsOf(own, own[0] ?? failure)}`;
-    });
+    const parts = anomalyGroups(failure, failed).map(
+      ({ names, runs: own }) => `with ${names.join(', ')} ${seedsOf(own, own[0] ?? failure)}`,
+    );
     const because = `${subjectOf(test)}failed ${parts.join(', and ') || seedsOf(failed, failure)}`;
     yield { outcome: 'FAIL', failure: 'violation', because, run: idOf(test, failure) };
   }
@@ -131,3 +128,17 @@ export const seedsText = (count: number): string => `${count} ${count === 1 ? 's
 
 const countOf = (count: number, { repeated }: Circumstances): string =>
   repeated === true && count !== 1 ? `${count} runs` : seedsText(count);
+
+/** Anomalies that occurred in exactly the same runs. */
+interface AnomalyGroup {
+  readonly names: readonly string[];
+  readonly runs: readonly RunResult[];
+}
+
+/** Those of the cited run come first. */
+function anomalyGroups(cited: RunResult, failed: readonly RunResult[]): AnomalyGroup[] {
+  const all = new Set([cited, ...failed].flatMap(({ anomalies }) => anomalies));
+  const runsWith = (name: string): RunResult[] => failed.filter(({ anomalies }) => anomalies.includes(name));
+  const groups = groupsOf([...all], (name) => runsWith(name).map(runName).join());
+  return groups.map((names) => ({ names, runs: runsWith(names[0]) }));
+}

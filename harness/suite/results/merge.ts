@@ -86,17 +86,8 @@ function mergeEnvironments(shards: readonly ShardResult[]): SuiteResult['environ
 
 function mergeFinding(pattern: string, shards: readonly ShardResult[], missing: readonly string[]): Finding {
   const findings = shards.flatMap(({ findings }) => findings.filter((finding) => finding.pattern.id === pattern));
-  const failed = findings.filter(({ outcome }) => isFailure(outcome));
-  // The acceptance and the replay variables are those of the worst shard: a known failure in one does not cover a new one in another.
-  const worstShard = failed.find(({ accepted }) => accepted === undefined) ?? failed[0];
-  const first = (worstShard ??
-    findings.find(({ tests }) => tests.length > 0) ??
-    findings.find(({ skipped }) => skipped !== doneByOthers) ??
-    findings[0]) as Finding;
-  const skips = shards.flatMap(({ shard, findings }) => {
-    const { skipped = doneByOthers } = findings.find((finding) => finding.pattern.id === pattern) ?? {};
-    return skipped === doneByOthers ? [] : `shard ${shardText(shard)} skipped it (${skipped})`;
-  });
+  const first = representativeOf(findings);
+  const skips = skipsOf(pattern, shards);
   const tests = testsOf(first.pattern).flatMap((test): TestResult[] => {
     const parts = findings.flatMap(({ tests }) => tests.filter((part) => part.test.name === test.name));
     const isPlanned = shards.some(({ shard }) => shard.elsewhere.includes(progressKey(pattern, test.name)));
@@ -114,29 +105,33 @@ function mergeFinding(pattern: string, shards: readonly ShardResult[], missing: 
   };
 }
 
+/** The acceptance and the replay variables are those of the worst shard: a known failure in one does not cover a new one in another. */
+function representativeOf(findings: readonly Finding[]): Finding {
+  const failed = findings.filter(({ outcome }) => isFailure(outcome));
+  const unaccepted = failed.find(({ accepted }) => accepted === undefined);
+  const tested = findings.find(({ tests }) => tests.length > 0);
+  const skippedWithReason = findings.find(({ skipped }) => skipped !== doneByOthers);
+  return unaccepted ?? failed[0] ?? tested ?? skippedWithReason ?? (findings[0] as Finding);
+}
+
+/** A sentence for each shard that left out its own share of the pattern. */
+function skipsOf(pattern: string, shards: readonly ShardResult[]): string[] {
+  return shards.flatMap(({ shard, findings }) => {
+    const { skipped = doneByOthers } = findings.find((finding) => finding.pattern.id === pattern) ?? {};
+    return skipped === doneByOthers ? [] : `shard ${shardText(shard)} skipped it (${skipped})`;
+  });
+}
+
 function mergeTest(
   test: Test,
   parts: readonly TestResult[],
   { world, baseSeed, seeds, asked: { guided, overrides } }: ShardResult,
   missing: readonly string[],
 ): TestResult {
-  const evidence = parts.flatMap((part) => part.evidence ?? []);
   // Only the test's home shard runs the buggy variant.
-  const searched = evidence.find((part) => part.searched.tried > 0)?.searched ?? noSearch;
   const home = parts.find(({ buggy }) => buggy?.shown !== undefined);
-  // Each message starts with its seed, so this is the error that a single machine would have hit first.
-  const [error] = evidence
-    .flatMap((part) => part.error ?? [])
-    .toSorted(({ message: a }, { message: b }) => Number(a > b) - Number(a < b));
-  const sweep = mergeSweeps(parts.flatMap((part) => part.sweep ?? []));
-  const verified = evidence.map((part) => part.verified);
-  const runs: TestRuns = {
-    searched,
-    verified: compact(sumVerified(verified, baseSeed)),
-    interrupted: evidence.some(({ interrupted }) => interrupted),
-    ...defined({ buggy: home?.buggy?.shown, resolved: home?.buggy?.resolved, claims: home?.claims, error, sweep }),
-    ...defined({ paired: home?.evidence?.paired ?? home?.shown }),
-  };
+  const runs = mergeRuns(parts, home, baseSeed);
+  const { searched, sweep } = runs;
   // The home shard also has seeds of the fixed variant, unless that variant was not requested. Every shard has points.
   const { tried } = runs.verified;
   const isComplete = sweep === undefined && (tried >= seeds || (searched.tried > 0 && tried === 0));
@@ -152,18 +147,47 @@ function mergeTest(
     overrides,
     ...(!isComplete && defined({ missing: reason })),
   };
-  // Show the stored run that the merged outcome refers to. The runs of a test of points all have the same seed.
   const stored = parts.flatMap(({ shown }) => shown ?? []);
-  const worstRun = worst(stored.map(({ valid }) => valid));
-  const worstRuns = stored.filter(({ valid }) => valid === worstRun);
-  const decisive = stored.find((shown) => {
-    if (sweep !== undefined) return shown === firstUnaccepted(worstRuns, known);
-    const { decisiveRun } = resultOf({ ...runs, shown }, context);
-    return decisiveRun?.variant === 'fixed' && decisiveRun.seed === shown.seed;
-  });
+  const decisive = decisiveAmong(stored, runs, context);
   const shown = decisive ?? stored.find(({ valid }) => valid === 'invalid') ?? home?.shown ?? stored[0];
   const shrunk = home === undefined ? smallestShrunk(parts, shown) : home.shrunk;
   return resultOf({ ...runs, ...defined({ shown, shrunk }) }, context);
+}
+
+function mergeRuns(parts: readonly TestResult[], home: TestResult | undefined, baseSeed: number): TestRuns {
+  const evidence = parts.flatMap((part) => part.evidence ?? []);
+  const searched = evidence.find((part) => part.searched.tried > 0)?.searched ?? noSearch;
+  // Each message starts with its seed, so this is the error that a single machine would have hit first.
+  const [error] = evidence
+    .flatMap((part) => part.error ?? [])
+    .toSorted(({ message: a }, { message: b }) => Number(a > b) - Number(a < b));
+  const sweep = mergeSweeps(parts.flatMap((part) => part.sweep ?? []));
+  const verified = evidence.map((part) => part.verified);
+  return {
+    searched,
+    verified: compact(sumVerified(verified, baseSeed)),
+    interrupted: evidence.some(({ interrupted }) => interrupted),
+    ...defined({ buggy: home?.buggy?.shown, resolved: home?.buggy?.resolved, claims: home?.claims, error, sweep }),
+    ...defined({ paired: home?.evidence?.paired ?? home?.shown }),
+  };
+}
+
+/** The stored run that the merged outcome refers to. */
+function decisiveAmong(
+  stored: readonly RunResult[],
+  runs: TestRuns,
+  context: Parameters<typeof resultOf>[1],
+): RunResult | undefined {
+  // The runs of a test of points all have the same seed, so it does not identify one.
+  if (runs.sweep !== undefined) {
+    const worstValidity = worst(stored.map(({ valid }) => valid));
+    const worstRuns = stored.filter(({ valid }) => valid === worstValidity);
+    return firstUnaccepted(worstRuns, context.known);
+  }
+  return stored.find((shown) => {
+    const { decisiveRun } = resultOf({ ...runs, shown }, context);
+    return decisiveRun?.variant === 'fixed' && decisiveRun.seed === shown.seed;
+  });
 }
 
 /** One with an anomaly of the shown run comes first, because the report presents the two together. */

@@ -48,9 +48,7 @@ export async function runShared(
     const verdicts = run.verdicts.flatMap(({ owner = position, ...verdict }: OwnedVerdict) =>
       owner === position ? verdict : [],
     );
-    const ownCrashes = crashesOf(withCrashesAfter(points, history), config.scenario);
-    const otherCrashes = crashesOf(history, config.scenario).filter((crash) => !ownCrashes.includes(crash));
-    const doubts = [...explorer.share().doubts, ...run.doubts.filter((doubt) => !otherCrashes.includes(doubt))];
+    const doubts = doubtsOf(explorer, run.doubts, history, config);
     return {
       ...run,
       history,
@@ -65,6 +63,13 @@ export async function runShared(
       faults: history.faults.filter(({ options }) => points.some(({ id }) => id === options.point)).length,
     };
   });
+}
+
+/** A crash after another test's point is no doubt about this test. */
+function doubtsOf(explorer: Explorer, ofRun: readonly string[], history: History, { scenario }: RunConfig): string[] {
+  const ownCrashes = crashesOf(withCrashesAfter(explorer.sweep().points, history), scenario);
+  const otherCrashes = crashesOf(history, scenario).filter((crash) => !ownCrashes.includes(crash));
+  return [...explorer.share().doubts, ...ofRun.filter((doubt) => !otherCrashes.includes(doubt))];
 }
 
 function historyOf({ target, pattern, test }: NamedTest, history: History): History {
