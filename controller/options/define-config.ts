@@ -8,7 +8,7 @@ import type { SettingName, Settings } from './options.ts';
 /** Settings that are written in another form than the one that they are parsed to. */
 interface WrittenAs {
   seed: number | string;
-  variant: Settings['variant'] | 'buggy';
+  variant: 'buggy' | 'flawed' | 'fixed' | 'both';
   duration: string;
   nodes: number | string | readonly string[];
   faultPlan: string | FaultPlanInput | readonly FaultPlanInput[];
