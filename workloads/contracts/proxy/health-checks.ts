@@ -9,6 +9,7 @@ import { callsOf, type Forwarded, forwardedTo, shownBy } from '../parts/forwardi
 import { endOf, injected } from '../parts/history.ts';
 import { keysOf } from '../parts/keys.ts';
 import { limit, noiseOf } from '../parts/limits.ts';
+import { type CheckResult, failuresAtEnd, isStillRising } from './check-results.ts';
 import type { Promises } from './options.ts';
 import { callsPerBackend, outagesOf, whileOthersWork } from './outages.ts';
 
@@ -24,97 +25,141 @@ export function checksOf(history: History, target: string, since: Nanos = 0): re
 export const isRepeated = (check: StubExchange, next: StubExchange | undefined, within: Nanos): boolean =>
   check.outcome === 'closed' && next !== undefined && next.startedAt - check.startedAt < within;
 
-/** Older results are not looked at, so that the work for each call does not grow with the history. */
-const spareChecks = 20;
-
 /** @param size the number of backends */
 export function healthChecks(promises: Promises, size: number): readonly Checker[] {
   const { checkInterval, checkTimeout = 0, fall = 1, rise = 1 } = promises;
   if (checkInterval === undefined) return [];
-  /** For each call to a backend with faults: its results so far, and those that are certain even on a busy host. */
-  const decisionsOf = (history: History) =>
-    [...new Set(outagesOf(history, promises).map(({ host }) => host))].flatMap((host) => {
-      const checks = checksOf(history, host);
-      return whileOthersWork(history, promises, host).map((request) => {
-        const shown = shownBy([request.call]);
-        const next = countBefore(checks, request.startedAt + 1);
-        const recent = checks.slice(Math.max(0, next - fall - rise - spareChecks), next + 1);
-        const known = (noise: Nanos): string => resultsBefore(request, recent, checkInterval / 2 + noise);
+  const active = { ...promises, checkInterval, checkTimeout, fall, rise };
+  return [keepsFall(active, size), keepsRise(active), keepsInterval(active)];
+}
+
+/** The promises of a proxy that has active checks. */
+interface ActiveChecks extends Promises {
+  readonly checkInterval: Nanos;
+  readonly checkTimeout: Nanos;
+  readonly fall: number;
+  readonly rise: number;
+}
+
+/** The proxy sent a call to a backend with faults, although it had a choice. */
+interface Decision {
+  readonly host: string;
+  readonly shown: ReturnType<typeof shownBy>;
+  /** The results that it had time to act on. */
+  readonly likely: readonly CheckResult[];
+  /** The same, even on a busy host. */
+  readonly certain: readonly CheckResult[];
+}
+
+/** Older results are not looked at, so that the work for each call does not grow with the history. */
+const spareChecks = 20;
+/** The share of `checkInterval` that a proxy gets to act on a failed check. With less, a call on its way would be blamed. */
+const reactionShare = 0.5;
+
+function decisionsOf(history: History, promises: ActiveChecks): Decision[] {
+  const { checkInterval, fall, rise } = promises;
+  const grace = reactionShare * checkInterval;
+  const hosts = new Set(outagesOf(history, promises).map(({ host }) => host));
+  return [...hosts].flatMap((host) => {
+    const checks = checksOf(history, host);
+    return whileOthersWork(history, promises, host).map((request) => {
+      const ofCall = shownBy([request.call]);
+      const next = countBefore(checks, request.startedAt + 1);
+      const firstDeciding = Math.max(0, next - fall - rise);
+      const recent = checks.slice(Math.max(0, firstDeciding - spareChecks), next + 1);
+      return {
+        host,
         // The checks that should have decided the call belong to the evidence.
-        const from = checks[Math.max(0, next - fall - rise)]?.startedAt ?? shown.from;
-        return { host, shown: { ...shown, from }, likely: known(0), certain: known(noiseOf(history, shown)) };
-      });
+        shown: { ...ofCall, from: checks[firstDeciding]?.startedAt ?? ofCall.from },
+        likely: resultsBefore(request, recent, grace),
+        certain: resultsBefore(request, recent, grace + noiseOf(history, ofCall)),
+      };
     });
-  const failuresIn = (results: string): number => results.length - 1 - results.lastIndexOf('+');
-  const isEarly = (results: string): boolean => {
-    const [, ...afterRemovals] = results.split('-'.repeat(fall));
-    const since = afterRemovals.at(-1) ?? '';
-    return since.includes('+') && !since.includes('+'.repeat(rise));
-  };
+  });
+}
+
+/** The passed checks that the proxy may have known of, and the failed ones that it had `grace` to act on. */
+function resultsBefore(request: Forwarded, checks: readonly StubExchange[], grace: Nanos): CheckResult[] {
+  return checks.flatMap((check, position): CheckResult[] => {
+    if (isRepeated(check, checks[position + 1], grace)) return [];
+    if (wasServed(check)) return check.startedAt <= request.startedAt ? ['passed'] : [];
+    return hasEndedBy(check, request.call.calledAt - grace) ? ['failed'] : [];
+  });
+}
+
+const hasEndedBy = ({ endedAt }: StubExchange, time: Nanos): boolean => endedAt !== undefined && endedAt <= time;
+
+/** A backend is removed after `fall` failed checks at the latest, and not after a single one. */
+function keepsFall(promises: ActiveChecks, size: number): Checker {
   const removesInTime = limit({
     promise: 'fall',
-    atMost: fall,
+    atMost: promises.fall,
     unit: 'checks',
     anomaly: 'dead-backend',
     measure: (history) =>
-      decisionsOf(history).map(({ host, shown, likely, certain }) => ({
-        ...shown,
-        value: failuresIn(likely) + 1,
-        noise: failuresIn(likely) - failuresIn(certain),
-        seen: `${host} still got a call after ${failuresIn(likely)} failed checks in a row, so its removal takes at least ${failuresIn(likely) + 1}`,
-      })),
+      decisionsOf(history, promises).map(({ host, shown, likely, certain }) => {
+        const failures = failuresAtEnd(likely);
+        const value = failures + 1;
+        const seen = `${host} still got a call after ${failures} failed checks in a row, so its removal takes at least ${value}`;
+        return { ...shown, value, noise: failures - failuresAtEnd(certain), seen };
+      }),
   });
-  return [
-    {
-      name: 'fall',
-      check(history) {
-        const early = fall > 1 ? earlyRemoval(history, promises, size) : undefined;
-        return early === undefined ? removesInTime.check(history) : invalid('fall', [early], early.because);
-      },
+  return {
+    name: 'fall',
+    check(history) {
+      const early = promises.fall > 1 ? earlyRemoval(history, promises, size) : undefined;
+      return early === undefined ? removesInTime.check(history) : invalid('fall', [early], early.because);
     },
-    limit({
-      promise: 'rise',
-      atMost: 0,
-      unit: 'calls',
-      anomaly: 'health-flapping',
-      measure(history) {
-        const early = decisionsOf(history).filter(({ likely }) => isEarly(likely));
-        const proven = early.filter(({ certain }) => isEarly(certain));
-        const { host } = proven[0] ?? early[0] ?? {};
-        const seen =
-          host === undefined
-            ? `no backend that had failed ${fall} checks in a row got a call before it had passed ${rise} in a row`
-            : `${host} failed ${fall} or more checks in a row, and got a call before it had passed ${rise} in a row. The run has ${counted(early.length, 'such call')}`;
-        return [
-          { ...(proven[0]?.shown ?? shownBy([])), value: early.length, noise: early.length - proven.length, seen },
-        ];
-      },
-    }),
-    limit({
-      promise: 'checkInterval',
-      atMost: checkInterval,
-      unit: 'time',
-      anomaly: 'dead-backend',
-      measure: (history) =>
-        [...groupBy(outagesOf(history, promises), ({ host }) => host)].flatMap(([host, outages]) => {
-          const checks = checksOf(history, host);
-          return outages.flatMap(({ from, failure, calls }) =>
-            calls.slice(-1).map((call) => {
-              const begun = checks.slice(countBefore(checks, from), countBefore(checks, call.calledAt + 1));
-              const { length } = begun.filter(({ endedAt = 0 }) => endedAt <= call.calledAt);
-              // A spare interval allows for timers that drift.
-              const value = Math.max(
-                0,
-                (call.calledAt - from) / (length + 2) - (failure === 'hang' ? checkTimeout : 0),
-              );
-              const seen = `${host} still got a call ${formatDuration(call.calledAt - from)} after it began to ${failure === 'hang' ? 'hang' : 'fail'}, and ${length} checks had ended, which is a pause of at least ${formatDuration(value)}`;
-              return { ...shownBy([call]), from, value, seen };
-            }),
-          );
-        }),
-    }),
-  ];
+  };
 }
+
+const keepsRise = (promises: ActiveChecks): Checker =>
+  limit({
+    promise: 'rise',
+    atMost: 0,
+    unit: 'calls',
+    anomaly: 'health-flapping',
+    measure(history) {
+      const { fall, rise } = promises;
+      const early = decisionsOf(history, promises).filter(({ likely }) => isStillRising(likely, fall, rise));
+      const proven = early.filter(({ certain }) => isStillRising(certain, fall, rise));
+      const example = proven[0] ?? early[0];
+      const seen =
+        example === undefined
+          ? `no backend that had failed ${fall} checks in a row got a call before it had passed ${rise} in a row`
+          : `${example.host} failed ${fall} or more checks in a row, and got a call before it had passed ${rise} in a row. The run has ${counted(early.length, 'such call')}`;
+      const shown = proven[0]?.shown ?? shownBy([]);
+      return [{ ...shown, value: early.length, noise: early.length - proven.length, seen }];
+    },
+  });
+
+/** Without it, a proxy whose timers drift would fail. */
+const sparePauses = 1;
+
+/** Divides the time from the start of an outage to the backend's last call among the checks in it. */
+const keepsInterval = (promises: ActiveChecks): Checker =>
+  limit({
+    promise: 'checkInterval',
+    atMost: promises.checkInterval,
+    unit: 'time',
+    anomaly: 'dead-backend',
+    measure: (history) =>
+      [...groupBy(outagesOf(history, promises), ({ host }) => host)].flatMap(([host, outages]) => {
+        const checks = checksOf(history, host);
+        return outages.flatMap(({ from, failure, calls }) => {
+          const call = calls.at(-1);
+          if (call === undefined) return [];
+          const begun = checks.slice(countBefore(checks, from), countBefore(checks, call.calledAt + 1));
+          const ended = begun.filter((check) => hasEndedBy(check, call.calledAt)).length;
+          const pauses = ended + 1 + sparePauses;
+          const elapsed = call.calledAt - from;
+          const timeOfCheck = failure === 'hang' ? promises.checkTimeout : 0;
+          const value = Math.max(0, elapsed / pauses - timeOfCheck);
+          const seen = `${host} still got a call ${formatDuration(elapsed)} after it began to ${failure === 'hang' ? 'hang' : 'fail'}, and ${ended} checks had ended, which is a pause of at least ${formatDuration(value)}`;
+          return [{ ...shownBy([call]), from, value, seen }];
+        });
+      }),
+  });
 
 /** A few calls may miss a backend by chance, or because of a slow check. */
 const leastMisses = 3;
@@ -143,13 +188,3 @@ export function earlyRemoval(history: History, { checkPath, fall }: Promises, si
   }
   return undefined;
 }
-
-/** A `+` for each passed check that the proxy may have known of, and a `-` for each failed one that it had `grace` to act on. */
-const resultsBefore = ({ call, startedAt }: Forwarded, checks: readonly StubExchange[], grace: Nanos): string =>
-  checks
-    .filter((check, position) => !isRepeated(check, checks[position + 1], grace))
-    .filter((check) =>
-      wasServed(check) ? check.startedAt <= startedAt : (check.endedAt ?? 0) + grace <= call.calledAt,
-    )
-    .map((check) => (wasServed(check) ? '+' : '-'))
-    .join('');

@@ -2,6 +2,7 @@ import { seconds } from '../../../harness/core/model/define.ts';
 import { generate, turnsOn } from '../parts/generated/generate.ts';
 import { randomHook } from '../parts/hooks.ts';
 import { eventRateOf, pipelineFaults, pipelineNemeses } from '../parts/pipeline.ts';
+import { collect, emitOne } from './job.ts';
 import { checkpointWait, scenario } from './scenario.ts';
 
 const shares = { hotKey: 0.6, delayed: 0.3 };
@@ -23,7 +24,7 @@ export const generated = scenario({
       operate() {
         const key = hasHotKey && random.chance(shares.hotKey) ? 'k1' : random.pick(keys);
         const delay = random.chance(shares.delayed) ? random.int(0, longestDelay) : 0;
-        return job.emitOne(key, job.time() - delay);
+        return emitOne(job, key, job.time() - delay);
       },
       rate: eventRateOf(job),
       faults: pipelineFaults(job, promises, job.processors),
@@ -31,7 +32,7 @@ export const generated = scenario({
       reactsWithin: Math.min(longestReaction, checkpointWait(promises)),
       async verify() {
         await job.send({ action: 'results', input: null });
-        await job.collect();
+        await collect(job);
         // However long a window is, the next one then begins at about the time of the next fault.
         if (crossesEdges) job.skipTo(job.lastStart(job.time()) + job.step - random.int(0, 2000));
       },

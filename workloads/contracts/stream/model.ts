@@ -35,9 +35,11 @@ export const countsEvents = (promises: Promises, recovery: Nanos): Checker => ({
     const windows = windowsOf(history, promises);
     const { isOverdue } = waitsForResults(history, recovery);
     const highestSum = ({ sumIn }: Window): number => maxOf(reads.map(sumIn));
-    const [last, stopped] = [reads.at(-1), whyStopped(history)];
+    const last = reads.at(-1);
+    const stopped = whyStopped(history);
     if (last === undefined) return abstained(checker, 'the results were never read');
-    const [short, high] = [windows.filter(isShort), windows.filter((window) => highestSum(window) > window.most)];
+    const short = windows.filter(isShort);
+    const high = windows.filter((window) => highestSum(window) > window.most);
     const owed = mayLose(history, promises) ? [] : short;
     const promised = `\`delivery\`: promised ${promises.delivery}`;
     const anomalyOf = summarizing<Window>(
@@ -86,7 +88,9 @@ export const emitsInTime = (promises: Promises, recovery: Nanos): Checker =>
       const reads = successesOf(history, 'results');
       const { waitOf } = waitsForResults(history, recovery);
       return windowsOf(history, promises).flatMap(({ name, sumIn, least, dueAt }) => {
-        const lacking = reads[reads.findIndex((read) => sumIn(read) >= least) - 1];
+        const firstComplete = reads.findIndex((read) => sumIn(read) >= least);
+        // A window that never became complete is left to `countsEvents`.
+        const lacking = firstComplete > 0 ? reads[firstComplete - 1] : undefined;
         if (lacking === undefined) return [];
         const wait = waitOf(dueAt, lacking.calledAt);
         const seen =

@@ -11,7 +11,8 @@ import { completeHook, randomHook } from '../parts/hooks.ts';
 import { mute, namesOf, takeDown } from '../parts/pipeline.ts';
 import { survivesKill, worstCrash } from '../parts/promises.ts';
 import { nodesNamed } from '../parts/validation.ts';
-import { checkpointWait, type Job, scenario } from './scenario.ts';
+import { closeWindows, collect, emit, emitFor, emitUntilAcknowledged, type Job } from './job.ts';
+import { checkpointWait, scenario } from './scenario.ts';
 
 const outOfOrder = scenario({
   name: 'out-of-order',
@@ -20,28 +21,28 @@ const outOfOrder = scenario({
   rounds: 2,
   nemeses: () => [],
   async steps(job) {
-    const { emit, skipTo, time, lastStart, step, length, delay } = job;
+    const { skipTo, time, lastStart, step, length, delay } = job;
     // The window before this one stays empty, so that an inclusive end shows.
     const start = lastStart(time()) + step;
     const [last, behind] = [start + length - 1, Math.floor(delay / 2)];
-    const sent = await emit(start);
+    const sent = await emit(job, start);
     skipTo(start);
     await job.sleep(job.promises.emitsWithin);
-    sent.push(...(await emit(last)), ...(await emit(last + behind)));
+    sent.push(...(await emit(job, last)), ...(await emit(job, last + behind)));
     // A watermark may advance only periodically.
     await job.sleep(Math.min(milliseconds(500), job.promises.lateness / 4));
-    sent.push(...(await emit(last)));
+    sent.push(...(await emit(job, last)));
     skipTo(last + behind);
-    await job.collect();
+    await collect(job);
     // Event time stands still here, so that the late events are never later than `correctsResults` covers.
-    const closed = await job.insist();
+    const closed = await emitUntilAcknowledged(job);
     await job.sleep(job.promises.emitsWithin);
     const closing = job.closingTime(lastStart(closed));
-    sent.push(...(await emit(closing, 0)));
+    sent.push(...(await emit(job, closing, 0)));
     await job.sleep(job.promises.emitsWithin);
-    sent.push(...(await emit(closed, job.vary(1, 2, 5))));
+    sent.push(...(await emit(job, closed, job.vary(1, 2, 5))));
     skipTo(closing);
-    await job.collect();
+    await collect(job);
     if (!sent.every(isOk)) job.giveUp('an event was not acknowledged');
     const within = behind === 0 ? '' : `${formatDuration(milliseconds(behind))} behind newer ones, `;
     return `events came at the edges of a window, ${within}and after their window was closed`;
@@ -86,10 +87,10 @@ const linkCut = scenario({
       processors,
     );
     for (const other of others) {
-      await job.insist();
-      await job.close();
+      await emitUntilAcknowledged(job);
+      await closeWindows(job);
       const cut = await mute(job, processors, other);
-      await job.flow(job.vary(1, 1.5, 2) * checkpointWait(job.promises));
+      await emitFor(job, job.vary(1, 1.5, 2) * checkpointWait(job.promises));
       const down = await takeDown(job, 'kill', processors);
       await cut.heal();
       await resume(job, down);
@@ -112,7 +113,7 @@ const checkpointInterrupted = scenario({
       let isDown = false;
       const repeat = async (): Promise<void> => {
         let outcome: Completion;
-        do [outcome] = await Promise.all([checkpoint(job), job.emit()]);
+        do [outcome] = await Promise.all([checkpoint(job), emit(job)]);
         while (job.now() < killAt || (outcome.type === 'ok' && !isDown));
         if (outcome.type === 'info') unfinished++;
       };
@@ -121,7 +122,7 @@ const checkpointInterrupted = scenario({
       const down = await takeDown(job, 'kill', job.processors);
       isDown = true;
       await Promise.all([down.heal(), repeating]);
-      await job.collect();
+      await collect(job);
     }
     return `the processors were killed during a series of checkpoints, and ${unfinished} of 3 kills left a call of the hook with an unknown outcome`;
   },
@@ -138,7 +139,7 @@ const allDown = scenario({
     await openWindows(job);
     for (let round = 0; round < 2; round++) {
       await (await job.inject(worstCrash(survives), { target: 'all' })).heal();
-      await job.collect();
+      await collect(job);
     }
     return `all nodes ${survives === 'kill' ? 'were killed' : 'lost power'} before the watermark had passed the newest events, and right after their results`;
   },
@@ -155,22 +156,22 @@ const checkpoint = ({ hook, clientNodes }: Job): Promise<Completion> =>
  */
 async function openWindows(job: Job): Promise<number> {
   const edge = job.lastStart(job.time()) + job.step;
-  await job.emit(edge - 1);
+  await emit(job, edge - 1);
   job.skipTo(edge);
   await withBackgroundHooks(job, randomHook(job, 'checkpoint'), () =>
-    job.flow(job.vary(1, 1.3, 1.7) * checkpointWait(job.promises)),
+    emitFor(job, job.vary(1, 1.3, 1.7) * checkpointWait(job.promises)),
   );
   const startedAt = job.now();
   if (job.has('checkpoint')) await completeHook(job, 'checkpoint');
   const took = job.now() - startedAt;
-  await job.insist();
-  await job.flow(milliseconds(job.random.int(100, 400)));
+  await emitUntilAcknowledged(job);
+  await emitFor(job, milliseconds(job.random.int(100, 400)));
   return took;
 }
 
 /** A processor that resumes at the end of its source misses the events that came while it was down. */
 async function resume(job: Job, down: InjectedFault): Promise<void> {
-  await job.emit();
+  await emit(job);
   await down.heal();
-  await job.collect();
+  await collect(job);
 }
