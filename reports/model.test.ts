@@ -10,8 +10,10 @@ import { asOwnTest, fixtureFinding, fixtureHistory, fixtureSuite, withTests } fr
 import { renderFinding } from './html/render.ts';
 import { displayStatus, findingSentence } from './model.ts';
 import { historyCap, outcomesOf } from './run-page.ts';
-import { nodeLanes, orderAxis, summarize } from './summary.ts';
+import { summarize } from './summary.ts';
 import { faultText, jsonText, sentence } from './text.ts';
+import { orderAxis } from './timeline/axes.ts';
+import { nodeLanes } from './timeline/node-lanes.ts';
 
 const ms = 1_000_000;
 

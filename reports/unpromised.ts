@@ -33,12 +33,15 @@ export function unpromisedOf(findings: readonly Finding[]): Proposal[] {
   });
 }
 
+/** Stored results have only the reason for a skip: "needs the promise `fair`". */
+const needsOnePromise = /^needs the promise `(\w+)`$/;
+
 /** Only their own scenarios put some promises to the test, so no run shows a value to propose. */
 function untried(owner: string, findings: readonly Finding[], proposed: readonly Unpromised[]): Proposal[] {
   const needs = findings
     .flatMap(({ pattern }) => pattern.contract?.skipped ?? [])
     .flatMap(({ name, because }) => {
-      const [, promise] = /^needs the promise `(\w+)`$/.exec(because) ?? [];
+      const [, promise] = needsOnePromise.exec(because) ?? [];
       return promise === undefined || proposed.some((one) => one.promise === promise) ? [] : { promise, name };
     });
   const lines = groupsOf(needs, ({ promise }) => promise).map(
@@ -64,6 +67,10 @@ function proposal(title: string, promises: readonly Unpromised[]): Proposal[] {
 const sourceOf = ({ promise, value }: Unpromised): string =>
   `${promise}: ${JSON.stringify(value).replaceAll('"', "'").replaceAll(',', ', ')}`;
 
-/** A rule ends its sentence with the promise, which was not made. It may also start with a count, and a noun that is always plural. */
+/** A rule ends its sentence with the promise, which was not made: " (`fair`: promised)." */
+const promiseAtEnd = /( \(`\w+`: [^()]*\))?\.?$/;
+/** A rule's noun is always plural: "1 failed trials, 0 wrong". */
+const singleCase = /^1 (.*), 0 wrong$/;
+
 const factOf = ({ seen }: Unpromised): string =>
-  seen.replace(/( \(`\w+`: [^()]*\))?\.?$/, '').replace(/^1 (.*), 0 wrong$/, '$1: 1 seen, 0 wrong');
+  seen.replace(promiseAtEnd, '').replace(singleCase, '$1: 1 seen, 0 wrong');

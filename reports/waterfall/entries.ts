@@ -4,8 +4,8 @@ import { wasServed } from '../../harness/core/measure/stub-traffic.ts';
 import type { Call, Completion, History, Operation } from '../../harness/core/model/types.ts';
 import type { Anomaly } from '../../harness/core/model/verdict.ts';
 import { groupBy } from '../../harness/core/util/groups.ts';
-import { nodeLanes } from '../summary.ts';
 import { faultText, requestText } from '../text.ts';
+import { nodeLanes } from '../timeline/node-lanes.ts';
 import { chooseOperations } from './operations.ts';
 import { namesIn, namesOf, noRequestText, type Request, requestsOf } from './requests.ts';
 import { outcomeText, subjectsOf } from './results.ts';
@@ -36,9 +36,7 @@ export function entriesOf(history: History, anomaly: Anomaly): Entry[] {
   const { operations, wrong, single } = chooseOperations(history, anomaly);
   const window = windowOf(history, anomaly, operations);
   const requests = requestsOf(history, operations, window);
-  const bySender = groupBy(requests, ({ senders, names }) =>
-    senders.length === 1 && names.length <= 1 ? operations.find((one) => one === senders[0]) : undefined,
-  );
+  const bySender = groupBy(requests, (request) => soleSenderOf(request, operations));
   const senders = new Set(requests.flatMap((request) => request.senders));
   const noRequest = noRequestText(history);
   const isAboutLeaders = anomaliesOfLeaders.includes(anomaly.name);
@@ -70,6 +68,12 @@ export function entriesOf(history: History, anomaly: Anomaly): Entry[] {
   return [...faultEntries(history, names, { ...window, to: end }), ...nodes, ...ofOperations, ...unowned].sort(
     (a, b) => a.from - b.from,
   );
+}
+
+/** Undefined for a batch, and if several operations may have made the request. It then gets a row beside them. */
+function soleSenderOf({ senders, names }: Request, shown: readonly Operation[]): Operation | undefined {
+  if (senders.length !== 1 || names.length > 1) return undefined;
+  return shown.find((operation) => operation === senders[0]);
 }
 
 const intervalOf = ({ calledAt, returnedAt }: Operation, { endedAt }: History): Interval => ({
@@ -169,7 +173,7 @@ function faultEntries(history: History, shown: ReadonlySet<string>, window: Inte
 const nodeEntries = (history: History, window: Interval): Entry[] =>
   nodeLanes(history).flatMap(({ node, spans }) =>
     spans
-      .filter(({ kind, label }) => kind === 'leads' || (kind === 'down' && /^(crashed|exited)/.test(label)))
+      .filter(({ kind, isCrash }) => kind === 'leads' || isCrash)
       .filter(({ from, to }) => from <= window.to && to >= window.from)
       .map(({ kind, from, to, label }) => ({
         kind: 'node' as const,

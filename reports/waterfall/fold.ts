@@ -2,7 +2,14 @@
 import { groupBy } from '../../harness/core/util/groups.ts';
 import type { Entry } from './entries.ts';
 
-/** From the most detailed. Only `sort` joins different results. */
+/**
+ * From the most detailed. What shares a row:
+ *
+ * - `series`: entries with the same result that follow each other or overlap
+ * - `between-faults`: those with the same result, until a fault begins or ends
+ * - `alike`: all with the same result
+ * - `sort`: all with the same outcome, even if their values differ
+ */
 export const foldings = ['none', 'series', 'between-faults', 'alike', 'sort'] as const;
 export type Folding = (typeof foldings)[number];
 export type Group = readonly [Entry, ...Entry[]];
@@ -49,7 +56,9 @@ function seriesOf(entries: readonly Entry[]): Group[] {
     const series = latest.get(likeness) ?? [];
     const last = series.at(-1);
     const pause = entry.from - (last?.to ?? -Infinity);
-    if (pause < 0 || (last === entries[position - 1] && pause <= maxPause)) {
+    const overlaps = pause < 0;
+    const followsDirectly = last === entries[position - 1] && pause <= maxPause;
+    if (overlaps || followsDirectly) {
       series.push(entry);
     } else {
       const next: [Entry] = [entry];

@@ -30,8 +30,10 @@ export function chooseOperations({ operations: all, endedAt }: History, anomaly:
   if (anomaly.name === 'low-hit-rate') return sinceLastUse(cited, all);
   const listing = listingAfter(cited, all);
   if (listing !== undefined) return { operations: [...cited, listing], wrong: [listing], single: cited.slice(0, 1) };
-  if (cited.length > shortProof)
-    return { operations: cited, wrong: anomaly.at === endedAt ? [] : wrongAmong(cited, anomaly), single: [] };
+  if (cited.length > shortProof) {
+    const isAboutTotal = anomaly.at === endedAt;
+    return { operations: cited, wrong: isAboutTotal ? [] : wrongAmong(cited, anomaly), single: [] };
+  }
   const chosen = new Set([...cited, ...cited.flatMap((one) => explaining(one, cited, all)), ...between(cited, all)]);
   const operations = all.filter((one) => chosen.has(one));
   // A call has no values.
@@ -49,10 +51,12 @@ function sinceLastUse(cited: readonly Operation[], all: readonly Operation[]): C
 
 const isListing = ({ action }: Operation): boolean => action === 'effects' || action === 'results';
 
+const isEmptyEvent = ({ input }: Operation): boolean => isRecord(input) && input.amount === 0;
+
 /** Earlier listings, and empty events that advance the time, prove only that the test has waited long enough. */
 function withoutWaiting(proof: readonly Operation[]): readonly Operation[] {
   const last = proof.findLast(isListing);
-  return proof.filter((one) => (isListing(one) ? one === last : !(isRecord(one.input) && one.input.amount === 0)));
+  return proof.filter((one) => (isListing(one) ? one === last : !isEmptyEvent(one)));
 }
 
 /** Acknowledgements alone show nothing wrong. */
@@ -96,9 +100,14 @@ function between(cited: readonly Operation[], all: readonly Operation[]): readon
     ({ key, input, calledAt }) => key !== undefined && input !== null && keys.has(key) && calledAt < end,
   );
   const during = untilEnd.filter(({ index }) => index >= (cited[0]?.index ?? 0));
-  return [untilEnd, during].find(({ length }) => length <= fewOperations) ?? [];
+  if (untilEnd.length <= fewOperations) return untilEnd;
+  return during.length <= fewOperations ? during : [];
 }
 
+/**
+ * An anomaly does not say in which of its operations it showed. The first of these that exists is taken: what blocked the
+ * linearization, the last listing, a final read, what began or was open at the anomaly's time, and the end of a short proof.
+ */
 function wrongAmong(cited: readonly Operation[], { at, counterexample }: Anomaly): readonly Operation[] {
   if (counterexample !== undefined)
     return cited.filter(({ index }) => counterexample.blocked.some(({ operation }) => operation === index));

@@ -12,8 +12,10 @@ export interface Request extends StubExchange {
   readonly senders: readonly Operation[];
 }
 
-/** Contracts name keys and events so that they can be found in a request of any format. */
-export const namesIn = (text: string): string[] => [...new Set(text.match(/(key|event)(999\d{6}|\d{4})/g))];
+/** Contracts name keys and events so that they can be found in a request of any format: `key0001`, and later `key999010000`. */
+const generatedName = /(key|event)(999\d{6}|\d{4})/g;
+
+export const namesIn = (text: string): string[] => [...new Set(text.match(generatedName))];
 
 export const namesOf = ({ key, input }: Operation): string[] => namesIn(`${key} ${JSON.stringify(input)}`);
 
@@ -24,6 +26,11 @@ export function requestsOf(history: History, shown: readonly Operation[], { from
   const exchanges = stubExchangesOf(history).map((one) => ({ ...one, names: namesIn(`${one.path} ${one.text}`) }));
   const passedOn = new Set(exchanges.flatMap(({ names }) => names));
   const openAt = openOperationsIn(history);
+  function mayHaveSent(operation: Operation, names: readonly string[]): boolean {
+    if (names.length > 0) return namesOf(operation).some((name) => names.includes(name));
+    // If the service passes keys on, a request without one is background work, such as a health check.
+    return !namesOf(operation).some((name) => passedOn.has(name));
+  }
   const requests = exchanges.flatMap((exchange): Request[] => {
     const { names, startedAt } = exchange;
     const uses = names.filter((name) => shownNames.has(name)).map((name) => byName.get(name) ?? []);
@@ -31,13 +38,9 @@ export function requestsOf(history: History, shown: readonly Operation[], { from
     // A batch or an event may arrive long after its operation, but no other operation has that name.
     if (uses.length > 0 && uses.every(({ length }) => length === 1)) return [{ ...exchange, senders: uses.flat() }];
     if (startedAt < from || startedAt > to) return [];
-    // If the service passes keys on, a request without one is background work, such as a health check.
-    const senders = openAt(startedAt).filter((one) =>
-      names.length === 0
-        ? !namesOf(one).some((name) => passedOn.has(name))
-        : namesOf(one).some((name) => names.includes(name)),
-    );
-    return senders.length === 0 || senders.some((one) => isShown.has(one)) ? [{ ...exchange, senders }] : [];
+    const senders = openAt(startedAt).filter((operation) => mayHaveSent(operation, names));
+    const belongsToOthers = senders.length > 0 && !senders.some((one) => isShown.has(one));
+    return belongsToOthers ? [] : [{ ...exchange, senders }];
   });
   return withoutBystanders(requests);
 }
@@ -56,7 +59,7 @@ function openOperationsIn({ operations }: History): (at: Nanos) => readonly Oper
 /** Leaves out the hosts that only passed their health checks. */
 function withoutBystanders(requests: readonly Request[]): Request[] {
   const isRoutine = (one: Request): boolean =>
-    one.names.length + one.senders.length === 0 && one.method === 'GET' && wasServed(one);
+    one.names.length === 0 && one.senders.length === 0 && one.method === 'GET' && wasServed(one);
   const involved = new Set(requests.filter((one) => !isRoutine(one)).map(({ host }) => host));
   return requests.filter(({ host }) => involved.has(host));
 }

@@ -40,14 +40,20 @@ export function waterfallOf(history: History, anomaly: Anomaly, maxRows: number)
   return { rows: all.filter((row) => kept.has(row)), leftOut: all.length - kept.size };
 }
 
-/** The violation, the rest of its proof, and then what surrounds it. Among equals, the later ones. */
-function mostTelling(rows: readonly Row[], { operations }: Anomaly, count: number): ReadonlySet<Row> {
-  const ranks = { wrong: 0, cited: 1, operation: 2, fault: 2, request: 2, node: 3 };
+/** The violation, the rest of its proof, and then what surrounds it. */
+const ranks = { wrong: 0, cited: 1, operation: 2, fault: 2, request: 2, node: 3 };
+
+function rankOf({ isWrong, operation, kind }: Row, anomaly: Anomaly): number {
+  if (isWrong) return ranks.wrong;
+  if (operation !== undefined && anomaly.operations.includes(operation)) return ranks.cited;
+  return ranks[kind];
+}
+
+/** The rows with the lowest ranks. Among equals, the later ones. */
+function mostTelling(rows: readonly Row[], anomaly: Anomaly, count: number): ReadonlySet<Row> {
   let parent = { rank: 0, position: 0 };
   const ranked = rows.map((row, position) => {
-    const { depth, isWrong, kind, operation = -1 } = row;
-    if (depth === 0)
-      parent = { rank: ranks[isWrong ? 'wrong' : operations.includes(operation) ? 'cited' : kind], position };
+    if (row.depth === 0) parent = { rank: rankOf(row, anomaly), position };
     // A request never outranks its operation. Only the first one comes before other operations of the proof.
     const rank = position <= parent.position + 1 ? parent.rank : Math.max(parent.rank, ranks.request);
     return { row, rank, position: parent.position };
@@ -80,27 +86,34 @@ function rowOf(group: Group, depth: number): Row {
   };
 }
 
+/** The end of `→ 5; no request to db`. */
+const noRequestRemark = /; no request to .*$/;
+
 /** Many values are counted, or they would push a remark such as "no request" out of sight. */
 function resultOf(group: Group): string {
   const results = distinct(group.map(({ result }) => result));
   if (results.length <= maxValues || group[0].outcome !== 'ok' || group[0].kind !== 'operation')
     return results.join(', ');
-  const remarks = distinct(results.map((result) => /; no request to .*$/.exec(result)?.[0] ?? ''));
+  const remarks = distinct(results.map((result) => noRequestRemark.exec(result)?.[0] ?? ''));
   return remarks.length === 1 ? `→ ${formatCount(results.length)} different values${remarks[0]}` : results.join(', ');
 }
 
 /** `#3 write k1 5 at n1`, or `12 × write k1 at n1, n2 (4 at once)` */
 function textOf(group: Group): string {
   const [{ kind, operation }] = group;
-  const nodes = distinct(group.map(({ node }) => node))
-    .sort()
-    .join(', ');
-  const common = commonText(group);
-  const text = nodes === '' ? common : kind === 'request' ? `${nodes} → ${common}` : `${common} at ${nodes}`;
+  const text = withNodes(commonText(group), group);
   if (group.length === 1) return operation === undefined ? text : `#${operation.index} ${text}`;
   if (kind === 'fault') return `${text} (${formatCount(group.length)} faults)`;
   const peak = mostAtOnce(group);
   return `${formatCount(group.length)} × ${text}${peak > 1 ? ` (${formatCount(peak)} at once)` : ''}`;
+}
+
+function withNodes(text: string, group: Group): string {
+  const nodes = distinct(group.map(({ node }) => node))
+    .sort()
+    .join(', ');
+  if (nodes === '') return text;
+  return group[0].kind === 'request' ? `${nodes} → ${text}` : `${text} at ${nodes}`;
 }
 
 function commonText(group: Group): string {

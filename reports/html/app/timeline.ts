@@ -8,7 +8,8 @@ import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { formatCount, truncate } from '../../../harness/core/measure/format.ts';
 import type { Operation } from '../../../harness/core/model/types.ts';
 import type { RunPage } from '../../run-page.ts';
-import { nodeLanes, timeAxis } from '../../summary.ts';
+import { timeAxis } from '../../timeline/axes.ts';
+import { nodeLanes } from '../../timeline/node-lanes.ts';
 import { band, bandLabels, hatch, laneLabelWidth, momentLine, nodeLane, timeScale } from '../view/picture.ts';
 import { momentsOf, wrongOperations } from '../view/summary.ts';
 

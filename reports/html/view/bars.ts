@@ -2,7 +2,7 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import type { Nanos } from '../../../harness/core/model/types.ts';
-import type { Axis } from '../../summary.ts';
+import type { Axis } from '../../timeline/axes.ts';
 import type { Bin } from '../../traffic.ts';
 
 /** @param scale pixels per request */

@@ -2,8 +2,8 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { type FutureMoment, pointOfNoReturn } from '../../../harness/core/model/finding.ts';
-import { timeAxis } from '../../summary.ts';
 import { timestampText } from '../../text.ts';
+import { timeAxis } from '../../timeline/axes.ts';
 import { frame, laneLabelWidth, momentLine, timeScale } from './picture.ts';
 import { Table } from './table.ts';
 

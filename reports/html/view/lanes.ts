@@ -11,8 +11,9 @@ import type { VNode } from 'preact';
 import { truncate } from '../../../harness/core/measure/format.ts';
 import type { Fault, Nanos, Operation } from '../../../harness/core/model/types.ts';
 import { type Focus, membershipText, rowsText, stepsText } from '../../gist.ts';
-import { type Axis, type NodeLane, orderAxis, type Span, timeAxis } from '../../summary.ts';
 import { faultText, requestText, resultText, timestampText } from '../../text.ts';
+import { type Axis, orderAxis, timeAxis } from '../../timeline/axes.ts';
+import type { NodeLane, Span } from '../../timeline/node-lanes.ts';
 import {
   band,
   characterWidth,

@@ -4,8 +4,9 @@ import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { truncate } from '../../../harness/core/measure/format.ts';
 import type { Fault, Nanos } from '../../../harness/core/model/types.ts';
-import type { Axis, NodeLane } from '../../summary.ts';
 import { faultText, timestampText } from '../../text.ts';
+import type { Axis } from '../../timeline/axes.ts';
+import type { NodeLane } from '../../timeline/node-lanes.ts';
 
 /** The width of a character in the timelines' monospace font, in pixels. */
 export const characterWidth = 7.3;

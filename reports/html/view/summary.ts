@@ -13,8 +13,9 @@ import {
 import type { FlawPage } from '../../finding-page.ts';
 import { type Focus, focusOf, occurrences } from '../../gist.ts';
 import { operationsByIndex, type RunPage } from '../../run-page.ts';
-import { isAcknowledgement, nodeLanes } from '../../summary.ts';
+import { isAcknowledgement } from '../../summary.ts';
 import { jsonText, plural, visible } from '../../text.ts';
+import { nodeLanes } from '../../timeline/node-lanes.ts';
 import { withCode } from './code.ts';
 import { Futures } from './futures.ts';
 import { Lanes, type Moment } from './lanes.ts';

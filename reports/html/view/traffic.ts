@@ -2,8 +2,8 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { formatCount } from '../../../harness/core/measure/format.ts';
-import { type Axis, timeAxis } from '../../summary.ts';
 import { durationText, faultText, plural, timestampText } from '../../text.ts';
+import { type Axis, timeAxis } from '../../timeline/axes.ts';
 import type { Traffic } from '../../traffic.ts';
 import { bars, barsKey } from './bars.ts';
 import { band, characterWidth, frame, hatch, laneLabelWidth, timeScale } from './picture.ts';
