@@ -24,6 +24,7 @@ export interface ProofSearch {
   remains(cited: readonly Operation[]): boolean;
 }
 
+/** Each attempt has this many times the operations of the last. Less takes more attempts, and more leaves more to remove. */
 const growth = 4;
 
 /** Adds operations until the violation remains, and then removes those that it does not need. Less effort gives a longer proof. */
@@ -34,6 +35,7 @@ export function proofOf({ shown, likely, others, effort, remains }: ProofSearch)
   while (count < candidates.length && !suffice(candidates.slice(0, count)))
     count = effort.left > 0 ? growth * (count + 1) : candidates.length;
   let added = candidates.slice(0, count);
+  // Delta debugging: tries without each half, then without each quarter, and so on, the least likely first.
   for (let size = Math.ceil(added.length / 2); size > 0; size = Math.floor(size / 2)) {
     for (let end = added.length; end > 0 && effort.left > 0; end -= size) {
       const rest = [...added.slice(0, Math.max(0, end - size)), ...added.slice(end)];

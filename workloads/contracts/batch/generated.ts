@@ -95,10 +95,15 @@ function createPlayer(producer: Producer, promises: Promises): Player<Move> {
         return backlog > 2 * fullSizeOf(promises) ? 'skipped' : submit(newKeys(1));
       }
       const { latencyMs } = move.options;
-      // Latencies would add up, and `redeliversWithin` is about a batch that has failed once.
-      if (latencyMs === undefined ? hasFailed : now() < slowUntil) return 'skipped';
-      if (latencyMs === undefined) hasFailed = true;
-      else slowUntil = now() + move.lasts + milliseconds(Number(latencyMs));
+      if (latencyMs === undefined) {
+        // `redeliversWithin` is about a batch that has failed once.
+        if (hasFailed) return 'skipped';
+        hasFailed = true;
+      } else {
+        // Latencies would add up.
+        if (now() < slowUntil) return 'skipped';
+        slowUntil = now() + move.lasts + milliseconds(Number(latencyMs));
+      }
       return playFault(producer, move);
     },
     async finish() {

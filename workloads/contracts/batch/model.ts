@@ -63,6 +63,9 @@ const withWholeBatches =
     };
   };
 
+/** In a stall of the host this long, the service may time out on an answer that the sink has sent, and rightly repeat the batch. */
+const harmfulStall = milliseconds(500);
+
 const deliversItems = (promises: Promises): Checker => ({
   name: 'items',
   check(history) {
@@ -74,8 +77,7 @@ const deliversItems = (promises: Promises): Checker => ({
     const metFailure = ({ calledAt, taken }: Item): boolean =>
       hasFailure({ from: calledAt, to: taken.at(-1)?.startedAt ?? never });
     const repeated = items.filter((item) => copiesIn(item.taken.filter(wasServed)) > 1 && !metFailure(item));
-    // On a busy host, the service may time out on an answer that the sink has sent.
-    const isQuiet = noiseOf(history, { from: 0, to: history.endedAt }) < milliseconds(500);
+    const isQuiet = noiseOf(history, { from: 0, to: history.endedAt }) < harmfulStall;
     const anomalies = [
       ...anomalyOf(
         'early-acknowledgement',
@@ -118,14 +120,12 @@ const isAcknowledgedEarly = ({ completion, taken, returnedAt = never }: Item): b
 const hasWrongResult = ({ completion, key }: Item): boolean =>
   completion.type === 'ok' && String(completion.output) !== key;
 
-/** An item may go to several hosts or routes on purpose. */
-const copiesIn = (batches: readonly StubExchange[]): number =>
-  Math.max(
-    0,
-    ...groupsOf(batches, ({ host, route }) => `${host} ${route}`).map(
-      (same) => new Set(same.map(({ key, id }) => key ?? id)).size,
-    ),
-  );
+/** An item may go to several hosts or routes on purpose. Batches with the same idempotency key are one copy. */
+function copiesIn(batches: readonly StubExchange[]): number {
+  const byRoute = groupsOf(batches, ({ host, route }) => `${host} ${route}`);
+  const copies = byRoute.map((same) => new Set(same.map(({ key, id }) => key ?? id)).size);
+  return Math.max(0, ...copies);
+}
 
 const keepsSize = (promises: Promises): Checker =>
   limit({

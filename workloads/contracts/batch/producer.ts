@@ -6,6 +6,7 @@ import type { StepControls } from '../../../harness/core/model/steps.ts';
 import type { Invocation, Nanos, Operation } from '../../../harness/core/model/types.ts';
 import type { Call } from '../parts/definition.ts';
 import { requestsTo } from '../parts/dependency.ts';
+import { hasStatus } from '../parts/history.ts';
 import { createNames, requireKey } from '../parts/keys.ts';
 import { tryOut } from '../parts/try-out.ts';
 import { drain } from './items.ts';
@@ -76,7 +77,5 @@ export const readingAcknowledgements =
     if (invocation.action !== 'submit') return completion;
     if (completion.type === 'ok')
       return completion.output === false ? { type: 'info', error: '`submit` returned false' } : completion;
-    return acknowledges !== 'delivered' && completion.error.startsWith('HTTP 202')
-      ? { type: 'ok', output: [] }
-      : completion;
+    return acknowledges !== 'delivered' && hasStatus(completion, 202) ? { type: 'ok', output: [] } : completion;
   };

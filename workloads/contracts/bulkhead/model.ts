@@ -91,6 +91,7 @@ const keepsConcurrency = ({ dependency, concurrency }: Promises): Checker =>
     },
   });
 
+/** A pool that was once full must fill up again. A burst that does not fill it proves a leak, unless something else explains that. */
 const returnsPermits = ({ dependency, concurrency }: Promises, breaker: ReturnType<typeof breakerOf>): Checker =>
   breaches({
     name: 'permits',
@@ -114,21 +115,19 @@ const returnsPermits = ({ dependency, concurrency }: Promises, breaker: ReturnTy
         const earlier = countWhile(all, isEarlier);
         const idleSince = lastEnd(isEarlier);
         const slack = slackOf(history, from, to);
-        const isClosed =
-          breaker === undefined ||
-          (admitted > 0 && !breaker.rampsUp && followsSuccesses(all, earlier, successesToClose(breaker)));
-        if (!isClosed || from - idleSince < slack || to - from < 2 * slack) return [];
+        const wasIdle = from - idleSince >= slack;
+        // Either end of the burst may be off by the slack.
+        const hadTimeToFill = to - from >= 2 * slack;
+        if (!wasIdle || !hadTimeToFill) return [];
+        if (breaker !== undefined) {
+          const isClosed =
+            admitted > 0 && !breaker.rampsUp && followsSuccesses(all, earlier, successesToClose(breaker));
+          if (!isClosed) return [];
+        }
         const breach = `Leaked permits: the idle pool admitted ${admitted} of ${calls.length} calls at once, and earlier ${concurrency} (\`concurrency\`: promised ${concurrency}).`;
-        return [
-          {
-            at: to,
-            operations: [
-              ...indicesOf(all.slice(positionAt(all, bursts[position - 1]?.to ?? 0), earlier)),
-              ...operations,
-            ],
-            breach,
-          },
-        ];
+        // One of the calls since the previous burst has kept its permit.
+        const suspects = all.slice(positionAt(all, bursts[position - 1]?.to ?? 0), earlier);
+        return [{ at: to, operations: [...indicesOf(suspects), ...operations], breach }];
       });
     },
   });

@@ -2,7 +2,7 @@
 import type { StubExchange } from '../../../harness/core/measure/stub-traffic.ts';
 import type { History, Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import { requestsTo } from '../parts/dependency.ts';
-import { errorOf, isOk } from '../parts/history.ts';
+import { errorOf, hasStatus, isOk } from '../parts/history.ts';
 import { namesIn } from '../parts/keys.ts';
 import type { Promises } from './options.ts';
 
@@ -19,7 +19,7 @@ export const valueRead = ({ action, completion }: Operation) =>
 export const hasValue = (read: Operation): boolean => (valueRead(read) ?? null) !== null;
 
 /** Neither a rate limit nor a broken connection is an answer of the cache. */
-export const isServerError = ({ completion }: Operation): boolean => errorOf(completion).startsWith('HTTP 5');
+export const isServerError = ({ completion }: Operation): boolean => hasStatus(completion, '5xx');
 
 /** Of a read that was not served. */
 export const outcomeOf = (read: Operation): string =>

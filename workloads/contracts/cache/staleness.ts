@@ -9,7 +9,7 @@ import type { History, Nanos, Operation } from '../../../harness/core/model/type
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { groupBy } from '../../../harness/core/util/groups.ts';
 import { countBefore } from '../parts/dependency.ts';
-import { endOf, errorOf, indicesOf, isOk, successesOf } from '../parts/history.ts';
+import { endOf, indicesOf, isOk, isRateLimited, successesOf } from '../parts/history.ts';
 import { latestEnd, never, timeOf } from '../parts/intervals.ts';
 import type { Measurement } from '../parts/limits.ts';
 import { limit, transitMargin } from '../parts/limits.ts';
@@ -89,7 +89,7 @@ function ages({ key, reads, writes, requests }: Timeline, askedBy: (read: Operat
     const last = lastWhile(requests, isEarlier);
     // No value for a written key is a fallback, which has no age.
     const isServed = isOk(read) && (hasValue(read) || writes.length === 0);
-    const isLimited = errorOf(read.completion).startsWith('HTTP 429');
+    const isLimited = isRateLimited(read.completion);
     if (last === undefined || isLimited || (!isServed && last.outcome !== 503)) return [];
     const from = Math.max(
       lastAnswer(isEarlier),

@@ -46,8 +46,8 @@ const staysOpen = (promises: Promises): Checker =>
       const admitted = [...rounds.entries()].filter(([, { requests }]) => requests.length > 0);
       return admitted.flatMap(([position, { outcome, from, mayRamp }], order): Case[] => {
         const [, trial] = admitted[order + 1] ?? [];
-        if (outcome !== 'failed' || mayRamp || rounds[position + 1]?.outcome !== 'rejected' || trial === undefined)
-          return [];
+        const hasOpened = outcome === 'failed' && !mayRamp && rounds[position + 1]?.outcome === 'rejected';
+        if (!hasOpened || trial === undefined) return [];
         const at = trial.requests[0]?.startedAt ?? trial.to;
         if (at - from >= earliestTrial * promises.resetTimeout) return [{ at, breach: undefined }];
         const breach = `Early trial: the circuit was open for at most ${formatDuration(at - from)} (\`resetTimeout\`: promised ${formatDuration(promises.resetTimeout)}).`;
@@ -71,14 +71,18 @@ function withoutSlowCalls(history: History, promises: Promises): History {
   return { ...history, operations: history.operations.filter(({ index }) => !indices.has(index)) };
 }
 
+/** The margin is at most a tenth of `resetTimeout`, or it would hide that a short one is far too late. */
+const marginDivisor = 10;
+
 const halfOpens = (promises: Promises): Checker =>
   limit({
     promise: promises.maxResetTimeout === undefined ? 'resetTimeout' : 'maxResetTimeout',
     atMost: promises.maxResetTimeout ?? promises.resetTimeout,
-    margin: Math.min(transitMargin, promises.resetTimeout / 10),
+    margin: Math.min(transitMargin, promises.resetTimeout / marginDivisor),
     unit: 'time',
     anomaly: 'stuck-open',
     measure(history) {
+      // The position of the last round that could have opened the circuit.
       let opener: number | undefined;
       let hasFailures = false;
       return roundsOf(history, promises).flatMap(({ outcome, mayRamp, calls, from: to }, position, rounds) => {
@@ -104,17 +108,20 @@ const reopens = (promises: Promises): Checker =>
     what: 'failed trials',
     cases(history) {
       const { reopensAtOnce, closesAfter = 1 } = promises;
+      if (!reopensAtOnce) return [];
       // How many more successes close the circuit. 0 unless it is known to be half open.
       let needed = 0;
-      return (reopensAtOnce ? roundsOf(history, promises) : []).flatMap((round, position, rounds): Case[] => {
+      return roundsOf(history, promises).flatMap((round, position, rounds): Case[] => {
         const { outcome, mayRamp } = round;
         const isFailedTrial = needed > 0 && outcome === 'failed';
         if (outcome === 'served') needed--;
-        else needed = outcome === 'rejected' && !mayRamp ? closesAfter : 0;
+        else if (outcome === 'rejected' && !mayRamp) needed = closesAfter;
+        else needed = 0;
         const next = rounds[position + 1];
         if (!isFailedTrial || next === undefined || mayHaveWaited(history, round, next, promises)) return [];
+        const wasAdmitted = next.requests.length > 0;
         const breach = `Stuck closed: a call reached ${nameOf(promises.dependency)} right after a failed trial (\`reopensAtOnce\`: promised).`;
-        return [{ at: next.to, operations: citedUpTo(rounds, position + 1), breach: next.requests[0] && breach }];
+        return [{ at: next.to, operations: citedUpTo(rounds, position + 1), breach: wasAdmitted ? breach : undefined }];
       });
     },
   });
@@ -128,7 +135,8 @@ const herdsOf = (history: History, promises: Promises): (Measurement & { readonl
     // The stub may learn of a closed connection only after the request that took its place.
     const ends = requests.map(({ outcome, endedAt = end }) => endedAt - (outcome === 'abandoned' ? slack : 0));
     // Some breakers admit another trial after each `resetTimeout`.
-    const to = ends.reduce((a, b) => Math.min(a, b), from + earliestTrial * promises.resetTimeout - slack);
+    const nextTrial = from + earliestTrial * promises.resetTimeout - slack;
+    const to = ends.reduce((a, b) => Math.min(a, b), nextTrial);
     const held = requests.slice(0, countBefore(requests, to));
     const lastArrival = held.at(-1)?.startedAt ?? from;
     // A retry is not another call.

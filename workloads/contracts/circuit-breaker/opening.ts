@@ -10,7 +10,14 @@ import { limit, type Measurement } from '../parts/limits.ts';
 import { countWhile } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
 import { callsSinceReady, citedUpTo, mayHaveWaited, type Round, resultsOf, roundsOf } from './rounds.ts';
-import { describeFailures, describeThreshold, mayOpen, mostFailures, type Result } from './threshold.ts';
+import {
+  describeFailures,
+  describeThreshold,
+  mayOpen,
+  mostFailures,
+  type Result,
+  windowsRemembered,
+} from './threshold.ts';
 
 export const staysClosed = (promises: Promises): Checker =>
   breaches({
@@ -40,11 +47,10 @@ export const staysClosed = (promises: Promises): Checker =>
 function firstInWindow(results: readonly Result[], count: number, promises: Promises): number {
   const { window } = promises;
   const now = results[count - 1]?.from ?? 0;
-  if (window?.time !== undefined)
-    return Math.max(
-      0,
-      results.findIndex(({ to }) => now - to <= 2 * window.time),
-    );
+  if (window?.time !== undefined) {
+    const oldest = results.findIndex(({ to }) => now - to <= windowsRemembered.atMost * window.time);
+    return Math.max(0, oldest);
+  }
   // Only a success certainly takes a place in the window, and a trial may not.
   let places = (window?.calls ?? 0) + (promises.trials ?? successesToClose(promises));
   let first = count;
@@ -63,7 +69,7 @@ export interface Streak extends Omit<Measurement, 'seen'> {
 
 /** One for each failed call that was alone. Calls that overlap may all be admitted before the first has failed. */
 export function streaksOf(history: History, rounds: readonly Round[], promises: Promises): Streak[] {
-  const memory = (promises.window?.time ?? Number.POSITIVE_INFINITY) / 2;
+  const memory = windowsRemembered.atLeast * (promises.window?.time ?? Number.POSITIVE_INFINITY);
   let first = 0;
   let value = 0;
   let wasOpen = false;
@@ -93,7 +99,7 @@ export function streaksOf(history: History, rounds: readonly Round[], promises: 
 
 /** Returns a function that counts the calls in an interval that may lower the failure rate, with those that are still remembered. */
 function successCounter(rounds: readonly Round[], { window }: Promises): (interval: Interval) => number {
-  const memory = 2 * (window?.time ?? Number.POSITIVE_INFINITY);
+  const memory = windowsRemembered.atMost * (window?.time ?? Number.POSITIVE_INFINITY);
   const ends = rounds.filter(({ outcome }) => outcome !== 'failed').flatMap(({ calls, to }) => calls.map(() => to));
   return ({ from, to }) => countWhile(ends, (at) => at <= to) - countWhile(ends, (at) => at <= from - memory);
 }
@@ -146,7 +152,9 @@ export const opensAtRate = (promises: Promises): Checker =>
         const { outcome, to } = round;
         const from = (): Nanos => (rounds[first] ?? round).from;
         const isTooLong = (): boolean =>
-          window.time === undefined ? position - first >= window.calls : to - from() >= window.time / 2;
+          window.time === undefined
+            ? position - first >= window.calls
+            : to - from() >= windowsRemembered.atLeast * window.time;
         if (outcome === 'failed') failed++;
         while (first < position && isTooLong()) {
           if (rounds[first]?.outcome === 'failed') failed--;

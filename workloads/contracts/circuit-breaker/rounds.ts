@@ -4,6 +4,7 @@ import type { Interval } from '../../../harness/core/measure/phases.ts';
 import { type StubExchange, wasServed } from '../../../harness/core/measure/stub-traffic.ts';
 import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { History, Nanos } from '../../../harness/core/model/types.ts';
+import { assert } from '../../../harness/core/util/errors.ts';
 import {
   callsOf,
   type GuardedCall,
@@ -63,35 +64,62 @@ export function resultsOf(call: GuardedCall, usual: Nanos, promises: Promises): 
 
 export const roundsOf = remembered(findRounds);
 
+/** What the rounds so far say about the circuit. */
+interface Knowledge extends Pick<Round, 'mayBeTrial' | 'mayRamp'> {
+  /** Since it was last known to be closed. */
+  readonly hasFailures: boolean;
+}
+
+/** The rounds that were served in a row. */
+interface Successes {
+  readonly count: number;
+  readonly followRejection: boolean;
+}
+
 function findRounds(history: History, promises: Promises): readonly Round[] {
-  const { closesAfter, window, rampsUp = false } = promises;
   const all = callsSinceReady(history, promises);
   const usual = usualTime(all);
-  const state = { mayBeTrial: false, mayRamp: false };
-  let hasFailures = false;
-  let successes = 0;
-  let followsRejection = false;
-  let previous: Round | undefined;
-  return overlapping(all).map((calls) => {
-    const from = calls[0]?.calledAt ?? 0;
-    const seen = { calls, requests: requestsOf(calls), from, to: maxOf(calls.map(lastEffectOf)) };
+  const rounds: Round[] = [];
+  let known: Knowledge = { mayBeTrial: false, mayRamp: false, hasFailures: false };
+  let successes: Successes = { count: 0, followRejection: false };
+  for (const calls of overlapping(all)) {
+    const [first] = calls;
+    assert(first !== undefined, 'a round has a call');
+    const seen = { calls, requests: requestsOf(calls), from: first.calledAt, to: maxOf(calls.map(lastEffectOf)) };
     const outcome = outcomeOf(calls, usual, promises);
-    state.mayBeTrial ||= hasFailures && previous !== undefined && mayHaveWaited(history, previous, seen, promises);
-    hasFailures ||= outcome !== 'served';
-    successes = outcome === 'served' ? successes + 1 : 0;
-    if (outcome !== 'served') followsRejection = outcome === 'rejected';
+    if (outcome === 'served') successes = { ...successes, count: successes.count + 1 };
+    else successes = { count: 0, followRejection: outcome === 'rejected' };
 
-    let closes: Round['closes'] = 'no';
-    if (!rampsUp && successes >= successesToClose(promises)) closes = window === undefined ? 'afresh' : 'yes';
-    if (successes === closesAfter && (window === undefined || followsRejection)) closes = 'afresh';
-    previous = { ...seen, ...state, outcome, closes };
+    const previous = rounds.at(-1);
+    const mayHaveOpenedUnseen =
+      known.hasFailures && previous !== undefined && mayHaveWaited(history, previous, seen, promises);
+    const mayBeTrial = known.mayBeTrial || mayHaveOpenedUnseen;
+    const round = { ...seen, mayBeTrial, mayRamp: known.mayRamp, outcome, closes: closingBy(successes, promises) };
+    rounds.push(round);
+    known = knownAfter(round, known, promises);
+  }
+  return rounds;
+}
 
-    state.mayBeTrial =
-      closes === 'no' && (state.mayBeTrial || outcome === 'rejected' || (calls.length > 1 && outcome === 'unclear'));
-    state.mayRamp ||= rampsUp && state.mayBeTrial && (outcome === 'served' || outcome === 'unclear');
-    if (closes !== 'no') hasFailures = false;
-    return previous;
-  });
+function closingBy({ count, followRejection }: Successes, promises: Promises): Round['closes'] {
+  const { closesAfter, window, rampsUp } = promises;
+  // A window keeps its failures, unless these successes were the trials of a half-open circuit.
+  if (count === closesAfter && (window === undefined || followRejection)) return 'afresh';
+  if (rampsUp || count < successesToClose(promises)) return 'no';
+  return window === undefined ? 'afresh' : 'yes';
+}
+
+function knownAfter(round: Round, before: Knowledge, { rampsUp = false }: Promises): Knowledge {
+  const { outcome, calls, closes } = round;
+  if (closes !== 'no') return { ...before, mayBeTrial: false, hasFailures: false };
+  const mayHaveBeenRejected = outcome === 'rejected' || (outcome === 'unclear' && calls.length > 1);
+  const mayBeTrial = round.mayBeTrial || mayHaveBeenRejected;
+  const mayHavePassedTrial = mayBeTrial && (outcome === 'served' || outcome === 'unclear');
+  return {
+    mayBeTrial,
+    mayRamp: before.mayRamp || (rampsUp && mayHavePassedTrial),
+    hasFailures: before.hasFailures || outcome !== 'served',
+  };
 }
 
 type Seen = Pick<Round, 'calls' | 'requests' | 'from' | 'to'>;

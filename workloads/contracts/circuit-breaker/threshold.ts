@@ -3,6 +3,12 @@ import { counted, percent } from '../../../harness/core/measure/format.ts';
 import type { Interval } from '../../../harness/core/measure/phases.ts';
 import type { Promises } from './options.ts';
 
+/**
+ * For how many lengths of a window of time a result is remembered. A window that expires in buckets forgets earlier or later than
+ * its length says, so closer bounds would fail a correct breaker.
+ */
+export const windowsRemembered = { atLeast: 0.5, atMost: 2 };
+
 /** One request, as the breaker may have counted it. */
 export interface Result extends Interval {
   readonly mayHaveFailed: boolean;
@@ -29,8 +35,7 @@ export function mayOpen(promises: Promises, results: readonly Result[]): boolean
     let [failed, served] = [0, 0];
     for (let position = start; position < results.length; position++) {
       const { from, mayHaveFailed } = results[position] as Result;
-      // A window that expires in buckets remembers longer than its length.
-      if (window?.time !== undefined && from - first.to > 2 * window.time) break;
+      if (window?.time !== undefined && from - first.to > windowsRemembered.atMost * window.time) break;
       if (mayHaveFailed) failed++;
       else if (window === undefined || ++served === window.calls) break;
       if (failed >= fewestFailures(promises) && failed / (failed + served) >= failureRate) return true;

@@ -96,13 +96,14 @@ function deliveryIn(history: History, setup: Setup): Verdict {
     (count) => `${count} of ${counted(published.length + warmUps.length, 'event')}; ${promised}`,
     asOperations,
   );
+  function describeLoss(event: Operation): string {
+    const accepted = `${event.input} was ${isOk(event) ? 'acknowledged' : 'committed'}`;
+    const noEffect = wasReset ? 'no effect since the consumers were reset' : 'no effect';
+    const noLetter = setup.has('deadLetters') ? 'was no dead letter' : 'the client has no `deadLetters` to look in';
+    return `Lost event: ${accepted}, but ${formatDuration(seenAt - event.calledAt)} later it had ${noEffect}, and ${noLetter}`;
+  }
   const anomalies = [
-    ...anomalyOf(
-      'lost-event',
-      isFinal ? lost : [],
-      (first) =>
-        `Lost event: ${first.input} was ${isOk(first) ? 'acknowledged' : 'committed'}, but ${formatDuration(seenAt - first.calledAt)} later it had no effect${wasReset ? ' since the consumers were reset' : ''}, and ${setup.has('deadLetters') ? 'was no dead letter' : 'the client has no `deadLetters` to look in'}`,
-    ),
+    ...anomalyOf('lost-event', isFinal ? lost : [], describeLoss),
     ...anomalyOf(
       'phantom-event',
       isFinal ? phantoms : [],
@@ -148,13 +149,9 @@ function waitsIn(history: History, setup: Setup): Measurement[] {
     .flatMap(({ input, index, returnedAt = 0 }) => {
       const to = arrivals.get(input)?.after;
       if (to === undefined) return [];
-      const wait = waitOf(
-        Math.max(
-          returnedAt,
-          lastArrival(({ after }) => after < to),
-        ),
-        to,
-      );
+      // An event may queue behind others, so only the time without any progress counts.
+      const lastProgress = lastArrival(({ after }) => after < to);
+      const wait = waitOf(Math.max(returnedAt, lastProgress), to);
       const seen =
         wait.value === 0
           ? 'no event was seen waiting'

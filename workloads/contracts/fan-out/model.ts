@@ -15,7 +15,7 @@ import { groupsOf, without } from '../../../harness/core/util/groups.ts';
 import type { Given } from '../parts/definition.ts';
 import { countBefore, type Dependency, requestsTo } from '../parts/dependency.ts';
 import { shownBy } from '../parts/forwarding.ts';
-import { endOf, errorOf } from '../parts/history.ts';
+import { endOf, isRateLimited } from '../parts/history.ts';
 import { calledIn, faultSpanOf, never, overlapsAny, spanOf } from '../parts/intervals.ts';
 import { limit, noiseOf, transitMargin } from '../parts/limits.ts';
 import { dispatchRules } from './dispatch.ts';
@@ -23,6 +23,12 @@ import type { Promises } from './options.ts';
 
 export const model = ({ promises }: Given<Promises>): readonly Checker[] =>
   [sameResults, keepsDeadline, toleratesOneWorker, keepsOrder, ...dispatchRules].map((rule) => rule(promises));
+
+const maxResultText = 150;
+/** With fewer results without faults, a field that always varies would be blamed on a fault. */
+const minBaselines = 2;
+/** With more, the same fractions added in another order would differ. */
+const significantDigits = 10;
 
 export const isComplete = ({ completion }: Operation): boolean =>
   completion.type === 'ok' && (completion.output as JsonObject).complete === true;
@@ -34,14 +40,14 @@ export const sameResults = ({ additive }: Promises): Checker => ({
     const partial = operations.filter((query) => additive && query.completion.type === 'ok' && !isComplete(query));
     let compared = 0;
     for (const queries of groupsOf(operations.filter(isComplete), ({ key = '' }) => key)) {
+      if (queries.filter(isBaseline).length < minBaselines) continue;
+      compared += queries.length;
       const [first] = queries;
       const other =
         queries.find((query) => textOf(query) !== textOf(first)) ??
         partial.find((query) => query.key === first.key && exceeds(resultOf(query), resultOf(first)));
-      if (queries.filter(isBaseline).length < 2) continue;
-      compared += queries.length;
       if (other === undefined) continue;
-      const [expected, seen] = [first, other].map((query) => truncate(textOf(query), 150));
+      const [expected, seen] = [first, other].map((query) => truncate(textOf(query), maxResultText));
       if (isBaseline(other))
         return unknown(
           'aggregate',
@@ -70,11 +76,12 @@ const keepsOrder = ({ ordered }: Promises): Checker =>
       groupsOf(operations.filter(isComplete), (query) => `${query.key} ${textOf(query)}`).flatMap((queries) => {
         const inOrder = (query: Operation): string => canonical(resultOf(query), true);
         const [first] = queries;
-        if (!inOrder(first).includes('[')) return [];
+        const mayHaveList = inOrder(first).includes('[');
+        if (!mayHaveList) return [];
         const other = queries.find((query) => inOrder(query) !== inOrder(first));
         if (other === undefined)
           return { ...shownBy([]), value: 0, seen: `${queries.length} results had the same order` };
-        const seen = `the same query returned ${truncate(inOrder(first), 150)} and ${truncate(inOrder(other), 150)}`;
+        const seen = `the same query returned ${truncate(inOrder(first), maxResultText)} and ${truncate(inOrder(other), maxResultText)}`;
         return { ...shownBy([first, other]), value: 1, seen };
       }),
   });
@@ -83,23 +90,22 @@ const resultOf = ({ completion }: Operation): Json => (completion.output as Json
 
 const textOf = (query: Operation): string => canonical(resultOf(query));
 
+/** Whether a partial result has more than the complete one: a larger number, or another element in a list. */
 function exceeds(part: Json, whole: Json = null): boolean {
   if (typeof part === 'number' && typeof whole === 'number')
     return part > whole && canonical(part) !== canonical(whole);
-  if (Array.isArray(part) && Array.isArray(whole))
-    return (
-      without(
-        part.map((one) => canonical(one)),
-        whole.map((one) => canonical(one)),
-      ).length > 0
-    );
+  if (Array.isArray(part) && Array.isArray(whole)) {
+    const textsOf = (list: readonly Json[]): string[] => list.map((one) => canonical(one));
+    return without(textsOf(part), textsOf(whole)).length > 0;
+  }
   if (typeof part !== 'object' || part === null || whole === null) return false;
   return Object.entries(part).some(([name, field]) => exceeds(field ?? null, (whole as JsonObject)[name]));
 }
 
 /** The order of the workers' answers may change that of a list, and the rounding of a sum. */
 function canonical(value: Json, isOrdered = false): string {
-  if (typeof value === 'number' && !Number.isInteger(value)) return String(Number(value.toPrecision(10)));
+  if (typeof value === 'number' && !Number.isInteger(value))
+    return String(Number(value.toPrecision(significantDigits)));
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
   if (Array.isArray(value)) {
     const elements = value.map((one) => canonical(one, isOrdered));
@@ -127,7 +133,7 @@ function singleFaultsOf(history: History): { readonly fault: Fault; readonly que
     const queries = calledIn(history.operations, faultSpanOf(fault))
       .filter((query) => query.returnedAt !== undefined && !others.some(({ overlaps }) => overlaps(spanOf(query))))
       // A rate limiter may stand in front.
-      .filter(({ completion }) => !errorOf(completion).startsWith('HTTP 429'));
+      .filter(({ completion }) => !isRateLimited(completion));
     return { fault, queries };
   });
 }
@@ -165,9 +171,11 @@ export const toleratesOneWorker = ({ withoutOneWorker, deadline }: Promises): Ch
         const operations = queries
           .filter((query) => (needsAll ? !isComplete(query) : query.completion.type !== 'ok'))
           .map(({ index }) => index);
-        const [value, interval] = [operations.length, { from: fault.from, to: fault.until ?? history.endedAt }];
+        const value = operations.length;
+        const interval = { from: fault.from, to: fault.until ?? history.endedAt };
         const seen = `${value} of ${queries.length} queries got no ${needsAll ? 'complete ' : ''}result during "${fault.what}"`;
         // On a busy host, the healthy workers may miss the deadline too.
-        return [{ ...interval, value, seen, operations, noise: noiseOf(history, interval) > deadline / 2 ? value : 0 }];
+        const wasBusy = noiseOf(history, interval) > deadline / 2;
+        return [{ ...interval, value, seen, operations, noise: wasBusy ? value : 0 }];
       }),
   });

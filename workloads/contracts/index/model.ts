@@ -38,6 +38,7 @@ export function candidates({ promises }: Given<Promises>, history: History): Can
 }
 
 const name = 'entries';
+const maxReported = 5;
 
 export const entries = (promises: Promises): Checker => ({
   name,
@@ -46,7 +47,7 @@ export const entries = (promises: Promises): Checker => ({
     if (searches.length === 0) return abstained(name, 'no search succeeded');
     const anomalies = mismatchesOf(history, searches)
       .filter(({ kind }) => promises.lag === 0 || kind === 'Phantom')
-      .slice(0, 5)
+      .slice(0, maxReported)
       .map(({ kind, seen, key, search, operations }) => ({
         name: `${kind.toLowerCase()}-entry`,
         because: `${kind} entry: ${seen}.`,

@@ -9,7 +9,7 @@ import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { History, Nanos, Operation } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { groupBy, groupsOf } from '../../../harness/core/util/groups.ts';
-import { endOf, errorOf, isOk, successesOf } from '../parts/history.ts';
+import { endOf, errorOf, hasStatus, isOk, isRateLimited, returnedFalse, successesOf } from '../parts/history.ts';
 import { latestEnd, never, overlapCounter, spanOf, timeOf } from '../parts/intervals.ts';
 import type { Measurement } from '../parts/limits.ts';
 import { limit, noiseOf, transitMargin } from '../parts/limits.ts';
@@ -163,9 +163,11 @@ const promptError = milliseconds(50);
 /** Neither a rate limit nor a broken connection is an answer of the lock. */
 function wasTurnedDown(call: Operation): boolean {
   if (isOk(call)) return call.completion.output === false;
-  const error = errorOf(call.completion);
-  if (error.startsWith('HTTP 5')) return timeOf(call) < promptError;
-  return call.completion.type === 'fail' && /^precondition|^HTTP 4(?!29)|returned false$/.test(error);
+  const { completion } = call;
+  if (hasStatus(completion, '5xx')) return timeOf(call) < promptError;
+  if (completion.type !== 'fail') return false;
+  const isClientError = hasStatus(completion, '4xx') && !isRateLimited(completion);
+  return isClientError || returnedFalse(completion) || completion.error.startsWith('precondition');
 }
 
 function answerOf({ completion }: Operation): string {

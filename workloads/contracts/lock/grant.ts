@@ -5,10 +5,14 @@ import { defined } from '../../../harness/core/util/defined.ts';
 import type { Call } from '../parts/definition.ts';
 import type { Holder } from './options.ts';
 
+/** A name or a value that means yes: `{ isAcquired: true }`, `{ status: 'granted' }`. */
 const confirmation = /^(is_?)?(acquired|granted|ok|success)$/i;
+/** The name of a field that may say no, whatever its value: `{ status: 2 }`, `{ retryAfter: 5 }`. */
 const outcome =
   /^(is_?)?(locked|held|busy|taken|status|state|result|outcome|code|reason|message|msg)$|^(err|retry|queue|position)/i;
+/** A value that says no, whatever its name: `{ note: 'lock is busy' }`. */
 const refusal = /\b(busy|held|taken|locked|denied|refused|rejected|conflict|failed|waiting|queued|pending)\b/i;
+/** The name of a field that says who has the lock: `owner_id`, `heldBy`. */
 const holder = /^(current_?)?(owner|holder)(_?id)?$|^(held|locked)_?by$/i;
 
 function mayMeanNo([name, value]: readonly [string, unknown]): boolean {

@@ -66,7 +66,9 @@ function overlapsIn(ofLock: readonly Hold[]): (readonly [Hold, Hold])[] {
   return sorted.flatMap((next, position) => {
     const begun = countWhile(sorted, (one) => cannotFollow(one, next));
     const first = longest[Math.min(position, begun) - 1];
-    return first !== undefined && first.owner !== next.owner && cannotFollow(next, first) ? [[first, next]] : [];
+    if (first === undefined || first.owner === next.owner) return [];
+    // Two holds overlap if neither can have come after the other.
+    return cannotFollow(next, first) ? [[first, next]] : [];
   });
 }
 
@@ -93,6 +95,7 @@ const changesBetween = (first: Hold, next: Hold, { operations }: History): numbe
     .filter((change) => change !== next.grant && precedes(first.grant, change) && !precedes(next.grant, change))
     .map(({ index }) => index);
 
+/** Compares each grant with the earliest one whose token is at least as large. */
 const regressions = (grants: readonly Hold[]): Anomaly[] =>
   byLock(grants.filter(({ token }) => token !== undefined)).flatMap((ofLock) => {
     const descending = ofLock.toSorted((a, b) => Number(b.token) - Number(a.token) || a.from - b.from);
@@ -100,7 +103,8 @@ const regressions = (grants: readonly Hold[]): Anomaly[] =>
     return descending.flatMap((next, position) => {
       const first = earliest[position - 1];
       if (first === undefined || first.owner === next.owner) return [];
-      if (!cannotFollow(first, next) || cannotFollow(next, first)) return [];
+      const cameFirst = cannotFollow(first, next) && !cannotFollow(next, first);
+      if (!cameFirst) return [];
       return {
         name: 'token-regression',
         because: `Token regression: ${first.grant.key} was granted with token ${first.token}, and later with token ${next.token}. Tokens must increase.`,

@@ -4,7 +4,7 @@ import type { StepControls } from '../../../harness/core/model/steps.ts';
 import type { Json, JsonObject, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import { Refusal } from '../../../harness/core/util/errors.ts';
 import type { Call, Given, ScenarioDefinition } from '../parts/definition.ts';
-import { isOk } from '../parts/history.ts';
+import { hasStatus, isOk } from '../parts/history.ts';
 import { maxOf } from '../parts/sorted.ts';
 import { tryOut } from '../parts/try-out.ts';
 import type { Promises } from './options.ts';
@@ -43,7 +43,7 @@ const namingExpiry =
   (call: Call): Call =>
   async (invocation) => {
     const completion = await call(invocation);
-    const isGone = invocation.action === 'poll' && completion.type === 'fail' && /^HTTP 410\b/.test(completion.error);
+    const isGone = invocation.action === 'poll' && completion.type === 'fail' && hasStatus(completion, 410);
     return isGone ? { type: 'ok', output: 'expired' } : completion;
   };
 

@@ -21,13 +21,14 @@ import {
 } from './records.ts';
 
 const name = 'records';
+const maxReported = 5;
 
 export const oneSequence = (promises: Promises): Checker => ({
   name,
   check(history) {
     const run = runOf(history, promises);
     const anomalies = [unwritten, missing, conflicting, duplicated, disorderedPages, disorderedAppends].flatMap(
-      (find) => find(run).slice(0, 5),
+      (find) => find(run).slice(0, maxReported),
     );
     if (anomalies[0] !== undefined) return invalid(name, anomalies, anomalies[0].because);
     const read = new Set(
@@ -134,24 +135,24 @@ const conflicting = (run: Run): Anomaly[] =>
     );
 
 function duplicated(run: Run): Anomaly[] {
-  const { deduplicates, keepsOffsets } = run.promises;
+  const { keepsOffsets } = run.promises;
   return pairsOf(run, 'value').flatMap(([a, b]) => {
     if (isRolledBack(run, a.by, b.by) || (!keepsOffsets && run.spansDamage(a.by, b.by))) return [];
     const attempts = run.attempts.get(a.value) ?? [];
-    const [first = a.by, last = first] = [attempts[0], attempts.at(-1)];
-    // The service may itself repeat an append that a crash interrupted.
-    const isLegal = run.spansCrash(first, last)
-      ? deduplicates !== 'across-restarts'
-      : deduplicates === undefined && (first !== last || !isOk(first));
-    return isLegal
-      ? []
-      : anomaly(
-          'duplicate-write',
-          `Duplicate write: ${textOf(a)} was at offsets ${a.offset} and ${b.offset}.`,
-          a,
-          b.by,
-        );
+    // A value that nobody appended has only the poll that returned it.
+    const first = attempts[0] ?? a.by;
+    if (mayBeStoredTwice(run, first, attempts.at(-1) ?? first)) return [];
+    const because = `Duplicate write: ${textOf(a)} was at offsets ${a.offset} and ${b.offset}.`;
+    return anomaly('duplicate-write', because, a, b.by);
   });
+}
+
+/** Takes the first and the last attempt to append a value. */
+function mayBeStoredTwice({ promises, spansCrash }: Run, first: Operation, last: Operation): boolean {
+  // The service may itself repeat an append that a crash interrupted.
+  if (spansCrash(first, last)) return promises.deduplicates !== 'across-restarts';
+  const succeededAtOnce = first === last && isOk(first);
+  return promises.deduplicates === undefined && !succeededAtOnce;
 }
 
 function disorderedPages({ history }: Run): Anomaly[] {

@@ -24,6 +24,7 @@ export function createNames(prefix: Prefix, alreadyUsed = 0): () => string {
 /** How many names `createNames` has given, up to and including this one. */
 export const countUpTo = (name: string): number => Number(name.replace(/^\D+/, '')) % longNumbers;
 
+/** Finds both forms: `key0001` and `key999010000`. */
 export const namesIn = (prefix: Prefix, text: string): string[] => [
   ...new Set(text.match(new RegExp(`${prefix}(999\\d{6}|\\d{4})`, 'g'))),
 ];

@@ -9,7 +9,7 @@ import { preferring } from '../../../harness/core/util/preferring.ts';
 import type { Call } from './definition.ts';
 import type { FaultChoice } from './generated/faults.ts';
 import { onEach, survivedCrashes } from './generated/faults.ts';
-import { hasExited } from './history.ts';
+import { hasExited, hasStatus } from './history.ts';
 import { noiseOf } from './limits.ts';
 import { oneOf } from './promises.ts';
 import { finalExitsOf } from './restarts.ts';
@@ -66,7 +66,7 @@ export const accepting202 =
   (call: Call): Call =>
   async (invocation) => {
     const completion = await call(invocation);
-    const isAccepted = completion.type === 'info' && completion.error.startsWith('HTTP 202');
+    const isAccepted = completion.type === 'info' && hasStatus(completion, 202);
     return isAccepted && actions.includes(invocation.action) ? { type: 'ok', output: null } : completion;
   };
 

@@ -58,8 +58,10 @@ export function proveTornWrites({ soFar, giveUp }: StepControls): string {
   return `${torn} of ${cuts} power cuts tore a write`;
 }
 
+/** Matches `2 torn` and `512 of 4,096 bytes`, but not `0 torn`. */
+const partialWrite = /\b[1-9][\d,]* (torn|of [\d,]+ bytes)\b/;
+
 /** A power cut also takes effect if everything was synced. Only its evidence says whether it left a part of a write. */
 export const countTornWrites = (history: History): number =>
-  injected(history, 'power', 'torn-write').filter(({ struck }) =>
-    struck.some(({ how }) => /\b[1-9][\d,]* (torn|of [\d,]+ bytes)\b/.test(how)),
-  ).length;
+  injected(history, 'power', 'torn-write').filter(({ struck }) => struck.some(({ how }) => partialWrite.test(how)))
+    .length;

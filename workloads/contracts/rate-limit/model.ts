@@ -1,3 +1,13 @@
+/**
+ * A limiter admits no more than its algorithm allows, and rejects nothing that it has room for. It may decide at any time between a
+ * request and its answer, so a history fails only if no such times explain it.
+ *
+ * With a sliding log of 2 per second, this history is an `over-admission`:
+ *
+ *       0 ms  request  → admitted
+ *     100 ms  request  → admitted
+ *     200 ms  request  → admitted
+ */
 import { isRejected } from '../../../checkers/traffic/admission.ts';
 import { formatCount } from '../../../harness/core/measure/format.ts';
 import type { History, Nanos, NodeId } from '../../../harness/core/model/types.ts';
@@ -69,6 +79,7 @@ const withoutRemaining = (counter: Counter): Counter => ({
 const noiseDuring = (history: History, { requests }: Counter): Nanos =>
   maxOf(requests.map(({ from, to }) => noiseOf(history, { from, to: Number.isFinite(to) ? to : from })));
 
+/** A restart may reset a counter, so each life is checked alone. A request that overlaps a restart belongs to none. */
 const between = (restarts: readonly Nanos[], counter: Counter): Counter[] =>
   [Number.NEGATIVE_INFINITY, ...restarts].map((start, position) => {
     const end = restarts[position] ?? Number.POSITIVE_INFINITY;

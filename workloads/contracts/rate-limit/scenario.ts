@@ -6,7 +6,7 @@ import { seconds } from '../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../harness/core/model/steps.ts';
 import type { NodeId, Operation } from '../../../harness/core/model/types.ts';
 import type { Call, Given, Need, ScenarioDefinition } from '../parts/definition.ts';
-import { isOk } from '../parts/history.ts';
+import { isOk, isRateLimited } from '../parts/history.ts';
 import { tryOut } from '../parts/try-out.ts';
 import { type Bounds, boundsOf } from './bounds.ts';
 import { isAdmitted } from './counters.ts';
@@ -76,9 +76,12 @@ export const namingDecisions =
     const completion = await call(invocation);
     if (invocation.action !== 'request' && invocation.action !== 'consume') return completion;
     if (completion.type === 'ok') return { ...completion, output: 'admitted' };
-    if (!/^HTTP 429\b|^`\w+` returned false/.test(completion.error)) return completion;
+    if (!isRateLimited(completion) && !ownRefusal.test(completion.error)) return completion;
     return { type: 'fail', error: limitedError };
   };
+
+/** "`request` returned false", but not the same words in the body of an error response. */
+const ownRefusal = /^`\w+` returned false/;
 
 /** More could overflow a listen queue. */
 const mostAtOnce = 48;

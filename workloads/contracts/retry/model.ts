@@ -1,3 +1,13 @@
+/**
+ * A call repeats a failed request only as often, as soon and for as long as promised. Its attempts are the requests that the
+ * dependency sees, so the retries of all layers count.
+ *
+ * With `attempts: 2`, this history is a `retry-storm`:
+ *
+ *     call  → its request gets HTTP 503
+ *           → its second request gets HTTP 503
+ *           → its third request gets HTTP 503
+ */
 import { stalledDuring } from '../../../checkers/lib/stalls.ts';
 import { formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
 import { milliseconds } from '../../../harness/core/model/define.ts';
@@ -54,11 +64,17 @@ export function candidates({ promises }: Given<Promises>, history: History): Can
   ];
 }
 
-/** Half of the shortest pause. Nothing if that may be mostly time in transit, or if jitter may make a pause far shorter. */
+/** A shorter pause may be mostly time in transit, so a faster host would break the proposal. */
+const shortestBackoff = milliseconds(40);
+/** If the first pauses differ by a larger factor, jitter may make another one far shorter than any that was seen. */
+const widestSpread = 2;
+
+/** Proposes half of the shortest pause. */
 function backoffCandidates(retries: readonly Retry[]): Candidate[] {
   const firstPauses = retries.filter(({ position, request }) => position === 0 && isPrompt(request)).map(pauseBefore);
   const shortest = -maxOf(retries.map((one) => -pauseBefore(one)));
-  if (firstPauses.length < backoffSample || shortest < milliseconds(40) || maxOf(firstPauses) > 2 * shortest) return [];
+  if (firstPauses.length < backoffSample) return [];
+  if (shortest < shortestBackoff || maxOf(firstPauses) > widestSpread * shortest) return [];
   return [{ promise: 'backoff', value: durationText(shortest / 2, Math.floor), rank: -shortest }];
 }
 
@@ -80,15 +96,16 @@ const keepsAttempts = ({ dependency, attempts }: Promises): Checker =>
       const since = history.faults[0]?.from ?? Number.POSITIVE_INFINITY;
       const calls = callsOf(history, dependency).filter(({ calledAt }) => calledAt >= since);
       const hasKeys = calls.every(({ isKeyed, phase }) => isKeyed || phase === 'final');
-      let start = 0;
+      let afterLastSuccess = 0;
       return calls.map((call, position) => {
-        const first = hasKeys ? position : start;
-        if (wentThrough(call)) start = position + 1;
+        const first = hasKeys ? position : afterLastSuccess;
+        if (wentThrough(call)) afterLastSuccess = position + 1;
         const from = (calls[first] ?? call).calledAt;
         const to = calls[position + 1]?.calledAt ?? history.endedAt;
         const count = hasKeys ? call.requests.length : countBefore(requests, to) - countBefore(requests, from);
-        const value = Math.ceil(count / (position + 1 - first));
-        const seen = `one call caused ${first < position ? 'at least ' : ''}${formatCount(value)} ${value === 1 ? 'request' : 'requests'} to ${nameOf(dependency)}`;
+        const possibleSenders = position + 1 - first;
+        const value = Math.ceil(count / possibleSenders);
+        const seen = `one call caused ${possibleSenders > 1 ? 'at least ' : ''}${formatCount(value)} ${value === 1 ? 'request' : 'requests'} to ${nameOf(dependency)}`;
         return {
           from,
           to,

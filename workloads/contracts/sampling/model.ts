@@ -8,9 +8,8 @@
  *     sample  → 50 successes and no error
  */
 
-import { precedes } from '../../../harness/core/history/precedes.ts';
 import { formatCount, percent } from '../../../harness/core/measure/format.ts';
-import type { History, Operation } from '../../../harness/core/model/types.ts';
+import type { History } from '../../../harness/core/model/types.ts';
 import {
   abstained,
   type Checker,
@@ -20,12 +19,13 @@ import {
   type Verdict,
   valid,
 } from '../../../harness/core/model/verdict.ts';
-import { groupBy, groupsOf } from '../../../harness/core/util/groups.ts';
+import { groupsOf } from '../../../harness/core/util/groups.ts';
 import type { Given } from '../parts/definition.ts';
 import { successesOf } from '../parts/history.ts';
 import { type Event, eventsOf, hasParent, type Input, keptIn, leastShare, sampledTraces, tracesOf } from './events.ts';
+import { clearestOutlier, describeOutlier, type Grouping, groupingsOf, groupsIn, poolsOf } from './groups.ts';
 import type { Promises } from './options.ts';
-import { falseAlarmRate, isSmall, rangeOf, toleranceOf } from './statistics.ts';
+import { falseAlarmRate, isSmall, toleranceOf } from './statistics.ts';
 
 export const model = ({ promises }: Given<Promises>): readonly Checker[] => [
   unbiased(promises),
@@ -33,29 +33,6 @@ export const model = ({ promises }: Given<Promises>): readonly Checker[] => [
   ...(promises.consistent ? [wholeTraces(promises)] : []),
   ...(promises.followsParent ? [followsParent(promises)] : []),
 ];
-
-/** Splits events into named groups, without looking at which were kept. */
-type Grouping = (event: Event, position: number, count: number) => string;
-
-export const byTraffic: readonly Grouping[] = [
-  ({ isError }) => (isError ? 'errors' : 'successes'),
-  (_, position, count) =>
-    `events in the ${['first', 'second', 'third', 'last'][Math.floor((4 * position) / count)]} quarter`,
-];
-
-export const byPeriod = ({ share = 0.1 }: Promises): readonly Grouping[] =>
-  [...new Set([2, 3, 5, Math.round(1 / share), 100])].filter(Number.isFinite).map(
-    (period) =>
-      ({ id }) =>
-        `events with \`id % ${period} = ${id % period}\``,
-  );
-
-/** Only events that are sent one at a time have a period. More groups would make the check of any others weaker. */
-function groupingsOf(history: History, promises: Promises): readonly Grouping[] {
-  const emits = successesOf(history, 'emit');
-  const isInOrder = emits.slice(1).every((emit, position) => precedes(emits[position] as Operation, emit));
-  return promises.random && isInOrder ? [...byTraffic, ...byPeriod(promises)] : byTraffic;
-}
 
 /** IDs count up. If many are missing, shrinking may have picked the events so that any sampler looks biased. */
 function hasGaps({ operations }: History): boolean {
@@ -123,43 +100,16 @@ export function unbiased(promises: Promises, fixedGroupings?: readonly Grouping[
     const events = independent.filter((event) => !(keepsErrors && event.isError) && !hasParent(event));
     if (events.length === 0) return abstained(name, 'no event was left to chance');
     const unsure = unsureIn(history);
-    // In a pool, every event has the same chance.
-    const pools = share === undefined ? groupsOf(events, ({ node }) => node) : [events];
-    const overall: Grouping[] = share === undefined ? [] : [() => 'events', ({ node }) => `events at ${node}`];
-    const groups = pools.flatMap((pool) =>
-      [...overall, ...groupings].flatMap((grouping) =>
-        [...groupBy(pool.entries(), ([position, event]) => grouping(event, position, pool.length))].map(
-          ([label, entries]) => ({
-            label,
-            pool,
-            members: entries.map(([, event]) => event),
-            chanceWith: (more: number) => share ?? Math.min(1, size / (pool.length + more)),
-          }),
-        ),
-      ),
-    );
-    // A bias against one group also shows in each group that contains it, but less clearly.
-    const deviationOf = ({ members, chanceWith }: (typeof groups)[number]): number =>
-      (keptIn(members) - chanceWith(0) * members.length) ** 2 / (chanceWith(0) * members.length);
-    for (const { label, pool, members, chanceWith } of groups.toSorted((a, b) => deviationOf(b) - deviationOf(a))) {
-      const [least] = rangeOf(members.length, chanceWith(unsure), alpha / groups.length);
-      const [, most] = rangeOf(members.length, chanceWith(0), alpha / groups.length);
-      const kept = keptIn(members);
-      if (kept >= least && kept <= most) continue;
-      const part = `${formatCount(kept)} of ${formatCount(members.length)} ${label}`;
-      const range = `chance explains only ${formatCount(least)} to ${formatCount(most)}`;
-      const room = `${pool[0]?.node} got ${formatCount(pool.length)} events and can keep ${formatCount(size)}`;
-      const allFit = share === undefined && least === members.length;
-      const title = allFit ? 'Events dropped needlessly' : 'Biased sample';
-      const facts =
-        share === undefined
-          ? `${room}, but kept ${part}${allFit ? '' : `; ${range}`}`
-          : `the sample has ${part}, but ${range}`;
-      return failed(name, 'biased-sample', `${title}: ${facts} (${promised}; ${stated(alpha)}).`, members);
+    const pools = poolsOf(events, promises);
+    const groups = pools.flatMap((pool) => groupsIn(pool, groupings, promises));
+    const outlier = clearestOutlier(groups, promises, unsure, alpha);
+    if (outlier !== undefined) {
+      const because = `${describeOutlier(outlier, promises)} (${promised}; ${stated(alpha)}).`;
+      return failed(name, 'biased-sample', because, outlier.members);
     }
-    const odd = pools.find(
-      (pool) => share === undefined && (keptIn(pool) > size || keptIn(pool) + unsure < Math.min(size, pool.length)),
-    );
+    const hasWrongSize = (pool: readonly Event[]): boolean =>
+      keptIn(pool) > size || keptIn(pool) + unsure < Math.min(size, pool.length);
+    const odd = share === undefined ? pools.find(hasWrongSize) : undefined;
     if (odd !== undefined)
       return failed(
         name,
@@ -192,10 +142,8 @@ export const estimates = (promises: Promises, alpha = falseAlarmRate): Checker =
       kept: Math.min(size, share * length),
     }));
     const tolerance = toleranceOf(nodes, alpha) + unsureIn(history) / events.length;
-    const [estimate, truth] = [
-      Number(read.completion.output),
-      events.filter(({ isError }) => isError).length / events.length,
-    ];
+    const estimate = Number(read.completion.output);
+    const truth = events.filter(({ isError }) => isError).length / events.length;
     const facts = `the estimate was ${percent(estimate)} errors, and the true share ${percent(truth)} (chance explains ${percent(Math.max(0, truth - tolerance))} to ${percent(truth + tolerance)}; ${stated(alpha)}).`;
     return Math.abs(estimate - truth) <= tolerance
       ? measured(valid('estimate', facts))
@@ -206,7 +154,8 @@ export const wholeTraces = (promises: Promises): Checker =>
   ofSample('consistent', promises, (events) => {
     const traces = sampledTraces(events);
     const broken = traces.filter((trace) => keptIn(trace) < trace.length);
-    const [kept, dropped] = [true, false].map((wanted) => broken[0]?.find(({ isKept }) => isKept === wanted));
+    const kept = broken[0]?.find(({ isKept }) => isKept);
+    const dropped = broken[0]?.find(({ isKept }) => !isKept);
     const count = `${broken.length} of ${traces.length} sampled traces lacked an event (\`consistent\`: promised).`;
     if (kept && dropped)
       return failed(

@@ -11,7 +11,8 @@ import { accepting202 } from '../parts/pipeline.ts';
 import { tryOut } from '../parts/try-out.ts';
 import { createEmitter, type Draft, newTraceId } from './emitter.ts';
 import { type Event, eventsOf, type Input, keptIn, leastShare, sampledTraces } from './events.ts';
-import { byPeriod, estimates, followsParent, model, unbiased, wholeTraces } from './model.ts';
+import { byPeriod } from './groups.ts';
+import { estimates, followsParent, model, unbiased, wholeTraces } from './model.ts';
 import type { Promises } from './options.ts';
 import { eventsFor, isSmall } from './statistics.ts';
 

@@ -25,7 +25,7 @@ import {
 import { groupBy, groupsOf } from '../../../harness/core/util/groups.ts';
 import type { Given } from '../parts/definition.ts';
 import { callsOf, type Forwarded, forwardedTo, latencyOf, openAtOnce, shownBy } from '../parts/forwarding.ts';
-import { injected, isOk } from '../parts/history.ts';
+import { injected, isOk, isRateLimited } from '../parts/history.ts';
 import { loneCalls, overlapsAny, spanOf } from '../parts/intervals.ts';
 import { limit, type Measurement, noiseOf, notesOf } from '../parts/limits.ts';
 import { heldUnderOverload } from '../parts/overload.ts';
@@ -94,13 +94,17 @@ const bestEffort = 0.99;
 /** Such a share takes too many calls to send them one after another. */
 export const isSmall = (share: number): boolean => share < 0.1;
 
-/** Chernoff's bound, at one in ten million. */
+/** A correct mirror fails by chance in at most one of this many checks. A larger number needs more calls to find a wrong share. */
+const checksPerFalseAlarm = 1e7;
+
+/** Chernoff's bound: the chance of a count this far from the expected one is at most `exp(-surprise)`. */
 export function isPlausible(copied: number, calls: number, share: number): boolean {
   const expected = Math.min(share, bestEffort);
   if (copied >= expected * calls && share >= bestEffort) return true;
   const term = (count: number, chance: number): number =>
     count === 0 ? 0 : count * Math.log(count / (calls * chance));
-  return term(copied, expected) + term(calls - copied, 1 - expected) < Math.log(1e7);
+  const surprise = term(copied, expected) + term(calls - copied, 1 - expected);
+  return surprise < Math.log(checksPerFalseAlarm);
 }
 
 const copiesShare = (promises: Promises): Checker => ({
@@ -207,16 +211,17 @@ const productionUnaffected = (promises: Promises): Checker => ({
     const admitted = new Set([...loneCalls(history.operations), ...callsOf(requests)]);
     const served = groupBy(requests.filter(wasServed), ({ call }) => call);
     const timesServed = (call: Operation): number => served.get(call)?.length ?? 0;
-    // A timeout is a matter for `addedDelay`, and a rate limit has nothing to do with the shadow.
-    const hasFailed = (call: Operation): boolean =>
-      admitted.has(call) &&
-      (call.completion.type === 'ok'
-        ? timesServed(call) === 0
-        : !hasErrorKind(call.completion, 'timeout') && !call.completion.error.startsWith('HTTP 429'));
+    function hasFailed(call: Operation): boolean {
+      if (!admitted.has(call)) return false;
+      if (isOk(call)) return timesServed(call) === 0;
+      // A timeout is a matter for `addedDelay`, and a rate limit has nothing to do with the shadow.
+      return !hasErrorKind(call.completion, 'timeout') && !isRateLimited(call.completion);
+    }
     if (healthy.length === 0) return abstained('production', 'there was no call with a healthy shadow');
     if (healthy.some(hasFailed)) return unknown('production', 'not every call was served even with a healthy shadow');
     const usual = maxOf(healthy.map(timesServed));
-    const [failed, repeated] = [degraded.filter(hasFailed), degraded.filter((call) => timesServed(call) > usual)];
+    const failed = degraded.filter(hasFailed);
+    const repeated = degraded.filter((call) => timesServed(call) > usual);
     if (repeated.length >= leastCalls)
       return affected(repeated, 'were repeated at production while only the shadow had a fault');
     if (failed.length >= leastCalls) return affected(failed, 'failed while only the shadow had a fault');

@@ -1,3 +1,14 @@
+/**
+ * A snapshot has the state of one moment, so transfers between accounts never change their total. A crash or a restore may undo
+ * transfers only as far as `loses` allows, and none from before a complete snapshot.
+ *
+ * This history fails with `wrong-total`:
+ *
+ *     read                    a: 10, b: 10
+ *     transfer 3 from a to b  ok, during a snapshot
+ *     kill
+ *     read                    a: 10, b: 13
+ */
 import { precedes } from '../../../harness/core/history/precedes.ts';
 import { formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
 import type { History, Nanos, Operation } from '../../../harness/core/model/types.ts';
@@ -144,6 +155,7 @@ function excess(run: Run, statement: Statement, comparison: Comparison): Anomaly
   const saved = restore && restoredSnapshot(run, restore);
   const undone = saved ? statement.acknowledgedIn({ from: Math.max(saved.until, endOf(base)), to: restore.from }) : 0;
   const most = statement.mostMoved(comparison) - undone;
+  // Not `<=`: a balance that is no number is left to `wrongTotal`.
   if (!(statement.moved(comparison) > most)) return [];
   const which = restore === undefined ? 'its transfers' : 'its transfers up to the snapshot';
   const because = `Wrong balance: ${changeOf(statement, comparison)}, but ${which} add up to only ${most}.`;
@@ -176,6 +188,9 @@ function forbiddenLoss(run: Run, statement: Statement, comparison: Comparison): 
     : [];
 }
 
+/** After this many times `loses`, a transfer is in a snapshot, even if it just missed one. Fewer could blame a correct service. */
+const intervalsUntilSaved = 2;
+
 /** After damage, any earlier snapshot will do, but not the state from before the first one. */
 function startedEmpty(run: Run, first: Operation, read: Operation): Anomaly[] {
   const { loses } = run.promises;
@@ -183,12 +198,10 @@ function startedEmpty(run: Run, first: Operation, read: Operation): Anomaly[] {
   const transfer = run.history.operations.find((one) => one.action === 'transfer' && isOk(one));
   if (fault === undefined || transfer === undefined || fault.until > read.calledAt || !precedes(first, transfer))
     return [];
-  const savedUntil = snapshotBefore(run, fault)?.from ?? (typeof loses === 'number' ? fault.from - 2 * loses : 0);
-  if (
-    endOf(transfer) > savedUntil ||
-    accounts.some((account) => balanceOf(read, account) !== balanceOf(first, account))
-  )
-    return [];
+  const savedByTimer = typeof loses === 'number' ? fault.from - intervalsUntilSaved * loses : 0;
+  const savedUntil = snapshotBefore(run, fault)?.from ?? savedByTimer;
+  const hasFirstBalances = accounts.every((account) => balanceOf(read, account) === balanceOf(first, account));
+  if (endOf(transfer) > savedUntil || !hasFirstBalances) return [];
   return anomaly(
     'lost-write',
     'Lost write: with a damaged snapshot, the service started without any of its transfers, and gave no error.',

@@ -47,6 +47,18 @@ const burst = { shareOfRun: 0.2, speedUp: 5 };
 const pauseAfterError = milliseconds(200);
 /** A fault lasts this many times `reactsWithin`. */
 const faultLengths = [0.1, 0.5, 1.5, 2.5];
+/** The ranges of the pauses of a round, in milliseconds. Longer ones leave time for fewer faults. */
+const pausesMs = {
+  /** With less, a fault would find little new data to harm. */
+  beforeFault: [300, 1500],
+  /** With more, the node would have recovered before it is hit again. */
+  beforeSecondHit: [0, 100],
+  afterHeal: [0, 500],
+} as const;
+/** The share of rounds in which the load stops with the fault, if the seed has silences. New work could wake a stuck service. */
+const silentShare = 0.5;
+/** The share of restarts that are hit again, if the seed does that. */
+const secondHitShare = 0.3;
 /** With fewer successes, the history shows less than a script does. */
 const minSuccesses = 100;
 
@@ -66,18 +78,19 @@ export async function generate(controls: StepControls, generation: Generation): 
   const loadAt = (pace: number): Activity[] => [...clientsAt(controls, generation, pace), ...hooks];
 
   async function round(choice: FaultChoice | undefined, stopLoad: () => void): Promise<void> {
-    await sleep(milliseconds(random.int(300, 1500)));
+    await sleep(milliseconds(random.int(...pausesMs.beforeFault)));
     const fault = await choice?.inject();
     if (choice === undefined || fault === undefined) return;
-    const isSilent = hasSilences && random.chance(0.5);
+    const isSilent = hasSilences && random.chance(silentShare);
     if (isSilent) stopLoad();
     await sleep(random.pick(faultLengths) * reactsWithin);
     await fault.heal();
-    if (choice.restarts && hitsRecoveries && random.chance(0.3)) {
-      await sleep(milliseconds(random.int(0, 100)));
-      await (await choice.inject())?.heal();
+    if (choice.restarts && hitsRecoveries && random.chance(secondHitShare)) {
+      await sleep(milliseconds(random.int(...pausesMs.beforeSecondHit)));
+      const secondHit = await choice.inject();
+      await secondHit?.heal();
     }
-    if (!isSilent) await sleep(milliseconds(random.int(0, 500)));
+    if (!isSilent) await sleep(milliseconds(random.int(...pausesMs.afterHeal)));
   }
 
   await alongside(controls, loadAt(burst.speedUp * rate), () => sleep(burst.shareOfRun * duration));
@@ -100,9 +113,10 @@ export async function generate(controls: StepControls, generation: Generation): 
 
 /** At least one kind stays. */
 function chooseFaults(random: Random, all: readonly FaultChoice[]): FaultChoice[] {
+  if (all.length === 0) return [];
   const kinds = groupsOf(all, ({ kind }) => kind);
   const kept = kinds.filter(() => turnsOn(random));
-  return kept.length > 0 || kinds.length === 0 ? kept.flat() : [...random.pick(kinds)];
+  return kept.length > 0 ? kept.flat() : [...random.pick(kinds)];
 }
 
 const clientsAt = ({ random, sleep }: StepControls, { operate }: Generation, rate: number): Activity[] =>

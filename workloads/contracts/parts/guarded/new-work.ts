@@ -2,7 +2,7 @@
 import type { RecoveryControls } from '../../../../harness/core/model/steps.ts';
 import type { History, Invocation, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import type { ContractService } from '../../../../harness/service/contracts/contract.ts';
-import { errorOf, isOk } from '../history.ts';
+import { isOk, isRateLimited } from '../history.ts';
 import { createNames } from '../keys.ts';
 import { breakerOf, untilHalfOpen } from './scenario.ts';
 
@@ -26,7 +26,7 @@ export async function completeNewWork(
 ): Promise<void> {
   const invocation = (): Invocation => ({ node: clientNodes[0] as NodeId, ...next() });
   const isDone = (operation: Operation): boolean =>
-    isServed(operation) || (!shedsLoad && errorOf(operation.completion).startsWith('HTTP 429'));
+    isServed(operation) || (!shedsLoad && isRateLimited(operation.completion));
   if (isDone(await send(invocation()))) return;
   const breaker = breakerOf(service);
   await sleep(refusedFor + (breaker === undefined ? 0 : untilHalfOpen(breaker)));

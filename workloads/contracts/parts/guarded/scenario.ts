@@ -7,6 +7,7 @@ import type { Invocation, JsonObject, Nanos, NodeId, Operation } from '../../../
 import type { ContractService } from '../../../../harness/service/contracts/contract.ts';
 import type { Call, Given, Need, ScenarioDefinition } from '../definition.ts';
 import { type Dependency, degrade, nameOf, promisesOf, requestsTo, tryThrough } from '../dependency.ts';
+import { isRateLimited } from '../history.ts';
 import { createNames, keysOf } from '../keys.ts';
 import { tryOut } from '../try-out.ts';
 import { type Burst, burstsOf, callsOf, type GuardedCall, rateLimited, slackOf, wentThrough } from './calls.ts';
@@ -142,9 +143,7 @@ const namingRateLimits =
   (call: Call): Call =>
   async (invoked) => {
     const completion = await call(invoked);
-    return completion.type !== 'ok' && /^HTTP 429\b/.test(completion.error)
-      ? { type: 'fail', error: rateLimited }
-      : completion;
+    return isRateLimited(completion) ? { type: 'fail', error: rateLimited } : completion;
   };
 
 interface Endpoint extends Pick<Caller, 'passesKeys'> {

@@ -25,6 +25,7 @@ export interface Scale {
 /** Chooses a mix of moves for one stretch of a sequence. The result draws from that mix. */
 export type Palette<Move> = (random: Random) => () => Move;
 
+/** All at once, at an even pace, at once after a silence, or densely around the moment in which something expires. */
 const shapes = ['burst', 'steady', 'pause', 'edge'] as const;
 type Shape = (typeof shapes)[number];
 
@@ -44,6 +45,8 @@ const pauses = [0.3, 0.6, 0.9, 1.1, 1.5];
 const afterStretch = 0.02;
 /** Clocks and timers tick in milliseconds, and requests take a few to arrive. */
 const edgeGaps = [0.5, 1, 1, 3].map(milliseconds);
+/** The fewest and the most on each side. The service's edge is not exactly ours, so a single step could miss it. */
+const stepsBesideEdge = [2, 8] as const;
 
 /** About half of the items, and at least one. One kind of move can hide the bug that another would show. */
 export function someOf<Item>(random: Random, items: readonly Item[]): Item[] {
@@ -92,6 +95,6 @@ function stretchOf(random: Random, shape: Shape, { now, time, count, edges }: Po
   }
   const edge = random.pick([nextEdge, random.pick(edges)]);
   const gap = random.pick(edgeGaps);
-  const onEachSide = random.int(2, 8);
+  const onEachSide = random.int(...stepsBesideEdge);
   return { from: Math.max(now, edge - onEachSide * gap), size: 2 * onEachSide, gap };
 }

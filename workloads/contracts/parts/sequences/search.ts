@@ -19,6 +19,8 @@ const shrinking = { time: seconds(35), rounds: 3 };
 const roundsToDecide = 2;
 /** A failure may also need a race, so each of those rounds plays a few copies. */
 const maxCopies = 3;
+/** If more of the sequences are left out of the verdict, a pass says too little. */
+const maxUnconfirmedShare = 0.5;
 
 interface Search<Move> {
   readonly controls: StepControls;
@@ -64,12 +66,19 @@ export async function searchSequences<Move>(
     return `the search played ${played}`;
   }
   const dropped = `${formatCount(counts.unconfirmed)} of ${played} had a timing failure that did not recur`;
-  if (counts.unconfirmed > counts.played / 2) giveUp(`${dropped}: use a quieter host, or longer times`);
+  if (counts.unconfirmed > maxUnconfirmedShare * counts.played)
+    giveUp(`${dropped}: use a quieter host, or longer times`);
   const reached = `in ${played}, ${stage.reached(soFar())}`;
   return counts.unconfirmed === 0 ? reached : `${reached}; ${dropped}`;
 }
 
-/** Records the new failures of a round. Resolves with the plays whose problem did not recur. */
+/**
+ * Records the new failures of a round. Resolves with the plays whose problem did not recur.
+ *
+ * 1. An anomaly that does not depend on timing is a failure at once.
+ * 2. Any other problem is played again, and an anomaly that recurs is a failure. The repeats may show new problems.
+ * 3. What did not recur is noted, so that its rule leaves that sequence out of the final verdict.
+ */
 async function examine<Move>(search: Search<Move>, round: readonly Play<Move>[]): Promise<Play<Move>[]> {
   const { controls, sequences, failures } = search;
   const isCertain = ({ problem: { anomaly } }: Suspect<Move>): boolean =>
@@ -86,6 +95,7 @@ async function examine<Move>(search: Search<Move>, round: readonly Play<Move>[])
   const recurring = new Set<Checker>();
   for (const suspect of oneOfEachKind(suspects.filter((one) => !isCertain(one)))) {
     const { rule, anomaly } = suspect.problem;
+    // The run fails anyway, so a rule that could not decide is not worth the time.
     if (anomaly === undefined && failures.size > 0) continue;
     const { recurs, repeats } = await repeat(search, suspect);
     if (recurs) recurring.add(rule);
@@ -107,10 +117,11 @@ function newSuspectsIn<Move>(plays: readonly Play<Move>[], { controls, failures 
     .toSorted((a, b) => a.sequence.length - b.sequence.length)
     .flatMap((play) => oneOfEachKind(play.problems.map((problem) => ({ play, problem }))))
     .filter((suspect) => !failures.has(kindOf(suspect)));
-  const rules = new Set(suspects.map(({ problem }) => problem.rule));
-  const verdicts = new Map([...rules].map((rule) => [rule, rule.check(controls.soFar())]));
+  const verdicts = new Map<Checker, Verdict>();
   return suspects.flatMap(({ play, problem }) => {
-    const { valid, anomalies } = verdicts.get(problem.rule) as Verdict;
+    const verdict = verdicts.get(problem.rule) ?? problem.rule.check(controls.soFar());
+    verdicts.set(problem.rule, verdict);
+    const { valid, anomalies } = verdict;
     if (valid === 'valid') return [];
     const isProven = anomalies.some(({ name }) => name === problem.anomaly?.name);
     return { play, problem: isProven ? problem : { rule: problem.rule } };

@@ -15,6 +15,7 @@ export type Failing = Unconfirmed & { readonly anomaly: string; readonly reprodu
 export const withRepetitions = (rule: Checker, timingAnomalies: readonly string[]): Checker => ({
   ...rule,
   check(history) {
+    // A replay follows a script, and plays nothing again.
     if (lineageOf(history.header).script !== undefined) return rule.check(history);
     const isOwn = (note: Unconfirmed): boolean => note.rule === rule.name;
     const unconfirmed = notesOf<Unconfirmed>(history, unconfirmedNote).filter(isOwn);
