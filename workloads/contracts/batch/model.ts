@@ -88,7 +88,7 @@ const deliversItems = (promises: Promises): Checker => ({
         'lost-item',
         hasSettled(history, promises, history.endedAt) ? owed : [],
         ({ key, calledAt }) =>
-          `Lost item: ${key} was acknowledged, but the sink had not taken it after ${formatDuration(history.endedAt - calledAt)}`,
+          `Lost or late item: ${key} was acknowledged, but the sink had not taken it after ${formatDuration(history.endedAt - calledAt)}`,
       ),
       ...anomalyOf(
         'stored-twice',
