@@ -262,7 +262,7 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
     },
   ],
 
-  'search.md': [
+  '../reference/search.md': [
     { command: 'npx pitchpole run consensus/unsynced-log --fault-plan severe --seeds 100000', ...interrupted },
     { command: 'npx pitchpole run --resume', ...interrupted },
     { command: 'npx pitchpole run --resume <id>', fill: runWith('progress.json'), ...interrupted },

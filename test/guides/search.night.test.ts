@@ -1,4 +1,4 @@
 import { follow } from './follow.ts';
 import { linkPackage } from './project.ts';
 
-follow('search.md', linkPackage);
+follow('../reference/search.md', linkPackage);
