@@ -59,6 +59,7 @@ export const counted = (count: number, noun: string): string =>
 const plainNames: ReadonlyMap<string, string> = new Map([
   ['false-positive', 'opened too early'],
   ['innocent-refused', 'valid item rejected'],
+  ['lost-item', 'lost or late item'],
 ]);
 
 /** `Stale read, lost write`, for a line that only names a failure. */
