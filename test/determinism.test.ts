@@ -1,6 +1,6 @@
 /**
  * The same seed gives a byte-identical history, including messages, and the same simulator hash. This is checked for one fixed
- * variant of every target, and for every nemesis. The nightly suite checks every buggy variant.
+ * variant of every target, and for every nemesis. The release suite checks every buggy variant.
  */
 import { describe, expect, it } from 'vitest';
 import {

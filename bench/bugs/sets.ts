@@ -12,7 +12,7 @@ export interface Goal {
   readonly searchesLonger?: boolean;
 }
 
-/** The nightly suite checks these goals, except that of `practice`. */
+/** The soak job checks these goals, except that of `practice`. */
 export const goals: Readonly<Record<SetName, Goal>> = {
   /** Bugs that were reported in real systems, rewritten for three mechanisms. */
   published: { found: 0.9, perMechanism: true, searchesLonger: true },

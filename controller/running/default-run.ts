@@ -7,7 +7,7 @@ import type { SuitePattern } from '../../harness/suite/options.ts';
 import type { Project, SelectedPattern } from '../lookup.ts';
 import { overridesOf, type Settings } from '../options/options.ts';
 
-/** The built-in references are tested on many more seeds in the nightly suite, and each further seed adds about a sixth to the time. */
+/** The built-in references are tested on many more seeds in the release suite, and each further seed adds about a sixth to the time. */
 const defaultSeeds = 3;
 
 export interface Selection {

@@ -1,4 +1,4 @@
-/** The Raft example on containers: `implements` finds its bug, and passes its fix. The nightly suite runs the other scenarios. */
+/** The Raft example on containers: `implements` finds its bug, and passes its fix. The release suite runs the other scenarios. */
 import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

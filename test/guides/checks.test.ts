@@ -1,4 +1,4 @@
-/** Fails if a page has a command that the nightly suite would not run. */
+/** Fails if a page has a command that the release suite would not run. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';
