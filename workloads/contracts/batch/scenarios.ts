@@ -179,6 +179,9 @@ export const failsWithBacklog = scenario({
   },
 });
 
+/** The gap is a share of the timer's interval. With too few batches sent by the timer, `minInterval` is not checked. */
+const slowStream = { items: 14, gap: 0.3 };
+
 export const fullBatches = scenario({
   name: 'full-batches',
   about:
@@ -196,7 +199,8 @@ export const fullBatches = scenario({
       await submit(newKeys(length));
       await drain();
     }
-    await submit(newKeys(14), 0.3 * (promises.minInterval ?? promises.maxWait));
+    const interval = promises.minInterval ?? promises.maxWait;
+    await submit(newKeys(slowStream.items), slowStream.gap * interval);
     await drain();
     const full = batches().filter((batch) => keysOf(batch).length >= size).length;
     if (full === 0 && hasLargeBatches(promises))

@@ -83,10 +83,12 @@ function paletteOf(random: Random, time: Nanos, canCancel: boolean): () => Move 
   // With about the whole time, a permit is returned just as a call of the same burst stops waiting.
   const shares = someOf(random, [0, 0.1, 0.5, 0.99, 1, 1.5]);
   const cancels = canCancel && random.chance(0.5);
-  return () => ({
-    answer: delayed(random.pick(answers), random.pick(shares) * time),
-    ...(cancels && random.chance(0.5) && { cancelAfterMs: Math.round((random.pick(shares) * time) / 1e6) }),
-  });
+  const drawTime = (): Nanos => random.pick(shares) * time;
+  return () => {
+    const answer = delayed(random.pick(answers), drawTime());
+    const isCanceled = cancels && random.chance(0.5);
+    return isCanceled ? { answer, cancelAfterMs: Math.round(drawTime() / milliseconds(1)) } : { answer };
+  };
 }
 
 function playerOf({ meet }: Caller, promises: Promises): Player<Move> {
@@ -94,7 +96,8 @@ function playerOf({ meet }: Caller, promises: Promises): Player<Move> {
   let backlog = 0;
   return {
     async play({ answer, cancelAfterMs }) {
-      if (open >= tooMany(promises) || (promises.maxWait === undefined && backlog >= longestBacklog)) return 'skipped';
+      if (open >= tooMany(promises)) return 'skipped';
+      if (promises.maxWait === undefined && backlog >= longestBacklog) return 'skipped';
       const cost = milliseconds(Number(answer.latencyMs)) / promises.concurrency;
       open++;
       backlog += cost;

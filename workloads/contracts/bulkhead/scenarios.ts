@@ -73,6 +73,12 @@ const healthyNeighbor = scenario<Promises>({
 /** Each call gets its permit after less than three of these. */
 const queueGapOf = ({ maxWait = seconds(1) }: Promises): Nanos => Math.min(milliseconds(200), maxWait / 4);
 
+/** Takes all permits but one, for longer than the queue needs to drain through that one. */
+function holdAllButOne({ meet }: Caller, promises: Promises): Promise<unknown>[] {
+  const holdTime = seconds(1) + 3 * queueGapOf(promises);
+  return Array.from({ length: promises.concurrency - 1 }, () => meet([delayed(served, holdTime)]));
+}
+
 const queueDrains = scenario<Promises>({
   name: 'queue-drains',
   about:
@@ -82,21 +88,26 @@ const queueDrains = scenario<Promises>({
   shows: ['concurrency', 'admitsWithin'],
   async steps(caller, given) {
     const { meet, sleep, pause, passesKeys, giveUp } = caller;
-    const { concurrency, minWait, fifo } = given.promises;
+    const { minWait, fifo } = given.promises;
     if (!passesKeys && (fifo || minWait !== undefined))
       giveUp('`fifo` and `minWait` need a service that passes `key` on to the dependency');
     const gap = queueGapOf(given.promises);
     await fill(caller, given, () => pause(0));
     for (const answer of [served, failures['5xx']]) {
       await pause(releaseTime);
-      const holders = Array.from({ length: concurrency - 1 }, () => meet([delayed(served, seconds(1) + 3 * gap)]));
+      const holders = holdAllButOne(caller, given.promises);
       const waiters = [1, 2, 3].map((turn) => sleep(turn * gap).then(() => meet([delayed(answer, gap)])));
-      await Promise.all([...holders, meet([delayed(answer, 3.5 * gap)]), ...waiters]);
+      // It returns its permit half a gap after the last waiter has come.
+      const lastHolder = meet([delayed(answer, 3.5 * gap)]);
+      await Promise.all([...holders, lastHolder, ...waiters]);
     }
     await fill(caller, given, () => pause(0));
     return 'three calls came to a full pool before a permit was returned, and that twice';
   },
 });
+
+/** The holders must be canceled last, or the other calls would not have to wait. */
+const cancelAfterMs = { holder: 600, waiter: 100 };
 
 const canceledCalls = scenario<Promises>({
   name: 'canceled-calls',
@@ -110,9 +121,11 @@ const canceledCalls = scenario<Promises>({
     await fill(caller, given, () => pause(0));
     await closeCircuit(caller, given);
     await pause(releaseTime);
-    const holders = Array.from({ length: concurrency }, () => meet([failures.timeout], 600));
+    const holders = Array.from({ length: concurrency }, () => meet([failures.timeout], cancelAfterMs.holder));
     await pause(milliseconds(100));
-    await Promise.all([0, 1, Math.min(100, Math.floor(maxWait / 2e6))].map((afterMs) => meet([], afterMs)));
+    const halfWaitMs = Math.floor(maxWait / 2 / milliseconds(1));
+    const cancelTimesMs = [0, 1, Math.min(cancelAfterMs.waiter, halfWaitMs)];
+    await Promise.all(cancelTimesMs.map((afterMs) => meet([], afterMs)));
     if (requestsOf(await Promise.all(holders)).length === 0) giveUp('`callAndCancel` did not reach the dependency');
     await fill(caller, given, () => pause(milliseconds(100)));
     return 'the pool was filled again after calls had been canceled in it and in front of it';
@@ -130,13 +143,12 @@ const canceledWaiter = scenario<Promises>({
     const gap = queueGapOf(given.promises);
     await fill(caller, given, () => pause(0));
     await pause(releaseTime);
-    const length = given.promises.concurrency - 1;
-    await Promise.all([
-      ...Array.from({ length }, () => meet([delayed(served, seconds(1) + 3 * gap)])),
-      meet([delayed(served, 3 * gap)]),
-      sleep(gap).then(() => meet([], Math.floor(gap / 1e6))),
-      sleep(1.5 * gap).then(() => meet([])),
-    ]);
+    const holders = holdAllButOne(caller, given.promises);
+    // The first waiter is canceled after two gaps: the second has come by then, and the permit is still taken.
+    const lastHolder = meet([delayed(served, 3 * gap)]);
+    const firstWaiter = sleep(gap).then(() => meet([], Math.floor(gap / milliseconds(1))));
+    const secondWaiter = sleep(1.5 * gap).then(() => meet([]));
+    await Promise.all([...holders, lastHolder, firstWaiter, secondWaiter]);
     await fill(caller, given, () => pause(0));
     return 'two calls came to a full pool, and the first was canceled before a permit was returned';
   },

@@ -92,8 +92,8 @@ export const valueAges = scenario({
     await round();
     const since = now();
     const areReloaded = (): boolean => keys.every((key) => loads(key, since).length > 0);
-    while (now() < since + (areReloaded() ? 1.5 * lifetime : 2 * lifetime + seconds(3)))
-      await sleep(reader.vary(1, 0.5, 0.8) * pause).then(round);
+    const readingTime = (): Nanos => (areReloaded() ? 1.5 * lifetime : 2 * lifetime + seconds(3));
+    while (now() < since + readingTime()) await sleep(reader.vary(1, 0.5, 0.8) * pause).then(round);
     if (promises.extendsOnRead) await sleep(lifetime + seconds(1)).then(round);
     return areReloaded()
       ? `${keys.length} keys were read for longer than the TTL, and each was loaded again`
@@ -179,7 +179,9 @@ export const scan = scenario({
     // What is also gone after the same time without a scan may have expired.
     if (value > 0) await sleep(to - from);
     const noise = await misses(popular);
-    if (promises.resistsScans && noise > 0 && value > popular.length / 2 && value - noise <= popular.length / 2)
+    const allowedMisses = popular.length / 2;
+    const mayFailByExpiry = value > allowedMisses && value - noise <= allowedMisses;
+    if (promises.resistsScans && mayFailByExpiry)
       giveUp('values expire in the time of a scan: lower the capacity or raise the TTL for the test');
     return `${rare.length} keys were read once each, after ${popular.length} others had been read ${rounds} times`;
   },

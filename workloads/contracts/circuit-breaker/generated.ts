@@ -40,6 +40,9 @@ interface Move {
   readonly isInTurn: boolean;
 }
 
+/** The shares of the sequences whose quick calls go in turn, and of those that begin with an outage. */
+const shares = { inTurn: 0.7, withOutage: 0.35 };
+
 function sequences(given: Given<Promises>): Sequences<Move> {
   const { promises } = given;
   return {
@@ -94,15 +97,18 @@ function paletteOf(random: Random, promises: Promises): () => Move {
     ...(promises.opensOn.includes('timeout') ? [failures.timeout] : []),
   ];
   const slowShare = random.pick([0, 0, 0.1, 0.5]);
-  const isInTurn = random.chance(0.7);
+  const isInTurn = random.chance(shares.inTurn);
   // Single failures would seldom outweigh the successes that closed the circuit.
   const outage = { answer: failure, times: mostFailures(promises, successesToClose(promises)) + 1, isInTurn: true };
-  const opening = random.chance(0.35) ? [outage] : [];
-  return () =>
-    opening.pop() ??
-    (random.chance(slowShare)
-      ? { answer: random.pick(slow), times: 1, isInTurn: false }
-      : { answer: random.pick(quick), times: 1, isInTurn });
+  let isOutageDue = random.chance(shares.withOutage);
+  return () => {
+    if (isOutageDue) {
+      isOutageDue = false;
+      return outage;
+    }
+    if (random.chance(slowShare)) return { answer: random.pick(slow), times: 1, isInTurn: false };
+    return { answer: random.pick(quick), times: 1, isInTurn };
+  };
 }
 
 function playerOf({ meet, now }: Caller, { service }: Given<Promises>): Player<Move> {
@@ -111,8 +117,11 @@ function playerOf({ meet, now }: Caller, { service }: Given<Promises>): Player<M
 
   async function repeat({ answer, times }: Move, dueAt: Nanos): Promise<GuardedCall[]> {
     const calls: GuardedCall[] = [];
-    while (calls.length < times && !calls.slice(-1).some(wasRejected) && now() < dueAt + longestAnswer)
-      calls.push(await meet(forEachAttempt(service, answer)));
+    while (calls.length < times && now() < dueAt + longestAnswer) {
+      const call = await meet(forEachAttempt(service, answer));
+      calls.push(call);
+      if (wasRejected(call)) break;
+    }
     return calls;
   }
 

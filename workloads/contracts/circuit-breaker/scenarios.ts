@@ -159,23 +159,34 @@ const healthyNeighbor = scenario<Promises>({
   },
 });
 
+/** How many failures to send for each success, so that their rate is above `failureRate`. */
+function failuresInRow({ failureRate = 0, window }: Promises): number {
+  // A window of time may restart, so it takes a higher rate to prove that it must open.
+  const excess = window?.time === undefined ? 1 : 3;
+  const successRate = 1 - failureRate;
+  return Math.floor((excess * failureRate) / successRate) + 1;
+}
+
+/** The scenario gives up if the circuit is still closed after this many windows of calls, or after this time. */
+const longestMix = { windows: 3, time: seconds(20) };
+
 const mixedFailures = scenario<Promises>({
   name: 'mixed-failures',
   about: 'More calls fail than `failureRate` allows, but some succeed between them.',
   needs: [needsPromise('failureRate'), failsQuickly],
   duration: ({ promises }) => seconds(2) + untilHalfOpen(promises),
   async steps({ meet, call, now, giveUp }, { promises, service }) {
-    const { failureRate = 0, window } = promises;
-    // A window of time may restart, so it takes a higher rate to prove that it must open.
-    const inRow = Math.floor(((window?.time === undefined ? 1 : 3) * failureRate) / (1 - failureRate)) + 1;
-    const most = 3 * (window?.calls ?? mostFailures(promises, 4));
+    const inRow = failuresInRow(promises);
+    const callsPerWindow = promises.window?.calls ?? mostFailures(promises, 4);
+    const most = longestMix.windows * callsPerWindow;
     const failing = forEachAttempt(service, failures[kindsOf(promises)[0]]);
-    const end = now() + seconds(20);
+    const end = now() + longestMix.time;
     const mix = `with a success after every ${counted(inRow, 'failure')}`;
     let sent = 0;
     while (sent < most && now() < end) {
       sent++;
-      const one = await (sent % (inRow + 1) === 0 ? call() : meet(failing));
+      const isSuccessDue = sent % (inRow + 1) === 0;
+      const one = await (isSuccessDue ? call() : meet(failing));
       if (wasRejected(one)) return `call ${sent} was rejected, ${mix}`;
     }
     return giveUp(

@@ -18,6 +18,8 @@ import { isUpdate, leaderAt } from './periods.ts';
 import { awaitLoad, registers } from './scenario.ts';
 import { askLeader } from './split-brain.ts';
 
+const shares = { lists: 0.2, updates: 0.6, atServingNode: 0.95, healsWithoutCommit: 0.3 };
+
 /** A read returns the whole list, so lists are kept short. */
 const operationsPerList = 40;
 /** A group may refuse writes during a transfer, so it gets this many election timeouts between two. */
@@ -72,15 +74,15 @@ async function steps(group: Group): Promise<string> {
 /** Most requests go to the node that served the last one, since followers may refuse. */
 function createLoad({ random, send, clientNodes, has }: Group): () => Promise<Operation> {
   const nextKey = createKeyPicker(random);
-  const listShare = has('append') && turnsOn(random) ? 0.2 : 0;
+  const listShare = has('append') && turnsOn(random) ? shares.lists : 0;
   let serving: NodeId | undefined;
   let lastValue = 0;
   let listOperations = 0;
   return async () => {
-    const node = serving !== undefined && random.chance(0.95) ? serving : random.pick(clientNodes);
+    const node = serving !== undefined && random.chance(shares.atServingNode) ? serving : random.pick(clientNodes);
     const isList = random.chance(listShare);
     const key = isList ? `l${Math.floor(listOperations++ / operationsPerList)}` : nextKey();
-    const request = random.chance(0.6)
+    const request = random.chance(shares.updates)
       ? { action: isList ? 'append' : 'write', input: ++lastValue }
       : { action: isList ? 'list' : 'read', input: null };
     const operation = await send({ ...request, key, node });
@@ -124,7 +126,7 @@ function faultChoices(group: Group, transfers: Transfers): FaultChoice[] {
   /** A node that is stuck shows only when the majority needs it, so the others must often commit before the heal. */
   async function lose(kind: string, target: NodeId): Promise<InjectedFault | undefined> {
     const fault = await (kind === 'partition' ? group.cutOff([target]) : tryInject(kind, { target }));
-    if (fault === undefined || random.chance(0.3)) return fault;
+    if (fault === undefined || random.chance(shares.healsWithoutCommit)) return fault;
     return {
       ...fault,
       async heal() {

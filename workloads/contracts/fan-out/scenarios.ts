@@ -70,6 +70,12 @@ const lateAnswers = scenario({
 
 /** More workers in turn would only take longer. */
 const mostTurns = 6;
+/** The share of the deadline for which a single worker holds its answer. From 1 on, the answer would be late. */
+const heldShare = 0.6;
+
+/** Leaves time within the deadline even if the workers are asked one after another. */
+const slowLatencyMs = (deadline: Nanos, workers: readonly Dependency[]): number =>
+  Math.ceil(deadline / (workers.length + 1) / 1e6);
 
 const slowWorkers = scenario({
   name: 'slow-workers',
@@ -77,7 +83,7 @@ const slowWorkers = scenario({
   shows: ['maxConcurrency', 'minConcurrency', 'ordered'],
   async steps(coordinator, { deadline }) {
     const workers = coordinator.reached(coordinator.workers, 0);
-    const latencyMs = Math.ceil(deadline / (workers.length + 1) / 1e6);
+    const latencyMs = slowLatencyMs(deadline, workers);
     await askAlone(coordinator, workers.map(holding), deadline / 2);
     await askAlone(
       coordinator,
@@ -85,7 +91,7 @@ const slowWorkers = scenario({
       deadline,
     );
     const turns = workers.slice(0, mostTurns);
-    for (const worker of turns) await askAlone(coordinator, [holding(worker)], 0.6 * deadline);
+    for (const worker of turns) await askAlone(coordinator, [holding(worker)], heldShare * deadline);
     noteOverload(coordinator, 'maxConcurrency', workers.length);
     return `a query met ${workers.length} slow workers, and then ${turns.length} of them were slow alone`;
   },
@@ -121,12 +127,12 @@ const unevenWorkers = scenario({
   shows: ['maxConcurrency', 'minConcurrency'],
   async steps(coordinator, { deadline }) {
     const workers = coordinator.reached(coordinator.workers, 0);
-    const latencyMs = Math.ceil(deadline / (workers.length + 1) / 1e6);
+    const latencyMs = slowLatencyMs(deadline, workers);
     const turns = workers.slice(0, mostTurns);
     // If all are equally slow, they end together, and one request too many overlaps them only for a moment.
     for (const held of turns) {
       const faults = workers.map((worker) => (worker === held ? holding(worker) : { ...worker, latencyMs }));
-      await askAlone(coordinator, faults, 0.6 * deadline);
+      await askAlone(coordinator, faults, heldShare * deadline);
     }
     return `${turns.length} workers held their answers in turn while the others were slow`;
   },

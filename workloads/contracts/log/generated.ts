@@ -27,7 +27,9 @@ export const generated = scenario({
       if (random.chance(shares.polls)) return log.poll(random.pick(acknowledged.slice(-lookBack)));
       const append = await log.append();
       if (isOk(append)) acknowledged.push(Number(append.completion.output));
-      return repeats && (!isOk(append) || random.chance(shares.repeats)) ? log.append(append.input) : append;
+      if (!repeats) return append;
+      const isRepeated = !isOk(append) || random.chance(shares.repeats);
+      return isRepeated ? log.append(append.input) : append;
     }
     const gate = createGate(log);
     const crashes = onEach(log, survivedCrashes(promises), ['all']).map((choice) =>

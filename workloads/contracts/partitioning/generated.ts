@@ -8,6 +8,8 @@ import { createMover, type FirstCall, type Mover, perform } from './mover.ts';
 import { needsMove } from './moves.ts';
 import { type Owners, type Shards, scenario } from './shards.ts';
 
+const shares = { scans: 0.02, reads: 0.5, movingKeys: 0.2, interruptedMoves: 0.3 };
+
 export const generated = scenario({
   name: 'generated',
   about:
@@ -31,7 +33,8 @@ export const generated = scenario({
         await inBatches([...keys], (key) => shards.ask('read', key));
         // The next fault must not be blamed for a link that is still down from this one.
         const owners = await shards.ownersOf([...first.keys()]);
-        for (const key of new Map([...owners].map(([one, owner]) => [owner, one])).values()) {
+        const oneKeyPerOwner = new Map([...owners].map(([key, owner]) => [owner, key]));
+        for (const key of oneKeyPerOwner.values()) {
           await inBatches(clientNodes, (node) => shards.insist(() => ({ action: 'read', key, input: null, node })));
         }
         if (has('scan')) await shards.ask('scan');
@@ -46,9 +49,11 @@ function createLoad(shards: Shards, mover: Mover | undefined): Generation['opera
   const deletes = turnsOn(random);
   return () => {
     const node = shards.router();
-    if (promises.completeScans && random.chance(0.02)) return send({ action: 'scan', input: null, node });
-    const key = mover !== undefined && random.chance(0.2) ? random.pick(mover.moving()) : nextKey();
-    return random.chance(0.5) ? send({ action: 'read', key, input: null, node }) : shards.change(node, key, deletes);
+    if (promises.completeScans && random.chance(shares.scans)) return send({ action: 'scan', input: null, node });
+    const key = mover !== undefined && random.chance(shares.movingKeys) ? random.pick(mover.moving()) : nextKey();
+    return random.chance(shares.reads)
+      ? send({ action: 'read', key, input: null, node })
+      : shards.change(node, key, deletes);
   };
 }
 
@@ -84,7 +89,7 @@ function moveChoices(shards: Shards, mover: Mover): FaultChoice[] {
   async function inject(): Promise<undefined> {
     if (!canMove) return;
     const slow = await shards.slowLinks(random.pick([1, 5, 20]));
-    const isInterrupted = promises.survives !== 'nothing' && random.chance(0.3);
+    const isInterrupted = promises.survives !== 'nothing' && random.chance(shares.interruptedMoves);
     canMove = await perform(shards, mover.next(), isInterrupted ? withCrash : shards.hook);
     await slow.heal();
     if (!canMove) return;

@@ -8,8 +8,11 @@ import { createKeyPicker } from '../parts/rows/key-names.ts';
 import { largest } from './scenarios.ts';
 import { clockTolerance, converge, readsOfUpdates, repairHooks, type Store, scenario } from './store.ts';
 
+const shares = { reads: 0.4, deletes: 0.2, sets: 0.2, races: 0.1, roundsWithRepair: 0.5, healsWithSwap: 0.5 };
+
 /** A read returns the whole set, so sets are kept small. */
 const operationsPerSet = 30;
+/** Before a heal, the clients may swap to the nodes that they could not reach, and send up to this many reads. */
 const readsAfterSwap = 40;
 
 export const generated = scenario({
@@ -37,7 +40,7 @@ export const generated = scenario({
         const reads = readsOfUpdates(soFar(), verifiedAt);
         verifiedAt = now();
         // Otherwise the next fault would never meet a replica that is behind.
-        const repairs = promises.consistency === 'eventual' || random.chance(0.5);
+        const repairs = promises.consistency === 'eventual' || random.chance(shares.roundsWithRepair);
         if (repairs && promises.repairedWithin !== undefined) await converge(store, 'automatic', reads);
         else if (repairs && has('repair')) await converge(store, 'hook', reads);
         await store.serve(reads);
@@ -49,9 +52,9 @@ export const generated = scenario({
 /** Each client keeps its coordinator, so that one that hangs does not hold up all of them. */
 function createLoad({ random, ask, sleep, clientNodes, has }: Store): Generation['operate'] {
   const nextKey = createKeyPicker(random);
-  const deleteShare = has('delete') && turnsOn(random) ? 0.2 : 0;
-  const setShare = has('add') && turnsOn(random) ? 0.2 : 0;
-  const raceShare = turnsOn(random) ? 0.1 : 0;
+  const deleteShare = has('delete') && turnsOn(random) ? shares.deletes : 0;
+  const setShare = has('add') && turnsOn(random) ? shares.sets : 0;
+  const raceShare = turnsOn(random) ? shares.races : 0;
   const coordinators = random.shuffle(clientNodes);
   const updating = new Set<string>();
   let setOperations = 0;
@@ -62,7 +65,7 @@ function createLoad({ random, ask, sleep, clientNodes, has }: Store): Generation
       return ask({ action: random.pick(['add', 'members']), key, node });
     }
     const key = nextKey();
-    if (updating.has(key) || random.chance(0.4)) return ask({ action: 'read', key, node });
+    if (updating.has(key) || random.chance(shares.reads)) return ask({ action: 'read', key, node });
     updating.add(key);
     const [update] = await Promise.all([
       ask({ action: random.chance(deleteShare) ? 'delete' : 'write', key, node }),
@@ -86,7 +89,7 @@ function faultChoices(store: Store): FaultChoice[] {
       async heal() {
         if (size >= enough && promises.availableWithin !== undefined) await store.serve(store.reads);
         // Once all nodes are connected, hints and repairs hide which of them had the writes.
-        if (random.chance(0.5)) {
+        if (random.chance(shares.healsWithSwap)) {
           await reach(nodes.toReversed().slice(0, store.sizeFor(promises.readQuorum)));
           await store.attempt(readsOfUpdates(store.soFar(), since).slice(-readsAfterSwap));
         }

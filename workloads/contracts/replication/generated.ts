@@ -26,6 +26,7 @@ interface Routing {
 
 /** After each round, this many of the keys that it did not change are compared too. */
 const olderKeys = 10;
+const copyReadShare = 0.3;
 
 const tears = ({ repairsTornWrites }: Promises): string[] => (repairsTornWrites ? ['torn-write'] : []);
 
@@ -69,7 +70,7 @@ function createLoad(set: ReplicaSet, routing: Routing): Generation['operate'] {
   const { random, members } = set;
   const nextKey = createKeyPicker(random, set.keys());
   const deletes = turnsOn(random);
-  const readShare = canReadCopies(set) ? 0.3 : 0;
+  const readShare = canReadCopies(set) ? copyReadShare : 0;
   function operate(client: number): Promise<Operation> {
     const { primary, former } = routing;
     // Each client reads from one member, so that one that hangs does not hold up all of them.
@@ -105,10 +106,13 @@ function faultChoices(set: ReplicaSet, routing: Routing): FaultChoice[] {
   const ofOthers = onEach(set, ['pause', 'kill'], others);
   if (promises.rejoins) return [...ofMembers, ...ofOthers];
   const isRestart = ({ kind, restarts }: FaultChoice): boolean => restarts === true || kind === 'restart';
-  const waiting = groupsOf(ofMembers.filter(isRestart), ({ kind }) => kind).map((ofKind) => random.pick(ofKind));
+  const restartsDue = groupsOf(ofMembers.filter(isRestart), ({ kind }) => kind).map((ofKind) => random.pick(ofKind));
   async function inject(drawn: FaultChoice): Promise<InjectedFault | undefined> {
-    const choice = ['failover', 'switchover'].includes(drawn.kind) ? (waiting.pop() ?? drawn) : drawn;
-    return isRestart(choice) && firstClaimsOf(soFar()).length > 1 ? undefined : choice.inject();
+    const replacesPrimary = drawn.kind === 'failover' || drawn.kind === 'switchover';
+    const choice = replacesPrimary ? (restartsDue.pop() ?? drawn) : drawn;
+    if (!isRestart(choice)) return choice.inject();
+    const wasPrimaryReplaced = firstClaimsOf(soFar()).length > 1;
+    return wasPrimaryReplaced ? undefined : choice.inject();
   }
   return [...ofMembers.map((choice) => ({ ...choice, inject: () => inject(choice) })), ...ofOthers];
 }
@@ -120,8 +124,10 @@ function replicaChoices(set: ReplicaSet, routing: Routing): FaultChoice[] {
     members.slice(1).map((_, position) => ({
       kind,
       restarts: crashKinds.includes(kind),
-      inject: () =>
-        tryInject(kind, aimedAt(kind, members.filter((node) => node !== routing.primary)[position] as NodeId)),
+      inject() {
+        const replicas = members.filter((node) => node !== routing.primary);
+        return tryInject(kind, aimedAt(kind, replicas[position] as NodeId));
+      },
     })),
   );
 }

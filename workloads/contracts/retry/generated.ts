@@ -31,6 +31,8 @@ type Move = readonly JsonObject[];
 const slowness = milliseconds(170);
 /** A service with few workers must still answer them all in time. */
 const mostOpenCalls = 12;
+/** The share of the failing calls that meet a `Retry-After` or a timeout. */
+const longShare = 0.3;
 
 function sequences(given: Given<Promises>): Sequences<Move> {
   const { promises } = given;
@@ -83,7 +85,10 @@ function paletteOf(random: Random, promises: Promises): () => Move {
   const endings = someOf(random, [served, delayed(served, slowness), failures['HTTP 400']]);
   return () => {
     const answers = Array.from({ length: random.int(0, promises.attempts) }, () => random.pick(quick));
-    if (answers.length > 0 && random.chance(0.3)) answers[random.int(0, answers.length - 1)] = random.pick(long);
+    if (answers.length > 0 && random.chance(longShare)) {
+      const position = random.int(0, answers.length - 1);
+      answers[position] = random.pick(long);
+    }
     return [...answers, random.pick(endings)];
   };
 }

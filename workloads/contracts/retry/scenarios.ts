@@ -54,7 +54,8 @@ const longOutage = scenario<Promises>({
   shows: ['attempts', 'budget'],
   async steps({ volley, during, now, soFar, vary, giveUp }, { promises }) {
     const atOnce = callsAtOnce + vary(0, 2, 4);
-    const [since, calls] = [now(), (volleysOf(promises) + vary(0, 1)) * atOnce];
+    const since = now();
+    const calls = (volleysOf(promises) + vary(0, 1)) * atOnce;
     await during({ ...failureOf(promises.retriesOn?.[0]), times: calls * (promises.attempts + 10) }, async () => {
       for (let sent = 0; sent < calls; sent += atOnce) await volley(atOnce);
     });
@@ -114,6 +115,9 @@ const growingPauses = scenario<Promises>({
   },
 });
 
+/** Some pauses cannot be measured. With too few others, the scenario gives up. */
+const spareCalls = 8;
+
 const equalFailures = scenario<Promises>({
   name: 'equal-failures',
   about: 'Many calls fail in the same way, and their pauses are compared.',
@@ -121,18 +125,22 @@ const equalFailures = scenario<Promises>({
   duration: ({ timeout }) => timeout,
   async steps(caller, given) {
     const { promises } = given;
-    const calls: JsonObject[][] = Array(jitterSample + 8).fill(Array(2).fill(quickFailure(promises)));
+    const failure = quickFailure(promises);
+    const calls: JsonObject[][] = Array(jitterSample + spareCalls).fill([failure, failure]);
     // In a burst, the calls would delay each other, which looks like jitter.
     const meetLater = (answers: JsonObject[], position: number): Promise<unknown> =>
       caller.sleep(position * milliseconds(150)).then(() => caller.meet(answers));
-    await (caller.passesKeys && independentCalls.isMet(given)
-      ? Promise.all(calls.map(meetLater))
-      : meetInTurn(caller, promises, calls));
+    if (caller.passesKeys && independentCalls.isMet(given)) await Promise.all(calls.map(meetLater));
+    else await meetInTurn(caller, promises, calls);
     if (jitterSamples(caller.soFar(), promises).length === 0)
       caller.giveUp(`the pauses of fewer than ${jitterSample} calls could be measured`);
     return `${calls.length} calls met the same failures`;
   },
 });
+
+/** The attempt must outlast the time until the call is canceled, or no call is canceled during one. */
+const slowAttempt = milliseconds(600);
+const cancelAfterMs = 150;
 
 const canceledCall = scenario<Promises>({
   name: 'canceled-call',
@@ -141,11 +149,11 @@ const canceledCall = scenario<Promises>({
   duration: () => seconds(8),
   async steps({ meet, during, recover, sleep, giveUp }, { promises }) {
     const failure = quickFailure(promises);
-    const slow = delayed(failure, milliseconds(600));
+    const slow = delayed(failure, slowAttempt);
     for (const first of [slow, failure]) {
       await recover(successesToEarn(promises));
       await during({ answers: [first, ...Array(promises.attempts).fill(slow)] }, async () => {
-        const { requests } = await meet([], 150);
+        const { requests } = await meet([], cancelAfterMs);
         if (requests.length === 0) giveUp('`callAndCancel` did not reach the dependency');
         await sleep(seconds(1) + (promises.maxBackoff ?? seconds(2)));
       });
@@ -179,7 +187,9 @@ export async function meetInTurn(
     const call = await meet(answers);
     calls.push(call);
     const last = call.requests.at(-1);
-    if (passesKeys || last === undefined || wasServed(last) || call.requests.length >= promises.attempts) continue;
+    if (passesKeys || last === undefined) continue;
+    const hasFinished = wasServed(last) || call.requests.length >= promises.attempts;
+    if (hasFinished) continue;
     // An inner layer may still be retrying, and its request would be taken for one of the next call.
     await sleep(milliseconds(200) + (honoredWait(last, promises) ?? 0) + call.returnedAt - call.calledAt);
   }

@@ -16,6 +16,8 @@ import { estimates, followsParent, model, unbiased, wholeTraces } from './model.
 import type { Promises } from './options.ts';
 import { eventsFor, isSmall } from './statistics.ts';
 
+const usualClients = 8;
+
 /** A quarter of the events are errors. They are commonest at the quiet nodes, so that an unweighted estimate is far off. */
 export function drawSkewed(random: Random, [busy, ...quiet]: readonly NodeId[], keepsErrors = false): Draft {
   // If all errors are kept, only the successes show the share of a node.
@@ -52,6 +54,7 @@ const comparableShare: Need<Promises> = {
 
 /** Chance does not explain that the same position is kept in this many long cycles. */
 const leastCycles = 5;
+const leastPeriodicEvents = 1500;
 
 const periodicTraffic: ScenarioDefinition<Promises> = {
   name: 'periodic-traffic',
@@ -59,7 +62,8 @@ const periodicTraffic: ScenarioDefinition<Promises> = {
   needs: [needsPromise('random'), comparableShare],
   plan(given) {
     const { promises } = given;
-    const length = Math.max(1500, 3 * (promises.size ?? 0), Math.ceil(leastCycles / (promises.share ?? 1)));
+    const { size = 0, share = 1 } = promises;
+    const length = Math.max(leastPeriodicEvents, 3 * size, Math.ceil(leastCycles / share));
     const goal = { rules: [unbiased(promises, byPeriod(promises))], lack: fewerThan(length) };
     return planOf(given, length, goal, async ({ clientNodes }, offer) => {
       const node = clientNodes[0] as NodeId;
@@ -68,6 +72,12 @@ const periodicTraffic: ScenarioDefinition<Promises> = {
   },
 };
 
+/** Enough traces are sent for about `expected` to be kept. If fewer than `least` are, the scenario gives up. */
+const keptTraces = { expected: 40, least: 10 };
+const keptRareTraces = { expected: 15, least: 2 };
+/** Bounds the number of traces if nearly all are kept, or nearly all dropped. */
+const leastPlannedShare = 0.05;
+
 const sameTrace: ScenarioDefinition<Promises> = {
   name: 'same-trace',
   about: 'Each node gets an event of the same traces, and another after a restart.',
@@ -75,16 +85,17 @@ const sameTrace: ScenarioDefinition<Promises> = {
   plan(given) {
     const { share = 0.5, visibleWithin } = given.promises;
     if (isSmall(share)) return rareTracesPlan(given, share);
-    const length = Math.ceil(40 / Math.max(0.05, Math.min(share, 1 - share)));
+    const rarerShare = Math.min(share, 1 - share);
+    const length = Math.ceil(keptTraces.expected / Math.max(leastPlannedShare, rarerShare));
     const count = 2 * length * given.service.clientNodes.length;
-    const goal = { rules: [wholeTraces(given.promises)], lack: fewerTracesThan(10) };
+    const goal = { rules: [wholeTraces(given.promises)], lack: fewerTracesThan(keptTraces.least) };
     const plan = planOf(given, count, goal, async ({ random, clientNodes, inject }, offer) => {
       const traces = Array.from({ length }, () => newTraceId(random));
       const drafts = traces.flatMap((traceId) => clientNodes.map((node) => ({ node, traceId })));
-      await offer(drafts, 8);
+      await offer(drafts, usualClients);
       await (await inject('kill', { target: 'all' })).heal();
       // In the same order, a counter or a fixed seed would decide the same.
-      await offer(random.shuffle(drafts), 8);
+      await offer(random.shuffle(drafts), usualClients);
       return `${length} traces were sent to each client node before and after a restart`;
     });
     return { ...plan, nemeses: ['kill'], duration: plan.duration + visibleWithin + seconds(3) };
@@ -94,17 +105,17 @@ const sameTrace: ScenarioDefinition<Promises> = {
 /** With a small share, it takes so many traces to have a few kept that only those are sent again. */
 function rareTracesPlan(given: Given<Promises>, share: number): Plan {
   const { promises } = given;
-  const length = Math.ceil(15 / share);
-  const goal = { rules: [wholeTraces(promises)], lack: fewerTracesThan(2) };
+  const length = Math.ceil(keptRareTraces.expected / share);
+  const goal = { rules: [wholeTraces(promises)], lack: fewerTracesThan(keptRareTraces.least) };
   const plan = planOf(given, length, goal, async ({ random, clientNodes, inject, soFar }, offer) => {
     await offer(
       Array.from({ length }, () => ({ node: random.pick(clientNodes) })),
-      8,
+      usualClients,
     );
     const kept = eventsOf(soFar(), promises).filter(({ isKept }) => isKept);
     const drafts = kept.flatMap(({ traceId }) => clientNodes.map((node) => ({ node, traceId })));
     await (await inject('kill', { target: 'all' })).heal();
-    await offer(drafts, 8);
+    await offer(drafts, usualClients);
     return `${kept.length} of ${formatCount(length)} traces were kept, and sent to each client node after a restart`;
   });
   return { ...plan, nemeses: ['kill'], duration: plan.duration + promises.visibleWithin + seconds(10) };
@@ -120,7 +131,7 @@ const parentDecides: ScenarioDefinition<Promises> = {
     return planOf(given, length, goal, async ({ random, clientNodes }, offer) => {
       const parents = [{}, { parentSampled: true }, { parentSampled: false }];
       const drafts = Array.from({ length }, () => ({ node: random.pick(clientNodes), ...random.pick(parents) }));
-      return `${await offer(drafts, 8)} events were acknowledged, about two thirds of them with a parent`;
+      return `${await offer(drafts, usualClients)} events were acknowledged, about two thirds of them with a parent`;
     });
   },
 };

@@ -105,10 +105,10 @@ const productionFalters = scenario({
   async steps({ promises: { production, share }, call, copy, copyWhile, vary, giveUp }) {
     if (isSmall(share)) await callInBulk(call, share, () => false);
     if ((await copy(vary(100, 150, 200) * share)) === 0) giveUp('no call was copied');
-    const slow =
-      (await copyWhile(production, { latencyMs: vary(100, 125, 150) }, 10)) ||
-      giveUp('no call was copied while production was slow');
-    return `${slow} calls were copied while production was slow, and ${await copyWhile(production, {}, 5)} while it failed`;
+    const slow = await copyWhile(production, { latencyMs: vary(100, 125, 150) }, 10);
+    if (slow === 0) giveUp('no call was copied while production was slow');
+    const failed = await copyWhile(production, {}, 5);
+    return `${slow} calls were copied while production was slow, and ${failed} while it failed`;
   },
 });
 
@@ -117,14 +117,20 @@ const shadowFails = scenario({
   about: 'The shadow answers with errors, and then closes every connection.',
   async steps({ promises: { shadow }, copy, copyWhile, vary, giveUp }) {
     await copy(vary(5, 10, 20));
-    const errors = (await copyWhile(shadow, {}, vary(15, 25, 40))) || giveUp('no copy reached the failing shadow');
-    return `${errors} copies got an error, and ${await copyWhile(shadow, { failure: 'close' }, 15)} a closed connection`;
+    const errors = await copyWhile(shadow, {}, vary(15, 25, 40));
+    if (errors === 0) giveUp('no copy reached the failing shadow');
+    const closed = await copyWhile(shadow, { failure: 'close' }, 15);
+    return `${errors} copies got an error, and ${closed} a closed connection`;
   },
 });
 
 /** More open copies could use up the file descriptors of a mirror that has no limit. */
 const largePool = 300;
 const largeQueue = { copies: 1100, mostCalls: 1500 };
+/** If a smaller share of the copies reaches the hanging shadow, the others are taken to wait in a queue. */
+const unqueuedShare = 0.8;
+/** The copies to send, as a multiple of `maxCopies`. With 1 or less, they might never exceed that limit. */
+const overload = 1.3;
 
 const shadowHangs = scenario({
   name: 'shadow-hangs',
@@ -136,10 +142,11 @@ const shadowHangs = scenario({
     const { shadow, share, maxCopies = 0 } = promises;
     await copy(vary(10, 15, 20));
     const hang = await degrade(mirror, shadow, { failure: 'hang' });
-    const wanted = 1.3 * Math.max(100, maxCopies);
+    const wanted = overload * Math.max(100, maxCopies);
     if (isVaried) {
       const pool = Math.max(wanted, largePool);
-      const holdsBack = (await flood(pool)) < 0.8 * pool && !isSmall(share);
+      const arrived = await flood(pool);
+      const holdsBack = arrived < unqueuedShare * pool && !isSmall(share);
       if (holdsBack) await flood(Math.min(largeQueue.copies, share * largeQueue.mostCalls));
       await sleep(seconds(1));
     } else {
@@ -165,7 +172,8 @@ const answersDiffer = scenario({
   async steps(mirror) {
     const { copy, vary, giveUp } = mirror;
     const atFirst = await reported(mirror);
-    const equal = (await copy(vary(15, 20, 30))) || giveUp('no call was copied');
+    const equal = await copy(vary(15, 20, 30));
+    if (equal === 0) giveUp('no call was copied');
     const before = await reported(mirror);
     record(
       mirror,
@@ -216,7 +224,8 @@ const record = ({ note, now }: Mirror, anomaly: string, value: number, of: numbe
 /** Makes the shadow's answers differ, and records how many of them the report lacks. Returns how many there were. */
 async function diverge(mirror: Mirror, before: number, fault: JsonObject, how: string): Promise<number> {
   const { promises, copyWhile, within, giveUp } = mirror;
-  const copies = (await copyWhile(promises.shadow, fault, 15)) || giveUp('no copy reached the shadow during its fault');
+  const copies = await copyWhile(promises.shadow, fault, 15);
+  if (copies === 0) giveUp('no copy reached the shadow during its fault');
   const missed = async (): Promise<number> => Math.max(0, before + copies - (await reported(mirror)));
   await within(patience, async () => (await missed()) === 0);
   record(mirror, 'missed-divergence', await missed(), copies, `calls ${how} were not reported`);

@@ -159,6 +159,9 @@ const bitsFlipped = scenario({
   steps: (bank) => damageFiles(bank, 'bit-flip', Array<JsonObject>(8).fill({ bits: 1 })),
 });
 
+/** More bytes than any file of the test has. */
+const wholeFile = 2 ** 30;
+
 const fileTruncated = scenario({
   name: 'file-truncated',
   about: 'A snapshot loses its end on each node while it is down, up to three times.',
@@ -168,7 +171,7 @@ const fileTruncated = scenario({
   steps: (bank) =>
     damageFiles(bank, 'cut-short', [
       { bytes: bank.vary(30, 19, 45) },
-      { bytes: 2 ** 30 },
+      { bytes: wholeFile },
       { bytes: bank.vary(150, 1, 90) },
     ]),
 });
