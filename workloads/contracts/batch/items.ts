@@ -10,7 +10,7 @@ import { endOf, isOk } from '../parts/history.ts';
 import { faultSpanOf, never, overlapsAny } from '../parts/intervals.ts';
 import { noiseOf } from '../parts/limits.ts';
 import { remembered } from '../parts/remembered.ts';
-import { runningMax } from '../parts/sorted.ts';
+import { runningMin } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
 
 export interface Item extends Operation {
@@ -61,7 +61,7 @@ export const routeOf = ({ from, host, route }: StubExchange): string => `${from}
 export const harmlessLatencyMs = 100;
 
 export function disturbancesOf({ faults }: History, items: readonly Item[]): Disturbance[] {
-  const earliestDelivery = runningMax(items.toReversed(), (item) => -deliveredAt(item));
+  const earliestDelivery = runningMin(items.toReversed(), deliveredAt);
   const givenUp = items.flatMap(({ batches }) =>
     batches.filter(({ outcome }) => outcome === 'abandoned' || batches.length > 1),
   );
@@ -73,7 +73,7 @@ export function disturbancesOf({ faults }: History, items: readonly Item[]): Dis
     } = fault;
     const hasFailed =
       latencyMs === undefined || (Number(latencyMs) > harmlessLatencyMs && hasTimeout(faultSpanOf(fault)));
-    return { ...fault, to: -earliestDelivery(({ calledAt }) => calledAt >= until), hasFailed };
+    return { ...fault, to: earliestDelivery(({ calledAt }) => calledAt >= until), hasFailed };
   });
 }
 
@@ -117,8 +117,9 @@ export async function drain(
   promises: Promises,
   isDone = () => true,
 ): Promise<void> {
+  const isDrained = (): boolean => isDone() && owedItems(soFar(), promises).length === 0;
   do await sleep(milliseconds(100));
-  while (!(isDone() && owedItems(soFar(), promises).length === 0) && !hasSettled(soFar(), promises, now(), seconds(1)));
+  while (!isDrained() && !hasSettled(soFar(), promises, now(), seconds(1)));
 }
 
 /** The valid items that were in a batch with a bad one. */

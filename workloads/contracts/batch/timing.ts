@@ -14,7 +14,7 @@ import { endOf, isOk } from '../parts/history.ts';
 import { never, overlapsAny, spanOf } from '../parts/intervals.ts';
 import { keysOf } from '../parts/keys.ts';
 import { limit, type Measurement, noiseOf, transitMargin } from '../parts/limits.ts';
-import { countWhile, maxOf, runningMax } from '../parts/sorted.ts';
+import { countWhile, maxOf, runningMax, runningMin } from '../parts/sorted.ts';
 import {
   batchesOf,
   type Disturbance,
@@ -127,10 +127,10 @@ export const flushesOnRequest = (promises: Promises): Checker =>
     measure(history) {
       const { items, metFailure } = timelineOf(history, promises);
       const flushes = flushesOf(history).filter(isOk);
-      const earliestReturn = runningMax(flushes.toReversed(), (flush) => -endOf(flush));
+      const earliestReturn = runningMin(flushes.toReversed(), endOf);
       const byReturn = new Map(flushes.map((flush) => [endOf(flush), flush]));
       return items.filter(isOk).flatMap((item) => {
-        const flush = byReturn.get(-earliestReturn((later) => precedes(item, later)));
+        const flush = byReturn.get(earliestReturn((later) => precedes(item, later)));
         if (flush === undefined) return [];
         const span = { from: item.calledAt, to: endOf(flush) };
         if (metFailure(span)) return [];

@@ -85,6 +85,8 @@ const keepsMinWait = ({ dependency, concurrency, queue = Number.POSITIVE_INFINIT
 /** Each call beyond these may delay the others by that time, on their way to the service or back. */
 const crowd = { calls: 48, delay: milliseconds(10) };
 
+const lengthOf = ({ from, to }: Interval): Nanos => to - from;
+
 /** Measures the times in which no request started or ended, although a permit was free and some call had no request. */
 const admitsInTime = ({ dependency, concurrency, admitsWithin }: Promises): Checker =>
   limit({
@@ -113,10 +115,11 @@ const admitsInTime = ({ dependency, concurrency, admitsWithin }: Promises): Chec
         if (count >= concurrency || at < since) return [];
         const stays = open.map((call) => ({ from: Math.max(at, call.calledAt), to: Math.min(until, call.returnedAt) }));
         // The longest may be those with the open requests.
-        const wait = stays.sort((a, b) => b.to - b.from - (a.to - a.from))[count];
-        const transit = usual + Math.max(0, open.length - count - crowd.calls) * crowd.delay;
-        if (wait === undefined || wait.to - wait.from <= transit) return [];
-        const value = wait.to - wait.from - transit;
+        const wait = stays.sort((a, b) => lengthOf(b) - lengthOf(a))[count];
+        const beyondCrowd = Math.max(0, open.length - count - crowd.calls);
+        const transit = usual + beyondCrowd * crowd.delay;
+        if (wait === undefined || lengthOf(wait) <= transit) return [];
+        const value = lengthOf(wait) - transit;
         const seen = `a call waited ${formatDuration(value)} while only ${count} of ${concurrency} permits were in use`;
         return { ...wait, value, seen, operations: citedAt(calls, wait.from) };
       });

@@ -122,5 +122,9 @@ const defaultCapacity = 400;
 /** A cache with shards or generations evicts before it is full, so half of its capacity is safe. */
 export function mayBeFullAt({ operations }: History, { capacity = defaultCapacity }: Promises): Nanos {
   const keys = new Set<string | undefined>();
-  return operations.find(({ key }) => keys.add(key).size > capacity / 2)?.calledAt ?? never;
+  for (const { key, calledAt } of operations) {
+    keys.add(key);
+    if (keys.size > capacity / 2) return calledAt;
+  }
+  return never;
 }

@@ -5,7 +5,7 @@ import { breaches } from '../../../checkers/lib/breaches.ts';
 import { precedes } from '../../../harness/core/history/precedes.ts';
 import type { Interval } from '../../../harness/core/measure/phases.ts';
 import { wasServed } from '../../../harness/core/measure/stub-traffic.ts';
-import type { History, Operation } from '../../../harness/core/model/types.ts';
+import type { History, Nanos, Operation } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { countBefore, requestsDuring } from '../parts/dependency.ts';
 import { endOf, indicesOf, isOk } from '../parts/history.ts';
@@ -67,6 +67,19 @@ function readsOfRecentKeys(history: History, promises: Promises): Case[] {
   const timelines = new Map(timelinesOf(history, promises).map((timeline) => [timeline.key, timeline]));
   const allLoads = loadsOf(history, promises);
   const loadsEnd = runningMax(allLoads, ({ endedAt = never }) => endedAt);
+  /** No load outlasts the use, and none but its own has started since that time. */
+  function hasOnlyOwnLoads(use: Operation, ownLoads: number, since: Nanos): boolean {
+    const end = endOf(use);
+    if (loadsEnd(({ startedAt }) => startedAt <= end) > end) return false;
+    const started = countBefore(allLoads, end + 1) - countBefore(allLoads, since + 1);
+    return started <= ownLoads;
+  }
+  /** Nothing but an eviction can have removed the value that `loader` brought. */
+  function isStillValid(loader: Operation, use: Operation, timeline: Timeline): boolean {
+    if (loader.node !== use.node) return false;
+    const mayHaveExpired = endOf(use) + slackAt(history, use.calledAt) >= loader.calledAt + keepsFor;
+    return !mayHaveExpired && timeline.nextChange(loader.calledAt - invalidatesWithin) > endOf(use);
+  }
   /** The least recent key comes first. Each has the read that loaded its value, if that is known. */
   const recent = new Map<string, Operation | undefined>();
   const cases: Case[] = [];
@@ -75,26 +88,18 @@ function readsOfRecentKeys(history: History, promises: Promises): Case[] {
     const { key = '', calledAt } = use;
     const timeline = timelines.get(key);
     const loads = requestsDuring(timeline?.loads ?? [], use);
-    const isAlone =
-      busyUntil <= calledAt &&
-      endOf(use) <= (history.operations[position + 1]?.calledAt ?? never) &&
-      loadsEnd(({ startedAt }) => startedAt <= endOf(use)) <= endOf(use) &&
-      countBefore(allLoads, endOf(use) + 1) - countBefore(allLoads, busyUntil + 1) <= loads.length;
+    const nextCallAt = history.operations[position + 1]?.calledAt ?? never;
+    const isAlone = busyUntil <= calledAt && endOf(use) <= nextCallAt && hasOnlyOwnLoads(use, loads.length, busyUntil);
     busyUntil = Math.max(busyUntil, endOf(use));
     if (timeline === undefined || !isAlone || !isOk(use)) {
       recent.clear();
       continue;
     }
     const loader = recent.get(key);
-    const isKept = loader?.node === use.node && endOf(use) + slackAt(history, calledAt) < loader.calledAt + keepsFor;
+    const isKept = loader !== undefined && isStillValid(loader, use, timeline);
     // Only a hit on the least recent key tells an LRU from another policy.
     const isTelling = loads.length > 0 || key === recent.keys().next().value;
-    if (
-      isTelling &&
-      isKept &&
-      recent.size === capacity &&
-      timeline.nextChange(loader.calledAt - invalidatesWithin) > endOf(use)
-    ) {
+    if (isTelling && isKept && recent.size === capacity) {
       const breach = `Low hit rate: ${key} was loaded again, although it was among the ${capacity} keys that were used last.`;
       cases.push({
         at: endOf(use),

@@ -35,7 +35,11 @@ const slowLoadMs = 500;
 /** Does not wait for one read before it sends the next. */
 async function readFor({ read, sleep, now }: Reader, key: string, time: Nanos): Promise<void> {
   const reads: Promise<Operation>[] = [];
-  for (const end = now() + time; now() < end; await sleep(readPause)) reads.push(read(key));
+  const end = now() + time;
+  while (now() < end) {
+    reads.push(read(key));
+    await sleep(readPause);
+  }
   await Promise.all(reads);
 }
 

@@ -164,9 +164,11 @@ export const names = (nodes: readonly NodeId[]): string => nodes.toSorted().join
 /** A node that is still catching up may take long to answer, so the first success is enough to go on. */
 async function readAtAny(group: Group, among: readonly NodeId[], written: Operation): Promise<void> {
   const { within, patience, read, giveUp } = group;
-  const isRead = await within(patience, () =>
-    Promise.any(among.map(async (node) => isOk(await read(node, written)) || Promise.reject())).catch(() => false),
-  );
+  async function readOrReject(node: NodeId): Promise<true> {
+    const answer = await read(node, written);
+    return isOk(answer) ? true : Promise.reject();
+  }
+  const isRead = await within(patience, () => Promise.any(among.map(readOrReject)).catch(() => false));
   if (isRead) return;
   // This shows whether the majority has stopped serving altogether.
   if (group.isVaried) await group.commit(among);

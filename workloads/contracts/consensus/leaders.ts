@@ -48,8 +48,9 @@ function timeAsLeader({ operations, observations }: History, period: Period, nod
     )
     .filter((sample) => sample.node === node);
   const steppedDown = samples.findIndex(({ leads }) => leads === undefined);
+  const claims = steppedDown === -1 ? samples : samples.slice(0, steppedDown);
   // A sample is dated when its answer arrives, so the last claim proves only the time of the one before it.
-  const last = samples[(steppedDown === -1 ? samples.length : steppedDown) - 2];
+  const last = claims.at(-2);
   if (last === undefined) return undefined;
   const value = last.at - from;
   const seen = `${node} ${steppedDown === -1 ? 'still led' : 'stepped down at least'} ${formatDuration(value)} after the partition was in place`;

@@ -36,7 +36,10 @@ export async function amidEvents(bus: Bus, inject: () => Promise<InjectedFault>)
   let isInPlace = false;
   const producing = keys.map(async (key) => {
     // The pauses grow, so that a slow injection leaves no long backlog.
-    for (let sent = 0; !isInPlace; await sleep(milliseconds((sent++) ** 2 / 4))) await publish(key);
+    for (let sent = 0; !isInPlace; sent++) {
+      await publish(key);
+      await sleep(milliseconds(sent ** 2 / 4));
+    }
   });
   await sleep(milliseconds(bus.random.int(5, bus.vary(25, 15, 60))));
   const fault = await inject().finally(() => {

@@ -6,9 +6,7 @@ import type { IndexedRow } from './options.ts';
 
 /** Splits them up. Their parts keep the `index` of the whole. */
 export const rowByRow = memoized((history: History): History => {
-  const keys = [
-    ...new Set(history.operations.flatMap((one) => one.key ?? changesOf(one, [])?.map(({ key }) => key) ?? [])),
-  ];
+  const keys = [...new Set(history.operations.flatMap(keysNamedBy))];
   const operations = history.operations.flatMap((one): Operation[] => {
     const changes = changesOf(one, keys);
     if (changes === undefined) return [one];
@@ -29,6 +27,12 @@ export const rowByRow = memoized((history: History): History => {
 interface Change {
   readonly key: string;
   readonly value: number | null;
+}
+
+function keysNamedBy(operation: Operation): string[] {
+  if (operation.key !== undefined) return [operation.key];
+  const changes = changesOf(operation, []) ?? [];
+  return changes.map(({ key }) => key);
 }
 
 function changesOf({ action, input }: Operation, allKeys: readonly string[]): readonly Change[] | undefined {

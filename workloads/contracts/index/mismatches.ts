@@ -101,16 +101,14 @@ function mismatchOf(search: Operation, row: Row): Mismatch | undefined {
   const versions = row.values(search);
   const fitting = versions.filter(({ value }) => fits(value));
   const byWrites = Math.max(0, ...fitting.map(({ until }) => until), times === 1 ? 0 : row.movedUntil(search));
-  const since = Math.min(byWrites, fitsRead ? byWrites : endOf(read));
+  const since = fitsRead ? byWrites : Math.min(byWrites, endOf(read));
   if (since > search.calledAt) return undefined;
-  const isPhantom = times > 0 && !versions.some(({ value }) => matches(search, value));
-  const kind = isPhantom ? 'Phantom' : ((['Missing', 'Stale'] as const)[times] ?? 'Duplicate');
+  const everMatched = versions.some(({ value }) => matches(search, value));
+  const kind = kindOf(times, everMatched);
   const current = versions.filter(({ until }) => until > search.calledAt).map(({ value }) => value);
   const values = new Set(since < byWrites ? [read?.completion.output] : current);
   const state = [...values].map((value) => (value === null ? 'did not exist' : `had ${value}`)).join(' or ');
-  const { input } = search;
-  const wanted = typeof input === 'number' ? input : `${(input as Range).from} to ${(input as Range).to}`;
-  const seen = `the search for ${wanted} ${times === 0 ? 'did not return' : 'returned'} ${key}${times > 1 ? ` ${times} times` : `, which ${state}`}`;
+  const seen = `the search for ${describeSearch(search)} ${describeResult(key, times, state)}`;
   return {
     kind,
     key,
@@ -119,4 +117,23 @@ function mismatchOf(search: Operation, row: Row): Mismatch | undefined {
     seen,
     operations: [row.lastWrite(search), read, search].flatMap((one) => one?.index ?? []),
   };
+}
+
+/** @param times how often the search returned the row */
+function kindOf(times: number, everMatched: boolean): Mismatch['kind'] {
+  if (times === 0) return 'Missing';
+  if (!everMatched) return 'Phantom';
+  return times === 1 ? 'Stale' : 'Duplicate';
+}
+
+function describeSearch({ input }: Operation): string {
+  if (typeof input === 'number') return String(input);
+  const { from, to } = input as Range;
+  return `${from} to ${to}`;
+}
+
+function describeResult(key: string, times: number, state: string): string {
+  if (times === 0) return `did not return ${key}, which ${state}`;
+  if (times === 1) return `returned ${key}, which ${state}`;
+  return `returned ${key} ${times} times`;
 }

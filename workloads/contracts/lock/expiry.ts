@@ -30,11 +30,13 @@ export const expiry = ({ freedWithin }: Promises): Checker =>
           if (fault !== undefined) {
             // A new leader may renew and extend each lease, and a clock that is set back extends it by any time.
             const resumed = firstAfter(grants.get(node) ?? [], (one) => one.calledAt < (fault.until ?? to));
-            if (fault.nemesis === 'clock' || resumed === undefined || to < endOf(resumed) + 2 * (freedWithin ?? 0))
-              return [];
+            if (fault.nemesis === 'clock' || resumed === undefined) return [];
+            const extendedUntil = endOf(resumed) + 2 * (freedWithin ?? 0);
+            if (to < extendedUntil) return [];
             from = Math.max(from, endOf(resumed));
           }
-          const seen = `${key} was still taken ${formatDuration(to - from)} after ${from === takenBy ? 'it can last have been granted or renewed' : `\`${fault?.nemesis}\``}`;
+          const event = from === takenBy ? 'it can last have been granted or renewed' : `\`${fault?.nemesis}\``;
+          const seen = `${key} was still taken ${formatDuration(to - from)} after ${event}`;
           return [{ from, to, value: to - from, seen, operations: [grant.index, index] }];
         });
     },

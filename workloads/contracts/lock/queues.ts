@@ -48,6 +48,8 @@ export function queuedIn(history: History, promises: Promises, noise = (_: Opera
 }
 
 /** One request may have been delayed on its way, so it takes two queues out of order to fail. */
+const toleratedQueues = 1;
+
 export const fairness = (promises: Promises): Checker =>
   limit({
     promise: 'fair',
@@ -68,7 +70,8 @@ export const fairness = (promises: Promises): Checker =>
       }));
       const value = queuesIn(queued.filter(isOvertaken));
       const seen = `a later request was granted first in ${value} of the queues`;
-      return [{ from: 0, to: 0, ...proof, value, seen, noise: value - queuesIn(clear) + 1 }];
+      const doubtful = value - queuesIn(clear);
+      return [{ from: 0, to: 0, ...proof, value, seen, noise: doubtful + toleratedQueues }];
     },
   });
 

@@ -34,7 +34,10 @@ async function keepRenewing(locks: Locks, pace: number, ending: 'releases' | 'va
   const holder = await take();
   const end = holder.calledAt + renewedLeases * lease;
   async function askThroughout(): Promise<void> {
-    for (; now() < end + lease; await sleep(lease / 8)) await visit(holder.key);
+    while (now() < end + lease) {
+      await visit(holder.key);
+      await sleep(lease / 8);
+    }
   }
   async function renew(): Promise<number> {
     let count = 0;

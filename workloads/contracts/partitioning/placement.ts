@@ -24,9 +24,13 @@ import { needsTwoShards, scenario } from './shards.ts';
 const falseAlarmRate = 1e-4;
 const minSample = 200;
 
-/** Puts a share that is a quarter above the limit seven standard deviations away: about four for the alarm, and three to reach it. */
+/** The sample is sized to show a share that is this much above the limit. A smaller excess may pass. */
+const visibleExcess = 0.25;
+/** That excess is this many standard deviations: about four for the alarm, and three to reach it. */
+const deviations = 7;
+
 export const sampleSize = (share: number): number =>
-  Math.max(minSample, Math.ceil(((7 / 0.25) ** 2 * (1 - share)) / share));
+  Math.max(minSample, Math.ceil(((deviations / visibleExcess) ** 2 * (1 - share)) / share));
 
 const largestShare = ({ maxImbalance = 1, shards }: Promises): number => maxImbalance / shards;
 

@@ -25,6 +25,15 @@ export function runningMax<Item>(
   return (test) => maxima[countWhile(sorted, test)] as number;
 }
 
+/** Like `runningMax`, for the smallest value. */
+export function runningMin<Item>(
+  sorted: readonly Item[],
+  measure: (item: Item) => number,
+): (test: (item: Item) => boolean) => number {
+  const largestNegated = runningMax(sorted, (item) => -measure(item));
+  return (test) => -largestNegated(test);
+}
+
 /** For each position, the item with the largest measure up to there. Of equal ones, that is the later. */
 export function largestSoFar<Item>(items: readonly Item[], measure: (item: Item) => number): Item[] {
   const largest: Item[] = [];

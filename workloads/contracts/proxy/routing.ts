@@ -1,9 +1,8 @@
 /** Checks which of the working backends a call went to. */
 import { atLeastProbability, atMostProbability } from '../../../checkers/lib/binomial.ts';
 import type { Interval } from '../../../harness/core/measure/phases.ts';
-import type { Fault, Nanos } from '../../../harness/core/model/types.ts';
+import type { Fault, Nanos, Operation } from '../../../harness/core/model/types.ts';
 import { abstained, type Checker, invalid, measured, valid } from '../../../harness/core/model/verdict.ts';
-import { groupBy } from '../../../harness/core/util/groups.ts';
 import { forwardedTo, shownBy } from '../parts/forwarding.ts';
 import { endOf } from '../parts/history.ts';
 import { loneCalls, never, overlapsAny, spanOf } from '../parts/intervals.ts';
@@ -27,10 +26,7 @@ export const followsWeights = (promises: Promises, hosts: readonly string[]): Ch
     const calls = loneCalls(history.operations).filter(
       (call) => hostOf.has(call) && !metFault(spanOf(call)) && newest.get(call.key) === call,
     );
-    // Within a stretch without gaps, the index grows with the position.
-    const stretches = [...groupBy(calls.entries(), ([position, { index }]) => index - position).values()]
-      .filter(({ length }) => length >= shortestStretch)
-      .map((entries) => entries.map(([, call]) => call));
+    const stretches = stretchesOf(calls).filter(({ length }) => length >= shortestStretch);
     if (stretches.length === 0) return abstained('weights', 'too few calls came one after another');
     const promised = `(\`weights\`: promised ${weights.join(', ')})`;
     const seen: string[] = [];
@@ -76,6 +72,18 @@ export const keepsAffinity = ({ backends, recovery, sticky }: Promises): Checker
       });
     },
   });
+
+/** Splits the calls wherever the history has another operation between two of them. */
+function stretchesOf(calls: readonly Operation[]): Operation[][] {
+  const stretches: Operation[][] = [];
+  let nextIndex: number | undefined;
+  for (const call of calls) {
+    if (call.index !== nextIndex) stretches.push([]);
+    stretches.at(-1)?.push(call);
+    nextIndex = call.index + 1;
+  }
+  return stretches;
+}
 
 const disturbedBy = (faults: readonly Fault[], recovery: Nanos): ((span: Interval) => boolean) =>
   overlapsAny(faults.map(({ from, until = never }) => ({ from, to: until + recovery + transitMargin })));

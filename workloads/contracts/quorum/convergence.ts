@@ -66,7 +66,8 @@ function quietReadsOf(history: History): QuietReads[] {
       continue;
     }
     const nextUpdate = updates[updatesSeen];
-    if (!isOk(operation) || calledAt < updatedUntil || (nextUpdate && !precedes(operation, nextUpdate))) continue;
+    const meetsNextUpdate = nextUpdate !== undefined && !precedes(operation, nextUpdate);
+    if (!isOk(operation) || calledAt < updatedUntil || meetsNextUpdate) continue;
     if (faults.some((fault) => overlaps(fault, { from: calledAt, to: endOf(operation) }))) continue;
     const quietFrom = Math.max(updatedUntil, lastFaultChange({ faults }, calledAt));
     const id = `${quietFrom} ${action} ${key}`;
@@ -83,6 +84,11 @@ function stateAfter(state: KeyState, update: Operation): KeyState {
   return { ...state, latest: [...state.latest.filter((earlier) => !precedes(earlier, update)), update] };
 }
 
+function lastAtEachNode(reads: readonly Operation[]): Operation[] {
+  const lastByNode = new Map(reads.map((read) => [read.node, read]));
+  return [...lastByNode.values()];
+}
+
 function divergenceOf({ reads, state, quietFrom }: QuietReads, given: Given<Promises>): Divergence | undefined {
   const { replicas } = given.promises;
   const nonReplicas = reads[0]?.action === 'readCopy' ? storageOf(given).length - replicas : 0;
@@ -91,12 +97,13 @@ function divergenceOf({ reads, state, quietFrom }: QuietReads, given: Given<Prom
     const others = reads.filter(
       ({ completion: { output = null } }) => output !== value && !state.undecided.includes(output),
     );
-    const lastAtEachNode = [...new Map(others.map((one) => [one.node, one])).values()];
-    const read = lastAtEachNode.sort((a, b) => b.index - a.index)[nonReplicas];
+    const dissenting = lastAtEachNode(others).sort((a, b) => b.index - a.index);
+    // A node that is no replica of the key need not have its value.
+    const read = dissenting[nonReplicas];
     if (read === undefined) return [];
     const instead = value === null ? 'which had been deleted' : `instead of ${value}`;
-    const lastReads = [...new Map(reads.map((one) => [one.node, one])).values()];
-    const behind = lastReads.filter((one) => lastAtEachNode.includes(one)).length;
+    const lastReads = lastAtEachNode(reads);
+    const behind = lastReads.filter((one) => dissenting.includes(one)).length;
     const extent =
       behind > 0 ? `. At ${behind} of ${counted(lastReads.length, 'node')}, the last read missed that update` : '';
     const seen =

@@ -12,6 +12,7 @@ import { endOf, type Injected, injected, isOk } from '../parts/history.ts';
 import { limit, type Measurement, noiseOf, transitMargin } from '../parts/limits.ts';
 import { lastFaultChange } from '../parts/rows/reads.ts';
 import { calledIn, faultsOf, isActive, overlaps } from '../parts/rows/timeline.ts';
+import { maxOf } from '../parts/sorted.ts';
 import { type Promises, storageOf } from './options.ts';
 
 export const isUpdate = ({ action }: Pick<Operation, 'action'>): boolean => ['write', 'delete', 'add'].includes(action);
@@ -91,7 +92,8 @@ function outageIn(history: History, partition: Partition, given: Given<Promises>
 /** TCP backs off during a partition, so a connection may stay silent for as long again. */
 export function noiseAfterPartition(history: History, interval: Interval): Nanos {
   const ended = injected(history, 'partition').filter(({ until }) => until <= interval.from);
-  const backoff = ended.reduce((most, { from, until }) => Math.max(most, 2 * until - from - interval.from), 0);
+  const silentUntil = ({ from, until }: Injected): Nanos => until + (until - from);
+  const backoff = Math.max(0, maxOf(ended.map(silentUntil)) - interval.from);
   return noiseOf(history, interval) + backoff;
 }
 

@@ -3,7 +3,7 @@ import { formatCount, formatDuration } from '../../../harness/core/measure/forma
 import type { Interval } from '../../../harness/core/measure/phases.ts';
 import type { Nanos, NodeId } from '../../../harness/core/model/types.ts';
 import type { Anomaly } from '../../../harness/core/model/verdict.ts';
-import { countWhile } from '../parts/sorted.ts';
+import { lastWhile } from '../parts/sorted.ts';
 import { boundsOf } from './bounds.ts';
 import { bestTime, type Counter, costBefore, costOf, type Request } from './counters.ts';
 import type { Promises } from './options.ts';
@@ -28,11 +28,12 @@ export function admittedTooLittle(
   const endedBefore = costBefore(counted, 'to');
   const usedSince = (time: Nanos, request: Request): number =>
     begunBefore(request.to + 1) - endedBefore(time) - (mayCount(request, promises) ? request.cost : 0);
-  const windowStartOf = ({ from: called }: Request): Nanos =>
-    Math.max(
-      called - surelyAfter(algorithm === 'sliding-counter' ? 2 : capacity / limit),
-      windows[countWhile(windows, ({ from }) => from <= called) - 1]?.earliestStart ?? Number.NEGATIVE_INFINITY,
-    );
+  const periodsThatCount = algorithm === 'sliding-counter' ? 2 : capacity / limit;
+  function windowStartOf({ from: called }: Request): Nanos {
+    const byAge = called - surelyAfter(periodsThatCount);
+    const window = lastWhile(windows, ({ from }) => from <= called);
+    return window === undefined ? byAge : Math.max(byAge, window.earliestStart);
+  }
   const leastLeft =
     algorithm === 'token-bucket'
       ? leastInBucket(requests, promises, outages, { endedBefore, usedSince })

@@ -2,7 +2,7 @@
 import { formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
 import type { Nanos } from '../../../harness/core/model/types.ts';
 import type { Anomaly } from '../../../harness/core/model/verdict.ts';
-import { countWhile } from '../parts/sorted.ts';
+import { lastWhile } from '../parts/sorted.ts';
 import { boundsOf, describeLimit } from './bounds.ts';
 import { bestTime, type Counter, costBefore, costOf, type Request } from './counters.ts';
 import type { Promises } from './options.ts';
@@ -36,7 +36,7 @@ export function admittedTooMuch(
   function allowancesOf({ from: called, to }: Request): Allowance[] {
     const starts = [lastFull(called) ?? called, ...spansInWindows.map((count) => to - surelyWithin(count))];
     const allowances = starts.map((from) => ({ from, allowed: mostWithin(to - from) }));
-    const window = windows[countWhile(windows, ({ from }) => from <= called) - 1];
+    const window = lastWhile(windows, ({ from }) => from <= called);
     if (window !== undefined && to < window.to) {
       allowances.push({ from: window.from, allowed: promises.limit + (promises.tolerance ?? 0) });
     }

@@ -1,7 +1,7 @@
 /** Locates the windows of a limiter whose window starts with the first request after the end of the last one. */
 import type { Interval } from '../../../harness/core/measure/phases.ts';
 import type { Nanos } from '../../../harness/core/model/types.ts';
-import { runningMax } from '../parts/sorted.ts';
+import { runningMin } from '../parts/sorted.ts';
 import { boundsOf } from './bounds.ts';
 import type { Request } from './counters.ts';
 import type { Promises } from './options.ts';
@@ -48,6 +48,6 @@ function windowsAfterSilence(requests: readonly Request[], promises: Promises): 
 /** Returns a function that gives the earliest `edge` of the requests whose `other` edge is not before a time. */
 function earliest(requests: readonly Request[], edge: keyof Interval, other: keyof Interval): (time: Nanos) => Nanos {
   const lastFirst = requests.toSorted((a, b) => b[other] - a[other]);
-  const negated = runningMax(lastFirst, (request) => -request[edge]);
-  return (time) => -negated((request) => request[other] >= time);
+  const earliestEdge = runningMin(lastFirst, (request) => request[edge]);
+  return (time) => earliestEdge((request) => request[other] >= time);
 }

@@ -64,9 +64,10 @@ function outageAfter(history: History, crash: Injected, isManual: boolean): Meas
   const success = later.find((one) => one.action === 'write' && isOk(one));
   const successor = later.find(({ action, completion }) => action === 'isPrimary' && completion.output === true);
   const refusal = later.findLast(({ action, completion, node, index }) => {
-    if (index > (success?.index ?? index)) return false;
+    if (success !== undefined && index > success.index) return false;
     if (action === 'write') return completion.type !== 'ok';
-    return completion.output === false && node === (successor?.node ?? node);
+    const mayBeSuccessor = successor === undefined || node === successor.node;
+    return mayBeSuccessor && completion.output === false;
   });
   const promoted = Math.min(promotions.at(-1)?.until ?? from, history.endedAt);
   const to = Math.max(refusal?.calledAt ?? from, promoted);

@@ -62,15 +62,20 @@ const retriesFailures = ({ promises, service }: Given<Promises>): Checker =>
         const kind = retriesOn?.find((one) => one === kindOf(first));
         if (kind === undefined || !call.isAlone || !wasAnswered(call)) return [];
         if (second !== undefined) return [{ at, breach: undefined }];
+        const mayBeOutOfBudget = budget === undefined && failing > leastBudget;
+        if (mayBeOutOfBudget || !followsSuccesses(calls, position, successesToEarn(promises))) return [];
+        if (mayRefuseWait(first, promises)) return [];
+
         const slack = slackOf(history, calledAt, at);
-        const untilNext =
-          (calls[position + 1]?.requests[0]?.startedAt ?? Number.POSITIVE_INFINITY) - (first.endedAt ?? at);
-        const mayBeOpen = resetTimeout !== undefined && untilNext + slack >= resetTimeout;
-        const mayBeLate = deadline !== undefined && 2 * (slack + (honoredWait(first, promises) ?? 0)) > deadline;
-        const hasBudget =
-          (budget !== undefined || failing <= leastBudget) &&
-          followsSuccesses(calls, position, successesToEarn(promises));
-        if (mayBeOpen || mayBeLate || !hasBudget || mayRefuseWait(first, promises)) return [];
+        const nextRequestAt = calls[position + 1]?.requests[0]?.startedAt ?? Number.POSITIVE_INFINITY;
+        const silence = nextRequestAt - (first.endedAt ?? at);
+        // The failure may have opened the circuit.
+        if (resetTimeout !== undefined && silence + slack >= resetTimeout) return [];
+
+        const delay = slack + (honoredWait(first, promises) ?? 0);
+        // Too little time may have been left for a retry.
+        if (deadline !== undefined && delay > deadline / 2) return [];
+
         const breach = `Missing retry: a call gave up after its first request failed (\`retriesOn\`: promised for '${kind}').`;
         return [{ at, operations: [index], breach }];
       });

@@ -141,7 +141,8 @@ const endsDelays = (promises: Promises): Checker =>
         const { most = 0 } = delayAt(promises, position) ?? {};
         const excessOf = (one: Retry): Nanos => pauseAfter(one) - usual - one.slack - most;
         const late = retries.filter((one) => excessOf(one) > 0).length;
-        const margin = late >= lateTogether && late > retries.length / 2 ? 0 : transitMargin;
+        const areMostLate = late >= lateTogether && late > retries.length / 2;
+        const margin = areMostLate ? 0 : transitMargin;
         return retries.map((one) =>
           caseOf(
             one,
@@ -155,6 +156,8 @@ const endsDelays = (promises: Promises): Checker =>
 
 /** Four fifths of this many uniform pauses lie in a quarter of their range less than once in 100,000 times. */
 export const jitterSample = 20;
+/** The share of the promised range that the pauses must span. With a larger one, correct jitter would fail more often. */
+const leastSpread = 1 / 4;
 
 /** The first and the second retries, or nothing if there are too few of either. */
 export function jitterSamples(history: History, promises: Promises): readonly (readonly Retry[])[] {
@@ -183,7 +186,13 @@ const hasJitter = (promises: Promises): Checker =>
       if (calls === undefined) return [];
       const spread = maxOf(samples.map(spreadOf));
       const breach = `Missing jitter: most pauses of ${formatCount(calls.length)} calls were within ${formatDuration(spread)} of each other (\`jitter\`: promised a range of ${formatDuration(jitter)}).`;
-      return [{ at: history.endedAt, operations: indicesOf(calls), breach: spread < jitter / 4 ? breach : undefined }];
+      return [
+        {
+          at: history.endedAt,
+          operations: indicesOf(calls),
+          breach: spread < leastSpread * jitter ? breach : undefined,
+        },
+      ];
     },
   });
 
@@ -213,11 +222,15 @@ const waitsAsAsked = (promises: Promises): Checker =>
 
 /** Even with full jitter, this many pauses are all below a third of their maximum only once in 50,000 times. */
 export const backoffSample = 10;
+/** A backoff may be this many times the longest pause in that sample. With less, a correct retry could count as late. */
+const unseenBackoff = 3;
 
 /** Returns a function that gives the longest backoff after an attempt, as promised or else as seen. */
 function longestBackoffs(history: History, promises: Promises): (position: number) => Nanos | undefined {
   const samples = [...byPosition(plainRetries(history, promises))].filter(([, { length }]) => length >= backoffSample);
-  const seen = new Map(samples.map(([position, retries]) => [position, 3 * maxOf(retries.map(pauseAfter))]));
+  const seen = new Map(
+    samples.map(([position, retries]) => [position, unseenBackoff * maxOf(retries.map(pauseAfter))]),
+  );
   return (position) => delayAt(promises, position)?.most ?? promises.maxBackoff ?? seen.get(position);
 }
 

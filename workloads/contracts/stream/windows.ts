@@ -51,6 +51,9 @@ export const eventsOf = ({ operations }: History): Event[] =>
 
 export const hasResult = (read: Operation): boolean => rowsOf(read).some(({ sum }) => sum > 0);
 
+/** With `correctsResults`, an event must count if it is up to this many windows later than `lateness` allows. */
+const correctedWindows = 3;
+
 /** @param reads the reads to look at. Default: all that succeeded. */
 export function windowsOf(history: History, promises: Promises, reads = successesOf(history, 'results')): Window[] {
   const { length, delay, startsOf, closingTime } = geometryOf(promises);
@@ -59,7 +62,7 @@ export function windowsOf(history: History, promises: Promises, reads = successe
   const isKeyed = firstResult !== undefined && rowsOf(firstResult).some(({ key }) => key !== undefined);
   const events = eventsOf(history);
   const newestTime = runningMax(events, ({ time }) => time);
-  const allowed = delay + (promises.correctsResults ? 3 * length : 0);
+  const allowed = delay + (promises.correctsResults ? correctedWindows * length : 0);
   const mustCount = ({ operation, time }: Event): boolean =>
     isOk(operation) &&
     firstResult !== undefined &&
