@@ -20,7 +20,7 @@ import {
   testNamed,
 } from '../../controller/lookup.ts';
 import { flagsOf, overridesOf, resolveSettings } from '../../controller/options/options.ts';
-import { refuseInapplicable, testSubject, worldSubject } from '../../controller/options/refuse.ts';
+import { refuseInapplicable, testSubject, warnOfIgnored, worldSubject } from '../../controller/options/refuse.ts';
 import { refuseUnknownSettings } from '../../controller/options/set.ts';
 import { refuseNemeses, refuseWorkload } from '../../controller/options/validate-options.ts';
 import * as read from '../../controller/options/values.ts';
@@ -96,6 +96,7 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   // A replay accepts the flags of the load for every kind of test.
   refuseInapplicable([testSubject(chosen, world)], resolved, ['image']);
   refuseInapplicable([worldSubject(world)], resolved, ['build']);
+  warnOfIgnored(context, [testSubject(chosen, world)], resolved);
   refuseUnknownSettings(chosen.target, changes.set);
   refuseNemeses(settings, project);
   refuseWorkload(settings, [chosen], project);

@@ -2,11 +2,12 @@
 import type { WorldKind } from '../../harness/core/model/types.ts';
 import { kindOfPattern } from '../../harness/core/test/test.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
+import type { Context } from '../context.ts';
 import type { SelectedPattern } from '../lookup.ts';
 import { isSimulatedService } from '../running/simulated-services.ts';
 import { isOpenEnded } from './contracts.ts';
 import { longFlagOf, type ResolvedSettings, type SettingName, type Settings, table } from './options.ts';
-import { type Quantifier, restrictions, type Scope } from './restrictions.ts';
+import { type Quantifier, restrictions, type Scope, withoutEffect } from './restrictions.ts';
 
 /** A chosen test, or the world of all tests. */
 interface Subject {
@@ -53,6 +54,21 @@ export function refuseInapplicable(
         throw badUsage(`${setting} ${problem(`\`${example.name}\``)}.`, hint);
       }
     }
+  }
+}
+
+/** Names each flag that is `withoutEffect` on all of the subjects. */
+export function warnOfIgnored(
+  { stderr }: Pick<Context, 'stderr'>,
+  subjects: readonly Subject[],
+  { origins }: ResolvedSettings,
+): void {
+  const ignoredBy = ({ scopes }: Subject): SettingName[] => scopes.flatMap((scope) => withoutEffect[scope] ?? []);
+  const [example] = subjects;
+  if (example === undefined) return;
+  for (const name of ignoredBy(example)) {
+    if (origins[name] === 'flag' && subjects.every((subject) => ignoredBy(subject).includes(name)))
+      stderr.write(`${longFlagOf(name)} has no effect with \`${example.name}\`. Remove it.\n`);
   }
 }
 

@@ -54,6 +54,7 @@ export const restrictions: readonly Restriction[] = [
       'against',
       'build',
       'keepCluster',
+      'list',
     ],
     notFor: ['configuration'],
     refusesFlag: 'all',
@@ -149,6 +150,16 @@ export const restrictions: readonly Restriction[] = [
     hint: 'Remove it. To search longer, use --seeds.',
   },
 ];
+
+/** Flags that do nothing here, but that earlier releases accepted. Refusing them would break a job that works, so they get a warning. */
+export const withoutEffect: Readonly<Partial<Record<Scope, readonly SettingName[]>>> = {
+  sim: ['keepCluster'],
+  process: ['keepCluster', 'grep', 'variant'],
+  configuration: ['point', 'action', 'points', 'budget', 'keepGoing'],
+  points: ['variant'],
+  // `run` refuses these, and `replay` does not.
+  contract: ['rate', 'nemesis', 'faultPlan'],
+};
 
 export const settingsNotFor = (scope: Scope): SettingName[] =>
   restrictions.filter(({ notFor }) => notFor.includes(scope)).flatMap(({ settings }) => settings);

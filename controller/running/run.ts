@@ -17,6 +17,7 @@ import {
   refusePointConflicts,
   refuseWithSabotage,
   testSubject,
+  warnOfIgnored,
   worldSubject,
 } from '../options/refuse.ts';
 import { programSettings } from '../options/restrictions.ts';
@@ -65,6 +66,7 @@ export async function run(
   refuseWithSabotage(asked);
   refuseNemeses(asked, project);
   if (asked.world === 'process') {
+    warnOfIgnored(context, [worldSubject('process')], settled);
     return (await import('../maelstrom/run-program.ts')).runProgram(
       context,
       asked,
@@ -103,6 +105,8 @@ export async function runSelection(context: Context, request: Request): Promise<
     return 0;
   }
   refuseInapplicable([worldSubject(settings.world)], request);
+  warnOfIgnored(context, [worldSubject(settings.world)], request);
+  warnOfIgnored(context, tests, request);
   const wanted = onImage(chosen, image, { nodes });
   const baseline = against === undefined ? undefined : baselineImages(image, against);
   const others = onImage(chosen, baseline, { nodes, flag: '--against' });
