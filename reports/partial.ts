@@ -28,6 +28,13 @@ export function partialText(findings: readonly Finding[]): string | undefined {
   );
 }
 
+/** Undefined if no pattern has passed without some of its scenarios. */
+export function skippedScenariosText(findings: readonly Finding[]): string | undefined {
+  const passed = findings.filter(({ outcome }) => outcome === 'PASS');
+  const { length } = passed.flatMap(({ pattern }) => pattern.contract?.skipped ?? []);
+  return length === 0 ? undefined : `${plural(length, 'scenario')} skipped, for the reasons above`;
+}
+
 export function coverageText(sweeps: readonly Sweep[], hasFailed: boolean): string {
   const points = sweeps.flatMap((sweep) => sweep.points);
   const decided = points.filter(({ outcome }) => outcome === 'PASS' || outcome === 'FAIL').length;

@@ -24,7 +24,7 @@ import {
   totalsOf,
 } from './model.ts';
 import { changeLines, mostUrgentFirst } from './nights/changes.ts';
-import { partialText, untestedServices } from './partial.ts';
+import { partialText, skippedScenariosText, untestedServices } from './partial.ts';
 import { pointTables, withoutRepeats } from './points.ts';
 import type { Reporter, Screen, SuiteProgress, SuiteStart } from './reporter.ts';
 import { findingLine, hasPassed, scenarioList, targetLine } from './result-lines.ts';
@@ -157,7 +157,7 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
       if (suite.interrupted && resume !== undefined) print(`resume  ${resume}`);
       const report = paths.at(-1);
       if (report !== undefined) print(`report  ${report}`);
-      const partial = partialText(suite.findings);
+      const partial = partialText(suite.findings) ?? skippedScenariosText(suite.findings);
       if (partial !== undefined) print(chalk.yellow(`partial: ${partial}`));
     },
   };
@@ -171,6 +171,7 @@ function printPattern(
 ): void {
   const print = (line: string): void => screen.write(`${line}\n`);
   const sweep = sweepOf(finding);
+  if (sweep !== undefined && !sweep.isListing && !brief) print(`\n ${chalk.bold(`Points of ${finding.pattern.id}`)}`);
   if (sweep !== undefined) for (const line of pointTables(sweep, chalk, brief, verbose)) print(line);
   print(findingLine(finding, nameWidth, chalk));
   const sabotages = finding.tests.filter(isSabotage);

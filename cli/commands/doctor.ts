@@ -4,6 +4,8 @@ import type { Context } from '../../controller/context.ts';
 import { openProject } from '../../controller/lookup.ts';
 import { noSuch } from '../../controller/options/values.ts';
 import type { Registry } from '../../controller/registry.ts';
+import { findCompose } from '../../harness/compose/resolve/docker-compose.ts';
+import { INSTALL_COMPOSE } from '../../harness/compose/resolve/request.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import type { WorldKind } from '../../harness/core/model/types.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
@@ -36,6 +38,7 @@ export async function doctor(context: Context, name: string | undefined, flags: 
     simulator,
     ...(await examineLockstep()),
     ...engine,
+    await tryOptional('Docker Compose', examineCompose),
     ...untestedAmong(registry, name),
     ...containers,
     ...staticFaultFindings(),
@@ -45,6 +48,16 @@ export async function doctor(context: Context, name: string | undefined, flags: 
 }
 
 const isProblem = ({ ok, never, optional }: Diagnosis): boolean => !ok && !never && !optional;
+
+function examineCompose(): string {
+  const command = findCompose(process.env);
+  if (command !== undefined) return `\`${command.join(' ')}\` builds the images of a Compose file`;
+  throw new HarnessError({
+    code: 'missing',
+    message: 'needed only to build the images of a Compose file',
+    hint: INSTALL_COMPOSE,
+  });
+}
 
 /** What a service's own PostgreSQL and Redis need in the simulator. */
 async function examineLockstep(): Promise<Diagnosis[]> {
@@ -114,7 +127,9 @@ export function formatFindings({ stdout }: Pick<Context, 'stdout'>, findings: re
   const missing = findings.filter(isProblem);
   // Repeat the failures at the end, where they stay on screen.
   const summary =
-    missing.length === 0 ? [] : [[chalk.bold('Missing on this machine'), ...missing.flatMap(line)].join('\n')];
+    missing.length === 0
+      ? ['Nothing that pitchpole requires is missing.']
+      : [[chalk.bold('Missing on this machine'), ...missing.flatMap(line)].join('\n')];
   return `${[...blocks, ...summary].join('\n\n')}\n`;
 }
 

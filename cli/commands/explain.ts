@@ -9,6 +9,7 @@ import { nemesesOf } from '../../harness/core/faults/fault-plan.ts';
 import { isPaired, type Test, testsOf } from '../../harness/core/test/test.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { configFlags, shellWord } from '../../harness/core/util/shell.ts';
+import { allOrNothing, races } from '../../harness/points/flow-tests.ts';
 import { documentationText } from '../../reports/text.ts';
 import { contracts } from '../../workloads/contracts/index.ts';
 import { testabilityOf } from '../../workloads/contracts/parts/testability.ts';
@@ -49,9 +50,25 @@ export async function explain(
         definitionLines(registry, kind, kind === 'checkers' ? fullCheckerName(registry, name) : name, style),
       ),
   ];
+  if (blocks.length === 0) blocks.push(...pointTestBlocks(name, style));
+  if (contracts.has(name) && blocks.length > 0)
+    blocks.push([`To test your own ${name}, start with \`npx pitchpole new NAME --implements ${name}\`.`]);
   if (blocks.length === 0) throw unknownName(registry, name);
   context.stdout.write(`${blocks.map((lines) => lines.join('\n')).join('\n\n')}\n`);
   return 0;
+}
+
+/** The tests of `run -- <command>` are in no config file. Takes `races` or `shop/races`. */
+function pointTestBlocks(name: string, { chalk }: Style): string[][] {
+  return [races, allOrNothing]
+    .filter((test) => test.name === name.split('/').at(-1))
+    .map((test) => [
+      `${chalk.bold(test.name)}  ${chalk.dim('test of an application')}`,
+      '',
+      `${test.about}. A step is a request that writes.`,
+      'Its findings are described in node_modules/pitchpole/docs/reference/races.md.',
+      '  run:      npx pitchpole run -- npm test',
+    ]);
 }
 
 function unknownName(registry: Registry, name: string): HarnessError {
@@ -142,10 +159,11 @@ function testLines(
     ...row('faults', [...new Set(scenario.steps?.nemeses ?? scenario.faults.flatMap(nemesesOf))].join(', ') || 'none'),
   ];
   if (flaw === undefined || !isPaired(test)) {
+    const selection = pattern.contract === undefined ? [] : ['--scenario', shellWord(name)];
     return [
       ...head,
       ...row('expected', 'passes'),
-      `  run:      ${pattern.flaws.length === 0 ? command('run') : replay()}`,
+      `  run:      ${pattern.flaws.length === 0 ? command('run', ...selection) : replay()}`,
     ];
   }
   const { switches, expect, documentation } = flaw;
@@ -158,7 +176,7 @@ function testLines(
     ...row('expected', `the buggy variant fails with ${expect.join(' or ')}, and the fixed variant passes`),
     ...(documentation ? row('library', documentationText(documentation)) : []),
     ...(signal ? row('alert', `${signal.name}: ${signal.quote}`) : []),
-    `  run:      ${replay('--variant flawed')}`,
+    `  run:      ${replay('--variant buggy')}`,
     `            ${replay('--variant fixed')}`,
   ];
 }

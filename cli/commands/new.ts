@@ -65,7 +65,7 @@ export async function create(context: Context, name: string, flags: Flags): Prom
       ? `So far it only checks that ${containers.clientNode} recovers. Add your own actions and invariants, then run:`
       : `Adapt its requests${mechanism === undefined ? '' : ' and promises'} to ${name}, then run:`;
   context.stdout.write(`Created ${relative(context.folder, file)}. ${advice}\n`);
-  context.stdout.write('  npx pitchpole run\nResults go into .pitchpole, so add it to your .gitignore.\n');
+  context.stdout.write('  npx pitchpole run\nResults go into .pitchpole, which belongs in your .gitignore.\n');
   return 0;
 }
 

@@ -104,6 +104,11 @@ describe('list', () => {
 });
 
 describe('explain', () => {
+  it('leads to both ways in, without a config file', async () => {
+    expect(await output('explain shop/races')).toContain('run -- npm test');
+    expect(await output('explain lock')).toContain('--implements lock');
+  });
+
   it.each(['nemeses', 'workloads', 'checkers'])('shows an example for all built-in %s', async (kind) => {
     for (const { name } of await entries(`list ${kind}`)) {
       const text = await output(`explain ${name}`);

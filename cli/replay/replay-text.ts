@@ -30,8 +30,8 @@ export function replayText(
       .filter((part) => part !== undefined)
       .join(' · '),
     `${colors[run.valid](run.valid)}${run.anomalies.length > 0 ? `: ${run.anomalies.join(', ')}` : ''}`,
-    ...run.verdicts.flatMap(({ checker, valid, summary, anomalies }) => [
-      `  ${colors[valid](valid.padEnd(8))} ${checker}: ${summary}`,
+    ...run.verdicts.flatMap(({ checker, valid, summary, anomalies, abstained }) => [
+      `  ${abstained ? chalk.dim('skipped ') : colors[valid](valid.padEnd(8))} ${checker}: ${summary}`,
       ...cycleLines(anomalies.find(({ cycle }) => cycle !== undefined)?.cycle ?? []).map(
         (line) => `           ${line}`,
       ),

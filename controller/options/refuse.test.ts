@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
+import { defineService } from '../../api/index.ts';
 import { resolveSettings } from './options.ts';
-import { warnOfIgnored, worldSubject } from './refuse.ts';
+import { ignoredSettings, warnOfIgnored, worldSubject } from './refuse.ts';
 
 const asFlag = resolveSettings({ keepCluster: true }, {}, {});
 const inConfig = resolveSettings({}, {}, { keepCluster: true });
@@ -20,4 +21,21 @@ it.each([
   };
   warnOfIgnored({ stderr }, worlds.map(worldSubject), settings);
   expect(lines).toEqual(expected);
+});
+
+it.each([
+  [3, ['variant']],
+  [
+    ['api', 'db'],
+    ['variant', 'nodes'],
+  ],
+])('a service with the nodes %j ignores %j', (nodes, expected) => {
+  const target = defineService({
+    name: 'shop',
+    nodes,
+    container: () => ({ image: 'shop', ports: [80] }),
+    suite: 'npm test',
+  });
+  const { settings } = resolveSettings({ nodes: '7', variant: 'buggy' }, {}, {});
+  expect(target.patterns.map((pattern) => ignoredSettings({ target, pattern }, settings))).toContainEqual(expected);
 });

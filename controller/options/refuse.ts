@@ -15,6 +15,8 @@ interface Subject {
   readonly scopes: readonly Scope[];
   /** Settings that it takes, unlike others of its kind. They are then accepted for the whole run. */
   readonly alsoTakes?: readonly SettingName[];
+  /** Settings that have no effect on it, unlike on others of its kind. */
+  readonly alsoIgnores?: readonly SettingName[];
 }
 
 export const worldSubject = (world: WorldKind): Subject => ({ name: `-w ${world}`, scopes: [world] });
@@ -27,6 +29,16 @@ export function testSubject(selected: SelectedPattern, world: WorldKind): Subjec
     scopes: isSimulatedService(selected, world) ? [kind, 'simulated-service'] : [kind],
     alsoTakes: pattern.controls?.some(isOpenEnded) ? ['duration'] : [],
   };
+}
+
+/** Only a flaw has a buggy variant, and the nodes of a Compose file do not follow `--nodes`. */
+export function ignoredSettings({ target, pattern }: SelectedPattern, { variant, nodes }: Settings): SettingName[] {
+  const ignored: SettingName[] = [];
+  if (variant === 'flawed' && pattern.flaws.length === 0) ignored.push('variant');
+  const sizeWith = (count: number): number => Object.keys(target.roles(count)).length;
+  const isResized = nodes !== undefined && nodes !== target.defaultNodes;
+  if (isResized && sizeWith(nodes) === sizeWith(target.defaultNodes)) ignored.push('nodes');
+  return ignored;
 }
 
 /**
@@ -63,7 +75,8 @@ export function warnOfIgnored(
   subjects: readonly Subject[],
   { origins }: ResolvedSettings,
 ): void {
-  const ignoredBy = ({ scopes }: Subject): SettingName[] => scopes.flatMap((scope) => withoutEffect[scope] ?? []);
+  const ignoredBy = ({ scopes, alsoIgnores = [] }: Subject): SettingName[] =>
+    scopes.flatMap((scope) => withoutEffect[scope] ?? []).concat(alsoIgnores);
   const [example] = subjects;
   if (example === undefined) return;
   for (const name of ignoredBy(example)) {

@@ -37,6 +37,8 @@ const loadSettings: readonly SettingName[] = ['duration', 'rate', 'concurrency',
 /** What steps decide by themselves. */
 export const fixedBySteps: readonly SettingName[] = [...loadSettings, 'nodes', 'sabotage'];
 
+const onlyWithPoints = 'Remove it, or run the `races`, `all-or-nothing` or `crash-points` of an application.';
+
 /** The first one that is violated is reported. */
 export const restrictions: readonly Restriction[] = [
   {
@@ -71,7 +73,7 @@ export const restrictions: readonly Restriction[] = [
     notFor: ['docker', 'process'],
     refusesFlag: 'all',
     problem: (world) => `is for the simulator only: ${world} does not measure coverage`,
-    hint: 'Remove it, or add `-w sim`.',
+    hint: 'Remove it. For a built-in target, you can also add `-w sim`.',
   },
   {
     settings: programSettings,
@@ -119,14 +121,14 @@ export const restrictions: readonly Restriction[] = [
     notFor: ['load', 'steps', 'contract'],
     refusesFlag: 'all',
     problem: () => 'does not apply: none of the chosen tests has points',
-    hint: 'Remove it, or run `<service>/crash-points`.',
+    hint: onlyWithPoints,
   },
   {
     settings: ['budget'],
     notFor: ['load', 'steps'],
     refusesFlag: 'all',
     problem: () => 'does not apply: none of the chosen tests has points or scenarios',
-    hint: 'Remove it, or run `<service>/crash-points`.',
+    hint: onlyWithPoints,
   },
   {
     settings: ['list'],
@@ -156,7 +158,6 @@ export const withoutEffect: Readonly<Partial<Record<Scope, readonly SettingName[
   sim: ['keepCluster'],
   process: ['keepCluster', 'grep', 'variant'],
   configuration: ['point', 'action', 'points', 'budget', 'keepGoing'],
-  points: ['variant'],
   // `run` refuses these, and `replay` does not.
   contract: ['rate', 'nemesis', 'faultPlan'],
 };

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { nightOf } from '../../harness/core/nights/night.ts';
 import type { Sweep } from '../../harness/core/test/points.ts';
 import { asOwnTest, fixtureFinding, fixtureSuite } from '../../reports/fixtures.ts';
 import { markdownSummary } from '../../reports/github.ts';
@@ -55,4 +56,21 @@ test.each([
   [false, 'partial', 0],
 ] as const)('partial: %s with --fail-on %s exits with %i', (partial, failOn, code) => {
   expect(exitCodeOfSuite(suiteWith({ partial }), { failOn })).toBe(code);
+});
+
+test('the last line counts the scenarios that a passed pattern has skipped', () => {
+  const passed = asOwnTest(finding, {});
+  const contract = { ...passed.pattern.contract, skipped: [{ name: 'renewal', because: 'needs `renew`' }] };
+  const { lines, reporter } = terminal();
+  reporter.end(fixtureSuite([{ ...passed, pattern: Object.assign({}, passed.pattern, { contract }) }]), []);
+  expect(lines.at(-1)).toMatch(/^partial: 1 scenario skipped/);
+});
+
+test.each([
+  ['races', false],
+  ['all-or-nothing', true],
+])('with a pair that was not raced, a pass of %s rules out earlier findings: %s', (name, passed) => {
+  const own = asOwnTest(finding, { sweep: { ...complete, details: { unstaged: ['a with b'] } } });
+  const tests = own.tests.map((result) => ({ ...result, test: { ...result.test, name } }));
+  expect(nightOf(fixtureSuite([{ ...own, tests }])).tests).toMatchObject([{ passed }]);
 });

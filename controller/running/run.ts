@@ -13,6 +13,7 @@ import { asProgram } from '../maelstrom/options.ts';
 import { scenarioList, underFlags, withinBudget, withScenario } from '../options/contracts.ts';
 import { overridesOf, type ResolvedSettings, type Settings } from '../options/options.ts';
 import {
+  ignoredSettings,
   refuseInapplicable,
   refusePointConflicts,
   refuseWithSabotage,
@@ -96,7 +97,10 @@ export async function runSelection(context: Context, request: Request): Promise<
     settings,
   );
   const { image, against, nodes } = settings;
-  const tests = chosen.map((selected) => testSubject(selected, settings.world));
+  const tests = chosen.map((selected) => ({
+    ...testSubject(selected, settings.world),
+    alsoIgnores: ignoredSettings(selected, settings),
+  }));
   refuseInapplicable(tests, request);
   refusePointConflicts(chosen, request);
   refuseNights(request);
@@ -237,7 +241,7 @@ async function holdCluster({ stderr, signal }: Context, id: string, leave: () =>
 function showConfig({ settings, origins }: ResolvedSettings, { configFile }: Project, { stdout }: Context): number {
   if (configFile !== undefined) stdout.write(`# ${configFile}\n`);
   for (const [name, value] of Object.entries(settings)) {
-    stdout.write(`${name.padEnd(12)} ${valueText(value).padEnd(20)} ${origins[name as keyof typeof origins]}\n`);
+    stdout.write(`${name.padEnd(16)} ${valueText(value).padEnd(20)} ${origins[name as keyof typeof origins]}\n`);
   }
   return 0;
 }

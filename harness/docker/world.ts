@@ -279,6 +279,6 @@ const startupError = (target: string, cause: unknown): HarnessError =>
     : new HarnessError({
         code: statusOf(cause) === 404 ? 'missing' : 'broken',
         message: `The containers of \`${target}\` did not come up (${reasonOf(cause)}).`,
-        hint: `Run \`pitchpole doctor\` to see what this machine supports.`,
+        hint: 'If that names a setting of a container, correct it. Otherwise run `pitchpole doctor` to see what this machine supports.',
         cause,
       });

@@ -22,6 +22,7 @@ export interface ChangeRow {
 /** Text shows this many nights. */
 const shownNights = 14;
 const glyphs = { failed: outcomeGlyphs.FAIL, passed: outcomeGlyphs.PASS, untested: outcomeGlyphs.SKIPPED };
+const legend = `  (oldest run first: ${glyphs.failed} failed, ${glyphs.passed} passed, ${glyphs.untested} not tested)`;
 const bars = '▁▂▃▄▅▆▇█';
 
 export const changeLabel = (change: ChangeKind): string => change.replace('-', ' ');
@@ -55,6 +56,12 @@ const isBack = ({ change, nights }: FailureChange): boolean =>
   nights.at(-1) === 'failed' &&
   nights.filter((one) => one !== 'untested').at(-2) === 'passed';
 
+/** It has never come back, as after a fix, so a reader would not call it intermittent. */
+function hasStopped({ change, nights }: FailureChange): boolean {
+  const whileFailing = nights.slice(nights.indexOf('failed'), nights.lastIndexOf('failed'));
+  return change === 'intermittent' && nights.at(-1) === 'passed' && !whileFailing.includes('passed');
+}
+
 /** The scenarios of a pattern share a row if they have the same failure on the same nights. */
 export const changeRows = ({ failures }: NightlyChanges): ChangeRow[] =>
   groupsOf(failures, ({ test: _, ...rest }) => JSON.stringify(rest)).map((same) => {
@@ -62,7 +69,7 @@ export const changeRows = ({ failures }: NightlyChanges): ChangeRow[] =>
     const place = finding ?? point ?? same.map(({ test }) => test).join(', ');
     const source = finding !== undefined || checker === undefined || checker === anomaly ? '' : ` (${checker})`;
     return {
-      label: changeLabel(change),
+      label: hasStopped(same[0]) ? 'passes now' : changeLabel(change),
       pattern,
       what: visible(`${anomaly}${source} in ${place}${remarkOf(same[0])}`),
       nights: nights
@@ -74,6 +81,7 @@ export const changeRows = ({ failures }: NightlyChanges): ChangeRow[] =>
 
 function remarkOf(failure: FailureChange): string {
   if (isBack(failure)) return ' (back again)';
+  if (hasStopped(failure)) return ' (too few runs to call it fixed)';
   const isAbsent = failure.change === 'intermittent' && failure.nights.at(-1) === 'passed';
   return isAbsent ? ' (not seen this time, which may be chance)' : '';
 }
@@ -125,7 +133,7 @@ export function changeLines(suite: SuiteResult): string[] {
     });
   return [
     ...(measurements.length === 0 ? [] : ['', measurementsHeading, ...measurements]),
-    ...(failures.length === 0 ? [] : ['', changesHeading(changes) ?? '', ...failures]),
+    ...(failures.length === 0 ? [] : ['', changesHeading(changes) ?? '', ...failures, legend]),
   ];
 }
 

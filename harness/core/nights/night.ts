@@ -42,7 +42,9 @@ function testsOf(
     // A point is tried once, however often the service starts.
     runs: Math.min(result.tried - result.inconclusive, result.sweep === undefined ? result.tried : 1),
     failures: failuresOf(result),
-    passed: result.outcome === 'PASS' && (result.sweep === undefined || (hasAllActions && isExhaustive(result.sweep))),
+    passed:
+      result.outcome === 'PASS' &&
+      (result.sweep === undefined || (hasAllActions && isExhaustive(result.sweep, result.test.name))),
     passedParts: result.sweep !== undefined || isComplete ? passedPartsOf(result) : [],
     measurements: worstValuesOf(result),
   }));
@@ -80,11 +82,11 @@ function checkersOf({ shown, sweep }: TestResult): string[] {
 }
 
 /** A fix may remove the call of a point, which only a test that left nothing out can show. */
-const isExhaustive = ({ partial, hasUnplanned, points, details }: Sweep): boolean =>
-  !partial &&
-  !hasUnplanned &&
-  [details.unstaged ?? []].flat().length === 0 &&
-  points.every(({ outcome }) => outcome === 'PASS');
+function isExhaustive({ partial, hasUnplanned, points, details }: Sweep, test: string): boolean {
+  // `all-or-nothing` also lists the pairs that `races` could not stage on their shared stack.
+  const hasUnstagedPairs = test !== 'all-or-nothing' && [details.unstaged ?? []].flat().length > 0;
+  return !partial && !hasUnplanned && !hasUnstagedPairs && points.every(({ outcome }) => outcome === 'PASS');
+}
 
 function passedPartsOf({ sweep, failure, shown }: TestResult): string[] {
   if (sweep !== undefined) {

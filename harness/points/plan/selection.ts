@@ -42,8 +42,8 @@ export function noSuchPoint(id: string, points: readonly PointInfo[]): HarnessEr
   const ids = points.map((point) => point.id);
   return new HarnessError({
     code: 'no-match',
-    message: `There is no point \`${id}\`: the action did not make this call.`,
-    hint: `${ids.length === 0 ? '' : `Did you mean \`${closest(id, ids)}\`? `}If the application has changed, run the command without --point.`,
+    message: `There is no point \`${id}\` among this run's points.`,
+    hint: `${ids.length === 0 ? '' : `Did you mean \`${closest(id, ids)}\`? `}A fix can move or remove a point, so after one, run the command without --point.`,
   });
 }
 

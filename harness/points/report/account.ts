@@ -29,7 +29,7 @@ export type Result =
   | { readonly kind: 'finding'; readonly id: string; readonly anomaly: Anomaly };
 
 const whyNoFinding = {
-  hidden: ' No read of the flow shows it.',
+  hidden: ' No read shows it.',
   answers: '',
   healed: ' A retry repairs it.',
   repaired: ' The application repaired it, or it did not recur.',

@@ -122,7 +122,8 @@ async function record(
   if (answers > 0) return failure && callsCompose ? `${failure} ${composeProblem} ${composeHint}` : failure;
   const { code, message, hint } = nothingRecorded('the suite', proxy, ports, portHint);
   const sentences = [message, failure, callsCompose && composeProblem].filter(Boolean);
-  throw new HarnessError({ code, message: sentences.join(' '), hint: callsCompose ? composeHint : hint });
+  const usualHint = ending && !isLate ? `See its output above, and check the command. ${hint}` : hint;
+  throw new HarnessError({ code, message: sentences.join(' '), hint: callsCompose ? composeHint : usualHint });
 }
 
 /** Keeps the errors of `watch`, and makes one call at a time: a slow request ends during the turn of another. */

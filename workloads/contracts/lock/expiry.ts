@@ -35,7 +35,7 @@ export const expiry = ({ freedWithin }: Promises): Checker =>
             if (to < extendedUntil) return [];
             from = Math.max(from, endOf(resumed));
           }
-          const event = from === takenBy ? 'it can last have been granted or renewed' : `\`${fault?.nemesis}\``;
+          const event = from === takenBy ? 'its last possible grant or renewal' : `\`${fault?.nemesis}\``;
           const seen = `${key} was still taken ${formatDuration(to - from)} after ${event}`;
           return [{ from, to, value: to - from, seen, operations: [grant.index, index] }];
         });
