@@ -58,6 +58,8 @@ export default defineConfig({
     testTimeout: 30_000,
     // By default, Vitest leaves one core idle, which is half of a two-core machine.
     maxWorkers: '100%',
+    // Simulated runs make much short-lived garbage. A larger young generation saves about a tenth of their time.
+    execArgv: ['--min-semi-space-size=64', '--max-semi-space-size=128'],
     // Without this, each project compiles the sources again.
     experimental: { fsModuleCache: true },
     projects: [
