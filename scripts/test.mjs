@@ -21,8 +21,9 @@ await runStages([
   // The third lane has no timeouts, so it can use the moments in which the tests leave a core idle.
   [
     {
-      unit: (node) => vitest(node, '--project', '!chromium'),
+      // These often wait for a process, so they go first, while the other lanes can use the cores.
       e2e: (node) => vitest(node, '--config', 'vitest.e2e.config.ts', '--exclude', inChromium),
+      unit: (node) => vitest(node, '--project', '!chromium'),
     },
     {
       containers: async (node) =>

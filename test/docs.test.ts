@@ -26,10 +26,18 @@ it.each(pages)('%s has no broken links', (page) => {
     const [path = '', anchor] = link.split('#');
     const file = path === '' ? join(root, page) : resolve(root, dirname(page), path);
     if (!existsSync(file)) return [link];
-    return anchor === undefined || anchorsOf(headingsOf(read(file))).includes(anchor) ? [] : [link];
+    return anchor === undefined || anchorsIn(file).includes(anchor) ? [] : [link];
   });
   expect(broken).toEqual([]);
 });
+
+const knownAnchors = new Map<string, readonly string[]>();
+
+function anchorsIn(file: string): readonly string[] {
+  const anchors = knownAnchors.get(file) ?? anchorsOf(headingsOf(read(file)));
+  knownAnchors.set(file, anchors);
+  return anchors;
+}
 
 /** Nonstandard terms. They are allowed in code spans, because some are still names in JSON and flags. */
 const bannedTerms = [

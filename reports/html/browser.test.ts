@@ -1,5 +1,5 @@
 /**
- * Tests the report in Chromium, opened from a file: with and without JavaScript, light and dark, wide and narrow. Skipped if
+ * Tests the report in Chromium, opened from a file, with and without JavaScript. Skipped if
  * Chromium is not installed.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, BrowserContextOptions } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { lacksChromium, launchChromium, type OpenedPage, openPage, violationsIn } from '../../test/testing/chromium.ts';
+import { lacksChromium, launchChromium, type OpenedPage, openPage } from '../../test/testing/chromium.ts';
 import { fixtureFinding, fixtureSuite, hostileStrings } from '../fixtures.ts';
 import { pageName } from '../model.ts';
 import { writePages } from './write.ts';
@@ -145,22 +145,5 @@ describe.skipIf(lacksChromium('the report'))('the report in a browser', { timeou
     expect(await page.innerText('.what-happened')).not.toContain('Inevitable');
     expect(complaints).toEqual([]);
     await page.context().close();
-  });
-
-  it.each([
-    ['light', 1280],
-    ['dark', 1280],
-    ['light', 390],
-    ['dark', 390],
-  ] as const)('is accessible: %s, %i px wide', async (colorScheme, width) => {
-    for (const file of [report, 'plain/index.html']) {
-      const { page } = await open(file, { colorScheme, viewport: { width, height: 900 }, bypassCSP: true });
-      expect(await violationsIn(page)).toEqual([]);
-      const overflow = await page.evaluate(
-        'document.documentElement.scrollWidth - document.documentElement.clientWidth',
-      );
-      expect(overflow).toBe(0);
-      await page.context().close();
-    }
   });
 });

@@ -19,3 +19,7 @@ describe.each(Object.keys(thresholds) as (keyof typeof thresholds)[])('with a br
 it('passes a bulkhead although every canceled call of the sequences fails', async () => {
   expect(await problemsOf({ order: ['bulkhead'], passesKey: true, cancels: true, scenario: 'generated' })).toEqual([]);
 });
+
+it('passes a retry under generated sequences', async () => {
+  expect(await problemsOf({ order: ['retry'], passesKey: true, scenario: 'generated' })).toEqual([]);
+});

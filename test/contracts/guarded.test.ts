@@ -19,7 +19,6 @@ describe('the contracts retry, circuitBreaker and bulkhead', () => {
     { order: ['bulkhead', 'breaker'], scenario: 'late-success' },
     { order: ['retry', 'breaker', 'bulkhead'], scenario: 'each-failure' },
     { order: ['bulkhead', 'breaker', 'retry'], scenario: 'pool-refills' },
-    { order: ['retry'], scenario: 'generated', passesKey: true },
     { order: ['breaker'], scenario: 'generated' },
     { order: ['bulkhead'], scenario: 'generated', passesKey: true },
   ])('pass $scenario on one endpoint in the order $order', async (design) => {
