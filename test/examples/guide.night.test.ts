@@ -1,7 +1,8 @@
-/** Runs the examples in the later sections of "Test an application". The page's commands are in test/guides. */
+/** Runs the examples of docs/reference/actions.md on the shop. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { testEnvironment } from '../../harness/compose/resolve/testing/fixtures.ts';
 import { copyShop, linkPackage, useProject } from '../guides/project.ts';
 import { run } from '../testing/program.ts';
 import { configWithExamples, exampleNames } from './guide.ts';
@@ -19,7 +20,8 @@ it.each(exampleNames.filter((name) => !name.startsWith('inspect')))(
   'the example %s passes on the shop',
   async (name) => {
     const filter = name.startsWith('faults') ? name : `${name}/kill`;
-    const { code, out, err } = await run(['run', filter, '--fail-on', 'unknown'], project());
+    const { PITCHPOLE_COMPOSE = '' } = testEnvironment();
+    const { code, out, err } = await run(['run', filter, '--fail-on', 'unknown'], project(), { PITCHPOLE_COMPOSE });
     expect([code, out], out + err).toEqual([0, expect.stringContaining('PASS (no violation)')]);
   },
 );
