@@ -39,10 +39,10 @@ it('an endless loop aborts the test and names the node', { timeout: 600_000 }, a
   expect([code === 0, out]).toEqual([false, expect.stringContaining('api has not returned to its event loop')]);
 });
 
-it('a failed crash test has a replay command only if it repeats', { timeout: 600_000 }, async () => {
+it('a crash test fails only if its failure repeats, and is otherwise an error', { timeout: 600_000 }, async () => {
   const steady = await run(['crash', 'steady'], folder);
   expect([steady.code, steady.out], steady.err).toEqual([1, expect.stringContaining('pitchpole crash steady')]);
   const { code, out, err } = await run(['crash', 'counting'], folder);
-  expect([code, out]).toEqual([70, '']);
-  expect(err).toMatch(/not deterministic; the first event that differs .* One execution failed: Duplicate effect/s);
+  expect([code, out], err).toEqual([70, expect.not.stringContaining('FAIL')]);
+  expect(out).toMatch(/not deterministic; the first event that differs .* One execution failed: Duplicate effect/s);
 });
