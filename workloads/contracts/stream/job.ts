@@ -46,7 +46,7 @@ const spareResultTime = seconds(2);
 /** The steps wait this much longer for a window than the model does, or they could end before its loss is proven. */
 const spareLossTime = seconds(1);
 const retryPause = milliseconds(200);
-/** More events would only lengthen the history. With far fewer, the watermark would stand still between them. */
+/** More events would only lengthen the history. With far fewer, the watermark would not advance between them. */
 const flowPace = { minPause: milliseconds(150), maxRounds: 30 };
 /** The pause between reads, as a share of the wait so far. Each read has all windows, so a long wait must not make many. */
 const readBackoff = 1 / 8;
