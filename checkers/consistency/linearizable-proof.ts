@@ -23,7 +23,7 @@ const attempt = { configurations: 200, steps: 10_000, perOperation: 4 };
 const maxLikely = 5;
 
 /**
- * The blocked operation comes first.
+ * The blocked operation comes first, and then the change that it most likely contradicts. Shrinking starts from these two.
  *
  * @param missed the acknowledged writes that its result lacks
  */

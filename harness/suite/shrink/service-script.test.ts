@@ -8,7 +8,7 @@ import { serviceOpenings } from './service-script.ts';
 /** The workload's first operation must stay. */
 const setup = { scenario: { workload: 'shop' }, registries: { workloads: { shop: { opening: 1 } } } } as unknown;
 
-function scriptsFor(history: History, evidence: Pick<Anomaly, 'operations' | 'values'>): SeededScript[] {
+function scriptsFor(history: History, evidence: Omit<Anomaly, 'name' | 'because'>): SeededScript[] {
   const verdicts = [invalid('shop', [{ name: 'bug', because: '', ...evidence }], '')];
   return serviceOpenings({ ...(setup as ScriptSetup), history, verdicts, anomaly: 'bug' }).map(([script]) => script);
 }
@@ -35,6 +35,12 @@ it('starts with the proof, its rivals and their faults, without the idle time, a
   const [first, second] = scriptsFor(staleRead, { operations: [2, 5] }).map(outlineOf);
   expect(first).toEqual(['opening 0', 'write 200', 'rival 205', 'stale-read 220', 'slow 100']);
   expect(second).toEqual(['opening 0', 'old-write 100', 'write 4100', 'rival 4105', 'stale-read 4120', 'slow 4000']);
+});
+
+it('starts at the conflict of a linearizability violation, however far back its proof goes', () => {
+  const counterexample = { model: 'register', stations: [], state: '2', blocked: [{ operation: 5, why: '' }] };
+  const [first] = scriptsFor(staleRead, { operations: [5, 2, 1], counterexample }).map(outlineOf);
+  expect(first).toEqual(['opening 0', 'write 200', 'rival 205', 'stale-read 220', 'slow 100']);
 });
 
 it('changes the seed only for an excerpt that has been tried', () => {

@@ -90,9 +90,18 @@ function withWatchLimit(whole: SeededScript, anomaly: Anomaly | undefined, histo
   return { ...whole, script: { ...whole.script, watch: anomaly.at } };
 }
 
+/**
+ * A violation of linearizability first cites the blocked operation and the change that it contradicts. The rest of its proof can go
+ * back to the first write of the key, and an excerpt that began there would never be short.
+ */
+function conflictOf({ operations, counterexample }: Anomaly): readonly number[] {
+  return counterexample === undefined ? operations : operations.slice(0, 2);
+}
+
 /** An operation is on the same entity if it has a key of the proof, or if its input has a value that the anomaly names. */
-function occurrenceOf({ operations: indices, values = [] }: Anomaly, { operations }: History): Occurrence {
-  const evidence = indices.flatMap((index) => operations[index] ?? []);
+function occurrenceOf(anomaly: Anomaly, { operations }: History): Occurrence {
+  const { values = [] } = anomaly;
+  const evidence = conflictOf(anomaly).flatMap((index) => operations[index] ?? []);
   const end = Math.max(...evidence.map(returnOf));
   const keys = new Set(evidence.flatMap(({ key }) => key ?? []));
   const names = values.filter((value) => typeof value === 'string').map((value) => JSON.stringify(value));
