@@ -2,7 +2,7 @@
 import { toJson } from '../json.ts';
 import type { Store } from '../stores/find.ts';
 import { maxRows, snapshots } from './snapshots.ts';
-import { type Observe, reconnecting } from './source.ts';
+import { lockWaitSeconds, type Observe, reconnecting } from './source.ts';
 
 export const quote = (name: unknown): string => `\`${String(name).replaceAll('`', '``')}\``;
 export const nameIn = ({ database }: Store, schema: unknown, table: unknown): string =>
@@ -24,6 +24,8 @@ export const observeMysql: Observe = async (store, address, opened) => {
   const tables = new Map<string, string>();
   const source = await snapshots({
     async versions(skipped) {
+      // Each time, because the connection may be a new one.
+      await query(`SET lock_wait_timeout = ${lockWaitSeconds}`, []);
       tables.clear();
       for (const [schema, table] of (await query(tablesQuery, [])).rows)
         tables.set(nameOf(schema, table), `${quote(schema)}.${quote(table)}`);

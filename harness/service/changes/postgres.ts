@@ -7,7 +7,7 @@ import type { StoreConnection } from '../stores/drivers.ts';
 import type { Store } from '../stores/find.ts';
 import { createPgoutputDecoder, tableName } from './pgoutput.ts';
 import { maxRows, snapshots } from './snapshots.ts';
-import { type Change, joined, type Observe, reconnecting, type Source } from './source.ts';
+import { type Change, joined, lockWaitSeconds, type Observe, reconnecting, type Source } from './source.ts';
 
 /** Adds `wal_level=logical` if the container is known to start the server with its command. A level of the user's stays. */
 export function withLogicalDecoding(container: SystemContainer): SystemContainer {
@@ -129,7 +129,7 @@ async function tablesOf(
 async function decoding(connection: StoreConnection, tables: readonly Table[], slot: string): Promise<Source> {
   const run = async (text: string) => (await connection.query(text, [])).rows;
   if ((await run('SHOW wal_level'))[0]?.[0] !== 'logical') throw new Error('the server does not log rows');
-  await run("SET lock_timeout = '5s'; SET synchronous_commit = local");
+  await run(`SET lock_timeout = '${lockWaitSeconds}s'; SET synchronous_commit = local`);
   // The slot ends with its connection.
   await run(
     "SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN ('idle_session_timeout', 'statement_timeout')",

@@ -4,6 +4,7 @@ import type { Json } from '../../core/model/types.ts';
 import { errorMessage } from '../../core/util/errors.ts';
 import { connect, type StoreConnection } from '../stores/drivers.ts';
 import type { Store } from '../stores/find.ts';
+import { isLockTimeout } from './rewind.ts';
 
 /** A row, document, key or request that has appeared or gone. An update is one of each. */
 export interface Change {
@@ -49,6 +50,9 @@ export const joined = (sources: readonly Source[]): Source => ({
 /** A store does not answer its observer, so nothing more can be compared. */
 export class Unobservable extends Error {}
 
+/** How long an observer waits for a table that another connection has locked. */
+export const lockWaitSeconds = 5;
+
 /** A server may close a connection that is idle. A query that fails is sent once more, on a new one. */
 export function reconnecting(store: Store, address: string): StoreConnection {
   let current = connect(store, address);
@@ -56,8 +60,9 @@ export function reconnecting(store: Store, address: string): StoreConnection {
   return {
     query: (text, values) =>
       current.query(text, values).catch((error: unknown) => {
-        // PostgreSQL has refused only the statement. A new connection would lose the slot.
-        if (isClosed || Object(error).severity === 'ERROR') throw error;
+        // A new connection would lose the settings, and in PostgreSQL the slot.
+        const onlyStatementFailed = Object(error).severity === 'ERROR' || isLockTimeout(error);
+        if (isClosed || onlyStatementFailed) throw error;
         current.close();
         current = connect(store, address);
         return current.query(text, values);
