@@ -13,8 +13,6 @@ export function hash(text: string): number {
   return (value ^ (value >>> 16)) >>> 0;
 }
 
-type Point = { readonly at: number; readonly shard: NodeId };
-
 export const slotOf = (key: string, slots: number): number => hash(key) % slots;
 
 /**
@@ -29,19 +27,28 @@ export function ownersOf(
   const all = Array.from({ length: slots }, (_, slot) => slot);
   if (mapping === 'modulo') return all.map((slot) => shards[slot % shards.length] as NodeId);
   if (mapping === 'range') return rangeOwners(shards, slots);
-  const points = shards
-    .flatMap((shard) => Array.from({ length: virtualNodes }, (_, index) => ({ at: hash(`${shard} ${index}`), shard })))
-    .sort((a, b) => a.at - b.at);
+  const pointsByShard = shards.map((shard) => pointsOf(shard, virtualNodes));
   return all.map((slot) => {
     const at = hash(`slot ${slot}`);
-    let [low, high] = [0, points.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((points[middle] as Point).at < at) low = middle + 1;
-      else high = middle;
-    }
-    return (points[low % points.length] as Point).shard;
+    const distances = pointsByShard.map((points) => distanceToNext(points, at));
+    return shards[distances.indexOf(Math.min(...distances))] as NodeId;
   });
+}
+
+/** A shard's places on the ring, in ascending order. A typed array, because every node sorts them at every start. */
+const pointsOf = (shard: NodeId, count: number): Uint32Array =>
+  new Uint32Array(count).map((_, index) => hash(`${shard} ${index}`)).sort();
+
+/** The distance from `at` to the next point. The ring has 2³² places, and the first point follows the last. */
+function distanceToNext(points: Uint32Array, at: number): number {
+  let [low, high] = [0, points.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if ((points[middle] as number) < at) low = middle + 1;
+    else high = middle;
+  }
+  const next = points[low % points.length] as number;
+  return (next - at) >>> 0;
 }
 
 /**

@@ -26,7 +26,7 @@ export function encodeJson(value: Json): Body {
 let arena = new Uint8Array(0);
 const arenaBytes = 65_536;
 
-function encode(text: string): Uint8Array {
+export function encode(text: string): Uint8Array {
   // A UTF-16 code unit takes at most three bytes in UTF-8.
   const maxBytes = text.length * 3;
   if (maxBytes > arenaBytes / 8) return encoder.encode(text);

@@ -4,13 +4,13 @@
  * corruption, see `records.ts`.
  */
 import type { Json } from '../../../harness/core/model/types.ts';
-import { crc32 } from './records.ts';
+import { crc32, encode } from './records.ts';
 
 const headerBytes = 12;
-const [encoder, decoder] = [new TextEncoder(), new TextDecoder()];
+const decoder = new TextDecoder();
 
 export function seal(number: number, value: Json): Uint8Array {
-  const body = encoder.encode(JSON.stringify(value));
+  const body = encode(JSON.stringify(value));
   const bytes = new Uint8Array(headerBytes + body.length);
   const view = new DataView(bytes.buffer);
   view.setUint32(4, number);

@@ -4,7 +4,7 @@
  */
 
 import { hashNumber } from '../parts/hash.ts';
-import { crc32, encodeJson, link } from '../parts/records.ts';
+import { encodeJson, link } from '../parts/records.ts';
 import { type Cell, emptyCell } from './versions.ts';
 
 const leaves = 64;
@@ -12,7 +12,7 @@ const leaves = 64;
 /** Tree nodes are numbered from the root, 1. The children of `place` are `2 * place` and `2 * place + 1`. */
 export const root = 1;
 export const isLeaf = (place: number): boolean => place >= leaves;
-export const leafOf = (key: string): number => leaves + (crc32(encodeJson(key).bytes) % leaves);
+export const leafOf = (key: string): number => leaves + (encodeJson(key).checksum % leaves);
 
 /** The change to a leaf's hash. It is computed once and applied to the tree of each peer that shares the key. */
 export interface Change {

@@ -19,6 +19,7 @@ const checksumHistory = 1024;
 
 export function createTable(): Table {
   const rows = new Map<string, Json>();
+  const rowChecksums = new Map<string, number>();
   const checksums = new Map<number, number>([[0, 0]]);
   let position = 0;
   let checksum = 0;
@@ -35,7 +36,9 @@ export function createTable(): Table {
         const before = rows.get(key);
         const after = action === 'write' ? value : [...((before as readonly Json[] | undefined) ?? []), value];
         rows.set(key, after);
-        checksum ^= (before === undefined ? 0 : checksumOf(key, before)) ^ checksumOf(key, after);
+        const rowChecksum = checksumOf(key, after);
+        checksum ^= (rowChecksums.get(key) ?? 0) ^ rowChecksum;
+        rowChecksums.set(key, rowChecksum);
       }
       position++;
       checksums.set(position, checksum);
@@ -43,6 +46,7 @@ export function createTable(): Table {
     },
     clear() {
       rows.clear();
+      rowChecksums.clear();
       checksums.clear();
       checksums.set(0, 0);
       position = 0;
