@@ -68,7 +68,7 @@ export function breakdownOf(
 function talliesOf(operations: readonly Operation[], nameOf: (operation: Operation) => string): Tally[] {
   const tallies = [...groupBy(operations, nameOf)].map(([name, group]) => {
     const byType = groupBy(group, ({ completion }) => completion.type);
-    const latencies = Float64Array.from(byType.get('ok') ?? [], latencyOf).sort();
+    const latencies = new Float64Array(byType.get('ok')?.map(latencyOf) ?? []).sort();
     return {
       name: visible(name),
       ok: latencies.length,
@@ -84,20 +84,20 @@ function talliesOf(operations: readonly Operation[], nameOf: (operation: Operati
 
 /** Errors that differ only in numbers, such as IDs and ports, count as one. HTTP status codes stay apart. */
 function commonErrors(operations: readonly Operation[]): Tally['errors'] {
-  const errors = operations.flatMap(({ completion }) => {
-    if (completion.type === 'ok') return [];
+  const counts = new Map<string, number>();
+  for (const { completion } of operations) {
+    if (completion.type === 'ok') continue;
     // The response to a refusal says why, such as "out of stock".
     const { error, output = null } = completion;
-    return output === null ? error : `${error}: ${jsonText(output, maxErrorLength)}`;
-  });
+    const text = output === null ? error : `${error}: ${jsonText(output, maxErrorLength)}`;
+    counts.set(text, (counts.get(text) ?? 0) + 1);
+  }
   const kindOf = (error: string): string =>
     error.slice(0, 2 * maxErrorLength).replace(/(HTTP \d{3})|[\da-f-]{16,}|\d+/g, (_, status = '#') => status);
-  return [...groupBy(errors, kindOf).values()]
-    .sort((a, b) => b.length - a.length)
-    .slice(0, maxErrors)
-    .map((similar) => {
-      const [first = ''] = similar;
-      const text = visible(truncate(first, maxErrorLength));
-      return { text: similar.every((error) => error === first) ? text : `${text} (or similar)`, count: similar.length };
-    });
+  const kinds = [...groupBy(counts.keys(), kindOf).values()].map((similar) => {
+    const text = visible(truncate(similar[0], maxErrorLength));
+    const count = similar.reduce((sum, error) => sum + (counts.get(error) ?? 0), 0);
+    return { text: similar.length === 1 ? text : `${text} (or similar)`, count };
+  });
+  return kinds.sort((a, b) => b.count - a.count).slice(0, maxErrors);
 }

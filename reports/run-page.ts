@@ -11,6 +11,7 @@ import type { Anomaly, Validity } from '../harness/core/model/verdict.ts';
 import { unacceptedIn } from '../harness/core/test/known.ts';
 import type { Trace } from '../harness/core/trace/trace.ts';
 import { defined } from '../harness/core/util/defined.ts';
+import { memoized } from '../harness/core/util/memoized.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { mainAnomaly, type Summary, summarize } from './summary.ts';
 import { plural, type Shown, sentence, visible } from './text.ts';
@@ -171,6 +172,7 @@ function withoutLargeValues(history: History, summary: Summary): History {
   let left = valueCaps.total;
   const operations = history.operations.map((operation): Operation => {
     const shown = (value: Json): Json => {
+      if (value === null || typeof value === 'number') return value;
       const { length } = typeof value === 'string' ? value : (JSON.stringify(value) ?? '');
       if (length <= valueCaps.small) return value;
       if (length > valueCaps.one || (length > left && !summary.operations.includes(operation.index))) {
@@ -180,9 +182,11 @@ function withoutLargeValues(history: History, summary: Summary): History {
       left -= length;
       return value;
     };
-    const { input, completion } = operation;
+    const { completion } = operation;
     const output = completion.output && shown(completion.output);
-    return { ...operation, input: shown(input), completion: { ...completion, ...defined({ output }) } };
+    const input = shown(operation.input);
+    if (input === operation.input && output === completion.output) return operation;
+    return { ...operation, input, completion: { ...completion, ...defined({ output }) } };
   });
   return { ...history, operations };
 }
@@ -207,11 +211,8 @@ function thinned(observations: History['observations'], cap: number): History['o
 
 function outcomeOf({ calledAt, returnedAt, completion: { type } }: Operation): Outcome {
   const rounded = (at: Nanos): Nanos => Math.round(at / 1_000) * 1_000;
-  return {
-    calledAt: rounded(calledAt),
-    ...(returnedAt === undefined ? {} : { returnedAt: rounded(returnedAt) }),
-    completion: { type },
-  };
+  if (returnedAt === undefined) return { calledAt: rounded(calledAt), completion: { type } };
+  return { calledAt: rounded(calledAt), returnedAt: rounded(returnedAt), completion: { type } };
 }
 
 /** The first broken invariant, unless it is the anomaly itself. */
@@ -232,23 +233,12 @@ export function anomalyOf(run: RunResult | undefined, { test, known }: TestResul
 /** The outcomes of all operations, including those omitted from the page. */
 export const outcomesOf = ({ outcomes, history }: RunPage): readonly Outcome[] => outcomes ?? history?.operations ?? [];
 
-/** Caches by object identity. A page renders many times and can have tens of thousands of operations. */
-function memoize<K extends object, V>(work: (key: K) => V): (key: K) => V {
-  const known = new WeakMap<K, V>();
-  return (key) => {
-    const before = known.get(key);
-    if (before !== undefined) return before;
-    const value = work(key);
-    known.set(key, value);
-    return value;
-  };
-}
-
 /** The page's operations by their index in the full history. */
 export const operationsByIndex = (history: History | undefined): ReadonlyMap<number, Operation> =>
   history === undefined ? new Map() : indexed(history);
 
-const indexed = memoize(
+/** A page renders many times and can have tens of thousands of operations. */
+const indexed = memoized(
   ({ operations }: History): ReadonlyMap<number, Operation> =>
     new Map(operations.map((operation) => [operation.index, operation])),
 );
