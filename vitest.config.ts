@@ -37,6 +37,7 @@ const isolated = [
   'harness/docker/agent/clock/*.test.ts',
   'harness/process/*.test.ts',
   'harness/points/explorer.test.ts',
+  'harness/service/changes/mysql.test.ts',
   'harness/record/command/suite.test.ts',
   'harness/sim/{guard,seal,library/library,node/program,node/conformance/conformance}.test.ts',
   'harness/sim/lockstep/*.test.ts',

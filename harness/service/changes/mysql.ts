@@ -13,10 +13,12 @@ const tablesQuery = `SELECT table_schema, table_name FROM information_schema.tab
   WHERE table_type NOT IN ('VIEW', 'SEQUENCE', 'TEMPORARY') AND ${isUsers} ORDER BY 1, 2`;
 const sequencesQuery = `SELECT table_schema, table_name, column_name FROM information_schema.columns
   WHERE (extra LIKE '%auto_increment%' OR column_default LIKE 'nextval(%') AND ${isUsers}`;
+const limitLockWait = `SET lock_wait_timeout = ${lockWaitSeconds}`;
 
 export const observeMysql: Observe = async (store, address, opened) => {
-  const { query, close } = reconnecting(store, address);
+  const { query, close } = reconnecting(store, address, limitLockWait);
   opened(close);
+  await query(limitLockWait, []);
   const nameOf = (schema: unknown, table: unknown): string => nameIn(store, schema, table);
   const sequences = (await query(sequencesQuery, [])).rows.map(
     ([schema, table, column]) => `${nameOf(schema, table)}.${column}`,
@@ -24,8 +26,6 @@ export const observeMysql: Observe = async (store, address, opened) => {
   const tables = new Map<string, string>();
   const source = await snapshots({
     async versions(skipped) {
-      // Each time, because the connection may be a new one.
-      await query(`SET lock_wait_timeout = ${lockWaitSeconds}`, []);
       tables.clear();
       for (const [schema, table] of (await query(tablesQuery, [])).rows)
         tables.set(nameOf(schema, table), `${quote(schema)}.${quote(table)}`);

@@ -53,18 +53,23 @@ export class Unobservable extends Error {}
 /** How long an observer waits for a table that another connection has locked. */
 export const lockWaitSeconds = 5;
 
-/** A server may close a connection that is idle. A query that fails is sent once more, on a new one. */
-export function reconnecting(store: Store, address: string): StoreConnection {
+/**
+ * A server may close a connection that is idle. A query that fails is sent once more, on a new one.
+ *
+ * @param restore a statement that gives a new connection the settings of the old one
+ */
+export function reconnecting(store: Store, address: string, restore?: string): StoreConnection {
   let current = connect(store, address);
   let isClosed = false;
   return {
     query: (text, values) =>
-      current.query(text, values).catch((error: unknown) => {
+      current.query(text, values).catch(async (error: unknown) => {
         // A new connection would lose the settings, and in PostgreSQL the slot.
         const onlyStatementFailed = Object(error).severity === 'ERROR' || isLockTimeout(error);
         if (isClosed || onlyStatementFailed) throw error;
         current.close();
         current = connect(store, address);
+        if (restore !== undefined) await current.query(restore, []);
         return current.query(text, values);
       }),
     close() {
