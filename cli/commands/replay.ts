@@ -51,8 +51,6 @@ import { type Origin, originOf, replay as replayRun } from '../../harness/run/re
 import type { Overrides } from '../../harness/run/run-config.ts';
 import { findingOfRuns } from '../../harness/suite/results/single-runs.ts';
 import { storedRun } from '../../harness/suite/runners/stored-run.ts';
-import { displayStatus } from '../../reports/model.ts';
-import { statusLabel } from '../../reports/status.ts';
 import { selectionFlags, selectionOf } from '../../reports/text.ts';
 import type { BreakFlags } from '../replay/breakpoint.ts';
 import { createReplayCheck } from '../replay/replay-check.ts';
@@ -194,7 +192,7 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   context.stdout.write(
     flags.json
       ? `${JSON.stringify({ ...encodeRun(run), ...details }, null, 2)}\n`
-      : replayText(context, { ...run, ...details }, variantLabel(test), statusLabel(displayStatus(finding)), used),
+      : replayText(context, { ...run, ...details }, variantLabel(test), finding, used),
   );
   // A buggy variant that is inconclusive has not failed as expected.
   return mustPass(test) || result.interrupted ? exitCode : Number(finding.outcome !== 'PASS');

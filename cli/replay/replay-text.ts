@@ -1,8 +1,11 @@
 /** The output of `pitchpole replay`. */
 import { Chalk } from 'chalk';
 import type { Context } from '../../controller/context.ts';
-import type { RunResult } from '../../harness/core/model/finding.ts';
+import type { Finding, RunResult } from '../../harness/core/model/finding.ts';
 import { seedText } from '../../harness/core/util/random.ts';
+import { proofLines } from '../../reports/contract.ts';
+import { displayStatus } from '../../reports/model.ts';
+import { statusLabel } from '../../reports/status.ts';
 import { cycleLines, plural } from '../../reports/text.ts';
 
 interface ReplaySummary extends Omit<RunResult, 'history'> {
@@ -20,7 +23,7 @@ export function replayText(
   { stdout }: Context,
   run: ReplaySummary,
   variant: string | undefined,
-  outcome: string,
+  finding: Finding,
   used: Readonly<Record<string, string>>,
 ): string {
   const chalk = new Chalk({ level: stdout.colors });
@@ -39,9 +42,10 @@ export function replayText(
     ...run.doubts.map((warning) => `  ${chalk.yellow('warning')}  ${warning}`),
     ...(run.differences ?? []).map((text) => `  ${chalk.yellow('warning')}  not as in the recorded run: ${text}`),
     ...(run.signal ? [`  signal at ${(run.signal.at / 1e9).toFixed(3)} s: ${run.signal.because}`] : []),
+    ...proofLines(finding).map((line) => `  ${line}`),
     ...faultComparison(run),
     ...Object.entries(used).map(([name, value]) => `used     ${name}: ${value}`),
-    `result   ${outcome}`,
+    `result   ${statusLabel(displayStatus(finding))}`,
     `history  ${run.file}`,
     `sha256   ${run.digest}`,
     ...(run.report === undefined ? [] : [`report   ${run.report}`]),

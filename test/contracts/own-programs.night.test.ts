@@ -75,6 +75,8 @@ test.each([
   ['a bucket that drops refills of less than a token', '1', 'limiter/false-limiting', 'user-returns', 'False limiting'],
 ])('finds %s, and passes its fix', async (_, BUG, pattern, scenario, text) => {
   const words = ['replay', pattern, '--flaw', scenario, '--seed', '1'];
-  expect(await run(words, project(), { BUG })).toMatchObject({ code: 1, out: expect.stringContaining(text) });
+  const failed = await run(words, project(), { BUG });
+  expect(failed).toMatchObject({ code: 1, out: expect.stringContaining(text) });
+  expect(failed.out, 'the timeline marks the wrong operation').toMatch(/^ {2}✕ *\d+\.\d{3} s /m);
   expect(await run(words, project())).toMatchObject({ code: 0 });
 });
