@@ -31,7 +31,8 @@ export function describeLimit({ algorithm, limit, per, burst = limit, tolerance 
   const atOnce = algorithm === 'token-bucket' ? ` with a burst of ${formatCount(burst)}` : '';
   const margins = [
     ...(tolerance > 0 ? [`a tolerance of ${formatCount(tolerance)}`] : []),
-    ...(tick > 0 ? [`a tick of ${formatDuration(tick)}`] : []),
+    // The checker adds the delays of a busy host to the promised tick.
+    ...(tick > 0 ? [`${formatDuration(tick)} for a late refill`] : []),
   ];
   return `${rate}${atOnce}${margins.length > 0 ? `, plus ${margins.join(' and ')}` : ''}`;
 }
