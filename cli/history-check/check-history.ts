@@ -60,8 +60,9 @@ export async function checkHistory(
     const verdicts = (await import('./stored-run.ts')).checkStoredRun(history, await registry(history.header));
     const verdict = together(verdicts);
     const decisive = verdicts.find(({ valid, abstained }) => valid === verdict && !abstained);
-    const because = [...(decisive === undefined ? [] : [decisive.summary]), ...abstentionsOf(verdicts)];
-    return { ...about, verdict, because: because.join('; '), verdicts };
+    const reasons = [...(decisive === undefined ? [] : [decisive.summary]), ...abstentionsOf(verdicts)];
+    const clauses = reasons.map((reason, index) => (index < reasons.length - 1 ? reason.replace(/\.$/, '') : reason));
+    return { ...about, verdict, because: clauses.join('; '), verdicts };
   }
   const named = options.model ?? (origin === 'pitchpole' ? undefined : history.header.model);
   const keyed = origin === 'pitchpole' ? history : (withKeys(history) ?? history);

@@ -4,7 +4,7 @@ import type { Context } from '../../controller/context.ts';
 import type { Finding, RunResult } from '../../harness/core/model/finding.ts';
 import { seedText } from '../../harness/core/util/random.ts';
 import { proofLines } from '../../reports/contract.ts';
-import { displayStatus } from '../../reports/model.ts';
+import { displayStatus, findingSentence } from '../../reports/model.ts';
 import { statusLabel } from '../../reports/status.ts';
 import { cycleLines, plural } from '../../reports/text.ts';
 
@@ -42,7 +42,7 @@ export function replayText(
     ...run.doubts.map((warning) => `  ${chalk.yellow('warning')}  ${warning}`),
     ...(run.differences ?? []).map((text) => `  ${chalk.yellow('warning')}  not as in the recorded run: ${text}`),
     ...(run.signal ? [`  signal at ${(run.signal.at / 1e9).toFixed(3)} s: ${run.signal.because}`] : []),
-    ...proofLines(finding).map((line) => `  ${line}`),
+    ...violationLines(finding),
     ...faultComparison(run),
     ...Object.entries(used).map(([name, value]) => `used     ${name}: ${value}`),
     `result   ${statusLabel(displayStatus(finding))}`,
@@ -51,6 +51,13 @@ export function replayText(
     ...(run.report === undefined ? [] : [`report   ${run.report}`]),
   ];
   return `${lines.join('\n')}\n`;
+}
+
+/** With a sentence of its own, because a checker's summary may describe a later violation than the timeline does. */
+function violationLines(finding: Finding): string[] {
+  const timeline = proofLines(finding);
+  if (timeline.length === 0) return [];
+  return [`timeline ${findingSentence(finding)}`, ...timeline.map((line) => `  ${line}`)];
 }
 
 function faultComparison({ faultsBefore, faultsHere }: ReplaySummary): string[] {

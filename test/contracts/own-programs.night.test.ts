@@ -77,6 +77,14 @@ test.each([
   const words = ['replay', pattern, '--flaw', scenario, '--seed', '1'];
   const failed = await run(words, project(), { BUG });
   expect(failed).toMatchObject({ code: 1, out: expect.stringContaining(text) });
+  expect(failed.out).toContain(`\ntimeline ${text}`);
   expect(failed.out, 'the timeline marks the wrong operation').toMatch(/^ {2}✕ *\d+\.\d{3} s /m);
   expect(await run(words, project())).toMatchObject({ code: 0 });
+});
+
+test('`check` names the violation and the skipped checkers in one sentence', async () => {
+  const words = ['replay', 'limiter/false-limiting', '--scenario', 'user-returns', '--seed', '1', '--json'];
+  const { file } = JSON.parse((await run(words, project(), { BUG: '1' })).out);
+  const { out } = await run(['check', file], project());
+  expect(out).toMatch(/False limiting.*[^.]; retryAfter was skipped/);
 });
