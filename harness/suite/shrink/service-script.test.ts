@@ -37,10 +37,11 @@ it('starts with the proof, its rivals and their faults, without the idle time, a
   expect(second).toEqual(['opening 0', 'old-write 100', 'write 4100', 'rival 4105', 'stale-read 4120', 'slow 4000']);
 });
 
-it('starts at the conflict of a linearizability violation, however far back its proof goes', () => {
+it('starts at the conflict of a linearizability violation, and tries its whole proof in the second round', () => {
   const counterexample = { model: 'register', stations: [], state: '2', blocked: [{ operation: 5, why: '' }] };
-  const [first] = scriptsFor(staleRead, { operations: [5, 2, 1], counterexample }).map(outlineOf);
-  expect(first).toEqual(['opening 0', 'write 200', 'rival 205', 'stale-read 220', 'slow 100']);
+  const scripts = scriptsFor(staleRead, { operations: [5, 2, 1], counterexample }).map(outlineOf);
+  expect(scripts[0]).toEqual(['opening 0', 'write 200', 'rival 205', 'stale-read 220', 'slow 100']);
+  expect(scripts[8]).toContain('old-write 100');
 });
 
 it('changes the seed only for an excerpt that has been tried', () => {

@@ -66,13 +66,13 @@ export function serviceOpenings(failure: Failure): readonly Opening[] {
   const { history, verdicts = [], anomaly } = failure;
   const anomalies = verdicts.flatMap((verdict) => verdict.anomalies).filter(({ name }) => name === anomaly);
   const whole = withWatchLimit(serviceScriptOf(history), anomalies[0], history);
-  const occurrences = anomalies
-    .map((found) => occurrenceOf(found, history))
-    .filter(({ proof, related }) => proof.length + related.length > 0);
-  const [first] = occurrences;
+  const conflicts = occurrencesOf(anomalies.map(conflictOf), history);
+  const proofs = occurrencesOf(anomalies, history);
+  const [first] = conflicts;
   if (first === undefined) return [[whole, 2]];
   const repeats = new Map<string, number>();
   const excerpts = Array.from({ length: excerptAttempts }, (_, attempt): Opening => {
+    const occurrences = attempt < contextSizes.length ? conflicts : proofs;
     const occurrence = occurrences[attempt % occurrences.length] ?? first;
     const kept = withContext(occurrence, contextSizes[attempt % contextSizes.length] ?? 0);
     // The seed decides which processes stall, which a race may need. So it changes only for an excerpt that has been tried.
@@ -92,16 +92,20 @@ function withWatchLimit(whole: SeededScript, anomaly: Anomaly | undefined, histo
 
 /**
  * A violation of linearizability first cites the blocked operation and the change that it contradicts. The rest of its proof can go
- * back to the first write of the key, and an excerpt that began there would never be short.
+ * back to the first write of the key, so the conflict alone is tried first. It may lack the write of the value that was read.
  */
-function conflictOf({ operations, counterexample }: Anomaly): readonly number[] {
-  return counterexample === undefined ? operations : operations.slice(0, 2);
+function conflictOf(anomaly: Anomaly): Anomaly {
+  return anomaly.counterexample === undefined ? anomaly : { ...anomaly, operations: anomaly.operations.slice(0, 2) };
 }
 
+const occurrencesOf = (anomalies: readonly Anomaly[], history: History): Occurrence[] =>
+  anomalies
+    .map((anomaly) => occurrenceOf(anomaly, history))
+    .filter(({ proof, related }) => proof.length + related.length > 0);
+
 /** An operation is on the same entity if it has a key of the proof, or if its input has a value that the anomaly names. */
-function occurrenceOf(anomaly: Anomaly, { operations }: History): Occurrence {
-  const { values = [] } = anomaly;
-  const evidence = conflictOf(anomaly).flatMap((index) => operations[index] ?? []);
+function occurrenceOf({ operations: indices, values = [] }: Anomaly, { operations }: History): Occurrence {
+  const evidence = indices.flatMap((index) => operations[index] ?? []);
   const end = Math.max(...evidence.map(returnOf));
   const keys = new Set(evidence.flatMap(({ key }) => key ?? []));
   const names = values.filter((value) => typeof value === 'string').map((value) => JSON.stringify(value));
