@@ -5,7 +5,9 @@ import {
   assembledNote,
   type History,
   type Json,
+  type JsonObject,
   type Nanos,
+  type NodeEvent,
   type NodeId,
   substitutionNote,
 } from '../../harness/core/model/types.ts';
@@ -25,8 +27,12 @@ export interface NodeLane {
   /** The node, plus the component if the lane shows one: `c1`, `c1 d2`. */
   readonly label: string;
   readonly spans: readonly Span[];
-  readonly marks: readonly { readonly at: Nanos; readonly label: string }[];
+  /** The events that report no state. There can be thousands, of which few are drawn. */
+  readonly marks: readonly NodeEvent[];
 }
+
+export const markLabel = ({ kind, name = kind, data }: NodeEvent): string =>
+  data === undefined ? name : `${name} ${jsonText(data)}`;
 
 /** These say nothing about the state of a node, and other parts of the page show them. */
 const notesOfHarness: readonly (string | undefined)[] = [
@@ -46,7 +52,7 @@ export function nodeLanes(history: History): NodeLane[] {
   return history.header.nodes.flatMap((node) => {
     const events = history.events.filter((event) => event.node === node && !notesOfHarness.includes(event.name));
     const spans: Span[] = [...leadership(history, node)];
-    const marks: { at: Nanos; label: string }[] = [];
+    const marks: NodeEvent[] = [];
     const states = new Map<string, Span[]>();
     let open: Omit<Span, 'to'> | undefined;
     let startedAt: Nanos = 0;
@@ -78,7 +84,7 @@ export function nodeLanes(history: History): NodeLane[] {
         if (kind === 'started') startedAt = at;
       } else {
         const step = stateOf(data);
-        if (step === undefined) marks.push({ at, label: data === undefined ? name : `${name} ${jsonText(data)}` });
+        if (step === undefined) marks.push(event);
         else {
           const label = `${node} ${step.of ?? name}`;
           const lane = states.get(label) ?? [];
@@ -103,11 +109,15 @@ export function nodeLanes(history: History): NodeLane[] {
 function stateOf(data: Json | undefined): { state: string; from?: string; of?: string } | undefined {
   if (typeof data === 'string') return { state: data };
   if (data === null || typeof data !== 'object' || Array.isArray(data)) return undefined;
-  const { state, to = state, from, instance } = data as { readonly [key: string]: Json };
-  const [[, subject] = [], [flag = '', isSet] = [], ...more] = Object.entries(data);
-  if (typeof subject === 'string' && /^is[A-Z]/.test(flag) && more.length === 0) {
-    return { state: `${isSet ? '' : 'not '}${flag.slice(2).toLowerCase()}`, of: subject };
+  const fields = data as JsonObject;
+  const names = Object.keys(fields);
+  const flag = names[1] ?? '';
+  if (names.length === 2 && /^is[A-Z]/.test(flag)) {
+    const [subject, isSet] = Object.values(fields);
+    const adjective = flag.slice('is'.length).toLowerCase();
+    if (typeof subject === 'string') return { state: isSet ? adjective : `not ${adjective}`, of: subject };
   }
+  const { state, to = state, from, instance } = fields;
   // `to` on its own is the recipient of a message, not a state.
   if (typeof to !== 'string' || (state ?? from) === undefined) return undefined;
   return {

@@ -13,7 +13,7 @@ import type { Fault, Nanos, Operation } from '../../../harness/core/model/types.
 import { type Focus, membershipText, rowsText, stepsText } from '../../gist.ts';
 import { faultText, requestText, resultText, timestampText } from '../../text.ts';
 import { type Axis, orderAxis, timeAxis } from '../../timeline/axes.ts';
-import type { NodeLane, Span } from '../../timeline/node-lanes.ts';
+import { markLabel, type NodeLane, type Span } from '../../timeline/node-lanes.ts';
 import {
   band,
   characterWidth,
@@ -167,10 +167,10 @@ const rule = (y: number, width: number): unknown => html`<line x1="0" x2=${width
 
 /** Reserves room for each event's label, up to the next event. Returns nothing unless all labels fit. */
 function namedMarks(marks: NodeLane['marks'], end: Nanos, space: number): { from: Nanos; to: Nanos; width: number }[] {
-  const boxes = marks.map(({ at, label }, position) => ({
-    from: at,
+  const boxes = marks.map((mark, position) => ({
+    from: mark.at,
     to: marks[position + 1]?.at ?? end,
-    width: markWidth(label),
+    width: markWidth(markLabel(mark)),
   }));
   return boxes.reduce((sum, { width }) => sum + width, 0) <= space ? boxes.filter(({ from, to }) => from < to) : [];
 }

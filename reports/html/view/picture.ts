@@ -6,7 +6,7 @@ import { truncate } from '../../../harness/core/measure/format.ts';
 import type { Fault, Nanos } from '../../../harness/core/model/types.ts';
 import { faultText, timestampText } from '../../text.ts';
 import type { Axis } from '../../timeline/axes.ts';
-import type { NodeLane } from '../../timeline/node-lanes.ts';
+import { markLabel, type NodeLane } from '../../timeline/node-lanes.ts';
 
 /** The width of a character in the timelines' monospace font, in pixels. */
 export const characterWidth = 7.3;
@@ -70,7 +70,9 @@ export function nodeLane(lane: NodeLane, axis: Axis, y: number, height: number):
   // Thousands of overlapping markers would slow down the page, so draw only the last one at each x coordinate.
   const drawn = [...new Map(lane.marks.map((mark) => [Math.floor(axis.x(mark.at) / markSize), mark])).values()];
   const taken = [...lane.spans.map(({ from }) => axis.x(from)), ...drawn.map(({ at }) => axis.x(at)), axis.width];
-  const marks = drawn.map(({ at, label }) => {
+  const marks = drawn.map((mark) => {
+    const { at } = mark;
+    const label = markLabel(mark);
     const x = axis.x(at);
     const text = truncate(label, markLabelLength);
     const isFree = lane.spans.every(({ from, to }) => x < axis.x(from) - 4 || x > axis.x(to) - 4);
