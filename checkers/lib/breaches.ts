@@ -24,9 +24,10 @@ export const breaches = ({ name, anomaly, what, cases }: BreachesOptions): Check
   check(history) {
     const all = cases(history);
     if (all.length === 0) return abstained(name, `skipped: there were no ${what}`, [anomaly]);
-    const anomalies = all.flatMap(({ at, operations = [], breach }): Anomaly[] =>
-      breach === undefined ? [] : [{ name: anomaly, because: breach, operations, at }],
-    );
+    const anomalies: Anomaly[] = [];
+    for (const { at, operations = [], breach } of all) {
+      if (breach !== undefined) anomalies.push({ name: anomaly, because: breach, operations, at });
+    }
     const text = `${formatCount(all.length)} ${what}, ${formatCount(anomalies.length)} wrong`;
     if (anomalies.length === 0) return valid(name, text);
     return invalid(name, anomalies.slice(0, 20), `${text}. ${anomalies[0]?.because}`);

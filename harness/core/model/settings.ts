@@ -34,9 +34,9 @@ export function readSettings<
   ...[choices]: keyof Choices<Reference> extends never ? [] : [choices: Texts]
 ): SettingsOf<Reference, Texts> {
   const settings: Record<string, Setting> = { ...reference };
-  for (const [name, value] of Object.entries(reference)) {
+  for (const name in variant) {
     const given = variant[name];
-    if (given === undefined || typeof given !== typeof value) continue;
+    if (given === undefined || !Object.hasOwn(reference, name) || typeof given !== typeof reference[name]) continue;
     const allowed = (choices as Readonly<Record<string, readonly string[]>> | undefined)?.[name];
     if (typeof given === 'string' && allowed?.includes(given) !== true) refuse(name, given, allowed ?? []);
     settings[name] = given as Setting;
