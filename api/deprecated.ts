@@ -259,7 +259,7 @@ export {
 export {
   /** @deprecated Import it from `pitchpole/sim`. */
   loadLibrary,
-} from '../harness/sim/library/library.ts';
+} from '../harness/worlds/sim/library/library.ts';
 export {
   /** @deprecated Import it from `pitchpole/sim`. */
   type Calls,

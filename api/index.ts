@@ -6,7 +6,6 @@
  */
 
 export { type Config, type ConfigInput, defineConfig } from '../controller/options/define-config.ts';
-export { composeFile } from '../harness/compose/compose-file.ts';
 export type { KnownFailure } from '../harness/config.ts';
 export type {
   Finding,
@@ -128,10 +127,6 @@ export {
 export type { Duration, DurationText } from '../harness/core/util/duration.ts';
 export { HarnessError } from '../harness/core/util/errors.ts';
 export type { Random } from '../harness/core/util/random.ts';
-export type {
-  /** Options of `clientProgram`. */
-  ClientProgramOptions,
-} from '../harness/process/client-program.ts';
 export type { Accepted } from '../harness/service/accept.ts';
 export { type Action, type ActionContext, type Actions, action } from '../harness/service/actions/action.ts';
 export {
@@ -188,6 +183,11 @@ export type { CsrfOptions } from '../harness/service/users/cookies.ts';
 export type { FormFields, FormOptions, Page } from '../harness/service/users/form.ts';
 export type { LoginContext, Users } from '../harness/service/users/login.ts';
 export type { User, UserContext } from '../harness/service/users/visitors.ts';
+export { composeFile } from '../harness/worlds/compose/compose-file.ts';
+export type {
+  /** Options of `clientProgram`. */
+  ClientProgramOptions,
+} from '../harness/worlds/process/client-program.ts';
 export { nemeses, workloads } from '../targets/built-ins.ts';
 export { batch } from '../workloads/contracts/batch/contract.ts';
 export type { BatchOptions } from '../workloads/contracts/batch/options.ts';

@@ -30,7 +30,7 @@ export type {
   Reply,
   Violation,
 } from '../harness/core/model/target.ts';
-export { loadLibrary } from '../harness/sim/library/library.ts';
+export { loadLibrary } from '../harness/worlds/sim/library/library.ts';
 export {
   /** The pending requests of one node to its peers. */
   type Calls,

@@ -14,9 +14,12 @@ import type { History } from '../harness/core/model/types.ts';
 import type { Checker } from '../harness/core/model/verdict.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { resolveMillis, type WithDurationText } from '../harness/core/util/duration.ts';
-import { type ClientProgramOptions, clientProgram as createClientProgram } from '../harness/process/client-program.ts';
 import { runOnce as run } from '../harness/run/run.ts';
 import { defineService as createService, type Service } from '../harness/service/service.ts';
+import {
+  type ClientProgramOptions,
+  clientProgram as createClientProgram,
+} from '../harness/worlds/process/client-program.ts';
 import { checkers as builtInCheckers } from '../targets/built-ins.ts';
 import { createChecker } from '../targets/public-checkers.ts';
 import { type RunConfig, type RunOptions, withCurrentNames } from './run-options.ts';

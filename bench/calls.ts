@@ -15,9 +15,9 @@ import { type Calls, callFaults } from '../harness/core/faults/cluster.ts';
 import { createRecorder, type Recorder } from '../harness/core/history/history.ts';
 import { formatCount } from '../harness/core/measure/format.ts';
 import { type HistoryHeader, missingCallsNote } from '../harness/core/model/types.ts';
-import { connectEngine, runLabel } from '../harness/docker/engine/engine.ts';
-import { createDockerWorld, type DockerWorld } from '../harness/docker/world.ts';
 import { createHistoryFile } from '../harness/histories/history-file.ts';
+import { connectEngine, runLabel } from '../harness/worlds/docker/engine/engine.ts';
+import { createDockerWorld, type DockerWorld } from '../harness/worlds/docker/world.ts';
 
 const clients = 8;
 /** A turn ends at either limit. All turns together stay below the limit of calls in a history. */

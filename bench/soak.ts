@@ -12,7 +12,7 @@ import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { formatDuration } from '../harness/core/measure/format.ts';
 import { createRandom } from '../harness/core/util/random.ts';
-import { connectEngine, requireEngine } from '../harness/docker/engine/engine.ts';
+import { connectEngine, requireEngine } from '../harness/worlds/docker/engine/engine.ts';
 import { compileController } from './soak/compile.ts';
 import { remainsOf, type Soaked, soak } from './soak/schedule.ts';
 

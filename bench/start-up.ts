@@ -11,7 +11,7 @@ import { openProject } from '../controller/lookup.ts';
 import { createRecorder } from '../harness/core/history/history.ts';
 import type { HistoryHeader } from '../harness/core/model/types.ts';
 import { assert } from '../harness/core/util/errors.ts';
-import { createDockerWorld } from '../harness/docker/world.ts';
+import { createDockerWorld } from '../harness/worlds/docker/world.ts';
 
 const { runs, config } = parseArgs({
   options: {

@@ -1,15 +1,15 @@
 /**
  * The faults that the simulator and the process world support, and how, or why not. This does not depend on the host.
- * Container faults have to be probed (`harness/docker/doctor.ts`).
+ * Container faults have to be probed (`harness/worlds/docker/doctor.ts`).
  */
 import type { Capability } from '../harness/core/faults/cluster.ts';
 import type { LoadAbility } from '../harness/core/faults/load.ts';
 import { membershipMethod } from '../harness/core/faults/membership.ts';
 import type { WorldKind } from '../harness/core/model/types.ts';
-import type { Diagnosis } from '../harness/docker/doctor.ts';
-import * as process from '../harness/process/cluster.ts';
 import { loadCapabilities } from '../harness/run/load.ts';
-import * as sim from '../harness/sim/cluster.ts';
+import type { Diagnosis } from '../harness/worlds/docker/doctor.ts';
+import * as process from '../harness/worlds/process/cluster.ts';
+import * as sim from '../harness/worlds/sim/cluster.ts';
 
 export const staticFaultFindings = (): Diagnosis[] => [
   ...rows(

@@ -3,9 +3,9 @@
  * removes whatever remains after this process exits.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import { connectEngine, type Engine } from '../harness/docker/engine/engine.ts';
-import { owner } from '../harness/docker/engine/owner.ts';
-import { findRunResources, removeAll } from '../harness/docker/engine/sweep.ts';
+import { connectEngine, type Engine } from '../harness/worlds/docker/engine/engine.ts';
+import { owner } from '../harness/worlds/docker/engine/owner.ts';
+import { findRunResources, removeAll } from '../harness/worlds/docker/engine/sweep.ts';
 
 const timeoutMs = 10_000;
 

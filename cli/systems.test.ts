@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { selectPatterns } from '../controller/lookup.ts';
 import { registryOf } from '../controller/registry.ts';
 import { onImage } from '../controller/running/against.ts';
-import { referenceOf } from '../harness/docker/images/images.ts';
 import { hasImageTools } from '../harness/run/uninstalled.ts';
+import { referenceOf } from '../harness/worlds/docker/images/images.ts';
 import { targets } from '../targets/catalogue.ts';
 import { untestedAmong } from './commands/doctor.ts';
 

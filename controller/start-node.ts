@@ -1,6 +1,6 @@
 /** Runs inside a node's container, and starts the target that the container's settings name. */
 import type { Target } from '../harness/core/model/target.ts';
-import { readSettings, runNode } from '../harness/docker/entry.ts';
+import { readSettings, runNode } from '../harness/worlds/docker/entry.ts';
 
 export function startNode(targets: Readonly<Record<string, Target>>): void {
   const settings = readSettings();

@@ -38,7 +38,7 @@ await bundlePackage([...imported].map((file) => file.slice('dist/'.length, -'.js
 // A container has only Node.js, so these programs are bundled with all of their imports.
 await build({
   ...common,
-  entryPoints: { entry: 'controller/container-entry.ts', agent: 'harness/docker/agent.ts' },
+  entryPoints: { entry: 'controller/container-entry.ts', agent: 'harness/worlds/docker/agent.ts' },
   outdir: 'dist/container',
   minifyWhitespace: true,
   // Node.js prints the whole line of an uncaught error.
@@ -58,9 +58,9 @@ await build({
 run('reports/html/build.mjs');
 
 // Files that are read at run time. The last one marks the build as complete.
-cpSync('harness/docker/agent/perl', 'dist/container/perl', { recursive: true });
+cpSync('harness/worlds/docker/agent/perl', 'dist/container/perl', { recursive: true });
 const javaSources = filesIn('targets/systems').filter((file) => file.endsWith('.java'));
-for (const path of [...javaSources, 'harness/sim/lockstep/native', 'targets/claims/claims.tsv'])
+for (const path of [...javaSources, 'harness/worlds/sim/lockstep/native', 'targets/claims/claims.tsv'])
   cpSync(path, `dist/${path}`, { recursive: true });
 
 chmodSync('dist/cli/main.js', 0o755);

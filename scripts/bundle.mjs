@@ -16,7 +16,7 @@ const entries = [
   'controller/in-test',
   'controller/registry',
   'controller/start-node',
-  'harness/docker/bundle',
+  'harness/worlds/docker/bundle',
   'harness/mutate/build',
   'harness/mutate/worker',
   'harness/suite/workers/worker',

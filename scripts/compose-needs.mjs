@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { conclude, hasCommand, lastLine } from './debian.mjs';
 
-/** harness/compose/resolve/testing/fixtures.ts looks here too. */
+/** harness/worlds/compose/resolve/testing/fixtures.ts looks here too. */
 const PREFIX = fileURLToPath(new URL('../node_modules/.cache/docker-compose', import.meta.url));
 const { PITCHPOLE_COMPOSE, PITCHPOLE_INSTALL, PITCHPOLE_REQUIRE_COMPOSE, PITCHPOLE_REQUIRE_CONTAINERS } = process.env;
 

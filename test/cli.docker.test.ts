@@ -3,8 +3,8 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { connectEngine, ownerLabel, runLabel } from '../harness/docker/engine/engine.ts';
-import { splitOwner } from '../harness/docker/engine/owner.ts';
+import { connectEngine, ownerLabel, runLabel } from '../harness/worlds/docker/engine/engine.ts';
+import { splitOwner } from '../harness/worlds/docker/engine/owner.ts';
 import { writeOwnMechanism } from './testing/own-mechanism.ts';
 import { run, start } from './testing/program.ts';
 

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import type { Capability } from '../harness/core/faults/cluster.ts';
 import { createRecorder } from '../harness/core/history/history.ts';
-import { createSimWorld } from '../harness/sim/world.ts';
+import { createSimWorld } from '../harness/worlds/sim/world.ts';
 import { checks } from './faults/conformance.ts';
 import type { Testbed } from './faults/helpers.ts';
 import { probe } from './faults/probe.ts';

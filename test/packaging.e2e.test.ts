@@ -158,7 +158,7 @@ describe('from its own tarball, without any install script', () => {
     writeOwnMechanism(project);
     expect(inside(project, 'npx', 'pitchpole', 'run', 'cell', '--seeds', '5')).toMatch(/^2 PASS/m);
     // Loads the bundle as a container would, but without a container's settings.
-    const bundle = join(installed, 'node_modules/pitchpole/dist/harness/docker/bundle.js');
+    const bundle = join(installed, 'node_modules/pitchpole/dist/harness/worlds/docker/bundle.js');
     const lines = [
       `import { writeFileSync } from 'node:fs';`,
       `import { nodeProgram } from ${JSON.stringify(bundle)};`,

@@ -8,8 +8,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { connectEngine } from '../harness/docker/engine/engine.ts';
-import { baseImage } from '../harness/docker/images/images.ts';
+import { connectEngine } from '../harness/worlds/docker/engine/engine.ts';
+import { baseImage } from '../harness/worlds/docker/images/images.ts';
 import { root, run } from './testing/program.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-release-'));

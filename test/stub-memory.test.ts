@@ -6,8 +6,8 @@ import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { type StubFailure, stubNotes } from '../harness/core/model/stub.ts';
 import { defineService } from '../harness/service/service.ts';
-import { createStubServer } from '../harness/system/stubs/server.ts';
-import { worldOptionsOf } from '../harness/system/stubs/testing/stubbed.ts';
+import { createStubServer } from '../harness/worlds/common/stubs/server.ts';
+import { worldOptionsOf } from '../harness/worlds/common/stubs/testing/stubbed.ts';
 
 const bodySize = 100_000;
 const request = `POST / HTTP/1.1\r\nHost: pay\r\nContent-Length: ${bodySize}\r\n\r\n${'x'.repeat(bodySize)}`;

@@ -6,11 +6,11 @@ import type { Calls } from '../harness/core/faults/cluster.ts';
 import { stubExchangesOf } from '../harness/core/measure/stub-traffic.ts';
 import { type StubFailure, unknownHostNote } from '../harness/core/model/stub.ts';
 import type { WorldOptions } from '../harness/core/model/world.ts';
-import { connectEngine } from '../harness/docker/engine/engine.ts';
-import { baseImage } from '../harness/docker/images/images.ts';
-import { createDockerWorld, type DockerWorld } from '../harness/docker/world.ts';
 import { defineService } from '../harness/service/service.ts';
-import { callerFile, callFrom, worldOptionsOf } from '../harness/system/stubs/testing/stubbed.ts';
+import { callerFile, callFrom, worldOptionsOf } from '../harness/worlds/common/stubs/testing/stubbed.ts';
+import { connectEngine } from '../harness/worlds/docker/engine/engine.ts';
+import { baseImage } from '../harness/worlds/docker/images/images.ts';
+import { createDockerWorld, type DockerWorld } from '../harness/worlds/docker/world.ts';
 
 const [ownAuthority = ''] = rootCertificates;
 let options: WorldOptions;

@@ -10,8 +10,8 @@ import { createRandom } from '../harness/core/util/random.ts';
 import { withUnknownHosts } from '../harness/run/vacuity/vacuity.ts';
 import { defineService } from '../harness/service/service.ts';
 import type { Stub } from '../harness/service/stubs.ts';
-import { createServiceWorld } from '../harness/sim/services/world.ts';
-import { callerFile, callFrom, during, worldOptionsOf } from '../harness/system/stubs/testing/stubbed.ts';
+import { callerFile, callFrom, during, worldOptionsOf } from '../harness/worlds/common/stubs/testing/stubbed.ts';
+import { createServiceWorld } from '../harness/worlds/sim/services/world.ts';
 import { nemeses } from '../nemeses/index.ts';
 
 const serviceWith = (stubs: Record<string, Stub>) =>

@@ -5,8 +5,8 @@ import type { System } from '../../harness/core/model/target.ts';
 import type { Json, JsonObject, NodeId } from '../../harness/core/model/types.ts';
 import type { World } from '../../harness/core/model/world.ts';
 import type { WorldFactory } from '../../harness/run/run.ts';
-import { createSimWorld } from '../../harness/sim/world.ts';
-import { createStubServer } from '../../harness/system/stubs/server.ts';
+import { createStubServer } from '../../harness/worlds/common/stubs/server.ts';
+import { createSimWorld } from '../../harness/worlds/sim/world.ts';
 
 interface StubCall {
   readonly host: string;

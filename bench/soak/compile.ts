@@ -40,17 +40,17 @@ export async function compileController(): Promise<Compiled> {
     build({
       ...common,
       entryPoints: { controller: source('bench/soak/controller.ts') },
-      outdir: join(folder, 'harness/docker'),
+      outdir: join(folder, 'harness/worlds/docker'),
       external: ['dockerode', 'esbuild'],
     }),
     build({
       ...common,
-      entryPoints: { entry: source('controller/container-entry.ts'), agent: source('harness/docker/agent.ts') },
+      entryPoints: { entry: source('controller/container-entry.ts'), agent: source('harness/worlds/docker/agent.ts') },
       outdir: join(folder, 'container'),
     }),
   ]);
   return {
-    program: join(folder, 'harness/docker/controller.js'),
+    program: join(folder, 'harness/worlds/docker/controller.js'),
     remove: () => rm(folder, { recursive: true, force: true }),
   };
 }

@@ -8,10 +8,10 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Engine } from '../../harness/docker/engine/engine.ts';
-import { findRunResources, sweep } from '../../harness/docker/engine/sweep.ts';
-import { leftoversOf } from '../../harness/docker/testing/leftovers.ts';
-import { tracesOf } from '../../harness/docker/testing/traces.ts';
+import type { Engine } from '../../harness/worlds/docker/engine/engine.ts';
+import { findRunResources, sweep } from '../../harness/worlds/docker/engine/sweep.ts';
+import { leftoversOf } from '../../harness/worlds/docker/testing/leftovers.ts';
+import { tracesOf } from '../../harness/worlds/docker/testing/traces.ts';
 
 /** The output of `controller.ts` for a completed run. */
 export interface SoakedRun {

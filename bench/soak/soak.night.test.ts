@@ -1,6 +1,6 @@
 /** A short version of `bench/soak.ts`. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { connectEngine } from '../../harness/docker/engine/engine.ts';
+import { connectEngine } from '../../harness/worlds/docker/engine/engine.ts';
 import { type Compiled, compileController } from './compile.ts';
 import { soak } from './schedule.ts';
 

@@ -4,15 +4,15 @@ import type { Context } from '../../controller/context.ts';
 import { openProject } from '../../controller/lookup.ts';
 import { noSuch } from '../../controller/options/values.ts';
 import type { Registry } from '../../controller/registry.ts';
-import { findCompose } from '../../harness/compose/resolve/docker-compose.ts';
-import { INSTALL_COMPOSE } from '../../harness/compose/resolve/request.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import type { WorldKind } from '../../harness/core/model/types.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
-import { type Diagnosis, type ExamineOptions, examineEngine } from '../../harness/docker/doctor.ts';
-import { recipesOf } from '../../harness/docker/images/images.ts';
-import { loadNative } from '../../harness/sim/lockstep/native.ts';
-import { findPostgres, findRedis, type ServerBinary } from '../../harness/sim/lockstep/requirements.ts';
+import { findCompose } from '../../harness/worlds/compose/resolve/docker-compose.ts';
+import { INSTALL_COMPOSE } from '../../harness/worlds/compose/resolve/request.ts';
+import { type Diagnosis, type ExamineOptions, examineEngine } from '../../harness/worlds/docker/doctor.ts';
+import { recipesOf } from '../../harness/worlds/docker/images/images.ts';
+import { loadNative } from '../../harness/worlds/sim/lockstep/native.ts';
+import { findPostgres, findRedis, type ServerBinary } from '../../harness/worlds/sim/lockstep/requirements.ts';
 import { loadFaultFindings, staticFaultFindings } from '../faults.ts';
 
 interface Flags {

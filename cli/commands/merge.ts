@@ -18,7 +18,7 @@ import { readHistory, readSuite } from '../../harness/histories/store.ts';
 import { mergeShards } from '../../harness/suite/results/merge.ts';
 import { latestAttempts } from '../../harness/suite/results/merge-attempts.ts';
 import { readProgress } from '../../harness/suite/results/progress.ts';
-import { withLogIn } from '../../harness/system/start-up/errors.ts';
+import { withLogIn } from '../../harness/worlds/common/start-up/errors.ts';
 import { targetsOf } from '../../reports/reporter.ts';
 import { isSameFile } from '../files.ts';
 import { withOmitted } from '../regenerate.ts';

@@ -9,7 +9,7 @@ import type { Nanos, WorldKind } from '../../harness/core/model/types.ts';
 import { parseDuration } from '../../harness/core/util/duration.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import type { WorldFactory } from '../../harness/run/run.ts';
-import { createSimWorld } from '../../harness/sim/world.ts';
+import { createSimWorld } from '../../harness/worlds/sim/world.ts';
 import type { Screen } from '../../reports/reporter.ts';
 
 export interface BreakFlags {
@@ -61,7 +61,7 @@ export function openBreakpoint(flags: BreakFlags, target: Target, world: WorldKi
   return {
     async createWorld(options) {
       if (!isSystem(target)) return createSimWorld({ ...options, trace: (_, now) => onTime(now) });
-      const { createServiceWorld } = await import('../../harness/sim/services/world.ts');
+      const { createServiceWorld } = await import('../../harness/worlds/sim/services/world.ts');
       return createServiceWorld(options, ({ now }) => onTime(now));
     },
     onLine(line) {

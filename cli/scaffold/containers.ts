@@ -4,12 +4,12 @@ import { existsSync } from 'node:fs';
 import { basename, relative, resolve } from 'node:path';
 import type { Context } from '../../controller/context.ts';
 import { noSuch } from '../../controller/options/values.ts';
-import { composeFile } from '../../harness/compose/compose-file.ts';
 import { HarnessError, messageWithHint } from '../../harness/core/util/errors.ts';
-import { completeMounts } from '../../harness/docker/storage/mounts.ts';
 import type { Endpoint, Published } from '../../harness/record/capture/exchange.ts';
 import { publishedBy } from '../../harness/record/capture/ports.ts';
 import type { Service } from '../../harness/service/service.ts';
+import { composeFile } from '../../harness/worlds/compose/compose-file.ts';
+import { completeMounts } from '../../harness/worlds/docker/storage/mounts.ts';
 import {
   type Candidate,
   defaultPort,

@@ -5,7 +5,7 @@
  * killed.
  */
 import { existsSync } from 'node:fs';
-import { type LogReader, openLog } from '../../harness/process/log-file.ts';
+import { type LogReader, openLog } from '../../harness/worlds/process/log-file.ts';
 
 export interface LogFollower {
   /** Prints the remaining lines and stops. Idempotent. */

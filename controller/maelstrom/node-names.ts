@@ -1,8 +1,8 @@
 /** Reads `--nodes` for a Maelstrom program, which takes a list of names as well as a number. */
 
 import { HarnessError } from '../../harness/core/util/errors.ts';
-import { isClient } from '../../harness/process/message.ts';
-import { serviceNames } from '../../harness/process/services.ts';
+import { isClient } from '../../harness/worlds/process/message.ts';
+import { serviceNames } from '../../harness/worlds/process/services.ts';
 import { type ResolvedSettings, resolveSettings } from '../options/options.ts';
 import { maxNodes } from '../options/values.ts';
 

@@ -10,7 +10,7 @@ import type { Checker } from '../../harness/core/model/verdict.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { shellWord } from '../../harness/core/util/shell.ts';
 import { scenarioOf } from '../../harness/run/run-config.ts';
-import { type NetworkOptions, networkDefaults } from '../../harness/sim/options.ts';
+import { type NetworkOptions, networkDefaults } from '../../harness/worlds/sim/options.ts';
 import { clientTimeoutOf } from '../../targets/programs/clients.ts';
 import { longFlagOf, overridesOf, type SettingName, type Settings, table } from '../options/options.ts';
 import { boundsOf, programRows } from './options.ts';

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { runCli } from '../../cli/testing/run-cli.ts';
-import { type MockEngine, mockEngine } from '../../harness/docker/testing/mock-engine.ts';
+import { type MockEngine, mockEngine } from '../../harness/worlds/docker/testing/mock-engine.ts';
 
 let engine: MockEngine;
 beforeEach(async () => {

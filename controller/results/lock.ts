@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { HarnessError } from '../../harness/core/util/errors.ts';
-import { owner, ownerStatus, splitOwner } from '../../harness/docker/engine/owner.ts';
+import { owner, ownerStatus, splitOwner } from '../../harness/worlds/docker/engine/owner.ts';
 
 /** The name says whose lock it is, so that it is never seen half written. */
 const ownerOf = (name: string): string | undefined =>

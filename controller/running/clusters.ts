@@ -14,12 +14,12 @@ import type { WorldOptions } from '../../harness/core/model/world.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { mergeVariables } from '../../harness/core/util/secrets.ts';
-import { connectEngine, requireEngine } from '../../harness/docker/engine/engine.ts';
-import { removeAll } from '../../harness/docker/engine/sweep.ts';
-import { needsDedicatedDisks } from '../../harness/docker/faults/capabilities.ts';
-import { type PlannedRun, settingsOf, usedImages } from '../../harness/docker/images/provenance.ts';
-import { createDockerWorld } from '../../harness/docker/world.ts';
 import type { WorldFactory } from '../../harness/run/run.ts';
+import { connectEngine, requireEngine } from '../../harness/worlds/docker/engine/engine.ts';
+import { removeAll } from '../../harness/worlds/docker/engine/sweep.ts';
+import { needsDedicatedDisks } from '../../harness/worlds/docker/faults/capabilities.ts';
+import { type PlannedRun, settingsOf, usedImages } from '../../harness/worlds/docker/images/provenance.ts';
+import { createDockerWorld } from '../../harness/worlds/docker/world.ts';
 import type { Project } from '../lookup.ts';
 import { provenanceOf } from '../results/provenance.ts';
 

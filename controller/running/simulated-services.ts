@@ -63,7 +63,7 @@ export async function prepareServices(
   const prepared = await prepareEach(chosen, async (target, own) => {
     if (!own.some((selected) => isSimulatedService(selected, 'sim'))) return;
     const { name, reference: variant, defaultNodes } = target;
-    const { prepareService, provenanceOf } = await import('../../harness/sim/services/world.ts');
+    const { prepareService, provenanceOf } = await import('../../harness/worlds/sim/services/world.ts');
     overwrite(stderr, `Preparing the servers of ${name}`);
     const count = nodes ?? defaultNodes;
     const { versions, differences } = await prepareService(target, variant, count).finally(() => overwrite(stderr, ''));

@@ -6,7 +6,7 @@ import { quiet, run } from '../run/run.fixture.ts';
 import { action, resolveActions } from '../service/actions/action.ts';
 import { workloadOf } from '../service/actions/workload.ts';
 import { atMostOnce, exactlyOnce } from '../service/invariants/effects.ts';
-import { createSimWorld } from '../sim/world.ts';
+import { createSimWorld } from '../worlds/sim/world.ts';
 import { crashPoints } from './crash-test.ts';
 import { runPoints } from './drive.ts';
 import { competingInput } from './execute/competing-input.ts';

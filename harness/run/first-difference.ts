@@ -5,9 +5,9 @@
  * several pairs are tried.
  */
 import type { Secrets } from '../core/secrets/secrets.ts';
-import { type EventCode, eventCode } from '../sim/fingerprint.ts';
-import type { TimedEvent } from '../sim/services/difference.ts';
-import { createSimWorld } from '../sim/world.ts';
+import { type EventCode, eventCode } from '../worlds/sim/fingerprint.ts';
+import type { TimedEvent } from '../worlds/sim/services/difference.ts';
+import { createSimWorld } from '../worlds/sim/world.ts';
 import type { WorldFactory } from './run.ts';
 
 const pairs = 5;
@@ -27,8 +27,8 @@ export async function firstDifference(run: (createWorld: WorldFactory) => Promis
 
 /** A service's runs are slow, so each execution is compared with the first. */
 export async function firstDifferenceOfService(run: (createWorld: WorldFactory) => Promise<unknown>): Promise<string> {
-  const { createServiceWorld } = await import('../sim/services/world.ts');
-  const { differenceOfEvents } = await import('../sim/services/difference.ts');
+  const { createServiceWorld } = await import('../worlds/sim/services/world.ts');
+  const { differenceOfEvents } = await import('../worlds/sim/services/difference.ts');
   const masks: Secrets['mask'][] = [];
   const mask = (text: string): string => masks.reduce((result, next) => next(result), text);
   const eventsOfRun = async (): Promise<TimedEvent[]> => {

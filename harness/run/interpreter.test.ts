@@ -6,7 +6,7 @@ import type { Disk, NodeFactory } from '../core/model/node.ts';
 import type { Connection, Scenario } from '../core/model/target.ts';
 import type { Completion, Json } from '../core/model/types.ts';
 import { HarnessError } from '../core/util/errors.ts';
-import { createSimWorld } from '../sim/world.ts';
+import { createSimWorld } from '../worlds/sim/world.ts';
 import { nemeses, notebook, scenario, workloads } from './notebook.fixture.ts';
 import { injectInto, quiet, run, withFault } from './run.fixture.ts';
 import type { RunConfig, WorldFactory } from './run.ts';

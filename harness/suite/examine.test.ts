@@ -8,7 +8,7 @@ import type { History } from '../core/model/types.ts';
 import { invalid, unknown, type Verdict, valid } from '../core/model/verdict.ts';
 import { createStore } from '../histories/store.ts';
 import * as notebooks from '../run/notebook.fixture.ts';
-import { createSimWorld } from '../sim/world.ts';
+import { createSimWorld } from '../worlds/sim/world.ts';
 import type { SuiteOptions } from './options.ts';
 import { mergeShards } from './results/merge.ts';
 import { folder, suite } from './suite.fixture.ts';

@@ -9,7 +9,7 @@ import type { NodeFactory } from '../../harness/core/model/node.ts';
 import type { JsonObject } from '../../harness/core/model/types.ts';
 import { notebook, workloads } from '../../harness/run/notebook.fixture.ts';
 import { answering, quiet, run } from '../../harness/run/run.fixture.ts';
-import { createSimWorld } from '../../harness/sim/world.ts';
+import { createSimWorld } from '../../harness/worlds/sim/world.ts';
 import { nemeses } from '../index.ts';
 
 const roles = { 'api-1': 'front', 'api-2': 'front', worker: 'back', db: 'back' };

@@ -30,7 +30,7 @@ export const soakTests: readonly string[] = [
   'containers/test/examples/crash',
   'platforms/guide',
   // Other engines and versions.
-  'containers/harness/sim/node/conformance/versions',
+  'containers/harness/worlds/sim/node/conformance/versions',
   'platforms/desktop',
   'platforms/guests',
   'platforms/kubernetes',

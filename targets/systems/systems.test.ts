@@ -6,7 +6,7 @@ import { nemesesOf } from '../../harness/core/faults/fault-plan.ts';
 import type { Target, Workload } from '../../harness/core/model/target.ts';
 import type { Json } from '../../harness/core/model/types.ts';
 import { testsOf } from '../../harness/core/test/test.ts';
-import { recipesOf } from '../../harness/docker/images/images.ts';
+import { recipesOf } from '../../harness/worlds/docker/images/images.ts';
 import { deliveries } from '../../workloads/deliveries.ts';
 import { wholePairs } from './cassandra/workloads.ts';
 import { runningCounts } from './flink/counts.ts';

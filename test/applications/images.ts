@@ -5,8 +5,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ImageRecipe } from '../../harness/core/model/target.ts';
-import { connectEngine } from '../../harness/docker/engine/engine.ts';
-import { targetImage } from '../../harness/docker/images/images.ts';
+import { connectEngine } from '../../harness/worlds/docker/engine/engine.ts';
+import { targetImage } from '../../harness/worlds/docker/images/images.ts';
 import { provideOfficialImages } from '../examples/images.ts';
 import { mongodb } from '../protocols/servers.ts';
 

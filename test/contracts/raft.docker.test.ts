@@ -2,8 +2,8 @@
 import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { connectEngine } from '../../harness/docker/engine/engine.ts';
-import { baseImage } from '../../harness/docker/images/images.ts';
+import { connectEngine } from '../../harness/worlds/docker/engine/engine.ts';
+import { baseImage } from '../../harness/worlds/docker/images/images.ts';
 import { replaceIn, useProject } from '../guides/project.ts';
 import { root, run } from '../testing/program.ts';
 

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { testEnvironment } from '../../harness/compose/resolve/testing/fixtures.ts';
+import { testEnvironment } from '../../harness/worlds/compose/resolve/testing/fixtures.ts';
 import { copyShop, linkPackage, useProject } from '../guides/project.ts';
 import { run } from '../testing/program.ts';
 import { configWithExamples, exampleNames } from './guide.ts';

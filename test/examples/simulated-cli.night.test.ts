@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { WebSocket } from 'undici';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
-import { lacksServers } from '../../harness/sim/lockstep/testing/available.ts';
+import { lacksServers } from '../../harness/worlds/sim/lockstep/testing/available.ts';
 import { run, start } from '../testing/program.ts';
 import { installShop } from './installed.ts';
 

@@ -5,7 +5,7 @@ import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
-import { lacksServers } from '../../harness/sim/lockstep/testing/available.ts';
+import { lacksServers } from '../../harness/worlds/sim/lockstep/testing/available.ts';
 import { root, run } from '../testing/program.ts';
 import { installShop } from './installed.ts';
 

@@ -11,8 +11,8 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { readRecording, writeRecording } from '../../harness/core/calls/testing/recordings.ts';
 import { decodeAll, summaryOf, type Turn } from '../../harness/core/calls/testing/transcripts.ts';
-import { connectEngine } from '../../harness/docker/engine/engine.ts';
-import { targetImage } from '../../harness/docker/images/images.ts';
+import { connectEngine } from '../../harness/worlds/docker/engine/engine.ts';
+import { targetImage } from '../../harness/worlds/docker/images/images.ts';
 import { pythonPackages, servers } from './servers.ts';
 
 const packages = mkdtempSync(join(tmpdir(), 'pitchpole-clients-'));

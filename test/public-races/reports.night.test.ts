@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import type { SuiteResult } from '../../harness/core/codec/stored.ts';
-import { lacksServers } from '../../harness/sim/lockstep/testing/available.ts';
+import { lacksServers } from '../../harness/worlds/sim/lockstep/testing/available.ts';
 import { root, run } from '../testing/program.ts';
 
 /** Each pattern, and the result of its buggy mode. */

@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import type { RunningStack } from '../../harness/core/model/target.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
-import { connectEngine, ownerLabel, runLabel } from '../../harness/docker/engine/engine.ts';
-import { owner } from '../../harness/docker/engine/owner.ts';
-import { ownContainer, ownFolders } from '../../harness/docker/nodes/own-container.ts';
 import { type Observer, observe } from '../../harness/service/changes/observer.ts';
 import { restartApplication } from '../../harness/service/changes/restart.ts';
 import { NotRewound } from '../../harness/service/changes/rewind.ts';
+import { connectEngine, ownerLabel, runLabel } from '../../harness/worlds/docker/engine/engine.ts';
+import { owner } from '../../harness/worlds/docker/engine/owner.ts';
+import { ownContainer, ownFolders } from '../../harness/worlds/docker/nodes/own-container.ts';
 import { provideImages } from '../examples/images.ts';
 import { type Stack, servers, startStack } from './stack.ts';
 

@@ -1,6 +1,6 @@
-import { script } from '../../harness/sim/node/conformance/testing/scripts.ts';
-import { scripted } from '../../harness/sim/programs/testing/bed.ts';
-import { createProgramWorld } from '../../harness/sim/programs/world.ts';
+import { script } from '../../harness/worlds/sim/node/conformance/testing/scripts.ts';
+import { scripted } from '../../harness/worlds/sim/programs/testing/bed.ts';
+import { createProgramWorld } from '../../harness/worlds/sim/programs/world.ts';
 import { testStartUp } from './cases.ts';
 
 testStartUp((options, scripts) => {

@@ -8,8 +8,8 @@ import type { ClientFactory, Connection, Target } from '../../harness/core/model
 import type { Completion, Invocation, NodeId } from '../../harness/core/model/types.ts';
 import type { World, WorldOptions } from '../../harness/core/model/world.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
-import { createTimerQueue } from '../../harness/process/timer-queue.ts';
 import { runOnce } from '../../harness/run/run.ts';
+import { createTimerQueue } from '../../harness/worlds/process/timer-queue.ts';
 import { nemeses, workloads } from '../../targets/catalogue.ts';
 
 const nodes = ['n1', 'n2', 'n3'];

@@ -1,7 +1,7 @@
 /** Provides the tutorials' base image. It is pulled if a registry is reachable, or else built from the host's Debian packages. */
-import { connectEngine } from '../../harness/docker/engine/engine.ts';
-import { targetImage } from '../../harness/docker/images/images.ts';
-import { requireExternalImage } from '../../harness/docker/images/pull.ts';
+import { connectEngine } from '../../harness/worlds/docker/engine/engine.ts';
+import { targetImage } from '../../harness/worlds/docker/images/images.ts';
+import { requireExternalImage } from '../../harness/worlds/docker/images/pull.ts';
 
 export async function pythonImage(): Promise<void> {
   const making = { engine: connectEngine(), progress: undefined };

@@ -1,5 +1,5 @@
 /** Makes a compressed body readable. */
-import { decodedBody } from '../../system/content-encoding.ts';
+import { decodedBody } from '../../worlds/common/content-encoding.ts';
 import { type Headers, withoutHeaders } from './exchange.ts';
 
 /** Of a recorded body. */

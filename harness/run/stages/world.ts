@@ -4,7 +4,7 @@ import { isSystem } from '../../core/model/target-kinds.ts';
 import type { World } from '../../core/model/world.ts';
 import { defined } from '../../core/util/defined.ts';
 import { errorMessage } from '../../core/util/errors.ts';
-import { createSimWorld } from '../../sim/world.ts';
+import { createSimWorld } from '../../worlds/sim/world.ts';
 import type { RunConfig, WorldFactory } from '../run-config.ts';
 import type { PreparedRun } from './prepare.ts';
 
@@ -36,11 +36,11 @@ export async function closeWorld(world: World): Promise<readonly string[]> {
 /** The worlds of real programs are imported on demand: they have many dependencies, which most runs do not need. */
 async function worldFactoryOf({ world, target, registries: { nemeses } }: RunConfig): Promise<WorldFactory> {
   if (world === 'sim') {
-    return !isSystem(target) ? createSimWorld : (await import('../../sim/services/world.ts')).createServiceWorld;
+    return !isSystem(target) ? createSimWorld : (await import('../../worlds/sim/services/world.ts')).createServiceWorld;
   }
   const [{ createDockerWorld }, { needsDedicatedDisks }] = await Promise.all([
-    import('../../docker/world.ts'),
-    import('../../docker/faults/capabilities.ts'),
+    import('../../worlds/docker/world.ts'),
+    import('../../worlds/docker/faults/capabilities.ts'),
   ]);
   return (options) => createDockerWorld({ ...options, powerCuttable: needsDedicatedDisks(options, nemeses) });
 }

@@ -8,8 +8,8 @@
  */
 import type { Nanos } from '../../core/model/types.ts';
 import type { WorldFactory } from '../../run/run.ts';
-import type { SeenDiskOperation } from '../../sim/options.ts';
-import { createSimWorld } from '../../sim/world.ts';
+import type { SeenDiskOperation } from '../../worlds/sim/options.ts';
+import { createSimWorld } from '../../worlds/sim/world.ts';
 import { type DiskPoint, evenly, kindOf } from './crash-points.ts';
 
 export interface FlipPoints {

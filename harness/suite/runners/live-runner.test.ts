@@ -5,7 +5,7 @@ import type { World, WorldOptions } from '../../core/model/world.ts';
 import { HarnessError } from '../../core/util/errors.ts';
 import { readHistory } from '../../histories/store.ts';
 import { notebook } from '../../run/notebook.fixture.ts';
-import { createSimWorld } from '../../sim/world.ts';
+import { createSimWorld } from '../../worlds/sim/world.ts';
 import type { SuiteOptions } from '../options.ts';
 import { folder, named, suite } from '../suite.fixture.ts';
 

@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os';
 import type { Worker } from 'node:worker_threads';
 import type { Registry } from '../../run/registry.ts';
-import { createActivity } from '../../sim/activity.ts';
+import { createActivity } from '../../worlds/sim/activity.ts';
 import { perform } from './perform.ts';
 import type { ProgressListener, Task, TaskResult } from './task.ts';
 import { startThread } from './thread.ts';

@@ -1,5 +1,5 @@
 /** Detects a simulated Node.js program that blocks its worker thread. */
-import { type Activity, runningEvent } from '../../sim/activity.ts';
+import { type Activity, runningEvent } from '../../worlds/sim/activity.ts';
 
 /** Loading the modules of a large application takes a few seconds. */
 const limitSeconds = 20;

@@ -2,7 +2,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { messageWithHint } from '../../core/util/errors.ts';
 import type { Registry } from '../../run/registry.ts';
-import { type Activity, shareActivity } from '../../sim/activity.ts';
+import { type Activity, shareActivity } from '../../worlds/sim/activity.ts';
 import type { ShrinkProgress } from '../shrink/shrink.ts';
 import { perform } from './perform.ts';
 import type { Task, TaskResult } from './task.ts';

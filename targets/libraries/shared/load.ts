@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { cwd } from 'node:process';
 import { pathToFileURL } from 'node:url';
 import type { Environment } from '../../../harness/core/model/node.ts';
-import { loadLibrary } from '../../../harness/sim/library/library.ts';
+import { loadLibrary } from '../../../harness/worlds/sim/library/library.ts';
 
 /** A package and the major version that its adapter supports. Other versions are often present as transitive dependencies. */
 export interface Package {

@@ -11,7 +11,7 @@ import type { FaultRule, Flaw, Scenario } from '../../../harness/core/model/targ
 import type { History, JsonObject, VariantSettings } from '../../../harness/core/model/types.ts';
 import { testOf } from '../../../harness/core/test/test.ts';
 import { runOnce } from '../../../harness/run/run.ts';
-import { createSimWorld, type SimOptions } from '../../../harness/sim/world.ts';
+import { createSimWorld, type SimOptions } from '../../../harness/worlds/sim/world.ts';
 import { workloads } from '../../../workloads/index.ts';
 import { nemeses } from '../../catalogue.ts';
 import { racesControl } from './patterns/races.ts';

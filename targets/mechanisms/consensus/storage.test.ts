@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { Disk } from '../../../harness/core/model/node.ts';
 import { createRandom, type Random } from '../../../harness/core/util/random.ts';
-import { createDisk } from '../../../harness/sim/disk/disk.ts';
-import { diskDefaults } from '../../../harness/sim/options.ts';
-import { createScheduler, type Scheduler } from '../../../harness/sim/scheduler.ts';
+import { createDisk } from '../../../harness/worlds/sim/disk/disk.ts';
+import { diskDefaults } from '../../../harness/worlds/sim/options.ts';
+import { createScheduler, type Scheduler } from '../../../harness/worlds/sim/scheduler.ts';
 import { encodeJson, frame } from '../parts/records.ts';
 import type { Entry } from './messages.ts';
 import { readSnapshot, writeSnapshot } from './snapshot.ts';

@@ -15,7 +15,7 @@ vi.mock('../../../controller/lookup.ts', async (original) => ({
 vi.mock('../../../controller/results/folder.ts', () => ({ lastResult: () => allFailed }));
 vi.mock('../../../controller/results/publish.ts', () => ({ publish: stop }));
 vi.mock('../../../controller/running/clusters.ts', () => ({ openClusters: stop }));
-vi.mock('../../../harness/sim/services/world.ts', () => ({ prepareService: stop, provenanceOf: stop }));
+vi.mock('../../../harness/worlds/sim/services/world.ts', () => ({ prepareService: stop, provenanceOf: stop }));
 vi.mock('../../../harness/run/uninstalled.ts', () => ({ refuseUninstalled() {}, hasImageTools: () => true }));
 
 function stop(): never {

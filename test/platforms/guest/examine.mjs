@@ -1,10 +1,10 @@
 // Runs in a guest, and prints one line with the results of `pitchpole doctor` and of a memory limit below a container's usage.
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { connectEngine, drain } from '../../../harness/docker/engine/engine.ts';
-import { resourcesOf } from '../../../harness/docker/engine/resources.ts';
-import { createLimits } from '../../../harness/docker/faults/limit-faults.ts';
-import { baseReference } from '../../../harness/docker/images/images.ts';
+import { connectEngine, drain } from '../../../harness/worlds/docker/engine/engine.ts';
+import { resourcesOf } from '../../../harness/worlds/docker/engine/resources.ts';
+import { createLimits } from '../../../harness/worlds/docker/faults/limit-faults.ts';
+import { baseReference } from '../../../harness/worlds/docker/images/images.ts';
 
 const dist = '/home/project/node_modules/pitchpole/dist';
 const engine = connectEngine();

@@ -1,0 +1,68 @@
+/** Combines the active network leases into totals for each directed link. */
+import type { Disturbance } from '../../../../core/faults/cluster.ts';
+import type { NodeId } from '../../../../core/model/types.ts';
+import type { AgentContext } from '../context.ts';
+import type { Drop } from '../protocol.ts';
+import { union } from './firewall.ts';
+import type { QueuePolicy } from './queue.ts';
+
+/** The combined effect on the packets that one container sends to another. Times are in seconds. */
+export interface LinkTotals {
+  readonly mean: number;
+  readonly jitter: number;
+  readonly loss: number;
+  readonly twice: number;
+  readonly share: number;
+  readonly by: number;
+  readonly rate: number;
+}
+
+export interface TrafficTotals {
+  /** The links whose packets are dropped, and those whose packets are held. */
+  drops(): Drop[];
+  holds(): Drop[];
+  of(from: NodeId, to: NodeId): LinkTotals;
+  /** What the sender's queue daemon must do, or undefined if it needs none. */
+  queueOf(from: NodeId): QueuePolicy | undefined;
+}
+
+export function createTrafficTotals({
+  leases,
+  containers,
+}: Pick<AgentContext, 'leases' | 'containers'>): TrafficTotals {
+  const drops = (): Drop[] => union(leases('cut').map((lease) => lease.drops));
+  const holds = (): Drop[] => union(leases('hold').map((lease) => lease.drops));
+
+  const sumOf = (from: NodeId, to: NodeId): LinkTotals => {
+    const all = leases('disturb')
+      .filter(({ nodes, peers }) => nodes.includes(from) && peers.includes(to))
+      .map(({ disturbance }) => disturbance);
+    const ofKind = <Kind extends Disturbance['kind']>(kind: Kind): Extract<Disturbance, { kind: Kind }>[] =>
+      all.filter((each): each is Extract<Disturbance, { kind: Kind }> => each.kind === kind);
+    const combinedShare = (shares: readonly { readonly share: number }[]): number =>
+      1 - shares.reduce((unaffected, { share }) => unaffected * (1 - Math.min(1, share)), 1);
+    const slow = ofKind('slow');
+    const rates = ofKind('bandwidth').map(({ bytesPerSecond }) => bytesPerSecond);
+    return {
+      mean: slow.reduce((sum, { mean }) => sum + mean, 0) / 1e9,
+      jitter: slow.reduce((sum, { jitter }) => sum + jitter, 0) / 1e9,
+      loss: combinedShare(ofKind('loss')),
+      twice: combinedShare(ofKind('duplication')),
+      share: combinedShare(ofKind('reordering')),
+      by: Math.max(0, ...ofKind('reordering').map(({ by }) => by)) / 1e9,
+      rate: rates.length === 0 ? 0 : Math.min(...rates),
+    };
+  };
+
+  const queueOf = (from: NodeId): QueuePolicy | undefined => {
+    const held = holds();
+    const policy = Object.entries(containers()).flatMap(([to, { address }]) => {
+      const { mean, jitter, share, by, rate } = sumOf(from, to);
+      const isHeld = held.some((drop) => drop[0] === from && drop[1] === to);
+      const isQueued = to !== from && (isHeld || mean + jitter + share + rate > 0);
+      return isQueued ? [{ address, mean, jitter, share, by, rate, isHeld }] : [];
+    });
+    return policy.length === 0 ? undefined : policy;
+  };
+  return { drops, holds, of: sumOf, queueOf };
+}

@@ -1,0 +1,57 @@
+/** Network faults between containers. The fault agent injects all of them. */
+import type { Grudge } from '../../../core/faults/cluster.ts';
+import type { Disturbance, FaultOf, FaultTable } from '../../../core/faults/faults.ts';
+import type { Evidence, NodeId } from '../../../core/model/types.ts';
+import type { Drop } from '../agent/protocol.ts';
+import type { ClusterParts, Injector } from './injector.ts';
+
+type NetworkFault = 'cut' | 'hold' | 'reset' | Disturbance['kind'];
+
+/** @param active counts the active cuts, during which nodes must be started one at a time */
+export function networkFaults(
+  { agent, nodes: allNodes }: Pick<ClusterParts, 'agent' | 'nodes'>,
+  { activeFault, lease, leased }: Injector,
+  active: { cuts: number },
+): Pick<FaultTable, NetworkFault> {
+  const disturb = ({ nodes, peers = [...allNodes.keys()], ...disturbance }: FaultOf<Disturbance['kind']>) =>
+    leased({ kind: 'disturb', nodes: unique(nodes), peers: unique(peers), disturbance });
+  return {
+    slow: disturb,
+    loss: disturb,
+    duplication: disturb,
+    reordering: disturb,
+    bandwidth: disturb,
+    async cut({ grudge }) {
+      if (dropsOf(grudge).length === 0) return activeFault(noLink, async () => noLink);
+      active.cuts++;
+      const { evidence, heal } = await lease({ kind: 'cut', drops: dropsOf(grudge) });
+      return activeFault(evidence, () =>
+        heal().finally(() => {
+          active.cuts--;
+        }),
+      );
+    },
+    async hold({ grudge }) {
+      const drops = dropsOf(grudge);
+      return drops.length === 0 ? activeFault(noLink, async () => noLink) : leased({ kind: 'hold', drops });
+    },
+    async reset({ nodes, peers }) {
+      const evidence = await agent.prove({ do: 'reset', nodes: unique(nodes), peers });
+      return activeFault(evidence, async () => ({
+        took: true,
+        how: 'nothing to heal: new connections are unaffected',
+      }));
+    },
+  };
+}
+
+/** A single-node cluster has no links to cut. */
+const noLink: Evidence = { took: false, how: 'there is no link between nodes', nothingToDo: true };
+
+const unique = (nodes: readonly NodeId[]): NodeId[] => [...new Set(nodes)];
+
+function dropsOf(grudge: Grudge): Drop[] {
+  const drops: Drop[] = [];
+  for (const [to, dropped] of grudge) for (const from of dropped) if (from !== to) drops.push([from, to]);
+  return drops;
+}

@@ -1,0 +1,61 @@
+/** Finds the images and variables of a run before it starts, for the header of its history. */
+
+import { upgradePlan } from '../../../core/faults/upgrade-plan.ts';
+import type { SystemContainer } from '../../../core/model/container.ts';
+import { isSystem } from '../../../core/model/target-kinds.ts';
+import type { HistoryHeader, NodeId, UsedImage } from '../../../core/model/types.ts';
+import type { WorldOptions } from '../../../core/model/world.ts';
+import { defined } from '../../../core/util/defined.ts';
+import { HarnessError } from '../../../core/util/errors.ts';
+import { buildImages } from './compose-build.ts';
+import type { ImageOptions } from './pull.ts';
+import { resolveImage } from './resolve.ts';
+
+export type PlannedRun = Pick<WorldOptions, 'target' | 'variant' | 'roles'> & Pick<HistoryHeader, 'schedule'>;
+
+/** The nodes and helpers of a real system. Empty for a mechanism. */
+export function settingsOf({
+  target: { system },
+  variant,
+  roles,
+}: PlannedRun): Readonly<Record<NodeId, SystemContainer>> {
+  if (system === undefined) return {};
+  const ids = Object.keys(roles);
+  const nodes = ids.map((id) => [id, system.container(id, ids, variant)]);
+  return { ...system.helpers?.(ids, variant), ...Object.fromEntries(nodes) };
+}
+
+/**
+ * Builds or pulls every image of the run, including those of upgrades, so that a mistake in one stops the run before it starts.
+ *
+ * @param rebuild see `buildImages`
+ * @throws HarnessError if an image is missing or an upgrade names an unknown service
+ */
+export async function usedImages(run: PlannedRun, options: ImageOptions, rebuild = false): Promise<UsedImage[]> {
+  const { target, roles, schedule } = run;
+  if (!isSystem(target)) return [];
+  const settings = Object.entries(settingsOf(run));
+  const nodes = Object.fromEntries(settings.filter(([id]) => id in roles).map(([id, { image }]) => [id, image]));
+  const upgrades = schedule
+    .filter(({ nemesis }) => nemesis === 'upgrade')
+    .flatMap((fault) => [...(upgradePlan(fault.options, nodes, roles)?.values() ?? [])]);
+  await buildImages(
+    settings.map(([, setting]) => setting),
+    options,
+    rebuild,
+  );
+  const images: UsedImage[] = [];
+  for (const name of new Set([...settings.map(([, { image }]) => image), ...upgrades])) {
+    const users = settings.filter(([, { image }]) => image === name);
+    const { reference, origin } = await resolveImage(target.system, name, options, users[0]?.[1]).catch(
+      (error: unknown) => {
+        // `missing` ends the suite, but the other tests do not need the image of an upgrade.
+        if (users.length > 0 || !(error instanceof HarnessError)) throw error;
+        throw new HarnessError({ code: 'bad-usage', message: error.message, hint: error.hint });
+      },
+    );
+    const { Id: id } = await options.engine.getImage(reference).inspect();
+    images.push({ name, id, containers: users.map(([container]) => container).sort(), ...defined({ origin }) });
+  }
+  return images;
+}

@@ -1,0 +1,205 @@
+/**
+ * The container of one node or helper: created once, then started and stopped many times. Its output is read as it arrives, so
+ * that the history has what a node logged before it was killed.
+ *
+ * A published port changes with every start. While the container is down it has none, and its old port may belong to another node.
+ */
+
+import type Docker from 'dockerode';
+import type { SystemContainer } from '../../../core/model/container.ts';
+import type { NodeId } from '../../../core/model/types.ts';
+import type { Secrets } from '../../../core/secrets/secrets.ts';
+import { createRestartPolicy, policyOf } from '../../common/restart-policy.ts';
+import { type Engine, reasonOf } from '../engine/engine.ts';
+import type { ResourceLimits } from '../engine/resources.ts';
+import { type Attachment, createOutput } from './output.ts';
+import { publishedPorts } from './ports.ts';
+
+export interface ContainerNode {
+  readonly id: NodeId;
+  readonly setting: SystemContainer;
+  /** Changes with `remake`. */
+  readonly container: Docker.Container;
+  readonly limits: ResourceLimits;
+  /** The address on the run's network. */
+  readonly address: string;
+  /** The number of starts. A command that was given to one process does not apply to the next. */
+  incarnation(): number;
+  running(): boolean;
+  /** Whether it runs, or its restart policy may yet bring it back. */
+  alive(): boolean;
+  /** The loopback port on which a container port is published, or undefined while the container is down. */
+  port(containerPort: number): number | undefined;
+  start(): Promise<void>;
+  /** Sets the function that the restart policy calls. Default: `start`. */
+  restartWith(restart: () => Promise<unknown>): void;
+  /** Replaces the stopped container with one from another image. It keeps its volumes and its address. */
+  remake(image: string): Promise<void>;
+  /** The status of the health check, or undefined if there is none. */
+  health(): Promise<string | undefined>;
+  /** Marks the next exit as caused by a fault: it is not a crash, and the restart policy does not apply. */
+  expectEnd(): void;
+  /** Resolves when the engine knows that the container has exited. */
+  ended(): Promise<void>;
+  /** The code of the last exit that no fault caused. */
+  exitCode(): Promise<number | undefined>;
+  /** Stops following the container and leaves it running. */
+  detach(): void;
+  /** The log line that best explains the last exit, or an empty string. */
+  lastOutput(): string;
+  /** The number of lines that the container has written. */
+  lines(): number;
+  readonly secrets: Secrets;
+  /** Masks the run's secrets. */
+  redact(text: string): string;
+}
+
+/** An exit that no fault caused. */
+export interface Exit {
+  /** On the host's monotonic clock. */
+  readonly at: bigint;
+  readonly code: number;
+  readonly lastOutput: string;
+  readonly restarts: boolean;
+}
+
+export interface NodeListener {
+  /** Learns the secrets of each container before it starts. */
+  readonly secrets: Secrets;
+  /** Receives each line of stdout. */
+  line(node: NodeId, text: string): void;
+  /** Receives each line of stdout and stderr, with secrets removed. */
+  output(node: NodeId, text: string): void;
+  exited(node: NodeId, setting: SystemContainer, exit: Exit): void;
+}
+
+export interface ContainerNodeParts extends Pick<ContainerNode, 'id' | 'setting' | 'address' | 'limits' | 'redact'> {
+  readonly engine: Engine;
+  readonly listener: NodeListener;
+  /** Builds or pulls the image if necessary, and returns its reference. */
+  requireImage(image: string): Promise<string>;
+  create(image: string): Promise<Docker.Container>;
+  /** Whether the run is being torn down. */
+  isOver(): boolean;
+}
+
+export function createContainerNode(parts: ContainerNodeParts, first: Docker.Container): ContainerNode {
+  const { id, setting, address, limits, listener } = parts;
+  const output = createOutput(parts.engine, setting.tty === true, parts.redact, {
+    line: (text) => listener.line(id, text),
+    output: (text) => listener.output(id, text),
+  });
+  const restartDelay = createRestartPolicy(policyOf(setting));
+  let container = first;
+  let incarnation = 0;
+  /** `starting` lasts until the engine confirms the start; the process may exit before that. */
+  let state: 'starting' | 'running' | 'restarting' | 'down' = 'down';
+  let expected = true;
+  let ports = new Map<number, number>();
+  let attachment: Attachment | undefined;
+  let exitCode: Promise<number | undefined> = Promise.resolve(undefined);
+  let restart = (): Promise<unknown> => start();
+  let restartTimer: NodeJS.Timeout | undefined;
+
+  const onUnexpectedExit = async (drained: Promise<unknown>, uptimeMs: number): Promise<number> => {
+    const at = process.hrtime.bigint();
+    await drained;
+    const { ExitCode: code, OOMKilled } = await exitStateOf(container);
+    const delayMs = parts.isOver() ? undefined : restartDelay(code, uptimeMs);
+    // A container that runs out of memory is killed without a chance to log.
+    const lastOutput = OOMKilled ? 'killed by the kernel: out of memory' : output.summary();
+    const report = (restarts: boolean, text: string): void => {
+      if (!restarts) state = 'down';
+      listener.exited(id, setting, { at, code, lastOutput: text, restarts });
+    };
+    report(delayMs !== undefined, lastOutput);
+    // If a fault has taken the node down since the exit, its heal does the restart.
+    if (delayMs === undefined || expected) return code;
+    restartTimer = setTimeout(() => {
+      if (!parts.isOver()) restart().catch((error: unknown) => report(false, `restart failed: ${reasonOf(error)}`));
+    }, delayMs);
+    return code;
+  };
+
+  async function start(): Promise<void> {
+    await exitCode;
+    clearTimeout(restartTimer);
+    const startedAt = performance.now();
+    const current = await output.attach(container);
+    attachment = current;
+    incarnation++;
+    state = 'starting';
+    void current.ended.then(() => {
+      if (current.isDetached()) return;
+      ports = new Map();
+      state = expected || setting.restart === undefined ? 'down' : 'restarting';
+      if (!expected) exitCode = onUnexpectedExit(current.drained, performance.now() - startedAt);
+    });
+    // Before the start, because another fault may stop the container before the engine has confirmed that it runs.
+    expected = false;
+    await container.start().catch((error: unknown) => {
+      state = 'down';
+      throw error;
+    });
+    // The restart policy may already have begun the next start.
+    if (attachment === current && state === 'starting') state = 'running';
+    const published = await publishedPorts(container, [...setting.ports, ...(setting.extraPorts ?? [])]);
+    if (attachment === current && state === 'running') ports = published;
+  }
+
+  const expectEnd = (): void => {
+    expected = true;
+    clearTimeout(restartTimer);
+    if (state === 'restarting') state = 'down';
+  };
+
+  return {
+    id,
+    setting,
+    get container() {
+      return container;
+    },
+    address,
+    limits,
+    incarnation: () => incarnation,
+    running: () => state === 'running',
+    alive: () => state !== 'down',
+    port: (containerPort) => ports.get(containerPort),
+    start,
+    restartWith(action) {
+      restart = action;
+    },
+    async remake(image) {
+      await exitCode;
+      // First, because removing the container cannot be undone.
+      const reference = await parts.requireImage(image);
+      await container.remove({ force: true, v: true });
+      container = await parts.create(reference);
+    },
+    health: async () => (await container.inspect()).State.Health?.Status,
+    expectEnd,
+    async ended() {
+      await attachment?.ended;
+      await container.wait();
+    },
+    exitCode: () => exitCode,
+    detach() {
+      expectEnd();
+      attachment?.detach();
+    },
+    lastOutput: output.summary,
+    lines: output.count,
+    secrets: listener.secrets,
+    redact: parts.redact,
+  };
+}
+
+async function exitStateOf(container: Docker.Container): Promise<{ ExitCode: number; OOMKilled: boolean }> {
+  try {
+    await container.wait();
+    return (await container.inspect()).State;
+  } catch {
+    // The container has been removed.
+    return { ExitCode: -1, OOMKilled: false };
+  }
+}

@@ -1,0 +1,156 @@
+/** Translates the settings of a container into the engine's options for creating it. */
+import type Docker from 'dockerode';
+import type { SystemContainer } from '../../../core/model/container.ts';
+import { type RuntimeOptions, refusedValues } from '../../../core/model/runtime-options.ts';
+import type { NodeId } from '../../../core/model/types.ts';
+import { defined } from '../../../core/util/defined.ts';
+import { HarnessError } from '../../../core/util/errors.ts';
+import { partLabel, reasonOf } from '../engine/engine.ts';
+import type { ResourceLimits } from '../engine/resources.ts';
+import type { Bind } from '../storage/volumes.ts';
+import type { OutsideAccess } from '../stubs/outside.ts';
+import { extraHost } from './extra-hosts.ts';
+
+/** What the run decides about a container. */
+export interface Placement {
+  readonly id: NodeId;
+  readonly run: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly network: string;
+  /** See `System.isolated`. */
+  readonly isolated?: boolean;
+  readonly outside?: OutsideAccess | undefined;
+  readonly address: string;
+  readonly binds: readonly Bind[];
+  readonly limits: ResourceLimits;
+}
+
+export function containerOptions(
+  setting: SystemContainer,
+  image: string,
+  { id, run, labels, network, isolated, outside, address, binds, limits }: Placement,
+): Docker.ContainerCreateOptions {
+  const { runtimeOptions = {} } = setting;
+  refuseUnsafe(id, runtimeOptions);
+  const { cap_drop: dropped = [], domainname: Domainname, mac_address: MacAddress } = runtimeOptions;
+  const byPort = <T>(value: T): Record<string, T> =>
+    Object.fromEntries([...setting.ports, ...(setting.extraPorts ?? [])].map((port) => [`${port}/tcp`, value]));
+  return {
+    Image: image,
+    name: `pitchpole-${run}-${id}`,
+    Hostname: setting.hostname ?? id,
+    ...defined({
+      platform: setting.platform,
+      Cmd: setting.command?.slice(),
+      Entrypoint: setting.entrypoint?.slice(),
+      User: setting.user,
+      WorkingDir: setting.workingFolder,
+      StopSignal: setting.stopSignal,
+      StopTimeout: setting.stopTimeout === undefined ? undefined : Math.ceil(setting.stopTimeout / 1e9),
+      Tty: setting.tty,
+      OpenStdin: setting.stdinOpen,
+      Domainname,
+      // Before version 25, the engine reads it here instead of in the endpoint.
+      MacAddress,
+    }),
+    Env: Object.entries(setting.environment ?? {}).map(([name, value]) => `${name}=${value}`),
+    Labels: { ...labels, [partLabel]: id },
+    ExposedPorts: byPort({}),
+    Healthcheck: healthCheckOf(setting),
+    HostConfig: {
+      ...hostConfigOf(runtimeOptions, address),
+      ...limits,
+      ...defined({ Init: setting.init }),
+      MemorySwap: limits.Memory,
+      NetworkMode: network,
+      // The engine passes the names that it does not know to this server: the container itself, where none listens.
+      ...(isolated === true && { Dns: ['127.0.0.1'] }),
+      // The search domains of the host would turn each unknown name into several.
+      ...(outside !== undefined &&
+        (isolated === true || !runtimeOptions.dns?.length) && {
+          Dns: [outside.nameServer],
+          DnsSearch: [...(runtimeOptions.dns_search ?? ['.'])],
+        }),
+      // The controller applies `setting.restart` itself, because active faults must be applied to each new process.
+      RestartPolicy: { Name: 'no' },
+      CapDrop: ['SYS_TIME', 'SYS_ADMIN', ...(setting.dockerDefaults === true ? [] : ['NET_RAW']), ...dropped],
+      PortBindings: byPort([{ HostIp: '127.0.0.1', HostPort: '' }]),
+      Binds: binds.filter((bind) => typeof bind === 'string'),
+      Mounts: binds.filter((bind) => typeof bind !== 'string'),
+    },
+    NetworkingConfig: {
+      EndpointsConfig: {
+        [network]: {
+          IPAMConfig: { IPv4Address: address },
+          Aliases: [id, ...(setting.aliases ?? [])],
+          ...defined({ MacAddress }),
+        },
+      },
+    },
+  };
+}
+
+/** A rootless or nested engine cannot grant more than it has itself, and its error does not name the option. */
+export function explainRefusal(cause: unknown): never {
+  if (cause instanceof HarnessError) throw cause;
+  const signs = {
+    ulimits: /\b(set)?rlimit\b.*/i,
+    sysctls: /(\/proc\/sys\/|sysctl).*/,
+    storage_opt: /--storage-opt.*/,
+    subpath: /cannot access path.*/,
+  };
+  for (const [key, sign] of Object.entries(signs)) {
+    const [reason] = sign.exec(reasonOf(cause)) ?? [];
+    if (reason === undefined) continue;
+    const message = `This engine cannot apply the \`${key}\` of a container (${reason}).`;
+    throw new HarnessError({ code: 'bad-usage', message, hint: 'Change or remove that key for the test.', cause });
+  }
+  throw cause;
+}
+
+function refuseUnsafe(id: NodeId, options: RuntimeOptions): void {
+  const refused = Object.entries(defined(options)).flatMap(([key, value]) =>
+    refusedValues(key, value).map((item) => `\`${key}: ${item}\``),
+  );
+  if (refused.length === 0) return;
+  const message = `The \`runtimeOptions\` of \`${id}\` have what is unknown or could reach the host: ${refused.join(', ')}.`;
+  throw new HarnessError({ code: 'bad-usage', message, hint: 'Remove these for the test.' });
+}
+
+const hostConfigOf = ({ ulimits, ...options }: RuntimeOptions, address: string): Docker.HostConfig =>
+  defined({
+    CapAdd: options.cap_add,
+    CgroupnsMode: options.cgroup,
+    CpuShares: options.cpu_shares,
+    CpusetCpus: options.cpuset,
+    Dns: options.dns?.slice(),
+    DnsOptions: options.dns_opt?.slice(),
+    DnsSearch: options.dns_search?.slice(),
+    ExtraHosts: options.extra_hosts?.map((entry) => extraHost(entry, address)),
+    GroupAdd: options.group_add?.slice(),
+    IpcMode: options.ipc,
+    OomScoreAdj: options.oom_score_adj,
+    ReadonlyRootfs: options.read_only,
+    SecurityOpt: options.security_opt,
+    ShmSize: options.shm_size,
+    StorageOpt: options.storage_opt,
+    Sysctls: options.sysctls,
+    Tmpfs: options.tmpfs,
+    Ulimits: ulimits && Object.entries(ulimits).map(([Name, { soft, hard }]) => ({ Name, Soft: soft, Hard: hard })),
+  });
+
+/** The interval defaults to 1 s even for an image's own check: Docker's 30 s would delay every start and every heal. */
+function healthCheckOf({ healthCheck, dockerDefaults }: SystemContainer): Docker.HealthConfig {
+  if (healthCheck?.disabled === true) return { Test: ['NONE'] };
+  const { command = [], every = 1e9, within = dockerDefaults === true ? undefined : 5e9 } = healthCheck ?? {};
+  return {
+    Test: typeof command === 'string' ? ['CMD-SHELL', command] : command.length === 0 ? [] : ['CMD', ...command],
+    Interval: every,
+    ...defined({
+      Timeout: within,
+      Retries: healthCheck?.retries,
+      StartPeriod: healthCheck?.startPeriod,
+      StartInterval: healthCheck?.startInterval,
+    }),
+  };
+}

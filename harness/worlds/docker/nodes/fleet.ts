@@ -1,0 +1,86 @@
+/** Creates the containers of a run. */
+import type Docker from 'dockerode';
+import type { SystemContainer } from '../../../core/model/container.ts';
+import type { NodeId } from '../../../core/model/types.ts';
+import { learnContainer } from '../../common/container-secrets.ts';
+import { type EngineResources, limitsOf } from '../engine/resources.ts';
+import { type NodeSettings, ports, settingsVariable } from '../entry/settings.ts';
+import { type PackedFile, tarball } from '../images/tarball.ts';
+import { defaultDataFolder } from '../storage/mounts.ts';
+import type { Bind } from '../storage/volumes.ts';
+import type { OutsideAccess } from '../stubs/outside.ts';
+import { createTrusting } from '../stubs/trust.ts';
+import { type ContainerNodeParts, createContainerNode } from './container-node.ts';
+import { containerOptions } from './container-options.ts';
+
+/** The files of a mechanism's node, inside its data folder. */
+export const nodeFolder = `${defaultDataFolder}/node`;
+
+/** The container for a node of a mechanism. */
+export const mechanismContainer = (settings: NodeSettings): SystemContainer => ({
+  image: 'base',
+  command: ['node', '/node.mjs'],
+  environment: { [settingsVariable]: JSON.stringify(settings), NODE_OPTIONS: '--max-old-space-size=256' },
+  ports: [ports.clients],
+  dataFolder: defaultDataFolder,
+});
+
+export interface FleetOptions extends Pick<ContainerNodeParts, 'engine' | 'listener' | 'requireImage' | 'isOver'> {
+  readonly run: string;
+  readonly labels: Record<string, string>;
+  readonly network: string;
+  readonly isolated: boolean;
+  readonly outside: OutsideAccess | undefined;
+  readonly progress: ((text: string) => void) | undefined;
+  readonly resources: EngineResources;
+  readonly addresses: Readonly<Record<NodeId, string>>;
+  readonly binds: ReadonlyMap<NodeId, readonly Bind[]>;
+  /** Resolves the `image` of a setting to a reference. */
+  imageOf(name: string): string;
+  /** The program that the nodes of a mechanism run. */
+  readonly program: string | undefined;
+}
+
+/** Returns the node, and `installTrust`, which must be called right before its first start. */
+export async function createNode(id: NodeId, setting: SystemContainer, options: FleetOptions) {
+  const { engine, program, progress } = options;
+  const address = options.addresses[id] as string;
+  const limits = limitsOf(setting, options.resources);
+  const placement = { ...options, id, address, limits, binds: options.binds.get(id) ?? [] };
+  const files: PackedFile[] = [
+    ...(program === undefined ? [] : [{ name: 'node.mjs', bytes: program }]),
+    ...(setting.mounts ?? []).flatMap((mount) =>
+      'content' in mount ? [{ mode: 0o444, ...mount, name: mount.to.slice(1), bytes: mount.content }] : [],
+    ),
+  ];
+  const createFrom = async (image: string) => {
+    const warn = (text: string) => progress?.(`${id}: ${text}`);
+    const made = await createTrusting(
+      engine,
+      containerOptions(setting, image, placement),
+      options.outside?.authority,
+      warn,
+    );
+    if (files.length > 0) await made.container.putArchive(tarball(files), { path: '/' });
+    return made;
+  };
+  const create = async (image: string): Promise<Docker.Container> => {
+    const made = await createFrom(image);
+    await made.installTrust();
+    return made.container;
+  };
+  const { container, installTrust } = await createFrom(options.imageOf(setting.image));
+  const { secrets } = options.listener;
+  if (program === undefined) learnContainer(secrets, { ...setting, environment: await environmentOf(container) });
+  for (const hook of [...(setting.postStart ?? []), ...(setting.preStop ?? [])]) learnContainer(secrets, hook);
+  // The nodes of a mechanism have no secrets, and their output must reach the history unchanged.
+  const redact = program === undefined ? secrets.mask : (text: string) => text;
+  const node = createContainerNode({ ...options, id, setting, address, limits, create, redact }, container);
+  return { node, installTrust };
+}
+
+/** It includes the variables of the image. */
+async function environmentOf(container: Docker.Container): Promise<Record<string, string>> {
+  const { Config } = await container.inspect();
+  return Object.fromEntries((Config.Env ?? []).map((line) => line.split(/=(.*)/s)));
+}

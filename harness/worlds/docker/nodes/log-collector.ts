@@ -1,0 +1,115 @@
+/** Collects the output of a run's containers. Notes and crashes go into the history, and all output into log files and the trace. */
+
+import type { Agent } from 'node:http';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Connection } from '../../../core/model/target.ts';
+import { isSystem } from '../../../core/model/target-kinds.ts';
+import type { Json, NodeId } from '../../../core/model/types.ts';
+import type { WorldOptions } from '../../../core/model/world.ts';
+import { createSecrets } from '../../../core/secrets/secrets.ts';
+import { traceName } from '../../../core/trace/trace.ts';
+import type { HarnessError } from '../../../core/util/errors.ts';
+import { helperExitError, mayFinish } from '../../common/helpers.ts';
+import { createHeldLog, createNodeLog } from '../../common/node-log.ts';
+import { createTraceRecorder } from '../../common/trace-recorder.ts';
+import { ports } from '../entry/settings.ts';
+import type { NodeReport } from '../entry.ts';
+import type { Preparation } from '../images/preparation.ts';
+import type { RunClock } from '../run-clock.ts';
+import type { ContainerNode, NodeListener } from './container-node.ts';
+import { readStamped, withEngineTimes } from './engine-times.ts';
+import { requestNode } from './http.ts';
+
+export interface LogCollector {
+  readonly listener: NodeListener;
+  /** An error if a helper has exited, after which the run cannot be checked. */
+  failure(): HarnessError | undefined;
+  /** Waits briefly until all notes that built-in nodes have written so far have been recorded. */
+  flushNotes(nodes: readonly ContainerNode[], http: Agent): Promise<void>;
+  /** Returns a connection whose HTTP requests go into the trace. */
+  traced(connection: Connection): Connection;
+  /** Masks the secrets that are known so far. */
+  mask(text: string): string;
+  /** Writes the trace. Call this before the containers are removed. */
+  saveTrace(containers: readonly ContainerNode[]): Promise<void>;
+  close(): void;
+}
+
+const flushTimeoutMs = 300;
+
+export function createLogCollector(
+  {
+    target,
+    recorder,
+    logs: prefix,
+    secrets = createSecrets(),
+  }: Pick<WorldOptions, 'target' | 'recorder' | 'logs' | 'secrets'>,
+  { helpers, all }: Preparation,
+  clock: RunClock,
+  logOf: ((node: NodeId) => string) | undefined,
+): LogCollector {
+  const createLog = target.system?.holdsOutput ? createHeldLog : createNodeLog;
+  const logs = new Map(logOf === undefined ? [] : all.map((id) => [id, createLog(logOf(id))]));
+  // The output of a built-in mechanism is already in the history, as notes.
+  const isTraced = prefix !== undefined && isSystem(target);
+  const trace = createTraceRecorder(isTraced ? traceName(prefix) : undefined, secrets, recorder, clock.now);
+  const mask = !isSystem(target) ? String : secrets.mask;
+  /** The number of notes received from each node. */
+  const noteCounts = new Map<NodeId, number>();
+  let failure: HarnessError | undefined;
+  const listener: NodeListener = {
+    secrets,
+    output(node, text) {
+      logs.get(node)?.write(text);
+      trace.output(node, text);
+    },
+    line(node, text) {
+      if (isSystem(target) || clock.isOver()) return;
+      const { at, name, data } = JSON.parse(text) as { at: string; name: string; data: Json };
+      noteCounts.set(node, (noteCounts.get(node) ?? 0) + 1);
+      recorder.event({ at: clock.fromEngine(BigInt(at)), node, kind: 'note', name, data });
+    },
+    exited(node, setting, { at, code, lastOutput, restarts }) {
+      if (node in helpers) {
+        const isExpected = restarts || (code === 0 && mayFinish(setting)) || clock.isOver();
+        if (!isExpected) failure ??= helperExitError(target.name, node, 'unexpectedly', lastOutput);
+        clock.act();
+        return;
+      }
+      // Restarting until a dependency is up is part of a normal start.
+      if (restarts && clock.now() === 0) return;
+      const name = lastOutput === '' ? 'the process exited without output' : lastOutput;
+      const restart = restarts ? { data: { restartedAfterCode: code } } : {};
+      if (!clock.isOver()) recorder.event({ at: clock.sinceBegin(at), node, kind: 'crashed', name, ...restart });
+    },
+  };
+  return {
+    listener,
+    failure: () => failure,
+    async flushNotes(nodes, http) {
+      if (isSystem(target)) return;
+      const deadline = performance.now() + flushTimeoutMs;
+      await Promise.all(
+        nodes.map(async (node) => {
+          const port = node.port(ports.clients);
+          if (port === undefined) return;
+          const request = { agent: http, port, method: 'GET', path: '/inspect', timeoutMs: flushTimeoutMs } as const;
+          const reply = await requestNode(request);
+          if (reply.kind !== 'answer') return;
+          const { notes } = reply.body as unknown as NodeReport;
+          while ((noteCounts.get(node.id) ?? 0) < notes && performance.now() < deadline) await pause(5);
+        }),
+      );
+    },
+    traced: (connection) => ({ ...connection, traceRequests: () => trace.requestsOf(connection.process) }),
+    mask,
+    async saveTrace(containers) {
+      if (!isTraced || clock.now() === 0) return;
+      const stamped = (await Promise.all(containers.map(readStamped))).flat();
+      trace.save(containers, (arrived) => withEngineTimes(arrived, stamped));
+    },
+    close() {
+      for (const log of logs.values()) log.close(mask);
+    },
+  };
+}

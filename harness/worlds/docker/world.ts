@@ -1,0 +1,284 @@
+/**
+ * The Docker world: each node is a container on a private network, with real sockets, files and signals, and the host's
+ * monotonic clock.
+ *
+ * The controller uses only the engine's API and loopback. Everything that needs privileges is done by the run's fault
+ * agent, which also cleans up if the controller dies.
+ */
+
+import { randomBytes } from 'node:crypto';
+import { Agent } from 'node:http';
+import { closedAddress } from '../../core/model/closed-address.ts';
+import type { RunningStack } from '../../core/model/target.ts';
+import { assembledNote, type NodeId } from '../../core/model/types.ts';
+import type { World, WorldOptions } from '../../core/model/world.ts';
+import { defined } from '../../core/util/defined.ts';
+import { HarnessError } from '../../core/util/errors.ts';
+import { createRandom } from '../../core/util/random.ts';
+import type { AgentLink } from './agent-link.ts';
+import { createCallRecording } from './calls.ts';
+import { createCluster, watchLinks } from './cluster.ts';
+import {
+  connectEngine,
+  type Engine,
+  ownerLabel,
+  reasonOf,
+  requireEngine,
+  runLabel,
+  statusOf,
+} from './engine/engine.ts';
+import { owner } from './engine/owner.ts';
+import { removeAll } from './engine/sweep.ts';
+import { ports } from './entry/settings.ts';
+import { prepare } from './images/preparation.ts';
+import type { ContainerNode } from './nodes/container-node.ts';
+import { execIn } from './nodes/exec.ts';
+import { ask } from './nodes/http.ts';
+import { createLogCollector } from './nodes/log-collector.ts';
+import { ownContainer, ownFolders } from './nodes/own-container.ts';
+import { isIsolated, type Started, startUp } from './nodes/start-up.ts';
+import { createPhases, type Phases } from './phases.ts';
+import { createRunClock, measureEngineOffset, type RunClock } from './run-clock.ts';
+import { createOutside } from './stubs/outside.ts';
+
+export interface DockerOptions {
+  readonly engine?: Engine;
+  /** Give each node a dedicated disk that supports power cuts. Needs loop devices and takes about 0.1 s per node. */
+  readonly powerCuttable?: boolean;
+  /** The source file of the program that runs nodes. Default: the program for the built-in targets. */
+  readonly entry?: string;
+  /** Receives progress messages for slow steps, such as image builds. */
+  readonly progress?: (text: string) => void;
+  /** Receives the phases of the start, and later those of the stop. */
+  readonly onTimed?: (what: 'started' | 'stopped', phases: Phases) => void;
+  /** Never contact an image registry. Default: the value of `PITCHPOLE_OFFLINE`. */
+  readonly offline?: boolean | undefined;
+  /** Keep the containers and network after the run. The first sweep after this process has exited removes them. */
+  readonly keep?: boolean;
+  /** Do not remove the leftovers of dead runs first. */
+  readonly skipSweep?: boolean;
+}
+
+export interface DockerWorld extends World {
+  /** The value of the `pitchpole.run` label on the run's resources. */
+  readonly runId: string;
+}
+
+/** Docker 20.10 can deadlock when a fault stops several containers at once. Only a restart ends that. */
+const stuckRemoval = {
+  afterMs: 120_000,
+  text: 'Docker has not removed the containers after 2 min. If this lasts, restart Docker and run `pitchpole doctor --clean`.',
+};
+
+export async function createDockerWorld(options: WorldOptions & DockerOptions): Promise<DockerWorld> {
+  const { target, variant, roles, recorder, progress, entry, keep = false, powerCuttable: disks = false } = options;
+  const engine = options.engine ?? connectEngine();
+  const phases = createPhases();
+  await requireEngine(engine);
+  const prepared = await prepare(options, { engine, progress, offline: options.offline });
+  phases.end('images');
+  const run = randomBytes(4).toString('hex');
+  const labels = { [runLabel]: run, [ownerLabel]: owner() };
+  const http = new Agent({ keepAlive: true });
+  const clock = createRunClock();
+  const logOf = options.logs === undefined ? undefined : (node: NodeId): string => `${options.logs}.${node}.log`;
+  const logs = createLogCollector(options, prepared, clock, logOf);
+  const calls =
+    target.system?.recordCalls === true
+      ? createCallRecording({ run, recorder, clock, progress, mask: logs.mask })
+      : undefined;
+  const parts = {
+    run,
+    now: clock.now,
+    mask: logs.mask,
+    containers: prepared.settings,
+    recordsCalls: calls !== undefined,
+  };
+  const outside = target.system?.stubs && createOutside({ ...options, ...parts });
+
+  let agent: AgentLink | undefined;
+  let containers: readonly ContainerNode[] = [];
+  const close = async (): Promise<void> => {
+    if (clock.isOver()) return;
+    clock.end();
+    http.destroy();
+    const stop = createPhases();
+    const warning = setTimeout(() => progress?.(stuckRemoval.text), stuckRemoval.afterMs).unref();
+    try {
+      await logs.saveTrace(containers);
+      stop.end('trace');
+      if (keep) {
+        for (const node of containers) node.detach();
+        await agent?.release();
+      } else await agent?.finish();
+    } finally {
+      if (!keep) await removeAll(engine, run);
+      clearTimeout(warning);
+      logs.close();
+    }
+    stop.end('removal');
+    options.onTimed?.('stopped', stop);
+  };
+
+  try {
+    const started = await startUp({
+      ...options,
+      engine,
+      run,
+      labels,
+      prepared,
+      phases,
+      http,
+      disks,
+      entry,
+      progress,
+      logOf,
+      listener: logs.listener,
+      isOver: clock.isOver,
+      onNetwork: calls?.start,
+      outside,
+      onAgent(link) {
+        agent = link;
+      },
+    });
+    const { nodes, mainPort, proof } = started;
+    const byId = new Map(nodes.map((node) => [node.id, node]));
+    containers = [...nodes, ...started.helpers];
+    const connect = connectionsTo(options, started, clock, http, { run, engine });
+    const connection: World['connection'] = (process, node) =>
+      logs.traced({ ...connect(process, node), ...defined({ stubs: outside?.stubs }) });
+    const clientNode = Object.keys(roles).find((id) => roles[id] === (target.clientRole ?? roles[id]));
+    if (clientNode !== undefined) await target.prepare?.(connection(0, clientNode), recorder.header.workload);
+    phases.end('setup');
+    await watchLinks(started);
+    await calls?.begin();
+    clock.begin(await measureEngineOffset(started.agent));
+    phases.end('fault agent');
+    options.onTimed?.('started', phases);
+    for (const { id: node } of nodes) recorder.event({ at: 0, node, kind: 'started' });
+    if (proof !== undefined && nodes[0] !== undefined) {
+      recorder.event({ at: 0, node: nodes[0].id, kind: 'note', name: assembledNote, data: proof });
+    }
+    const cluster = createCluster({
+      target,
+      variant,
+      roles,
+      recorder,
+      http,
+      disks,
+      now: clock.now,
+      acted: clock.act,
+      closed: clock.isOver,
+      agent: started.agent,
+      abilities: started.abilities,
+      isBehind: prepared.isBehind,
+      nodes: byId,
+      helpers: started.helpers,
+      resources: prepared.resources,
+      portOf: mainPort,
+      folderOf: (id) => byId.get(id)?.setting.dataFolder ?? '',
+    });
+    const withCalls = { ...cluster, ...defined({ calls: calls?.callsOf(cluster) }) };
+    return {
+      kind: 'docker',
+      runId: run,
+      cluster: started.tasks.exemptIn(outside?.stubs.addTo(withCalls) ?? withCalls),
+      now: clock.now,
+      at: clock.at,
+      connection,
+      async run(finished) {
+        const failure = (): HarnessError | undefined => started.agent.failure() ?? outside?.failure() ?? logs.failure();
+        await clock.until(() => finished() || failure() !== undefined);
+        const error = failure() ?? outside?.distrust();
+        if (error !== undefined) throw error;
+        if (clock.isOver()) return;
+        outside?.stubs.finish();
+        await Promise.all([logs.flushNotes(nodes, http), calls?.finish()]);
+      },
+      close,
+    };
+  } catch (error) {
+    await close().catch(() => {});
+    throw outside?.failure() ?? outside?.distrust() ?? startupError(target.name, error);
+  }
+}
+
+/** How clients reach nodes and helpers: through their published ports on loopback. */
+function connectionsTo(
+  { seed, roles, secrets, target }: WorldOptions,
+  { nodes, helpers, agent }: Started,
+  { now, at, act, isOver }: RunClock,
+  http: Agent,
+  { run, engine }: { readonly run: string; readonly engine: Engine },
+): World['connection'] {
+  const random = createRandom(seed);
+  const ids = Object.keys(roles);
+  const reachable = new Map([...nodes, ...helpers].map((node) => [node.id, node]));
+  /** A container by its name, or all that have the name as an alias, such as the replicas of a service. */
+  const containersNamed = (name: string): readonly ContainerNode[] => {
+    const exact = reachable.get(name);
+    return exact === undefined
+      ? [...reachable.values()].filter(({ setting }) => setting.aliases?.includes(name))
+      : [exact];
+  };
+  const stack: RunningStack = {
+    containers: new Map([...reachable].map(([id, { setting }]) => [id, setting])),
+    learnSecret: (value) => secrets?.learn(value),
+    isIsolated: isIsolated(target),
+    own(name) {
+      const node = reachable.get(name);
+      return node && ownContainer(node, run);
+    },
+    ownFolders(names) {
+      const running = [...reachable.values()].filter((node) => node.alive());
+      const others = running.filter(({ id }) => !names.includes(id));
+      return ownFolders(
+        running.filter(({ id }) => names.includes(id)),
+        others,
+        { run, engine, agent },
+      );
+    },
+    async exec(name, command, timeoutMs) {
+      const container = containersNamed(name).find((one) => one.running());
+      if (container === undefined) throw new Error('it is down');
+      return execIn(container, { command }, timeoutMs);
+    },
+  };
+  return (process, node) => ({
+    process,
+    node,
+    nodes: ids,
+    stack,
+    now,
+    random: random.split(`client:${process}`),
+    after: (delay, action) => at(now() + delay, action),
+    request(to, body, timeout, done) {
+      const finish: typeof done = (reply) => {
+        if (isOver()) return;
+        done(reply);
+        act();
+      };
+      const port = reachable.get(to)?.port(ports.clients);
+      // The old port of a stopped node may now belong to another node, so do not try it.
+      if (port === undefined) setImmediate(finish, { kind: 'refused', reason: `${to} is down` });
+      else ask({ agent: http, port, method: 'POST', path: '/request', body, timeoutMs: timeout / 1e6 }, finish);
+    },
+    address(to, port) {
+      const named = containersNamed(to);
+      const running = named.filter((container) => container.running());
+      const chosen = running[process % running.length];
+      const published = chosen?.port(port ?? chosen.setting.ports[0] ?? 0);
+      return published === undefined ? closedAddress : `127.0.0.1:${published}`;
+    },
+  });
+}
+
+const startupError = (target: string, cause: unknown): HarnessError =>
+  cause instanceof HarnessError
+    ? cause
+    : new HarnessError({
+        code: statusOf(cause) === 404 ? 'missing' : 'broken',
+        message: `The containers of \`${target}\` did not come up (${reasonOf(cause)}).`,
+        hint: 'If that names a setting of a container, correct it. Otherwise run `pitchpole doctor` to see what this machine supports.',
+        cause,
+      });

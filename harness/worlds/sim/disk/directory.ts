@@ -1,0 +1,108 @@
+/**
+ * The directory of a simulated disk. As in a real file system, names are synced separately from contents: without
+ * `syncDirectory`, a power loss can remove a synced file or undo a rename. As in a journaling file system, a prefix of
+ * the unsynced changes survives.
+ */
+import type { Nanos } from '../../../core/model/types.ts';
+import type { Random } from '../../../core/util/random.ts';
+import { createFileContent, type FileContent } from './file-content.ts';
+
+export interface File {
+  readonly content: FileContent;
+  /** The completion time of the latest sync. A file's syncs complete in order. */
+  lastSync: Nanos;
+}
+
+type Change =
+  | { readonly kind: 'create'; readonly name: string; readonly file: File }
+  | { readonly kind: 'rename'; readonly from: string; readonly to: string }
+  | { readonly kind: 'remove'; readonly name: string };
+
+export type Directory = ReturnType<typeof createDirectory>;
+
+export function createDirectory() {
+  let cached = new Map<string, File>();
+  const durable = new Map<string, File>();
+  let pending: Change[] = [];
+  /** The journal position of `pending[0]`. */
+  let origin = 0;
+
+  const get = (name: string): File => {
+    const file = cached.get(name);
+    if (file === undefined) throw new Error(`there is no file ${name}`);
+    return file;
+  };
+  const change = (entry: Change): void => {
+    apply(cached, entry);
+    pending.push(entry);
+  };
+  /** Makes all changes before `mark` durable. */
+  const settle = (mark: number): void => {
+    const count = Math.max(0, Math.min(pending.length, mark - origin));
+    for (const entry of pending.splice(0, count)) apply(durable, entry);
+    origin += count;
+  };
+  const rollBack = (): void => {
+    origin += pending.length;
+    pending = [];
+    cached = new Map(durable);
+  };
+
+  return {
+    get,
+    find: (name: string): File | undefined => cached.get(name),
+    /** Creates the file if it does not exist. */
+    open(name: string): File {
+      let file = cached.get(name);
+      if (file === undefined) {
+        file = { content: createFileContent(), lastSync: 0 };
+        change({ kind: 'create', name, file });
+      }
+      return file;
+    },
+    rename(from: string, to: string): void {
+      get(from);
+      change({ kind: 'rename', from, to });
+    },
+    remove(name: string): void {
+      get(name);
+      change({ kind: 'remove', name });
+    },
+    list: (): string[] => [...cached.keys()].sort(),
+    files: (): ReadonlySet<File> => new Set(cached.values()),
+    mark: (): number => origin + pending.length,
+    settle,
+    /** Keeps a random prefix of the pending changes, and returns the number rolled back. */
+    powerCut(random: Random): number {
+      settle(origin + random.int(0, pending.length));
+      const undone = pending.length;
+      rollBack();
+      return undone;
+    },
+    /** Deletes all files and returns their number. */
+    wipe(): number {
+      const count = cached.size;
+      durable.clear();
+      rollBack();
+      return count;
+    },
+  };
+}
+
+function apply(names: Map<string, File>, change: Change): void {
+  switch (change.kind) {
+    case 'create':
+      names.set(change.name, change.file);
+      break;
+    case 'rename': {
+      const file = names.get(change.from);
+      if (file === undefined || change.from === change.to) break;
+      names.delete(change.from);
+      names.set(change.to, file);
+      break;
+    }
+    case 'remove':
+      names.delete(change.name);
+      break;
+  }
+}

@@ -1,0 +1,235 @@
+/**
+ * A simulated disk. It tracks both what processes see (the page cache) and what is durable. A sync makes cached data
+ * durable. Killing a process changes neither. A power loss keeps a random subset of the unsynced sectors.
+ *
+ * Data in a failed sync never becomes durable unless it is written again, although it stays readable and the next sync
+ * succeeds: Linux marks those pages clean (Rebello et al., "Can Applications Recover from fsync Failures?", USENIX ATC
+ * 2020). Directory changes are not lost that way, because the file system journals them.
+ */
+import type { Corruption, DiskFault } from '../../../core/faults/cluster.ts';
+import type { Disk } from '../../../core/model/node.ts';
+import type { Nanos } from '../../../core/model/types.ts';
+import type { Random } from '../../../core/util/random.ts';
+import { createDelay } from '../network/delay.ts';
+import type { DiskOptions } from '../options.ts';
+import type { Scheduler } from '../scheduler.ts';
+import { createDirectory, type Directory, type File } from './directory.ts';
+import { refusalOf, type SyncFailure, syncDelayOf, syncFailureOf } from './disk-faults.ts';
+import type { FileContent } from './file-content.ts';
+
+/** A `Disk` with fault injection. A sync that is interrupted by a power loss never calls back. */
+export interface SimDisk extends Disk {
+  /** Both sync methods also return their completion time. */
+  sync(file: string, done: (error?: Error) => void): Nanos;
+  syncDirectory(done: (error?: Error) => void): Nanos;
+  /** The file's length in bytes, or 0 if it does not exist. */
+  lengthOf(file: string): number;
+  /** Makes all writes to the file durable immediately. */
+  settle(file: string): void;
+  /** Makes all changes to the directory durable immediately. */
+  settleDirectory(): void;
+  /** A sync that takes no time, for a process that blocks on it. Without a file, it syncs the directory. */
+  syncNow(file?: string): Error | undefined;
+  /** The file's contents, which keep their identity across renames and restarts. Writing to them bypasses faults. */
+  find(file: string): FileContent | undefined;
+  /** Discards unsynced data at random and reports what happened to it. */
+  powerCut(): PowerLoss;
+  /** The fault stays active until it is removed. */
+  inject(fault: DiskFault): void;
+  heal(fault: DiskFault): void;
+  /** The active faults. */
+  faults(): readonly DiskFault[];
+  /** Deletes all files and returns their number. */
+  wipe(): number;
+  /** Corrupts one non-empty file and describes the damage. Returns `undefined` if there is none. Default for `among`: those whose name matches. */
+  corrupt(corruption: Corruption, among?: readonly string[]): string | undefined;
+}
+
+export interface PowerLoss {
+  readonly sectors: number;
+  readonly survived: number;
+  readonly torn: number;
+  readonly vanished: number;
+  /** The number of directory changes that were rolled back. */
+  readonly undone: number;
+}
+
+interface PendingSync {
+  readonly file: File;
+  readonly mark: number;
+  /** The disk's epoch when the sync started. */
+  readonly epoch: number;
+  readonly done: (error?: Error) => void;
+}
+
+export function createDisk(scheduler: Scheduler, random: Random, options: DiskOptions): SimDisk {
+  const draw = createDelay(options.sync, random);
+  const [fastest, slowest] = options.sync.median;
+  const median = fastest + random.unit() * (slowest - fastest);
+  const directory = createDirectory();
+  const faults: DiskFault[] = [];
+  const { check, checkWrite, syncDelay, syncFailure } = createFaultChecks(faults, directory, random);
+  let lastDirectorySync: Nanos = 0;
+  /** Incremented by a power loss or a wipe, which cancels all pending syncs. */
+  let epoch = 0;
+
+  const flush = (file: File, mark: number): Error | undefined => {
+    const failure = syncFailure();
+    if (failure === undefined) file.content.settle(mark);
+    else if (failure.discardsData) file.content.abandon(mark);
+    return failure?.error;
+  };
+  const flushDirectory = (mark: number): Error | undefined => {
+    const failure = syncFailure();
+    if (failure === undefined) directory.settle(mark);
+    return failure?.error;
+  };
+  /** A sync is subject to the faults that are active when it completes, so no error is reported after a heal. */
+  const complete = (sync: PendingSync): void => {
+    if (sync.epoch === epoch) sync.done(flush(sync.file, sync.mark));
+  };
+
+  return {
+    read: (name) => directory.find(name)?.content.read(),
+    append(name, bytes) {
+      if (faults.length > 0) checkWrite(name, bytes);
+      const { content } = directory.open(name);
+      content.write(content.length(), bytes);
+    },
+    write(name, offset, bytes) {
+      if (faults.length > 0) checkWrite(name, bytes, offset);
+      directory.open(name).content.write(offset, bytes);
+    },
+    truncate(name, length) {
+      check('changes', 'truncate', name);
+      directory.get(name).content.truncate(length);
+    },
+    rename(from, to) {
+      check('changes', 'rename', from);
+      check('growth', 'rename', from);
+      directory.rename(from, to);
+    },
+    remove(name) {
+      check('changes', 'remove', name);
+      directory.remove(name);
+    },
+    list: directory.list,
+    sync(name, done) {
+      const file = directory.find(name);
+      if (file === undefined) {
+        scheduler.at(scheduler.now, done, new Error(`there is no file ${name}`));
+        return scheduler.now;
+      }
+      file.lastSync = Math.max(file.lastSync, scheduler.now + draw(median) + syncDelay());
+      scheduler.at(file.lastSync, complete, { file, mark: file.content.mark(), epoch, done });
+      return file.lastSync;
+    },
+    syncDirectory(done) {
+      const mark = directory.mark();
+      const finish = (startEpoch: number): void => {
+        if (startEpoch === epoch) done(flushDirectory(mark));
+      };
+      lastDirectorySync = Math.max(lastDirectorySync, scheduler.now + draw(median) + syncDelay());
+      scheduler.at(lastDirectorySync, finish, epoch);
+      return lastDirectorySync;
+    },
+    lengthOf: (name) => directory.find(name)?.content.length() ?? 0,
+    settle(name) {
+      const { content } = directory.get(name);
+      content.settle(content.mark());
+    },
+    settleDirectory: () => directory.settle(directory.mark()),
+    syncNow(name) {
+      if (name === undefined) return flushDirectory(directory.mark());
+      const file = directory.get(name);
+      return flush(file, file.content.mark());
+    },
+    find: (name) => directory.find(name)?.content,
+    powerCut() {
+      epoch++;
+      const total = { sectors: 0, survived: 0, torn: 0, vanished: 0, undone: directory.powerCut(random) };
+      for (const { content } of directory.files()) {
+        const loss = content.powerCut(random, options);
+        total.sectors += loss.sectors;
+        total.survived += loss.survived;
+        total.torn += loss.torn;
+        total.vanished += loss.vanished;
+      }
+      return total;
+    },
+    inject(fault) {
+      faults.push(fault);
+    },
+    heal(fault) {
+      const index = faults.indexOf(fault);
+      if (index >= 0) faults.splice(index, 1);
+    },
+    faults: () => faults,
+    wipe() {
+      epoch++;
+      return directory.wipe();
+    },
+    corrupt: (corruption, among) => corruptFile(directory, corruption, random, among),
+  };
+}
+
+/** Applies the active faults to writes and syncs. A failed write throws, like a failed system call. */
+function createFaultChecks(faults: readonly DiskFault[], directory: Directory, random: Random) {
+  const freeSpace = random.split('room');
+  const check = (what: 'changes' | 'growth', syscall: string, name: string): void => {
+    for (const fault of faults) {
+      const refusal = refusalOf(fault);
+      if (refusal?.what === what) throw new Error(`${refusal.error}, ${syscall} '${name}'`);
+    }
+  };
+  /** A full disk still accepts overwrites, and may have space for a prefix of the rest (see write(2)). */
+  const checkWrite = (name: string, bytes: Uint8Array, at?: number): void => {
+    check('changes', 'write', name);
+    if (!faults.some((fault) => refusalOf(fault)?.what === 'growth')) return;
+    const length = directory.find(name)?.content.length() ?? 0;
+    const offset = at ?? length;
+    const overwritten = Math.min(bytes.length, Math.max(0, length - offset));
+    if (overwritten === bytes.length) return;
+    const written = overwritten + (freeSpace.chance(0.5) ? freeSpace.int(0, bytes.length - overwritten - 1) : 0);
+    if (written > 0) directory.open(name).content.write(offset, bytes.subarray(0, written));
+    check('growth', 'write', name);
+  };
+  const syncDelay = (): Nanos => {
+    let sum = 0;
+    for (const fault of faults) sum += syncDelayOf(fault);
+    return sum;
+  };
+  const syncFailure = (): SyncFailure | undefined => {
+    for (const fault of faults) {
+      const failure = syncFailureOf(fault, random);
+      if (failure !== undefined) return failure;
+    }
+    return undefined;
+  };
+  return { check, checkWrite, syncDelay, syncFailure };
+}
+
+function corruptFile(
+  { list, get }: Directory,
+  corruption: Corruption,
+  random: Random,
+  among?: readonly string[],
+): string | undefined {
+  const pattern = new RegExp(corruption.file ?? '');
+  const byte = corruption.kind === 'bit-flip' ? corruption.byte : undefined;
+  const matching = among ?? list().filter((name) => pattern.test(name));
+  const candidates = matching.filter((name) => get(name).content.length() > (byte ?? 0));
+  if (candidates.length === 0) return undefined;
+  const name = random.pick(candidates);
+  const { content } = get(name);
+  const length = content.length();
+  if (corruption.kind === 'truncate') {
+    const remaining = Math.max(0, length - corruption.bytes);
+    content.truncate(remaining);
+    content.settle(content.mark());
+    return `truncated ${name} from ${length} to ${remaining} bytes`;
+  }
+  const offsets = Array.from({ length: corruption.bits }, () => byte ?? random.int(0, length - 1));
+  for (const offset of offsets) content.flip(offset, random.int(0, 7));
+  return `flipped a bit in ${name} at ${offsets.length === 1 ? 'byte' : 'bytes'} ${offsets.join(', ')} of ${length}`;
+}

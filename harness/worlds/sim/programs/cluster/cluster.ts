@@ -1,0 +1,111 @@
+/** The `Cluster` of simulated programs. It offers the simulator's faults with the meaning that they have on containers. */
+import { caughtUp } from '../../../../core/faults/caught-up.ts';
+import type { Capability, Cluster } from '../../../../core/faults/cluster.ts';
+import { methodsOf } from '../../../../core/faults/cluster-methods.ts';
+import { type FaultTable, injectFrom } from '../../../../core/faults/faults.ts';
+import { countingTraffic } from '../../../../core/faults/traffic.ts';
+import { seconds } from '../../../../core/model/define.ts';
+import { runsWith } from '../../../../core/model/revision.ts';
+import type { Target } from '../../../../core/model/target.ts';
+import type { Json, NodeId } from '../../../../core/model/types.ts';
+import type { WorldOptions } from '../../../../core/model/world.ts';
+import { defined } from '../../../../core/util/defined.ts';
+import { isHealthy } from '../../../common/start-up/readiness.ts';
+import { clockFaults } from '../../clock-faults.ts';
+import { supportedFaults, unsupportedFaults } from '../../cluster.ts';
+import { injectorOf } from '../../injector.ts';
+import type { Clients } from './clients.ts';
+import { tcpFaults } from './network-faults.ts';
+import { programFaults, simulatedDiskFaults, whyNoDisk } from './process-faults.ts';
+import type { Service } from './service.ts';
+import { tearWrite } from './torn-write.ts';
+
+const inspectTimeout = seconds(1);
+
+const onlyForMechanisms = 'the simulator has it only for mechanisms';
+
+const unsupported: ReadonlyMap<Capability, string> = new Map([
+  ...[...unsupportedFaults].filter(([capability]) => capability !== 'segment-reset'),
+  ['files', 'the simulator does not limit file descriptors'],
+  ['connections', 'the simulator does not limit file descriptors'],
+  ['corruption', 'TCP checksums would turn it into packet loss; use `loss` instead'],
+  ['redelivery', 'TCP discards late copies of a segment; use `reset` to make clients send a request again'],
+  ['crash-point', `${onlyForMechanisms}; \`pitchpole crash\` kills programs at their calls`],
+  ['control', onlyForMechanisms],
+  ['membership', onlyForMechanisms],
+]);
+
+const supported: ReadonlyMap<Capability, string> = new Map([
+  ...[...supportedFaults].filter(([capability]) => !unsupported.has(capability)),
+  ['stop', 'sends the stop signal, and kills the process after the stop timeout (default: SIGTERM, 10 s)'],
+  ['cut', 'drops packets on arrival; TCP retransmits them'],
+  ['reset', 'resets TCP connections'],
+  ['segment-reset', 'resets TCP connections at random segments'],
+]);
+
+export function createCluster(
+  { target, roles, recorder }: WorldOptions,
+  services: readonly Service[],
+  clients: Clients,
+): Cluster {
+  const { kernel } = clients.host;
+  const nodes = Object.keys(roles);
+  const hosts = services.map(({ host }) => host);
+  const injector = injectorOf({ nodes, hosts: new Map(hosts.map((host) => [host.id, host])), act: clients.act });
+  const byId = new Map(services.map((service) => [service.id, service]));
+  const serviceOf = (id: NodeId): Service => byId.get(injector.hostOf(id).id) as Service;
+
+  const inspect: Cluster['inspect'] = async (id) => {
+    const service = serviceOf(id);
+    if (!service.host.up() || service.host.paused()) return undefined;
+    const state = await clients.within(inspectTimeout, stateOf(service, target)).catch(() => undefined);
+    return state === undefined ? undefined : { state, metrics: {}, ...defined({ leads: target.leads?.(state) }) };
+  };
+
+  const [can, cannot] = [new Map(supported), new Map(unsupported)];
+  const nodeHosts = injector.hostsOf(nodes);
+  if (nodeHosts.every(({ program }) => program.storage !== undefined)) {
+    for (const capability of simulatedDiskFaults) {
+      can.delete(capability);
+      cannot.set(capability, nodeHosts.map(whyNoDisk).join('; '));
+    }
+  }
+  if (!runsWith('tornPrograms', recorder.header)) {
+    can.delete('torn-write');
+    cannot.set('torn-write', `${onlyForMechanisms}; \`power\` tears the unsynced writes of programs`);
+  }
+
+  const { restart, ...lifecycle } = programFaults({ injector, clients, inspect, serviceOf, header: recorder.header });
+  const table: FaultTable = { ...lifecycle, ...tcpFaults(injector, kernel, nodes), ...clockFaults(injector) };
+  const links: Cluster['links'] = async () => kernel.internet.trafficBetween(hosts);
+  const inject = countingTraffic({ nodes, links, inject: injectFrom(table, cannot) });
+  const refuse = (capability: Capability) => (): Promise<never> =>
+    Promise.reject(new Error(`cannot inject ${capability} here: ${cannot.get(capability)}`));
+  return {
+    world: 'sim',
+    simulatesPrograms: true,
+    nodes,
+    roles,
+    helpers: services.filter(({ isHelper }) => isHelper).map(({ id }) => id),
+    can,
+    cannot,
+    now: clients.now,
+    sleep: clients.sleep,
+    inspect,
+    ...caughtUp(target, nodes, inspect),
+    inject,
+    ...methodsOf(inject),
+    links,
+    restart,
+    trap: refuse('crash-point'),
+    tearWrite: (node) => tearWrite(injector.hostOf(node), clients, inject),
+  };
+}
+
+/** A node without an `inspect` hook has an empty state as long as it is ready. */
+async function stateOf(service: Service, { system }: Target): Promise<Json | undefined> {
+  const hooks = service.isBehind || service.setting.ports.length === 0 ? undefined : system;
+  if (hooks?.inspect !== undefined) return hooks.inspect(service.addressOf(), service.id);
+  const isReady = hooks?.ready?.(service.addressOf()) ?? isHealthy(service).then((state) => state === true);
+  return (await isReady) ? {} : undefined;
+}

@@ -1,0 +1,66 @@
+/** Faults of the network between programs. Clients and helpers are affected only by resets, or if a fault names them. */
+import type { Disturbance, FaultOf, FaultTable } from '../../../../core/faults/faults.ts';
+import { formatCount, percent } from '../../../../core/measure/format.ts';
+import type { NodeId } from '../../../../core/model/types.ts';
+import type { Injector } from '../../injector.ts';
+import { networkFaults } from '../../network/network-faults.ts';
+import type { ProgramHost } from '../host.ts';
+import type { Kernel } from '../kernel.ts';
+
+export function tcpFaults(injector: Injector<ProgramHost>, kernel: Kernel, allNodes: readonly NodeId[]): FaultTable {
+  const { hostsOf, activate } = injector;
+  const { internet } = kernel;
+  const random = kernel.random.split('resets');
+  const { cut, hold, slow } = networkFaults(injector, internet.network);
+  const disturb = ({ peers = allNodes, ...fault }: FaultOf<Disturbance['kind']>) =>
+    slow({ ...fault, peers } as FaultOf<'slow'>);
+  const isPeer = (host: ProgramHost, other: ProgramHost, peers: readonly NodeId[] | undefined): boolean =>
+    other !== host && (peers?.includes(other.id) ?? true);
+
+  return {
+    cut,
+    hold,
+    slow: disturb,
+    loss: disturb,
+    duplication: disturb,
+    reordering: disturb,
+    bandwidth: disturb,
+    reset: ({ nodes, peers }) =>
+      activate(
+        `reset ${nodes} ${peers}`,
+        () => {
+          const sockets = hostsOf(nodes).flatMap((host) =>
+            host.sockets().filter(({ peer }) => isPeer(host, peer.host, peers)),
+          );
+          for (const socket of sockets) socket.abort();
+          const how = `${nodes.join(' ')}: ${formatCount(sockets.length)} connections were reset`;
+          return { took: true, how, ...(peers === undefined ? {} : { affected: sockets.length }) };
+        },
+        () => ({ took: true, how: 'nothing to heal: new connections are unaffected' }),
+      ),
+    'segment-reset'({ nodes, peers, share }) {
+      let [seen, affected] = [0, 0];
+      const isOn = (one: ProgramHost, other: ProgramHost): boolean =>
+        nodes.includes(one.id) && isPeer(one, other, peers);
+      const resets = (from: ProgramHost, to: ProgramHost): boolean => {
+        if (!isOn(from, to) && !isOn(to, from)) return false;
+        seen++;
+        if (!random.chance(share)) return false;
+        affected++;
+        return true;
+      };
+      return activate(
+        `reset ${nodes} ${peers} at ${share} of the segments`,
+        () => {
+          internet.resetters.add(resets);
+          return { took: share > 0, how: `${percent(share)} of the segments reset their connection` };
+        },
+        () => {
+          internet.resetters.delete(resets);
+          const how = `${formatCount(affected)} of ${formatCount(seen)} segments reset their connection`;
+          return { took: true, affected, how };
+        },
+      );
+    },
+  };
+}

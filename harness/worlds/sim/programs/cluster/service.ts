@@ -1,0 +1,127 @@
+/** A program in place of a container: its restart policy, its readiness, and what the history records of its life. */
+import { constants } from 'node:os';
+import { type NodeId, substitutionNote } from '../../../../core/model/types.ts';
+import type { WorldOptions } from '../../../../core/model/world.ts';
+import { errorMessage } from '../../../../core/util/errors.ts';
+import { helperExitError, mayFinish } from '../../../common/helpers.ts';
+import { lastOutputOf, recentLineCount } from '../../../common/last-output.ts';
+import { createRestartPolicy, policyOf } from '../../../common/restart-policy.ts';
+import type { StartingNode } from '../../../common/start-up/model.ts';
+import type { Tasks } from '../../../common/tasks.ts';
+import type { DeployedProgram, ProgramSettings } from '../deployment.ts';
+import type { ProgramHost } from '../host.ts';
+import type { Clients } from './clients.ts';
+import type { Logs } from './logs.ts';
+
+export interface Service extends StartingNode {
+  readonly host: ProgramHost;
+  readonly setting: ProgramSettings;
+  /** `ip:port`. Default for `port`: the first of its settings. */
+  addressOf(port?: number): string;
+}
+
+export interface ServiceParts extends Pick<WorldOptions, 'target' | 'roles' | 'recorder'> {
+  readonly clients: Clients;
+  readonly logs: Logs;
+  readonly tasks: Tasks;
+}
+
+/** A program may start another one under a new name each time. */
+const maxSubstitutions = 50;
+
+export function createService(id: NodeId, deployed: DeployedProgram, parts: ServiceParts): Service {
+  const { program, settings } = deployed;
+  const { target, roles, recorder, clients, logs, tasks } = parts;
+  const { kernel } = clients.host;
+  const { scheduler } = kernel;
+  const isHelper = !Object.hasOwn(roles, id);
+  const restartDelayMs = createRestartPolicy(policyOf(settings));
+  const substitutions = new Set<string>();
+  let recentLines: string[] = [];
+  let lines = 0;
+  let startedAt = 0;
+  let exitCode: number | undefined;
+  /** The incarnation that the restart policy is about to replace. */
+  let restarting: number | undefined;
+  const lastOutput = (): string => logs.mask(lastOutputOf(recentLines));
+
+  const exited = (status: number | string, error: unknown): void => {
+    const code = codeOf(status);
+    exitCode = code;
+    if (error !== undefined && recentLines.length === 0) recentLines.push(errorMessage(error));
+    const delayMs = restartDelayMs(code, (scheduler.now - startedAt) / 1e6);
+    const restarts = delayMs !== undefined;
+    if (restarts) {
+      restarting = host.incarnation();
+      scheduler.at(scheduler.now + delayMs * 1e6, restart, restarting);
+    }
+    if (tasks.exited(id, settings, { code, restarts })) return;
+    // Start-up reports its own failures, and restarting until a dependency is up is part of a normal start.
+    if (!clients.hasBegun()) return;
+    if (!isHelper) {
+      const name = lastOutput() || 'the process exited without output';
+      const data = restarts ? { data: { restartedAfterCode: code } } : {};
+      recorder.event({ at: clients.now(), node: id, kind: 'crashed', name, ...data });
+    } else if (!restarts && !(code === 0 && mayFinish(settings))) {
+      kernel.loop.fail(helperExitError(target.name, id, 'unexpectedly', lastOutput()));
+    }
+  };
+  const restart = (incarnation: number): void => {
+    if (incarnation !== host.incarnation()) return;
+    restarting = undefined;
+    host.restart();
+  };
+
+  const host = kernel.addHost({
+    id,
+    program,
+    aliases: [...(settings.aliases ?? []), ...(settings.hostname === undefined ? [] : [settings.hostname])],
+    observer: {
+      exited,
+      printed(_, line) {
+        if (recentLines.push(line) > recentLineCount) recentLines.shift();
+        lines++;
+        logs.write(id, line);
+      },
+      substituted(text) {
+        if (substitutions.has(text) || substitutions.size >= maxSubstitutions) return;
+        substitutions.add(text);
+        recorder.event({ at: clients.now(), node: id, kind: 'note', name: substitutionNote, data: logs.mask(text) });
+      },
+      changed(kind) {
+        if (kind === 'started') [recentLines, startedAt] = [[], scheduler.now];
+        // Clients get no faults, so they must not be left with half-open connections.
+        if (kind === 'power-cut') {
+          for (const socket of clients.host.sockets()) if (socket.peer.host === host) socket.wasReset();
+        }
+        if (clients.hasBegun() && !isHelper) recorder.event({ at: clients.now(), node: id, kind });
+      },
+    },
+  });
+  const [mainPort] = settings.ports;
+  const addressOf = (port = mainPort ?? 0): string => `${host.address}:${port}`;
+  return {
+    id,
+    host,
+    setting: settings,
+    isHelper,
+    isBehind: isHelper || (target.clientRole !== undefined && roles[id] !== target.clientRole),
+    log: logs.pathOf(id),
+    mainPort,
+    start: () => clients.act(`start ${id}`, () => void host.restart()),
+    running: () => host.up(),
+    alive: () => host.up() || restarting === host.incarnation(),
+    incarnation: () => host.incarnation(),
+    exitCode: async () => exitCode,
+    lastOutput,
+    lines: () => lines,
+    addressOf,
+    health: async () => deployed.isHealthy && ((await deployed.isHealthy(addressOf())) ? 'healthy' : 'starting'),
+    accepts: async (port) => host.tcpPorts.find({ address: host.address, port }) !== undefined,
+    listeners: async () => host.tcpPorts.list(),
+  };
+}
+
+/** As a shell or Docker reports it. */
+const codeOf = (status: number | string): number =>
+  typeof status === 'number' ? status : 128 + (constants.signals[status as NodeJS.Signals] ?? 0);

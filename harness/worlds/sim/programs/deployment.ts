@@ -1,0 +1,49 @@
+/** What `createProgramWorld` runs: a program in place of each container of a system. */
+
+import type { SystemContainer } from '../../../core/model/container.ts';
+import type { Connection } from '../../../core/model/target.ts';
+import type { NodeId } from '../../../core/model/types.ts';
+import type { SecretSources } from '../../common/container-secrets.ts';
+import type { Program } from './machine.ts';
+
+/** The settings of a container that the simulator applies, and those that it searches for secrets to mask. */
+export type ProgramSettings = SecretSources &
+  Pick<
+    SystemContainer,
+    | 'ports'
+    | 'hostname'
+    | 'aliases'
+    | 'after'
+    | 'conditions'
+    | 'healthCheck'
+    | 'once'
+    | 'restart'
+    | 'stopSignal'
+    | 'stopTimeout'
+    | 'dataFolder'
+    | 'dockerDefaults'
+  >;
+
+export interface DeployedProgram {
+  readonly program: Program;
+  readonly settings: ProgramSettings;
+  /** The real folders from which it may load an env file with secrets. */
+  readonly folders?: readonly string[];
+  /**
+   * Stands in for the container's health check. It runs in the clients' process, and `address` is the `ip:port` of the
+   * first port. Default: the program listens on that port, or has none.
+   */
+  isHealthy?(address: string): boolean | Promise<boolean>;
+}
+
+export interface Deployment {
+  /** One for each node. Those that are not in the run's `roles` are helpers. */
+  readonly programs: Readonly<Record<NodeId, DeployedProgram>>;
+  /**
+   * The process in which the harness, the clients and the target's hooks run. It gets no faults, and the run fails if it
+   * exits. It must not exit for lack of work.
+   */
+  readonly clients: Program;
+  /** Adapts every connection, including that of `Target.prepare`. */
+  adaptConnection?(connection: Connection): Connection;
+}

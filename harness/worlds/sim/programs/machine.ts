@@ -1,0 +1,143 @@
+/**
+ * The interface between the simulator and an unmodified program, such as a Node.js service or a PostgreSQL server. A
+ * `Machine` is the operating system as one process sees it.
+ *
+ * Every callback is an event of that process: it runs through `RunningProgram.enter`, waits while the process is paused,
+ * and is dropped once the process has ended. No method calls back synchronously. Node's tick and microtask queues are
+ * drained after each event, so all code that runs between two events belongs to one process.
+ */
+import type { Nanos, NodeId } from '../../../core/model/types.ts';
+import type { Random } from '../../../core/util/random.ts';
+import type { SimClock } from '../clock.ts';
+import type { SimDisk } from '../disk/disk.ts';
+
+/** The software of one node for the length of one run. It keeps what must survive a restart, such as a data folder. */
+export interface Program {
+  /** What runs, for reports. For example `node api.js` or `PostgreSQL 15.18`. */
+  readonly description: string;
+  /** Creates a process. Its code must not run before its first event, which it schedules with `Machine.after`. */
+  start(machine: Machine): RunningProgram;
+  /** Set if the program keeps its data outside `Machine.disk`. Disk faults and power loss then cannot reach it. */
+  readonly storage?: { wipe(): void };
+  /** The name that a file or folder with this absolute path has on `Machine.disk`. Default: the path. */
+  nameOnDisk?(path: string): string;
+  /** Releases everything at the end of the run, after the last process has been killed. */
+  close?(): void | Promise<void>;
+}
+
+export interface RunningProgram {
+  /** Whether events can leave ticks or microtasks behind. If not, the next event follows without a drain. */
+  readonly usesMicrotasks: boolean;
+  /** Runs one event of this process. */
+  enter(event: () => void): void;
+  /** Called when the event's ticks and microtasks have run. A process that has nothing to wait for exits here. */
+  leave?(): void;
+  /** Receives an exception or a rejection that escaped from the current event's ticks and microtasks. */
+  uncaught?(error: unknown, origin: 'uncaughtException' | 'unhandledRejection'): void;
+  /** Handles a signal that can be caught, such as `SIGTERM`. Called inside an event. */
+  signal(name: string): void;
+  /** Frees the process's resources without running any of its code. Called once, however the process ended. */
+  dispose(): void;
+}
+
+export interface Machine {
+  readonly id: NodeId;
+  /** The node's IPv4 address, from a range that is reserved for documentation. */
+  readonly address: string;
+  /** 1 for the node's first process, 2 after the first restart, and so on. */
+  readonly incarnation: number;
+  /** The node's wall clock and monotonic clock, which clock faults affect. */
+  readonly clock: SimClock;
+  /** The process's own random stream. */
+  readonly random: Random;
+  /** File names may contain slashes. Pass a sync's callback through `event`. */
+  readonly disk: SimDisk;
+  /** Runs `action` when the monotonic clock has advanced by `delay`. After a pause, timers run before network events. */
+  after(delay: Nanos, action: () => void): Cancel;
+  /** Wraps a callback so that calling it schedules an event of this process. */
+  event<T>(action: (value: T) => void): (value: T) => void;
+  /** Runs `done` after `delay`. If `work` is still pending then, simulated time stops until it finishes. */
+  waitFor<T>(work: Promise<T>, delay: Nanos, done: (result: PromiseSettledResult<T>) => void): void;
+  /** The addresses of a node, a service with replicas, an alias or `localhost`. Empty for any other name. */
+  resolve(name: string): readonly string[];
+  /**
+   * Accepts TCP connections. Port 0 picks a free port. A listener on `127.0.0.1` is unreachable from other nodes.
+   *
+   * @throws Error with the code `EADDRINUSE`
+   */
+  listen(at: Endpoint, accept: (stream: Stream) => StreamEvents): Listener;
+  /** Opens a TCP connection. Exactly one of `connected` and `failed` is called first. */
+  connect(to: Endpoint, events: StreamEvents & { connected(): void }): Stream;
+  /**
+   * Opens a UDP socket. Port 0 picks a free port.
+   *
+   * @throws Error with the code `EADDRINUSE`
+   */
+  bind(at: Endpoint, receive: (bytes: Uint8Array, from: Endpoint) => void): DatagramSocket;
+  /** Adds console output to the node's log and to the trace. `text` need not be a whole line. */
+  print(stream: 'stdout' | 'stderr', text: string): void;
+  /** Ends the process and closes its sockets. `status` is an exit code or a signal's name. The restart policy applies. */
+  exit(status: number | string, error?: unknown): void;
+  /**
+   * Starts a thread or a child process, with events and sockets of its own. It ends with this process at the latest.
+   *
+   * @param exited runs as an event of this process, in place of the restart policy
+   */
+  spawn(start: Program['start'], exited: Machine['exit']): Child;
+  /** Notes for the result what the program got in place of the real thing, as in "`git` was missing". */
+  substitute(text: string): void;
+  /** Ends the run with an error because the program needs something that cannot be simulated. The program cannot catch it. */
+  refuse(error: Error): void;
+}
+
+export interface Child {
+  signal(name: string): void;
+  /** Ends it at once, without a call of `exited`. */
+  end(): void;
+}
+
+export type Cancel = () => void;
+
+export interface Endpoint {
+  /** An IPv4 address. `0.0.0.0` stands for all addresses of the node. */
+  readonly address: string;
+  readonly port: number;
+}
+
+export interface Listener {
+  readonly port: number;
+  close(): void;
+}
+
+/** One end of a TCP connection. Bytes arrive in order, and lost segments are sent again. */
+export interface Stream {
+  readonly local: Endpoint;
+  readonly remote: Endpoint;
+  /** Copies and sends the bytes. Returns false if the send buffer is full, in which case `drained` follows. */
+  write(bytes: Uint8Array): boolean;
+  /** Stops or resumes `data` events. While they are stopped, the peer's send buffer fills up. */
+  setReading(isReading: boolean): void;
+  /** Probes the peer after `idle` without traffic. `undefined` turns the probes off. */
+  setKeepAlive(idle: Nanos | undefined): void;
+  /** Sends FIN after the pending bytes. Data can still arrive. */
+  end(): void;
+  /** Like `end`, but no more events follow, and data that still arrives is answered with RST. */
+  close(): void;
+  /** Sends RST and drops the pending bytes. No more events follow. */
+  reset(): void;
+}
+
+export interface StreamEvents {
+  data(bytes: Uint8Array): void;
+  /** The peer sent FIN. */
+  ended(): void;
+  drained?(): void;
+  /** The connection is gone. No more events follow. */
+  failed(code: 'ECONNREFUSED' | 'ECONNRESET' | 'ETIMEDOUT' | 'EHOSTUNREACH' | 'EPIPE'): void;
+}
+
+export interface DatagramSocket {
+  readonly port: number;
+  send(bytes: Uint8Array, to: Endpoint): void;
+  close(): void;
+}

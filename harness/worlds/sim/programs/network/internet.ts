@@ -1,0 +1,115 @@
+/** Names, addresses and routing between simulated machines, on top of the simulator's network and its faults. */
+import type { LinkTraffic } from '../../../../core/faults/cluster.ts';
+import { assert } from '../../../../core/util/errors.ts';
+import type { Random } from '../../../../core/util/random.ts';
+import { createNetwork, type Envelope, type SimNetwork } from '../../network/network.ts';
+import type { NetworkOptions } from '../../options.ts';
+import type { Scheduler } from '../../scheduler.ts';
+import type { ProgramHost } from '../host.ts';
+import type { Socket } from './socket.ts';
+
+/** A TCP segment or a UDP datagram. */
+export interface IpPacket extends Envelope {
+  arrive(): void;
+  lose(): void;
+}
+
+/** The bytes of Ethernet, IP and TCP headers, which count against a bandwidth limit. */
+export const headerSize = 66;
+
+export const loopback = '127.0.0.1';
+
+/** From TEST-NET-1 (RFC 5737), which no real host uses. */
+export const addressOf = (index: number): string => `192.0.2.${index + 1}`;
+const maxAddresses = 254;
+
+export const isLoopback = (address: string): boolean => address.startsWith('127.') || address === '0.0.0.0';
+
+interface Traffic {
+  packets: number;
+  tcpPackets: number;
+  isCaller: boolean;
+}
+
+export class Internet {
+  readonly hosts: ProgramHost[] = [];
+  readonly network: SimNetwork<IpPacket>;
+  readonly scheduler: Scheduler;
+  /** Decides where TCP splits a stream into segments. */
+  readonly random: Random;
+  /** Is told of each new connection, before its handshake. */
+  onConnection: ((caller: Socket, callee: Socket) => void) | undefined;
+  /** Is told of each name that a machine looks up in vain. */
+  onUnknownName: ((host: ProgramHost, name: string) => void) | undefined;
+  /** Each is asked about every data segment that arrives. If one returns true, the connection is reset. */
+  readonly resetters = new Set<(from: ProgramHost, to: ProgramHost) => boolean>();
+  private readonly maxHosts: number;
+  private readonly byAddress = new Map<string, ProgramHost>();
+  private readonly names = new Map<string, string[]>([['localhost', [loopback]]]);
+  /** Indexed by `from * maxHosts + to`. */
+  private readonly traffic: Traffic[];
+
+  constructor(maxHosts: number, scheduler: Scheduler, random: Random, options: NetworkOptions) {
+    assert(maxHosts <= maxAddresses, `a simulation has at most ${maxAddresses} machines`);
+    this.maxHosts = maxHosts;
+    this.scheduler = scheduler;
+    this.random = random.split('segments');
+    this.traffic = Array.from({ length: maxHosts ** 2 }, () => ({ packets: 0, tcpPackets: 0, isCaller: false }));
+    this.network = createNetwork<IpPacket>(maxHosts, scheduler, random.split('network'), options, {
+      arrive: (packet) => (this.hosts[packet.to]?.hasPower ? packet.arrive() : packet.lose()),
+      lose: (packet) => packet.lose(),
+    });
+  }
+
+  add(host: ProgramHost, aliases: readonly string[]): void {
+    assert(this.hosts.length < this.maxHosts, `this simulation has room for ${this.maxHosts} machines`);
+    this.hosts.push(host);
+    this.byAddress.set(host.address, host);
+    this.name(host, [host.id, ...aliases]);
+  }
+
+  name(host: ProgramHost, names: readonly string[]): void {
+    for (const name of new Set(names.map((each) => each.toLowerCase()))) {
+      this.names.set(name, [...this.resolve(name), host.address]);
+    }
+  }
+
+  resolve(name: string): readonly string[] {
+    return this.names.get(name.toLowerCase()) ?? [];
+  }
+
+  /** The machine that receives what `from` sends to `address`. */
+  route(from: ProgramHost, address: string): ProgramHost | undefined {
+    return isLoopback(address) ? from : this.byAddress.get(address);
+  }
+
+  /** Whether a packet from `from` would reach `to` now. */
+  isReachable(from: ProgramHost, to: ProgramHost): boolean {
+    return to.hasPower && !this.network.isCut(from.index, to.index);
+  }
+
+  /** Counts a packet that carries data or opens a connection. */
+  count({ from, to }: IpPacket, kind: 'syn' | 'data' | 'udp'): void {
+    const traffic = this.traffic[from * this.maxHosts + to] as Traffic;
+    traffic.packets++;
+    if (kind !== 'udp') traffic.tcpPackets++;
+    if (kind === 'syn') traffic.isCaller = true;
+  }
+
+  /** Restarts the packet counts. Who has called whom is kept, because pools connect during start-up. */
+  resetCounts(): void {
+    for (const traffic of this.traffic) Object.assign(traffic, { packets: 0, tcpPackets: 0 });
+  }
+
+  trafficBetween(hosts: readonly ProgramHost[]): LinkTraffic[] {
+    return hosts
+      .flatMap((from) =>
+        hosts.map((to) => ({
+          from: from.id,
+          to: to.id,
+          ...(this.traffic[from.index * this.maxHosts + to.index] as Traffic),
+        })),
+      )
+      .filter(({ from, to, packets }) => from !== to && packets > 0);
+  }
+}

@@ -1,0 +1,197 @@
+/**
+ * Decides what the simulator runs in place of each container of a service. A container that is no known program, or that has a
+ * setting that the simulator cannot apply, is refused by name.
+ */
+import { basename, resolve } from 'node:path';
+import type { Mount, SystemContainer } from '../../../core/model/container.ts';
+import { runtimeKeys } from '../../../core/model/runtime-options.ts';
+import type { ServiceProgram } from '../../../core/model/service-program.ts';
+import type { Target } from '../../../core/model/target.ts';
+import type { NodeId, VariantSettings } from '../../../core/model/types.ts';
+import { defined } from '../../../core/util/defined.ts';
+import { assert, HarnessError } from '../../../core/util/errors.ts';
+import { repositoryOf, servicesOf } from '../../../core/util/image-choice.ts';
+import type { RedisOptions } from '../lockstep/redis.ts';
+import { isWithin } from '../node/fs/paths.ts';
+import { mountSource, mountsOf } from './mounts.ts';
+import { type NodePlan, nodePlanOf } from './node-plan.ts';
+import { keyOf, refusal } from './refusal.ts';
+
+export type ProgramPlan = { readonly container: SystemContainer } & (
+  | { readonly kind: 'node'; readonly options: NodePlan; readonly healthCheck?: HttpCheck }
+  | { readonly kind: 'postgres' | 'redis'; readonly options: RedisOptions }
+);
+
+/** A health check that requests a URL of its own container. */
+export interface HttpCheck {
+  readonly port: number;
+  readonly path: string;
+}
+
+type Containers = Readonly<Record<NodeId, SystemContainer>>;
+
+/** @throws HarnessError that names every service that cannot be simulated */
+export function planOf(
+  { name, system }: Target,
+  variant: VariantSettings,
+  nodes: readonly NodeId[],
+): Readonly<Record<NodeId, ProgramPlan>> {
+  assert(system !== undefined, `${name} is not a service`);
+  const containers: Containers = {
+    ...Object.fromEntries(nodes.map((id) => [id, system.container(id, nodes, variant)])),
+    ...system.helpers?.(nodes, variant),
+  };
+  const programs = system.programs?.(variant) ?? {};
+  const serviceOf = (id: NodeId): string => (Object.hasOwn(programs, id) ? id : (servicesOf([id])[0] as string));
+  const services = [...new Set(Object.keys(containers).map(serviceOf))];
+  const unknown = Object.keys(programs).find((service) => !services.includes(service));
+  if (unknown !== undefined) {
+    throw refusal(
+      `\`programs\` names \`${unknown}\`, which is no service of \`${name}\`.`,
+      `Use one of ${services.join(', ')}.`,
+    );
+  }
+  const plans: Record<NodeId, ProgramPlan> = {};
+  const problems = new Map<string, HarnessError>();
+  for (const id of Object.keys(containers)) {
+    const service = serviceOf(id);
+    try {
+      plans[id] = planOne(service, id, containers, programs[service] ?? {});
+    } catch (error) {
+      if (!(error instanceof HarnessError)) throw error;
+      problems.set(service, error);
+    }
+  }
+  const [first] = problems.values();
+  if (first === undefined) return plans;
+  const reasons = [...problems].map(([service, { message }]) => `in \`${service}\`, ${message.replace(/\.$/, '')}`);
+  throw refusal(`\`${name}\` cannot be simulated: ${reasons.join('; ')}.`, first.hint);
+}
+
+const serverImages: Readonly<Record<string, ServiceProgram['server']>> = {
+  postgres: 'postgres',
+  redis: 'redis',
+  'valkey/valkey': 'redis',
+};
+const officialMirror = /^(public\.ecr\.aws\/docker|mirror\.gcr\.io)\/(library\/)?/;
+/** The simulator asks the server itself whether it is ready. */
+const serverCheck = /\b(pg_isready|psql|(redis|valkey)-cli)\b/;
+/** The port and path of a URL of the container itself, as in `curl -f http://localhost:3000/health`. */
+const ownUrl = /\b(?:localhost|127\.0\.0\.1)(?::(\d+))?(\/[^\s'"`)$]*)?(?=[\s'"`)]|$)/;
+
+function planOne(service: string, id: NodeId, containers: Containers, program: ServiceProgram): ProgramPlan {
+  const container = containers[id] as SystemContainer;
+  const { build, image, entrypoint, mounts = [], healthCheck } = container;
+  const repository = repositoryOf(image).replace(officialMirror, '');
+  const implied = build === undefined ? serverImages[repository] : undefined;
+  const server = program.server ?? (program.entry === undefined ? implied : undefined);
+  const check = healthCheck?.disabled === true ? '' : [healthCheck?.command ?? []].flat().join(' ');
+  const others = Object.entries(containers).flatMap(([other, { mounts = [] }]) => (other === id ? [] : mounts));
+  const isUnsupported = (mount: Mount): boolean => 'content' in mount || others.some((other) => isShared(mount, other));
+
+  if (server !== undefined) {
+    refuseKeys(service, program, {
+      ...limitsOf(container),
+      entrypoint: entrypoint !== undefined,
+      healthcheck: check !== '' && !serverCheck.test(check),
+      ...mountKeys(mounts.filter(isUnsupported)),
+    });
+    return { kind: server, container, options: serverOptionsOf(container, program, implied && repository) };
+  }
+  const node = nodePlanOf(service, container, program);
+  const data = mounts.filter((mount) => !holdsProgram(mount, node));
+  const [url, port = '80', path = '/'] = ownUrl.exec(check) ?? [];
+  refuseKeys(service, program, {
+    ...limitsOf(container),
+    healthcheck: check !== '' && url === undefined,
+    ...mountKeys(data.filter(isUnsupported)),
+  });
+  return {
+    kind: 'node',
+    container,
+    options: node,
+    ...(url !== undefined && { healthCheck: { port: Number(port), path } }),
+  };
+}
+
+/** Each simulated node has a disk of its own, so what one writes to a shared folder cannot reach another. */
+const isShared = (a: Mount, b: Mount): boolean =>
+  ('volume' in a && 'volume' in b && a.volume === b.volume) ||
+  ('copy' in a && 'copy' in b && a.copy === b.copy && (a.writable !== false || b.writable !== false));
+
+/** Containers often share their code and packages, but do not write there. */
+function holdsProgram(mount: Mount, { settings: { root }, main: { entry, cwd = root } }: NodePlan): boolean {
+  const source = mountSource(mount);
+  if (source === undefined) return basename(mount.to) === 'node_modules';
+  const path = resolve(cwd, entry);
+  return (
+    isWithin(path, mount.to) ||
+    isWithin(path, source) ||
+    (isWithin(source, root) && mount.to.endsWith(source.slice(root.length)))
+  );
+}
+
+/** Programs take no time and no memory in the simulator, and all run as the user who started it, without a container. */
+const limitsOf = ({
+  memory,
+  cpus,
+  pids,
+  user,
+  tty,
+  postStart = [],
+  preStop = [],
+  volumesFrom = [],
+  mounts = [],
+  runtimeOptions = {},
+}: SystemContainer): Record<string, boolean> => ({
+  mem_limit: memory !== undefined,
+  cpus: cpus !== undefined,
+  pids_limit: pids !== undefined,
+  user: user !== undefined,
+  tty: tty === true,
+  post_start: postStart.length > 0,
+  pre_stop: preStop.length > 0,
+  volumes_from: volumesFrom.length > 0,
+  subpath: mounts.some((mount) => 'subpath' in mount),
+  ...Object.fromEntries(runtimeKeys.map((key) => [key, runtimeOptions[key] !== undefined])),
+});
+
+function mountKeys(mounts: readonly Mount[]): Record<string, boolean> {
+  const keyFor = (mount: Mount): string =>
+    mount.to.startsWith('/run/secrets/') ? 'secrets' : 'content' in mount ? 'configs' : 'volumes';
+  return {
+    secrets: false,
+    configs: false,
+    volumes: false,
+    ...Object.fromEntries(mounts.map((mount) => [keyFor(mount), true])),
+  };
+}
+
+/** @param keys for each Compose key that may have no effect, whether that is so */
+function refuseKeys(service: string, { ignore = [] }: ServiceProgram, keys: Readonly<Record<string, boolean>>): void {
+  const unknown = ignore.find((key) => !Object.hasOwn(keys, key));
+  if (unknown !== undefined)
+    throw refusal(`\`ignore\` has \`${unknown}\``, `Use one of ${Object.keys(keys).join(', ')}.`);
+  const refused = Object.keys(keys).filter((key) => keys[key] === true && !ignore.includes(key));
+  if (refused.length === 0) return;
+  const list = [...ignore, ...refused].map((key) => `'${key}'`).join(', ');
+  throw refusal(
+    `${refused.map((key) => `\`${key}\``).join(' and ')} would have no effect`,
+    `If the service works without, say so in \`defineService\`: \`programs: { ${keyOf(service)}: { ignore: [${list}] } }\`.`,
+  );
+}
+
+/** @param repository that of the image, if it is the server's official one */
+function serverOptionsOf(
+  container: SystemContainer,
+  program: ServiceProgram,
+  repository: string | undefined,
+): RedisOptions {
+  const version = repository && /:([^:/@]+)(?:@.*)?$/.exec(container.image)?.[1];
+  return {
+    args: program.args ?? container.command ?? [],
+    env: { ...container.environment, ...program.environment },
+    mounts: mountsOf(container).mounts,
+    ...defined({ version, flavor: repository === 'valkey/valkey' ? ('valkey' as const) : undefined }),
+  };
+}

@@ -1,0 +1,131 @@
+/** Runs a service in the simulator: each container's program on a simulated machine. */
+import { dirname, resolve } from 'node:path';
+import type { Connection, Target } from '../../../core/model/target.ts';
+import type { NodeId, Provenance, VariantSettings } from '../../../core/model/types.ts';
+import type { World, WorldOptions } from '../../../core/model/world.ts';
+import { defined } from '../../../core/util/defined.ts';
+import { mergeVariables } from '../../../core/util/secrets.ts';
+import { postgresProgram } from '../lockstep/postgres.ts';
+import { redisProgram } from '../lockstep/redis.ts';
+import type { ServerProgram } from '../lockstep/types.ts';
+import { imageOf } from '../node/fs/image.ts';
+import { harnessProgram, scriptProgram } from '../node/program.ts';
+import type { DeployedProgram, Deployment } from '../programs/deployment.ts';
+import type { SimEvent } from '../programs/journal.ts';
+import { createProgramWorld } from '../programs/world.ts';
+import type { TimedEvent } from './difference.ts';
+import { createHttpTransport } from './http-transport.ts';
+import { type HttpCheck, type ProgramPlan, planOf } from './plan.ts';
+
+type Run = Pick<WorldOptions, 'target' | 'variant' | 'roles'>;
+
+/**
+ * @param listener receives every event. It slows the run down.
+ * @throws HarnessError if the service cannot be simulated, or does not start
+ */
+export async function createServiceWorld(
+  options: WorldOptions,
+  listener?: (event: TimedEvent) => void,
+): Promise<World> {
+  const programs: Record<NodeId, DeployedProgram> = {};
+  try {
+    for (const [id, plan] of Object.entries(plansOf(options))) programs[id] = await deploy(plan);
+  } catch (error) {
+    await Promise.all(Object.values(programs).map(({ program }) => program.close?.()));
+    throw error;
+  }
+  let world: World | undefined;
+  const onEvent = listener && ((event: SimEvent) => listener({ ...event, now: world?.now() }));
+  world = await createProgramWorld({ ...options, onEvent }, { programs, ...clientsWithTransport() });
+  return world;
+}
+
+function clientsWithTransport(): Omit<Deployment, 'programs'> {
+  const program = harnessProgram();
+  let http: Connection['http'];
+  return {
+    clients: {
+      ...program,
+      start(machine) {
+        http = createHttpTransport(machine);
+        return program.start(machine);
+      },
+    },
+    adaptConnection: (connection) => ({ ...connection, ...defined({ http }) }),
+  };
+}
+
+/** The variables that the service's settings depend on. A simulated run uses no images. */
+export const provenanceOf = (run: Run): Provenance => ({
+  images: [],
+  ...mergeVariables(Object.values(plansOf(run)).map(({ container }) => container.resolvedWith ?? {})),
+});
+
+const plansByTarget = new WeakMap<Target, { readonly key: string; readonly plans: Record<NodeId, ProgramPlan> }>();
+
+/** Planning reads Dockerfiles, so the last plan of each target is kept. */
+function plansOf({ target, variant, roles }: Run): Readonly<Record<NodeId, ProgramPlan>> {
+  const key = JSON.stringify([variant, roles]);
+  const known = plansByTarget.get(target);
+  const plans = known?.key === key ? known.plans : planOf(target, variant, Object.keys(roles));
+  plansByTarget.set(target, { key, plans });
+  return plans;
+}
+
+async function deploy(plan: ProgramPlan): Promise<DeployedProgram> {
+  const { env = {}, args = [] } = plan.kind === 'node' ? plan.options.main : plan.options;
+  const settings = { ...plan.container, environment: env, command: args };
+  if (plan.kind !== 'node') {
+    const program = await serverOf(plan);
+    // The official image stops PostgreSQL with a fast shutdown.
+    const stopSignal = settings.stopSignal ?? (plan.kind === 'postgres' ? 'SIGINT' : 'SIGTERM');
+    return { program, settings: { ...settings, stopSignal }, isHealthy: () => program.isReady() };
+  }
+  const { stopSignal, steps, settings: files, substitutions, main } = plan.options;
+  return {
+    program: scriptProgram(steps, files, substitutions),
+    folders: [files.root, dirname(imageOf(files).moduleAt(resolve(main.cwd ?? files.root, main.entry)) ?? '.')],
+    settings: { ...settings, ...defined({ stopSignal }) },
+    ...defined({ isHealthy: plan.healthCheck && requesting(plan.healthCheck) }),
+  };
+}
+
+const serverOf = ({ kind, options }: ProgramPlan & { kind: 'postgres' | 'redis' }): Promise<ServerProgram> =>
+  kind === 'postgres' ? postgresProgram(options) : redisProgram(options);
+
+const requesting =
+  ({ port, path }: HttpCheck) =>
+  async (address: string): Promise<boolean> => {
+    const response = await fetch(`http://${address.split(':')[0]}:${port}${path}`, {
+      signal: AbortSignal.timeout(5000),
+    });
+    await response.arrayBuffer();
+    return response.ok;
+  };
+
+/** The servers of this machine that stand in for a service's containers. */
+export interface Servers {
+  /** Such as `PostgreSQL 15.18`, by node. */
+  readonly versions: Readonly<Record<NodeId, string>>;
+  /** How they differ from the containers, one sentence each. */
+  readonly differences: readonly string[];
+}
+
+/**
+ * Checks that a service can be simulated here, and does the slow preparation of its servers, which later runs find done.
+ *
+ * @throws HarnessError if it cannot
+ */
+export async function prepareService(target: Target, variant: VariantSettings, nodes: number): Promise<Servers> {
+  const versions: Record<NodeId, string> = {};
+  const differences: string[] = [];
+  for (const [id, plan] of Object.entries(plansOf({ target, variant, roles: target.roles(nodes) }))) {
+    differences.push(...(plan.container.notices ?? []).map((notice) => `${id}: ${notice}`));
+    if (plan.kind === 'node') continue;
+    const server = await serverOf(plan);
+    versions[id] = server.description;
+    differences.push(...server.differences.map((difference) => `${id}: ${difference}`));
+    await server.close?.();
+  }
+  return { versions, differences };
+}
