@@ -11,7 +11,8 @@ import { describeMove, type Move, paletteOf, playFault, type TimedFault } from '
 import { only } from '../parts/sequences/part.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
 import { tryOut } from '../parts/try-out.ts';
-import { batchesOf, disturbancesOf, drain, itemsOf, owedItems } from './items.ts';
+import { drain } from './drain.ts';
+import { batchesOf, disturbancesOf, itemsOf, owedItems } from './items.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
 import {

@@ -1,7 +1,6 @@
 import type { Interval } from '../../../harness/core/measure/phases.ts';
 import { longestContractText, type StubExchange } from '../../../harness/core/measure/stub-traffic.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
-import type { StepControls } from '../../../harness/core/model/steps.ts';
 import type { Fault, History, JsonObject, Nanos, Operation } from '../../../harness/core/model/types.ts';
 import { groupBy } from '../../../harness/core/util/groups.ts';
 import { requestsTo, wasTaken } from '../parts/dependency.ts';
@@ -110,17 +109,6 @@ export function hasSettled(history: History, promises: Promises, at: Nanos, spar
 /** A batch that arrives at the end of a fault still has its whole latency. The patience covers a harmless one. */
 const lastingDelayOf = ({ latencyMs = 0 }: JsonObject): Nanos =>
   milliseconds(Math.max(0, Number(latencyMs) - harmlessLatencyMs));
-
-/** Waits until no item is owed and `isDone` holds, or until nothing more can be expected. */
-export async function drain(
-  { sleep, soFar, now }: StepControls,
-  promises: Promises,
-  isDone = () => true,
-): Promise<void> {
-  const isDrained = (): boolean => isDone() && owedItems(soFar(), promises).length === 0;
-  do await sleep(milliseconds(100));
-  while (!isDrained() && !hasSettled(soFar(), promises, now(), seconds(1)));
-}
 
 /** The valid items that were in a batch with a bad one. */
 export const neighborsOf = (history: History, promises: Promises): Item[] =>

@@ -9,7 +9,7 @@ import { requestsTo } from '../parts/dependency.ts';
 import { hasStatus } from '../parts/history.ts';
 import { createNames, requireKey } from '../parts/keys.ts';
 import { tryOut } from '../parts/try-out.ts';
-import { drain } from './items.ts';
+import { drain } from './drain.ts';
 import type { Promises } from './options.ts';
 
 export interface Producer extends StepControls {

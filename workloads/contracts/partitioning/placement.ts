@@ -1,7 +1,6 @@
 /** How evenly keys are spread, and how many of them a join moves. Both are estimated from the owners of random keys. */
 import { atLeastProbability } from '../../../checkers/lib/binomial.ts';
 import { counted, formatCount, percent } from '../../../harness/core/measure/format.ts';
-import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { Fault, History, Operation } from '../../../harness/core/model/types.ts';
 import {
   abstained,
@@ -12,17 +11,14 @@ import {
   valid,
 } from '../../../harness/core/model/verdict.ts';
 import { groupsOf } from '../../../harness/core/util/groups.ts';
-import { mistake } from '../../../harness/service/mistakes.ts';
-import { needsPromise } from '../parts/definition.ts';
 import { successesOf } from '../parts/history.ts';
-import { createSeries, prefixOf, randomKey } from '../parts/rows/key-names.ts';
+import { prefixOf } from '../parts/rows/key-names.ts';
 import { calledIn, faultsAndHooksOf } from '../parts/rows/timeline.ts';
 import { ownersIn } from './data.ts';
 import type { Promises } from './options.ts';
-import { needsTwoShards, scenario } from './shards.ts';
 
 const falseAlarmRate = 1e-4;
-const minSample = 200;
+export const minSample = 200;
 
 /** The sample is sized to show a share that is this much above the limit. A smaller excess may pass. */
 const visibleExcess = 0.25;
@@ -32,28 +28,7 @@ const deviations = 7;
 export const sampleSize = (share: number): number =>
   Math.max(minSample, Math.ceil(((deviations / visibleExcess) ** 2 * (1 - share)) / share));
 
-const largestShare = ({ maxImbalance = 1, shards }: Promises): number => maxImbalance / shards;
-
-export const manyKeys = scenario({
-  name: 'many-keys',
-  about: 'The owners of many random keys are counted, and those of keys that share a prefix and count up.',
-  needs: [needsPromise('maxImbalance'), needsTwoShards],
-  nemeses: [],
-  duration: (promises) => sampleSize(largestShare(promises)) * milliseconds(3),
-  shows: ['maxImbalance', 'spreadsSimilarKeys'],
-  async steps({ promises, ownersOf, random, isVaried }, written) {
-    const length = sampleSize(largestShare(promises));
-    const keys = Array.from({ length }, () => randomKey(random));
-    const similar = isVaried
-      ? Array.from({ length: promises.spreadsSimilarKeys ? length : minSample }, createSeries(random))
-      : [];
-    const owners = await ownersOf([...keys, ...similar]);
-    const { size } = new Set(owners.values());
-    if (size > promises.shards)
-      throw mistake(`\`shards\` is ${promises.shards}, but \`owner\` returned ${size} nodes.`, 'Correct one of them.');
-    return `${counted(owners.size + written.size, 'key')} had ${counted(size, 'owner')}`;
-  },
-});
+export const largestShare = ({ maxImbalance = 1, shards }: Promises): number => maxImbalance / shards;
 
 /** The answers of `owner` before any move or fault, one for each key, grouped by the prefix of the key. */
 function placementOf(history: History): readonly [Operation, ...Operation[]][] {
