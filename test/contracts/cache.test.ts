@@ -5,8 +5,8 @@ import type { Checker } from '../../harness/core/model/verdict.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
 import { cache } from '../../targets/mechanisms/cache/patterns.ts';
 import { ownValues } from '../../workloads/contracts/cache/model.ts';
-import { expires, invalidates } from '../../workloads/contracts/cache/staleness.ts';
-import { sharesLoads } from '../../workloads/contracts/cache/stampede.ts';
+import { expires, invalidates } from '../../workloads/contracts/cache/rules/staleness.ts';
+import { sharesLoads } from '../../workloads/contracts/cache/rules/stampede.ts';
 import { exchange, itFinds, outcomeOf } from './traffic.fixture.ts';
 
 const key = 'key0001';

@@ -8,8 +8,8 @@ import { createRandom } from '../../harness/core/util/random.ts';
 import { proxy } from '../../targets/mechanisms/proxy/patterns.ts';
 import { shadow } from '../../targets/mechanisms/shadow/patterns.ts';
 import { givenOf } from '../../workloads/contracts/parts/guarded/model.fixture.ts';
-import { healthChecks } from '../../workloads/contracts/proxy/health-checks.ts';
-import { passiveChecks, recovers, retriesElsewhere } from '../../workloads/contracts/proxy/outages.ts';
+import { healthChecks } from '../../workloads/contracts/proxy/rules/health-checks.ts';
+import { passiveChecks, recovers, retriesElsewhere } from '../../workloads/contracts/proxy/rules/outages.ts';
 import { isPlausible, model } from '../../workloads/contracts/shadow/model.ts';
 
 type Hop = readonly [host: string, outcome?: StubOutcome, text?: string];

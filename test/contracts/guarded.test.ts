@@ -8,7 +8,7 @@ import { circuitBreaker as breaker } from '../../targets/mechanisms/circuit-brea
 import { reference } from '../../targets/mechanisms/circuit-breaker/settings.ts';
 import { retry } from '../../targets/mechanisms/retry/patterns.ts';
 import { promises } from '../../workloads/contracts/circuit-breaker/options.ts';
-import { mayOpen, mostFailures, type Result } from '../../workloads/contracts/circuit-breaker/threshold.ts';
+import { mayOpen, mostFailures, type Result } from '../../workloads/contracts/circuit-breaker/rules/threshold.ts';
 import { type Design, problemsOf } from './guarded-shop.ts';
 
 describe('the contracts retry, circuitBreaker and bulkhead', () => {

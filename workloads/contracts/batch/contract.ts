@@ -23,7 +23,7 @@ import {
   sinkFails,
   slowFlush,
   trickleAndBurst,
-} from './scenarios.ts';
+} from './scenarios/scripts.ts';
 
 /**
  * A service that collects items and sends them to a stub in batches. Each item has a key such as `key0001`, which must appear in the

@@ -36,9 +36,9 @@ import {
   neighborsOf,
   owedItems,
   routeOf,
-} from './items.ts';
+} from './rules/items.ts';
 import type { Promises } from './options.ts';
-import { answersCalls, collectsItems, flushesInTime, flushesOnRequest, flushesWhenFull } from './timing.ts';
+import { answersCalls, collectsItems, flushesInTime, flushesOnRequest, flushesWhenFull } from './rules/timing.ts';
 
 export const model = ({ promises }: Given<Promises>): readonly Checker[] =>
   [

@@ -12,7 +12,7 @@ import { cards } from './cards.ts';
 import { generated } from './generated.ts';
 import { candidates, model, onlyGuard, timedPool } from './model.ts';
 import { type BulkheadOptions, type Promises, promises } from './options.ts';
-import { scenarios } from './scenarios.ts';
+import { scenarios } from './scenarios/scripts.ts';
 
 /**
  * An endpoint with a fixed limit on its concurrent requests to a dependency, for which a stub stands in.

@@ -29,10 +29,10 @@ import { indicesOf } from '../parts/history.ts';
 import { limit } from '../parts/limits.ts';
 import { countWhile, maxOf, runningMax } from '../parts/sorted.ts';
 import { durationText } from '../parts/unpromised.ts';
-import { admissionRules } from './admission.ts';
-import { citedAt, levelsOf, peakOf } from './occupancy.ts';
+import { admissionRules } from './rules/admission.ts';
+import { citedAt, levelsOf, peakOf } from './rules/occupancy.ts';
 import type { Promises } from './options.ts';
-import { queueRules } from './queue.ts';
+import { queueRules } from './rules/queue.ts';
 
 export const model = (given: Given<Promises>): readonly Checker[] => [
   keepsConcurrency(given.promises),

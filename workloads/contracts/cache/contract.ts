@@ -8,14 +8,14 @@ import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
 import { never } from '../parts/intervals.ts';
 import { namesIn } from '../parts/keys.ts';
-import { candidates } from './candidates.ts';
+import { candidates } from './scenarios/candidates.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';
-import { failedRefresh, readsAtExpiry, slowRefresh, valueKept, valueRemoved, valueReread } from './lifetimes.ts';
+import { failedRefresh, readsAtExpiry, slowRefresh, valueKept, valueRemoved, valueReread } from './scenarios/lifetimes.ts';
 import { model } from './model.ts';
 import { type CacheOptions, type Promises, promises } from './options.ts';
 import { recover } from './recovery.ts';
-import { concurrentMisses, keyRewritten, keysChurn, scan, valueAges } from './scenarios.ts';
+import { concurrentMisses, keyRewritten, keysChurn, scan, valueAges } from './scenarios/scripts.ts';
 
 /**
  * A cache in front of a stub. Keys are texts such as `key0001`, and must appear in the path, the query or the body of a load.

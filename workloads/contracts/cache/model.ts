@@ -11,14 +11,14 @@
 
 import { abstained, type Checker, invalid, valid } from '../../../harness/core/model/verdict.ts';
 import type { Given } from '../parts/definition.ts';
-import { forgetsFailures, readsThrough } from './answers.ts';
-import { evictsLeastRecent, staysWithinCapacity } from './evictions.ts';
-import { keepsValues, servesAfterFailure, servesDuringRefresh } from './keeping.ts';
+import { forgetsFailures, readsThrough } from './rules/answers.ts';
+import { evictsLeastRecent, staysWithinCapacity } from './rules/evictions.ts';
+import { keepsValues, servesAfterFailure, servesDuringRefresh } from './rules/keeping.ts';
 import type { Promises } from './options.ts';
-import { valueRead } from './reads.ts';
-import { resistsScans } from './scans.ts';
-import { expires, invalidates, refreshes, reloads } from './staleness.ts';
-import { sharesLoads } from './stampede.ts';
+import { valueRead } from './rules/reads.ts';
+import { resistsScans } from './rules/scans.ts';
+import { expires, invalidates, refreshes, reloads } from './rules/staleness.ts';
+import { sharesLoads } from './rules/stampede.ts';
 
 export function model(given: Given<Promises>): readonly Checker[] {
   const { promises } = given;

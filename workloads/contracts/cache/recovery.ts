@@ -4,7 +4,7 @@ import type { Given } from '../parts/definition.ts';
 import { completeNewWork, unusedKeys } from '../parts/guarded/new-work.ts';
 import { isOk, successesOf } from '../parts/history.ts';
 import type { Promises } from './options.ts';
-import { longestTtl } from './reader.ts';
+import { longestTtl } from './scenarios/reader.ts';
 
 const latestKeys = 10;
 const unusedValue = 'value9999';

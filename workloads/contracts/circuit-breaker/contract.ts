@@ -8,10 +8,10 @@ import { stubsOf } from '../parts/dependency.ts';
 import { recover } from '../parts/guarded/recovery.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';
-import { halfOpenScenarios } from './half-open.ts';
+import { halfOpenScenarios } from './scenarios/half-open.ts';
 import { candidates, model } from './model.ts';
 import { type CircuitBreakerOptions, type Promises, promises } from './options.ts';
-import { scenarios } from './scenarios.ts';
+import { scenarios } from './scenarios/scripts.ts';
 
 /**
  * An endpoint that stops calling a failing dependency, for which a stub stands in. A call counts as rejected if it does not reach the

@@ -14,7 +14,7 @@ import {
 import { createTimeline } from '../parts/guarded/timeline.fixture.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
-import { describeFailures } from './threshold.ts';
+import { describeFailures } from './rules/threshold.ts';
 
 const usual: Promises = {
   dependency: { target: 'db' },

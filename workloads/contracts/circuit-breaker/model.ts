@@ -19,9 +19,9 @@ import { slackOf } from '../parts/guarded/calls.ts';
 import { sparesOthers } from '../parts/guarded/isolation.ts';
 import { indicesOf } from '../parts/history.ts';
 import { limit, type Measurement, transitMargin } from '../parts/limits.ts';
-import { opens, opensAtRate, staysClosed, streaksOf } from './opening.ts';
+import { opens, opensAtRate, staysClosed, streaksOf } from './rules/opening.ts';
 import type { Promises } from './options.ts';
-import { citedUpTo, earliestTrial, mayHaveWaited, roundsOf } from './rounds.ts';
+import { citedUpTo, earliestTrial, mayHaveWaited, roundsOf } from './rules/rounds.ts';
 
 export const model = ({ promises }: Given<Promises>): readonly Checker[] => [
   ...[staysClosed, opens, opensAtRate, staysOpen, halfOpens, reopens].map((rule) => rule(promises)),

@@ -9,14 +9,14 @@ import { generatedPattern } from '../parts/generated/pattern.ts';
 import { survivesPowerLoss } from '../parts/promises.ts';
 import { requireNeeds } from '../parts/validation.ts';
 import { cards } from './cards.ts';
-import { quorumLoss, unsyncedLog } from './durability.ts';
-import { electionStorm } from './election-storm.ts';
+import { quorumLoss, unsyncedLog } from './scenarios/durability.ts';
+import { electionStorm } from './scenarios/election-storm.ts';
 import { generated } from './generated.ts';
-import { logCompaction } from './log-compaction.ts';
+import { logCompaction } from './scenarios/log-compaction.ts';
 import { model } from './model.ts';
 import { type ConsensusOptions, type Promises, promises } from './options.ts';
 import { recover } from './recovery.ts';
-import { splitBrain } from './split-brain.ts';
+import { splitBrain } from './scenarios/split-brain.ts';
 
 /**
  * A key-value store on Raft, Multi-Paxos, Viewstamped Replication or the like. It needs at least three nodes that take requests,

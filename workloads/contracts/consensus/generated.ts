@@ -11,12 +11,12 @@ import { isOk } from '../parts/history.ts';
 import { createKeyPicker } from '../parts/rows/key-names.ts';
 import { calledIn } from '../parts/rows/timeline.ts';
 import { tryOut } from '../parts/try-out.ts';
-import { strandWrites } from './elections.ts';
-import { type Group, groupOf, onePerKey, snapshotHooks } from './group.ts';
+import { strandWrites } from './scenarios/elections.ts';
+import { type Group, groupOf, onePerKey, snapshotHooks } from './scenarios/group.ts';
 import type { Promises } from './options.ts';
-import { isUpdate, leaderAt } from './periods.ts';
-import { awaitLoad, registers } from './scenario.ts';
-import { askLeader } from './split-brain.ts';
+import { isUpdate, leaderAt } from './rules/periods.ts';
+import { awaitLoad, registers } from './scenarios/scenario.ts';
+import { askLeader } from './scenarios/split-brain.ts';
 
 const shares = { lists: 0.2, updates: 0.6, atServingNode: 0.95, healsWithoutCommit: 0.3 };
 

@@ -17,10 +17,10 @@ import { append } from '../../append.ts';
 import type { Given } from '../parts/definition.ts';
 import { successesOf } from '../parts/history.ts';
 import { hooksOf } from '../parts/rows/timeline.ts';
-import { leaderChanges, stepDownTime } from './leaders.ts';
+import { leaderChanges, stepDownTime } from './rules/leaders.ts';
 import type { Promises } from './options.ts';
-import { failoverTime, majorityServes } from './outages.ts';
-import { growingTerms } from './terms.ts';
+import { failoverTime, majorityServes } from './rules/outages.ts';
+import { growingTerms } from './rules/terms.ts';
 
 export const model = (given: Given<Promises>): Checker[] => [
   linearizableKeys,

@@ -5,7 +5,7 @@ import { successesOf } from '../parts/history.ts';
 import { hasWorked } from '../parts/restarts.ts';
 import { unusedKey } from '../parts/rows/key-names.ts';
 import { inBatches, unusedValue } from '../parts/rows/rows.ts';
-import { onePerKey, readOf } from './group.ts';
+import { onePerKey, readOf } from './scenarios/group.ts';
 
 export async function recover(controls: RecoveryControls): Promise<void> {
   const { clientNodes, soFar, mustServe } = controls;

@@ -14,8 +14,8 @@ import { cards } from './cards.ts';
 import { generated } from './generated.ts';
 import { model } from './model.ts';
 import { type EventsOptions, type Promises, promises } from './options.ts';
-import { recover } from './scenario.ts';
-import { acknowledgementLost, eventDelayed, eventLoss } from './scenarios.ts';
+import { recover } from './scenarios/scenario.ts';
+import { acknowledgementLost, eventDelayed, eventLoss } from './scenarios/scripts.ts';
 
 /**
  * Producers, a broker or job queue, and one group of consumers. The client nodes are the producers. Configure quick redelivery for the

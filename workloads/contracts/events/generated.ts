@@ -4,9 +4,9 @@ import { degrade } from '../parts/dependency.ts';
 import type { FaultChoice } from '../parts/generated/faults.ts';
 import { generate, turnsOn } from '../parts/generated/generate.ts';
 import { eventRateOf, pipelineFaults, pipelineNemeses, takeDown } from '../parts/pipeline.ts';
-import { killWithEvents } from './faults.ts';
-import { type Bus, keys, scenario } from './scenario.ts';
-import { finish, replayOrGiveUp } from './scenarios.ts';
+import { killWithEvents } from './scenarios/faults.ts';
+import { type Bus, keys, scenario } from './scenarios/scenario.ts';
+import { finish, replayOrGiveUp } from './scenarios/scripts.ts';
 
 const hotShare = 0.6;
 const keyCount = 200;

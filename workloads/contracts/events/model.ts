@@ -32,7 +32,7 @@ import { callsOf, hasSucceeded } from '../parts/hooks.ts';
 import { limit, type Measurement, transitMargin } from '../parts/limits.ts';
 import { isPoisoning, whyStopped } from '../parts/pipeline.ts';
 import { runningMax } from '../parts/sorted.ts';
-import { ledgerOf, resetsOf, type Setup, setupOf, warmUpKey } from './ledger.ts';
+import { ledgerOf, resetsOf, type Setup, setupOf, warmUpKey } from './rules/ledger.ts';
 import type { Promises } from './options.ts';
 
 export const model = (given: Given<Promises>): Checker[] => [

@@ -8,12 +8,12 @@ import { contractOf } from '../parts/contract.ts';
 import type { Candidate, ContractDefinition, Given } from '../parts/definition.ts';
 import { isOk } from '../parts/history.ts';
 import { cards } from './cards.ts';
-import { workersOf } from './coordinator.ts';
+import { workersOf } from './scenarios/coordinator.ts';
 import { generated } from './generated.ts';
 import { isComplete, model } from './model.ts';
 import { type FanOutOptions, type Promises, promises } from './options.ts';
 import { recover } from './recovery.ts';
-import { scenarios } from './scenarios.ts';
+import { scenarios } from './scenarios/scripts.ts';
 
 /**
  * A service that sends each query to several stubs and combines their answers. Give the workers different answers, so that a missing or

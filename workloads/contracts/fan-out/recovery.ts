@@ -2,7 +2,7 @@
 import type { RecoveryControls } from '../../../harness/core/model/steps.ts';
 import type { Given } from '../parts/definition.ts';
 import { completeNewWork } from '../parts/guarded/new-work.ts';
-import { cachedFor } from './coordinator.ts';
+import { cachedFor } from './scenarios/coordinator.ts';
 import { isComplete } from './model.ts';
 import type { Promises } from './options.ts';
 

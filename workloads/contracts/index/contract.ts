@@ -11,8 +11,8 @@ import { cards } from './cards.ts';
 import { generated } from './generated.ts';
 import { candidates, model } from './model.ts';
 import { type IndexOptions, type Promises, promises } from './options.ts';
-import { scenarios } from './scenarios.ts';
-import { recover } from './table.ts';
+import { scenarios } from './scenarios/scripts.ts';
+import { recover } from './scenarios/table.ts';
 
 /**
  * A secondary index on one field of a table that starts empty. It may be in the same store or in another, such as a search engine.

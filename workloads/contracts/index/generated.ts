@@ -4,7 +4,7 @@ import { milliseconds } from '../../../harness/core/model/define.ts';
 import { onEach, survivedCrashes } from '../parts/generated/faults.ts';
 import { generate, turnsOn } from '../parts/generated/generate.ts';
 import { randomHook } from '../parts/hooks.ts';
-import { rows, scenario } from './table.ts';
+import { rows, scenario } from './scenarios/table.ts';
 
 const shares = { searches: 0.15, reads: 0.1, bulks: 0.03, hotRows: 0.7, roundsWithRebuilds: 0.4 };
 const hotRows = rows.slice(0, 4);

@@ -12,13 +12,13 @@ import type { Player, Sequences } from '../parts/sequences/definition.ts';
 import { usualLanes } from '../parts/sequences/definition.ts';
 import { someOf } from '../parts/sequences/draw.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
-import { readingGrants } from './grant.ts';
-import { isGrant, isRefusal } from './holds.ts';
+import { readingGrants } from './scenarios/grant.ts';
+import { isGrant, isRefusal } from './rules/holds.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
-import { waitsIn } from './queues.ts';
-import type { Locks, Use } from './scenario.ts';
-import { locksOf, tryOperations } from './scenario.ts';
+import { waitsIn } from './rules/queues.ts';
+import type { Locks, Use } from './scenarios/scenario.ts';
+import { locksOf, tryOperations } from './scenarios/scenario.ts';
 
 export const generated = sequencesPattern({
   mechanism: 'lock',

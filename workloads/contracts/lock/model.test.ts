@@ -3,8 +3,8 @@ import { type Draft, historyOf, info, ok } from '../../../checkers/lib/history.f
 import type { Json } from '../../../harness/core/model/types.ts';
 import { delayOf, givenOf, problemsOf, seeded } from '../parts/guarded/model.fixture.ts';
 import { type Design, flawedDesigns, play, soundDesigns } from './designs.fixture.ts';
-import { answer, readingGrants } from './grant.ts';
-import { holdsOf } from './holds.ts';
+import { answer, readingGrants } from './scenarios/grant.ts';
+import { holdsOf } from './rules/holds.ts';
 import { model } from './model.ts';
 import { promises } from './options.ts';
 

@@ -10,7 +10,7 @@ import type { Given } from '../parts/definition.ts';
 import { endOf, injected, isOk } from '../parts/history.ts';
 import { noiseOf, transitMargin } from '../parts/limits.ts';
 import { maxOf, runningMax } from '../parts/sorted.ts';
-import { byLock, earliestExpiry, type Hold, holderOf, holdsOf, isGrant, isRefusal, requestsByLock } from './holds.ts';
+import { byLock, earliestExpiry, type Hold, holderOf, holdsOf, isGrant, isRefusal, requestsByLock } from './rules/holds.ts';
 import { leaseOf, type Promises } from './options.ts';
 
 /** Above the number of any lock in a scenario. */

@@ -8,14 +8,14 @@ import { generatedPattern } from '../parts/generated/pattern.ts';
 import { survivesKill, survivesPowerLoss } from '../parts/promises.ts';
 import { requireNeeds } from '../parts/validation.ts';
 import { cards } from './cards.ts';
-import { corruption } from './corruption.ts';
-import { duplicates } from './duplicates.ts';
-import { failover } from './failover.ts';
+import { corruption } from './scenarios/corruption.ts';
+import { duplicates } from './scenarios/duplicates.ts';
+import { failover } from './scenarios/failover.ts';
 import { generated } from './generated.ts';
 import { mayRefuse, model } from './model.ts';
 import { type LogOptions, type Promises, promises } from './options.ts';
-import { recover } from './recover.ts';
-import { retention } from './retention.ts';
+import { recover } from './scenarios/recover.ts';
+import { retention } from './scenarios/retention.ts';
 
 /**
  * One append-only log, such as a write-ahead log or a partition of a topic. Configure small segments for the test, such as 1 KB.

@@ -6,8 +6,8 @@ import { generate, turnsOn } from '../parts/generated/generate.ts';
 import { isOk } from '../parts/history.ts';
 import { killingEachTier } from '../parts/pipeline.ts';
 import { maxOf } from '../parts/sorted.ts';
-import { failoverTime, replicaFaults, replicaNemeses } from './failover.ts';
-import { scenario } from './scenario.ts';
+import { failoverTime, replicaFaults, replicaNemeses } from './scenarios/failover.ts';
+import { scenario } from './scenarios/scenario.ts';
 
 const shares = { polls: 0.15, repeats: 0.1 };
 /** A page may hold all later records, so only the end of the run reads further back than this many offsets. */

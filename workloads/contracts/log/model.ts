@@ -16,10 +16,10 @@ import type { Given } from '../parts/definition.ts';
 import { endOf, injected, isOk } from '../parts/history.ts';
 import { unrepairedNodes } from '../parts/recovery.ts';
 import { runningMax } from '../parts/sorted.ts';
-import { lossPerBitFlip } from './losses.ts';
+import { lossPerBitFlip } from './rules/losses.ts';
 import type { Promises } from './options.ts';
-import { appendsOf } from './records.ts';
-import { oneSequence } from './sequence.ts';
+import { appendsOf } from './rules/records.ts';
+import { oneSequence } from './rules/sequence.ts';
 
 export const model = ({ promises, service }: Pick<Given<Promises>, 'promises' | 'service'>): Checker[] => [
   oneSequence(promises),

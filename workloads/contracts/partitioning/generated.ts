@@ -4,9 +4,9 @@ import { type FaultChoice, isolating, onEach, survivedCrashes } from '../parts/g
 import { type Generation, generate, turnsOn } from '../parts/generated/generate.ts';
 import { createKeyPicker } from '../parts/rows/key-names.ts';
 import { inBatches, keysWrittenSince } from '../parts/rows/rows.ts';
-import { createMover, type FirstCall, type Mover, perform } from './mover.ts';
-import { needsMove } from './moves.ts';
-import { type Owners, type Shards, scenario } from './shards.ts';
+import { createMover, type FirstCall, type Mover, perform } from './scenarios/mover.ts';
+import { needsMove } from './scenarios/moves.ts';
+import { type Owners, type Shards, scenario } from './scenarios/shards.ts';
 
 const shares = { scans: 0.02, reads: 0.5, movingKeys: 0.2, interruptedMoves: 0.3 };
 

@@ -10,11 +10,11 @@
  */
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import type { Given } from '../parts/definition.ts';
-import { transferCheckers } from './balances.ts';
-import { dataCheckers } from './data.ts';
+import { transferCheckers } from './rules/balances.ts';
+import { dataCheckers } from './rules/data.ts';
 import type { Promises } from './options.ts';
-import { othersServe, writePause } from './pauses.ts';
-import { balance, balanceOfSimilarKeys, movement } from './placement.ts';
+import { othersServe, writePause } from './rules/pauses.ts';
+import { balance, balanceOfSimilarKeys, movement } from './rules/placement.ts';
 
 export const model = ({ promises }: Given<Promises>): Checker[] => [
   ...dataCheckers(promises),

@@ -8,12 +8,12 @@ import { nameOf, stubsOf } from '../parts/dependency.ts';
 import { requireLongerTimeout } from '../parts/forwarding.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';
-import { healthFlapping } from './health-flapping.ts';
+import { healthFlapping } from './scenarios/health-flapping.ts';
 import { model } from './model.ts';
 import { type Promises, type ProxyOptions, promises } from './options.ts';
-import { overloadCascade } from './overload-cascade.ts';
+import { overloadCascade } from './scenarios/overload-cascade.ts';
 import { recover } from './recovery.ts';
-import { routingRules } from './routing-rules.ts';
+import { routingRules } from './scenarios/routing-rules.ts';
 
 /**
  * A load balancer in front of a group of stubs. It may have active health checks, passive ones, both or none.

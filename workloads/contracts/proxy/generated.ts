@@ -10,7 +10,7 @@ import { describeMove, type Move, paletteOf, playerOf } from '../parts/sequences
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
-import { poolOf, removalTime } from './scenario.ts';
+import { poolOf, removalTime } from './scenarios/scenario.ts';
 
 export const generated = sequencesPattern({
   mechanism: 'proxy',

@@ -20,10 +20,10 @@ import { forwardedTo, latencyOf, openAtOnce, shownBy } from '../parts/forwarding
 import { never } from '../parts/intervals.ts';
 import { limit, transitMargin } from '../parts/limits.ts';
 import { heldUnderOverload } from '../parts/overload.ts';
-import { healthChecks } from './health-checks.ts';
+import { healthChecks } from './rules/health-checks.ts';
 import type { Promises } from './options.ts';
-import { passiveChecks, recovers, retriesElsewhere, unservedOf } from './outages.ts';
-import { followsWeights, keepsAffinity } from './routing.ts';
+import { passiveChecks, recovers, retriesElsewhere, unservedOf } from './rules/outages.ts';
+import { followsWeights, keepsAffinity } from './rules/routing.ts';
 
 export function model({ promises, service }: Given<Promises>): readonly Checker[] {
   const hosts = stubsOf(service, 'backends', promises.backends).map(({ host }) => host);

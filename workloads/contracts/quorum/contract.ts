@@ -13,7 +13,7 @@ import { generated } from './generated.ts';
 import { model } from './model.ts';
 import { type Promises, promises, type QuorumOptions, storageOf } from './options.ts';
 import { recover } from './recovery.ts';
-import { divergence, insufficientReplicas, lostUpdate, sloppyQuorum } from './scenarios.ts';
+import { divergence, insufficientReplicas, lostUpdate, sloppyQuorum } from './scenarios/scripts.ts';
 
 /**
  * A key-value store that keeps N copies of each key, and waits for W of them in a write and for R in a read. Stand-in nodes can be

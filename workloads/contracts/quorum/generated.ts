@@ -5,8 +5,8 @@ import type { NodeId } from '../../../harness/core/model/types.ts';
 import { type FaultChoice, onEach, survivedCrashes } from '../parts/generated/faults.ts';
 import { type Generation, generate, turnsOn } from '../parts/generated/generate.ts';
 import { createKeyPicker } from '../parts/rows/key-names.ts';
-import { largest } from './scenarios.ts';
-import { clockTolerance, converge, readsOfUpdates, repairHooks, type Store, scenario } from './store.ts';
+import { largest } from './scenarios/scripts.ts';
+import { clockTolerance, converge, readsOfUpdates, repairHooks, type Store, scenario } from './scenarios/store.ts';
 
 const shares = { reads: 0.4, deletes: 0.2, sets: 0.2, races: 0.1, roundsWithRepair: 0.5, healsWithSwap: 0.5 };
 

@@ -7,7 +7,7 @@ import { createRandom } from '../../../harness/core/util/random.ts';
 import { answerAt, givenOf, problemsOf, seeds, threeNodes, trafficOf, writeAt } from '../parts/rows/rows.fixture.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
-import { inPlaceNote } from './sides.ts';
+import { inPlaceNote } from './rules/sides.ts';
 
 const promises: Promises = {
   replicas: 3,

@@ -9,10 +9,10 @@ import { linearizable } from '../../../checkers/consistency/linearizable.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import type { Given } from '../parts/definition.ts';
 import { freshReads, writtenValues } from '../parts/rows/reads.ts';
-import { repairedByHook, repairTime } from './convergence.ts';
+import { repairedByHook, repairTime } from './rules/convergence.ts';
 import type { Promises } from './options.ts';
-import { addedMembers, keptMembers } from './sets.ts';
-import { availability, quorumSizes } from './sides.ts';
+import { addedMembers, keptMembers } from './rules/sets.ts';
+import { availability, quorumSizes } from './rules/sides.ts';
 
 export function model(given: Given<Promises>): Checker[] {
   const { consistency } = given.promises;

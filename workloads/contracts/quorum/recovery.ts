@@ -7,7 +7,7 @@ import { unusedKey } from '../parts/rows/key-names.ts';
 import { mustDelete } from '../parts/rows/must-delete.ts';
 import { inBatches, unusedValue } from '../parts/rows/rows.ts';
 import { type Promises, storageOf } from './options.ts';
-import { readsOfUpdates } from './store.ts';
+import { readsOfUpdates } from './scenarios/store.ts';
 
 export async function recover(controls: RecoveryControls, given: Given<Promises>): Promise<void> {
   const { clientNodes, soFar, mustServe } = controls;

@@ -16,12 +16,12 @@ import {
   primaryIsolated,
   primaryRestarts,
   switchover,
-} from './failovers.ts';
+} from './scenarios/failovers.ts';
 import { generated } from './generated.ts';
 import { model } from './model.ts';
 import { membersOf, type Promises, promises, type ReplicationOptions } from './options.ts';
 import { recover } from './recovery.ts';
-import { needsCopies, replicaCutOff, replicaRestarts } from './replicas.ts';
+import { needsCopies, replicaCutOff, replicaRestarts } from './scenarios/replicas.ts';
 
 /**
  * A key-value store with one primary and its replicas, synchronous or not, with automatic or manual failover. Partitions do not

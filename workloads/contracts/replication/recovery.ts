@@ -11,8 +11,8 @@ import { keysWrittenSince, unusedValue } from '../parts/rows/rows.ts';
 import { isCrash } from '../parts/rows/timeline.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
-import { faultsOfPrimaries, firstClaimsOf } from './primaries.ts';
-import { compare, type ReplicaSet, replicaSetOf } from './replica-set.ts';
+import { faultsOfPrimaries, firstClaimsOf } from './rules/primaries.ts';
+import { compare, type ReplicaSet, replicaSetOf } from './scenarios/replica-set.ts';
 
 export async function recover(controls: RecoveryControls, given: Given<Promises>): Promise<void> {
   const { soFar, mustServe } = controls;

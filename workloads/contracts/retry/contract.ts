@@ -7,11 +7,11 @@ import { stubsOf } from '../parts/dependency.ts';
 import { recover } from '../parts/guarded/recovery.ts';
 import { requireNeeds } from '../parts/validation.ts';
 import { cards } from './cards.ts';
-import { independentCalls } from './decisions.ts';
+import { independentCalls } from './rules/decisions.ts';
 import { generated } from './generated.ts';
 import { candidates, model } from './model.ts';
 import { type Promises, promises, type RetryOptions } from './options.ts';
-import { scenarios } from './scenarios.ts';
+import { scenarios } from './scenarios/scripts.ts';
 
 /**
  * An endpoint that retries its request to a dependency, for which a stub stands in. Configure short timeouts for the test.

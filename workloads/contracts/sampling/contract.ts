@@ -6,12 +6,12 @@ import { mistake } from '../../../harness/service/mistakes.ts';
 import { contractOf } from '../parts/contract.ts';
 import type { ContractDefinition } from '../parts/definition.ts';
 import { cards } from './cards.ts';
-import { eventsOf } from './events.ts';
+import { eventsOf } from './rules/events.ts';
 import { generated } from './generated.ts';
 import { model } from './model.ts';
 import { type Promises, promises, type SamplingOptions } from './options.ts';
 import { recover } from './recovery.ts';
-import { biasedSample } from './scenarios.ts';
+import { biasedSample } from './scenarios/scripts.ts';
 
 /**
  * A service that keeps a fixed share of its events, or a reservoir of them. Rate-limited, adaptive and time-decaying samplers are not supported.

@@ -3,7 +3,7 @@ import { type Draft, info, ok } from '../../../checkers/lib/history.fixture.ts';
 import { groupsOf } from '../../../harness/core/util/groups.ts';
 import type { Random } from '../../../harness/core/util/random.ts';
 import { delayOf, givenOf, problemsOf, seeded } from '../parts/guarded/model.fixture.ts';
-import type { Input } from './events.ts';
+import type { Input } from './rules/events.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
 

@@ -12,7 +12,7 @@ import { generated } from './generated.ts';
 import { model } from './model.ts';
 import { type Promises, promises, type ShadowOptions } from './options.ts';
 import { recover } from './recovery.ts';
-import { scenarios } from './scenarios.ts';
+import { scenarios } from './scenarios/scripts.ts';
 
 /**
  * A service that sends each request to production, and a copy to a shadow. Both are stubs.

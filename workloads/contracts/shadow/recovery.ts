@@ -9,7 +9,7 @@ import { nameOf } from '../parts/dependency.ts';
 import { forwardedTo, wasServedBy } from '../parts/forwarding.ts';
 import { completeNewWork, unusedKeys } from '../parts/guarded/new-work.ts';
 import { isOk } from '../parts/history.ts';
-import { callInBulk } from './bulk.ts';
+import { callInBulk } from './scenarios/bulk.ts';
 import { isSmall } from './model.ts';
 import type { Promises } from './options.ts';
 

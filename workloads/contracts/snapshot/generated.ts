@@ -6,9 +6,9 @@ import { onEach, survivedCrashes } from '../parts/generated/faults.ts';
 import { generate, turnsOn } from '../parts/generated/generate.ts';
 import { randomHook } from '../parts/hooks.ts';
 import { killingEachTier } from '../parts/pipeline.ts';
-import { randomTransfer, read, scenario } from './bank.ts';
-import { payees, payers } from './comparisons.ts';
-import { restoreAfterTransfers } from './scenarios.ts';
+import { randomTransfer, read, scenario } from './scenarios/bank.ts';
+import { payees, payers } from './rules/comparisons.ts';
+import { restoreAfterTransfers } from './scenarios/scripts.ts';
 
 const readShare = 0.1;
 /** The other accounts rest for long enough that a compaction has to move them. */

@@ -27,7 +27,7 @@ import {
   hitsAll,
   type Statement,
   statementsOf,
-} from './comparisons.ts';
+} from './rules/comparisons.ts';
 import type { Promises } from './options.ts';
 
 export const model = ({ promises }: Pick<Given<Promises>, 'promises'>): Checker[] => [

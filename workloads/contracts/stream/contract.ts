@@ -13,8 +13,8 @@ import { cards } from './cards.ts';
 import { generated } from './generated.ts';
 import { model } from './model.ts';
 import { type Promises, promises, type StreamOptions } from './options.ts';
-import { recover } from './scenario.ts';
-import { stateLoss } from './scenarios.ts';
+import { recover } from './scenarios/scenario.ts';
+import { stateLoss } from './scenarios/scripts.ts';
 
 /**
  * A job that sums amounts in tumbling or sliding windows of event time. Event time starts on 2025-01-01, and skips ahead to close windows.

@@ -2,8 +2,8 @@ import { seconds } from '../../../harness/core/model/define.ts';
 import { generate, turnsOn } from '../parts/generated/generate.ts';
 import { randomHook } from '../parts/hooks.ts';
 import { eventRateOf, pipelineFaults, pipelineNemeses } from '../parts/pipeline.ts';
-import { collect, emitOne } from './job.ts';
-import { checkpointWait, scenario } from './scenario.ts';
+import { collect, emitOne } from './scenarios/job.ts';
+import { checkpointWait, scenario } from './scenarios/scenario.ts';
 
 const shares = { hotKey: 0.6, delayed: 0.3 };
 /** A fault must not use up the `lateness` of a watermark that also advances with the system clock. */

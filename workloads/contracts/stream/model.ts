@@ -19,7 +19,7 @@ import { whyStopped } from '../parts/pipeline.ts';
 import { recoveryTime } from '../parts/restarts.ts';
 import { maxOf } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
-import { isShort, mayLose, type Window, waitsForResults, windowsOf } from './windows.ts';
+import { isShort, mayLose, type Window, waitsForResults, windowsOf } from './rules/windows.ts';
 
 export const model = ({ promises, service }: Pick<Given<Promises>, 'promises' | 'service'>): Checker[] => [
   countsEvents(promises, recoveryTime(service)),

@@ -1,0 +1,174 @@
+/** The rules about a closed circuit: it opens at its threshold, and not below. */
+import { breaches, type Case } from '../../../../checkers/lib/breaches.ts';
+import type { Interval } from '../../../../harness/core/measure/phases.ts';
+import type { History, Nanos } from '../../../../harness/core/model/types.ts';
+import type { Checker } from '../../../../harness/core/model/verdict.ts';
+import { nameOf } from '../../parts/dependency.ts';
+import { mostCited, usualTime } from '../../parts/guarded/calls.ts';
+import { successesToClose } from '../../parts/guarded/scenario.ts';
+import { limit, type Measurement } from '../../parts/limits.ts';
+import { countWhile } from '../../parts/sorted.ts';
+import type { Promises } from '../options.ts';
+import { callsSinceReady, citedUpTo, mayHaveWaited, type Round, resultsOf, roundsOf } from './rounds.ts';
+import {
+  describeFailures,
+  describeThreshold,
+  mayOpen,
+  mostFailures,
+  type Result,
+  windowsRemembered,
+} from './threshold.ts';
+
+export const staysClosed = (promises: Promises): Checker =>
+  breaches({
+    name: 'stays-closed',
+    anomaly: 'false-positive',
+    what: 'openings of the circuit',
+    cases(history) {
+      const usual = usualTime(callsSinceReady(history, promises));
+      let results: Result[] = [];
+      // The number of results when the circuit was last known to be closed. Undefined once it has opened.
+      let closedAt: number | undefined = 0;
+      return roundsOf(history, promises).flatMap(({ calls, outcome, closes, from: at }, position, rounds): Case[] => {
+        for (const call of calls) results.push(...resultsOf(call, usual, promises));
+        if (closes === 'afresh') results = [];
+        if (closes !== 'no') closedAt = results.length;
+        if (outcome !== 'rejected' || closedAt === undefined) return [];
+        results = results.slice(firstInWindow(results, closedAt, promises));
+        closedAt = undefined;
+        if (mayOpen(promises, results)) return [{ at, breach: undefined }];
+        const breach = `Opened too early: a call did not reach ${nameOf(promises.dependency)} although the threshold was never met. At most ${describeFailures(promises, results)} had failed${promises.ignoresClientErrors ? ', apart from client errors' : ''} (${describeThreshold(promises)}).`;
+        return [{ at, operations: citedUpTo(rounds, position), breach }];
+      });
+    },
+  });
+
+/** The position of the oldest result that the window may have held after that many. */
+function firstInWindow(results: readonly Result[], count: number, promises: Promises): number {
+  const { window } = promises;
+  const now = results[count - 1]?.from ?? 0;
+  if (window?.time !== undefined) {
+    const oldest = results.findIndex(({ to }) => now - to <= windowsRemembered.atMost * window.time);
+    return Math.max(0, oldest);
+  }
+  // Only a success certainly takes a place in the window, and a trial may not.
+  let places = (window?.calls ?? 0) + (promises.trials ?? successesToClose(promises));
+  let first = count;
+  while (first > 0 && places > 0) {
+    first--;
+    if (!results[first]?.mayHaveFailed) places--;
+  }
+  return first;
+}
+
+/** Failed calls in a row, so close together that the circuit cannot have been open between them. */
+export interface Streak extends Omit<Measurement, 'seen'> {
+  /** What the circuit was when the first of them was admitted. */
+  readonly start: 'closed' | 'half-open' | 'either';
+}
+
+/** One for each failed call that was alone. Calls that overlap may all be admitted before the first has failed. */
+export function streaksOf(history: History, rounds: readonly Round[], promises: Promises): Streak[] {
+  const memory = windowsRemembered.atLeast * (promises.window?.time ?? Number.POSITIVE_INFINITY);
+  let first = 0;
+  let value = 0;
+  let wasOpen = false;
+  return rounds.flatMap((round, position): Streak[] => {
+    const { calls, outcome, to, mayRamp, mayBeTrial } = round;
+    if (outcome !== 'failed') {
+      first = position + 1;
+      value = 0;
+      wasOpen = outcome === 'rejected' && !mayRamp;
+      return [];
+    }
+    if (mayHaveWaited(history, rounds[position - 1] ?? round, round, promises)) {
+      first = position;
+      value = 0;
+    }
+    value += calls.length;
+    while (first < position && to - (rounds[first] ?? round).from >= memory) {
+      value -= rounds[first]?.calls.length ?? 0;
+      first++;
+    }
+    if (calls.length > 1) return [];
+    const operations = citedUpTo(rounds, position, Math.min(mostCited, position + 1 - first));
+    const unlessOpen = mayBeTrial ? 'either' : 'closed';
+    return [{ from: (rounds[first] ?? round).from, to, value, operations, start: wasOpen ? 'half-open' : unlessOpen }];
+  });
+}
+
+/** Returns a function that counts the calls in an interval that may lower the failure rate, with those that are still remembered. */
+function successCounter(rounds: readonly Round[], { window }: Promises): (interval: Interval) => number {
+  const memory = windowsRemembered.atMost * (window?.time ?? Number.POSITIVE_INFINITY);
+  const ends = rounds.filter(({ outcome }) => outcome !== 'failed').flatMap(({ calls, to }) => calls.map(() => to));
+  return ({ from, to }) => countWhile(ends, (at) => at <= to) - countWhile(ends, (at) => at <= from - memory);
+}
+
+export function opens(promises: Promises): Checker {
+  const promise = promises.failures === undefined ? 'failureRate' : 'failures';
+  const { trials = successesToClose(promises) } = promises;
+  return {
+    name: promise,
+    check(history) {
+      const rounds = roundsOf(history, promises);
+      const successesIn = successCounter(rounds, promises);
+      const [worst] = streaksOf(history, rounds, promises)
+        .filter(({ start }) => start !== 'half-open')
+        .map((streak) => ({
+          ...streak,
+          atMost: mostFailures(promises, successesIn(streak)) + (streak.start === 'closed' ? 0 : trials),
+        }))
+        .sort((a, b) => b.value / b.atMost - a.value / a.atMost);
+      const seen = `the longest run of failed calls that reached ${nameOf(promises.dependency)} was ${worst?.value}`;
+      const measure = (): Measurement[] => (worst === undefined ? [] : [{ ...worst, seen }]);
+      return limit({ promise, atMost: worst?.atMost, unit: 'in a row', anomaly: 'stuck-closed', measure }).check(
+        history,
+      );
+    },
+  };
+}
+
+/** A success between the failures does not reset a rate. */
+export const opensAtRate = (promises: Promises): Checker =>
+  breaches({
+    name: 'opens-at-rate',
+    anomaly: 'stuck-closed',
+    what: 'failures between successes',
+    cases(history) {
+      const { failureRate, window } = promises;
+      if (failureRate === undefined || window === undefined) return [];
+      const rounds = roundsOf(history, promises);
+      const successesIn = successCounter(rounds, promises);
+      const isCounted = (round: Round | undefined): boolean =>
+        round?.calls.length === 1 && !round.mayBeTrial && (round.outcome === 'served' || round.outcome === 'failed');
+      let first = 0;
+      let failed = 0;
+      return rounds.flatMap((round, position): Case[] => {
+        if (!isCounted(round)) {
+          first = position + 1;
+          failed = 0;
+          return [];
+        }
+        const { outcome, to } = round;
+        const from = (): Nanos => (rounds[first] ?? round).from;
+        const isTooLong = (): boolean =>
+          window.time === undefined
+            ? position - first >= window.calls
+            : to - from() >= windowsRemembered.atLeast * window.time;
+        if (outcome === 'failed') failed++;
+        while (first < position && isTooLong()) {
+          if (rounds[first]?.outcome === 'failed') failed--;
+          first++;
+        }
+        const size = position + 1 - first;
+        if (outcome !== 'failed' || failed === size || !isCounted(rounds[position + 1])) return [];
+        const mustOpen =
+          window.time === undefined
+            ? size === window.calls && failed / size > failureRate
+            : failed >= mostFailures(promises, successesIn({ from: from(), to }));
+        if (!mustOpen) return [{ at: to, breach: undefined }];
+        const breach = `Stuck closed: a call reached ${nameOf(promises.dependency)} after ${failed} of the last ${size} had failed (${describeThreshold(promises)}).`;
+        return [{ at: to, operations: citedUpTo(rounds, position + 1), breach }];
+      });
+    },
+  });

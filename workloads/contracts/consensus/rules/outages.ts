@@ -1,0 +1,114 @@
+/** For how long a connected majority acknowledged nothing, although each of its nodes got writes. */
+import { breaches } from '../../../../checkers/lib/breaches.ts';
+import { formatDuration } from '../../../../harness/core/measure/format.ts';
+import type { Interval } from '../../../../harness/core/measure/phases.ts';
+import { seconds } from '../../../../harness/core/model/define.ts';
+import type { History, Nanos } from '../../../../harness/core/model/types.ts';
+import type { Checker } from '../../../../harness/core/model/verdict.ts';
+import type { Given } from '../../parts/definition.ts';
+import { endOf, isOk, successesOf } from '../../parts/history.ts';
+import { limit, type Measurement, noiseOf } from '../../parts/limits.ts';
+import { recoveryTime } from '../../parts/restarts.ts';
+import { calledIn, overlaps } from '../../parts/rows/timeline.ts';
+import type { Promises } from '../options.ts';
+import {
+  disruptionsOf,
+  isUpdate,
+  leaderAt,
+  meetsHealthyGroup,
+  nodesLostTo,
+  type Period,
+  periodsOf,
+} from './periods.ts';
+
+interface Outage extends Interval {
+  readonly operations: readonly number[];
+}
+
+/** How long to wait for a leader: ten elections, and time to reconnect. */
+export const patienceOf = ({ electionTimeout, failoverWithin = 0 }: Promises): Nanos =>
+  Math.max(10 * electionTimeout, 2 * failoverWithin) + seconds(10);
+
+/** A majority gets as long to serve again as the whole group does after the last fault. */
+export const longestOutage = ({ promises, service }: Given<Promises>): Nanos =>
+  Math.max(patienceOf(promises), recoveryTime(service));
+
+export const majorityServes = (given: Given<Promises>): Checker =>
+  breaches({
+    name: 'majority',
+    anomaly: 'unavailable',
+    what: 'periods with a connected majority',
+    cases(history) {
+      const { clientNodes, scenario } = given.service;
+      const [firstSuccess] = successesOf(history, 'write', 'append');
+      if (firstSuccess === undefined || scenario.recoverWithin === 0) return [];
+      const allowed = longestOutage(given);
+      const isTooLong = ({ from, to }: Outage): boolean =>
+        from >= firstSuccess.calledAt && to - from > allowed && to - from > allowed + noiseOf(history, { from, to });
+      const periods = periodsOf(history, clientNodes).filter(({ majority }) => majority.length > 0);
+      return periods.map((period) => {
+        const outage = outagesIn(history, period).find(isTooLong);
+        if (outage === undefined) return { at: period.from, breach: undefined };
+        const { from, to, operations } = outage;
+        const breach = `Unavailable: ${period.majority.join(', ')} were a connected majority, but acknowledged no write for ${formatDuration(to - from)} (limit: ${formatDuration(allowed)}, which \`scenario.recoverWithin\` can raise).`;
+        return { at: from, operations, breach };
+      });
+    },
+  });
+
+export const failoverTime = (given: Given<Promises>): Checker =>
+  limit({
+    promise: 'failoverWithin',
+    atMost: given.promises.failoverWithin,
+    unit: 'time',
+    anomaly: 'slow-failover',
+    isReached: () => true,
+    measure: (history) => failoversOf(history, given),
+  });
+
+/** The promise covers the loss of the leader, but not the time that other nodes take to restart or to reconnect. */
+function failoversOf(history: History, { promises: { electionTimeout }, service }: Given<Promises>): Measurement[] {
+  const disruptions = disruptionsOf(history);
+  return periodsOf(history, service.clientNodes).flatMap((period) => {
+    const [loss] = period.faults;
+    if (loss === undefined || !meetsHealthyGroup(loss, disruptions, electionTimeout)) return [];
+    const leader = leaderAt(history, loss.from);
+    if (leader === undefined || period.majority.includes(leader)) return [];
+    const others = disruptions.filter(
+      (other) =>
+        overlaps(other, { from: loss.from, to: period.to }) &&
+        nodesLostTo(other, service.clientNodes).some((node) => period.majority.includes(node)),
+    );
+    if (others.some(({ nemesis }) => nemesis !== 'pause')) return [];
+    // Followers that resume together tie, which costs any design one election.
+    const tie = others.length > 0 ? electionTimeout : 0;
+    return outagesIn(history, period).flatMap((outage) => {
+      const value = outage.to - outage.from - tie;
+      return value > 0 ? { ...outage, value, seen: `the failover took at least ${formatDuration(value)}` } : [];
+    });
+  });
+}
+
+/** One for each gap between two acknowledgements in which every node of the majority was asked. */
+function outagesIn({ operations }: History, period: Period): Outage[] {
+  const writes = calledIn(operations, period).filter(isUpdate);
+  const acknowledgements = writes
+    .filter(isOk)
+    .map(endOf)
+    .filter((at) => at < period.to)
+    .sort((a, b) => a - b);
+  return [period.from, ...acknowledgements].flatMap((from, position) => {
+    const to = acknowledgements[position] ?? period.to;
+    const attempts = calledIn(writes, { from, to });
+    const [first] = attempts;
+    const lastAtEach = period.majority.flatMap((node) => attempts.findLast((write) => write.node === node) ?? []);
+    if (first === undefined || lastAtEach.length === 0 || lastAtEach.length < period.majority.length) return [];
+    // A write that succeeded had waited for the whole gap. Any other shows only that its node did not serve when it was called.
+    const proven = Math.min(...lastAtEach.map((write) => (isOk(write) ? to : write.calledAt)));
+    return {
+      from: first.calledAt,
+      to: proven,
+      operations: [...new Set([first, ...lastAtEach])].map(({ index }) => index),
+    };
+  });
+}

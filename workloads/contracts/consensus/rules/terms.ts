@@ -1,0 +1,35 @@
+/** Checks that terms only grow. Voters that forget their term need not repeat one, but they do elect a leader for an older one. */
+import { type Reign, reignsOf } from '../../../../checkers/coordination/leadership.ts';
+import { formatDuration } from '../../../../harness/core/measure/format.ts';
+import type { Operation } from '../../../../harness/core/model/types.ts';
+import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
+import { isOk } from '../../parts/history.ts';
+import { isUpdate } from './periods.ts';
+
+const name = 'terms';
+
+export const growingTerms: Checker = {
+  name,
+  check(history) {
+    const reigns = reignsOf(history).filter(({ term, signs }) => term !== undefined && signs > 1);
+    if (reigns.length === 0) return abstained(name, '`leads` gave no terms');
+    const anomalies = reigns.flatMap((reign, index): Anomaly[] => {
+      const newer = reigns.slice(0, index).find(({ term }) => Number(term) > Number(reign.term));
+      // A claim alone may be that of a deposed leader.
+      const write = newer && history.operations.find((operation) => isWriteOf(reign, operation));
+      if (newer === undefined || write === undefined) return [];
+      const because = `Term regression: ${reign.node} acknowledged a write as the leader of term ${reign.term}, although ${newer.node} had led term ${newer.term} since ${formatDuration(newer.from)}.`;
+      return [{ name: 'term-regression', because, operations: [write.index], at: write.calledAt }];
+    });
+    const [first] = anomalies;
+    return first === undefined ? valid(name, 'no term went back') : invalid(name, anomalies, first.because);
+  },
+};
+
+/** A sample is dated when its answer arrives, so the last one of a reign may describe an earlier moment. */
+const isWriteOf = ({ node, from, until }: Reign, write: Operation): boolean =>
+  write.node === node &&
+  isUpdate(write) &&
+  isOk(write) &&
+  write.calledAt > from &&
+  Number(write.returnedAt) < (from + until) / 2;

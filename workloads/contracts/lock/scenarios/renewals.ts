@@ -1,0 +1,102 @@
+/** Situations in which an owner renews its lease, or asks whether it still has it. */
+
+import { needsOperation } from '../../parts/definition.ts';
+import { isOk } from '../../parts/history.ts';
+import { transitMargin } from '../../parts/limits.ts';
+import { maxOf } from '../../parts/sorted.ts';
+import type { Locks, Use } from './scenario.ts';
+import { mustUse, scenario, timeToExpire } from './scenario.ts';
+
+/** The time between two renewals, as a share of the lease. */
+const paces = [0.15, 0.4, 0.7];
+const renewedLeases = 2.2;
+
+const leaseRenewed = scenario({
+  name: 'lease-renewed',
+  about:
+    'Holders renew at different paces for more than two leases, while others ask. Then some release their locks, and some vanish.',
+  needs: [needsOperation('renew')],
+  leases: 4,
+  shows: ['holder', 'freedWithin'],
+  async steps(locks) {
+    const counts = await Promise.all(
+      paces.flatMap((pace) => [keepRenewing(locks, pace, 'releases'), keepRenewing(locks, pace, 'vanishes')]),
+    );
+    const { length } = counts.filter((count) => count > 1);
+    if (length === 0) locks.giveUp('no lease was renewed twice: check `renew`');
+    return `${length} leases were renewed up to ${maxOf(counts)} times while other owners asked for their locks`;
+  },
+});
+
+/** Resolves with the number of renewals. */
+async function keepRenewing(locks: Locks, pace: number, ending: 'releases' | 'vanishes'): Promise<number> {
+  const { take, visit, use, sleep, now, lease, promises } = locks;
+  const holder = await take();
+  const end = holder.calledAt + renewedLeases * lease;
+  async function askThroughout(): Promise<void> {
+    while (now() < end + lease) {
+      await visit(holder.key);
+      await sleep(lease / 8);
+    }
+  }
+  async function renew(): Promise<number> {
+    let count = 0;
+    for (; now() + pace * lease < end; count++) {
+      await sleep(pace * lease);
+      if (!isOk(await use('renew', holder))) break;
+    }
+    if (ending === 'releases') await use('release', holder);
+    else await sleep(timeToExpire(promises) + 2 * transitMargin);
+    return count;
+  }
+  const [count] = await Promise.all([renew(), askThroughout()]);
+  await visit(holder.key);
+  return count;
+}
+
+const lateRenewal = scenario({
+  name: 'late-renewal',
+  about:
+    'Owners renew after their release and after their lease: when the lock is free, and throughout the lease of its next holder.',
+  needs: [needsOperation('renew')],
+  leases: 3,
+  shows: ['freedWithin'],
+  steps: (locks) => askLate(locks, 'renew'),
+});
+
+const ownersCheck = scenario({
+  name: 'owners-check',
+  about: 'Holders and former holders ask whether they hold a lock.',
+  needs: [needsOperation('isHeld')],
+  leases: 3,
+  shows: ['holder'],
+  steps: (locks) => askLate(locks, 'isHeld'),
+});
+
+const lateCalls = 5;
+
+async function askLate(locks: Locks, action: Use): Promise<string> {
+  const { take, use, visit, sleep, promises } = locks;
+  const expiry = timeToExpire(promises) + 2 * transitMargin;
+  async function play(isReleased: boolean, hasSuccessor: boolean): Promise<void> {
+    const former = await take();
+    await mustUse(locks, action, former);
+    await (isReleased ? mustUse(locks, 'release', former) : sleep(expiry));
+    const holder = hasSuccessor ? await take(former.key) : former;
+    await use(action, former);
+    const rival = visit(former.key);
+    // These must not keep the successor's lease alive.
+    for (let left = hasSuccessor ? lateCalls : 0; left > 0; left--) {
+      await sleep(expiry / lateCalls);
+      await use(action, former);
+    }
+    if (promises.lease === 'none') await use('release', holder);
+    await rival;
+    await visit(former.key);
+  }
+  const endings = promises.lease === 'none' ? [true] : [true, false];
+  await Promise.all(endings.flatMap((isReleased) => [play(isReleased, true), play(isReleased, false)]));
+  return `${2 * endings.length} former holders called \`${action}\`, half of them when the lock had a new holder`;
+}
+
+export const renewals = [leaseRenewed, lateRenewal, ownersCheck];

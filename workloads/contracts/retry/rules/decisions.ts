@@ -1,0 +1,170 @@
+/** The rules about whether a request is retried. */
+import { breaches, type Case } from '../../../../checkers/lib/breaches.ts';
+import { formatDuration } from '../../../../harness/core/measure/format.ts';
+import { succeeded } from '../../../../harness/core/measure/outcomes.ts';
+import { type StubExchange, wasServed } from '../../../../harness/core/measure/stub-traffic.ts';
+import { milliseconds } from '../../../../harness/core/model/define.ts';
+import type { Checker } from '../../../../harness/core/model/verdict.ts';
+import { groupsOf } from '../../../../harness/core/util/groups.ts';
+import type { Given, Need } from '../../parts/definition.ts';
+import { callsOf, followsSuccesses, slackOf, wasAnswered } from '../../parts/guarded/calls.ts';
+import { breakerOf, hasAny } from '../../parts/guarded/scenario.ts';
+import { transitMargin } from '../../parts/limits.ts';
+import { type Attempt, attemptsOf, honoredWait, isPrompt, kindOf } from './attempts.ts';
+import type { Promises } from '../options.ts';
+import { delayAt } from './pauses.ts';
+
+export const decisionRules = (given: Given<Promises>): Checker[] => [
+  retriesFailures(given),
+  ...[usesAllAttempts, skipsClientErrors, stopsAtSuccess, stopsIfCanceled].map((rule) => rule(given.promises)),
+];
+
+/** The successes that earn the budget for all retries of one call. */
+export const successesToEarn = ({ budget, attempts }: Promises): number =>
+  budget === undefined ? 1 : Math.ceil(attempts / budget.share);
+
+/** Nothing that calls share can stop a retry. */
+export const independentCalls: Need<Promises> = {
+  text: 'a service without a `budget`, a breaker, a bulkhead or a rate limit, because those may stop a retry',
+  isMet: ({ promises, service }) =>
+    promises.budget === undefined && !hasAny(service, 'circuit-breaker', 'bulkhead', 'rate-limit'),
+};
+
+/** A service may have a budget without promising it. That is taken to last for this many failing calls. */
+const leastBudget = 5;
+
+/** A service may end the call if it is asked to wait for longer than it wants to. */
+function mayRefuseWait(request: StubExchange, promises: Promises): boolean {
+  const wait = honoredWait(request, promises);
+  if (wait === undefined) return false;
+  const { retryAfter, maxRetryAfter } = promises;
+  return (
+    retryAfter === undefined ||
+    wait === maxRetryAfter ||
+    (retryAfter === 'seconds' && request.retryAfter?.as === 'date')
+  );
+}
+
+const retriesFailures = ({ promises, service }: Given<Promises>): Checker =>
+  breaches({
+    name: 'retriesOn',
+    anomaly: 'missing-retry',
+    what: 'failures that must be retried',
+    cases(history) {
+      const { dependency, retriesOn, deadline, budget } = promises;
+      const resetTimeout = breakerOf(service)?.resetTimeout;
+      let failing = 0;
+      return callsOf(history, dependency).flatMap((call, position, calls): Case[] => {
+        const { index, calledAt, returnedAt: at } = call;
+        const [first, second] = call.requests;
+        if (first === undefined || wasServed(first)) return [];
+        failing++;
+        const kind = retriesOn?.find((one) => one === kindOf(first));
+        if (kind === undefined || !call.isAlone || !wasAnswered(call)) return [];
+        if (second !== undefined) return [{ at, breach: undefined }];
+        const mayBeOutOfBudget = budget === undefined && failing > leastBudget;
+        if (mayBeOutOfBudget || !followsSuccesses(calls, position, successesToEarn(promises))) return [];
+        if (mayRefuseWait(first, promises)) return [];
+
+        const slack = slackOf(history, calledAt, at);
+        const nextRequestAt = calls[position + 1]?.requests[0]?.startedAt ?? Number.POSITIVE_INFINITY;
+        const silence = nextRequestAt - (first.endedAt ?? at);
+        // The failure may have opened the circuit.
+        if (resetTimeout !== undefined && silence + slack >= resetTimeout) return [];
+
+        const delay = slack + (honoredWait(first, promises) ?? 0);
+        // Too little time may have been left for a retry.
+        if (deadline !== undefined && delay > deadline / 2) return [];
+
+        const breach = `Missing retry: a call gave up after its first request failed (\`retriesOn\`: promised for '${kind}').`;
+        return [{ at, operations: [index], breach }];
+      });
+    },
+  });
+
+/** A service may give up as soon as its next pause would pass the deadline. */
+function isNearDeadline({ call, position, request, slack }: Attempt, promises: Promises): boolean {
+  const { deadline = Number.POSITIVE_INFINITY, maxBackoff } = promises;
+  const took = call.returnedAt - call.calledAt;
+  const backoff = delayAt(promises, position)?.most ?? maxBackoff ?? Math.max(2 * took, deadline / 2);
+  return Number.isFinite(deadline) && took + backoff + (honoredWait(request, promises) ?? 0) + slack >= deadline;
+}
+
+const usesAllAttempts = (promises: Promises): Checker =>
+  breaches({
+    name: 'usesAllAttempts',
+    anomaly: 'missing-retry',
+    what: 'calls that gave up',
+    cases: (history) =>
+      (promises.usesAllAttempts ? attemptsOf(history, promises) : []).flatMap((last): Case[] => {
+        const { attempts, retriesOn = ['5xx'] } = promises;
+        const { call, position, request, retry, slack } = last;
+        const kind = retriesOn.find((one) => one === kindOf(request));
+        if (retry !== undefined || kind === undefined || !wasAnswered(call)) return [];
+        const { index, returnedAt: at } = call;
+        if (position + 1 >= attempts) return [{ at, breach: undefined }];
+        // In a stall, an attempt may time out before it is sent.
+        if (slack > transitMargin || mayRefuseWait(request, promises) || isNearDeadline(last, promises)) return [];
+        const breach = `Missing retry: a call gave up on '${kind}' after ${position + 1} of ${attempts} attempts (\`usesAllAttempts\`: promised).`;
+        return [{ at, operations: [index], breach }];
+      }),
+  });
+
+const skipsClientErrors = (promises: Promises): Checker =>
+  breaches({
+    name: 'skipsClientErrors',
+    anomaly: 'needless-retry',
+    what: 'answers with HTTP 400',
+    cases: (history) =>
+      (promises.skipsClientErrors ? attemptsOf(history, promises) : [])
+        .filter(({ request, wasSeen }) => request.outcome === 400 && wasSeen)
+        .map(({ call, retry }) => ({
+          at: call.returnedAt,
+          operations: [call.index],
+          breach: retry && 'Needless retry: HTTP 400 was retried (`skipsClientErrors`: promised).',
+        })),
+  });
+
+/** An answer can cross a timeout. So it takes this many cases, and most of the successes at that attempt. */
+const lostTogether = 3;
+
+const stopsAtSuccess = (promises: Promises): Checker =>
+  breaches({
+    name: 'stops-at-success',
+    anomaly: 'ignored-success',
+    what: 'retries that were served',
+    cases(history) {
+      const successes = attemptsOf(history, promises).filter(
+        ({ call, position, request, wasSeen }) =>
+          position > 0 && wasSeen && wasServed(request) && isPrompt(request) && wasAnswered(call),
+      );
+      const isLost = ({ call, retry }: Attempt): boolean => retry !== undefined || !succeeded(call);
+      return groupsOf(successes, ({ position }) => String(position)).map((all): Case => {
+        const lost = all.filter(isLost);
+        const { call, position, retry } = lost.at(-1) ?? all[0];
+        const breach = `Ignored success: attempt ${position + 1} was served, but the call ${retry ? 'made another' : 'failed'} (${lost.length} of ${all.length} such calls).`;
+        const isRule = lost.length >= lostTogether && lost.length > all.length / 2;
+        return {
+          at: call.returnedAt,
+          operations: lost.map((one) => one.call.index),
+          breach: isRule ? breach : undefined,
+        };
+      });
+    },
+  });
+
+const stopsIfCanceled = (promises: Promises): Checker =>
+  breaches({
+    name: 'stops-if-canceled',
+    anomaly: 'needless-retry',
+    what: 'attempts of canceled calls',
+    cases: (history) =>
+      attemptsOf(history, promises)
+        .filter(({ call }) => call.action === 'callAndCancel')
+        .map(({ call, request: { startedAt: at } }) => {
+          const canceledBy = (call.requests[0]?.startedAt ?? at) + milliseconds(Number(call.input));
+          const isLate = at - canceledBy > transitMargin + slackOf(history, call.calledAt, at);
+          const breach = `Needless retry: a request came at least ${formatDuration(Math.max(0, at - canceledBy))} after its call was canceled.`;
+          return { at, operations: [call.index], breach: isLate ? breach : undefined };
+        }),
+  });
