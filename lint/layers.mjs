@@ -18,9 +18,11 @@ export const topFolders = [
 
 const parts = ['checkers', 'workloads', 'nemeses'];
 const patternFiles = ['targets/mechanisms/*/patterns.ts', 'targets/mechanisms/*/{patterns,nemeses,workloads,checkers}'];
+const contractLayer = { folders: ['core', 'service', ...parts], packages: ['zod'], seeded: true };
 
 /**
  * `folders` are the other folders that a layer may import, or `except` those that it may not. `packages` are the modules (any if omitted).
+ * `never` are folders of its own layer that it may not import.
  * `seeded` code may not use real clocks, timers or randomness. If two rows match a file, the later one applies.
  */
 const layers = [
@@ -51,7 +53,9 @@ const layers = [
   { files: ['checkers/{porcupine,elle}'], folders: [], packages: [], seeded: false },
   { files: ['nemeses'], folders: ['core'], packages: [], seeded: true },
   { files: ['workloads'], folders: ['core', 'checkers'], packages: [], seeded: true },
-  { files: ['workloads/contracts'], folders: ['core', 'service', ...parts], packages: ['zod'], seeded: true },
+  { files: ['workloads/contracts'], ...contractLayer },
+  // A rule judges any history, so it may not know how one was made.
+  { files: ['workloads/contracts/*/rules', 'workloads/contracts/*/model.ts'], ...contractLayer, never: ['scenarios'] },
   { files: ['reports'], folders: ['core'] },
   { files: ['targets/mechanisms'], folders: ['core'], packages: [], seeded: true },
   { files: patternFiles, folders: ['core', ...parts, 'programs'], packages: [], seeded: true },
@@ -112,10 +116,10 @@ export function biomeOverrides() {
 /** The same rules as a Markdown table. */
 export function markdownTable() {
   const code = (names) => names.map((name) => `\`${name}\``).join(', ') || 'none';
-  const rows = layers.map(({ files, folders, except, packages, seeded }) =>
+  const rows = layers.map(({ files, folders, except, never = [], packages, seeded }) =>
     [
       code(files),
-      except ? `all but ${code(except)}` : code(folders),
+      [except ? `all but ${code(except)}` : code(folders), ...never.map((name) => `not \`${name}\``)].join('; '),
       packages ? code(packages) : 'any',
       seeded ? 'yes' : 'no',
     ].join(' | '),
@@ -128,13 +132,13 @@ function globOf(path) {
   return path.endsWith('.ts') ? path : `${path}/**/*.ts`;
 }
 
-function rulesOf({ files, folders, except, packages, seeded }) {
+function rulesOf({ files, folders, except, never = [], packages, seeded }) {
   const modules = packages
     ? ['**', '!./**', '!../**', ...packages.flatMap((name) => [`!${name}`, `!${name}/*`])]
     : ['dockerode', 'execa', 'pitchpole'];
   const later = topFolders.slice(topFolders.indexOf(files[0].split('/')[0]) + 1);
   const names = new Set([...(except ?? allFolders.filter((name) => !folders.includes(name))), ...later]);
-  const forbidden = [...names].map((name) => `../**/${name}/**`);
+  const forbidden = [...[...names].map((name) => `../**/${name}/**`), ...never.map((name) => `**/${name}/**`)];
   const message = `${files[0]} may not import this. See the table in lint/layers.mjs.`;
   return {
     noRestrictedImports: { level: 'error', options: { patterns: [{ group: [...modules, ...forbidden], message }] } },

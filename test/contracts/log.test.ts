@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { detect, flawsOf } from '../../bench/contracts/detect.ts';
 import { type Draft, fail, fault, historyOf, info, names, ok } from '../../checkers/lib/history.fixture.ts';
 import { log } from '../../targets/mechanisms/log/patterns.ts';
-import { lossPerBitFlip } from '../../workloads/contracts/log/rules/losses.ts';
 import type { Promises } from '../../workloads/contracts/log/options.ts';
+import { lossPerBitFlip } from '../../workloads/contracts/log/rules/losses.ts';
 import { oneSequence } from '../../workloads/contracts/log/rules/sequence.ts';
 
 type Step = string | ((at: number) => Draft);

@@ -9,9 +9,9 @@ import type { Fault } from '../../harness/core/model/types.ts';
 import type { Checker } from '../../harness/core/model/verdict.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
 import { partitioning as reference } from '../../targets/mechanisms/partitioning/patterns.ts';
+import type { Promises } from '../../workloads/contracts/partitioning/options.ts';
 import { transferCheckers } from '../../workloads/contracts/partitioning/rules/balances.ts';
 import { dataCheckers } from '../../workloads/contracts/partitioning/rules/data.ts';
-import type { Promises } from '../../workloads/contracts/partitioning/options.ts';
 import { balance, sampleSize } from '../../workloads/contracts/partitioning/rules/placement.ts';
 
 const promises: Promises = { shards: 3, survives: 'kill', maxStaleness: 0 };

@@ -9,10 +9,10 @@ import type { Target } from '../../harness/core/model/target.ts';
 import type { Json, JsonObject } from '../../harness/core/model/types.ts';
 import { replication as reference } from '../../targets/mechanisms/replication/patterns.ts';
 import { replicationNode } from '../../targets/mechanisms/replication/replication.ts';
-import { catchUp } from '../../workloads/contracts/replication/rules/catch-up.ts';
-import { lostWrites } from '../../workloads/contracts/replication/rules/losses.ts';
 import { othersServe } from '../../workloads/contracts/replication/model.ts';
 import type { Promises } from '../../workloads/contracts/replication/options.ts';
+import { catchUp } from '../../workloads/contracts/replication/rules/catch-up.ts';
+import { lostWrites } from '../../workloads/contracts/replication/rules/losses.ts';
 
 const members = ['n1', 'n2', 'n3'];
 const promising = (maxLoss: Promises['maxLoss']): Promises => ({ catchUpWithin: seconds(1), maxLoss });

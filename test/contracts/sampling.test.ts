@@ -4,12 +4,12 @@ import type { History } from '../../harness/core/model/types.ts';
 import type { Checker } from '../../harness/core/model/verdict.ts';
 import { createRandom, type Random } from '../../harness/core/util/random.ts';
 import { sampling } from '../../targets/mechanisms/sampling/patterns.ts';
-import type { Input } from '../../workloads/contracts/sampling/rules/events.ts';
-import { byPeriod, byTraffic } from '../../workloads/contracts/sampling/rules/groups.ts';
 import { estimates, unbiased, wholeTraces } from '../../workloads/contracts/sampling/model.ts';
 import type { Promises } from '../../workloads/contracts/sampling/options.ts';
-import { drawSkewed } from '../../workloads/contracts/sampling/scenarios/scripts.ts';
+import type { Input } from '../../workloads/contracts/sampling/rules/events.ts';
+import { byPeriod, byTraffic } from '../../workloads/contracts/sampling/rules/groups.ts';
 import { eventsFor, falseAlarmRate, rangeOf } from '../../workloads/contracts/sampling/rules/statistics.ts';
+import { drawSkewed } from '../../workloads/contracts/sampling/scenarios/scripts.ts';
 import { itFinds, outcomeOf } from './traffic.fixture.ts';
 
 type Sampler = (events: Input[], random: Random) => Input[];

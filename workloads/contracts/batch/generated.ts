@@ -11,10 +11,10 @@ import { describeMove, type Move, paletteOf, playFault, type TimedFault } from '
 import { only } from '../parts/sequences/part.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
 import { tryOut } from '../parts/try-out.ts';
-import { drain } from './scenarios/drain.ts';
-import { batchesOf, disturbancesOf, itemsOf, owedItems } from './rules/items.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
+import { batchesOf, disturbancesOf, itemsOf, owedItems } from './rules/items.ts';
+import { drain } from './scenarios/drain.ts';
 import {
   flushCall,
   fullSizeOf,

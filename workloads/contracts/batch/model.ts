@@ -24,6 +24,7 @@ import { never, overlapsAny } from '../parts/intervals.ts';
 import { keysOf } from '../parts/keys.ts';
 import { limit, noiseOf } from '../parts/limits.ts';
 import { heldUnderOverload } from '../parts/overload.ts';
+import type { Promises } from './options.ts';
 import {
   batchesOf,
   deliveredAt,
@@ -37,7 +38,6 @@ import {
   owedItems,
   routeOf,
 } from './rules/items.ts';
-import type { Promises } from './options.ts';
 import { answersCalls, collectsItems, flushesInTime, flushesOnRequest, flushesWhenFull } from './rules/timing.ts';
 
 export const model = ({ promises }: Given<Promises>): readonly Checker[] =>

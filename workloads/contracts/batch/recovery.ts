@@ -5,9 +5,9 @@ import type { Given } from '../parts/definition.ts';
 import { nameOf } from '../parts/dependency.ts';
 import { completeNewWork, unusedKeys } from '../parts/guarded/new-work.ts';
 import { isOk } from '../parts/history.ts';
-import { drain } from './scenarios/drain.ts';
-import { type Item, isCutOff, itemsOf, owedItems, patienceOf } from './rules/items.ts';
 import type { Promises } from './options.ts';
+import { type Item, isCutOff, itemsOf, owedItems, patienceOf } from './rules/items.ts';
+import { drain } from './scenarios/drain.ts';
 
 export async function recover(controls: RecoveryControls, { promises, service }: Given<Promises>): Promise<void> {
   const { soFar, within } = controls;

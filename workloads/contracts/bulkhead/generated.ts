@@ -11,9 +11,9 @@ import { type Caller, failures, manyCalls, startCalling } from '../parts/guarded
 import type { Player, Sequences } from '../parts/sequences/definition.ts';
 import { someOf } from '../parts/sequences/draw.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
-import { releaseTime } from './rules/admission.ts';
 import { model, timedPool } from './model.ts';
 import type { Promises } from './options.ts';
+import { releaseTime } from './rules/admission.ts';
 import { closeCircuit, tooMany } from './scenarios/scripts.ts';
 
 export const generated = sequencesPattern({

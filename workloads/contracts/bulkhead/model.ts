@@ -29,9 +29,9 @@ import { indicesOf } from '../parts/history.ts';
 import { limit } from '../parts/limits.ts';
 import { countWhile, maxOf, runningMax } from '../parts/sorted.ts';
 import { durationText } from '../parts/unpromised.ts';
+import type { Promises } from './options.ts';
 import { admissionRules } from './rules/admission.ts';
 import { citedAt, levelsOf, peakOf } from './rules/occupancy.ts';
-import type { Promises } from './options.ts';
 import { queueRules } from './rules/queue.ts';
 
 export const model = (given: Given<Promises>): readonly Checker[] => [

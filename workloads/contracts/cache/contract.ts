@@ -8,13 +8,20 @@ import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
 import { never } from '../parts/intervals.ts';
 import { namesIn } from '../parts/keys.ts';
-import { candidates } from './scenarios/candidates.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';
-import { failedRefresh, readsAtExpiry, slowRefresh, valueKept, valueRemoved, valueReread } from './scenarios/lifetimes.ts';
 import { model } from './model.ts';
 import { type CacheOptions, type Promises, promises } from './options.ts';
 import { recover } from './recovery.ts';
+import { candidates } from './scenarios/candidates.ts';
+import {
+  failedRefresh,
+  readsAtExpiry,
+  slowRefresh,
+  valueKept,
+  valueRemoved,
+  valueReread,
+} from './scenarios/lifetimes.ts';
 import { concurrentMisses, keyRewritten, keysChurn, scan, valueAges } from './scenarios/scripts.ts';
 
 /**

@@ -14,13 +14,13 @@ import type { Player, Sequences } from '../parts/sequences/definition.ts';
 import { usualLanes } from '../parts/sequences/definition.ts';
 import { someOf } from '../parts/sequences/draw.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
-import { mayBeFullAt } from './rules/entries.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
-import type { Reader } from './scenarios/reader.ts';
-import { openReader } from './scenarios/reader.ts';
+import { mayBeFullAt } from './rules/entries.ts';
 import { isLoad, loadsOf } from './rules/reads.ts';
 import { hasFailed } from './rules/timeline.ts';
+import type { Reader } from './scenarios/reader.ts';
+import { openReader } from './scenarios/reader.ts';
 
 export const generated = sequencesPattern({
   mechanism: 'cache',

@@ -4,9 +4,9 @@ import type { NodeEvent } from '../../../harness/core/model/types.ts';
 import type { Random } from '../../../harness/core/util/random.ts';
 import { delayOf, givenOf, keyAt, type Parts, problemsOf, request, seeded } from '../parts/guarded/model.fixture.ts';
 import { type Design, play } from './designs.fixture.ts';
-import { keepsValues } from './rules/keeping.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
+import { keepsValues } from './rules/keeping.ts';
 
 const usual: Promises = {
   dependency: { target: 'db' },

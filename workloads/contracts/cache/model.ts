@@ -11,10 +11,10 @@
 
 import { abstained, type Checker, invalid, valid } from '../../../harness/core/model/verdict.ts';
 import type { Given } from '../parts/definition.ts';
+import type { Promises } from './options.ts';
 import { forgetsFailures, readsThrough } from './rules/answers.ts';
 import { evictsLeastRecent, staysWithinCapacity } from './rules/evictions.ts';
 import { keepsValues, servesAfterFailure, servesDuringRefresh } from './rules/keeping.ts';
-import type { Promises } from './options.ts';
 import { valueRead } from './rules/reads.ts';
 import { resistsScans } from './rules/scans.ts';
 import { expires, invalidates, refreshes, reloads } from './rules/staleness.ts';

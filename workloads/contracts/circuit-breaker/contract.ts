@@ -8,9 +8,9 @@ import { stubsOf } from '../parts/dependency.ts';
 import { recover } from '../parts/guarded/recovery.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';
-import { halfOpenScenarios } from './scenarios/half-open.ts';
 import { candidates, model } from './model.ts';
 import { type CircuitBreakerOptions, type Promises, promises } from './options.ts';
+import { halfOpenScenarios } from './scenarios/half-open.ts';
 import { scenarios } from './scenarios/scripts.ts';
 
 /**

@@ -17,11 +17,11 @@ import {
 import type { Player, Sequences } from '../parts/sequences/definition.ts';
 import { someOf } from '../parts/sequences/draw.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
-import { longestAnswer, trip } from './scenarios/half-open.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
-import { kindsOf, shows } from './scenarios/scripts.ts';
 import { fewestFailures, mostFailures } from './rules/threshold.ts';
+import { longestAnswer, trip } from './scenarios/half-open.ts';
+import { kindsOf, shows } from './scenarios/scripts.ts';
 
 export const generated = sequencesPattern({
   mechanism: 'circuit-breaker',

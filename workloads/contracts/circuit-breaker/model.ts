@@ -19,8 +19,8 @@ import { slackOf } from '../parts/guarded/calls.ts';
 import { sparesOthers } from '../parts/guarded/isolation.ts';
 import { indicesOf } from '../parts/history.ts';
 import { limit, type Measurement, transitMargin } from '../parts/limits.ts';
-import { opens, opensAtRate, staysClosed, streaksOf } from './rules/opening.ts';
 import type { Promises } from './options.ts';
+import { opens, opensAtRate, staysClosed, streaksOf } from './rules/opening.ts';
 import { citedUpTo, earliestTrial, mayHaveWaited, roundsOf } from './rules/rounds.ts';
 
 export const model = ({ promises }: Given<Promises>): readonly Checker[] => [

@@ -9,13 +9,13 @@ import { generatedPattern } from '../parts/generated/pattern.ts';
 import { survivesPowerLoss } from '../parts/promises.ts';
 import { requireNeeds } from '../parts/validation.ts';
 import { cards } from './cards.ts';
-import { quorumLoss, unsyncedLog } from './scenarios/durability.ts';
-import { electionStorm } from './scenarios/election-storm.ts';
 import { generated } from './generated.ts';
-import { logCompaction } from './scenarios/log-compaction.ts';
 import { model } from './model.ts';
 import { type ConsensusOptions, type Promises, promises } from './options.ts';
 import { recover } from './recovery.ts';
+import { quorumLoss, unsyncedLog } from './scenarios/durability.ts';
+import { electionStorm } from './scenarios/election-storm.ts';
+import { logCompaction } from './scenarios/log-compaction.ts';
 import { splitBrain } from './scenarios/split-brain.ts';
 
 /**

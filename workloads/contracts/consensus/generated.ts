@@ -11,10 +11,10 @@ import { isOk } from '../parts/history.ts';
 import { createKeyPicker } from '../parts/rows/key-names.ts';
 import { calledIn } from '../parts/rows/timeline.ts';
 import { tryOut } from '../parts/try-out.ts';
-import { strandWrites } from './scenarios/elections.ts';
-import { type Group, groupOf, onePerKey, snapshotHooks } from './scenarios/group.ts';
 import type { Promises } from './options.ts';
 import { isUpdate, leaderAt } from './rules/periods.ts';
+import { strandWrites } from './scenarios/elections.ts';
+import { type Group, groupOf, onePerKey, snapshotHooks } from './scenarios/group.ts';
 import { awaitLoad, registers } from './scenarios/scenario.ts';
 import { askLeader } from './scenarios/split-brain.ts';
 

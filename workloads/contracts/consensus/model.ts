@@ -17,8 +17,8 @@ import { append } from '../../append.ts';
 import type { Given } from '../parts/definition.ts';
 import { successesOf } from '../parts/history.ts';
 import { hooksOf } from '../parts/rows/timeline.ts';
-import { leaderChanges, stepDownTime } from './rules/leaders.ts';
 import type { Promises } from './options.ts';
+import { leaderChanges, stepDownTime } from './rules/leaders.ts';
 import { failoverTime, majorityServes } from './rules/outages.ts';
 import { growingTerms } from './rules/terms.ts';
 

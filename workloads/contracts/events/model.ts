@@ -32,8 +32,8 @@ import { callsOf, hasSucceeded } from '../parts/hooks.ts';
 import { limit, type Measurement, transitMargin } from '../parts/limits.ts';
 import { isPoisoning, whyStopped } from '../parts/pipeline.ts';
 import { runningMax } from '../parts/sorted.ts';
-import { ledgerOf, resetsOf, type Setup, setupOf, warmUpKey } from './rules/ledger.ts';
 import type { Promises } from './options.ts';
+import { ledgerOf, resetsOf, type Setup, setupOf, warmUpKey } from './rules/ledger.ts';
 
 export const model = (given: Given<Promises>): Checker[] => [
   keepsDelivery(setupOf(given)),

@@ -8,11 +8,11 @@ import { contractOf } from '../parts/contract.ts';
 import type { Candidate, ContractDefinition, Given } from '../parts/definition.ts';
 import { isOk } from '../parts/history.ts';
 import { cards } from './cards.ts';
-import { workersOf } from './scenarios/coordinator.ts';
 import { generated } from './generated.ts';
 import { isComplete, model } from './model.ts';
 import { type FanOutOptions, type Promises, promises } from './options.ts';
 import { recover } from './recovery.ts';
+import { workersOf } from './scenarios/coordinator.ts';
 import { scenarios } from './scenarios/scripts.ts';
 
 /**

@@ -6,10 +6,10 @@ import { nameOf } from '../parts/dependency.ts';
 import type { Sequences } from '../parts/sequences/definition.ts';
 import { describeMove, type Move, paletteOf, playerOf } from '../parts/sequences/moves.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
-import { openCoordinator, queryKeys, queryOf, workersOf } from './scenarios/coordinator.ts';
-import { quietTime } from './rules/dispatch.ts';
 import { isComplete, model } from './model.ts';
 import type { Promises } from './options.ts';
+import { quietTime } from './rules/dispatch.ts';
+import { openCoordinator, queryKeys, queryOf, workersOf } from './scenarios/coordinator.ts';
 
 export const generated = sequencesPattern({
   mechanism: 'fan-out',

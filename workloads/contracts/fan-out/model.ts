@@ -18,8 +18,8 @@ import { shownBy } from '../parts/forwarding.ts';
 import { endOf, isRateLimited } from '../parts/history.ts';
 import { calledIn, faultSpanOf, never, overlapsAny, spanOf } from '../parts/intervals.ts';
 import { limit, noiseOf, transitMargin } from '../parts/limits.ts';
-import { dispatchRules } from './rules/dispatch.ts';
 import type { Promises } from './options.ts';
+import { dispatchRules } from './rules/dispatch.ts';
 
 export const model = ({ promises }: Given<Promises>): readonly Checker[] =>
   [sameResults, keepsDeadline, toleratesOneWorker, keepsOrder, ...dispatchRules].map((rule) => rule(promises));

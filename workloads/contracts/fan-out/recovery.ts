@@ -2,9 +2,9 @@
 import type { RecoveryControls } from '../../../harness/core/model/steps.ts';
 import type { Given } from '../parts/definition.ts';
 import { completeNewWork } from '../parts/guarded/new-work.ts';
-import { cachedFor } from './scenarios/coordinator.ts';
 import { isComplete } from './model.ts';
 import type { Promises } from './options.ts';
+import { cachedFor } from './scenarios/coordinator.ts';
 
 export async function recover(controls: RecoveryControls, given: Given<Promises>): Promise<void> {
   const complete = controls.soFar().operations.filter(isComplete);

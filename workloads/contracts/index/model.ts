@@ -19,9 +19,9 @@ import { limit, transitMargin } from '../parts/limits.ts';
 import { recoveryTime } from '../parts/restarts.ts';
 import { freshReads, writtenValues } from '../parts/rows/reads.ts';
 import { countWhile, runningMax } from '../parts/sorted.ts';
+import type { Promises } from './options.ts';
 import { rowByRow } from './rules/bulk.ts';
 import { mismatchesOf } from './rules/mismatches.ts';
-import type { Promises } from './options.ts';
 
 export const model = ({ promises, service }: Pick<Given<Promises>, 'promises' | 'service'>): Checker[] =>
   [

@@ -5,14 +5,14 @@ import { mistake } from '../../../harness/service/mistakes.ts';
 import { contractOf } from '../parts/contract.ts';
 import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { transitMargin } from '../parts/limits.ts';
-import { candidates } from './scenarios/candidates.ts';
 import { cards } from './cards.ts';
-import { doubleGrant } from './scenarios/double-grant.ts';
 import { generated } from './generated.ts';
-import { answer } from './scenarios/grant.ts';
 import { model } from './model.ts';
 import { type LockOptions, leaseOf, type Promises, promises } from './options.ts';
 import { recover } from './recovery.ts';
+import { candidates } from './scenarios/candidates.ts';
+import { doubleGrant } from './scenarios/double-grant.ts';
+import { answer } from './scenarios/grant.ts';
 import { renewals } from './scenarios/renewals.ts';
 import { deadlock, starvation } from './scenarios/waiting.ts';
 

@@ -12,11 +12,11 @@ import type { Player, Sequences } from '../parts/sequences/definition.ts';
 import { usualLanes } from '../parts/sequences/definition.ts';
 import { someOf } from '../parts/sequences/draw.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
-import { readingGrants } from './scenarios/grant.ts';
-import { isGrant, isRefusal } from './rules/holds.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
+import { isGrant, isRefusal } from './rules/holds.ts';
 import { waitsIn } from './rules/queues.ts';
+import { readingGrants } from './scenarios/grant.ts';
 import type { Locks, Use } from './scenarios/scenario.ts';
 import { locksOf, tryOperations } from './scenarios/scenario.ts';
 

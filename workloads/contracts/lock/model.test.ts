@@ -3,10 +3,10 @@ import { type Draft, historyOf, info, ok } from '../../../checkers/lib/history.f
 import type { Json } from '../../../harness/core/model/types.ts';
 import { delayOf, givenOf, problemsOf, seeded } from '../parts/guarded/model.fixture.ts';
 import { type Design, flawedDesigns, play, soundDesigns } from './designs.fixture.ts';
-import { answer, readingGrants } from './scenarios/grant.ts';
-import { holdsOf } from './rules/holds.ts';
 import { model } from './model.ts';
 import { promises } from './options.ts';
+import { holdsOf } from './rules/holds.ts';
+import { answer, readingGrants } from './scenarios/grant.ts';
 
 const promised = promises.parse({ lease: '1s', freedWithin: '2s', survives: 'nothing', tokens: true });
 const on = { key: 'k' };

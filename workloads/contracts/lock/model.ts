@@ -17,10 +17,10 @@ import { groupsOf } from '../../../harness/core/util/groups.ts';
 import type { Given } from '../parts/definition.ts';
 import { endOf, successesOf } from '../parts/history.ts';
 import { countWhile, largestSoFar } from '../parts/sorted.ts';
+import { leaseOf, type Promises } from './options.ts';
 import { grantsWhenFree, handovers, holderKeepsLock } from './rules/availability.ts';
 import { expiry } from './rules/expiry.ts';
 import { byLock, cannotFollow, confirmedHoldsOf, type Hold, holderOf, isGrant } from './rules/holds.ts';
-import { leaseOf, type Promises } from './options.ts';
 import { deadlocks, fairness, longestWait, shortestWait } from './rules/queues.ts';
 
 export const model = ({ promises }: Given<Promises>): readonly Checker[] =>

@@ -10,8 +10,17 @@ import type { Given } from '../parts/definition.ts';
 import { endOf, injected, isOk } from '../parts/history.ts';
 import { noiseOf, transitMargin } from '../parts/limits.ts';
 import { maxOf, runningMax } from '../parts/sorted.ts';
-import { byLock, earliestExpiry, type Hold, holderOf, holdsOf, isGrant, isRefusal, requestsByLock } from './rules/holds.ts';
 import { leaseOf, type Promises } from './options.ts';
+import {
+  byLock,
+  earliestExpiry,
+  type Hold,
+  holderOf,
+  holdsOf,
+  isGrant,
+  isRefusal,
+  requestsByLock,
+} from './rules/holds.ts';
 
 /** Above the number of any lock in a scenario. */
 const firstNewLock = 9000;

@@ -8,12 +8,12 @@ import { generatedPattern } from '../parts/generated/pattern.ts';
 import { survivesKill, survivesPowerLoss } from '../parts/promises.ts';
 import { requireNeeds } from '../parts/validation.ts';
 import { cards } from './cards.ts';
-import { corruption } from './scenarios/corruption.ts';
-import { duplicates } from './scenarios/duplicates.ts';
-import { failover } from './scenarios/failover.ts';
 import { generated } from './generated.ts';
 import { mayRefuse, model } from './model.ts';
 import { type LogOptions, type Promises, promises } from './options.ts';
+import { corruption } from './scenarios/corruption.ts';
+import { duplicates } from './scenarios/duplicates.ts';
+import { failover } from './scenarios/failover.ts';
 import { recover } from './scenarios/recover.ts';
 import { retention } from './scenarios/retention.ts';
 

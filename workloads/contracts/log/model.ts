@@ -16,8 +16,8 @@ import type { Given } from '../parts/definition.ts';
 import { endOf, injected, isOk } from '../parts/history.ts';
 import { unrepairedNodes } from '../parts/recovery.ts';
 import { runningMax } from '../parts/sorted.ts';
-import { lossPerBitFlip } from './rules/losses.ts';
 import type { Promises } from './options.ts';
+import { lossPerBitFlip } from './rules/losses.ts';
 import { appendsOf } from './rules/records.ts';
 import { oneSequence } from './rules/sequence.ts';
 

@@ -18,12 +18,12 @@ import { rowOperations } from '../parts/rows/rows.ts';
 import { requireNeeds, requireNodes } from '../parts/validation.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';
-import { manyKeys } from './scenarios/many-keys.ts';
 import { model } from './model.ts';
-import { crashOf, needsMove, rebalancing, slowMove, sourceHangs } from './scenarios/moves.ts';
 import { type PartitioningOptions, type Promises, promises } from './options.ts';
-import { ownerCutOff, shardFails } from './scenarios/outage.ts';
 import { recover } from './recovery.ts';
+import { manyKeys } from './scenarios/many-keys.ts';
+import { crashOf, needsMove, rebalancing, slowMove, sourceHangs } from './scenarios/moves.ts';
+import { ownerCutOff, shardFails } from './scenarios/outage.ts';
 import { needsTwoShards } from './scenarios/shards.ts';
 import { transfers } from './scenarios/transfers.ts';
 

@@ -10,9 +10,9 @@
  */
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import type { Given } from '../parts/definition.ts';
+import type { Promises } from './options.ts';
 import { transferCheckers } from './rules/balances.ts';
 import { dataCheckers } from './rules/data.ts';
-import type { Promises } from './options.ts';
 import { othersServe, writePause } from './rules/pauses.ts';
 import { balance, balanceOfSimilarKeys, movement } from './rules/placement.ts';
 

@@ -10,9 +10,9 @@ import { unusedKey } from '../parts/rows/key-names.ts';
 import { mustDelete } from '../parts/rows/must-delete.ts';
 import { inBatches, unusedValue } from '../parts/rows/rows.ts';
 import { hooksOf } from '../parts/rows/timeline.ts';
+import type { Promises } from './options.ts';
 import { openingBalance } from './rules/balances.ts';
 import { declined } from './scenarios/mover.ts';
-import type { Promises } from './options.ts';
 
 export async function recover(controls: RecoveryControls, { promises }: Given<Promises>): Promise<void> {
   const { soFar, sleep, mustServe } = controls;

@@ -8,11 +8,11 @@ import { nameOf, stubsOf } from '../parts/dependency.ts';
 import { requireLongerTimeout } from '../parts/forwarding.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';
-import { healthFlapping } from './scenarios/health-flapping.ts';
 import { model } from './model.ts';
 import { type Promises, type ProxyOptions, promises } from './options.ts';
-import { overloadCascade } from './scenarios/overload-cascade.ts';
 import { recover } from './recovery.ts';
+import { healthFlapping } from './scenarios/health-flapping.ts';
+import { overloadCascade } from './scenarios/overload-cascade.ts';
 import { routingRules } from './scenarios/routing-rules.ts';
 
 /**

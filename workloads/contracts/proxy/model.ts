@@ -20,8 +20,8 @@ import { forwardedTo, latencyOf, openAtOnce, shownBy } from '../parts/forwarding
 import { never } from '../parts/intervals.ts';
 import { limit, transitMargin } from '../parts/limits.ts';
 import { heldUnderOverload } from '../parts/overload.ts';
-import { healthChecks } from './rules/health-checks.ts';
 import type { Promises } from './options.ts';
+import { healthChecks } from './rules/health-checks.ts';
 import { passiveChecks, recovers, retriesElsewhere, unservedOf } from './rules/outages.ts';
 import { followsWeights, keepsAffinity } from './rules/routing.ts';
 

@@ -9,8 +9,8 @@ import { linearizable } from '../../../checkers/consistency/linearizable.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import type { Given } from '../parts/definition.ts';
 import { freshReads, writtenValues } from '../parts/rows/reads.ts';
-import { repairedByHook, repairTime } from './rules/convergence.ts';
 import type { Promises } from './options.ts';
+import { repairedByHook, repairTime } from './rules/convergence.ts';
 import { addedMembers, keptMembers } from './rules/sets.ts';
 import { availability, quorumSizes } from './rules/sides.ts';
 

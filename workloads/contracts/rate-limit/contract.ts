@@ -6,14 +6,14 @@ import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
 import { contractOf } from '../parts/contract.ts';
 import type { Candidate, ContractDefinition, Given } from '../parts/definition.ts';
-import { boundsOf } from './rules/bounds.ts';
 import { cards } from './cards.ts';
-import { falseLimiting } from './scenarios/false-limiting.ts';
 import { generated } from './generated.ts';
 import { model } from './model.ts';
 import { type Promises, promises, type RateLimitOptions } from './options.ts';
-import { overAdmission } from './scenarios/over-admission.ts';
 import { recover } from './recovery.ts';
+import { boundsOf } from './rules/bounds.ts';
+import { falseLimiting } from './scenarios/false-limiting.ts';
+import { overAdmission } from './scenarios/over-admission.ts';
 
 /**
  * A rate limiter that rejects what exceeds its limit. Configure a short window for the test, such as 10 requests in 2 s.

@@ -8,9 +8,9 @@ import { isOk } from '../parts/history.ts';
 import { type Player, type Sequences, usualLanes } from '../parts/sequences/definition.ts';
 import { type Palette, someOf } from '../parts/sequences/draw.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
-import { boundsOf } from './rules/bounds.ts';
 import { decisionsIn, model } from './model.ts';
 import type { Promises } from './options.ts';
+import { boundsOf } from './rules/bounds.ts';
 import { type Limiter, namingDecisions, prepareLimiter, reachableLimit, shortPeriod } from './scenarios/scenario.ts';
 
 export const generated = sequencesPattern({

@@ -15,11 +15,11 @@ import { type Anomaly, abstained, type Checker, invalid, unknown, valid } from '
 import type { Given } from '../parts/definition.ts';
 import { noiseOf } from '../parts/limits.ts';
 import { maxOf } from '../parts/sorted.ts';
+import type { Promises } from './options.ts';
 import { admittedTooLittle, type Outage } from './rules/at-least.ts';
 import { admittedTooMuch } from './rules/at-most.ts';
 import { boundsOf } from './rules/bounds.ts';
 import { type Counter, countersOf, isAdmitted } from './rules/counters.ts';
-import type { Promises } from './options.ts';
 import { namesRightWait } from './rules/retry-after.ts';
 import { windowsOf } from './rules/windows.ts';
 

@@ -6,9 +6,9 @@ import type { Invocation } from '../../../harness/core/model/types.ts';
 import { groupsOf } from '../../../harness/core/util/groups.ts';
 import type { Given } from '../parts/definition.ts';
 import { transitMargin } from '../parts/limits.ts';
+import type { Promises } from './options.ts';
 import { boundsOf } from './rules/bounds.ts';
 import { isAdmitted } from './rules/counters.ts';
-import type { Promises } from './options.ts';
 import { shortPeriod } from './scenarios/scenario.ts';
 
 export async function recover({ soFar, sleep, mustServe }: RecoveryControls, given: Given<Promises>): Promise<void> {

@@ -9,6 +9,10 @@ import { flag } from '../parts/promises.ts';
 import { rowOperations } from '../parts/rows/rows.ts';
 import { requireNeeds, requireNodes } from '../parts/validation.ts';
 import { cards } from './cards.ts';
+import { generated } from './generated.ts';
+import { model } from './model.ts';
+import { membersOf, type Promises, promises, type ReplicationOptions } from './options.ts';
+import { recover } from './recovery.ts';
 import {
   lastCandidateBehind,
   needsFailover,
@@ -17,10 +21,6 @@ import {
   primaryRestarts,
   switchover,
 } from './scenarios/failovers.ts';
-import { generated } from './generated.ts';
-import { model } from './model.ts';
-import { membersOf, type Promises, promises, type ReplicationOptions } from './options.ts';
-import { recover } from './recovery.ts';
 import { needsCopies, replicaCutOff, replicaRestarts } from './scenarios/replicas.ts';
 
 /**

@@ -8,10 +8,10 @@ import { type Generation, generate, turnsOn } from '../parts/generated/generate.
 import { createKeyPicker } from '../parts/rows/key-names.ts';
 import { keysWrittenSince } from '../parts/rows/rows.ts';
 import { retryInterval } from '../parts/rows/waits.ts';
-import { backoffOf } from './rules/catch-up.ts';
-import { promote, writeAtPrimary } from './scenarios/failovers.ts';
 import { canReadCopies, type Promises } from './options.ts';
+import { backoffOf } from './rules/catch-up.ts';
 import { firstClaimsOf } from './rules/primaries.ts';
+import { promote, writeAtPrimary } from './scenarios/failovers.ts';
 import { compare, type ReplicaSet, scenario } from './scenarios/replica-set.ts';
 
 /** What the clients know. */

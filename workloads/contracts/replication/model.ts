@@ -13,9 +13,9 @@ import type { Given } from '../parts/definition.ts';
 import { limit } from '../parts/limits.ts';
 import { staleReads, writtenValues } from '../parts/rows/reads.ts';
 import { waitsOf } from '../parts/rows/waits.ts';
+import { membersOf, type Promises } from './options.ts';
 import { catchUp } from './rules/catch-up.ts';
 import { lostWrites, onePrimary, possiblyLost } from './rules/losses.ts';
-import { membersOf, type Promises } from './options.ts';
 import { failoverTime } from './rules/primaries.ts';
 
 export function model(given: Given<Promises>): Checker[] {

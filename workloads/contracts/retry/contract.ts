@@ -7,10 +7,10 @@ import { stubsOf } from '../parts/dependency.ts';
 import { recover } from '../parts/guarded/recovery.ts';
 import { requireNeeds } from '../parts/validation.ts';
 import { cards } from './cards.ts';
-import { independentCalls } from './rules/decisions.ts';
 import { generated } from './generated.ts';
 import { candidates, model } from './model.ts';
 import { type Promises, promises, type RetryOptions } from './options.ts';
+import { independentCalls } from './rules/decisions.ts';
 import { scenarios } from './scenarios/scripts.ts';
 
 /**

@@ -10,10 +10,10 @@ import { type Caller, failures, manyCalls, startCalling } from '../parts/guarded
 import type { Player, Sequences } from '../parts/sequences/definition.ts';
 import { someOf } from '../parts/sequences/draw.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
-import { retriesOf } from './rules/attempts.ts';
-import { independentCalls } from './rules/decisions.ts';
 import { model } from './model.ts';
 import { type Promises, retriedKinds } from './options.ts';
+import { retriesOf } from './rules/attempts.ts';
+import { independentCalls } from './rules/decisions.ts';
 import { failureOf, meetInTurn, quickFailure } from './scenarios/scripts.ts';
 
 export const generated = sequencesPattern({

@@ -28,9 +28,9 @@ import { indicesOf } from '../parts/history.ts';
 import { limit } from '../parts/limits.ts';
 import { maxOf } from '../parts/sorted.ts';
 import { durationText } from '../parts/unpromised.ts';
+import { type Promises, retriedKinds } from './options.ts';
 import { isPrompt, kindOf, type Retry, retriesOf } from './rules/attempts.ts';
 import { decisionRules } from './rules/decisions.ts';
-import { type Promises, retriedKinds } from './options.ts';
 import { backedOff, backoffSample, pauseBefore, pauseRules } from './rules/pauses.ts';
 import { requestRules } from './rules/requests.ts';
 

@@ -6,11 +6,11 @@ import { mistake } from '../../../harness/service/mistakes.ts';
 import { contractOf } from '../parts/contract.ts';
 import type { ContractDefinition } from '../parts/definition.ts';
 import { cards } from './cards.ts';
-import { eventsOf } from './rules/events.ts';
 import { generated } from './generated.ts';
 import { model } from './model.ts';
 import { type Promises, promises, type SamplingOptions } from './options.ts';
 import { recover } from './recovery.ts';
+import { eventsOf } from './rules/events.ts';
 import { biasedSample } from './scenarios/scripts.ts';
 
 /**

@@ -9,10 +9,10 @@ import type { Player, Sequences } from '../parts/sequences/definition.ts';
 import { someOf } from '../parts/sequences/draw.ts';
 import { only } from '../parts/sequences/part.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
-import { createEmitter, newTraceId } from './scenarios/emitter.ts';
-import { eventsOf, keptIn, tracesOf } from './rules/events.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
+import { eventsOf, keptIn, tracesOf } from './rules/events.ts';
+import { createEmitter, newTraceId } from './scenarios/emitter.ts';
 
 export const generated = sequencesPattern({
   mechanism: 'sampling',

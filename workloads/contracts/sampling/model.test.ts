@@ -3,9 +3,9 @@ import { type Draft, info, ok } from '../../../checkers/lib/history.fixture.ts';
 import { groupsOf } from '../../../harness/core/util/groups.ts';
 import type { Random } from '../../../harness/core/util/random.ts';
 import { delayOf, givenOf, problemsOf, seeded } from '../parts/guarded/model.fixture.ts';
-import type { Input } from './rules/events.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
+import type { Input } from './rules/events.ts';
 
 const half: Promises = { share: 0.5, visibleWithin: 1e9 };
 const eventsOf = (length: number, perTrace = 1): Input[] =>

@@ -22,9 +22,18 @@ import {
 import { groupsOf } from '../../../harness/core/util/groups.ts';
 import type { Given } from '../parts/definition.ts';
 import { successesOf } from '../parts/history.ts';
-import { type Event, eventsOf, hasParent, type Input, keptIn, leastShare, sampledTraces, tracesOf } from './rules/events.ts';
-import { clearestOutlier, describeOutlier, type Grouping, groupingsOf, groupsIn, poolsOf } from './rules/groups.ts';
 import type { Promises } from './options.ts';
+import {
+  type Event,
+  eventsOf,
+  hasParent,
+  type Input,
+  keptIn,
+  leastShare,
+  sampledTraces,
+  tracesOf,
+} from './rules/events.ts';
+import { clearestOutlier, describeOutlier, type Grouping, groupingsOf, groupsIn, poolsOf } from './rules/groups.ts';
 import { falseAlarmRate, isSmall, toleranceOf } from './rules/statistics.ts';
 
 export const model = ({ promises }: Given<Promises>): readonly Checker[] => [

@@ -6,9 +6,9 @@ import type { NodeId, Operation } from '../../../harness/core/model/types.ts';
 import type { Given } from '../parts/definition.ts';
 import { completeNewWork } from '../parts/guarded/new-work.ts';
 import { successesOf } from '../parts/history.ts';
-import { newTraceId } from './scenarios/emitter.ts';
-import type { Input } from './rules/events.ts';
 import type { Promises } from './options.ts';
+import type { Input } from './rules/events.ts';
+import { newTraceId } from './scenarios/emitter.ts';
 
 /** A slow exporter looks like a bias against the last events. */
 const exportMargin = seconds(5);

@@ -7,9 +7,9 @@ import { callerThrough, callsOf, forwardedTo } from '../parts/forwarding.ts';
 import type { Sequences } from '../parts/sequences/definition.ts';
 import { describeMove, type Move, paletteOf, playerOf } from '../parts/sequences/moves.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
-import { callInBulk } from './scenarios/bulk.ts';
 import { isSmall, model } from './model.ts';
 import type { Promises } from './options.ts';
+import { callInBulk } from './scenarios/bulk.ts';
 
 export const generated = sequencesPattern({
   mechanism: 'shadow',

@@ -9,9 +9,9 @@ import { nameOf } from '../parts/dependency.ts';
 import { forwardedTo, wasServedBy } from '../parts/forwarding.ts';
 import { completeNewWork, unusedKeys } from '../parts/guarded/new-work.ts';
 import { isOk } from '../parts/history.ts';
-import { callInBulk } from './scenarios/bulk.ts';
 import { isSmall } from './model.ts';
 import type { Promises } from './options.ts';
+import { callInBulk } from './scenarios/bulk.ts';
 
 /** A mirror may leave a failed shadow alone for a while. */
 const longestBackoff = seconds(60);

@@ -8,11 +8,11 @@ import { type ContractDefinition, type Given, needsHook, needsPromise } from '..
 import { generatedPattern } from '../parts/generated/pattern.ts';
 import { survivesKill, survivesPowerLoss } from '../parts/promises.ts';
 import { requireNeeds } from '../parts/validation.ts';
-import { mayRefuse, recover } from './scenarios/bank.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';
 import { model } from './model.ts';
 import { type Promises, promises, type SnapshotOptions } from './options.ts';
+import { mayRefuse, recover } from './scenarios/bank.ts';
 import { scenarios } from './scenarios/scripts.ts';
 
 /**

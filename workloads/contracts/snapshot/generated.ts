@@ -6,8 +6,8 @@ import { onEach, survivedCrashes } from '../parts/generated/faults.ts';
 import { generate, turnsOn } from '../parts/generated/generate.ts';
 import { randomHook } from '../parts/hooks.ts';
 import { killingEachTier } from '../parts/pipeline.ts';
-import { randomTransfer, read, scenario } from './scenarios/bank.ts';
 import { payees, payers } from './rules/comparisons.ts';
+import { randomTransfer, read, scenario } from './scenarios/bank.ts';
 import { restoreAfterTransfers } from './scenarios/scripts.ts';
 
 const readShare = 0.1;

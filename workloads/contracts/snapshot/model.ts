@@ -17,6 +17,7 @@ import type { Given } from '../parts/definition.ts';
 import { endOf, type Injected, injected, isOk, successesOf } from '../parts/history.ts';
 import { callsOf, type HookCall, hasSucceeded } from '../parts/hooks.ts';
 import { limit, transitMargin } from '../parts/limits.ts';
+import type { Promises } from './options.ts';
 import {
   accounts,
   balanceOf,
@@ -28,7 +29,6 @@ import {
   type Statement,
   statementsOf,
 } from './rules/comparisons.ts';
-import type { Promises } from './options.ts';
 
 export const model = ({ promises }: Pick<Given<Promises>, 'promises'>): Checker[] => [
   balances(promises),

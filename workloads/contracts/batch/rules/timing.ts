@@ -15,6 +15,7 @@ import { never, overlapsAny, spanOf } from '../../parts/intervals.ts';
 import { keysOf } from '../../parts/keys.ts';
 import { limit, type Measurement, noiseOf, transitMargin } from '../../parts/limits.ts';
 import { countWhile, maxOf, runningMax, runningMin } from '../../parts/sorted.ts';
+import type { Promises } from '../options.ts';
 import {
   batchesOf,
   type Disturbance,
@@ -25,7 +26,6 @@ import {
   itemsOf,
   routeOf,
 } from './items.ts';
-import type { Promises } from '../options.ts';
 
 export const flushesInTime = (promises: Promises): Checker =>
   limit({

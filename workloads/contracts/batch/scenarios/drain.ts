@@ -1,7 +1,7 @@
 import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
-import { hasSettled, owedItems } from '../rules/items.ts';
 import type { Promises } from '../options.ts';
+import { hasSettled, owedItems } from '../rules/items.ts';
 
 /** Waits until no item is owed and `isDone` holds, or until nothing more can be expected. */
 export async function drain(

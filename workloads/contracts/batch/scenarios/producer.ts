@@ -9,8 +9,8 @@ import { requestsTo } from '../../parts/dependency.ts';
 import { hasStatus } from '../../parts/history.ts';
 import { createNames, requireKey } from '../../parts/keys.ts';
 import { tryOut } from '../../parts/try-out.ts';
-import { drain } from './drain.ts';
 import type { Promises } from '../options.ts';
+import { drain } from './drain.ts';
 
 export interface Producer extends StepControls {
   newKeys(length: number): string[];

@@ -11,8 +11,8 @@ import { successesOf } from '../../parts/history.ts';
 import { keysOf, withKey } from '../../parts/keys.ts';
 import { noteOverload } from '../../parts/overload.ts';
 import { tryOut } from '../../parts/try-out.ts';
-import { harmlessLatencyMs, neighborsOf, owedItems, patienceOf } from '../rules/items.ts';
 import type { Promises } from '../options.ts';
+import { harmlessLatencyMs, neighborsOf, owedItems, patienceOf } from '../rules/items.ts';
 import {
   flushCall,
   fullSizeOf,

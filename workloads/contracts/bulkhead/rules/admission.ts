@@ -18,8 +18,8 @@ import {
 import { spanOf } from '../../parts/intervals.ts';
 import { limit, transitMargin } from '../../parts/limits.ts';
 import { maxOf, runningMax } from '../../parts/sorted.ts';
-import { citedAt, levelsOf, mostDuring } from './occupancy.ts';
 import type { Promises } from '../options.ts';
+import { citedAt, levelsOf, mostDuring } from './occupancy.ts';
 
 export const admissionRules = (promises: Promises): Checker[] =>
   [rejectsOnlyIfFull, keepsMinWait, admitsInTime, keepsOrder].map((rule) => rule(promises));

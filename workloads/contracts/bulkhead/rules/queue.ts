@@ -16,8 +16,8 @@ import {
   wasAnswered,
 } from '../../parts/guarded/calls.ts';
 import { limit, transitMargin } from '../../parts/limits.ts';
-import { citedAt, levelsOf, peakOf } from './occupancy.ts';
 import type { Promises } from '../options.ts';
+import { citedAt, levelsOf, peakOf } from './occupancy.ts';
 
 export const queueRules = (promises: Promises): Checker[] => [keepsQueue(promises), keepsWait(promises)];
 

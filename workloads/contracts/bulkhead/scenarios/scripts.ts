@@ -5,9 +5,9 @@ import { requestsTo } from '../../parts/dependency.ts';
 import { delayed, served } from '../../parts/guarded/answers.ts';
 import { requestsOf } from '../../parts/guarded/calls.ts';
 import { breakerOf, type Caller, failures, scenario } from '../../parts/guarded/scenario.ts';
-import { releaseTime } from '../rules/admission.ts';
 import { largestTimedPool, onlyGuard, timedPool, visibleQueue } from '../model.ts';
 import type { Promises } from '../options.ts';
+import { releaseTime } from '../rules/admission.ts';
 
 export const tooMany = ({ concurrency, queue = 0 }: Promises): number =>
   concurrency + Math.min(concurrency, largestTimedPool) + queue + 4;

@@ -10,9 +10,9 @@ import { endOf, indicesOf, isOk } from '../../parts/history.ts';
 import { spanOf, timeOf } from '../../parts/intervals.ts';
 import { noiseOf, transitMargin } from '../../parts/limits.ts';
 import { lastWhile } from '../../parts/sorted.ts';
+import type { Promises } from '../options.ts';
 import type { Entry } from './entries.ts';
 import { entriesOf, isFresh } from './entries.ts';
-import type { Promises } from '../options.ts';
 import { hasValue, isServerError, outcomeOf } from './reads.ts';
 import type { Timeline } from './timeline.ts';
 

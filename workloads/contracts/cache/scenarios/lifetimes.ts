@@ -11,13 +11,13 @@ import { endOf } from '../../parts/history.ts';
 import { never } from '../../parts/intervals.ts';
 import { transitMargin } from '../../parts/limits.ts';
 import { tryOut } from '../../parts/try-out.ts';
+import type { Promises } from '../options.ts';
 import { mayBeFullAt } from '../rules/entries.ts';
 import { keepsValues, servesAfterFailure, servesDuringRefresh } from '../rules/keeping.ts';
-import type { Promises } from '../options.ts';
-import { longestTtl, type Reader } from './reader.ts';
-import { scenario } from './scripts.ts';
 import { reloads } from '../rules/staleness.ts';
 import type { removals } from '../rules/timeline.ts';
+import { longestTtl, type Reader } from './reader.ts';
+import { scenario } from './scripts.ts';
 
 /** Longer times are not waited for. */
 const longestWait = seconds(10);

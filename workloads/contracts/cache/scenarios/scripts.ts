@@ -10,10 +10,10 @@ import { isOk } from '../../parts/history.ts';
 import { never } from '../../parts/intervals.ts';
 import { transitMargin } from '../../parts/limits.ts';
 import type { Promises } from '../options.ts';
-import { longestTtl, openReader, type Reader } from './reader.ts';
 import { valueRead } from '../rules/reads.ts';
 import { popularKeys, popularReads } from '../rules/scans.ts';
 import { invalidates } from '../rules/staleness.ts';
+import { longestTtl, openReader, type Reader } from './reader.ts';
 
 interface CacheScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
   readonly shows: readonly string[];

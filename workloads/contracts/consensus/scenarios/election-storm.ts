@@ -1,8 +1,8 @@
 /** Situations that may cause more elections than are needed. Any number is legal, so only a promise can fail here. */
 import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import { needsPromise } from '../../parts/definition.ts';
-import { names } from './group.ts';
 import { settlingTimeouts } from '../rules/periods.ts';
+import { names } from './group.ts';
 import { scenario } from './scenario.ts';
 
 const leaderDies = scenario({

@@ -8,8 +8,8 @@ import { register } from '../../../register.ts';
 import type { Call, Given, Plan, ScenarioDefinition } from '../../parts/definition.ts';
 import { withBackgroundHooks } from '../../parts/generated/background.ts';
 import { untilWorks } from '../../parts/try-out.ts';
-import { type Group, groupOf, snapshotHooks } from './group.ts';
 import type { Promises } from '../options.ts';
+import { type Group, groupOf, snapshotHooks } from './group.ts';
 
 interface ConsensusScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
   /** Its usual length, in election timeouts. */

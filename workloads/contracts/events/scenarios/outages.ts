@@ -9,8 +9,8 @@ import { type Dependency, degrade } from '../../parts/dependency.ts';
 import { backendsOf } from '../../parts/pipeline.ts';
 import { survivesKill } from '../../parts/promises.ts';
 import { nodesNamed } from '../../parts/validation.ts';
-import { amidEvents, killWithEvents } from './faults.ts';
 import type { Promises } from '../options.ts';
+import { amidEvents, killWithEvents } from './faults.ts';
 import { scenario } from './scenario.ts';
 
 const needsRedelivery = needsPromise<Promises>('delivery', 'at-least-once', 'exactly-once');

@@ -14,9 +14,9 @@ import { hasWorked, recoveryTime } from '../../parts/restarts.ts';
 import { maxOf } from '../../parts/sorted.ts';
 import { tryOut } from '../../parts/try-out.ts';
 import { nodesNamed } from '../../parts/validation.ts';
-import { idsIn, ledgerOf, setupOf, warmUpKey } from '../rules/ledger.ts';
 import { keepsDelivery } from '../model.ts';
 import type { Promises } from '../options.ts';
+import { idsIn, ledgerOf, setupOf, warmUpKey } from '../rules/ledger.ts';
 
 export type Bus = ReturnType<typeof busOf>;
 

@@ -7,9 +7,9 @@ import type { ScenarioDefinition } from '../../parts/definition.ts';
 import { type Dependency, degrade, requestsTo } from '../../parts/dependency.ts';
 import { transitMargin } from '../../parts/limits.ts';
 import { noteOverload } from '../../parts/overload.ts';
-import { type Coordinator, cachedFor, openCoordinator, queryKeys, queryOf, workersOf } from './coordinator.ts';
-import { quietTime } from '../rules/dispatch.ts';
 import type { Promises } from '../options.ts';
+import { quietTime } from '../rules/dispatch.ts';
+import { type Coordinator, cachedFor, openCoordinator, queryKeys, queryOf, workersOf } from './coordinator.ts';
 
 interface FanOutScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
   readonly shows?: readonly string[];

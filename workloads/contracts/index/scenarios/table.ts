@@ -10,9 +10,9 @@ import { hasWorked, insist, recoveryTime } from '../../parts/restarts.ts';
 import { mustDelete } from '../../parts/rows/must-delete.ts';
 import { inBatches } from '../../parts/rows/rows.ts';
 import { tryOut } from '../../parts/try-out.ts';
-import { keysIn, lateWrites, matches } from '../rules/mismatches.ts';
 import { model } from '../model.ts';
 import type { Promises } from '../options.ts';
+import { keysIn, lateWrites, matches } from '../rules/mismatches.ts';
 
 export type Table = ReturnType<typeof tableOf>;
 

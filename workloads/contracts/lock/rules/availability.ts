@@ -15,6 +15,8 @@ import type { Measurement } from '../../parts/limits.ts';
 import { limit, noiseOf, transitMargin } from '../../parts/limits.ts';
 import { remembered } from '../../parts/remembered.ts';
 import { countWhile, firstAfter, largestSoFar } from '../../parts/sorted.ts';
+import type { Promises } from '../options.ts';
+import { leaseOf } from '../options.ts';
 import type { Hold } from './holds.ts';
 import {
   asksToConfirm,
@@ -27,8 +29,6 @@ import {
   isRefusal,
   mayHaveRenewed,
 } from './holds.ts';
-import type { Promises } from '../options.ts';
-import { leaseOf } from '../options.ts';
 
 export const holderKeepsLock = (promises: Promises): Checker =>
   breaches({

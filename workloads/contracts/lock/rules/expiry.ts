@@ -8,8 +8,8 @@ import { groupBy, groupsOf } from '../../../../harness/core/util/groups.ts';
 import { endOf } from '../../parts/history.ts';
 import { limit } from '../../parts/limits.ts';
 import { firstAfter, lastWhile } from '../../parts/sorted.ts';
-import { isGrant, isRefusal, mayHaveRenewed } from './holds.ts';
 import type { Promises } from '../options.ts';
+import { isGrant, isRefusal, mayHaveRenewed } from './holds.ts';
 
 export const expiry = ({ freedWithin }: Promises): Checker =>
   limit({

@@ -11,6 +11,8 @@ import { endOf } from '../../parts/history.ts';
 import { latestEnd, spanOf, timeOf } from '../../parts/intervals.ts';
 import { limit, noiseOf, transitMargin } from '../../parts/limits.ts';
 import { countWhile, largestSoFar, lastWhile } from '../../parts/sorted.ts';
+import type { Promises } from '../options.ts';
+import { leaseOf } from '../options.ts';
 import type { Hold } from './holds.ts';
 import {
   beforeFaults,
@@ -22,8 +24,6 @@ import {
   holdsOf,
   isRefusal,
 } from './holds.ts';
-import type { Promises } from '../options.ts';
-import { leaseOf } from '../options.ts';
 
 /** Requests that are this far apart arrive in order. */
 export const queueSpacing = (promises: Promises): Nanos => Math.min(milliseconds(300), leaseOf(promises) / 6);

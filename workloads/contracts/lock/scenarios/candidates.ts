@@ -5,9 +5,9 @@ import type { History } from '../../../../harness/core/model/types.ts';
 import type { Candidate, Given } from '../../parts/definition.ts';
 import { never, timeOf } from '../../parts/intervals.ts';
 import { durationText } from '../../parts/unpromised.ts';
-import { byLock, holdsOf, isRefusal } from '../rules/holds.ts';
 import type { Promises } from '../options.ts';
 import { leaseOf } from '../options.ts';
+import { byLock, holdsOf, isRefusal } from '../rules/holds.ts';
 import { leastWait, queuedIn, waitsIn } from '../rules/queues.ts';
 
 /** In fewer queues, owners who poll may be served in order by chance. */

@@ -5,8 +5,8 @@ import { milliseconds, seconds } from '../../../../harness/core/model/define.ts'
 import type { Operation } from '../../../../harness/core/model/types.ts';
 import { type Need, needsOperation, needsPromise } from '../../parts/definition.ts';
 import { survivesKill, survivesPowerLoss } from '../../parts/promises.ts';
-import { earliestExpiry, holderOf, isGrant, isRefusal } from '../rules/holds.ts';
 import type { Promises } from '../options.ts';
+import { earliestExpiry, holderOf, isGrant, isRefusal } from '../rules/holds.ts';
 import { type Locks, mustUse, needsLease, scenario, timeToExpire } from './scenario.ts';
 
 const racedLocks = ({ vary }: Locks): number => vary(8, 10, 12);

@@ -6,9 +6,9 @@ import type { Nanos, NodeId, Operation } from '../../../../harness/core/model/ty
 import { Refusal } from '../../../../harness/core/util/errors.ts';
 import type { Need, ScenarioDefinition } from '../../parts/definition.ts';
 import { tryOut } from '../../parts/try-out.ts';
-import { readingGrants } from './grant.ts';
-import { earliestExpiry, holderOf, holdsOf, isGrant } from '../rules/holds.ts';
 import { leaseOf, type Promises } from '../options.ts';
+import { earliestExpiry, holderOf, holdsOf, isGrant } from '../rules/holds.ts';
+import { readingGrants } from './grant.ts';
 
 /** What an owner can do with a grant. */
 export type Use = 'release' | 'write' | 'renew' | 'isHeld';

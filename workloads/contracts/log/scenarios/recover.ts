@@ -9,8 +9,8 @@ import { hasWorked } from '../../parts/restarts.ts';
 import { maxOf } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 import { appendsOf, entriesOf, isExpired, offsetsOf, retentionOf } from '../rules/records.ts';
-import { scan, valueNumbered } from './scenario.ts';
 import { oneSequence } from '../rules/sequence.ts';
+import { scan, valueNumbered } from './scenario.ts';
 
 /** How long a damaged log gets to make its records visible. */
 const patienceAfterDamage = seconds(5);

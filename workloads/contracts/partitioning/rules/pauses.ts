@@ -4,10 +4,18 @@ import type { History, Operation } from '../../../../harness/core/model/types.ts
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { endOf, successesOf } from '../../parts/history.ts';
 import { limit } from '../../parts/limits.ts';
-import { calledIn, faultsAndHooksOf, faultsOf, hooksOf, isActive, isCrash, overlaps } from '../../parts/rows/timeline.ts';
+import {
+  calledIn,
+  faultsAndHooksOf,
+  faultsOf,
+  hooksOf,
+  isActive,
+  isCrash,
+  overlaps,
+} from '../../parts/rows/timeline.ts';
 import { waitsOf } from '../../parts/rows/waits.ts';
-import { ownersIn } from './data.ts';
 import type { Promises } from '../options.ts';
+import { ownersIn } from './data.ts';
 
 export const writePause = ({ maxWritePause }: Promises): Checker =>
   limit({

@@ -14,8 +14,8 @@ import { groupsOf } from '../../../../harness/core/util/groups.ts';
 import { successesOf } from '../../parts/history.ts';
 import { prefixOf } from '../../parts/rows/key-names.ts';
 import { calledIn, faultsAndHooksOf } from '../../parts/rows/timeline.ts';
-import { ownersIn } from './data.ts';
 import type { Promises } from '../options.ts';
+import { ownersIn } from './data.ts';
 
 const falseAlarmRate = 1e-4;
 export const minSample = 200;

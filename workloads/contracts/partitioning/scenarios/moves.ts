@@ -8,9 +8,9 @@ import { survivesKill } from '../../parts/promises.ts';
 import { randomKey } from '../../parts/rows/key-names.ts';
 import { inBatches } from '../../parts/rows/rows.ts';
 import { waitsOf } from '../../parts/rows/waits.ts';
-import { createMover, type FirstCall, perform, takesWrites } from './mover.ts';
 import type { Promises } from '../options.ts';
 import { sampleSize } from '../rules/placement.ts';
+import { createMover, type FirstCall, perform, takesWrites } from './mover.ts';
 import { type Owners, type Shards, scenario } from './shards.ts';
 
 interface Course {

@@ -9,8 +9,8 @@ import { callsOf, type Forwarded, forwardedTo, shownBy } from '../../parts/forwa
 import { endOf, injected } from '../../parts/history.ts';
 import { keysOf } from '../../parts/keys.ts';
 import { limit, noiseOf } from '../../parts/limits.ts';
-import { type CheckResult, failuresAtEnd, isStillRising } from './check-results.ts';
 import type { Promises } from '../options.ts';
+import { type CheckResult, failuresAtEnd, isStillRising } from './check-results.ts';
 import { callsPerBackend, outagesOf, whileOthersWork } from './outages.ts';
 
 /** The finished checks of one backend by the node that forwards the calls. */

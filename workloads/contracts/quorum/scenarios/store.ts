@@ -12,8 +12,8 @@ import { recoveryTime } from '../../parts/restarts.ts';
 import { inBatches } from '../../parts/rows/rows.ts';
 import { calledIn } from '../../parts/rows/timeline.ts';
 import { tryOut } from '../../parts/try-out.ts';
-import { divergencesOf, repairRounds, repairTime } from '../rules/convergence.ts';
 import { type Promises, storageOf } from '../options.ts';
+import { divergencesOf, repairRounds, repairTime } from '../rules/convergence.ts';
 import { availability, inPlaceNote, isUpdate } from '../rules/sides.ts';
 
 export type Store = ReturnType<typeof storeOf>;

@@ -4,9 +4,9 @@ import type { Interval } from '../../../../harness/core/measure/phases.ts';
 import type { Nanos, NodeId } from '../../../../harness/core/model/types.ts';
 import type { Anomaly } from '../../../../harness/core/model/verdict.ts';
 import { lastWhile } from '../../parts/sorted.ts';
+import type { Promises } from '../options.ts';
 import { boundsOf } from './bounds.ts';
 import { bestTime, type Counter, costBefore, costOf, type Request } from './counters.ts';
-import type { Promises } from '../options.ts';
 import type { Window } from './windows.ts';
 
 /** The node may reject everything. */

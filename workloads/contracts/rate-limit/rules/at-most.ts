@@ -3,9 +3,9 @@ import { formatCount, formatDuration } from '../../../../harness/core/measure/fo
 import type { Nanos } from '../../../../harness/core/model/types.ts';
 import type { Anomaly } from '../../../../harness/core/model/verdict.ts';
 import { lastWhile } from '../../parts/sorted.ts';
+import type { Promises } from '../options.ts';
 import { boundsOf, describeLimit } from './bounds.ts';
 import { bestTime, type Counter, costBefore, costOf, type Request } from './counters.ts';
-import type { Promises } from '../options.ts';
 import type { Window } from './windows.ts';
 
 /** The allowance of fixed windows has one window to spare, so a small excess shows only over several. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { describeLimit } from './bounds.ts';
 import type { Promises } from '../options.ts';
+import { describeLimit } from './bounds.ts';
 
 test('the margin of time is named by its purpose, because the user may not have promised a tick', () => {
   const promises = { algorithm: 'fixed-window', limit: 5, per: 1e9, tick: 264e6 } as Promises;

@@ -8,9 +8,9 @@ import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { groupsOf } from '../../../../harness/core/util/groups.ts';
 import { noiseOf } from '../../parts/limits.ts';
 import { runningMax } from '../../parts/sorted.ts';
+import type { Promises } from '../options.ts';
 import { boundsOf, rounding } from './bounds.ts';
 import { decidedBy, ownerOf } from './counters.ts';
-import type { Promises } from '../options.ts';
 
 /** The header `Retry-After` has whole seconds. */
 const roundedUpBy = seconds(1);

@@ -2,9 +2,9 @@
 import type { Interval } from '../../../../harness/core/measure/phases.ts';
 import type { Nanos } from '../../../../harness/core/model/types.ts';
 import { runningMin } from '../../parts/sorted.ts';
+import type { Promises } from '../options.ts';
 import { boundsOf } from './bounds.ts';
 import type { Request } from './counters.ts';
-import type { Promises } from '../options.ts';
 
 /** A request after `from` belongs to no earlier window, and one before `to` to no later one. */
 export interface Window extends Interval {

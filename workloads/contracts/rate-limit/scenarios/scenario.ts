@@ -8,9 +8,9 @@ import type { NodeId, Operation } from '../../../../harness/core/model/types.ts'
 import type { Call, Given, Need, ScenarioDefinition } from '../../parts/definition.ts';
 import { isOk, isRateLimited } from '../../parts/history.ts';
 import { tryOut } from '../../parts/try-out.ts';
+import type { Promises } from '../options.ts';
 import { type Bounds, boundsOf } from '../rules/bounds.ts';
 import { isAdmitted } from '../rules/counters.ts';
-import type { Promises } from '../options.ts';
 
 export interface Limiter extends StepControls, Bounds {
   readonly promises: Promises;

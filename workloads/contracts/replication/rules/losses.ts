@@ -17,8 +17,8 @@ import {
 } from '../../parts/rows/reads.ts';
 import { calledIn, faultsAndHooksOf, faultsOf, isActive, isHook, overlaps } from '../../parts/rows/timeline.ts';
 import { countWhile } from '../../parts/sorted.ts';
-import { backoffOf } from './catch-up.ts';
 import type { Promises } from '../options.ts';
+import { backoffOf } from './catch-up.ts';
 import { faultsOfPrimaries, firstClaimsOf, primaryAt } from './primaries.ts';
 
 interface Loss {

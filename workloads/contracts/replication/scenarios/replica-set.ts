@@ -10,9 +10,9 @@ import { lastReadsOf } from '../../parts/rows/reads.ts';
 import { inBatches, type Rows, rowsOf, withDeletes } from '../../parts/rows/rows.ts';
 import { retryInterval } from '../../parts/rows/waits.ts';
 import { tryOut } from '../../parts/try-out.ts';
+import { canReadCopies, membersOf, type Promises } from '../options.ts';
 import { backoffOf } from '../rules/catch-up.ts';
 import { lossesOf } from '../rules/losses.ts';
-import { canReadCopies, membersOf, type Promises } from '../options.ts';
 
 export interface ReplicaSet extends Rows, Given<Promises> {
   readonly members: readonly NodeId[];

@@ -10,8 +10,8 @@ import type { Given, Need } from '../../parts/definition.ts';
 import { callsOf, followsSuccesses, slackOf, wasAnswered } from '../../parts/guarded/calls.ts';
 import { breakerOf, hasAny } from '../../parts/guarded/scenario.ts';
 import { transitMargin } from '../../parts/limits.ts';
-import { type Attempt, attemptsOf, honoredWait, isPrompt, kindOf } from './attempts.ts';
 import type { Promises } from '../options.ts';
+import { type Attempt, attemptsOf, honoredWait, isPrompt, kindOf } from './attempts.ts';
 import { delayAt } from './pauses.ts';
 
 export const decisionRules = (given: Given<Promises>): Checker[] => [

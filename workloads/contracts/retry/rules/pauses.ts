@@ -10,8 +10,8 @@ import { callsOf, usualTime, wasAnswered } from '../../parts/guarded/calls.ts';
 import { indicesOf } from '../../parts/history.ts';
 import { limit, type Measurement, transitMargin } from '../../parts/limits.ts';
 import { maxOf } from '../../parts/sorted.ts';
-import { type Attempt, askedWait, attemptsOf, honoredWait, isPrompt, type Retry, retriesOf } from './attempts.ts';
 import type { Promises } from '../options.ts';
+import { type Attempt, askedWait, attemptsOf, honoredWait, isPrompt, type Retry, retriesOf } from './attempts.ts';
 
 export const pauseRules = (promises: Promises): Checker[] =>
   [keepsBackoff, keepsMaxBackoff, waitsDelays, endsDelays, hasJitter, waitsAsAsked, waitsNoLonger, givesUpInTime].map(

@@ -5,8 +5,8 @@ import type { StubExchange } from '../../../../harness/core/measure/stub-traffic
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { groupsOf } from '../../../../harness/core/util/groups.ts';
 import { callsOf, wentThrough } from '../../parts/guarded/calls.ts';
-import { retriesOf } from './attempts.ts';
 import type { Promises } from '../options.ts';
+import { retriesOf } from './attempts.ts';
 
 export const requestRules = (promises: Promises): Checker[] => [
   sendsSameRequest(promises),

@@ -6,9 +6,9 @@ import { nameOf, requestsTo } from '../../parts/dependency.ts';
 import { delayed } from '../../parts/guarded/answers.ts';
 import type { GuardedCall } from '../../parts/guarded/calls.ts';
 import { breakerOf, type Caller, failures, manyCalls, scenario } from '../../parts/guarded/scenario.ts';
+import type { Kind, Promises } from '../options.ts';
 import { askedWait, honoredWait, retriesOf } from '../rules/attempts.ts';
 import { independentCalls, successesToEarn } from '../rules/decisions.ts';
-import type { Kind, Promises } from '../options.ts';
 import { backoffSample, jitterSample, jitterSamples, lateTogether, plainRetries } from '../rules/pauses.ts';
 
 export const failureOf = (kind: Kind = '5xx'): JsonObject =>

@@ -4,8 +4,8 @@ import { formatCount } from '../../../../harness/core/measure/format.ts';
 import type { History, Operation } from '../../../../harness/core/model/types.ts';
 import { groupBy, groupsOf } from '../../../../harness/core/util/groups.ts';
 import { successesOf } from '../../parts/history.ts';
-import { type Event, keptIn } from './events.ts';
 import type { Promises } from '../options.ts';
+import { type Event, keptIn } from './events.ts';
 import { rangeOf } from './statistics.ts';
 
 /** Splits events into named groups, without looking at which were kept. */

@@ -6,8 +6,8 @@ import type { Invocation, NodeId } from '../../../../harness/core/model/types.ts
 import type { Random } from '../../../../harness/core/util/random.ts';
 import { noiseOf } from '../../parts/limits.ts';
 import { tryOut } from '../../parts/try-out.ts';
-import type { Input } from '../rules/events.ts';
 import type { Promises } from '../options.ts';
+import type { Input } from '../rules/events.ts';
 
 export type Draft = Partial<Omit<Input, 'id'>> & { readonly node: NodeId };
 

@@ -9,12 +9,12 @@ import { type Given, type Need, needsPromise, type Plan, type ScenarioDefinition
 import { successesOf } from '../../parts/history.ts';
 import { accepting202 } from '../../parts/pipeline.ts';
 import { tryOut } from '../../parts/try-out.ts';
-import { createEmitter, type Draft, newTraceId } from './emitter.ts';
-import { type Event, eventsOf, type Input, keptIn, leastShare, sampledTraces } from '../rules/events.ts';
-import { byPeriod } from '../rules/groups.ts';
 import { estimates, followsParent, model, unbiased, wholeTraces } from '../model.ts';
 import type { Promises } from '../options.ts';
+import { type Event, eventsOf, type Input, keptIn, leastShare, sampledTraces } from '../rules/events.ts';
+import { byPeriod } from '../rules/groups.ts';
 import { eventsFor, isSmall } from '../rules/statistics.ts';
+import { createEmitter, type Draft, newTraceId } from './emitter.ts';
 
 const usualClients = 8;
 

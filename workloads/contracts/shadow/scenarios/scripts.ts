@@ -9,9 +9,9 @@ import { type Dependency, degrade } from '../../parts/dependency.ts';
 import { callerThrough, callsOf, forwardedTo, latencyOf } from '../../parts/forwarding.ts';
 import { withBackgroundHooks } from '../../parts/generated/background.ts';
 import { noteOverload } from '../../parts/overload.ts';
-import { callInBulk } from './bulk.ts';
 import { delaysOf, isSmall, leastCalls } from '../model.ts';
 import type { Promises } from '../options.ts';
+import { callInBulk } from './bulk.ts';
 
 interface Mirror extends StepControls {
   readonly promises: Promises;

@@ -11,8 +11,8 @@ import { errorOf, injected, isOk } from '../../parts/history.ts';
 import { completeHook, recoverHook } from '../../parts/hooks.ts';
 import { finalExitsOf, hasWorked, insist, recoveryTime } from '../../parts/restarts.ts';
 import { tryOut } from '../../parts/try-out.ts';
-import { balanceOf, crashes, damage, payees, payers } from '../rules/comparisons.ts';
 import type { Promises, Transfer } from '../options.ts';
+import { balanceOf, crashes, damage, payees, payers } from '../rules/comparisons.ts';
 
 export type Bank = ReturnType<typeof bankOf>;
 

@@ -10,10 +10,10 @@ import { recoverHook } from '../../parts/hooks.ts';
 import { accepting202, mustResume } from '../../parts/pipeline.ts';
 import { recoveryTime } from '../../parts/restarts.ts';
 import { tryOut } from '../../parts/try-out.ts';
-import { collect, getsResult, type Job, jobOf } from './job.ts';
 import { countsEvents } from '../model.ts';
 import type { Promises } from '../options.ts';
 import { hasResult, mayLose, windowsOf } from '../rules/windows.ts';
+import { collect, getsResult, type Job, jobOf } from './job.ts';
 
 interface StreamScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
   /** About how often it waits for a checkpoint, a restart and the results. */
