@@ -57,6 +57,7 @@ test.each([
   ['run --grep absent-title -- consensus systems', 'No pattern matches'],
   ['run -- consensos', 'Did you mean `consensus`'],
   ['run -- npm test', 'no Compose file'],
+  ['run consensus --allow-suite-failure', '--allow-suite-failure does not apply'],
   ['run -w sim -- npm test', 'cannot be combined with -w sim'],
   ['replay consensus/split-brain -- npm test', 'not the history of a run with a command'],
 ])('`%s` says "%s"', async (line, text) => {

@@ -31,7 +31,7 @@ export function pointReplay(finding: Finding, seed: number, point: string | unde
   ].join(' ');
 }
 
-/** A stored history records the load and the faults, so of the run's flags only `--image` is needed. */
+/** A stored history records the load and the faults, so of the run's flags only these are needed. */
 export function storedReplay(file: string, run: Pick<Finding, 'config' | 'folder' | 'flags' | 'provenance'>): string {
   const { flags = [], provenance = {}, folder } = run;
   return [
@@ -40,6 +40,7 @@ export function storedReplay(file: string, run: Pick<Finding, 'config' | 'folder
     shellWord(relativePath(file, folder)),
     ...configFlags(run.config, folder),
     ...flags.filter((flag, index) => flag === '--image' || flags[index - 1] === '--image'),
+    ...flags.filter((flag) => flag === '--allow-suite-failure'),
     ...suiteWords(provenance),
   ].join(' ');
 }

@@ -92,7 +92,7 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   const [chosen] = onImage([{ target: origin.target, pattern }], settings.image, { nodes }) as [SelectedPattern];
   refuseWorld(stored === undefined ? inChosenWorld(chosen, resolved) : chosen, world);
   // A replay accepts the flags of the load for every kind of test.
-  refuseInapplicable([testSubject(chosen, world)], resolved, ['image']);
+  refuseInapplicable([testSubject(chosen, world)], resolved, ['image', 'allowSuiteFailure']);
   refuseInapplicable([worldSubject(world)], resolved, ['build']);
   warnOfIgnored(context, [testSubject(chosen, world)], resolved);
   refuseUnknownSettings(chosen.target, changes.set);

@@ -7,6 +7,7 @@ import type { SelectedPattern } from '../lookup.ts';
 import { isSimulatedService } from '../running/simulated-services.ts';
 import { isOpenEnded } from './contracts.ts';
 import { longFlagOf, type ResolvedSettings, type SettingName, type Settings, table } from './options.ts';
+import { runsSuite } from './points.ts';
 import { type Quantifier, restrictions, type Scope, withoutEffect } from './restrictions.ts';
 
 /** A chosen test, or the world of all tests. */
@@ -24,9 +25,12 @@ export const worldSubject = (world: WorldKind): Subject => ({ name: `-w ${world}
 export function testSubject(selected: SelectedPattern, world: WorldKind): Subject {
   const { pattern } = selected;
   const kind = kindOfPattern(pattern);
+  const scopes: Scope[] = [kind];
+  if (isSimulatedService(selected, world)) scopes.push('simulated-service');
+  if (kind === 'points' && !runsSuite(pattern)) scopes.push('written-points');
   return {
     name: pattern.id,
-    scopes: isSimulatedService(selected, world) ? [kind, 'simulated-service'] : [kind],
+    scopes,
     alsoTakes: pattern.controls?.some(isOpenEnded) ? ['duration'] : [],
   };
 }

@@ -8,8 +8,8 @@ import type { SettingName } from './options.ts';
 import type { Group } from './row.ts';
 import { table } from './table.ts';
 
-/** What a test is, or where it runs. */
-export type Scope = PatternKind | WorldKind | 'simulated-service' | 'configuration';
+/** What a test is, or where it runs. `written-points` is a test of points whose requests do not come from a suite. */
+export type Scope = PatternKind | WorldKind | 'written-points' | 'simulated-service' | 'configuration';
 
 /** Of the chosen tests, how many must be unable to take a setting before it is refused. */
 export type Quantifier = 'any' | 'all';
@@ -57,6 +57,7 @@ export const restrictions: readonly Restriction[] = [
       'build',
       'keepCluster',
       'list',
+      'allowSuiteFailure',
     ],
     notFor: ['configuration'],
     refusesFlag: 'all',
@@ -122,6 +123,13 @@ export const restrictions: readonly Restriction[] = [
     refusesFlag: 'all',
     problem: () => 'does not apply: none of the chosen tests has points',
     hint: onlyWithPoints,
+  },
+  {
+    settings: ['allowSuiteFailure'],
+    notFor: ['load', 'steps', 'contract', 'written-points'],
+    refusesFlag: 'all',
+    problem: () => 'does not apply: none of the chosen tests runs a test suite',
+    hint: 'Remove it, or give the command of your suite after `--`.',
   },
   {
     settings: ['budget'],

@@ -143,6 +143,10 @@ const points = inGroup('Points', {
     'Start the service and print the IDs of its points, without trying them. With `implements`, print the scenarios and their lengths',
   ),
   keepGoing: toggle('--keep-going', 'Try all remaining points after one has failed, with a restart if needed'),
+  allowSuiteFailure: toggle(
+    '--allow-suite-failure',
+    'If your test suite fails and nothing is found, report a partial pass instead of an inconclusive result',
+  ),
 });
 
 const execution = inGroup('Execution', {

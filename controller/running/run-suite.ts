@@ -3,7 +3,7 @@
 import { createHash, randomInt } from 'node:crypto';
 import type { Finding, Shard, SuiteResult } from '../../harness/core/model/finding.ts';
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
-import { kindOfPattern, testsOf } from '../../harness/core/test/test.ts';
+import { kindOfPattern } from '../../harness/core/test/test.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { seedText } from '../../harness/core/util/random.ts';
@@ -21,7 +21,7 @@ import type { Context } from '../context.ts';
 import type { Project, SelectedPattern } from '../lookup.ts';
 import { pipelineOf, shardOf } from '../options/ci-options.ts';
 import { flagsOf, overridesOf, type Settings } from '../options/options.ts';
-import { pointFlags, pointSelectionOf } from '../options/points.ts';
+import { pointFlags, pointSelectionOf, runsSuite, suiteFlags } from '../options/points.ts';
 import { isAcceptable, knownViolations } from '../results/outcome.ts';
 import { type Published, publish, type Request } from '../results/publish.ts';
 import type { JsonOf } from '../results/reporting.ts';
@@ -153,7 +153,7 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
 
 /** The live display would erase what a user's suite prints. */
 function besideCommands(context: Context, chosen: SuiteRequest['chosen']): Context {
-  const runsCommand = chosen.some(({ pattern }) => testsOf(pattern).some(({ explore }) => explore?.runsCommand));
+  const runsCommand = chosen.some(({ pattern }) => runsSuite(pattern));
   return runsCommand ? { ...context, stderr: { ...context.stderr, live: false } } : context;
 }
 
@@ -190,7 +190,15 @@ function replayInfoOf(finding: Finding, request: SuiteRequest, overrides: Overri
   const changes = changesOf(request, kind === 'points' ? overridesOfPoints(overrides) : overrides);
   if (shortcut !== undefined) return { provenance, command: shortcut.command, flags: shortcutFlags(request, seed) };
   const target = project.registry.targets[name];
-  return { provenance, flags: [...(target === undefined ? [] : worldFlags(target, world, project)), ...changes] };
+  const own = request.chosen.map((selected) => selected.pattern).filter(({ id }) => id === pattern.id);
+  return {
+    provenance,
+    flags: [
+      ...(target === undefined ? [] : worldFlags(target, world, project)),
+      ...changes,
+      ...suiteFlags(request.settings, own),
+    ],
+  };
 }
 
 const shortcutFlags = ({ settings: { world, image }, project, shortcut }: SuiteRequest, seed?: number): string[] => [
@@ -233,6 +241,10 @@ function commandOf(request: SuiteRequest, overrides: Overrides): string[] {
     ...(settings.guided ? ['--guided'] : []),
     ...(settings.sabotage && stopped === undefined ? ['--sabotage'] : []),
     ...pointFlags(settings),
+    ...suiteFlags(
+      settings,
+      chosen.map(({ pattern }) => pattern),
+    ),
     ...new Set(chosen.flatMap(({ target }) => worldFlags(target, settings.world, project))),
     ...changesOf(request, overrides),
   ];

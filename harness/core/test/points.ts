@@ -21,6 +21,8 @@ export interface PointSelection {
   readonly list?: boolean;
   /** Starts the service again after a failure, and tries the remaining points. */
   readonly keepGoing?: boolean;
+  /** A test without a finding passes as partial if its suite failed. Otherwise it is inconclusive. */
+  readonly allowSuiteFailure?: boolean;
 }
 
 export interface ExploreOptions extends PointSelection {

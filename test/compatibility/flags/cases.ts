@@ -54,6 +54,7 @@ export const values: Readonly<Record<Exclude<SettingName, 'world'>, string | tru
   budget: '1h',
   list: true,
   keepGoing: true,
+  allowSuiteFailure: true,
   seed: '1',
   seeds: '2',
   guided: true,
