@@ -16,7 +16,7 @@ interface Output {
   readonly stored: readonly unknown[];
 }
 
-const recorded = ['1f1cbc9', 'df2d2cfd', '7f2163ce'].flatMap((commit) =>
+const recorded = ['1f1cbc9', 'df2d2cfd', '7f2163ce', 'bd3bd5ce'].flatMap((commit) =>
   Object.entries(readRecord<Record<string, Output & { words: string[] }>>(`${commit}-output.json.gz`)),
 );
 
@@ -43,6 +43,7 @@ it.each([
   ['1f1cbc9', 'twice-none.none.shrunk.jsonl', 'pitchpole.config.ts', '"duplicate-effect"'],
   ['df2d2cfd', 'tickets-races.races.fixed.jsonl', 'flows.config.ts', 'race/buy.pay'],
   ['7f2163ce', 'limiter-false-limiting.user-returns.shrunk.jsonl', 'contract.config.ts', '"over-admission"'],
+  ['bd3bd5ce', 'journal-generated.generated.shrunk.jsonl', 'generated.config.ts', '"inconsistent-offsets"'],
 ])('a failure that %s stored is still one when it is checked or replayed', async (commit, file, config, finding) => {
   const history = join(restoreRun(commit, folder), file);
   for (const command of ['check', 'replay']) {
@@ -50,6 +51,16 @@ it.each([
     expect(code, err).toBe(1);
     expect(out).toContain(finding);
   }
+});
+
+it('a generated history that bd3bd5ce stored replays as it was', async () => {
+  const history = join(restoreRun('bd3bd5ce', folder), 'journal-generated.generated.fixed.0x00000001.jsonl');
+  const { out } = await run(['replay', history, '--config', 'generated.config.ts', '--json'], folder);
+  expect(JSON.parse(out)).toMatchObject({
+    anomalies: ['inconsistent-offsets', 'nonmonotonic-send'],
+    operations: 2998,
+    hash: 'c8aa15ede7c15b69',
+  });
 });
 
 /** Their text depends on the machine, the time or the course of a run. */

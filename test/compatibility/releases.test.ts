@@ -3,6 +3,7 @@
  * and each `<commit>-run.json.gz` holds the files of a run that it stored. Never edit them. From `1f1cbc9` on, the first has only
  * what that commit added. `types-*.ts` cover the types, and `output.night.test.ts` the JSON and the config of a service.
  */
+
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -18,6 +19,8 @@ import * as inTest from '../../api/test.ts';
 import { runCli } from '../../cli/testing/run-cli.ts';
 import { loadConfig } from '../../controller/options/config.ts';
 import { resolveSettings, variableOf } from '../../controller/options/options.ts';
+import { comparedWithNights } from '../../controller/results/nights.ts';
+import { readSuite } from '../../harness/histories/store.ts';
 import { targets } from '../../targets/catalogue.ts';
 import { readRecord, restoreRun } from './records.ts';
 
@@ -105,6 +108,8 @@ const samples: Readonly<Record<string, unknown>> = {
   list: true,
   keepGoing: true,
   build: true,
+  scenario: 'user-returns',
+  nights: 'nights',
 } satisfies root.Config;
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-releases-'));
@@ -118,7 +123,7 @@ const missing = (expected: Lists, actual: (group: string) => readonly string[] |
     return names.filter((name) => !present.includes(name)).map((name) => `${group}: ${name}`);
   });
 
-describe.each(['34a9c90', 'e7ee2eb', '1f1cbc9', 'df2d2cfd', '7f2163ce'])('release %s', (commit) => {
+describe.each(['34a9c90', 'e7ee2eb', '1f1cbc9', 'df2d2cfd', '7f2163ce', 'bd3bd5ce'])('release %s', (commit) => {
   const release = readRecord<Release>(`${commit}.json`);
 
   it('every value is still exported', () => {
@@ -188,4 +193,14 @@ describe.each(['34a9c90', 'e7ee2eb', '1f1cbc9', 'df2d2cfd', '7f2163ce'])('releas
       expect(JSON.parse(out)).toMatchObject({ valid: 'valid' });
     });
   });
+});
+
+it('a night that bd3bd5ce stored is compared, and is the same night as its result', () => {
+  const nights = mkdtempSync(join(folder, 'nights-'));
+  for (const [name, text] of Object.entries(readRecord<Record<string, string>>('bd3bd5ce-nights.json.gz')))
+    writeFileSync(join(nights, name), text);
+  const suite = readSuite(restoreRun('bd3bd5ce', nights), 'findings');
+  const { changes } = comparedWithNights({ ...suite, milliseconds: 1 }, nights, expect.unreachable);
+  expect(changes?.nights).toEqual([suite.id]);
+  expect(changes?.failures).toMatchObject([{ change: 'still-failing' }, { change: 'still-failing' }]);
 });

@@ -189,6 +189,7 @@ export type {
   Searched,
   Service,
   ServiceContext,
+  ServiceHooks,
   ServiceInput,
   ServiceProgram,
   ServiceStatus,
