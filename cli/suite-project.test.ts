@@ -20,12 +20,15 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const shop = { name: 'shop', container: () => ({ image: 'shop', ports: [80] }) };
 const actions = { buy: flow().step('pay', async () => null) };
 
-function projectOf(config: ConfigInput, filters: string[] = [], where = folder) {
+function projectOf(config: ConfigInput, filters: string[] = [], where = folder, compose: string[] = []) {
   const context = { folder: where, variables: {}, stderr: { write() {} } } as unknown as Context;
-  const project = projectWithSuite(context, { config, registry: buildRegistry(config, {}), url: '' }, filters, [
-    'npm',
-    'test',
-  ]);
+  const project = projectWithSuite(
+    context,
+    { config, registry: buildRegistry(config, {}), url: '' },
+    filters,
+    ['npm', 'test'],
+    compose,
+  );
   return { ...project, ids: allPatterns(project.registry).map(({ pattern }) => pattern.id) };
 }
 
@@ -36,6 +39,17 @@ test('a Compose file is enough, and the replay command ends with the suite and w
   expect(project.ids).toEqual(['shop/races', 'shop/all-or-nothing']);
   const finding = { ...fixtureFinding(), provenance: provenanceOf('shop', project) ?? {} };
   expect(pointReplay(finding, 1, 'suite.POST /a#1')).toMatch(/--point 'suite.POST \/a#1' .* -- npm test$/);
+});
+
+test('a file with only stores is refused, until --compose adds the application', () => {
+  const checkout = mkdtempSync(join(folder, 'checkout-'));
+  writeFileSync(join(checkout, 'compose.yaml'), 'services: { db: { image: postgres } }');
+  writeFileSync(join(checkout, 'app.yaml'), 'services: { api: { image: shop, ports: [80] } }');
+  const files = ['compose.yaml', 'app.yaml'];
+  expect(() => projectOf({}, [], checkout)).toThrow('only stores (db)');
+  expect(projectOf({}, [], checkout, files).composeFiles).toEqual(files);
+  const targets = [defineService({ ...shop, actions })];
+  expect(() => projectOf({ targets }, [], checkout, files)).toThrow('--compose does not apply');
 });
 
 test('a command replaces the flows of the one service that is meant', () => {
@@ -58,6 +72,8 @@ test.each([
   ['run -- consensos', 'Did you mean `consensus`'],
   ['run -- npm test', 'no Compose file'],
   ['run consensus --allow-suite-failure', '--allow-suite-failure does not apply'],
+  ['run consensus --compose a.yaml', 'only to a command'],
+  ['run --compose a.yaml -- npm test', 'There is no Compose file at'],
   ['run -w sim -- npm test', 'cannot be combined with -w sim'],
   ['replay consensus/split-brain -- npm test', 'not the history of a run with a command'],
 ])('`%s` says "%s"', async (line, text) => {

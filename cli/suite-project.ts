@@ -1,15 +1,20 @@
 /** The project for a command after `--`: one service, from the config file or the Compose file, with that command as its suite. */
+
 import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { delimiter, resolve } from 'node:path';
 import { buildRegistry } from '../controller/build-registry.ts';
 import type { Context } from '../controller/context.ts';
 import { allPatterns, filterNames, type Project } from '../controller/lookup.ts';
 import { suggestion } from '../controller/options/values.ts';
 import { shownCommand } from '../harness/core/secrets/command.ts';
 import { HarnessError } from '../harness/core/util/errors.ts';
+import { relativePath } from '../harness/core/util/shell.ts';
 import { keysBesideSuite, serviceIn, withSuite } from '../harness/service/actions/suite.ts';
 import { defineService, type Service } from '../harness/service/service.ts';
-import { composeFilesIn, fromCompose, serviceNameFor } from './scaffold/containers.ts';
+import { storesIn } from '../harness/service/stores/find.ts';
+import { composeFile } from '../harness/worlds/compose/compose-file.ts';
+import { type ComposeFiles, findComposeFiles } from '../harness/worlds/compose/find-files.ts';
+import { fromCompose, serviceNameFor } from './scaffold/containers.ts';
 
 /** `shop` in `shop/races`. */
 const serviceOfPattern = /^([a-z][a-z\d-]*)\//;
@@ -22,8 +27,14 @@ export function projectWithSuite(
   project: Project,
   filters: readonly string[],
   command: readonly string[],
+  compose: readonly string[] = [],
 ): Project {
-  const service = configuredService(project, filters) ?? composeService(context, project, filters, command);
+  const configured = configuredService(project, filters);
+  if (configured !== undefined && compose.length > 0) {
+    const message = `--compose does not apply, because the config file defines the containers of \`${configured.name}\`.`;
+    throw badUsage(message, 'Remove it, and give the files to `composeFile`.');
+  }
+  const service = configured ?? composeService(context, project, filters, command, compose);
   const unused = keysBesideSuite(service);
   if (unused.length > 0)
     context.stderr.write(
@@ -36,7 +47,8 @@ export function projectWithSuite(
   const knownFailures = (project.config.knownFailures ?? []).filter(({ pattern }) => !isLeftOut(pattern));
   const config = { ...project.config, builtIn: false, world: 'docker' as const, targets: [target], knownFailures };
   const suite = shownCommand(command, context.variables, (word) => existsSync(resolve(context.folder, word)));
-  return { ...project, suite, config, registry: buildRegistry(config, {}) };
+  const composeFiles = compose.map((file) => relativePath(file, context.folder));
+  return { ...project, suite, composeFiles, config, registry: buildRegistry(config, {}) };
 }
 
 function configuredService({ config }: Project, filters: readonly string[]): Service | undefined {
@@ -62,22 +74,35 @@ function composeService(
   { registry }: Project,
   filters: readonly string[],
   command: readonly string[],
+  compose: readonly string[],
 ): Service {
-  const files = composeFilesIn(context.folder);
-  if (files.length === 0) {
+  const files = compose.length > 0 ? { files: compose } : findComposeFiles(context.folder, context.variables);
+  if (files === undefined) {
     const names = filterNames(registry);
     const stray = command.find((word) => !names.includes(word)) ?? '';
+    const isProgram = ['.', ...(context.variables.PATH ?? '').split(delimiter)].some((folder) =>
+      existsSync(resolve(context.folder, folder, stray)),
+    );
+    const hint = 'Name the Compose file with --compose, or define the service in a config file.';
     throw new HarnessError({
       code: 'no-match',
-      message: `No target and no pattern is called \`${stray}\`, and this folder has no Compose file to run a command against.`,
-      hint: suggestion(
-        stray,
-        names,
-        'Change to the folder of the Compose file, or define the service in a config file.',
-      ),
+      message: `This folder has no Compose file to run a command against, and no target or pattern is called \`${stray}\`.`,
+      hint: isProgram ? hint : suggestion(stray, names, hint),
     });
   }
+  refuseOnlyStores(context, files);
   // A replay command must also work in a checkout whose folder has another name.
   const name = serviceOfPattern.exec(filters[0] ?? '')?.[1] ?? serviceNameFor(context.folder);
   return { name, ...fromCompose(context, files, undefined, undefined).service };
+}
+
+function refuseOnlyStores({ folder }: Context, { files, ...options }: ComposeFiles): void {
+  const paths = files.map((file) => resolve(folder, file));
+  const containers = Object.entries(composeFile(paths, options).helpers([], {}));
+  const stores = storesIn(new Map(containers)).map(({ node }) => node);
+  if (stores.length === 0 || containers.some(([id, { once }]) => once !== true && !stores.includes(id))) return;
+  throw badUsage(
+    `The Compose file has only stores (${stores.join(', ')}) and no application. pitchpole cannot test one that runs on the host or in the process of the tests.`,
+    'Add the application as a service in a second file, and give both with --compose. If it has a profile, set COMPOSE_PROFILES.',
+  );
 }

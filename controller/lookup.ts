@@ -21,6 +21,8 @@ export interface Project {
   readonly configFile?: string;
   /** See `Provenance.suite`. */
   readonly suite?: string;
+  /** The values of `--compose`. */
+  readonly composeFiles?: readonly string[];
 }
 
 /**

@@ -34,12 +34,13 @@ export function pointReplay(finding: Finding, seed: number, point: string | unde
 /** A stored history records the load and the faults, so of the run's flags only these are needed. */
 export function storedReplay(file: string, run: Pick<Finding, 'config' | 'folder' | 'flags' | 'provenance'>): string {
   const { flags = [], provenance = {}, folder } = run;
+  const isKept = (flag: string | undefined): boolean => flag === '--image' || flag === '--compose';
   return [
     ...assignments(provenance, folder),
     'npx pitchpole replay',
     shellWord(relativePath(file, folder)),
     ...configFlags(run.config, folder),
-    ...flags.filter((flag, index) => flag === '--image' || flags[index - 1] === '--image'),
+    ...flags.filter((flag, index) => isKept(flag) || isKept(flags[index - 1])),
     ...flags.filter((flag) => flag === '--allow-suite-failure'),
     ...suiteWords(provenance),
   ].join(' ');

@@ -54,7 +54,7 @@ export async function create(context: Context, name: string, flags: Flags): Prom
   const containers =
     compose === undefined
       ? fromImage(image ?? name, read.wholeNumber(1, 99)(nodes ?? `${template.nodes ?? 1}`, '--nodes'), port)
-      : fromCompose(context, [compose].flat(), nodes?.split(','), port);
+      : fromCompose(context, { files: [compose].flat() }, nodes?.split(','), port);
   const file = join(context.folder, 'pitchpole.config.ts');
   // A link to a missing file does not count as a config file.
   refuseForeign([file]);

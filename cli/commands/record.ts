@@ -10,8 +10,9 @@ import { shownCommand } from '../../harness/core/secrets/command.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { shellWord } from '../../harness/core/util/shell.ts';
 import { readHar } from '../../harness/record/capture/har.ts';
+import { type ComposeFiles, findComposeFiles } from '../../harness/worlds/compose/find-files.ts';
 import { plural, visible } from '../../reports/text.ts';
-import { composeFilesIn, fromCompose, serviceNameFor } from '../scaffold/containers.ts';
+import { fromCompose, serviceNameFor } from '../scaffold/containers.ts';
 
 interface Flags {
   readonly compose?: readonly string[];
@@ -30,7 +31,7 @@ export async function record(context: Context, command: readonly string[], flags
   const file = outputFileOf(folder, flags);
   const name = serviceNameOf(folder, flags);
   const port = flags.port === undefined ? undefined : read.wholeNumber(1, 65_535)(flags.port, '--port');
-  const stack = fromCompose({ ...context, folder: dirname(file) }, composeFilesOf(folder, flags), undefined, port);
+  const stack = fromCompose({ ...context, folder: dirname(file) }, composeFilesOf(context, flags), undefined, port);
   const har = flags.har === undefined ? undefined : readHar(folder, flags.har, stack);
   for (const warning of har?.warnings ?? []) stderr.write(`${warning}\n`);
 
@@ -82,9 +83,9 @@ function serviceNameOf(folder: string, { name }: Flags): string {
 }
 
 /** Without --compose, those that `docker compose` would read. */
-function composeFilesOf(folder: string, { compose }: Flags): readonly string[] {
-  if (compose !== undefined) return compose.map((file) => resolve(folder, file));
-  const usual = composeFilesIn(folder);
-  if (usual.length > 0) return usual;
+function composeFilesOf({ folder, variables }: Context, { compose }: Flags): ComposeFiles {
+  if (compose !== undefined) return { files: compose.map((file) => resolve(folder, file)) };
+  const usual = findComposeFiles(folder, variables);
+  if (usual !== undefined) return usual;
   throw badUsage('There is no Compose file in this folder.', 'Name one with --compose.');
 }

@@ -20,7 +20,13 @@ import {
   testNamed,
 } from '../../controller/lookup.ts';
 import { flagsOf, overridesOf, resolveSettings } from '../../controller/options/options.ts';
-import { refuseInapplicable, testSubject, warnOfIgnored, worldSubject } from '../../controller/options/refuse.ts';
+import {
+  refuseCompose,
+  refuseInapplicable,
+  testSubject,
+  warnOfIgnored,
+  worldSubject,
+} from '../../controller/options/refuse.ts';
 import { refuseUnknownSettings } from '../../controller/options/set.ts';
 import { refuseNemeses, refuseWorkload } from '../../controller/options/validate-options.ts';
 import * as read from '../../controller/options/values.ts';
@@ -58,6 +64,7 @@ import { replayText } from '../replay/replay-text.ts';
 import { storedHistory } from '../stored-history.ts';
 
 interface Flags extends BreakFlags {
+  readonly compose?: readonly string[];
   readonly flaw?: string;
   readonly scenario?: string;
   readonly seed?: string;
@@ -72,7 +79,7 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   const path = resolve(context.folder, await storedHistory(context, what, flags.config));
   const stored = existsSync(path) ? readHistory(path).history : undefined;
   if (stored !== undefined) refuseOtherScenario(stored.header, flags.scenario);
-  const opened = await withCommand(context, configured, what, stored);
+  const opened = await withCommand(context, configured, what, stored, flags);
   const recorded = stored && findTest(opened.registry, lineageOf(stored.header));
   if (stored !== undefined && recorded?.test.kind === 'points') {
     return (await import('../replay/replay-points.ts')).replayPoints(context, opened, recorded, stored, flags);
@@ -276,15 +283,17 @@ async function withCommand(
   project: Project,
   what: string,
   stored: History | undefined,
+  { compose }: Flags,
 ): Promise<Project> {
   const { afterDashes = [] } = context;
   const command = afterDashes.slice(afterDashes[0] === what ? 1 : 0);
   const { suite, pattern = '' } = stored?.header ?? {};
+  if (suite === undefined) refuseCompose(compose);
   if (suite === undefined && command.length === 0) return project;
   if (suite === undefined) {
     const message = `\`${what}\` is not the history of a run with a command after \`--\`.`;
     throw new HarnessError({ code: 'bad-usage', message, hint: 'Remove the command.' });
   }
   if (command.length === 0) throw commandNeeded(suite);
-  return (await import('../suite-project.ts')).projectWithSuite(context, project, [pattern], command);
+  return (await import('../suite-project.ts')).projectWithSuite(context, project, [pattern], command, compose);
 }

@@ -2,15 +2,16 @@
 
 import type { Context } from '../../controller/context.ts';
 import { filterNames, openProject } from '../../controller/lookup.ts';
+import { refuseCompose } from '../../controller/options/refuse.ts';
 import { type Flags, run } from '../../controller/running/run.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 
 export async function runTests(context: Context, words: readonly string[], flags: Flags): Promise<number> {
   const { folder, afterDashes = [] } = context;
-  if (afterDashes.length === 0) return run(context, words, flags);
+  if (afterDashes.length === 0) return runFilters(context, words, flags);
   const project = await openProject(folder, flags.config, afterDashes);
   const names = filterNames(project.registry);
-  if (afterDashes.every((word) => names.includes(word))) return run(context, words, flags);
+  if (afterDashes.every((word) => names.includes(word))) return runFilters(context, words, flags);
   const other = flagAgainstCommand(flags);
   if (other !== undefined) {
     const message = `The words after \`--\` are not all targets or patterns, so they are a command, which cannot be combined with ${other}.`;
@@ -18,7 +19,12 @@ export async function runTests(context: Context, words: readonly string[], flags
   }
   const filters = words.slice(0, -afterDashes.length);
   const { projectWithSuite } = await import('../suite-project.ts');
-  return run(context, filters, flags, projectWithSuite(context, project, filters, afterDashes));
+  return run(context, filters, flags, projectWithSuite(context, project, filters, afterDashes, flags.compose));
+}
+
+function runFilters(context: Context, filters: readonly string[], flags: Flags): Promise<number> {
+  refuseCompose(flags.compose);
+  return run(context, filters, flags);
 }
 
 function flagAgainstCommand({ world, resume, bin }: Flags): string | undefined {

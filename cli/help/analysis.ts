@@ -1,5 +1,5 @@
 /** The commands that investigate one failure, and those that explore a target with many simulated runs. */
-import { type Commands, config, flaw, json, option, scenario, setting, settings } from './command.ts';
+import { type Commands, compose, config, flaw, json, option, scenario, setting, settings } from './command.ts';
 
 const variant = option(
   '--variant <variant>',
@@ -20,6 +20,7 @@ export const debugCommands: Commands = {
     takesCommand: true,
     options: [
       config,
+      compose,
       option('--seed <seed>', 'Use this seed, as printed by `pitchpole run`'),
       flaw,
       scenario,

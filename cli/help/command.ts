@@ -45,6 +45,10 @@ export const settings = (...names: readonly SettingName[]): Option[] => names.fl
 export const setting = (name: SettingName, help: Help): Option[] => optionsOf(name, help);
 
 export const config = option('--config <file>', 'Use this config file (default: pitchpole.config.ts, if it exists)');
+export const compose = repeatable(
+  '--compose <file>',
+  'Run the command after `--` against this Compose file (default: COMPOSE_FILE, or the file in this folder)',
+);
 export const json = option('--json', 'Print the result as JSON');
 export const flaw = option(
   '--flaw <name>',

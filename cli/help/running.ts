@@ -3,7 +3,7 @@
 import type { Option } from 'commander';
 import { type Help, optionsOf, type SettingName, table } from '../../controller/options/options.ts';
 import { pointSettings } from '../../controller/options/restrictions.ts';
-import { type Commands, config, json, option, repeatable, settings } from './command.ts';
+import { type Commands, compose, config, json, option, repeatable, settings } from './command.ts';
 import { runScreen } from './first-screens.ts';
 import { refusedFlags } from './refused-flags.ts';
 import { unsupportedOptions } from './unsupported-flags.ts';
@@ -94,7 +94,7 @@ export const testCommands: Commands = {
       'After `--`: a command that sends requests to a published port or to $BASE_URL (default: you use a browser, and press Enter)',
     ],
     options: [
-      repeatable('--compose <file>', 'Use this Compose file (default: the one in this folder)'),
+      repeatable('--compose <file>', 'Use this Compose file (default: COMPOSE_FILE, or the file in this folder)'),
       option('--har <file>', 'Take the requests from this HAR file. Its hosts are never contacted'),
       option('--port <port>', 'Send requests to this container port (default: the port in the Compose file)'),
       option('--name <name>', 'Give the service this name (default: that of the folder)'),
@@ -114,6 +114,7 @@ export const testCommands: Commands = {
     ],
     options: [
       config,
+      compose,
       option('--show-config', 'Print the value and origin of every setting, and exit'),
       option('--resume [run]', 'Continue an interrupted simulator run (default: the latest one)'),
       ...allSettings.flatMap((name) => grouped(name, table[name].group === 'Maelstrom programs')),

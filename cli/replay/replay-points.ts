@@ -46,4 +46,4 @@ export function replayPoints(
     : run(followUp, [pattern.id], flags, project);
 }
 
-const accepted = ['config', 'json', 'image', 'build', 'out', 'offline', 'world', 'allowSuiteFailure'];
+const accepted = ['config', 'compose', 'json', 'image', 'build', 'out', 'offline', 'world', 'allowSuiteFailure'];

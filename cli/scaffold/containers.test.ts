@@ -13,7 +13,7 @@ function sectionOf(services: string, port?: number) {
   const stderr = { write: (text: string) => (remarks += text) };
   const { lines, ...section } = fromCompose(
     { folder, stderr } as unknown as Context,
-    ['compose.yaml'],
+    { files: ['compose.yaml'] },
     undefined,
     port,
   );

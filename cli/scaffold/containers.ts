@@ -1,6 +1,5 @@
 /** The part of a new config file that describes the containers. */
 
-import { existsSync } from 'node:fs';
 import { basename, relative, resolve } from 'node:path';
 import type { Context } from '../../controller/context.ts';
 import { noSuch } from '../../controller/options/values.ts';
@@ -9,6 +8,7 @@ import type { Endpoint, Published } from '../../harness/record/capture/exchange.
 import { publishedBy } from '../../harness/record/capture/ports.ts';
 import type { Service } from '../../harness/service/service.ts';
 import { composeFile } from '../../harness/worlds/compose/compose-file.ts';
+import type { ComposeFiles } from '../../harness/worlds/compose/find-files.ts';
 import { completeMounts } from '../../harness/worlds/docker/storage/mounts.ts';
 import {
   type Candidate,
@@ -46,12 +46,12 @@ interface ComposeSection extends ContainerSection {
 
 export function fromCompose(
   { folder, stderr }: Context,
-  files: readonly string[],
+  { files, ...options }: ComposeFiles,
   chosenNodes: readonly string[] | undefined,
   chosenPort: number | undefined,
 ): ComposeSection {
   const paths = files.map((file) => resolve(folder, file));
-  const project = composeFile(paths);
+  const project = composeFile(paths, options);
   const described = project.describe();
   const services = project.services();
   const unknown = chosenNodes?.find((node) => !services.includes(node));
@@ -79,17 +79,20 @@ export function fromCompose(
   for (const line of remarks) stderr.write(`${line}\n`);
 
   const health = clients[0] && healthUrlOf(clients[0]);
-  const urls = paths.map((path) => `new URL(${quoted(`./${relative(folder, path)}`)}, import.meta.url)`).join(', ');
+  const urlOf = (path: string): string => `new URL(${quoted(`./${relative(folder, path)}`)}, import.meta.url)`;
+  const urls = paths.map(urlOf).join(', ');
+  const envFiles = options.envFiles?.length ? `envFiles: [${options.envFiles.map(urlOf).join(', ')}], ` : '';
+  const overrideFile = options.overrideFile === false ? 'overrideFile: false, ' : '';
   const clientNode = clients[0]?.name ?? 'n1';
   const linesWith: ComposeSection['linesWith'] = (endpoints) => [
-    `...composeFile(${paths.length === 1 ? urls : `[${urls}]`}, { ports: ${portsOption(all, { clients, port }, endpoints)} }),`,
+    `...composeFile(${paths.length === 1 ? urls : `[${urls}]`}, { ${envFiles}${overrideFile}ports: ${portsOption(all, { clients, port }, endpoints)} }),`,
     `nodes: [${nodes.map(quoted).join(', ')}], // the services that receive faults`,
     `clientNodes: [${clients.map(({ name }) => quoted(name)).join(', ')}], // the services that clients send requests to`,
   ];
   return {
     imports: ['composeFile'],
     service: {
-      ...composeFile(paths, { ports: Object.fromEntries(clients.map(({ name }) => [name, [port]])) }),
+      ...composeFile(paths, { ...options, ports: Object.fromEntries(clients.map(({ name }) => [name, [port]])) }),
       nodes,
       clientNodes: clients.map(({ name }) => name),
     },
@@ -100,13 +103,6 @@ export function fromCompose(
     lines: linesWith([]),
     linesWith,
   };
-}
-
-/** Those that `docker compose` would read. */
-export function composeFilesIn(folder: string): readonly string[] {
-  const names = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'];
-  const usual = names.map((name) => resolve(folder, name)).find(existsSync);
-  return usual === undefined ? [] : [usual, usual.replace(/\.ya?ml$/, '.override$&')].filter(existsSync);
 }
 
 export const serviceNameFor = (folder: string): string =>

@@ -114,6 +114,15 @@ export function refusePointConflicts(
   if (withPoints.length < chosen.length) throw badUsage('--list prints either points or scenarios, not both.', nameOne);
 }
 
+/** For a run without a command after `--`. */
+export function refuseCompose(files: readonly string[] | undefined): void {
+  if (files !== undefined)
+    throw badUsage(
+      '--compose applies only to a command after `--`.',
+      'Add one, such as `-- npm test`, or remove --compose.',
+    );
+}
+
 const isChanged = (settings: Settings, name: SettingName): boolean => settings[name] !== table[name].fallback;
 
 const badUsage = (message: string, hint: string): HarnessError =>

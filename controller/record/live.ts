@@ -4,9 +4,10 @@ import { createInterface } from 'node:readline';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
 import { type Endpoint, type Exchange, isWrite, lineOf } from '../../harness/record/capture/exchange.ts';
-import { type Ports, routeTo } from '../../harness/record/capture/ports.ts';
+import type { Ports } from '../../harness/record/capture/ports.ts';
 import { openProxy, type RecordingProxy } from '../../harness/record/capture/proxy.ts';
-import { nothingRecorded, runCommand } from '../../harness/record/command/command.ts';
+import { type Access, openAccess } from '../../harness/record/command/access.ts';
+import { runCommand } from '../../harness/record/command/command.ts';
 import type { Context } from '../context.ts';
 import { type Stack, stopped } from './stack.ts';
 
@@ -35,13 +36,7 @@ export async function recordLive(
   const connection = controls.connect();
   const seen = progressOf(context, command.length === 0 ? Number.POSITIVE_INFINITY : maxListed);
   const proxy = await openProxy(() => connection.address(connection.node), seen, drain);
-  const warn = warningOf(context);
-  ports.serve((client, to) =>
-    proxy.accept(client, {
-      ...routeTo(to, ports, connection),
-      unrecorded: () => warn(to),
-    }),
-  );
+  const access = await openAccess(ports, proxy, connection, warningOf(context));
   const url = ports.url ?? proxy.url;
   if (ports.forbidden.length > 0)
     stderr.write(`This user may not listen on port ${ports.forbidden.join(' or ')}. The application is at ${url}.\n`);
@@ -53,19 +48,14 @@ export async function recordLive(
   try {
     const failure = await (command.length === 0
       ? waitForEnter(context, proxy, url)
-      : runInTerminal(context, url, command));
+      : runInTerminal(context, access, command));
     await proxy.settled();
     if (proxy.exchanges().length === 0 && command[0] !== undefined)
-      throw nothingRecorded(
-        `\`${command[0]}\``,
-        proxy,
-        ports,
-        'Give --port the container port on which it speaks HTTP.',
-      );
+      throw access.nothingRecorded(`\`${command[0]}\``, 'Give --port the container port on which it speaks HTTP.');
     return { ...soFar(), failure };
   } finally {
-    ports.serve(undefined);
     proxy.close();
+    await access.close();
   }
 }
 
@@ -121,10 +111,10 @@ async function waitForEnter({ stderr, signal }: Context, proxy: RecordingProxy, 
 /** Resolves to a sentence if the command failed. */
 async function runInTerminal(
   { stderr, folder, signal }: Context,
-  url: string,
+  { variables }: Access,
   command: readonly string[],
 ): Promise<string | undefined> {
-  const ending = await runCommand(command, { folder, variables: { BASE_URL: url }, signal, isInteractive: true });
+  const ending = await runCommand(command, { folder, variables, signal, isInteractive: true });
   if (signal.aborted) throw stopped();
   // Its output may not end with a line break.
   stderr.write('\n');

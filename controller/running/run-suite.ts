@@ -251,8 +251,9 @@ function commandOf(request: SuiteRequest, overrides: Overrides): string[] {
 }
 
 /** The flags that every replay command in the report needs. */
-const changesOf = ({ settings, program, configuration }: SuiteRequest, overrides: Overrides): string[] => [
+const changesOf = ({ settings, project, program, configuration }: SuiteRequest, overrides: Overrides): string[] => [
   ...imageFlags(settings.image),
+  ...(project.composeFiles ?? []).flatMap((file) => ['--compose', shellWord(file)]),
   ...flagsOf(overrides),
   ...(program?.flags ?? []),
   ...(configuration?.flags ?? []),

@@ -35,6 +35,7 @@ import { prepareEach } from './unavailable.ts';
 
 export interface Flags {
   readonly config?: string;
+  readonly compose?: readonly string[];
   readonly showConfig?: boolean;
   readonly resume?: string | true;
   readonly [name: string]: unknown;

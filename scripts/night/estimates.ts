@@ -215,6 +215,7 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/test/serial/guide': 220,
   'containers/test/serial/mariadb': 400,
   'containers/test/serial/stores': 500,
+  'containers/test/suites/own-stack': 120,
   'containers/test/suites/polls': 400,
   'containers/test/start-up/containers': 480,
   'containers/test/stubs': 120,

@@ -1,4 +1,5 @@
 /** The settings of one container in the `docker` world, written by hand or derived from a Compose file. */
+import type { ComposeOrigin } from './docker-calls.ts';
 import type { RuntimeOptions } from './runtime-options.ts';
 import type { Nanos, Provenance } from './types.ts';
 
@@ -74,6 +75,8 @@ export interface SystemContainer {
   readonly notices?: readonly string[];
   /** The variables of pitchpole's own environment that these settings depend on, for replays. `composeFile` sets this. */
   readonly resolvedWith?: Pick<Provenance, 'variables' | 'secrets'>;
+  /** The container of the Compose project that this one stands for. `composeFile` sets this. */
+  readonly origin?: ComposeOrigin;
 }
 
 /** A command that runs inside a container, for at most 60 s. Omitted settings come from the container. */

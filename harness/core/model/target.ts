@@ -7,6 +7,7 @@ import type { RequestRecorder } from '../trace/trace.ts';
 import type { Random } from '../util/random.ts';
 import type { Configuration } from './configuration.ts';
 import type { SystemContainer } from './container.ts';
+import type { DockerRedirect, RedirectOptions } from './docker-calls.ts';
 import type { NodeFactory } from './node.ts';
 import type { OwnContainer, OwnFolder } from './own-container.ts';
 import type { FailurePattern, Sabotage } from './pattern.ts';
@@ -81,6 +82,8 @@ export interface RunningStack {
   own?(container: NodeId): OwnContainer | undefined;
   /** The handles through which the files of these containers are rewound. Containers only. */
   ownFolders?(containers: readonly NodeId[]): Promise<readonly OwnFolder[]>;
+  /** Leads a command's calls of Docker to this run. Containers of a Compose project only. */
+  redirectDocker?(options: RedirectOptions): DockerRedirect | undefined;
   /** Whether the run's network has no way out. Containers only. */
   readonly isIsolated?: boolean;
 }

@@ -10,11 +10,12 @@ export interface Route {
   /** The `host:port` in the run. It changes if the container restarts. */
   address(): string;
   /** Called for each connection that does not speak HTTP/1. */
-  unrecorded?(): void;
+  unrecorded?(isTls: boolean): void;
 }
 
 /** After this silence, the client may be waiting for a greeting, as with MySQL and SMTP. */
 const greetingAfterMs = 50;
+const tlsHandshake = 0x16;
 
 export function connectTo({ address }: Route): Socket {
   const { hostname, port } = new URL(`http://${address()}`);
@@ -32,8 +33,8 @@ export function passThrough(client: Duplex, upstream: Socket): void {
 export function sortConnection(client: Socket, route: Route, serveHttp: () => void): void {
   let upstream: Socket | undefined;
   const dropUpstream = (): void => void upstream?.destroy();
-  const pass = (): void => {
-    route.unrecorded?.();
+  const pass = (isTls: boolean): void => {
+    route.unrecorded?.(isTls);
     upstream?.off('data', greeted);
     client.off('data', spoke).off('close', dropUpstream);
     passThrough(client, upstream?.writable ? upstream : connectTo(route));
@@ -42,7 +43,7 @@ export function sortConnection(client: Socket, route: Route, serveHttp: () => vo
     // A web server may end an idle connection with a 408.
     if (greeting.toString('latin1').startsWith('HTTP/')) return;
     client.write(greeting);
-    pass();
+    pass(false);
   };
   const spoke = (start: Buffer): void => {
     clearTimeout(timer);
@@ -51,7 +52,7 @@ export function sortConnection(client: Socket, route: Route, serveHttp: () => vo
       dropUpstream();
       serveHttp();
       client.resume();
-    } else pass();
+    } else pass(start[0] === tlsHandshake);
   };
   const timer = setTimeout(() => {
     // Browsers connect in advance, and an idle connection would block an application that has one worker.

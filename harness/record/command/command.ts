@@ -1,7 +1,5 @@
 /** Runs the user's command that sends requests. */
 import { HarnessError } from '../../core/util/errors.ts';
-import type { Ports } from '../capture/ports.ts';
-import type { RecordingProxy } from '../capture/proxy.ts';
 import { runAtTheEnd } from './at-the-end.ts';
 
 interface CommandOptions {
@@ -50,14 +48,4 @@ export async function runCommand(
     throw new HarnessError({ code: 'bad-usage', message, hint: 'Correct the command.' });
   }
   return failed ? (killedBy ?? `exit code ${exitCode}`) : undefined;
-}
-
-/** @param sender such as "the suite" */
-export function nothingRecorded(sender: string, proxy: RecordingProxy, { url }: Ports, portHint: string): HarnessError {
-  if (proxy.failure() !== undefined) {
-    const message = `The application answered no request (${proxy.failure()}).`;
-    return new HarnessError({ code: 'bad-input', message, hint: portHint });
-  }
-  const hint = `Let it send its requests to ${url ?? 'the address in the variable BASE_URL'}.`;
-  return new HarnessError({ code: 'bad-input', message: `No request of ${sender} has arrived.`, hint });
 }

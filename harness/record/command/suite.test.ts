@@ -1,9 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Controls } from '../../core/model/driver.ts';
@@ -50,7 +47,8 @@ test('parallel writes pass one at a time, even if one is as slow as a long poll,
     return async ({ status }) => void log.push(status);
   };
   const words = commandOf(`Promise.all([${post}, ${post}]).then(() => process.exit(3))`);
-  const { failure } = await record(words, watch, {}, () => sleep(log.length === 1 ? 2200 : 0, 201));
+  const { failure, hasFailed } = await record(words, watch, {}, () => sleep(log.length === 1 ? 2200 : 0, 201));
+  expect(hasFailed).toBe(true);
   expect([log, failure]).toEqual([[0, 201, 0, 201], 'The suite ended with exit code 3.']);
 });
 
@@ -86,15 +84,23 @@ test('a suite that ignores SIGTERM does not outlive a killed pitchpole', async (
   await ended;
 });
 
-test('a suite without a request is refused, with its call of Compose as the reason', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'pitchpole-'));
-  writeFileSync(join(folder, 'docker'), '#!/bin/sh\nexit 7\n', { mode: 0o700 });
-  vi.stubEnv('PATH', folder);
-  onTestFinished(() => {
-    vi.unstubAllEnvs();
-    rmSync(folder, { recursive: true });
-  });
-  await expect(record(['docker', 'compose', 'ps'])).rejects.toThrow(/No request.*code 7. It calls `docker compose`/);
-  await expect(record(['docker', 'ps'])).rejects.toThrow(/No request.*code 7.$/);
+test('a suite without a request is refused, with the likely cause', async () => {
+  await expect(record(['sh', '-c', 'exit 7'])).rejects.toThrow(/code 7. No request.*own process/);
+  await expect(
+    record(commandOf("fetch(process.env.BASE_URL.replace('http', 'https')).catch(() => {})")),
+  ).rejects.toThrow('use HTTPS');
   await expect(record(['absent'])).rejects.toThrow('`absent` was not found');
+});
+
+test("the path of the user's BASE_URL is kept", async () => {
+  vi.stubEnv('BASE_URL', 'http://127.0.0.1:1/notes');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const paths: string[] = [];
+  await record(
+    commandOf("fetch(process.env.BASE_URL, { method: 'POST' })"),
+    async () =>
+      async ({ path }) =>
+        void paths.push(path),
+  );
+  expect(paths).toEqual(['/notes']);
 });

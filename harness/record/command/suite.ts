@@ -6,11 +6,11 @@ import type { Controls } from '../../core/model/driver.ts';
 import type { Nanos } from '../../core/model/types.ts';
 import { suiteFailure } from '../../core/test/points.ts';
 import { HarnessError } from '../../core/util/errors.ts';
-import { type Ports, routeTo } from '../capture/ports.ts';
+import type { Ports } from '../capture/ports.ts';
 import { openProxy, type Watch } from '../capture/proxy.ts';
 import { createTurns } from '../capture/turns.ts';
-import { nothingRecorded, runCommand } from './command.ts';
-import { watchComposeCalls } from './compose-calls.ts';
+import { openAccess } from './access.ts';
+import { runCommand } from './command.ts';
 
 export interface Suite {
   /**
@@ -20,12 +20,19 @@ export interface Suite {
    */
   reserve?(): Promise<() => void>;
   /**
-   * `failure` is a sentence, if the suite failed or was stopped.
-   *
    * @param limit the suite is stopped after this long
    * @throws HarnessError if no request arrived, and any error of `watch`
    */
-  record(controls: Controls, watch: Watch, limit?: Nanos): Promise<{ failure: string | undefined }>;
+  record(controls: Controls, watch: Watch, limit?: Nanos): Promise<SuiteEnd>;
+}
+
+interface SuiteEnd {
+  /** A sentence, if the suite failed or was stopped. */
+  readonly failure: string | undefined;
+  /** It ended with an error before the limit. */
+  readonly hasFailed: boolean;
+  /** Some of its requests to the application used HTTPS, and so were not recorded. */
+  readonly usedHttps: boolean;
 }
 
 export interface SuiteCommand {
@@ -34,8 +41,6 @@ export interface SuiteCommand {
 }
 
 const pollInterval = milliseconds(50);
-const composeProblem = 'It calls `docker compose`, which does not reach the containers that pitchpole has started.';
-const composeHint = 'Give the command that only runs the tests, and let fixtures use the published ports.';
 const portHint = 'Name the service and its HTTP port in a config file, with `clientNodes` and `ports`.';
 
 /** Two runs of this process may need the same host ports. */
@@ -64,7 +69,7 @@ export function createSuite(command: SuiteCommand, openPorts: () => Promise<Port
     reserve: async () => (await reserve()).close,
     async record(controls, watch, limit = Number.POSITIVE_INFINITY) {
       const ports = reserved ?? (await reserve());
-      return { failure: await record(command, ports, controls, watch, limit).finally(ports.close) };
+      return record(command, ports, controls, watch, limit).finally(ports.close);
     },
   };
 }
@@ -75,19 +80,18 @@ async function record(
   controls: Controls,
   watch: Watch,
   limit: Nanos,
-): Promise<string | undefined> {
+): Promise<SuiteEnd> {
   const connection = controls.connect();
   const watcher = watcherOf(watch);
-  let answers = 0;
+  const statuses = new Set<number>();
   const proxy = await openProxy(
     () => connection.address(connection.node),
-    () => answers++,
+    ({ status }) => statuses.add(status),
     { watch: watcher.watch },
   );
-  ports.serve((client, to) => proxy.accept(client, routeTo(to, ports, connection)));
-  const compose = watchComposeCalls();
+  const access = await openAccess(ports, proxy, connection);
   const stop = new AbortController();
-  const variables = { BASE_URL: ports.url ?? proxy.url, PATH: compose.path };
+  const { variables } = access;
   const running = runCommand(words, { folder, variables, signal: stop.signal, isInteractive: false });
   let isOver = false;
   const over = Promise.allSettled([running]).then(async () => {
@@ -95,7 +99,7 @@ async function record(
     isOver = true;
   });
   const deadline = controls.cluster.now() + limit;
-  let [isLate, callsCompose] = [false, false];
+  let isLate = false;
   try {
     // The run's own sleep notices Ctrl-C.
     while (!isOver && !isLate && watcher.errors.length === 0) {
@@ -110,20 +114,30 @@ async function record(
     stop.abort();
     await over;
     proxy.close();
-    callsCompose = compose.wereMade();
-    await compose.close();
+    await access.close();
     await watcher.idle();
   }
   if (watcher.errors.length > 0) throw watcher.errors[0];
   const ending = await running;
-  const failure = isLate
-    ? `${suiteFailure['was stopped']} after ${formatDuration(limit)}, to leave a part of --budget for the points.`
-    : ending && `${suiteFailure.failed} ${ending}.`;
-  if (answers > 0) return failure && callsCompose ? `${failure} ${composeProblem} ${composeHint}` : failure;
-  const { code, message, hint } = nothingRecorded('the suite', proxy, ports, portHint);
-  const sentences = [message, failure, callsCompose && composeProblem].filter(Boolean);
-  const usualHint = ending && !isLate ? `See its output above, and check the command. ${hint}` : hint;
-  throw new HarnessError({ code, message: sentences.join(' '), hint: callsCompose ? composeHint : usualHint });
+  const hasFailed = ending !== undefined && !isLate;
+  let failure: string | undefined;
+  if (hasFailed) failure = failureOf(ending, [...access.skipped]);
+  if (isLate)
+    failure = `${suiteFailure['was stopped']} after ${formatDuration(limit)}, to leave a part of --budget for the points.`;
+  const usedHttps = access.usedTls();
+  const isSentToHttps = usedHttps && [...statuses].every((status) => status >= 300);
+  if (statuses.size > 0 && !isSentToHttps) return { failure, hasFailed, usedHttps };
+  const { code, message, hint } = access.nothingRecorded('the suite', portHint);
+  throw new HarnessError({
+    code,
+    message: failure === undefined ? message : `${failure} ${message}`,
+    hint: hasFailed ? `See its output above, and check the command. ${hint}` : hint,
+  });
+}
+
+function failureOf(ending: string, skipped: readonly string[]): string {
+  const failure = `${suiteFailure.failed} ${ending}.`;
+  return skipped.length === 0 ? failure : `${failure} pitchpole skipped its \`${skipped.join('`, `')}\`.`;
 }
 
 /** Keeps the errors of `watch`, and makes one call at a time: a slow request ends during the turn of another. */

@@ -51,6 +51,7 @@ volumes: { state: {} }
 `);
   expect(container('store', ['store'], {})).toEqual({
     image: 'store:1.4',
+    origin: expect.objectContaining({ containerName: 'shop-store-1', targets: { state: '/var/lib/store' } }),
     command: ['serve', '--greeting', 'good day', '--price', '$5'],
     environment: { PEERS: 'store1' },
     ports: [80, 9000, 9001],

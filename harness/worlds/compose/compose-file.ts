@@ -1,4 +1,5 @@
 /** Runs the services of a Compose project as the nodes and helpers of a system. */
+
 import { basename, dirname } from 'node:path';
 import type { System, SystemContainer } from '../../core/model/target.ts';
 import type { NodeId } from '../../core/model/types.ts';
@@ -9,6 +10,7 @@ import { type ComposeService, type Deployment, deploymentOf } from './containers
 import { withPlainBinds } from './mounts.ts';
 import { findCompose } from './resolve/docker-compose.ts';
 import { resolveProject } from './resolve/index.ts';
+import { entriesOf } from './resolve/request.ts';
 import { type Project, projectSchema, unsupportedKeys } from './schema.ts';
 import { variableUses } from './variable-uses.ts';
 
@@ -19,6 +21,8 @@ export interface ComposeOptions {
   readonly profiles?: readonly string[];
   /** Files with variables for interpolation, like `--env-file`. Default: `.env` beside the first Compose file. */
   readonly envFiles?: readonly Path[];
+  /** Whether a single file with a default name brings the override file beside it. Default: true. */
+  readonly overrideFile?: boolean;
   /** Ports for clients, by service, if the file does not publish them or lists another port first: `{ api: [8080] }`. */
   readonly ports?: Readonly<Record<string, readonly number[]>>;
   /** The target of `wipe`, `power` and disk faults, by service, if it is not the obvious volume: `{ db: '/var/lib/db' }`. */
@@ -36,7 +40,7 @@ export interface ComposeSystem extends Required<Pick<System, 'container' | 'help
   describe(): Readonly<Record<string, ComposeService>>;
 }
 
-const optionNames: readonly string[] = ['profiles', 'envFiles', 'ports', 'dataFolders', 'maxCopyBytes'];
+const optionNames: readonly string[] = ['profiles', 'envFiles', 'overrideFile', 'ports', 'dataFolders', 'maxCopyBytes'];
 
 /**
  * Reads a Compose project as `docker compose up` would, when it is first needed. Spread the result into `defineService`: the
@@ -92,9 +96,10 @@ export function composeFile(files: Path | readonly Path[], options: ComposeOptio
 }
 
 function readDeployment(paths: readonly string[], options: ComposeOptions): Deployment {
-  const { profiles = [], envFiles = [], ports = {}, dataFolders = {}, maxCopyBytes } = options;
+  const { profiles = [], envFiles = [], overrideFile = true, ports = {}, dataFolders = {}, maxCopyBytes } = options;
   const { project, variables, files, flags } = resolveProject(paths, {
     profiles,
+    overrideFile,
     envFiles: envFiles.map(hostPath),
   });
   const unsupported = (reasons: readonly string[]): HarnessError =>
@@ -118,7 +123,19 @@ function readDeployment(paths: readonly string[], options: ComposeOptions): Depl
     command: findCompose(process.env)?.concat(flags) ?? [],
     folder: dirname(files[0] ?? ''),
   });
-  const context = { variables, ports, dataFolders, maxCopyBytes, resolvedWith, invocation, refuse };
+  const resources = [project.volumes, project.networks].flatMap(entriesOf).map(([, { name }]) => String(name));
+  const origin = { project: parsed.data.name, folder: dirname(files[0] ?? ''), flags, resources };
+  const context = {
+    origin,
+    written: parsed.data,
+    variables,
+    ports,
+    dataFolders,
+    maxCopyBytes,
+    resolvedWith,
+    invocation,
+    refuse,
+  };
   const deployment = deploymentOf(withPlainBinds(parsed.data), context);
   if (reasons.length > 0) throw unsupported(reasons);
   return deployment;

@@ -1,8 +1,11 @@
 /** Turns the services of a Compose project into containers, one for each replica. */
+
 import type { HealthCheck, Hook, ImageBuild, RestartPolicy, SystemContainer } from '../../core/model/container.ts';
+import type { ComposeOrigin } from '../../core/model/docker-calls.ts';
 import { type RuntimeOptions, runtimeKeys } from '../../core/model/runtime-options.ts';
 import type { NodeId } from '../../core/model/types.ts';
 import { defined } from '../../core/util/defined.ts';
+import { normalFolder } from '../docker/storage/mounts.ts';
 import { type MountContext, storageOf, tmpfsOf } from './mounts.ts';
 import { fixedAddressesOf, noticesOf } from './notices.ts';
 import { isUnset, type Project, type Service } from './schema.ts';
@@ -31,6 +34,9 @@ export interface DeploymentOptions extends Pick<MountContext, 'variables' | 'max
   readonly ports: Readonly<Record<string, readonly number[]>>;
   readonly dataFolders: Readonly<Record<string, string>>;
   readonly resolvedWith: SystemContainer['resolvedWith'];
+  readonly origin: Pick<ComposeOrigin, 'project' | 'folder' | 'flags' | 'resources'>;
+  /** Before `withPlainBinds`. */
+  readonly written: Project;
   /** How to call Docker Compose for this project. */
   invocation(): { readonly command: readonly string[]; readonly folder: string };
 }
@@ -61,6 +67,13 @@ export function deploymentOf(project: Project, options: DeploymentOptions): Depl
         ports,
         aliases: [...new Set(aliases)].filter((alias) => alias !== id),
         dockerDefaults: true,
+        origin: {
+          ...options.origin,
+          service: name,
+          replica: index + 1,
+          containerName,
+          targets: targetsOf(name, options.written),
+        },
         ...defined({
           resolvedWith: options.resolvedWith,
           build: buildOf(name, service, project, options),
@@ -86,6 +99,11 @@ const describe = (name: string, service: Service, project: Project): ComposeServ
   ...hostPortsOf(service),
   image: imageOf(name, service, project),
 });
+
+function targetsOf(name: string, { services }: Project): ComposeOrigin['targets'] {
+  const uses = services[name]?.volumes ?? [];
+  return Object.fromEntries(uses.flatMap(({ source, target }) => (source ? [[source, normalFolder(target)]] : [])));
+}
 
 const imageOf = (name: string, { image }: Service, project: Project): string => image ?? `${project.name}-${name}`;
 

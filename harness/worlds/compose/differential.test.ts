@@ -80,6 +80,7 @@ function deployed(id: string, setting: SystemContainer) {
     network: 'n',
     address: '',
     binds: [],
+    apiVersion: '1.41',
     limits: limitsOf(setting, machine),
   };
   const options = containerOptions(setting, setting.image, placement);

@@ -7,7 +7,14 @@ import type { VariableUse } from '../../core/util/secrets.ts';
 import { interpolate } from './resolve/built-in/variables.ts';
 import { isMapping } from './resolve/request.ts';
 
-const composeSettings = ['COMPOSE_PROFILES', 'COMPOSE_PROJECT_NAME', 'COMPOSE_ENV_FILES', 'COMPOSE_DISABLE_ENV_FILE'];
+const composeSettings = [
+  'COMPOSE_FILE',
+  'COMPOSE_PATH_SEPARATOR',
+  'COMPOSE_PROFILES',
+  'COMPOSE_PROJECT_NAME',
+  'COMPOSE_ENV_FILES',
+  'COMPOSE_DISABLE_ENV_FILE',
+];
 
 /** Follows `include`, `extends` and `env_file`. The files must have been resolved without an error. */
 export function variableUses(

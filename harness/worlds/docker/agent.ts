@@ -54,7 +54,7 @@ else {
       lastMessageAt = performance.now();
       const { id, ...request } = JSON.parse(line) as AgentRequest & { id: number };
       if (request.do === 'beat') return;
-      if (request.do === 'relay') return relay?.(request);
+      if (request.do === 'relay') return relay?.send(request);
       const work = (): Promise<void> => handle(id, request);
       const urgent = request.do !== 'inject';
       const lane = faults.laneOf(request);
@@ -91,6 +91,10 @@ async function perform(request: AgentRequest): Promise<Omit<AgentReply, 'id'>> {
       return {};
     case 'outside':
       relay = await startOutside(request, reply);
+      return {};
+    case 'listen':
+      if (relay === undefined) throw new Error("this engine does not let the fault agent join the run's network");
+      await relay.listen(request);
       return {};
     case 'time':
       return { now: Number(process.hrtime.bigint()) };

@@ -38,6 +38,8 @@ import { createLogCollector } from './nodes/log-collector.ts';
 import { ownContainer, ownFolders } from './nodes/own-container.ts';
 import { isIsolated, type Started, startUp } from './nodes/start-up.ts';
 import { createPhases, type Phases } from './phases.ts';
+import { createRedirect } from './redirect/redirect.ts';
+import type { Stack } from './redirect/stack.ts';
 import { createRunClock, measureEngineOffset, type RunClock } from './run-clock.ts';
 import { createOutside } from './stubs/outside.ts';
 
@@ -74,7 +76,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
   const { target, variant, roles, recorder, progress, entry, keep = false, powerCuttable: disks = false } = options;
   const engine = options.engine ?? connectEngine();
   const phases = createPhases();
-  await requireEngine(engine);
+  const { apiVersion } = await requireEngine(engine);
   const prepared = await prepare(options, { engine, progress, offline: options.offline });
   phases.end('images');
   const run = randomBytes(4).toString('hex');
@@ -124,6 +126,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     const started = await startUp({
       ...options,
       engine,
+      apiVersion,
       run,
       labels,
       prepared,
@@ -144,7 +147,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     const { nodes, mainPort, proof } = started;
     const byId = new Map(nodes.map((node) => [node.id, node]));
     containers = [...nodes, ...started.helpers];
-    const connect = connectionsTo(options, started, clock, http, { run, engine });
+    const connect = connectionsTo(options, started, clock, http, { run, engine, labels, outside });
     const connection: World['connection'] = (process, node) =>
       logs.traced({ ...connect(process, node), ...defined({ stubs: outside?.stubs }) });
     const clientNode = Object.keys(roles).find((id) => roles[id] === (target.clientRole ?? roles[id]));
@@ -209,7 +212,7 @@ function connectionsTo(
   { nodes, helpers, agent }: Started,
   { now, at, act, isOver }: RunClock,
   http: Agent,
-  { run, engine }: { readonly run: string; readonly engine: Engine },
+  { run, engine, labels, outside }: Pick<Stack, 'engine' | 'labels' | 'outside'> & { readonly run: string },
 ): World['connection'] {
   const random = createRandom(seed);
   const ids = Object.keys(roles);
@@ -225,6 +228,8 @@ function connectionsTo(
     containers: new Map([...reachable].map(([id, { setting }]) => [id, setting])),
     learnSecret: (value) => secrets?.learn(value),
     isIsolated: isIsolated(target),
+    redirectDocker: (options) =>
+      createRedirect([...reachable.values()], { ...options, engine, labels, outside, name: `pitchpole-${run}` }),
     own(name) {
       const node = reachable.get(name);
       return node && ownContainer(node, run);

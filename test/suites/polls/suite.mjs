@@ -4,7 +4,12 @@ import pg from 'pg';
 
 const { BASE_URL, DB_PORT, ROUNDS = 2, FAILS } = process.env;
 const password = 'Sw0rdfish-of-ann';
-const db = new pg.Client({ host: '127.0.0.1', port: Number(DB_PORT), user: 'postgres', password: 'example-password' });
+const db = new pg.Client({
+  host: process.env.DB_HOST ?? '127.0.0.1',
+  port: Number(DB_PORT),
+  user: 'postgres',
+  password: 'example-password',
+});
 await db.connect();
 
 async function testPoll(title) {

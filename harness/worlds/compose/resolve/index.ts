@@ -11,6 +11,8 @@ export interface ResolveOptions {
   readonly profiles?: readonly string[];
   /** Absolute paths, like `--env-file`. Default: `.env` beside the first Compose file. */
   readonly envFiles?: readonly string[];
+  /** See `ComposeOptions`. */
+  readonly overrideFile?: boolean;
   /** Used instead of `process.env`, including for `PATH`, `PITCHPOLE_COMPOSE` and `PITCHPOLE_OFFLINE`. */
   readonly environment?: NodeJS.ProcessEnv;
   /** Default: `compose` if Docker Compose is installed and `PITCHPOLE_COMPOSE` is not `built-in`. */
@@ -37,7 +39,7 @@ const OVERRIDE_NAMES = ['compose', 'docker-compose'].flatMap((name) => [
  * @throws HarnessError `bad-usage` if the project is invalid, or if it needs Docker Compose and that is not installed
  */
 export function resolveProject(files: readonly string[], options: ResolveOptions = {}): ResolvedProject {
-  const { profiles = [], envFiles = [], environment = process.env } = options;
+  const { profiles = [], envFiles = [], overrideFile = true, environment = process.env } = options;
   const [first] = files;
   const missing = files.find((file) => !isFile(file));
   if (first === undefined || missing !== undefined) {
@@ -47,7 +49,8 @@ export function resolveProject(files: readonly string[], options: ResolveOptions
   }
   const folder = dirname(first);
   const isDefault = files.length === 1 && DEFAULT_NAMES.includes(basename(first));
-  const override = isDefault ? OVERRIDE_NAMES.map((name) => join(folder, name)).find(isFile) : undefined;
+  const override =
+    isDefault && overrideFile ? OVERRIDE_NAMES.map((name) => join(folder, name)).find(isFile) : undefined;
   const request = {
     files: override === undefined ? files : [first, override],
     folder,

@@ -175,6 +175,7 @@ function laneOf(request: AgentRequest, journal: Journal): LaneName {
     case 'links':
     case 'capture':
     case 'outside':
+    case 'listen':
     case 'flush-calls':
     case 'trap-call':
     case 'disarm-call':

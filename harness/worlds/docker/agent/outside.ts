@@ -9,8 +9,11 @@ import { execa } from 'execa';
 import { enginePid } from './calls/capture.ts';
 import type { AgentEvent, OutsideRequest, Relayed } from './protocol.ts';
 
-/** Takes what the controller sends on a connection. */
-export type Relay = (relayed: Relayed) => void;
+export interface Relay {
+  /** Takes what the controller sends on a connection. */
+  send(relayed: Relayed): void;
+  listen(on: Pick<OutsideRequest, 'address' | 'ports'>): Promise<void>;
+}
 
 export async function startOutside(
   { bridge, address, hosts, ports }: OutsideRequest,
@@ -37,24 +40,37 @@ export async function startOutside(
   const sockets = new Map<number, Socket>();
   let count = 0;
   const accept = (socket: Socket): void => {
-    const [connection, from = '', port = 0] = [count++, socket.remoteAddress, socket.localPort];
+    const [connection, from = '', to = '', port = 0] = [
+      count++,
+      socket.remoteAddress,
+      socket.localAddress,
+      socket.localPort,
+    ];
     sockets.set(connection, socket);
-    socket.on('data', (bytes: Buffer) => emit({ relayed: { connection, from, port, data: bytes.toString('base64') } }));
+    socket.on('data', (bytes: Buffer) =>
+      emit({ relayed: { connection, from, to, port, data: bytes.toString('base64') } }),
+    );
     socket.on('error', () => {});
     socket.on('close', () => {
       sockets.delete(connection);
       emit({ relayed: { connection, end: 'close' } });
     });
   };
-  const servers = ports.map((port) => createServer({ noDelay: true }, accept).listen(port, address));
-  await Promise.all([names.bind(53, address), ...servers].map((server) => once(server, 'listening')));
+  const serve = (host: string, port: number) =>
+    once(createServer({ noDelay: true }, accept).listen(port, host), 'listening');
+  await Promise.all([once(names.bind(53, address), 'listening'), ...ports.map((port) => serve(address, port))]);
 
-  return ({ connection, data, end }) => {
+  const listen: Relay['listen'] = async (on) => {
+    await execa('ip', ['address', 'add', `${on.address}/24`, 'dev', 'outside']);
+    await Promise.all(on.ports.map((port) => serve(on.address, port)));
+  };
+  const send: Relay['send'] = ({ connection, data, end }) => {
     const socket = sockets.get(connection);
     if (data !== undefined) socket?.write(data, 'base64');
     if (end === 'close') socket?.end();
     if (end === 'reset') socket?.resetAndDestroy();
   };
+  return { listen, send };
 }
 
 interface Question {

@@ -93,7 +93,8 @@ export interface OutsideRequest {
 
 /** The next bytes of a connection to a stub, or its end, in either direction. */
 export interface Relayed {
-  /** The port that the container connected to. */
+  /** The address and port that the container connected to. */
+  readonly to?: string;
   readonly port?: number;
   readonly connection: number;
   /** The caller's address. */
@@ -119,6 +120,8 @@ export type AgentRequest =
   | CallRequest
   /** Starts answering name lookups and relaying the connections to stubs. */
   | ({ readonly do: 'outside' } & OutsideRequest)
+  /** Also relays the connections to another address. */
+  | ({ readonly do: 'listen' } & Pick<OutsideRequest, 'address' | 'ports'>)
   | ({ readonly do: 'relay' } & Relayed)
   /** Fails if this host cannot capture and trap calls. */
   | { readonly do: 'examine-calls' }

@@ -21,6 +21,16 @@ export const ownerLabel = 'pitchpole.owner';
 export const partLabel = 'pitchpole.part';
 /** Marks images; its value is the recipe's name. */
 export const imageLabel = 'pitchpole.image';
+/** Those by which Docker Compose finds the containers of a project. */
+export const composeLabels = {
+  project: 'com.docker.compose.project',
+  folder: 'com.docker.compose.project.working_dir',
+  files: 'com.docker.compose.project.config_files',
+  service: 'com.docker.compose.service',
+  replica: 'com.docker.compose.container-number',
+  oneOff: 'com.docker.compose.oneoff',
+  hash: 'com.docker.compose.config-hash',
+} as const;
 
 /** @throws HarnessError if the user's Docker context has no endpoint */
 export const connectEngine = (): Engine => new Docker(engineOptions(process.env));
@@ -44,6 +54,9 @@ export async function requireEngine(engine: Engine): Promise<{ name: string; ver
     });
   }
 }
+
+export const hasApi = (apiVersion: string, least: string): boolean =>
+  apiVersion.localeCompare(least, 'en', { numeric: true }) >= 0;
 
 /** The socket's path on the engine's host, for containers that mount it. */
 export async function engineSocket(engine: Engine, kernel = release()): Promise<string> {

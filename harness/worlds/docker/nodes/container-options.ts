@@ -5,7 +5,7 @@ import { type RuntimeOptions, refusedValues } from '../../../core/model/runtime-
 import type { NodeId } from '../../../core/model/types.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { HarnessError } from '../../../core/util/errors.ts';
-import { partLabel, reasonOf } from '../engine/engine.ts';
+import { composeLabels, hasApi, partLabel, reasonOf } from '../engine/engine.ts';
 import type { ResourceLimits } from '../engine/resources.ts';
 import type { Bind } from '../storage/volumes.ts';
 import type { OutsideAccess } from '../stubs/outside.ts';
@@ -23,12 +23,13 @@ export interface Placement {
   readonly address: string;
   readonly binds: readonly Bind[];
   readonly limits: ResourceLimits;
+  readonly apiVersion: string;
 }
 
 export function containerOptions(
   setting: SystemContainer,
   image: string,
-  { id, run, labels, network, isolated, outside, address, binds, limits }: Placement,
+  { id, run, labels, network, isolated, outside, address, binds, limits, apiVersion }: Placement,
 ): Docker.ContainerCreateOptions {
   const { runtimeOptions = {} } = setting;
   refuseUnsafe(id, runtimeOptions);
@@ -50,11 +51,11 @@ export function containerOptions(
       Tty: setting.tty,
       OpenStdin: setting.stdinOpen,
       Domainname,
-      // Before version 25, the engine reads it here instead of in the endpoint.
-      MacAddress,
+      // Before API 1.44, the engine reads it here instead of in the endpoint. From 1.52, it refuses it here.
+      MacAddress: MacAddress === undefined || hasApi(apiVersion, '1.44') ? undefined : MacAddress,
     }),
     Env: Object.entries(setting.environment ?? {}).map(([name, value]) => `${name}=${value}`),
-    Labels: { ...labels, [partLabel]: id },
+    Labels: { ...labels, ...composeLabelsOf(setting, run), [partLabel]: id },
     ExposedPorts: byPort({}),
     Healthcheck: healthCheckOf(setting),
     HostConfig: {
@@ -87,6 +88,20 @@ export function containerOptions(
         },
       },
     },
+  };
+}
+
+/** They make the run a Compose project of its own, in which a suite's `docker compose exec` finds the container. */
+function composeLabelsOf({ origin }: SystemContainer, run: string): Record<string, string> {
+  if (origin === undefined) return {};
+  return {
+    [composeLabels.project]: `pitchpole-${run}`,
+    [composeLabels.service]: origin.service,
+    [composeLabels.replica]: String(origin.replica),
+    [composeLabels.oneOff]: 'False',
+    [composeLabels.hash]: run,
+    // `docker compose ls` requires it.
+    [composeLabels.files]: '',
   };
 }
 

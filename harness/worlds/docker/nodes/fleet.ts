@@ -26,6 +26,7 @@ export const mechanismContainer = (settings: NodeSettings): SystemContainer => (
 });
 
 export interface FleetOptions extends Pick<ContainerNodeParts, 'engine' | 'listener' | 'requireImage' | 'isOver'> {
+  readonly apiVersion: string;
   readonly run: string;
   readonly labels: Record<string, string>;
   readonly network: string;

@@ -27,6 +27,7 @@ import { realClock, type StartingContainer, startingContainer } from './starting
 export interface StartUpOptions
   extends Pick<WorldOptions, 'target' | 'variant' | 'roles' | 'seed' | 'signal' | 'recorder'> {
   readonly engine: Engine;
+  readonly apiVersion: string;
   readonly run: string;
   readonly labels: Record<string, string>;
   readonly prepared: Preparation;

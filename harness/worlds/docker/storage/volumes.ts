@@ -2,11 +2,13 @@
  * Creates the volumes of a run: one for each data folder, the named ones, and the copies of the host's files. The host's own
  * paths are only ever mounted read-only.
  */
+
 import type Docker from 'dockerode';
 import type { Mount, SystemContainer } from '../../../core/model/container.ts';
 import type { NodeId } from '../../../core/model/types.ts';
 import { HarnessError } from '../../../core/util/errors.ts';
 import type { AgentLink } from '../agent-link.ts';
+import { hasApi } from '../engine/engine.ts';
 import { type Copier, copiedFile, copyInto, measure, type Size, type Source } from './copies.ts';
 import { hostPath, kindOf } from './mounts.ts';
 
@@ -77,7 +79,7 @@ async function requireSubpaths({ engine, settings }: VolumeOptions): Promise<voi
   const [id] = [...settings].find(([, { mounts }]) => mounts?.some((mount) => 'subpath' in mount)) ?? [];
   if (id === undefined) return;
   const { ApiVersion } = await engine.version();
-  if (ApiVersion.localeCompare('1.45', 'en', { numeric: true }) >= 0) return;
+  if (hasApi(ApiVersion, '1.45')) return;
   const message = `\`${id}\` mounts a \`subpath\` of a volume, which this engine (API ${ApiVersion}) does not support.`;
   throw new HarnessError({
     code: 'bad-usage',

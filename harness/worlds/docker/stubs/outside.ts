@@ -1,8 +1,9 @@
 /** Connects a service's containers to its stubs. The fault agent relays the bytes. */
-import { Duplex } from 'node:stream';
+import { connect } from 'node:net';
+import { Duplex, pipeline } from 'node:stream';
 import type { SystemContainer } from '../../../core/model/container.ts';
 import type { NodeId } from '../../../core/model/types.ts';
-import { errorMessage, HarnessError } from '../../../core/util/errors.ts';
+import { assert, errorMessage, HarnessError } from '../../../core/util/errors.ts';
 import { createStubServer, type StubServer, type StubServerOptions } from '../../common/stubs/server.ts';
 import type { Relayed } from '../agent/protocol.ts';
 import type { AgentLink } from '../agent-link.ts';
@@ -20,6 +21,8 @@ export interface Outside extends Pick<Tls, 'distrust'> {
   readonly stubs: StubServer;
   /** Call it before any container is created. Resolves to undefined if the engine does not allow it and no stub needs it. */
   start(agent: AgentLink, addresses: Readonly<Record<NodeId, string>>): Promise<OutsideAccess | undefined>;
+  /** Passes the connections to a free address of the run's network on to loopback. `ports` has the loopback port for each of its ports. */
+  forward(address: string, ports: ReadonlyMap<number, number>): Promise<void>;
   /** The mistake in the test that ends the run, if there is one. */
   failure(): HarnessError | undefined;
 }
@@ -35,6 +38,8 @@ export function createOutside(options: OutsideOptions): Outside {
   const { run, containers } = options;
   let failure: HarnessError | undefined;
   let tls: Tls | undefined;
+  let link: AgentLink | undefined;
+  const forwarded = new Map<string, ReadonlyMap<number, number>>();
   const fail = (error: HarnessError): void => {
     failure ??= error;
   };
@@ -43,13 +48,14 @@ export function createOutside(options: OutsideOptions): Outside {
   checkNameSettings(options, hosts);
 
   const start: Outside['start'] = async (agent, addresses) => {
+    link = agent;
     const names = new Map(Object.entries(addresses).map(([id, address]) => [address, id]));
     const address = (Object.values(addresses)[0] ?? '').replace(/\d+$/, '3');
     const certificates =
       hosts.length === 0 ? undefined : await (await import('./certificates.ts')).createCertificates(run, hosts);
     tls = certificates && createTls(certificates, fail, options.progress);
     const streams = new Map<number, Duplex>();
-    const receive = ({ connection, from = '', port, data }: Relayed): void => {
+    const receive = ({ connection, from = '', to = '', port, data }: Relayed): void => {
       const known = streams.get(connection);
       if (data === undefined) {
         streams.delete(connection);
@@ -63,7 +69,9 @@ export function createOutside(options: OutsideOptions): Outside {
         streams.set(connection, stream);
         const caller = names.get(from) ?? from;
         const serve = (plain: Duplex): void => stubs.accept(plain, caller, () => send({ end: 'reset' }), port);
-        if (bytes[0] === tlsHandshake && tls) tls.accept(stream, caller, serve);
+        const local = port && forwarded.get(to)?.get(port);
+        if (local) pipeline(stream, connect({ host: '127.0.0.1', port: local, noDelay: true }), stream, () => {});
+        else if (bytes[0] === tlsHandshake && tls) tls.accept(stream, caller, serve);
         else serve(stream);
       }
       stream.push(bytes);
@@ -85,7 +93,12 @@ export function createOutside(options: OutsideOptions): Outside {
       throw new HarnessError({ code: 'missing', message, hint: 'Use Docker Engine or Docker Desktop.', cause });
     }
   };
-  return { stubs, start, failure: () => failure, distrust: () => tls?.distrust() };
+  const forward: Outside['forward'] = async (address, localPorts) => {
+    assert(link !== undefined, 'the relay has started');
+    forwarded.set(address, localPorts);
+    await link.ask({ do: 'listen', address, ports: [...localPorts.keys()] });
+  };
+  return { stubs, start, forward, failure: () => failure, distrust: () => tls?.distrust() };
 }
 
 const streamTo = (send: (part: Omit<Relayed, 'connection'>) => void): Duplex =>

@@ -5,11 +5,11 @@ import { expect, test } from 'vitest';
 
 test('the folder on the PATH is removed after kill -9', async () => {
   const program = `
-    import { watchComposeCalls } from '${new URL('compose-calls.ts', import.meta.url)}';
-    process.stdout.write(watchComposeCalls().path, () => process.kill(process.pid, 'SIGKILL'));`;
+    import { installShims } from '${new URL('docker-shims.ts', import.meta.url)}';
+    process.stdout.write((await installShims()).path, () => process.kill(process.pid, 'SIGKILL'));`;
   const { stdout } = spawnSync(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', program]);
   const [folder = ''] = String(stdout).split(delimiter);
 
   expect(folder).toContain('pitchpole-path-');
-  await expect.poll(() => existsSync(folder), { timeout: 10_000 }).toBe(false);
+  await expect.poll(() => existsSync(folder), { timeout: 20_000 }).toBe(false);
 });

@@ -1,0 +1,100 @@
+/** Puts scripts called `docker` and `docker-compose` first on a command's `PATH`. Each asks this process what to run instead. */
+import { once } from 'node:events';
+import { mkdtempSync, statSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { delimiter, join, resolve } from 'node:path';
+import { json } from 'node:stream/consumers';
+import type { DockerCall, Redirection } from '../../core/model/docker-calls.ts';
+import { errorMessage, HarnessError, messageWithHint } from '../../core/util/errors.ts';
+import { shellWord } from '../../core/util/shell.ts';
+import { runAtTheEnd } from './at-the-end.ts';
+
+interface Shims {
+  /** Only this user can read it. */
+  readonly folder: string;
+  /** The command's `PATH`. */
+  readonly path: string;
+  close(): Promise<unknown>;
+}
+
+const names: readonly DockerCall['name'][] = ['docker', 'docker-compose'];
+/** The path of a socket is limited to about 100 bytes. */
+const maxParentBytes = 70;
+
+/** Prints the answer, which is a shell script. */
+const askProgram = `
+const [socketPath, name, program, ...words] = process.argv.slice(2);
+require('node:http')
+  .request({ socketPath, method: 'POST', agent: false }, (answer) => answer.pipe(process.stdout))
+  .end(JSON.stringify({ name, program, words, folder: process.cwd(), variables: process.env }));
+`;
+
+export async function installShims(redirect: (call: DockerCall) => Promise<Redirection>): Promise<Shims> {
+  const { PATH = '' } = process.env;
+  const parent = Buffer.byteLength(tmpdir()) > maxParentBytes ? '/tmp' : tmpdir();
+  const folder = mkdtempSync(join(parent, 'pitchpole-path-'));
+  // After kill -9, the command has a moment left, in which a `trap 'docker compose down'` must not find the real program.
+  const removeFolder = runAtTheEnd('[ -S "$1/socket" ] && command -p sleep 3; command -p rm -rf -- "$1"', folder);
+  const [socket, ask] = [join(folder, 'socket'), join(folder, 'ask.cjs')];
+  writeFileSync(ask, askProgram);
+  for (const name of names) {
+    const program = PATH.split(delimiter)
+      .map((one) => resolve(one, name))
+      .find(isFile);
+    if (program === undefined) continue;
+    const lines = [
+      '#!/bin/sh',
+      // The program may itself be a script that looks for the next one of its name.
+      `export PATH=${shellWord(PATH)}`,
+      `script=$(NODE_OPTIONS= ${commandOf([process.execPath, ask, socket, name, program])} "$@" </dev/null) || exit`,
+      'eval "$script"',
+    ];
+    writeFileSync(join(folder, name), `${lines.join('\n')}\n`, { mode: 0o700 });
+  }
+  const server = createServer(async (request, response) => {
+    try {
+      const call = (await json(request)) as DockerCall;
+      response.end(scriptOf(call, await redirect(call)));
+    } catch (error) {
+      response.end(`${notice(error instanceof HarnessError ? messageWithHint(error) : errorMessage(error))}; exit 1`);
+    }
+  });
+  // Windows runs no shell scripts.
+  if (process.platform !== 'win32') await once(server.listen(socket), 'listening');
+  return {
+    folder,
+    path: `${folder}${delimiter}${PATH}`,
+    close() {
+      server.close().closeAllConnections();
+      return removeFolder();
+    },
+  };
+}
+
+function scriptOf({ program }: DockerCall, redirection: Redirection): string {
+  switch (redirection.kind) {
+    case 'print':
+      return printing(redirection.output);
+    case 'skip':
+      return notice(`skipped \`${redirection.command}\`, because the run starts and removes a stack of its own.`);
+    case 'run': {
+      const settings = Object.entries(redirection.variables ?? {}).map(([name, value]) =>
+        value === undefined ? `unset ${name}` : `export ${name}=${shellWord(value)}`,
+      );
+      return [...settings, `exec ${commandOf([program, ...redirection.words])}`].join('\n');
+    }
+  }
+}
+
+function isFile(path: string): boolean {
+  try {
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
+}
+
+const commandOf = (words: readonly string[]): string => words.map(shellWord).join(' ');
+const printing = (line: string): string => commandOf(['printf', '%s\\n', line]);
+const notice = (text: string): string => `${printing(`pitchpole: ${text}`)} >&2`;
