@@ -13,6 +13,7 @@ import { diagnose, remedies } from './diagnosis.ts';
 import { statementsOf } from './statements.ts';
 
 const maxRows = 12;
+const maxOtherTables = 5;
 
 const stages = {
   'at once': '',
@@ -137,7 +138,17 @@ export function sentenceOf(point: FlowPoint, assessment: Assessment): string {
       ? ''
       : ` ${visible.source === 'client' ? 'A client' : 'A provider'} sees it: ${stages[visible.stage]}\`${nameOf(visible)}\` ${changeOf(visible, visible.value)}.`;
   const refusal = assessment.wrongAnswer?.name === 'two-winners' ? 'the second is refused, and ' : '';
-  return `${happened}, but ${stages[first.stage]}\`${nameOf(first)}\` ${changeOf(first, first.value)}. ${otherwise}, ${refusal}it ${expected.map((value) => changeOf(first, value)).join(' or ')}.${witness}`;
+  return `${happened}, but ${stages[first.stage]}\`${nameOf(first)}\` ${changeOf(first, first.value)}. ${otherwise}, ${refusal}it ${expected.map((value) => changeOf(first, value)).join(' or ')}.${aboutOtherTables(first, all)}${witness}`;
+}
+
+/** The table that a client reads may be a log, and the one that matters, such as that of the payments, another. */
+function aboutOtherTables(first: Difference, all: readonly Difference[]): string {
+  if (!isRowCount(first)) return '';
+  const isAlike = ({ stage, value, expected }: Difference): boolean =>
+    stage === first.stage && value === first.value && expected === first.expected;
+  const others = all.filter((other) => other !== first && isRowCount(other) && isAlike(other));
+  const names = others.slice(0, maxOtherTables).map(({ subject }) => `\`${subject}\``);
+  return names.length === 0 ? '' : ` The same goes for ${names.join(', ')}.`;
 }
 
 export function anomalyOf(point: FlowPoint, assessment: Assessment): Anomaly {

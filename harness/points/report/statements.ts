@@ -5,13 +5,12 @@ import { serviceOf } from '../../core/faults/topology.ts';
 import { truncate } from '../../core/measure/format.ts';
 import type { Call } from '../../core/model/types.ts';
 import type { Comparison } from '../../core/model/verdict.ts';
+import { groupsOf } from '../../core/util/groups.ts';
 import { mayWrite } from '../calls/batches.ts';
 import { tableOf } from '../calls/traffic.ts';
 import { type Execution, type FlowPoint, injectionOf } from '../model.ts';
 
 const maxStatements = 40;
-/** Most of them come before the fault, where the reads are that a write relies on. */
-const beforeFault = 30;
 
 export function statementsOf(point: FlowPoint, { calls, injected, operations }: Execution): Comparison['statements'] {
   if (injected === undefined) return [];
@@ -34,15 +33,27 @@ export function statementsOf(point: FlowPoint, { calls, injected, operations }: 
   const all = [...calls.filter(({ id }) => id !== hit.id), calls.find(({ id }) => id === hit.id) ?? hit]
     .filter(matters)
     .sort((a, b) => (a.answeredAt ?? a.sentAt) - (b.answeredAt ?? b.sentAt));
-  const start = Math.max(
-    0,
-    Math.min(all.findIndex(({ id }) => id === hit.id) - beforeFault, all.length - maxStatements),
-  );
-  return all.slice(start, start + maxStatements).map((call) => ({
+  return excerptOf(all, hit, isSecond).map((call) => ({
     request: Number(isSecond(call)),
     text: `${serviceOf(call.to)}: ${truncate(shortened(call.request), 240)}`,
     ...(call.id === hit.id && { fault }),
   }));
+}
+
+/** Keeps the fault, the reads that went stale during it, and each kind of write of both requests. The calls near the fault fill the rest. */
+export function excerptOf(calls: readonly Call[], hit: Call, isSecond: (call: Call) => boolean): readonly Call[] {
+  const at = calls.findIndex(({ id }) => id === hit.id);
+  const distanceOf = (call: Call): number => Math.abs(calls.indexOf(call) - at);
+  const firstsOfKind = groupsOf(calls, (call) => `${isSecond(call)} ${call.label}`).map(([first]) => first);
+  const byImportance = new Set([
+    calls[at],
+    ...firstsOfKind.filter((call) => tableOf(call) === tableOf(hit)),
+    ...firstsOfKind.filter(({ sentAt }) => sentAt < hit.sentAt),
+    ...firstsOfKind.filter((call) => mayWrite(call) || isControl(call)),
+    ...calls.toSorted((a, b) => distanceOf(a) - distanceOf(b)),
+  ]);
+  const kept = [...byImportance].slice(0, maxStatements);
+  return calls.filter((call) => kept.includes(call));
 }
 
 /** An ORM lists every column, which would push the condition out of sight. */
