@@ -3,8 +3,9 @@
 import { isCommit, isWrite } from '../core/calls/effects.ts';
 import { isSql } from '../core/calls/transactions.ts';
 import { groupsOf } from '../core/util/groups.ts';
-import { type OwnCall, statementOf } from './calls/traffic.ts';
-import { type FlowPoint, injectionOf } from './model.ts';
+import { type OwnCall, statementOf, tableOf } from './calls/traffic.ts';
+import { isRowCount } from './check/rules.ts';
+import { type FlowPoint, injectionOf, type Profile } from './model.ts';
 import { byGroup } from './plan/order.ts';
 import type { Round } from './run.ts';
 import { type Points, phases, type Subject, type Task } from './subject.ts';
@@ -50,15 +51,24 @@ export function roundsOf(
 }
 
 /** Housekeeping that changes no row, or that reads do too, such as storing the time of the last login, is not the step's own work. */
-function isUnlikely(point: FlowPoint, { routine }: Subject): boolean {
+function isUnlikely(point: FlowPoint, { routine, baselines }: Subject): boolean {
   const site = injectionOf(point)?.site;
   if (site === undefined || !isSql(site.call) || site.holdsReply) return false;
   const { call, calls } = site;
   const isTogether = (other: OwnCall): boolean =>
     other === call ||
     (other.transaction === call.transaction && (isCommit(call) || call.transaction?.isAtomic === true));
-  const work = calls.filter((other) => isWrite(other) && !routine.has(statementOf(other)));
+  const work = calls.filter(
+    (other) => isWrite(other) && !routine.has(statementOf(other)) && isCompared(other, baselines.flows.profile),
+  );
   // Before the first write, a cut can leave nothing half done.
   const isAtStart = site.fault === 'cut' && work.slice(0, 1).some(isTogether) && !work.every(isTogether);
   return isAtStart || !work.some(isTogether);
+}
+
+/** The rows of a table are not compared if it grows by itself, or by another number in each run, as a queue of jobs does. */
+function isCompared(write: OwnCall, { ignored, varying }: Profile): boolean {
+  const unsteady = [...varying.values()].flatMap((facts) => [...facts.values()].filter(isRowCount));
+  const table = tableOf(write) ?? '';
+  return !ignored.has(table) && !unsteady.some(({ subject }) => subject === table);
 }

@@ -3,7 +3,7 @@
 import { isWrite } from '../../core/calls/effects.ts';
 import type { Call } from '../../core/model/types.ts';
 import { groupsOf } from '../../core/util/groups.ts';
-import { tableOf } from '../calls/traffic.ts';
+import { isInsert, tableOf } from '../calls/traffic.ts';
 import type { Fact, FlowPoint, StepProfile } from '../model.ts';
 import type { CrashPoint } from './crash-points.ts';
 import { followsRead } from './holds.ts';
@@ -54,10 +54,27 @@ export const updatedIn = (facts: readonly Fact[]): ReadonlySet<string> =>
 
 type Racer = Pick<StepProfile, 'updated'> & { readonly calls: readonly Call[] };
 
-/** Lower is likelier. Most races are between a look at a table and a write to it, and most of those lose an update. */
+/**
+ * Lower is likelier. Most races are between a look at a table and a write to it: an update, or the insert of a row that was missing.
+ * If two requests delete the same row, both clients mostly have what they asked for.
+ */
 export function rankOfPair(a: Racer, b: Racer): number {
   const checkedBy = ({ calls }: Racer): readonly (string | undefined)[] =>
     calls.filter((call) => isWrite(call) && followsRead(call, calls)).map(tableOf);
+  const filledBy = ({ calls }: Racer): readonly (string | undefined)[] =>
+    calls.filter((call) => createsMissingRow(call, calls)).map(tableOf);
+  if (onlyDeletes(a) && onlyDeletes(b)) return 3;
   if (!checkedBy(a).some((table) => checkedBy(b).includes(table))) return 2;
+  if (filledBy(a).some((table) => filledBy(b).includes(table))) return 0;
   return [...(a.updated ?? [])].some((table) => b.updated?.has(table)) ? 0 : 1;
+}
+
+/** As the first look at a cart creates it. */
+export const createsMissingRow = (write: Call, calls: readonly Call[]): boolean =>
+  isInsert(write) &&
+  calls.some((call) => call.sentAt < write.sentAt && call.isEmpty === true && tableOf(call) === tableOf(write));
+
+function onlyDeletes({ calls }: Racer): boolean {
+  const writes = calls.filter(isWrite);
+  return writes.length > 0 && writes.every(({ label }) => /^delete /i.test(label));
 }
