@@ -36,7 +36,7 @@ const isolated = [
   'harness/worlds/docker/{other-engines,engine/credentials,nodes/container-node}.test.ts',
   'harness/worlds/docker/agent/clock/*.test.ts',
   'harness/worlds/process/*.test.ts',
-  'harness/points/explorer.test.ts',
+  'harness/points/{explorer,recorded/verdicts}.test.ts',
   'harness/service/changes/mysql.test.ts',
   'harness/record/command/suite.test.ts',
   'harness/worlds/sim/{guard,seal,library/library,node/program,node/conformance/conformance}.test.ts',

@@ -40,14 +40,21 @@ export function coverageText(sweeps: readonly Sweep[], hasFailed: boolean): stri
   const decided = points.filter(({ outcome }) => outcome === 'PASS' || outcome === 'FAIL').length;
   const notes = sweeps.flatMap((sweep) => sweep.notes);
   const suspicions = notes.filter((note) => note.startsWith('Suspicion: ')).length;
+  const untested = new Set(sweeps.flatMap(untestedRoutesOf));
   const reasons = [
     ...(sweeps.some(({ hasUnplanned }) => hasUnplanned) ? ['more were not planned'] : []),
     ...Object.entries(suiteFailure).flatMap(([what, start]) =>
       notes.some((note) => note.startsWith(start)) ? `the suite ${what}` : [],
     ),
+    ...(untested.size > 0 ? [`${plural(untested.size, 'route')} not tested`] : []),
     ...(suspicions > 0 ? [plural(suspicions, 'suspicion')] : []),
   ];
   if (reasons.length === 0 && decided === points.length) reasons.push('other parts were left out or not compared');
   const count = `${hasFailed || decided === 0 ? 'a verdict at' : 'no finding in'} ${formatCount(decided)} of ${plural(points.length, 'point')}`;
   return [points.length === 0 ? 'no point was tried' : count, ...reasons].join('; ');
+}
+
+function untestedRoutesOf({ details }: Sweep): readonly string[] {
+  const leftOut: readonly { request: string; isGap?: boolean }[] = Object(details.suite).leftOut ?? [];
+  return leftOut.filter(({ isGap }) => isGap).map(({ request }) => request);
 }

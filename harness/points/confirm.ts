@@ -19,7 +19,7 @@ import { type Baseline, type Execution, type FlowPoint, injectionOf, isRace } fr
 import type { NoFinding, Result } from './report/account.ts';
 import { diagnose } from './report/diagnosis.ts';
 import { anomalyOf, sentenceOf } from './report/finding.ts';
-import { isUsual, tryOnce } from './try.ts';
+import { executePoint, isUsual, tryOnce, type Watcher } from './try.ts';
 
 /** How often the nearest baseline runs again before a finding is reported. */
 const moreRuns = 4;
@@ -31,6 +31,7 @@ interface Candidate {
   readonly baselines: Baselines;
   readonly point: FlowPoint;
   readonly first: Assessment;
+  readonly watch: Watcher;
   /** The tries that showed it. */
   readonly tries: Execution[];
   last: Assessment;
@@ -43,16 +44,18 @@ type Stage = (candidate: Candidate) => Promise<Result | undefined>;
 
 const stages: readonly Stage[] = [repeat, waitForRepair, widenBaselines, repeatFromCleanStart];
 
+export type Confirmer = (point: FlowPoint, first: Assessment, watch: Watcher) => Promise<Result>;
+
 /** Points that differ in the same way share one confirmation. */
-export function createConfirmer(baselines: Baselines): (point: FlowPoint, first: Assessment) => Promise<Result> {
+export function createConfirmer(baselines: Baselines): Confirmer {
   const known = new Map<string, Result>();
-  return async (point, first) => {
+  return async (point, first, watch) => {
     const { kind, tried, differences } = first;
     if (isUsual(first)) return sameAsUsual(baselines, point, tried);
     const { id } = diagnose(point, first);
     const signature = JSON.stringify([id, point.action, point.fault, tried.accepted, differences.map(keyOf).sort()]);
     const shared = known.get(signature) ?? (kind === 'visible' || kind === 'same' ? known.get(id) : undefined);
-    const result = shared ?? (await confirm(baselines, point, first));
+    const result = shared ?? (await confirm(baselines, point, first, watch, known));
     if (result.kind === 'finding') known.set(result.id, result).set(signature, result);
     if (result.kind === 'expired') known.set(signature, result);
     // What did not recur says nothing about the next point.
@@ -73,37 +76,63 @@ const refusalsIn = ({ operations }: Execution): readonly Operation[] =>
   operations.filter(({ completion }) => answerOf(completion) === 'refused');
 
 export function suspicionOf(point: FlowPoint, assessment: Assessment, reason: NoFinding): Result {
-  const ofData = { ...assessment, wrongAnswer: undefined, staleFor: undefined };
+  // A wrong answer has been ruled out, unless the confirmation was cut short.
+  const wrongAnswer = reason === 'unconfirmed' ? assessment.wrongAnswer : undefined;
+  const ofData = { ...assessment, wrongAnswer, staleFor: undefined };
   return { kind: 'suspicion', id: diagnose(point, ofData).id, sentence: sentenceOf(point, ofData), reason };
 }
 
-async function confirm(baselines: Baselines, point: FlowPoint, first: Assessment): Promise<Result> {
+export function unconfirmed(point: FlowPoint, seen: Assessment, cause: string): Result & { kind: 'inconclusive' } {
+  const sentence = sentenceOf(point, { ...seen, staleFor: undefined });
+  return { kind: 'inconclusive', because: `${sentence} That could not be confirmed, because ${cause}` };
+}
+
+/** @param known the results so far, also by the IDs of findings */
+async function confirm(
+  baselines: Baselines,
+  point: FlowPoint,
+  first: Assessment,
+  watch: Watcher,
+  known: ReadonlyMap<string, Result>,
+): Promise<Result> {
   baselines.flows.executor.progress(['step', 'confirming a difference']);
   const hasWrongAnswer = first.wrongAnswer !== undefined;
-  const candidate: Candidate = { baselines, point, first, tries: [first.tried], last: first, hasWrongAnswer };
+  const candidate: Candidate = { baselines, point, first, watch, tries: [first.tried], last: first, hasWrongAnswer };
   for (const stage of stages) {
     const result = await stage(candidate);
     if (result !== undefined) return result;
+    // A difference that has recurred needs no second restart to be added to a finding.
+    const finding = known.get(diagnose(point, candidate.last).id);
+    if (finding !== undefined) return finding;
   }
   return conclude(candidate);
 }
 
 /** The difference may have been chance, or a time. */
 async function repeat(candidate: Candidate): Promise<Result | undefined> {
-  const { baselines, point } = candidate;
-  const again = await tryOnce(baselines, point, { isThorough: needsLaterSteps(candidate) });
-  if (typeof again === 'string') return { kind: 'inconclusive', because: again };
+  const { baselines, point, first, watch } = candidate;
+  const again = await tryOnce(baselines, point, {
+    watch,
+    earlier: first.tried,
+    isThorough: needsLaterSteps(candidate),
+  });
+  if (typeof again === 'string') return unconfirmed(point, candidate.last, again);
   return addTry(candidate, await baselines.withoutTimes(point, again), 'once');
 }
 
 /** A job or an expiring cache may repair the difference. If there is none to wait for, this is a plain third try. */
 async function waitForRepair(candidate: Candidate): Promise<Result | undefined> {
-  const { baselines, point, first } = candidate;
+  const { baselines, point, first, watch } = candidate;
   const isPatient = mayBeRepaired(candidate);
   // After a rewind, the try from a clean start is the third one.
   if (first.tried.isRewound && !isPatient) return undefined;
-  const again = await tryOnce(baselines, point, { isThorough: needsLaterSteps(candidate), isPatient });
-  if (typeof again === 'string') return { kind: 'inconclusive', because: again };
+  const again = await tryOnce(baselines, point, {
+    watch,
+    earlier: first.tried,
+    isThorough: needsLaterSteps(candidate),
+    isPatient,
+  });
+  if (typeof again === 'string') return unconfirmed(point, candidate.last, again);
   return addTry(candidate, again, isPatient ? 'repaired' : 'once');
 }
 
@@ -122,10 +151,10 @@ async function repeatFromCleanStart(candidate: Candidate): Promise<Result | unde
   const { baselines, point, last, tries } = candidate;
   if (!last.tried.isRewound || isUsual(last)) return undefined;
   const isThorough = needsLaterSteps(candidate);
-  const clean = await execute(baselines.flows, point.schedule, { point, isThorough, isClean: true });
-  const wasInjected = clean.snapshots.length > 0;
+  const clean = await executePoint(baselines.flows, point, { isThorough, isClean: true }, last.tried);
+  if (typeof clean === 'string') return unconfirmed(point, last, `after a clean start, ${clean}`);
   const lacksError = hasServerError(last) && serverError(clean, []) === undefined;
-  if (!wasInjected || !hasSameAnswers(clean, tries) || lacksError) return dismiss(candidate, last, 'once');
+  if (!hasSameAnswers(clean, tries) || lacksError) return dismiss(candidate, last, 'once');
   tries.push(clean);
   return undefined;
 }

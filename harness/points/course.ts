@@ -62,6 +62,10 @@ export class Course {
       ranOut: () => {
         this.#hasRunOut = isShared;
       },
+      recurred(difference) {
+        const because = executor.controls.mask(difference.because);
+        supervisor.emit({ type: 'recurred', difference: { ...difference, because } });
+      },
     });
   }
 

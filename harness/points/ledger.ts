@@ -3,10 +3,10 @@
 import { milliseconds } from '../core/model/define.ts';
 import type { Nanos } from '../core/model/types.ts';
 import type { Anomaly } from '../core/model/verdict.ts';
-import type { ExploreOptions, PointInfo, PointResult, Sweep } from '../core/test/points.ts';
+import type { ExploreOptions, PointInfo, PointResult, Sweep, Unconfirmed } from '../core/test/points.ts';
 import { defined } from '../core/util/defined.ts';
 import { budgetNote } from './budget.ts';
-import { isServerError } from './check/findings.ts';
+import { isWrongData } from './check/findings.ts';
 import type { Progress } from './execute/executor.ts';
 import type { Account } from './report/account.ts';
 import type { Planned, PointTest, RunEvent, Supervisor, Tried } from './run.ts';
@@ -29,6 +29,8 @@ export class Ledger implements Supervisor {
   readonly #results = new Map<string, PointResult>();
   readonly #notes: string[] = [];
   readonly #announced = new Set<string | undefined>();
+  /** By the ID of a point that has no result yet. */
+  readonly #unconfirmed = new Map<string, Unconfirmed>();
   readonly #startedAt: { test?: number; run?: number; points?: number } = {};
   /** The points that have turned out to be needed. */
   readonly #extra = new Set<string>();
@@ -65,7 +67,8 @@ export class Ledger implements Supervisor {
   }
 
   endRun(reasons: readonly string[]): void {
-    this.run.doubts = this.run.isDisplaced ? reasons : this.#withEvidence(reasons);
+    const unconfirmed = [...this.#unconfirmed.values()].map((one) => `${one.point}: ${this.#whyOpen(one)}`);
+    this.run.doubts = this.run.isDisplaced ? reasons : this.#withEvidence([...unconfirmed, ...reasons]);
   }
 
   choose(round: Planned<PointInfo>): readonly PointInfo[] {
@@ -130,6 +133,7 @@ export class Ledger implements Supervisor {
     const { type } = event;
     if (type === 'progress') this.#show(event.progress);
     else if (type === 'tried') this.#note(event.point.id, event.tried, event.duration);
+    else if (type === 'recurred') this.#noteUnconfirmed(event.difference);
     else if (type === 'planned') this.#hasUnplanned &&= !this.#plans;
     else if (type === 'violated') this.run.isViolated = true;
     else if (type === 'displaced') this.#displace();
@@ -169,6 +173,23 @@ export class Ledger implements Supervisor {
     );
   }
 
+  #noteUnconfirmed(difference: Unconfirmed): void {
+    const isNews = !this.#unconfirmed.has(difference.point) && !this.#announced.has(difference.id);
+    this.#unconfirmed.set(difference.point, difference);
+    if (isNews) this.#options.recurred?.(difference);
+  }
+
+  #whyOpen({ because }: Unconfirmed): string {
+    const cause = this.#budgetNote === undefined ? 'the run ended' : 'the time budget ran out';
+    return `${because} That recurred, but ${cause} before it was confirmed: try this point alone, with --point`;
+  }
+
+  #asShown = (result: PointResult): PointResult => {
+    const difference = this.#unconfirmed.get(result.id);
+    if (difference === undefined || result.outcome !== 'SKIPPED') return result;
+    return { ...result, outcome: 'INCONCLUSIVE', because: this.#whyOpen(difference) };
+  };
+
   /** Shows a finding at once, and only once. */
   announce(anomaly: Anomaly): void {
     if (!this.#announced.has(anomaly.id ?? anomaly.point)) this.#options.found?.(anomaly);
@@ -207,7 +228,7 @@ export class Ledger implements Supervisor {
       this.#isShortened ||
       this.#hasUnplanned ||
       [...this.#results.keys()].some(this.#isOpen),
-    points: [...this.#results.values()],
+    points: [...this.#results.values()].map(this.#asShown),
     notes: this.#account.notes.concat(this.#notes, this.#budgetNote ?? []),
     ...(this.#hasUnplanned && { hasUnplanned: true }),
     ...(this.#options.list && { isListing: true }),
@@ -221,6 +242,7 @@ export class Ledger implements Supervisor {
 
   #note(id: string, { holds, finding, outcome, because, evidence, note, onNewStack }: Tried, duration: Nanos): void {
     this.run.current = undefined;
+    if (outcome !== 'SKIPPED') this.#unconfirmed.delete(id);
     if (note) this.#notes.push(`${note} Point ${id}`);
     if (onNewStack) this.postponed.set(id, onNewStack);
     // A postponed point loses the reason for which it was skipped.
@@ -231,7 +253,7 @@ export class Ledger implements Supervisor {
       ...defined({ because, evidence }),
       milliseconds: Math.round(duration / 1e6),
     });
-    if (finding !== undefined && !isServerError(finding) && !this.#options.keepGoing) this.#dropPairOf(id, finding);
+    if (finding !== undefined && isWrongData(finding) && !this.#options.keepGoing) this.#dropPairOf(id, finding);
     if (!holds) this.run.stoppedAt = id;
     if (finding !== undefined) this.announce(finding);
     else if (!holds)

@@ -1,6 +1,6 @@
 /** The data that passes between the stages of `races` and `all-or-nothing`. */
 import type { RequestEdit } from '../core/model/flow-step.ts';
-import type { Call, Json, Nanos, Operation } from '../core/model/types.ts';
+import type { Call, Json, Nanos, NodeEvent, Operation } from '../core/model/types.ts';
 import type { PointInfo } from '../core/test/points.ts';
 import type { Sent } from '../service/actions/edits.ts';
 import type { Changes } from '../service/changes/observer.ts';
@@ -172,6 +172,8 @@ export interface Execution extends Origin {
   readonly calls: readonly NumberedCall[];
   readonly snapshots: readonly Snapshot[];
   readonly injected?: Injected | undefined;
+  /** The exits of services since its first move that no kill caused. */
+  readonly exits?: readonly NodeEvent[];
   /** It began after a rewind, and not under a fresh name. */
   readonly isRewound?: boolean | undefined;
 }

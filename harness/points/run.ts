@@ -2,7 +2,7 @@
 
 import type { Nanos } from '../core/model/types.ts';
 import type { Anomaly, Checker } from '../core/model/verdict.ts';
-import type { PointInfo, PointResult, PointSelection } from '../core/test/points.ts';
+import type { PointInfo, PointResult, PointSelection, Unconfirmed } from '../core/test/points.ts';
 import type { Application } from '../service/actions/workload.ts';
 import type { Executor, Progress } from './execute/executor.ts';
 import type { Account } from './report/account.ts';
@@ -36,6 +36,8 @@ export interface Run {
   note(name: string, data: object): void;
   /** Reports that seeded data is used up. If the stack is shared, the tests go on with stacks of their own. */
   ranOut(): void;
+  /** The point and its test are inconclusive from now on, until the point gets a result. */
+  recurred(difference: Unconfirmed): void;
 }
 
 export interface Planned<Point> {
@@ -89,6 +91,7 @@ export const skipped = (because: string): Tried => ({ holds: true, outcome: 'SKI
 export type RunEvent =
   | { readonly type: 'progress'; readonly progress: Progress }
   | { readonly type: 'tried'; readonly point: PointInfo; readonly tried: Tried; readonly duration: Nanos }
+  | { readonly type: 'recurred'; readonly difference: Unconfirmed }
   /** No round is left. */
   | { readonly type: 'planned' }
   /** The invariants do not hold, because of this test. */

@@ -23,7 +23,7 @@ type Sprung = Awaited<CallTrap['sprung']>;
 type Trap = { point: CallPoint; counter: CallCounter; isSprung: boolean; spring(hit: Sprung): void };
 class Broken extends Error {}
 
-function createNetwork({ now, sleep }: Cluster, restart: (node: string) => void) {
+export function createNetwork({ now, sleep }: Cluster, restart: (node: string) => void) {
   const listeners: ((call: Call) => void)[] = [];
   const open = new Set<Call>();
   const lives = new Map<string, number>();

@@ -41,14 +41,15 @@ export interface Subject {
   readonly races: readonly Task[];
   readonly faults: readonly Task[];
   /** The reasons why a pass would prove too little. */
-  readonly doubts: readonly string[];
+  doubts(): readonly string[];
   /** The statements that reads make too, by `statementOf`. */
   readonly routine: ReadonlySet<string>;
   /** The steps that have been learned so far. */
   steps(): readonly StepProfile[];
   /** The ID that a point of an earlier run has now. */
   currentId(id: string): string;
-  account(): Account;
+  /** @param planned the points of the test that asks */
+  account(planned: readonly FlowPoint[]): Account;
 }
 
 /** Returns whether the selection may have a point of a step, and one whose ID ends like this. */

@@ -52,7 +52,8 @@ export function definitionOf(kind: PointTest, application: Application, load: Sc
   const checkers = kind
     .checkers(application, others)
     .map((checker): Checker => ({ ...checker, check: (history) => checker.check(checkedPart(history, name)) }));
-  const explore = (options: ExploreOptions) => createExplorer(kind, application, checkers, options);
+  const explore = (options: ExploreOptions) =>
+    createExplorer(kind, { ...application, acceptedCrashes: load.acceptedCrashes }, checkers, options);
   return {
     name,
     about,

@@ -50,7 +50,7 @@ export async function learnWritten(
       isNamed,
     ),
     faults: wanted.map((profile) => ({ phase: 'faults', plan: async () => stepPoints(executor, profile) })),
-    doubts: [...doubts, ...(isNamed ? [] : wanted.flatMap(whyNoPoint))],
+    doubts: () => [...doubts, ...(isNamed ? [] : wanted.flatMap(whyNoPoint))],
     routine: new Set([...flows.writingReads.values()].flatMap(({ calls }) => calls.map(statementOf))),
     steps: () => all,
     currentId: (id) => id,

@@ -32,6 +32,16 @@ export interface ExploreOptions extends PointSelection {
   status(text: string, isStep: boolean): void;
   /** Called as soon as a finding is confirmed, if the test goes on after it. */
   found?(anomaly: Anomaly): void;
+  /** Called as soon as a difference has recurred. Its confirmation may take long, or never end. */
+  recurred?(difference: Unconfirmed): void;
+}
+
+/** A difference that a client can see, and that two tries have shown. */
+export interface Unconfirmed {
+  readonly point: string;
+  /** The ID that its finding would have. */
+  readonly id: string;
+  readonly because: string;
 }
 
 /** @throws HarnessError if the selection cannot apply. No container has started by then. */

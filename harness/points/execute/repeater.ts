@@ -1,12 +1,20 @@
 import { seconds } from '../../core/model/define.ts';
-import type { Operation } from '../../core/model/types.ts';
+import type { Nanos, Operation } from '../../core/model/types.ts';
 import { answerOf, httpStatusOf, isAccepted } from '../../service/actions/answers.ts';
 import type { Change } from '../../service/changes/source.ts';
 import { factsOfRows } from '../check/facts.ts';
 import { isIgnored } from '../check/rules.ts';
 import type { Fact, Rivals, Setup } from '../model.ts';
+import type { Executor } from './executor.ts';
 import { type FlowRunner, type Instance, Refusal } from './flows.ts';
 import { sendAsRival } from './start.ts';
+
+/** A throttle may let one more request through by design, so HTTP 429 is no limit. */
+export const isLimit = ({ completion }: Operation): boolean =>
+  answerOf(completion) === 'refused' || [403, 404, 423].includes(httpStatusOf(completion));
+
+/** A refusal that outlasts this is not that of a throttle. */
+export const throttlePause = (executor: Executor): Nanos => seconds(executor.isSimulated() ? 65 : 5);
 
 /** Sends one step again and again, first as the flow's own client and then as its rivals. */
 export class Repeater {
@@ -23,13 +31,8 @@ export class Repeater {
     this.#setup = setup;
   }
 
-  /** A throttle may let one more request through by design, so HTTP 429 is no limit. */
   get isAtLimit(): boolean {
-    const { completion } = this.refused ?? {};
-    return (
-      completion !== undefined &&
-      (answerOf(completion) === 'refused' || [403, 404, 423].includes(httpStatusOf(completion)))
-    );
+    return this.refused !== undefined && isLimit(this.refused);
   }
 
   /** Goes on until this many are accepted in all, or one is not. Resolves to what the requests have changed. */
@@ -53,7 +56,7 @@ export class Repeater {
   /** Whether the step is still refused after a pause. If not, a throttle refused it, and might recover during a hold. */
   async isLasting(): Promise<boolean> {
     const { executor } = this.#flows;
-    await executor.controls.sleep(seconds(executor.isSimulated() ? 65 : 5));
+    await executor.controls.sleep(throttlePause(executor));
     return !isAccepted(await this.#send());
   }
 

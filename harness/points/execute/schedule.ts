@@ -24,7 +24,7 @@ import { type FlowRunner, type Instance, type Start, type Starting, withOutput }
 import { recordFault, setTrap, untilEndedOrBlocked } from './inject.ts';
 import { startOf } from './start.ts';
 
-interface Options extends Starting {
+export interface ExecutionOptions extends Starting {
   /** Names the fault in the history. */
   readonly point?: PointInfo;
   /** Gives the application time to repair itself: each snapshot is repeated until this is true, or the time is up. */
@@ -32,9 +32,10 @@ interface Options extends Starting {
 }
 
 /** An execution in progress. */
-interface State extends Options, Schedule {
+interface State extends ExecutionOptions, Schedule {
   readonly flows: FlowRunner;
   readonly start: Start;
+  readonly startedAt: Nanos;
   /** By request: the first answer that its client saw. */
   readonly answers: (Operation | undefined)[];
   readonly changes: Changes[];
@@ -52,11 +53,18 @@ const lateFill = milliseconds(50);
 const maxHold = seconds(1.8);
 
 /** The execution has no snapshot if its fault was not injected, or a required request was refused. @throws Refusal */
-export async function execute(flows: FlowRunner, schedule: Schedule, options: Options = {}): Promise<Execution> {
+export function execute(flows: FlowRunner, schedule: Schedule, options: ExecutionOptions = {}): Promise<Execution> {
+  const once = (): Promise<Execution> => executeOnce(flows, schedule, options);
+  return flows.rewinding?.guard?.(schedule, once) ?? once();
+}
+
+async function executeOnce(flows: FlowRunner, schedule: Schedule, options: ExecutionOptions): Promise<Execution> {
   const { requests, moves } = schedule;
+  await flows.revive();
   const start = await startOf(flows, schedule, options);
   const answers = requests.map(() => undefined);
-  const state: State = { ...schedule, ...options, flows, start, answers, changes: [], snapshots: new Map() };
+  const startedAt = flows.executor.now();
+  const state: State = { ...schedule, ...options, flows, start, startedAt, answers, changes: [], snapshots: new Map() };
   for (const move of moves) {
     if (schedule.slow !== undefined) await flows.executor.controls.sleep(schedule.slow.by);
     if (move.do === 'read') await untilRepaired(state, () => takeSnapshot(state, 'at once', viewersOf(state)));
@@ -68,7 +76,8 @@ export async function execute(flows: FlowRunner, schedule: Schedule, options: Op
   return executionOf(state);
 }
 
-function executionOf({ flows, start, requests, answers, repeat, calls = [], snapshots, injected }: State): Execution {
+function executionOf(state: State): Execution {
+  const { flows, start, startedAt, requests, answers, repeat, calls = [], snapshots, injected } = state;
   const accepted = answers.map((operation) => operation !== undefined && isAccepted(operation));
   return {
     ...flows.originOf(start.instances),
@@ -80,6 +89,7 @@ function executionOf({ flows, start, requests, answers, repeat, calls = [], snap
     calls,
     snapshots: [...snapshots.values()],
     injected,
+    exits: flows.exits().filter(({ at }) => at >= startedAt),
     isRewound: start.isRewound,
   };
 }
@@ -234,6 +244,8 @@ function viewersOf({ start: { instances }, flows, before, requests, answers, rep
 async function takeSnapshot(state: State, stage: Stage, viewers: readonly Instance[], answered: Operation[] = []) {
   const { flows, start, changes } = state;
   changes.push(await flows.observer.drain());
+  const needsReads = state.isUnread === true && (await flows.observer.hasChangedFiles());
+  if (needsReads) for (const { step } of state.requests) flows.shownInRows.delete(step);
   const views: [View, View][] = [];
   for (const viewer of state.isUnread ? [] : viewers) {
     const before = start.views.get(viewer.key) as View;

@@ -1,6 +1,7 @@
 /** Runs each baseline only when a comparison needs it, and only as often. */
 
 import { seconds } from '../../core/model/define.ts';
+import { isError } from '../../service/actions/answers.ts';
 import { serverError, wrongAnswerIn } from '../check/answers.ts';
 import {
   type Assessment,
@@ -59,7 +60,7 @@ export class Baselines {
     [...this.#runs]
       .filter(([schedule]) => JSON.stringify(JSON.parse(schedule).setup) === JSON.stringify(setup))
       .filter(([schedule]) => JSON.parse(schedule).isUnread === isUnread)
-      .filter(([, runs]) => new Set(valuesIn(runs, fact)).size > 1).length;
+      .filter(([, runs]) => new Set(valuesIn(withoutFailures(runs), fact)).size > 1).length;
 
   /** Resolves to its runs, once it has this many of that kind. */
   async run(baseline: Baseline, count: number, isThorough = false): Promise<readonly Execution[]> {
@@ -69,13 +70,14 @@ export class Baselines {
       const runs = [...this.runsOf(baseline), await execute(this.flows, schedule, { isThorough, isBaseline: true })];
       this.#runs.set(JSON.stringify(schedule), runs);
       // What varies in a prepared state says nothing about the usual one.
-      for (const { step } of schedule.setup ? [] : schedule.requests) noteVarying(this.flows.profile, step, runs);
+      for (const { step } of schedule.setup ? [] : schedule.requests)
+        noteVarying(this.flows.profile, step, withoutFailures(runs));
     }
     return this.runsOf(baseline);
   }
 
   compare(tried: Execution, baseline: Baseline): Compared {
-    const runs = this.runsOf(baseline);
+    const runs = withoutFailures(this.runsOf(baseline));
     const { profile, changedByReads, isRead } = this.flows;
     if (!baseline.schedule.requests.every(({ step }) => isRead(step)))
       return { baseline, runs, differences: differencesOf(tried, runs, profile) };
@@ -143,4 +145,10 @@ export class Baselines {
       if (new Set(valuesIn(usual, fact)).size === 1) this.flows.profile.ignored.set(fact.subject + fact.path, 'time');
     return this.assess(point, tried);
   }
+}
+
+/** A request that failed by chance would make all of its effects seem to vary, and what varies is not compared. */
+function withoutFailures(runs: readonly Execution[]): readonly Execution[] {
+  const sound = runs.filter(({ operations }) => !operations.some(isError));
+  return sound.length > 0 ? sound : runs;
 }

@@ -13,13 +13,13 @@ import { type Pair, racePoints, serialOrder } from '../plan/races.ts';
 import { loweringsOf, sharedAmong } from '../plan/requests.ts';
 import { callsAsFirst, noteUnstaged, type Staging, whyRefused } from './pairs.ts';
 
-const defaultTries = 30;
+export const defaultTries = 30;
 /** If a stored number shows that a limit is ahead, the step is repeated up to this many times as often. */
-const extension = 10;
+export const extension = 10;
 const maxLowerings = 3;
 
 /** A stored number that each request changes by the same amount. */
-interface Counter {
+export interface Counter {
   readonly column: string;
   /** Before the first request. */
   readonly start: number;
@@ -27,7 +27,7 @@ interface Counter {
 }
 
 /** The counter that two requests in a row have moved. One that falls is preferred. */
-function counterIn(first: readonly Fact[], second: readonly Fact[]): Counter | undefined {
+export function counterIn(first: readonly Fact[], second: readonly Fact[]): Counter | undefined {
   const counters = second
     .filter(({ aspect }) => aspect === 'removed')
     .flatMap(({ subject, path }) => {
@@ -82,7 +82,7 @@ function acceptedSoFar({ executor, rewinding }: FlowRunner, step: string): numbe
   return new Set(accepted.filter((one) => inputOf(one) === inputOf(accepted.at(-1))).map(({ key }) => key)).size;
 }
 
-function pairOf(profile: StepProfile, setup: Setup, isCounted: boolean, counter?: Counter): Pair {
+export function pairOf(profile: StepProfile, setup: Setup, isCounted: boolean, counter?: Counter): Pair {
   const from = setup.rivals?.hasSameName && setup.rivals.isSameUser ? undefined : 'another-user';
   return {
     steps: [profile, profile],
@@ -92,7 +92,7 @@ function pairOf(profile: StepProfile, setup: Setup, isCounted: boolean, counter?
 }
 
 /** The points, if each of the two requests can get the last unit, and the other one is then refused. */
-async function pointsAt(staging: Staging, pair: Pair): Promise<readonly FlowPoint[]> {
+export async function pointsAt(staging: Staging, pair: Pair): Promise<readonly FlowPoint[]> {
   if (pair.from && typeof (await callsAsFirst(staging, pair, 1)) === 'string') return [];
   const calls = await callsAsFirst(staging, pair, 0);
   const { baselines } = staging;
@@ -159,8 +159,7 @@ async function searchWith(search: Search, rivals: Rivals): Promise<readonly Flow
   if (repeater.accepted === 0) return pointsAfter(search, repeater, rivals);
   if (repeater.isAtLimit) search.single.unshift(pairOf(profile, { rivals }, false));
   const counter = counterIn(first, second);
-  const grows = second.some(({ aspect, subject }) => ['count', 'sum'].includes(aspect) && tables.has(subject));
-  if (repeater.refused || !(counter || grows || second.some(isClaim) || tables.size === 0)) return undefined;
+  if (repeater.refused || !(counter || usesUp(second, tables) || tables.size === 0)) return undefined;
 
   const lowered = await loweredPoints(staging, profile, rivals, counter);
   if (lowered.length > 0) return lowered;
@@ -198,6 +197,12 @@ async function pointsAfter(
   if (refused.action !== profile.step)
     return giveUp('but this step was not seen to check that limit itself: test it with an invariant');
   return giveUp('but each user may have a limit of their own: add more `users`');
+}
+
+/** Whether a repeat that had these effects may have used up a part of something. */
+export function usesUp(effects: readonly Fact[], tables: ReadonlySet<string>): boolean {
+  const grows = effects.some(({ aspect, subject }) => ['count', 'sum'].includes(aspect) && tables.has(subject));
+  return grows || effects.some(isClaim);
 }
 
 /** An empty field or a flag was set, as when a free seat is taken. */

@@ -25,8 +25,9 @@ export interface Capture {
   readonly between: readonly Call[];
   /** How long the work of a request may pause. */
   readonly pause: Nanos;
-  /** A sentence, if the suite failed. */
+  /** A sentence, if the suite failed or was stopped. */
   readonly failure: string | undefined;
+  readonly hasFailed: boolean;
 }
 
 type Timed = Omit<Captured, 'calls'> & { readonly from: Nanos; readonly to: Nanos };
@@ -44,7 +45,7 @@ export async function capture(
     for (const secret of secretsOf(exchange)) stack?.learnSecret(secret);
   }
 
-  const { failure } = await suite.record(controls, async (sent) => {
+  const { failure, hasFailed } = await suite.record(controls, async (sent) => {
     learnSecrets(sent);
     const { stores: seeded } = await observer.drain();
     const mark = await observer.mark();
@@ -55,14 +56,16 @@ export async function capture(
         executor.calls.flush().then(() => executor.isQuiet(from, suiteKey, cleanUp.quiet));
       if (asksToWrite(exchange)) await executor.until(isQuiet, cleanUp.limit);
       const { stores, providers } = await observer.drain();
-      timed.push({ exchange, mark, seeded, changes: [...stores, ...providers], from, to: executor.now() });
+      const changes = [...stores, ...providers];
+      const hasChangedFiles = asksToWrite(exchange) && (await observer.hasChangedFiles());
+      timed.push({ exchange, mark, seeded, changes, hasChangedFiles, from, to: executor.now() });
     };
   });
 
   const pause = await watchDelayedWork(executor, since, suiteKey);
   timed.sort((a, b) => a.from - b.from);
   const sorted = withCalls(timed, inSendingOrder(executor.answeredSince(since)), executor.background);
-  return { ...withoutWorkers(sorted, controls.clientNodes), pause, failure };
+  return { ...withoutWorkers(sorted, controls.clientNodes), pause, failure, hasFailed };
 }
 
 /** A long poll ends its turn early, so each call belongs to the last request that began before it. */

@@ -12,6 +12,7 @@ export interface Captured {
   readonly mark: Mark;
   readonly calls: readonly Call[];
   readonly changes: readonly Change[];
+  readonly hasChangedFiles?: boolean;
   /** What fixtures and background jobs have changed since the request before it. */
   readonly seeded: readonly Change[];
 }

@@ -4,6 +4,7 @@ import { stepIdOf } from '../../core/model/flow-step.ts';
 import { isSwitch } from '../../core/secrets/classify.ts';
 import { groupsOf, without } from '../../core/util/groups.ts';
 import { memoized } from '../../core/util/memoized.ts';
+import { isStatic, jsonIn, withoutQuery } from '../../record/capture/exchange.ts';
 import { touches } from '../plan/races.ts';
 import { fieldsOf, segmentsOf } from './fields.ts';
 import type { Given, Recorded } from './model.ts';
@@ -36,6 +37,14 @@ function effectOf({ changes }: Recorded): number {
 
 const affects = (a: Recorded, b: Recorded): boolean =>
   touches({ tables: tablesOf(a) }, { tables: tablesOf(b), calls: b.calls });
+
+/** A read that asks no store may show a file or the application's memory. Most such reads are pages, health checks and metrics. */
+function mayShowWithoutCall(write: Recorded, { exchange }: Recorded): boolean {
+  if (write.hasChangedFiles) return !isStatic(exchange);
+  const written = `${withoutQuery(write.exchange.path)}/`;
+  const read = `${withoutQuery(exchange.path)}/`;
+  return jsonIn(exchange.response) !== undefined && (written.startsWith(read) || read.startsWith(written));
+}
 
 /** Its rows, the values that it passes on or takes, and the names that it sends. */
 const thingsOf = memoized(({ exchange, changes, gives, needs }: Recorded): ReadonlySet<Given | string> => {
@@ -122,7 +131,7 @@ export class Neighbours {
     const earlier = this.before(write).filter(({ gives }) => gives.every(({ place }) => place.startsWith('json')));
     const reads = [...this.#after(write), ...earlier, write]
       .map(asRead)
-      .filter(({ role, calls }) => role === 'read' && calls.length > 0);
+      .filter((read) => read.role === 'read' && (read.calls.length > 0 || mayShowWithoutCall(write, read)));
     // A view, a cache or a long list of columns may hide the name of the table, so other reads follow.
     const sorted = highestFirst(this.#closestFirst(write, reads), (read) => Number(affects(write, read)));
     const byRoute = groupsOf(sorted, ({ route }) => route);

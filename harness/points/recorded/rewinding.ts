@@ -1,20 +1,22 @@
 /** Gives each recorded write the cheapest way back that works, when the write is first needed, and another one if that stops working. */
 
 import type { Call, Nanos, Operation } from '../../core/model/types.ts';
+import { assert } from '../../core/util/errors.ts';
 import { BlockedByLock, NotRewound } from '../../service/changes/rewind.ts';
 import { batchesOf, isEffect } from '../calls/batches.ts';
 import { factsOf } from '../check/facts.ts';
 import { isVisible } from '../check/rules.ts';
 import { type Rewinding, type Start, type Starting, withOutput } from '../execute/flows.ts';
 import { profileOf, type Sample } from '../learn/flows.ts';
-import type { FlowRequest, Schedule, StepProfile, View } from '../model.ts';
+import type { Execution, FlowRequest, Schedule, StepProfile, View } from '../model.ts';
 import { isProofOld, LeftOut, Stale } from '../rewind/proof.ts';
 import { hasPassword } from './fields.ts';
 import type { Recorded } from './model.ts';
 import { preparationsOf } from './preparations.ts';
 import { type RecordedRunner, recordedInstance } from './runner.ts';
 import { type Trial, tryWay, whyUnlike } from './trial.ts';
-import { appliesTo, goBack, type Way, ways } from './ways.ts';
+import { appliesTo, goBack, rewindTo, type Saved, type Way, ways } from './ways.ts';
+import { lostSession, Wear } from './wear.ts';
 
 interface Proven {
   readonly request: Recorded;
@@ -26,6 +28,16 @@ interface Proven {
 /** One failure may be a dead connection. */
 const maxLapses = 2;
 
+/** A write that was sent alone did not do what it was seen to do. */
+class Lapse extends Stale {
+  readonly step: string;
+
+  constructor(step: string, reason: string) {
+    super(reason);
+    this.step = step;
+  }
+}
+
 export class RecordedRewinding implements Rewinding {
   /** Restarts are slow, so they are left until all else is tried. */
   mayRestart = false;
@@ -35,6 +47,9 @@ export class RecordedRewinding implements Rewinding {
   readonly reasons = new Map<string, string>();
   /** The steps whose effect no read shows. */
   readonly unread = new Set<string>();
+  /** By step: the state in which one unit is left for it. */
+  readonly atLimit = new Map<string, Saved>();
+  readonly wear: Wear;
   readonly #flows: RecordedRunner;
   readonly #pause: Nanos;
   readonly #proven = new Map<string, Proven>();
@@ -48,6 +63,18 @@ export class RecordedRewinding implements Rewinding {
   constructor(flows: RecordedRunner, pause: Nanos) {
     this.#flows = flows;
     this.#pause = pause;
+    this.wear = new Wear(flows);
+  }
+
+  /** The way that new writes try first. */
+  get usualWay(): Way {
+    return this.#ways[0] as Way;
+  }
+
+  proofOf(step: string): Proven {
+    const proven = this.#proven.get(step);
+    assert(proven !== undefined, `${step} has not been replayed`);
+    return proven;
   }
 
   /** Resolves to undefined if the write does not replay. */
@@ -59,7 +86,7 @@ export class RecordedRewinding implements Rewinding {
       if (way.restarts && !this.mayRestart) break;
       this.#flows.executor.progress(['step', `replaying \`${route}\` after ${way.name}`]);
       try {
-        const trial = await tryWay(this.#flows, request, way, this.#pause);
+        const trial = await this.#try(request, way);
         if (typeof trial === 'string') {
           // The later ways may fail for reasons of their own.
           if (way === ways[0] || !this.reasons.has(step)) this.reasons.set(step, `after ${way.name}, ${trial}`);
@@ -76,28 +103,52 @@ export class RecordedRewinding implements Rewinding {
     return this.#proven.get(step)?.profile;
   }
 
-  async prepare({ requests }: Schedule): Promise<boolean> {
+  #try = (request: Recorded, way: Way): Promise<Trial | string> =>
+    this.wear.without(way, () => tryWay(this.#flows, request, way, this.#pause));
+
+  async prepare(schedule: Schedule): Promise<boolean> {
+    const { requests, moves } = schedule;
     for (const request of requests.map(({ step }) => this.#flows.requestOf(step))) {
       if (request.role === 'write' && (await this.profileOf(request)) === undefined) {
         throw new LeftOut(`\`${request.route}\` no longer replays: ${this.reasons.get(request.step)}`);
       }
     }
+    const kills = moves.some((move) => move.do === 'inject' && move.site.fault === 'kill-after');
+    if (kills && (this.wear.endsSessions || this.#wayFor(schedule).sessions === 'renewed')) {
+      throw new LeftOut(lostSession);
+    }
     return true;
+  }
+
+  #wayFor({ requests }: Schedule): Way {
+    const needed = requests.map(({ step }) => this.#proven.get(step)?.way);
+    return ways.findLast((one) => needed.includes(one)) as Way;
+  }
+
+  async guard(schedule: Schedule, execute: () => Promise<Execution>): Promise<Execution> {
+    await this.prepare(schedule);
+    const way = this.#wayFor(schedule);
+    try {
+      const execution = await this.wear.without(way, execute);
+      if (execution.exits?.length) {
+        // Its later requests may have been refused only because their session had ended.
+        if (way.sessions === 'renewed') throw new LeftOut('the recorded session did not survive an exit');
+        await this.wear.without(way, () => this.#proveAgain(this.proofOf(schedule.before)));
+      }
+      return execution;
+    } catch (error) {
+      if (error instanceof Lapse) this.#noteLapse(error);
+      throw error;
+    }
   }
 
   async startOf(schedule: Schedule, { isClean = false, isBaseline, isThorough }: Starting): Promise<Start> {
     await this.prepare(schedule);
-    const proven = this.#proven.get(schedule.before) as Proven;
-    const needed = schedule.requests.map(({ step }) => this.#proven.get(step)?.way);
-    const way = ways.findLast((one) => needed.includes(one)) as Way;
-    if (
-      way.sessions === 'renewed' &&
-      schedule.moves.some((move) => move.do === 'inject' && move.site.fault === 'kill-after')
-    ) {
-      throw new LeftOut('the recorded session would not survive the kill');
-    }
-    const start = await this.#viewedStart(proven.request, way);
-    if (!way.restarts) await this.#proveAgainIfOld(proven);
+    const proven = this.proofOf(schedule.before);
+    const way = this.#wayFor(schedule);
+    const saved = schedule.setup?.used === undefined ? undefined : this.atLimit.get(schedule.before);
+    const start = await this.#viewedStart(proven.request, way, saved);
+    if (!way.restarts && !isClean && this.#isOld(proven)) await this.#proveAgain(proven);
 
     // A rollback uses up IDs. Every second run of a baseline has other IDs too, so that nothing is expected of them.
     const series = JSON.stringify([schedule, isThorough]);
@@ -105,7 +156,9 @@ export class RecordedRewinding implements Rewinding {
     if (isBaseline) this.#runs.set(series, count);
     const counters = isBaseline && count % 2 === 0 ? 'ahead' : 'marked';
     await goBack(this.#flows, proven.request, { ...way, restarts: way.restarts || isClean }, counters);
-    return this.#prepared(start, schedule);
+    if (saved === undefined) return this.#prepared(start, schedule);
+    await rewindTo(this.#flows, saved, counters);
+    return start;
   }
 
   async #prepared(start: Start, { before, requests }: Schedule): Promise<Start> {
@@ -122,7 +175,10 @@ export class RecordedRewinding implements Rewinding {
   check(operation: Operation, calls: readonly Call[]): void {
     const step = operation.action;
     const reason = whyUnlike(this.#proven.get(step)?.request ?? this.#flows.requestOf(step), operation, calls);
-    if (reason === undefined) return;
+    if (reason !== undefined) throw new Lapse(step, reason);
+  }
+
+  #noteLapse({ step, message: reason }: Lapse): void {
     const lapses = (this.#lapses.get(step) ?? 0) + 1;
     this.#lapses.set(step, lapses);
     if (lapses >= maxLapses) this.#left.get(step)?.shift();
@@ -130,7 +186,6 @@ export class RecordedRewinding implements Rewinding {
     this.#proven.delete(step);
     this.#starts.clear();
     this.#runs.clear();
-    throw new Stale(reason);
   }
 
   #learn({ request, samples }: Trial, way: Way): void {
@@ -142,7 +197,8 @@ export class RecordedRewinding implements Rewinding {
     // The effect of a sign-up or a login is that later requests succeed.
     if (!samples.some(isShown) && !hasPassword(request.exchange)) this.unread.add(step);
     // An application that needs these has a cache, which only a read can show.
-    if (way.restarts || way.sessions === 'renamed') this.#flows.shownInRows.delete(step);
+    const hasCache = way.restarts || way.sessions === 'renamed';
+    if (hasCache || request.hasChangedFiles) this.#flows.shownInRows.delete(step);
     this.reasons.delete(step);
     const proven = { request, way, profile, provenAt: this.#flows.executor.now() };
     this.#proven.set(step, proven);
@@ -164,18 +220,30 @@ export class RecordedRewinding implements Rewinding {
     throw new Stale('the application remembers sessions');
   }
 
-  async #viewedStart(request: Recorded, way: Way): Promise<Start> {
-    const { step } = request;
-    if (!this.#starts.has(step + way.name)) {
-      await goBack(this.#flows, request, way);
-      this.#starts.set(step + way.name, startWith(step, await this.#flows.view(recordedInstance, step)));
-    }
-    return this.#starts.get(step + way.name) as Start;
+  async #viewedStart(request: Recorded, way: Way, saved: Saved | undefined): Promise<Start> {
+    const name = request.step + way.name + (saved ? ' at its limit' : '');
+    const start = this.#starts.get(name) ?? (await this.wear.without(way, () => this.#view(request, way, saved)));
+    this.#starts.set(name, start);
+    return start;
   }
 
-  async #proveAgainIfOld(proven: Proven): Promise<void> {
+  async #view(request: Recorded, way: Way, saved: Saved | undefined): Promise<Start> {
+    const flows = this.#flows;
+    await goBack(flows, request, way);
+    if (saved === undefined) return startWith(request.step, await flows.view(recordedInstance, request.step));
+    await rewindTo(flows, saved);
+    const views = new Map<string, View>();
+    for (const instance of saved.instances) views.set(instance.key, await flows.view(instance, request.step));
+    return { state: request.step, instances: saved.instances, views, isRewound: true, isPrepared: true };
+  }
+
+  #isOld({ provenAt }: Proven): boolean {
     const { executor, restartedAt } = this.#flows;
-    if (restartedAt < proven.provenAt && !isProofOld(executor, proven.provenAt)) return;
+    return restartedAt >= provenAt || this.#flows.hasDiedSince(provenAt) || isProofOld(executor, provenAt);
+  }
+
+  async #proveAgain(proven: Proven): Promise<void> {
+    const { executor } = this.#flows;
     await goBack(this.#flows, proven.request, proven.way);
     const operation = await this.#flows.perform(recordedInstance, proven.request.step);
     this.check(operation, await executor.callsOf(operation));

@@ -8,19 +8,17 @@ import { memoized } from '../../core/util/memoized.ts';
 import { isWrite as asksToWrite, hasFailed } from '../../record/capture/exchange.ts';
 import type { Change } from '../../service/changes/source.ts';
 import { mayWrite } from '../calls/batches.ts';
-import { isInsert, signatureOf, statementOf, tableOf } from '../calls/traffic.ts';
+import { signatureOf, statementOf, tableOf } from '../calls/traffic.ts';
 import { factsOfRows } from '../check/facts.ts';
 import { followsRead } from '../plan/holds.ts';
-import { updatedIn } from '../plan/order.ts';
+import { createsMissingRow, updatedIn } from '../plan/order.ts';
 import type { Capture } from './capture.ts';
 import { hasPassword } from './fields.ts';
 import { needsOf } from './givens.ts';
 import { lookupsAmong } from './lookups.ts';
 import type { Captured, Recorded, Role } from './model.ts';
+import { resetsAmong } from './resets.ts';
 import { routesOf, shapeOf } from './routes.ts';
-
-/** Such as `TRUNCATE orders`, or `DELETE FROM orders` without a condition. */
-const emptiesTable = /^\s*(TRUNCATE|DROP|FLUSHALL|FLUSHDB|dropDatabase)\b|^\s*DELETE FROM \S+\s*(;|$)/i;
 
 /** Sets a GET that is used as a read apart from the same GET as a write. */
 const shapeOfRead = '0000';
@@ -31,6 +29,7 @@ export function recordingOf({ requests, between }: Pick<Capture, 'requests' | 'b
   const gives = groupBy(new Set(needs.flat()), ({ giver }) => giver);
 
   const lookups = lookupsAmong(requests, routes);
+  const resets = resetsAmong(requests, routes);
   const routine = routineOf([...lookups]);
   const workOf = ({ calls }: Captured): readonly Call[] =>
     calls.filter((call) => isWrite(call) && !routine.has(statementOf(call)));
@@ -46,12 +45,13 @@ export function recordingOf({ requests, between }: Pick<Capture, 'requests' | 'b
     const own = work.filter((call) => !incidental.has(statementOf(call)));
     const writes = [...new Set(own.map(signatureOf))];
     const isPostedLookup = lookups.has(request) && asksToWrite(request.exchange);
+    const role = isPostedLookup ? 'read' : roleOf(request, work, writingRoutes.has(route));
     return {
       ...request,
       position,
       route,
       step: recordedStep(route, shapeOf(request.exchange, own), position),
-      role: isPostedLookup ? 'read' : roleOf(request, work, writingRoutes.has(route)),
+      role: resets.has(request) ? 'reset' : role,
       writes,
       incidental,
       mayHaveJobs: own.some(({ from }) => withJobs.has(from)),
@@ -70,7 +70,6 @@ function routineOf(lookups: readonly Captured[]): ReadonlySet<string> {
 
 function roleOf(request: Captured, work: readonly Call[], isWritingRoute: boolean): Role {
   const { exchange, calls, changes } = request;
-  if (calls.some((call) => emptiesTable.test(call.request))) return 'reset';
   if (!asksToWrite(exchange)) return isWritingGet(request, work) ? 'write' : 'read';
   if (hasFailed(exchange)) return 'refused';
   const hasUnseenWrite = changes.length > 0 && !calls.some(isWrite);
@@ -90,11 +89,6 @@ function isPostedQuery({ exchange, calls }: Captured): boolean {
   const hasUnclearCall = calls.some((call) => mayWrite(call) && !isWrite(call));
   return !hasUnclearCall;
 }
-
-/** As the first look at a cart creates it. */
-const createsMissingRow = (write: Call, calls: readonly Call[]): boolean =>
-  isInsert(write) &&
-  calls.some((call) => call.sentAt < write.sentAt && call.isEmpty === true && tableOf(call) === tableOf(write));
 
 /** As a link counts its visits, or is used up. The time of the last visit is no such change. */
 function changesReadRow(write: Call, calls: readonly Call[], changes: readonly Change[]): boolean {

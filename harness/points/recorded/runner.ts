@@ -2,13 +2,16 @@
 
 import type { Connection } from '../../core/model/target.ts';
 import type { Json, Nanos, Operation } from '../../core/model/types.ts';
+import { isUuid } from '../../record/plan/hints.ts';
+import { statusOf } from '../../service/actions/answers.ts';
 import type { Observer } from '../../service/changes/observer.ts';
 import { longIdsIn } from '../check/values.ts';
 import type { Executor } from '../execute/executor.ts';
 import { FlowRunner, type Instance } from '../execute/flows.ts';
 import { suiteKey } from './capture.ts';
 import { answerIn, replayOf } from './client.ts';
-import type { Recorded } from './model.ts';
+import { segmentsOf } from './fields.ts';
+import type { Given, Recorded } from './model.ts';
 import { Neighbours } from './neighbours.ts';
 import { asRead } from './roles.ts';
 
@@ -17,6 +20,12 @@ export class RecordedRunner extends FlowRunner {
   readonly neighbours: Neighbours;
   readonly connection: Connection;
   restartedAt: Nanos = 0;
+  /** That of the request whose state the last rewind has restored. */
+  position = 0;
+  /** The tokens of new logins, in place of recorded ones that no longer work. */
+  readonly tokens = new Map<Given, string>();
+  /** The step in whose state the application was restarted, and the number of operations that have left it as it was then. */
+  clean: { readonly step: string; readonly operations: number } | undefined;
 
   constructor(executor: Executor, observer: Observer, requests: readonly Recorded[]) {
     super(executor, observer);
@@ -33,6 +42,34 @@ export class RecordedRunner extends FlowRunner {
   }
 
   requestOf = (step: string): Recorded => replayOf(this.connection).steps.get(step) as Recorded;
+
+  operations = (): readonly Operation[] => this.executor.controls.recorder.soFar().operations;
+
+  /** The step in whose state the application was restarted, if no request has got past its authentication since. */
+  get unusedSinceRestart(): string | undefined {
+    const later = this.operations().slice(this.clean?.operations);
+    return later.every(({ completion }) => statusOf(completion) === 401) ? this.clean?.step : undefined;
+  }
+
+  /** Whether a service has exited, or a point has killed one. */
+  hasDiedSince(since: Nanos): boolean {
+    const { faults } = this.executor.controls.recorder.soFar();
+    const isKilled = faults.some(({ from, options }) => from >= since && options.fault === 'kill-after');
+    return isKilled || this.exits().some(({ at }) => at >= since);
+  }
+
+  /** It asks for something by a random ID that is new in each replay, and this client has not been told the new one. */
+  override staysMissing({ action, completion }: Operation, { outputs }: Instance): boolean {
+    const { needs, exchange } = this.requestOf(action);
+    const isRandomId = (given: Given): boolean => isUuid(given.value) && replayOf(this.connection).varying.has(given);
+    const isUntold = ({ giver }: Given): boolean => !((this.requests[giver] as Recorded).step in outputs);
+    const segments = segmentsOf(exchange);
+    const ids = needs.filter(({ value }) => segments.includes(value));
+    return statusOf(completion) === 404 && ids.some((id) => isRandomId(id) && isUntold(id) && this.#isAhead(id));
+  }
+
+  /** Whether the value was given after the state of the last rewind. */
+  #isAhead = ({ giver }: Given): boolean => giver >= this.position;
 
   override isRead = (step: string): boolean => this.requestOf(step).role === 'read';
 

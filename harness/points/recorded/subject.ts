@@ -23,6 +23,7 @@ import { type Phase, type Points, type Subject, stepPoints, type Task, wantedBy 
 import { accountOfSuite } from './account.ts';
 import { capture } from './capture.ts';
 import { hasPassword } from './fields.ts';
+import { limitPoints, lowersNumber } from './limits.ts';
 import type { Recorded } from './model.ts';
 import { preparationsOf } from './preparations.ts';
 import { RecordedRewinding } from './rewinding.ts';
@@ -30,6 +31,12 @@ import { recordingOf } from './roles.ts';
 import { RecordedRunner } from './runner.ts';
 import { shapesNamed, withCurrentPair, withCurrentShapes } from './selection.ts';
 import { touchedByReads } from './touches.ts';
+import { postedReadsAmong, whyNoRead } from './unseen-writes.ts';
+
+const failedSuite =
+  'the suite failed, so it may not have sent all of its requests. The stack starts with empty volumes: see the output of the suite, and fix it or add --allow-suite-failure';
+const lockedOut =
+  'most writes get HTTP 401 in a replay, and no recorded request gives their token. Let the suite log in over HTTP, or use a token that outlasts the run';
 
 /** @throws HarnessError if a replay could reach a store outside the run, or --action names no request */
 export async function learnSuite(executor: Executor, observer: Observer, selection: PointSelection): Promise<Subject> {
@@ -73,6 +80,7 @@ export async function learnSuite(executor: Executor, observer: Observer, selecti
       isDone = true;
       return points;
     }
+    if (phase === 'limits') return [{ phase, plan: () => attempt(true) }];
     return [
       { phase, plan: () => attempt(false) },
       { phase: 'restarts', plan: () => attempt(true), isDone: () => isDone },
@@ -82,6 +90,11 @@ export async function learnSuite(executor: Executor, observer: Observer, selecti
   const pairIn = ({ steps: [a, b = a] }: Staging): Pair => ({ steps: [a as StepProfile, b as StepProfile] });
   const early = likeliestFirst(flows, routine, [...examples.map((one) => [one]), ...pairs]);
   const late = pairs.filter(([, b]) => b.role === 'write');
+  const limited = examples.filter(({ step, exchange }) => !hasPassword(exchange) && isWanted(step, '/at-limit'));
+  const checks = postedReadsAmong(flows.requests)
+    .filter(({ step }) => isWanted(step))
+    .map((request) => checkOfRead(flows, rewinding, request));
+  const isFailureUnexpected = captured.hasFailed && selection.allowSuiteFailure !== true;
   return {
     baselines,
     currentId,
@@ -93,13 +106,46 @@ export async function learnSuite(executor: Executor, observer: Observer, selecti
       ),
       ...examples.flatMap((write) => tasksOf('variants', [write], (staging) => cachePoints(flows, staging))),
       ...late.flatMap((pair) => tasksOf('variants', pair, (staging) => latePoints(staging, pairIn(staging)))),
+      // A rewind brings the stock back, so the likely limits need not wait until the end.
+      ...limited.flatMap((write) =>
+        tasksOf(lowersNumber(flows, write) ? 'variants' : 'limits', [write], (staging) =>
+          limitPoints(flows, rewinding, staging),
+        ),
+      ),
+      ...checks,
     ],
-    faults: examples.flatMap((write) =>
-      tasksOf('faults', [write], async ({ steps }) => stepPoints(executor, steps[0] as StepProfile)),
-    ),
-    doubts: examples.length > 0 ? [] : [whyNoWrite(observer)],
-    account: () => accountOfSuite(flows, rewinding, captured.failure),
+    faults: [
+      ...examples.flatMap((write) =>
+        tasksOf('faults', [write], async ({ steps }) => stepPoints(executor, steps[0] as StepProfile)),
+      ),
+      ...checks,
+    ],
+    doubts: () => [
+      ...(isFailureUnexpected ? [failedSuite] : []),
+      ...(examples.length === 0 ? [whyNoWrite(observer)] : []),
+      ...(isMostlyLockedOut(examples, rewinding) ? [lockedOut] : []),
+    ],
+    account: (planned) => accountOfSuite(flows, rewinding, planned, { failure: captured.failure, isFailureUnexpected }),
   };
+}
+
+/** Both tests have this task, and the first to come to it does it. */
+function checkOfRead(flows: RecordedRunner, rewinding: RecordedRewinding, request: Recorded): Task {
+  let isDone = false;
+  async function plan(): Points {
+    if (isDone) return [];
+    const way = rewinding.usualWay;
+    const reason = await rewinding.wear.without(way, () => whyNoRead(flows, request, way));
+    if (reason !== undefined) rewinding.reasons.set(request.step, reason);
+    isDone = true;
+    return [];
+  }
+  return { phase: 'limits', plan, isDone: () => isDone };
+}
+
+function isMostlyLockedOut(writes: readonly Recorded[], { wear, reasons }: RecordedRewinding): boolean {
+  const denied = writes.filter(({ step }) => wear.lockedOut.has(step) && reasons.has(step));
+  return denied.length > writes.length / 2;
 }
 
 function refuseOutsideStores({ controls }: Executor): void {

@@ -1,9 +1,11 @@
 /** The ways back to the state before a recorded request. */
 
+import type { Operation } from '../../core/model/types.ts';
 import { restartApplication } from '../../service/changes/restart.ts';
-import type { RewindOptions } from '../../service/changes/rewind.ts';
+import type { Mark, RewindOptions } from '../../service/changes/rewind.ts';
+import type { Instance } from '../execute/flows.ts';
 import { answerIn, replayOf } from './client.ts';
-import type { Recorded } from './model.ts';
+import type { Given, Recorded } from './model.ts';
 import { type RecordedRunner, recordedInstance } from './runner.ts';
 import { loginsFor, renamed, sessionsAt } from './sessions.ts';
 
@@ -39,29 +41,78 @@ export async function goBack(
   { sessions, restarts }: Way,
   counters: RewindOptions['counters'] = 'marked',
 ): Promise<void> {
-  const { observer, executor, connection } = flows;
-  const replay = replayOf(connection);
-  function rewindTo({ mark }: Recorded, how: RewindOptions['counters'] = 'marked'): Promise<void> {
-    const texts = [...replay.sessions].filter(([given, value]) => given.nouns === undefined && given.value !== value);
-    return observer.rewind(mark, {
-      counters: how,
-      renames: new Map(texts.map(([given, value]) => [given.value, value])),
-    });
-  }
-
-  replay.sessions = sessions === 'renamed' ? renamed(sessionsAt(flows, request)) : new Map();
-  for (const token of replay.sessions.values()) connection.stack?.learnSecret(token);
-  if (restarts) {
-    executor.progress(['wait', 'restarting the application']);
-    await restartApplication(executor.controls, () => rewindTo(request, counters));
-    flows.restartedAt = executor.now();
-  }
-  for (const login of sessions === 'renewed' ? loginsFor(flows, request) : []) {
-    await rewindTo(login);
-    const { completion } = await flows.perform(recordedInstance, login.step);
-    for (const [given, value] of answerIn(connection, completion.output)?.values ?? [])
-      replay.sessions.set(given, value);
-  }
+  const replay = replayOf(flows.connection);
+  const others = sessions === 'renamed' ? renamed(sessionsAt(flows, request)) : new Map<Given, string>();
+  for (const token of others.values()) flows.connection.stack?.learnSecret(token);
+  replay.sessions = new Map([...(sessions === 'renewed' ? [] : flows.tokens), ...others]);
+  await flows.revive();
+  const isClean = flows.unusedSinceRestart === request.step;
+  if (restarts && !isClean) await restartAt(flows, request, counters);
+  if (sessions === 'renewed') await logIn(flows, request);
   // Also after a restart, because a start-up script may seed the database.
-  await rewindTo(request, counters);
+  await rewindTo(flows, request, counters);
+  flows.position = request.position;
+}
+
+/** @throws NotRewound */
+export async function restartAt(
+  flows: RecordedRunner,
+  request: Recorded,
+  counters: RewindOptions['counters'] = 'marked',
+): Promise<void> {
+  const { executor } = flows;
+  executor.progress(['wait', 'restarting the application']);
+  await restartApplication(executor.controls, () => rewindTo(flows, request, counters));
+  flows.restartedAt = executor.now();
+  flows.clean = { step: request.step, operations: flows.operations().length };
+}
+
+/** Gets tokens that all later replays use. */
+export async function logInAgain(flows: RecordedRunner, request: Recorded): Promise<readonly Operation[]> {
+  const replay = replayOf(flows.connection);
+  const step = flows.unusedSinceRestart;
+  replay.sessions = new Map();
+  const logins = await logIn(flows, request);
+  for (const [given, value] of replay.sessions) flows.tokens.set(given, value);
+  if (step !== undefined) flows.clean = { step, operations: flows.operations().length };
+  return logins;
+}
+
+async function logIn(flows: RecordedRunner, request: Recorded): Promise<readonly Operation[]> {
+  const { connection } = flows;
+  const operations: Operation[] = [];
+  for (const login of loginsFor(flows, request)) {
+    await rewindTo(flows, login);
+    const operation = await flows.perform(recordedInstance, login.step);
+    for (const [given, value] of answerIn(connection, operation.completion.output)?.values ?? [])
+      replayOf(connection).sessions.set(given, value);
+    operations.push(operation);
+  }
+  return operations;
+}
+
+/** A state that replays have led to. */
+export interface Saved {
+  readonly mark: Mark;
+  /** The tokens that its rows have in place of the recorded ones. */
+  readonly sessions: ReadonlyMap<Given, string>;
+  readonly instances: readonly Instance[];
+}
+
+export async function save({ observer, connection }: RecordedRunner, instances: readonly Instance[]): Promise<Saved> {
+  return { mark: await observer.mark(), sessions: new Map(replayOf(connection).sessions), instances };
+}
+
+/** Puts the current tokens into the rows. @throws NotRewound */
+export function rewindTo(
+  { observer, connection }: RecordedRunner,
+  state: Recorded | Saved,
+  counters: RewindOptions['counters'] = 'marked',
+): Promise<void> {
+  const renames = new Map<string, string>();
+  for (const [given, current] of replayOf(connection).sessions) {
+    const stored = ('sessions' in state && state.sessions.get(given)) || given.value;
+    if (given.nouns === undefined && stored !== current) renames.set(stored, current);
+  }
+  return observer.rewind(state.mark, { counters, renames });
 }

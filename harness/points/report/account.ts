@@ -33,7 +33,8 @@ const whyNoFinding = {
   answers: '',
   healed: ' A retry repairs it.',
   repaired: ' The application repaired it, or it did not recur.',
-  once: ' It did not recur.',
+  once: ' It did not recur in the same way in every try.',
+  unconfirmed: ' The run ended before it was confirmed.',
 };
 export type NoFinding = keyof typeof whyNoFinding;
 
@@ -120,7 +121,7 @@ export function accountOfFlows(
     ),
     ...groupsOf([...flows.unlimited], ([, tries]) => String(tries)).flatMap((same) =>
       listed(
-        `No limit found within ${formatCount(same[0][1])} tries (the flow's \`limitTries\`)`,
+        `No limit found within ${formatCount(same[0][1])} tries${executor.application.suite ? '' : " (the flow's `limitTries`)"}`,
         same.map(([step]) => step),
       ),
     ),

@@ -22,6 +22,8 @@ export interface Application {
   readonly actions: ReadonlyMap<string, ResolvedAction>;
   readonly invariants: readonly Invariant[];
   readonly acceptedStatuses?: Accepted['statuses'];
+  /** The nodes and services that may exit. */
+  readonly acceptedCrashes?: readonly string[] | undefined;
   /** How many `users` there are. Default: 1. */
   readonly users?: number | undefined;
   /** False if it has neither an invariant nor a checker. */

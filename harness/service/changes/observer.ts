@@ -53,6 +53,8 @@ export interface Observer extends Pick<Provider, 'mayOnlyRead'> {
    * @throws NotRewound, after which another rewind may still succeed
    */
   rewind(mark: Mark, options: RewindOptions): Promise<void>;
+  /** Whether a file of the application may have changed since the last mark or rewind. Files are not compared. */
+  hasChangedFiles(): Promise<boolean>;
   /** What a rewind cannot put back, and why. Known from the first mark on. */
   unrewound(): readonly string[];
   close(): void;
@@ -141,6 +143,11 @@ export async function observe(connection: Connection, mask: DataMask, sleep?: Co
         await restoreAll(mark, options);
         // The mask learns the secrets in these rows too, which renames may have changed.
         await drain();
+      }),
+    hasChangedFiles: () =>
+      inTurn(async () => {
+        const answers = await Promise.all([...(parts?.values() ?? [])].map((part) => part.hasChangedFiles?.()));
+        return answers.includes(true);
       }),
     unrewound: () => [...failures, ...[...(parts?.values() ?? [])].flatMap((part) => part.unrewound())],
     close() {

@@ -1,19 +1,23 @@
-/** Restarts the application, so that it forgets what it keeps in memory. This is no fault of the run. */
+/** Restarts the application, after an exit or so that it forgets what it keeps in memory. This is no fault of the run. */
 
 import type { ActiveFault } from '../../core/faults/cluster.ts';
+import { isRestarted } from '../../core/measure/deaths.ts';
+import { firstFaultAt } from '../../core/measure/phases.ts';
 import { closedAddress } from '../../core/model/closed-address.ts';
 import { milliseconds, seconds } from '../../core/model/define.ts';
 import type { Controls } from '../../core/model/driver.ts';
-import type { NodeId } from '../../core/model/types.ts';
+import type { NodeEvent, NodeId } from '../../core/model/types.ts';
 import { untilSettled } from '../until-settled.ts';
 import { applicationIn } from './application.ts';
 import { NotRewound } from './rewind.ts';
+import { Unobservable } from './source.ts';
 
 const pollInterval = milliseconds(25);
 const answerTimeout = seconds(120);
 const probeTimeoutMs = 5000;
 /** What a proxy answers while the server behind it starts. */
 const gatewayErrors = [502, 503, 504];
+const notFound = 404;
 
 /** @throws NotRewound if a container does not come back. If `whileStopped` throws, they are started first. */
 export async function restartApplication(controls: Controls, whileStopped: () => Promise<void>): Promise<void> {
@@ -35,6 +39,27 @@ export async function restartApplication(controls: Controls, whileStopped: () =>
     await untilSettled(controls, startInOrder(controls, kills));
     for (const [index, node] of clientNodes.entries()) await untilAnswering(controls, node, before[index]);
   }
+}
+
+/**
+ * Starts the services that have exited and have no restart policy.
+ *
+ * @param speaksHttp the client nodes are waited for until they answer
+ * @throws Unobservable if one does not come back
+ */
+export async function reviveApplication(
+  controls: Controls,
+  exits: readonly NodeEvent[],
+  speaksHttp: boolean,
+): Promise<void> {
+  const { cluster, clientNodes, recorder } = controls;
+  // Another service that ends before any fault may be a job, which must not run twice.
+  const isNeeded = ({ node, at }: NodeEvent): boolean =>
+    clientNodes.includes(node) || at >= firstFaultAt(recorder.soFar());
+  const down = exits.filter((exit) => !isRestarted(exit) && isNeeded(exit)).map(({ node }) => node);
+  const evidence = down.length > 0 ? await untilSettled(controls, cluster.restart(down)) : undefined;
+  if (evidence?.took === false) throw new Unobservable(`the application did not start after its exit: ${evidence.how}`);
+  for (const node of speaksHttp ? clientNodes : []) await untilAnswering(controls, node, notFound);
 }
 
 /** A proxy may exit if the name of its server has no address yet. */
@@ -62,7 +87,7 @@ async function untilAnswering(controls: Controls, node: NodeId, before: number |
   if (before === undefined) return;
   // A proxy answers 404 until it has been told its routes.
   const isReady = (status: number | undefined): boolean =>
-    status !== undefined && (status !== 404 || before === 404 || before >= 500);
+    status !== undefined && (status !== notFound || before === notFound || before >= 500);
   const deadline = controls.cluster.now() + answerTimeout;
   while (!isReady(await untilSettled(controls, statusAt(controls, node)))) {
     if (controls.cluster.now() > deadline) throw new NotRewound(`${node} did not answer after a restart`);

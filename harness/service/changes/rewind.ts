@@ -26,6 +26,8 @@ export interface Rewinder {
   mark(): Promise<Restore>;
   /** What it leaves as it is, and why. */
   unrewound(): readonly string[];
+  /** Whether a file may have changed since the last mark or rewind. */
+  hasChangedFiles?(): Promise<boolean>;
   /** The columns that are filled from a sequence, also in the tables that a suite has created. */
   sequences?(): readonly string[];
   /** Takes the place of the store's source, if the rewinder learns of all changes anyway. */

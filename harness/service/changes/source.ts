@@ -47,7 +47,7 @@ export const joined = (sources: readonly Source[]): Source => ({
   },
 });
 
-/** A store does not answer its observer, so nothing more can be compared. */
+/** A store does not answer its observer, or the application is gone, so nothing more can be compared. */
 export class Unobservable extends Error {}
 
 /** How long an observer waits for a table that another connection has locked. */

@@ -47,6 +47,7 @@ export function createPointRunner(explore: Explore, options: PointOptions): Poin
     isOwn,
     status: options.doing,
     found: ({ name, id = name, because, point }) => options.announce(`found ${id}: ${because}`, { finding, point }),
+    recurred: ({ because }) => options.announce(`saw a difference, which is not confirmed yet: ${because}`),
   });
   const runs: RunResult[] = [];
   return {

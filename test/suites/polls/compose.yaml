@@ -3,7 +3,7 @@ services:
     image: node:lts-slim
     init: true
     command: [node, /app/server.mjs]
-    environment: { BUG: "${BUG:-}", JOBS: "${JOBS:-}", SESSIONS: "${SESSIONS:-rows}" }
+    environment: { BUG: "${BUG:-}", EXITS: "${EXITS:-}", JOBS: "${JOBS:-}", SESSIONS: "${SESSIONS:-rows}" }
     volumes: [".:/app:ro", "${MODULES:?}:/node_modules:ro"]
     ports: ["3000"]
     depends_on: { db: { condition: service_healthy } }

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import pg from 'pg';
 
-const { BASE_URL, DB_PORT, ROUNDS = 2, FAILS } = process.env;
+const { BASE_URL, DB_PORT, ROUNDS = 2, FAILS, PRIZES } = process.env;
 const password = 'Sw0rdfish-of-ann';
 const db = new pg.Client({
   host: process.env.DB_HOST ?? '127.0.0.1',
@@ -12,7 +12,7 @@ const db = new pg.Client({
 });
 await db.connect();
 
-async function testPoll(title) {
+async function logIn() {
   const headers = { 'content-type': 'application/json' };
   async function call(path, body) {
     const response = await fetch(BASE_URL + path, {
@@ -23,6 +23,20 @@ async function testPoll(title) {
     return response.json();
   }
   headers.authorization = `Bearer ${(await call('/login', { name: 'ann', password })).ticket}`;
+  return call;
+}
+
+async function testPrizes() {
+  const call = await logIn();
+  const { id } = await call('/prizes', { stock: 1000 });
+  await call('/redeem', { claim: (await call(`/prizes/${id}/claims`, {})).id });
+  assert.equal((await call(`/prizes/${id}`)).stock, 999);
+  await call('/exports', {});
+  assert.equal((await call('/exports')).count, 1);
+}
+
+async function testPoll(title) {
+  const call = await logIn();
   const { id } = await call('/polls', { title });
   await call(`/polls/${id}/vote`, {});
   await call(`/polls/${id}/seat`, { name: 'ann' });
@@ -36,5 +50,6 @@ for (let round = 0; round < Number(ROUNDS); round++) {
   await db.query("INSERT INTO users VALUES ('ann', $1)", [password]);
   await Promise.all(['lunch', 'venue', 'date'].map(testPoll));
 }
+if (PRIZES) await testPrizes();
 await db.end();
 assert.ok(!FAILS);

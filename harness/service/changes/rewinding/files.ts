@@ -16,6 +16,7 @@ export async function rewindFiles(folder: OwnFolder): Promise<Rewinder> {
   const unmarked = new Set<string>();
   const openGroups = new Set<string>();
   let [isDown, startedAt] = [false, 0];
+  let hasChanged = false;
   const placeOf = (path: string): string => posix.join(folder.path, path);
   // The name of a file may be a session's token.
   function skip(path: string, why: string): void {
@@ -34,7 +35,9 @@ export async function rewindFiles(folder: OwnFolder): Promise<Rewinder> {
     for (const change of scan?.changes ?? []) {
       const { path, entry } = change;
       const text = entry && JSON.stringify(entry);
-      if (skipped.has(path) || text === journal.rowsOf(path)[0]?.text) continue;
+      if (text === journal.rowsOf(path)[0]?.text) continue;
+      hasChanged = true;
+      if (skipped.has(path)) continue;
       if (isFromStart(change, scan?.startedAt ?? 0)) skip(path, 'which it writes when it starts');
       else journal.replace(path, text === undefined ? [] : [text]);
       if (startedAt === 0) continue;
@@ -66,11 +69,17 @@ export async function rewindFiles(folder: OwnFolder): Promise<Rewinder> {
   try {
     await pull();
   } catch (error) {
-    return leaving(`files under \`${folder.path}\` of ${folder.node} (${reasonOf(error)})`);
+    const unseen = `files under \`${folder.path}\` of ${folder.node} (${reasonOf(error)})`;
+    return { ...leaving(unseen), hasChangedFiles: async () => true };
   }
   const rows = rewinderOf({ journal, skipped, pull, write, isAway: () => isDown });
   return {
     unrewound: () => [...new Set(skipped.values())],
+    hasChangedFiles: () =>
+      pull().then(
+        () => hasChanged,
+        () => true,
+      ),
     async mark() {
       const restore = await rows.mark();
       for (const path of unmarked) {
@@ -79,10 +88,13 @@ export async function rewindFiles(folder: OwnFolder): Promise<Rewinder> {
         if (size > maxCharactersPerPath) skip(path, 'which have too many large versions');
       }
       unmarked.clear();
-      return (options) =>
-        restore(options).catch((error: unknown) => {
+      hasChanged = false;
+      return async (options) => {
+        await restore(options).catch((error: unknown) => {
           throw error instanceof NotRewound ? new NotRewound('a file differs from what was written back') : error;
         });
+        hasChanged = false;
+      };
     },
   };
 }

@@ -1,0 +1,182 @@
+/** Repeats a recorded write until it is refused, and saves the state with one unit left. Two requests then race for that unit. */
+
+import { formatCount } from '../../core/measure/format.ts';
+import type { Operation } from '../../core/model/types.ts';
+import { isAccepted } from '../../service/actions/answers.ts';
+import { partsOf } from '../../service/actions/edits.ts';
+import { leavesOf } from '../../service/json.ts';
+import { factsOfRows } from '../check/facts.ts';
+import { isIgnored } from '../check/rules.ts';
+import { type Instance, withOutput } from '../execute/flows.ts';
+import { isLimit, throttlePause } from '../execute/repeater.ts';
+import { type Counter, counterIn, defaultTries, extension, pairOf, pointsAt, usesUp } from '../learn/limits.ts';
+import { noteUnstaged, type Staging, whyRefused } from '../learn/pairs.ts';
+import type { Fact, Setup, StepProfile } from '../model.ts';
+import type { Points } from '../subject.ts';
+import type { Recorded } from './model.ts';
+import type { RecordedRewinding } from './rewinding.ts';
+import { type RecordedRunner, recordedInstance } from './runner.ts';
+import { sessionsAt } from './sessions.ts';
+import { goBack, type Saved, save, type Way } from './ways.ts';
+
+interface Search {
+  readonly flows: RecordedRunner;
+  readonly write: Recorded;
+  readonly way: Way;
+  /** The requests that each rival sends first, such as those that fill a cart. */
+  readonly own: readonly Recorded[];
+  readonly lowered?: Setup['lowered'];
+}
+
+interface Repeats {
+  /** What each accepted request changed. */
+  readonly effects: readonly (readonly Fact[])[];
+  readonly refused?: Operation;
+  /** The state before the last accepted request, with its client and a rival who has come as far. */
+  readonly last?: Saved | undefined;
+}
+
+/** Whether the recorded write lowered a stored number, as an order lowers a stock. */
+export function lowersNumber(flows: RecordedRunner, { changes }: Recorded): boolean {
+  const facts = factsOfRows(changes, flows.originOf([])).filter((fact) => !isIgnored(fact, flows.profile));
+  const recounted = facts.filter(({ aspect }) => aspect === 'count').map(({ subject }) => subject);
+  return facts.some(
+    ({ aspect, value, subject }) => aspect === 'sum' && Number(value) < 0 && !recounted.includes(subject),
+  );
+}
+
+export async function limitPoints(flows: RecordedRunner, rewinding: RecordedRewinding, staging: Staging): Points {
+  const [profile] = staging.steps as [StepProfile];
+  const { request: write, way } = rewinding.proofOf(profile.step);
+  flows.executor.progress(['step', `looking for a limit of \`${write.route}\``]);
+  const found = await rewinding.wear.without(way, () => findLimit({ flows, write, way, own: [] }, profile));
+  if (found === undefined) return [];
+  if (typeof found === 'string') return noteUnstaged(staging, pairOf(profile, {}, true), found);
+
+  const pair = pairOf(profile, found.setup, true, found.counter);
+  rewinding.atLimit.set(write.step, found.last);
+  const points = await pointsAt(staging, pair);
+  return points.length > 0 ? points : noteUnstaged(staging, pair, 'the limit did not show again after a rewind');
+}
+
+interface Limit {
+  readonly setup: Setup;
+  readonly counter: Counter | undefined;
+  readonly last: Saved;
+}
+
+/** Resolves to a reason if there may be a limit that cannot be reached, and to undefined if there is no sign of one. */
+async function findLimit(alone: Search, profile: StepProfile): Promise<Limit | string | undefined> {
+  const { flows, write } = alone;
+  const { effects, refused } = await repeat(alone, 2);
+  const [first = [], second = []] = effects;
+  const counter = counterIn(first, second);
+  if (counter !== undefined || usesUp(second, profile.tables)) return reachLimit(alone, counter);
+
+  // A cart is paid only once, but many carts may share a stock.
+  const withRivals = { ...alone, own: ownRequestsOf(flows, write) };
+  const rivals = withRivals.own.length > 0 ? await repeat(withRivals, 2) : { effects: [] };
+  const [ofOwner = [], ofRival = []] = rivals.effects;
+  const shared = counterIn(ofOwner, ofRival);
+  const isLastUnit = rivals.effects.length === 1 && rivals.refused?.action === write.step;
+  if (shared !== undefined || (isLastUnit && lowersNumber(flows, write))) return reachLimit(withRivals, shared);
+  if (rivals.effects.length === 2 || !lowersNumber(flows, write)) return undefined;
+  return `it lowers a number, but ${refused ? whyRefused(refused) : 'has no such effect'} if it is sent again. Let a test take the last unit, and then ask for one more`;
+}
+
+async function reachLimit(search: Search, counter: Counter | undefined): Promise<Limit | string | undefined> {
+  const { flows, write } = search;
+  const room = counter && counter.by < 0 ? Math.floor(counter.start / -counter.by) : 0;
+  const lowered = counter && room > defaultTries ? loweringOf(search, counter) : undefined;
+  if (lowered !== undefined) {
+    const repeats = await repeat({ ...search, lowered }, 2);
+    if (repeats.refused && repeats.last) return limitAfter({ ...search, lowered }, repeats, counter);
+  }
+  if (room > extension * defaultTries) {
+    return `\`${counter?.column}\` lasts for about ${formatCount(room)} more requests: let the test start with less`;
+  }
+  const tries = Math.max(defaultTries, room);
+  const repeats = await repeat(search, tries + 1);
+  if (repeats.refused !== undefined) return limitAfter(search, repeats, counter);
+  flows.unlimited.set(write.route, tries);
+  return undefined;
+}
+
+/** Call it right after the repeats. */
+async function limitAfter(search: Search, repeats: Repeats, counter: Counter | undefined): Promise<Limit | string> {
+  const { flows, write, own, lowered } = search;
+  const { effects, last } = repeats;
+  const refused = repeats.refused as Operation;
+  const refusal = `${whyRefused(refused)} after ${effects.length} requests`;
+  if (last === undefined || !isLimit(refused)) return `${refusal}, which is not taken for a limit`;
+  await flows.executor.controls.sleep(throttlePause(flows.executor));
+  const later = await flows.perform(last.instances.at(-1) as Instance, write.step);
+  if (isAccepted(later)) return `${refusal}, but only for a while`;
+
+  const rivals = { own: own.map(({ step }) => step), hasSameName: own.length === 0, isSameUser: true };
+  return { counter, last, setup: { rivals, used: effects.length - 1, ...(lowered && { lowered }) } };
+}
+
+/** Sends the write until this many are accepted, or one is not. */
+async function repeat(search: Search, total: number): Promise<Repeats> {
+  const { flows, write, own } = search;
+  const effects: (readonly Fact[])[] = [];
+  let client = await begin(search);
+  let last: Saved | undefined;
+  while (effects.length < total) {
+    flows.executor.progress(['wait', `looking for a limit of \`${write.route}\` (${effects.length} accepted)`]);
+    // The rival fills its cart first, because that may be refused once the last unit is gone.
+    const rival = await sendAll(flows, client, own);
+    const clients = own.length === 0 ? [client] : [client, { ...rival, key: `${rival.key}-rival` }];
+    const before = await save(flows, clients);
+    await flows.observer.drain();
+    const operation = await flows.perform(client, write.step);
+    if (!isAccepted(operation)) return { effects, refused: operation, last };
+    const { stores } = await flows.observer.drain();
+    effects.push(factsOfRows(stores, flows.originOf([])).filter((fact) => !isIgnored(fact, flows.profile)));
+    last = before;
+    client = rival;
+  }
+  return { effects, last };
+}
+
+/** Reaches the state before the write. With a lower number in an earlier request, that takes the writes since then. */
+async function begin({ flows, write, way, lowered }: Search): Promise<Instance> {
+  if (lowered === undefined) {
+    await goBack(flows, write, way);
+    return recordedInstance;
+  }
+  const creator = flows.requestOf(lowered.step);
+  await goBack(flows, creator, way);
+  const created = await flows.perform({ ...recordedInstance, edit: lowered.edit }, creator.step);
+  const between = flows.requests.slice(creator.position + 1, write.position);
+  const needed = between.filter(({ role, gives }) => role === 'write' || gives.length > 0);
+  return sendAll(flows, withOutput(recordedInstance, created), needed);
+}
+
+async function sendAll(flows: RecordedRunner, start: Instance, requests: readonly Recorded[]): Promise<Instance> {
+  let client = start;
+  for (const { step } of requests) client = withOutput(client, await flows.perform(client, step));
+  return client;
+}
+
+/** The latest write that created something which this one names, and the writes that have worked on that since. */
+function ownRequestsOf(flows: RecordedRunner, write: Recorded): readonly Recorded[] {
+  const sessions = sessionsAt(flows, write);
+  const givers = write.needs.filter((given) => !sessions.includes(given)).map(({ giver }) => giver);
+  const earlier = flows.neighbours.before(write).filter(({ role }) => role === 'write');
+  const creator = earlier.findLast(({ position }) => givers.includes(position));
+  if (creator === undefined) return [];
+  return [creator, ...earlier.filter(({ needs }) => needs.some(({ giver }) => giver === creator.position))];
+}
+
+/** Finds the request that set the counter, and lets it set only as much as one write takes. */
+function loweringOf({ flows, write }: Search, counter: Counter): Setup['lowered'] {
+  for (const { step, exchange, changes } of flows.neighbours.before(write).toReversed()) {
+    if (!changes.some(({ table }) => counter.column.startsWith(`${table}.`))) continue;
+    const { body } = partsOf(exchange.path, exchange);
+    const at = [...leavesOf(body, ['body'])].filter(([, leaf]) => Number(leaf) === counter.start).map(([path]) => path);
+    if (at.length > 0) return { step, edit: { do: 'set', at, to: -counter.by } };
+  }
+  return undefined;
+}

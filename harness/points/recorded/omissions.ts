@@ -1,0 +1,71 @@
+/** Each recorded request that may write has points, has been seen to change nothing, or is a gap. */
+
+import { isWrite } from '../../core/calls/effects.ts';
+import { stepIdOf } from '../../core/model/flow-step.ts';
+import { groupsOf } from '../../core/util/groups.ts';
+import { isWrite as asksToWrite } from '../../record/capture/exchange.ts';
+import { suggestsLogin } from '../../record/plan/hints.ts';
+import { factsOfRows } from '../check/facts.ts';
+import { isIgnored } from '../check/rules.ts';
+import type { FlowRunner } from '../execute/flows.ts';
+import { hasPassword } from './fields.ts';
+import type { Recorded } from './model.ts';
+
+export type Omission = {
+  /** Its route. */
+  readonly request: string;
+  readonly because: string;
+  /** It may have a bug that this run cannot find. */
+  readonly isGap: boolean;
+};
+
+type Recording = Pick<FlowRunner, 'profile' | 'originOf'> & { readonly requests: readonly Recorded[] };
+
+/**
+ * @param planned the shapes that have a point
+ * @param reasons by step: what a replay has shown to be in the way
+ */
+export function omissionsOf(
+  recording: Recording,
+  planned: ReadonlySet<string>,
+  reasons: ReadonlyMap<string, string>,
+): readonly Omission[] {
+  const { requests } = recording;
+  const reasonsByShape = new Map([...reasons].map(([step, reason]) => [stepIdOf(step), reason]));
+  const routesOf = (some: readonly Recorded[]): ReadonlySet<string> => new Set(some.map(({ route }) => route));
+  const writing = routesOf(requests.filter(({ role }) => role === 'write'));
+  const accepted = routesOf(requests.filter(({ role }) => role !== 'refused'));
+
+  function omissionOf(request: Recorded): Omission | undefined {
+    const { role, step, route, exchange } = request;
+    const gap = (because: string): Omission => ({ request: route, because, isGap: true });
+    const reason = reasonsByShape.get(stepIdOf(step));
+    if (role === 'write') return planned.has(stepIdOf(step)) ? undefined : gap(reason ?? 'the run did not come to it');
+    if (role === 'reset') return gap('it empties a table, as a fixture does');
+    if (hasChangedRows(recording, request)) {
+      return gap(`it changed data although it ${role === 'refused' ? 'was refused' : 'looks like a read'}`);
+    }
+    if (!asksToWrite(exchange)) return undefined;
+    if (exchange.status >= 500) return gap(`it got HTTP ${exchange.status}`);
+    if (role === 'refused') return accepted.has(route) ? undefined : gap('it was always refused');
+    if (request.hasChangedFiles) return gap('it changed only files, where no call can be held');
+    if (reason !== undefined) return gap(reason);
+    if (writing.has(route)) return undefined;
+    if (role === 'read') return { request: route, because: 'it only reads', isGap: false };
+    return { ...gap('it changed no database in a container and no stub'), isGap: !isLogin(request) };
+  }
+
+  const all = requests.flatMap((request) => omissionOf(request) ?? []);
+  const withGaps = new Set(all.filter(({ isGap }) => isGap).map(({ request }) => request));
+  const shown = all.filter(({ request, isGap }) => isGap || !withGaps.has(request));
+  return groupsOf(shown, ({ request, because }) => request + because).map(([first]) => first);
+}
+
+/** The effect of a login may be only its token. */
+export const isLogin = ({ exchange, gives }: Recorded): boolean =>
+  suggestsLogin(exchange) ? gives.length > 0 || hasPassword(exchange) : gives.length > 0 && hasPassword(exchange);
+
+/** Times do not count, and neither does what changes by itself. */
+function hasChangedRows({ profile, originOf }: Recording, { calls, changes }: Recorded): boolean {
+  return calls.some(isWrite) && factsOfRows(changes, originOf([])).some((fact) => !isIgnored(fact, profile));
+}
