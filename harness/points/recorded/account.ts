@@ -3,15 +3,14 @@
 import { counted } from '../../core/measure/format.ts';
 import { stepIdOf, stepNameOf } from '../../core/model/flow-step.ts';
 import { groupsOf } from '../../core/util/groups.ts';
+import type { SuiteEnd } from '../../record/command/suite.ts';
 import type { FlowPoint } from '../model.ts';
 import { type Account, listed } from '../report/account.ts';
 import { omissionsOf } from './omissions.ts';
 import type { RecordedRewinding } from './rewinding.ts';
 import type { RecordedRunner } from './runner.ts';
 
-interface Ending {
-  /** A sentence, if the suite failed or was stopped. */
-  readonly failure: string | undefined;
+interface Ending extends SuiteEnd {
   /** It failed, and the user has not allowed that. */
   readonly isFailureUnexpected: boolean;
 }
@@ -20,7 +19,7 @@ export function accountOfSuite(
   flows: RecordedRunner,
   rewinding: RecordedRewinding,
   planned: readonly FlowPoint[],
-  { failure, isFailureUnexpected }: Ending,
+  { failure, usedHttps, isFailureUnexpected }: Ending,
 ): Account {
   const { requests, observer } = flows;
   const writes = requests.filter(({ role }) => role === 'write');
@@ -34,13 +33,14 @@ export function accountOfSuite(
   const limits = flows.unstaged.filter(({ variant }) => variant?.name === 'at-limit');
   const gaps = [...leftOut.filter(({ isGap }) => isGap), ...unread, ...shortened, ...withFiles, ...limits];
   return {
-    partial: failure !== undefined || gaps.length > 0,
+    partial: failure !== undefined || usedHttps || gaps.length > 0,
     account: [
       `Recorded ${counted(requests.length, 'request')}, with ${counted(writes.length, 'write')} of ${counted(shapes, 'shape')}.`,
       ...byWay.map((same) => `Replayed ${counted(same.length, 'write')} after ${same[0].way.name}.`),
     ],
     notes: [
       ...(failure === undefined ? [] : [`${failure} What it did was tested`]),
+      ...(usedHttps ? ['Not tested, because they cannot be recorded: the requests that used HTTPS'] : []),
       ...groupsOf(leftOut, ({ because, isGap }) => because + isGap).flatMap((same) =>
         listed(
           `${same[0].isGap ? 'Not tested' : 'Left out'}, because ${same[0].because}`,

@@ -123,7 +123,7 @@ export function createBank(cluster: Cluster, design: Design) {
       await send({ method: 'GET', path: '/state', headers, body: '' });
     }
     const hasFailed = design.suiteFails === true;
-    return { hasFailed, failure: hasFailed ? 'The suite ended with exit code 1.' : undefined };
+    return { hasFailed, usedHttps: false, failure: hasFailed ? 'The suite ended with exit code 1.' : undefined };
   };
 
   return {

@@ -5,6 +5,7 @@ import { milliseconds } from '../../core/model/define.ts';
 import type { Call, Nanos } from '../../core/model/types.ts';
 import { groupBy } from '../../core/util/groups.ts';
 import { isWrite as asksToWrite, type Exchange } from '../../record/capture/exchange.ts';
+import type { SuiteEnd } from '../../record/command/suite.ts';
 import type { Application } from '../../service/actions/workload.ts';
 import type { Observer } from '../../service/changes/observer.ts';
 import { type Background, inSendingOrder, ownCalls } from '../calls/traffic.ts';
@@ -25,9 +26,7 @@ export interface Capture {
   readonly between: readonly Call[];
   /** How long the work of a request may pause. */
   readonly pause: Nanos;
-  /** A sentence, if the suite failed or was stopped. */
-  readonly failure: string | undefined;
-  readonly hasFailed: boolean;
+  readonly end: SuiteEnd;
 }
 
 type Timed = Omit<Captured, 'calls'> & { readonly from: Nanos; readonly to: Nanos };
@@ -45,7 +44,7 @@ export async function capture(
     for (const secret of secretsOf(exchange)) stack?.learnSecret(secret);
   }
 
-  const { failure, hasFailed } = await suite.record(controls, async (sent) => {
+  const end = await suite.record(controls, async (sent) => {
     learnSecrets(sent);
     const { stores: seeded } = await observer.drain();
     const mark = await observer.mark();
@@ -65,7 +64,7 @@ export async function capture(
   const pause = await watchDelayedWork(executor, since, suiteKey);
   timed.sort((a, b) => a.from - b.from);
   const sorted = withCalls(timed, inSendingOrder(executor.answeredSince(since)), executor.background);
-  return { ...withoutWorkers(sorted, controls.clientNodes), pause, failure, hasFailed };
+  return { ...withoutWorkers(sorted, controls.clientNodes), pause, end };
 }
 
 /** A long poll ends its turn early, so each call belongs to the last request that began before it. */

@@ -94,7 +94,7 @@ export async function learnSuite(executor: Executor, observer: Observer, selecti
   const checks = postedReadsAmong(flows.requests)
     .filter(({ step }) => isWanted(step))
     .map((request) => checkOfRead(flows, rewinding, request));
-  const isFailureUnexpected = captured.hasFailed && selection.allowSuiteFailure !== true;
+  const isFailureUnexpected = captured.end.hasFailed && selection.allowSuiteFailure !== true;
   return {
     baselines,
     currentId,
@@ -125,7 +125,7 @@ export async function learnSuite(executor: Executor, observer: Observer, selecti
       ...(examples.length === 0 ? [whyNoWrite(observer)] : []),
       ...(isMostlyLockedOut(examples, rewinding) ? [lockedOut] : []),
     ],
-    account: (planned) => accountOfSuite(flows, rewinding, planned, { failure: captured.failure, isFailureUnexpected }),
+    account: (planned) => accountOfSuite(flows, rewinding, planned, { ...captured.end, isFailureUnexpected }),
   };
 }
 
@@ -159,8 +159,10 @@ function refuseOutsideStores({ controls }: Executor): void {
 }
 
 function whyNoWrite(observer: Observer): string {
+  const unrecorded =
+    'If the tests call the application in their own process or start it on the host, let them send HTTP to BASE_URL instead';
   const gaps = observer.gaps().join(', ');
-  return `no successful request of the suite wrote to PostgreSQL, MySQL, MariaDB, MongoDB, Redis or a stub${gaps && `. Not observed: ${gaps}`}`;
+  return `no successful request of the suite wrote to PostgreSQL, MySQL, MariaDB, MongoDB, Redis or a stub${gaps && `. Not observed: ${gaps}`}. ${unrecorded}`;
 }
 
 function asWinner({ tails, latencies }: FlowRunner, winner: StepProfile, { step }: Recorded): StepProfile {

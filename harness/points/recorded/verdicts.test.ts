@@ -59,7 +59,7 @@ async function explore(design: Design, selection: PointSelection = {}, kind = ra
       ...notebook,
       roles: () => ({ api: 'node' }),
       node: () => ({ start() {}, onMessage() {}, onRequest() {}, inspect: () => ({}) }),
-      clients: { bank: () => recordedClient(connection) },
+      clients: { bank: (_, options) => recordedClient(connection, options) },
     },
     scenario,
     registries: { workloads: { bank: workloadOf('bank', application) }, nemeses: {} },

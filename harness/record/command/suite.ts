@@ -26,7 +26,7 @@ export interface Suite {
   record(controls: Controls, watch: Watch, limit?: Nanos): Promise<SuiteEnd>;
 }
 
-interface SuiteEnd {
+export interface SuiteEnd {
   /** A sentence, if the suite failed or was stopped. */
   readonly failure: string | undefined;
   /** It ended with an error before the limit. */
