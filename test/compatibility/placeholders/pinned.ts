@@ -1,6 +1,6 @@
 /**
  * A large suite stores a passing history as a placeholder, and regenerates it from its header. These are the placeholders of
- * `pitchpole run --seed 1` of each release that wrote any, and those of each contract's scenarios in 0.9.0.
+ * `pitchpole run --seed 1` of each release that wrote any, and those of each contract's scenarios since 0.9.0.
  * Never record them again: if a digest differs, a user's stored run no longer opens.
  */
 import { describe, expect, it } from 'vitest';
@@ -31,7 +31,7 @@ function read(record: string): Placeholder[] {
 const titleOf = ({ owner, header }: Placeholder): string => `${owner}: ${header.flaw}, seed ${header.seed}`;
 
 export function regeneratesDefaultRuns(choose: Choice): void {
-  describe.each(['1f1cbc9', 'df2d2cfd', '7f2163ce'])('the default run of %s', (commit) => {
+  describe.each(['1f1cbc9', 'df2d2cfd', '7f2163ce', 'bd3bd5ce'])('the default run of %s', (commit) => {
     for (const placeholder of choose(read(commit))) {
       it(titleOf(placeholder), async () => {
         const origin = originOf(placeholder.header, catalogue);
@@ -43,8 +43,8 @@ export function regeneratesDefaultRuns(choose: Choice): void {
 }
 
 export function regeneratesContracts(choose: Choice): void {
-  describe('the contracts of 7f2163ce', () => {
-    for (const placeholder of choose(read('7f2163ce-contracts'))) {
+  describe.each(['7f2163ce', 'bd3bd5ce'])('the contracts of %s', (commit) => {
+    for (const placeholder of choose(read(`${commit}-contracts`))) {
       it(titleOf(placeholder), async () => {
         const { owner, header, hash } = placeholder;
         const target = await serviceNamed(owner, header.variant);
