@@ -5,8 +5,10 @@
  * A write that is still pending may take effect between two final reads. A difference that only such a write explains makes
  * the verdict unknown.
  */
+
 import type { History, Json, NodeId, Operation } from '../../harness/core/model/types.ts';
 import { type Anomaly, type Checker, invalid, unknown, type Verdict, valid } from '../../harness/core/model/verdict.ts';
+import { withLossCount } from '../lib/losses.ts';
 import { clientNodesOf } from '../lib/services.ts';
 import { append } from '../models/collections.ts';
 import { byKey } from './weak-consistency.ts';
@@ -34,7 +36,8 @@ function check(history: History): Verdict {
     else anomalies.push(...lostWrite(group, reads, from));
   }
   const text = `${checked} keys compared across nodes in the final reads, ${anomalies.length} wrong`;
-  if (anomalies.length > 0) return invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`);
+  const loss = { anomaly: 'lost-write', of: checked, noun: 'key' };
+  if (anomalies.length > 0) return invalid(name, withLossCount(anomalies, loss), `${text}. ${anomalies[0]?.because}`);
   if (checked === 0 || unread > 0) return unknown(name, `${text}; ${unread} keys were read from fewer than two nodes`);
   if (unsettled > 0) return unknown(name, `${text}; ${unsettled} were still being written`);
   return valid(name, text);

@@ -10,6 +10,7 @@ import type { History, Json, NodeId, Operation } from '../../harness/core/model/
 import type { Anomaly, Checker, Verdict } from '../../harness/core/model/verdict.ts';
 import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
 import { defined } from '../../harness/core/util/defined.ts';
+import { withLossCount } from '../lib/losses.ts';
 import { clientNodesOf, withEmptyReads } from '../lib/services.ts';
 import { withProofs } from '../lib/with-proofs.ts';
 
@@ -38,7 +39,14 @@ function check(history: History): Verdict {
   const text = `${acknowledged} acknowledged, ${missing.length} missing from final reads, ${unexpected.length} unexpected`;
   const anomalies = [...missing.slice(0, maxListed), ...unexpected.slice(0, maxListed)];
   const details = { acknowledged, missing: missing.length, strange: unexpected.length, silent };
-  if (anomalies.length > 0) return invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`, details);
+  const loss = {
+    anomaly: 'lost-write',
+    lost: missing.filter((one) => one.name === 'lost-write').length,
+    of: acknowledged,
+    noun: 'acknowledged value',
+  };
+  if (anomalies.length > 0)
+    return invalid(name, withLossCount(anomalies, loss), `${text}. ${anomalies[0]?.because}`, details);
   if (silent.length > 0) return unknown(name, `${text}; no final read from ${silent.join(', ')}`, details);
   if (acknowledged === 0) return unknown(name, 'nothing was acknowledged', details);
   return valid(name, text, details);

@@ -2,6 +2,7 @@ import { formatCount, formatDuration } from '../../harness/core/measure/format.t
 import type { History, Json, Nanos, Operation } from '../../harness/core/model/types.ts';
 import type { Anomaly, Checker, Verdict } from '../../harness/core/model/verdict.ts';
 import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
+import { withLossCount } from '../lib/losses.ts';
 import { numberIn } from './fields.ts';
 
 export interface MutualExclusionOptions {
@@ -83,7 +84,14 @@ function check(history: History, options: MutualExclusionOptions): Verdict {
   const counts = [...countByName].map(([kind, count]) => `, ${formatCount(count)} × ${kind}`).join('');
   const text = `${formatCount(grants)} grants, ${formatCount(writes)} guarded writes${counts}`;
   const details = { grants, writes, ...Object.fromEntries(countByName) };
-  if (anomalies.length > 0) return invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`, details);
+  const loss = {
+    anomaly: 'lost-write',
+    lost: countByName.get('lost-write') ?? 0,
+    of: writes,
+    noun: 'acknowledged write',
+  };
+  if (anomalies.length > 0)
+    return invalid(name, withLossCount(anomalies, loss), `${text}. ${anomalies[0]?.because}`, details);
   const lack = lackOf(history, granted, options);
   if (lack !== undefined) return unknown(name, lack, details);
   if (unread > 0) return unknown(name, `${text}; ${formatCount(unread)} writes were never read back`, details);

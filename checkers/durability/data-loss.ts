@@ -11,6 +11,7 @@ import type { History, Json, JsonObject, Operation } from '../../harness/core/mo
 import type { Anomaly, Checker, Verdict } from '../../harness/core/model/verdict.ts';
 import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
 import { defined } from '../../harness/core/util/defined.ts';
+import { withLossCount } from '../lib/losses.ts';
 import { withEmptyReads } from '../lib/services.ts';
 import { withProofs } from '../lib/with-proofs.ts';
 import { append } from '../models/collections.ts';
@@ -75,7 +76,9 @@ function check(history: History, { lossWithinMs }: DataLossOptions): Verdict {
   const { acknowledged, lost, phantoms, duplicated, recovered, unread } = others;
   const text = `${acknowledged} acknowledged, ${lost} lost, ${phantoms} never written, ${duplicated} duplicated, ${recovered} of unknown outcome found`;
   const details = { ...others, ...(lossWithinMs === undefined ? {} : { excused: tolerated }), keys: byKey.size };
-  if (anomalies.length > 0) return invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`, details);
+  const loss = { anomaly: 'lost-write', lost, of: acknowledged, noun: 'acknowledged write' };
+  if (anomalies.length > 0)
+    return invalid(name, withLossCount(anomalies, loss), `${text}. ${anomalies[0]?.because}`, details);
   if (unread > 0) return unknown(name, `${text}; no final read followed ${unread} acknowledged values`, details);
   return valid(name, text, details);
 }

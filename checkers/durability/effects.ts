@@ -7,6 +7,7 @@
 import { precedes } from '../../harness/core/history/precedes.ts';
 import type { History, Json, Operation } from '../../harness/core/model/types.ts';
 import { type Anomaly, type Checker, invalid, unknown, type Verdict, valid } from '../../harness/core/model/verdict.ts';
+import { withLossCount } from '../lib/losses.ts';
 import { withProofs } from '../lib/with-proofs.ts';
 import { append } from '../models/collections.ts';
 
@@ -35,7 +36,10 @@ export const effects = (): Checker =>
       });
       const anomalies = [...miscounted, ...reordered(published, positions)];
       const text = `${published.length} events, ${positions.size} handled, ${anomalies.length} anomalies`;
-      return anomalies.length > 0 ? invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`) : valid(name, text);
+      const loss = { anomaly: 'lost-event', of: published.length, noun: 'event' };
+      return anomalies.length > 0
+        ? invalid(name, withLossCount(anomalies, loss), `${text}. ${anomalies[0]?.because}`)
+        : valid(name, text);
     },
   });
 

@@ -1,8 +1,11 @@
 /** Anomalies and the verdict, shared by the checkers for pitchpole's and Jepsen's Kafka histories. */
+
 import { compareWhole, type Whole } from '../../harness/core/history/exact-json.ts';
+import { counted, formatCount } from '../../harness/core/measure/format.ts';
 import type { Json, Operation } from '../../harness/core/model/types.ts';
 import { type Anomaly, invalid, unknown, type Verdict, valid } from '../../harness/core/model/verdict.ts';
 import { defined } from '../../harness/core/util/defined.ts';
+import { withRemark } from '../lib/losses.ts';
 import { prefixLength } from '../models/collections.ts';
 
 /** Anomalies of one kind that are listed. The rest are only counted. */
@@ -128,7 +131,15 @@ export function kafkaVerdict(found: readonly Anomaly[], counts: Counts, remark =
   const details = { sent, logs, polls, unseen, anomalies: Object.fromEntries(byName) };
   if (anomalies.length > 0) {
     const kinds = [...byName].map(([name, count]) => `${count} ${name}`).join(', ');
-    return invalid('kafka', anomalies, `${text}: ${kinds}. ${anomalies[0]?.because}`, details);
+    const losses = found.filter(({ name }) => name === 'lost-write');
+    const lost = new Set(losses.map(({ keys, values }) => JSON.stringify([keys, values]))).size;
+    const listed = withRemark(
+      anomalies,
+      'lost-write',
+      () =>
+        `In all, the logs lost at least ${counted(lost, 'message')}, and ${formatCount(unseen)} of ${formatCount(sent)} acknowledged ones were never polled.`,
+    );
+    return invalid('kafka', listed, `${text}: ${kinds}. ${anomalies[0]?.because}`, details);
   }
   if (sent === 0) return unknown('kafka', 'no message was acknowledged', details);
   return unseen > 0 ? unknown('kafka', text, details) : valid('kafka', text, details);

@@ -7,6 +7,7 @@
 
 import type { History, Json, Operation } from '../../harness/core/model/types.ts';
 import { type Anomaly, type Checker, invalid, unknown, type Verdict, valid } from '../../harness/core/model/verdict.ts';
+import { withLossCount } from '../lib/losses.ts';
 import { withProofs } from '../lib/with-proofs.ts';
 import { append } from '../models/collections.ts';
 import { list } from '../models/model-adapter.ts';
@@ -26,10 +27,11 @@ const anomaly = (name: string, because: string, element: Element, ...operations:
   values: [JSON.parse(String(element)) as Json],
 });
 
-function verdictOf(name: string, counts: string, anomalies: readonly Anomaly[]): Verdict {
+function verdictOf(name: string, counts: string, anomalies: readonly Anomaly[], elements: number): Verdict {
   if (anomalies.length === 0) return valid(name, `${counts}: nothing lost`);
   const found = anomalies.length === 1 ? '1 anomaly' : `${anomalies.length} anomalies`;
-  return invalid(name, anomalies.slice(0, maxListed), `${counts}: ${found}. ${anomalies[0]?.because}`);
+  const all = withLossCount(anomalies, { anomaly: 'lost-element', of: elements, noun: 'element' });
+  return invalid(name, all.slice(0, maxListed), `${counts}: ${found}. ${anomalies[0]?.because}`);
 }
 
 /**
@@ -90,7 +92,7 @@ function checkSet({ operations }: History): Verdict {
     anomalies.push(anomaly('lost-element', because, element, ...new Set([add, proof, last])));
   }
   const counts = `${adds.size} elements added, ${reads.length} reads`;
-  if (anomalies.length > 0 || stable > 0) return verdictOf('set-full', counts, anomalies);
+  if (anomalies.length > 0 || stable > 0) return verdictOf('set-full', counts, anomalies, adds.size);
   return unknown('set-full', `${counts}: the last read has no element, and began before any add was acknowledged`);
 }
 
@@ -124,7 +126,7 @@ function checkQueue({ operations }: History): Verdict {
     anomalies.push(anomaly('lost-element', because, element, ...acknowledged.slice(0, 1)));
   }
   const counts = `${enqueues.size} elements enqueued, ${dequeues.size} dequeued`;
-  if (anomalies.length > 0 || missing === 0) return verdictOf('total-queue', counts, anomalies);
+  if (anomalies.length > 0 || missing === 0) return verdictOf('total-queue', counts, anomalies, enqueues.size);
   return unknown(
     'total-queue',
     `${counts}: ${missing} are missing, but dequeues with an unknown outcome may have taken them`,

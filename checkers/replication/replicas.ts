@@ -12,6 +12,7 @@ import { formatCount } from '../../harness/core/measure/format.ts';
 import type { History, Json, NodeId, Operation } from '../../harness/core/model/types.ts';
 import { type Anomaly, type Checker, invalid, unknown, type Verdict, valid } from '../../harness/core/model/verdict.ts';
 import { unexpectedValues } from '../consistency/convergence.ts';
+import { withLossCount } from '../lib/losses.ts';
 import { clientNodesOf } from '../lib/services.ts';
 import { withProofs } from '../lib/with-proofs.ts';
 
@@ -56,7 +57,14 @@ function check(history: History): Verdict {
   const text = `${formatCount(acknowledged)} acknowledged, ${latest.length} of ${nodes.length} replicas compared, ${formatCount(missing.length)} missing`;
   const details = { acknowledged, missing: missing.length, unexpected: unexpected.length, behind };
   const anomalies = [...missing.slice(0, maxListed), ...unexpected.slice(0, maxListed)];
-  if (anomalies.length > 0) return invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`, details);
+  const loss = {
+    anomaly: 'lost-write',
+    lost: missing.filter((one) => one.name === 'lost-write').length,
+    of: writes.length,
+    noun: 'write',
+  };
+  if (anomalies.length > 0)
+    return invalid(name, withLossCount(anomalies, loss), `${text}. ${anomalies[0]?.because}`, details);
   if (markers.length === 0)
     return unknown(name, 'no replica was compared: no write succeeded after the faults', details);
   if (behind.length > 0) {

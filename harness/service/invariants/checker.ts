@@ -63,7 +63,7 @@ function check(invariant: Invariant, history: History): Verdict {
   );
   if (anomalies[0] !== undefined) {
     const count = anomalies.length === 1 ? '' : ` There are ${formatCount(anomalies.length)} violations in all.`;
-    return invalid(name, anomalies.slice(0, maxAnomalies), `${anomalies[0].because}${count}`, details);
+    return invalid(name, withLostEffects(anomalies).slice(0, maxAnomalies), `${anomalies[0].because}${count}`, details);
   }
   const hasHappened = readings.some((reading) => reading.breaches('sometimes').length === 0);
   for (const { errors } of readings) if (errors.length > 0) throw errors[0];
@@ -87,6 +87,15 @@ function check(invariant: Invariant, history: History): Verdict {
   const unused = unusedReads === 0 ? '' : ` (${formatCount(unusedReads)} more failed)`;
   const summary = `\`${name}\` held: ${formatCount(readings.length)} reads${unused}, watched for ${formatDuration(watched)} after the load.`;
   return measured(valid(name, account === undefined ? summary : `${summary} ${account.summary}`, details));
+}
+
+function withLostEffects(anomalies: readonly Anomaly[]): readonly Anomaly[] {
+  const isLoss = ({ name }: Anomaly): boolean => name === 'lost-effect';
+  const lost = anomalies.filter(isLoss).length;
+  if (lost < 2) return anomalies;
+  return anomalies.map((one) =>
+    isLoss(one) ? { ...one, because: `${one.because} In all, ${formatCount(lost)} effects were lost.` } : one,
+  );
 }
 
 const violationsIn = (reading: Reading): readonly Sighting[] =>

@@ -7,6 +7,7 @@
  *     n2  write k 2  ok
  *     n1  read k     1
  */
+
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { linearizable } from '../../../checkers/consistency/linearizable.ts';
 import { splitBrain } from '../../../checkers/coordination/split-brain.ts';
@@ -16,6 +17,7 @@ import { abstained, type Checker } from '../../../harness/core/model/verdict.ts'
 import { append } from '../../append.ts';
 import type { Given } from '../parts/definition.ts';
 import { successesOf } from '../parts/history.ts';
+import { countingLostKeys } from '../parts/rows/losses.ts';
 import { hooksOf } from '../parts/rows/timeline.ts';
 import type { Promises } from './options.ts';
 import { leaderChanges, stepDownTime } from './rules/leaders.ts';
@@ -23,7 +25,7 @@ import { failoverTime, majorityServes } from './rules/outages.ts';
 import { growingTerms } from './rules/terms.ts';
 
 export const model = (given: Given<Promises>): Checker[] => [
-  linearizableKeys,
+  countingLostKeys(linearizableKeys),
   linearizableLists,
   splitBrain({ signs: 2 }),
   growingTerms,

@@ -17,6 +17,7 @@ import { endOf, injected, isOk } from '../parts/history.ts';
 import { callsOf, hasSucceeded } from '../parts/hooks.ts';
 import { limit, transitMargin } from '../parts/limits.ts';
 import { recoveryTime } from '../parts/restarts.ts';
+import { countingLostKeys } from '../parts/rows/losses.ts';
 import { freshReads, writtenValues } from '../parts/rows/reads.ts';
 import { countWhile, runningMax } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
@@ -28,7 +29,7 @@ export const model = ({ promises, service }: Pick<Given<Promises>, 'promises' | 
     entries(promises),
     ...(promises.lag > 0 ? [indexLag(promises, recoveryTime(service))] : []),
     writtenValues,
-    freshReads,
+    countingLostKeys(freshReads),
   ].map((rule) => ({ ...rule, check: (history) => rule.check(rowByRow(history)) }));
 
 export function candidates({ promises }: Given<Promises>, history: History): Candidate[] {

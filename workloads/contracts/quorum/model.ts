@@ -5,9 +5,11 @@
  *         n1 is cut off
  *     n1  write k 1  ok
  */
+
 import { linearizable } from '../../../checkers/consistency/linearizable.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import type { Given } from '../parts/definition.ts';
+import { countingLostKeys } from '../parts/rows/losses.ts';
 import { freshReads, writtenValues } from '../parts/rows/reads.ts';
 import type { Promises } from './options.ts';
 import { repairedByHook, repairTime } from './rules/convergence.ts';
@@ -19,7 +21,7 @@ export function model(given: Given<Promises>): Checker[] {
   return [
     writtenValues,
     addedMembers,
-    ...(consistency === 'eventual' ? [] : [freshReads, keptMembers]),
+    ...(consistency === 'eventual' ? [] : [countingLostKeys(freshReads), keptMembers]),
     ...(consistency === 'linearizable' ? [registers] : []),
     quorumSizes(given),
     availability(given),

@@ -178,13 +178,16 @@ function forbiddenLoss(run: Run, statement: Statement, comparison: Comparison): 
   const lost = statement.firstLost(comparison);
   const [first] = rollbacks;
   if (lost === undefined) return [];
+  const shortfall =
+    statement.acknowledgedIn({ from: endOf(comparison.base), to: read.calledAt }) - statement.moved(comparison);
+  const extent = shortfall > 0 ? ` The transfers that it lost add up to at least ${shortfall}.` : '';
   const because = `Lost write: ${changeOf(statement, comparison)}, so it lacks a transfer that had been acknowledged`;
   if (first === undefined || (run.promises.loses === 'nothing' && !rollbacks.some(isRestore)))
-    return anomaly('lost-write', `${because}.`, lost, read, statement);
+    return anomaly('lost-write', `${because}.${extent}`, lost, read, statement);
   if (rollbacks.some(({ nemesis }) => damage.includes(nemesis))) return [];
   const saved = snapshotBefore(run, first);
   return saved !== undefined && endOf(lost) <= saved.from
-    ? anomaly('lost-write', `${because} before a complete snapshot began.`, lost, read, statement)
+    ? anomaly('lost-write', `${because} before a complete snapshot began.${extent}`, lost, read, statement)
     : [];
 }
 

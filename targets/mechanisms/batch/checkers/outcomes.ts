@@ -2,6 +2,7 @@
  * Checks each item's outcome: an acknowledged item is stored once, a rejected item is not stored, and only bad items
  * are rejected by the store.
  */
+import { withLossCount } from '../../../../checkers/lib/losses.ts';
 import type { History, Operation } from '../../../../harness/core/model/types.ts';
 import { type Anomaly, type Checker, invalid, unknown, valid } from '../../../../harness/core/model/verdict.ts';
 
@@ -38,7 +39,10 @@ export const outcomes = (): Checker => ({
       return [{ name: anomaly[0], because, operations }];
     });
     const text = `${submitted.length} items, ${counts.size} stored, ${anomalies.length} with a wrong outcome`;
-    return anomalies.length > 0 ? invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`) : valid(name, text);
+    const loss = { anomaly: 'lost-item', of: byId.size, noun: 'item' };
+    return anomalies.length > 0
+      ? invalid(name, withLossCount(anomalies, loss), `${text}. ${anomalies[0]?.because}`)
+      : valid(name, text);
   },
 });
 

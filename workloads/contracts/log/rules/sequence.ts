@@ -1,7 +1,8 @@
 /** Checks that all appends and polls agree on one sequence of records. Its offsets may have gaps. */
 
+import { withLossCount } from '../../../../checkers/lib/losses.ts';
 import { precedes } from '../../../../harness/core/history/precedes.ts';
-import { formatCount } from '../../../../harness/core/measure/format.ts';
+import { counted, formatCount } from '../../../../harness/core/measure/format.ts';
 import type { History, Json, Operation } from '../../../../harness/core/model/types.ts';
 import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
@@ -103,7 +104,7 @@ function unwritten({ records, attempts }: Run): Anomaly[] {
 function missing(run: Run): Anomaly[] {
   const { history, promises, records } = run;
   const keptFrom = retentionOf(history, promises);
-  return missesOf(history, records).flatMap(({ record, poll }) => {
+  const anomalies = missesOf(history, records).flatMap(({ record, poll }) => {
     const { offset, by } = record;
     if (run.spansDamage(by, poll) || (!promises.durableReads && isRolledBack(run, by, poll))) return [];
     const isRemovable = offset < keptFrom(endOf(poll));
@@ -120,15 +121,37 @@ function missing(run: Run): Anomaly[] {
       poll,
     );
   });
+  // Several polls may miss the same record.
+  const lost = new Set(anomalies.filter(({ name }) => name === 'lost-write').flatMap(({ values = [] }) => values)).size;
+  return withLossCount(anomalies, {
+    anomaly: 'lost-write',
+    lost,
+    of: acknowledgedIn(run).length,
+    noun: 'acknowledged record',
+  });
+}
+
+const acknowledgedIn = ({ records }: Run): Placed[] => records.filter(({ by }) => by.action === 'append');
+
+/** A log that appends at an offset that it has used seems to have lost its tail. The run may end before a poll can show that. */
+function lostTailText(run: Run, reuse: Placed): string {
+  if (reuse.by.action !== 'append') return '';
+  const laterPolls = pollsOf(run.history).filter((poll) => precedes(reuse.by, poll));
+  const readAgain = new Set(laterPolls.flatMap(entriesOf).map(({ value }) => value));
+  const before = acknowledgedIn(run).filter(({ by }) => precedes(by, reuse.by));
+  const lost = before.filter(({ offset, value }) => offset >= reuse.offset && !readAgain.has(value)).length;
+  if (lost === 0) return '';
+  return ` The log seems to have lost ${formatCount(lost)} of ${counted(before.length, 'acknowledged record')}, from that offset on.`;
 }
 
 const conflicting = (run: Run): Anomaly[] =>
   pairsOf(run, 'offset')
     .filter(([a, b]) => !isRolledBack(run, a.by, b.by) && (run.promises.keepsOffsets || !run.spansDamage(a.by, b.by)))
+    .slice(0, maxReported)
     .map(([a, b]) =>
       anomaly(
         'inconsistent-offsets',
-        `Inconsistent offsets: offset ${a.offset} held ${textOf(a)}, and then ${textOf(b)}.`,
+        `Inconsistent offsets: offset ${a.offset} held ${textOf(a)}, and then ${textOf(b)}.${lostTailText(run, b)}`,
         a,
         b.by,
       ),

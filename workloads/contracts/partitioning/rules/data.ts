@@ -1,9 +1,11 @@
 /** Rows that are lost, stale or doubled. */
+
 import { breaches } from '../../../../checkers/lib/breaches.ts';
 import type { History, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
 import { endOf, successesOf } from '../../parts/history.ts';
+import { countingLostKeys } from '../../parts/rows/losses.ts';
 import {
   ageAt,
   describeMiss,
@@ -27,7 +29,12 @@ export function dataCheckers(promises: Promises): Checker[] {
       return check({ ...history, operations });
     },
   });
-  return [writtenValues, ofKeptKeys(lostWrites(maxStaleness)), ofKeptKeys(staleReads(maxStaleness)), scans(promises)];
+  return [
+    writtenValues,
+    ofKeptKeys(countingLostKeys(lostWrites(maxStaleness))),
+    ofKeptKeys(staleReads(maxStaleness)),
+    scans(promises),
+  ];
 }
 
 /** Returns a function that gives the owner of a key at a time, if that was asked since the last move. */

@@ -1,6 +1,8 @@
 /** A set has every member that was acknowledged, and no member that nobody added. */
+
 import { breaches } from '../../../../checkers/lib/breaches.ts';
 import { precedes } from '../../../../harness/core/history/precedes.ts';
+import { counted, formatCount } from '../../../../harness/core/measure/format.ts';
 import type { History, Json, Operation } from '../../../../harness/core/model/types.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
 import { successesOf } from '../../parts/history.ts';
@@ -38,11 +40,18 @@ export const keptMembers = breaches({
   what: 'reads of sets',
   cases(history) {
     const missedAdd = missedAddsIn(history);
+    const adds = groupBy(successesOf(history, 'add'), ({ key }) => key);
+    function extentOf(read: Operation): string {
+      const members = new Set(membersIn(read));
+      const due = adds.get(read.key)?.filter((add) => precedes(add, read)) ?? [];
+      const lost = due.filter(({ input }) => !members.has(input));
+      return `It lacked ${formatCount(lost.length)} of ${counted(due.length, 'acknowledged member')}.`;
+    }
     return successesOf(history, 'members').map((read) => {
       const add = missedAdd(read);
       const breach =
         add &&
-        `Lost write: ${read.node} returned the set ${read.key} without ${add.input}, which ${add.node} had acknowledged.`;
+        `Lost write: ${read.node} returned the set ${read.key} without ${add.input}, which ${add.node} had acknowledged. ${extentOf(read)}`;
       return { at: read.calledAt, operations: [add?.index ?? [], read.index].flat(), breach };
     });
   },
