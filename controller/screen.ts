@@ -33,6 +33,18 @@ export function overwrite(screen: Screen, text: string): void {
   if (screen.live) screen.write(`\r\u001b[K${text}`);
 }
 
+const quietMs = 15_000;
+
+/** Returns a function that prints its text only after a long silence, so that short work prints nothing. */
+export function slowProgress(screen: Screen, subject: string): (text: string) => void {
+  let printedAt = screen.now();
+  return (text) => {
+    if (screen.now() - printedAt < quietMs) return;
+    printedAt = screen.now();
+    screen.write(` … ${subject}: ${text}\n`);
+  };
+}
+
 /** NO_COLOR overrides FORCE_COLOR, which overrides terminal detection (no-color.org, force-color.org). */
 function wantsColors(stream: Stream, variables: Variables): boolean {
   if (isSet(variables.NO_COLOR)) return false;

@@ -41,6 +41,8 @@ export interface SuiteProgress {
   readonly doing?: string;
   /** `doing` is a new step, which is worth a line in a log. */
   readonly isStep?: boolean;
+  /** `doing` says how far a long run has come. */
+  readonly isMidRun?: boolean;
   /** A failure that has just been found, if its finding will take a while. */
   readonly failure?: string;
   /** The command that repeats it. */

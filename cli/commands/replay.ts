@@ -40,6 +40,7 @@ import {
   prepareServices,
   worldFlags,
 } from '../../controller/running/simulated-services.ts';
+import { slowProgress } from '../../controller/screen.ts';
 import { lineageOf } from '../../harness/core/codec/header.ts';
 import { encodeRun } from '../../harness/core/codec/results.ts';
 import type { Finding, RunResult } from '../../harness/core/model/finding.ts';
@@ -160,6 +161,7 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
         registries: project.registry,
         rewrite,
         signal,
+        heartbeat: slowProgress(context.stderr, pattern.id),
         ...defined({ createWorld: clusters?.createWorld ?? breakpoint?.createWorld }),
         ...(world === 'docker' || simulation !== undefined ? { logs } : {}),
         sink(line) {

@@ -30,7 +30,7 @@ export interface Origin
 }
 
 export type ReplayOptions = Origin &
-  Pick<RunConfig, 'registries' | 'createWorld' | 'messages' | 'sink' | 'rewrite' | 'signal' | 'logs'>;
+  Pick<RunConfig, 'registries' | 'createWorld' | 'messages' | 'sink' | 'rewrite' | 'signal' | 'logs' | 'heartbeat'>;
 
 export interface Replay {
   readonly run: FullRunResult;

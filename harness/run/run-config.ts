@@ -84,6 +84,8 @@ export interface RunConfig {
   readonly stopEarly?: boolean;
   /** Receives each line of the history as it is recorded. Those of a simulated service come at the end, unless `rewrite` is set. */
   readonly sink?: (line: string) => void;
+  /** Receives a line on how far the run has come, about once in a second of real time. */
+  readonly heartbeat?: ((text: string) => void) | undefined;
   /** Receives all lines again at the end if any holds a secret, which may not have been known when `sink` got the line. */
   readonly rewrite?: (lines: readonly string[]) => void;
   /** Receives, at the end, every mark that the nodes reached, in order. Simulator only. */

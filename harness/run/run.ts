@@ -6,6 +6,7 @@ import type { History } from '../core/model/types.ts';
 import { maskedRun } from '../core/secrets/masked-run.ts';
 import { createSecrets, type Secrets } from '../core/secrets/secrets.ts';
 import { defined } from '../core/util/defined.ts';
+import { startHeartbeat } from './heartbeat.ts';
 import type { RunConfig, WorldFactory } from './run-config.ts';
 import { check } from './stages/check.ts';
 import { perform } from './stages/perform.ts';
@@ -35,6 +36,7 @@ async function execute(config: RunConfig, secrets?: Secrets): Promise<FullRunRes
   const startedAt = performance.now();
   const prepared = await prepare(config, secrets);
   const world = await startWorld(prepared);
+  const endHeartbeat = config.heartbeat && startHeartbeat(prepared.recorder, config.heartbeat);
   try {
     const performed = await perform(prepared, world);
     // Checking can be slow and needs no live system, so the world is closed first.
@@ -43,6 +45,7 @@ async function execute(config: RunConfig, secrets?: Secrets): Promise<FullRunRes
     const { history, interrupted } = performed;
     return { ...result, milliseconds: performance.now() - startedAt, history, interrupted };
   } finally {
+    endHeartbeat?.();
     await world.close();
   }
 }

@@ -81,7 +81,7 @@ export function jobsOf(
   let planned = searchedBefore + sumOf(plan.map(({ share }) => (share.to - share.from) * repeat));
   all.done += done;
   all.planned += planned;
-  const notify = (news: Pick<SuiteProgress, 'doing' | 'isStep' | 'failure' | 'at'>): void =>
+  const notify = (news: Pick<SuiteProgress, 'doing' | 'isStep' | 'isMidRun' | 'failure' | 'at'>): void =>
     options.progress?.({ pattern: pattern.id, done, planned, all: { ...all }, ...news });
   return plan.map(({ test, variants, share }, index) => ({
     target,
@@ -114,6 +114,7 @@ export function jobsOf(
       log.save();
     },
     doing: (doing, isStep) => notify({ doing, ...defined({ isStep }) }),
+    heartbeat: (doing) => notify({ doing, isMidRun: true }),
     announce: (failure, at) => notify({ doing: 'failed', failure, ...defined({ at }) }),
     tick(ran, runs) {
       const unplanned = mustPass(ran) ? Math.max(0, done + runs - planned) : runs;

@@ -28,6 +28,8 @@ export interface SuiteProgress {
   readonly doing?: string;
   /** `doing` is a new step, which is worth a line in a log. */
   readonly isStep?: boolean;
+  /** `doing` says how far a long run has come. */
+  readonly isMidRun?: boolean;
   /** A failure that has just been found. Its finding follows when the test has ended. */
   readonly failure?: string;
   /** For a failure at a point: the test's finding so far, and the point. */

@@ -11,6 +11,9 @@ import type { LiveRun } from './overview.ts';
 const fileName = 'live.json';
 const savedEvery = 500;
 
+// Progress may arrive while the simulator has replaced `performance.now`.
+const realNow = performance.now.bind(performance);
+
 /** @param write runs a write, and tolerates a full disk */
 export function createLiveFile(
   folder: string,
@@ -21,7 +24,7 @@ export function createLiveFile(
   let live: LiveRun | undefined;
   let saved = Number.NEGATIVE_INFINITY;
   const save = (): void => {
-    saved = performance.now();
+    saved = realNow();
     write(() => {
       // Replace the file atomically, because the server may be reading it.
       writeFileSync(`${file}.part`, JSON.stringify({ ...live, running: [...running.values()] }));
@@ -36,7 +39,7 @@ export function createLiveFile(
       },
       progress(progress) {
         running.set(progress.pattern, progress);
-        if (performance.now() - saved >= savedEvery) save();
+        if (realNow() - saved >= savedEvery) save();
       },
       finding(finding) {
         running.delete(finding.pattern.id);

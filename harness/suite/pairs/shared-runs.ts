@@ -43,9 +43,10 @@ export function sharingRuns(pool: Pool, tests: readonly NamedTest[], overrides: 
       if (task.kind !== 'verify' || task.schedules !== undefined) return pool.run(task, progress);
       for (const group of shared) {
         const member = group.members.find(({ names }) => names.pattern === task.pattern && names.test === task.test);
-        if (member !== undefined) return runShared(pool, task, group, member);
+        if (member !== undefined)
+          return runShared({ ...pool, run: (one) => pool.run(one, progress) }, task, group, member);
       }
-      return pool.run(task);
+      return pool.run(task, progress);
     },
   };
 }

@@ -7,7 +7,7 @@
  */
 
 import { lineageOf } from '../../core/codec/header.ts';
-import { anomaliesTitle, formatCount } from '../../core/measure/format.ts';
+import { anomaliesTitle } from '../../core/measure/format.ts';
 import type { RunResult, ShrunkRun, Verified } from '../../core/model/finding.ts';
 import type { Target } from '../../core/model/target.ts';
 import { mustPass } from '../../core/test/test.ts';
@@ -18,7 +18,6 @@ import type { SearchingRunner } from '../examine.ts';
 import { gapsOf, withInterval } from '../results/progress.ts';
 import { addVerified, compact, verifiedOf, violationOf, withoutFiles } from '../results/runs.ts';
 import type { Pool } from '../workers/pool.ts';
-import type { ProgressListener } from '../workers/task.ts';
 import { createTurns, type Turns } from '../workers/turns.ts';
 import {
   attempt,
@@ -59,7 +58,7 @@ interface Suite extends Policy {
 
 export function createServiceRunners(pool: Pool, policy: Policy): (options: SimOptions) => SearchingRunner {
   const suite: Suite = { ...policy, pool, turns: createTurns(pool.width), failed: new Set(), shrunk: new Map() };
-  const inTurn: Pool = { ...pool, run: (task) => suite.turns.take(urgent, () => pool.run(task)) };
+  const inTurn: Pool = { ...pool, run: (task, progress) => suite.turns.take(urgent, () => pool.run(task, progress)) };
   let tests = 0;
   return (options) =>
     createRunner(suite, createSession(inTurn, { ...options, brief: false }), mustPass(options.test) ? tests++ : 0);
@@ -116,11 +115,9 @@ async function shrinkRun(
   original: RunResult | undefined,
 ): Promise<ShrunkRun | undefined> {
   if (original?.history === undefined) return undefined;
-  const { share, doing } = session.options;
-  const progress: ProgressListener = ({ runs, operations }) =>
-    doing(`shrinking, run ${runs}: ${formatCount(operations)} of ${formatCount(original.operations)} operations left`);
+  const { share } = session.options;
   const rank = shrinkFirst ? urgent : share.from + 0.5;
-  const inTurn: Pool = { ...pool, run: (task) => turns.take(rank, () => pool.run(task, progress)) };
+  const inTurn: Pool = { ...pool, run: (task, progress) => turns.take(rank, () => pool.run(task, progress)) };
   return shrink(session, { seed: original.seed, original, ...shrinkLimits }, inTurn);
 }
 

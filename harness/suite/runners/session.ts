@@ -34,6 +34,8 @@ export interface SimOptions extends ExamineOptions {
   progress(): TestProgress;
   /** Called after each batch. */
   save(update: Partial<TestProgress>): void;
+  /** Reports how far a slow task has come. */
+  heartbeat(doing: string): void;
   /** Reports a failure before its finding is complete. */
   announce(failure: string, at?: SuiteProgress['at']): void;
 }
@@ -64,7 +66,7 @@ export const canContinue = ({ options: { errors, signal } }: Session): boolean =
 export async function attempt(session: Session, task: Task, pool = session.pool): Promise<TaskResult | undefined> {
   if (!canContinue(session)) return undefined;
   try {
-    const result = await pool.run(task);
+    const result = await pool.run(task, session.options.heartbeat);
     if (result.kind !== 'crash') return result;
     if (result.refused !== undefined && session.options.mayRefuse) throw new HarnessError(result.refused);
     const { message } = task.kind === 'verify' ? await withLogs(session, result, pool) : result;
@@ -81,7 +83,7 @@ async function withLogs(session: Session, crash: CrashResult, pool: Pool): Promi
   const { seed, isRepeatable } = crash;
   const { logs } = logsOf(session, `${session.base.variant}.${seedText(seed)}`);
   if (logs === undefined || !isRepeatable) return crash;
-  const again = await pool.run({ kind: 'record', ...session.base, seed, logs });
+  const again = await pool.run({ kind: 'record', ...session.base, seed, logs }, session.options.heartbeat);
   return again.kind === 'crash' ? again : crash;
 }
 

@@ -8,7 +8,7 @@ import { settingsOf } from '../../run/run-config.ts';
 /** The configuration of the failing run. Its scenario provides the checkers and the settle time, but not the faults or the load. */
 export type ScriptSetup = Pick<
   RunConfig,
-  'target' | 'pattern' | 'test' | 'variant' | 'scenario' | 'settings' | 'changed' | 'registries' | 'fork'
+  'target' | 'pattern' | 'test' | 'variant' | 'scenario' | 'settings' | 'changed' | 'registries' | 'fork' | 'heartbeat'
 >;
 
 /** One candidate of the shrinker. */
@@ -59,7 +59,7 @@ export function runScript(
   sink?: (line: string) => void,
   logs?: string,
 ): Promise<FullRunResult> {
-  const { target, pattern, test, variant, scenario, settings, changed, registries, fork } = setup;
+  const { target, pattern, test, variant, scenario, settings, changed, registries, fork, heartbeat } = setup;
   const { seed, nodes, schedule, script, stalls = false } = seeded;
   return runOnce({
     target,
@@ -68,6 +68,7 @@ export function runScript(
     seed,
     world: 'sim',
     registries,
+    heartbeat,
     schedule,
     script,
     stalls,

@@ -1,11 +1,13 @@
 /** Executes tasks in the simulator. A history is returned only if the task asks for it, because copying one to another thread is slow. */
 
 import { encodeLineage } from '../../core/codec/header.ts';
+import { formatCount } from '../../core/measure/format.ts';
 import type { RunResult, Verified } from '../../core/model/finding.ts';
 import { isSystem } from '../../core/model/target-kinds.ts';
 import { expects, mustPass } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
 import { assert, HarnessError, messageWithHint, Refusal } from '../../core/util/errors.ts';
+import { seedText } from '../../core/util/random.ts';
 import { firstDifference, firstDifferenceOfService } from '../../run/first-difference.ts';
 import { findTest, type NamedTest, type Registry } from '../../run/registry.ts';
 import { type FullRunResult, type RunConfig, runOnce } from '../../run/run.ts';
@@ -24,7 +26,7 @@ import {
 import { pathsOf } from '../search/corpus.ts';
 import { tryFaultPlans } from '../search/fault-plans.ts';
 import { failedAt, runScript } from '../shrink/seeded-script.ts';
-import { shrink } from '../shrink/shrink.ts';
+import { type ShrinkProgress, shrink } from '../shrink/shrink.ts';
 import { measureRecovery } from '../stability.ts';
 import type { Batch, CrashResult, Planned, ProgressListener, SharedRun, Task, TaskResult } from './task.ts';
 
@@ -33,6 +35,7 @@ interface Context {
   readonly named: NamedTest;
   readonly overrides: Overrides;
   readonly registry: Registry;
+  readonly progress: ProgressListener | undefined;
 }
 
 /** An error in a run is returned as a `CrashResult`. Rejects if the registry does not have the task's test. */
@@ -43,7 +46,7 @@ export async function perform(task: Task, registry: Registry, progress?: Progres
   }
   const { overrides } = task;
   const named = { ...found, test: testUnder(overrides, found.test) };
-  const context: Context = { named, overrides, registry };
+  const context: Context = { named, overrides, registry, progress };
   switch (task.kind) {
     case 'search':
       return search(context, task);
@@ -58,7 +61,7 @@ export async function perform(task: Task, registry: Registry, progress?: Progres
     case 'crash-trials':
       return crashTrials(context, task);
     case 'shrink':
-      return shrinkFailure(context, task, progress);
+      return shrinkFailure(context, task);
     case 'stability':
       return measureRecovery(named, task.seed, task.plan, overrides, registry);
   }
@@ -153,11 +156,7 @@ async function crashTrials(context: Context, { seed, count }: TaskOf<'crash-tria
 /** Shrinking may always cost this many times the failing run, or a long history would use up the limit with its first script. */
 const minRepeats = 3;
 
-async function shrinkFailure(
-  context: Context,
-  task: TaskOf<'shrink'>,
-  listener?: ProgressListener,
-): Promise<TaskResult> {
+async function shrinkFailure(context: Context, task: TaskOf<'shrink'>): Promise<TaskResult> {
   const { named, overrides, registry } = context;
   const { maxRuns, maxOperations, logs } = task;
   const original = task.original ?? (await runTest(context, task));
@@ -166,8 +165,16 @@ async function shrinkFailure(
   if (anomaly === undefined) return { kind: 'shrink', lines: [] };
   const { history, verdicts, operations, faults } = original;
   assert(history !== undefined, 'a run to shrink has a history');
-  const setup = { ...runConfigOf(named, 'sim', overrides), registries: registry, settings: original.variant };
+  const heartbeat = (text: string): void => context.progress?.(`shrinking: ${text}`);
+  const setup = {
+    ...runConfigOf(named, 'sim', overrides),
+    heartbeat,
+    registries: registry,
+    settings: original.variant,
+  };
   const until = failedAt({ history, verdicts }, anomaly);
+  const listener = ({ runs, operations: left }: ShrinkProgress): void =>
+    context.progress?.(`shrinking, run ${runs}: ${formatCount(left)} of ${formatCount(operations)} operations left`);
   const progress = !isSystem(named.target) ? undefined : listener;
   const optional = defined({
     until,
@@ -228,7 +235,7 @@ const crashOf = ({ seed, schedule }: Planned, message: string): CrashResult => (
 });
 
 async function runTest(
-  { named, overrides, registry }: Context,
+  { named, overrides, registry, progress }: Context,
   plan: Planned,
   hooks: Pick<RunConfig, 'sink' | 'logs' | 'messages' | 'createWorld' | 'marked'> = {},
 ): Promise<FullRunResult | CrashResult> {
@@ -238,6 +245,7 @@ async function runTest(
       ...runConfigOf(named, 'sim', overrides),
       seed,
       registries: registry,
+      heartbeat: (text) => progress?.(`seed ${seedText(seed)}: ${text}`),
       stopEarly: overrides.stopEarly ?? false,
       ...defined({ schedule }),
       ...hooks,

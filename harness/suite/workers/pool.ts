@@ -1,6 +1,8 @@
 /** A pool of worker threads. With zero workers, tasks run on the main thread, which starts faster and is easier to debug. */
+
 import { availableParallelism } from 'node:os';
 import type { Worker } from 'node:worker_threads';
+import { heartbeatMs } from '../../run/heartbeat.ts';
 import type { Registry } from '../../run/registry.ts';
 import { createActivity } from '../../worlds/sim/activity.ts';
 import { perform } from './perform.ts';
@@ -39,6 +41,8 @@ export const createPool = (options: PoolOptions): Pool =>
 interface PendingTask {
   readonly task: Task;
   readonly progress: ProgressListener | undefined;
+  /** Its latest progress. */
+  doing?: string;
   readonly resolve: (result: TaskResult) => void;
   readonly reject: (error: Error) => void;
 }
@@ -52,6 +56,10 @@ function createThreads({ workers, registryUrl }: PoolOptions): Pool {
   const targets = new Map<Worker, string>();
   let closed = false;
   let isAssigning = false;
+  // A worker sends nothing while it checks a long history.
+  const heartbeat = setInterval(() => {
+    for (const { progress, doing } of busy.values()) if (doing !== undefined) progress?.(doing);
+  }, heartbeatMs).unref();
 
   const addWorker = (): void => {
     const activity = createActivity();
@@ -65,6 +73,7 @@ function createThreads({ workers, registryUrl }: PoolOptions): Pool {
     worker.on('message', (message: WorkerMessage) => {
       const pending = busy.get(worker);
       if ('progress' in message) {
+        if (pending !== undefined) pending.doing = message.progress;
         pending?.progress?.(message.progress);
         return;
       }
@@ -132,6 +141,7 @@ function createThreads({ workers, registryUrl }: PoolOptions): Pool {
       }),
     async close() {
       closed = true;
+      clearInterval(heartbeat);
       for (const { reject } of queue.splice(0)) reject(new Error('the pool is closed'));
       await Promise.all([...all].map((worker) => worker.terminate()));
     },

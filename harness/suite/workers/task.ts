@@ -11,7 +11,6 @@ import type { TestNames } from '../../run/registry.ts';
 import type { Overrides } from '../../run/run-config.ts';
 import type { CrashTrials } from '../crash/crash-trials.ts';
 import type { FaultPlansResult } from '../search/fault-plans.ts';
-import type { ShrinkProgress } from '../shrink/shrink.ts';
 import type { StabilityPlan, StabilityResult } from '../stability.ts';
 
 export type Task = TaskBase &
@@ -76,8 +75,8 @@ export interface ShrinkTask extends Planned {
   readonly logs?: string;
 }
 
-/** Receives the progress of a task that shrinks a service, whose runs are slow. */
-export type ProgressListener = (progress: ShrinkProgress) => void;
+/** Receives what a slow task is doing. */
+export type ProgressListener = (doing: string) => void;
 
 /** The test to run, and the user's overrides. */
 export interface TaskBase extends TestNames {

@@ -3,7 +3,6 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { messageWithHint } from '../../core/util/errors.ts';
 import type { Registry } from '../../run/registry.ts';
 import { type Activity, shareActivity } from '../../worlds/sim/activity.ts';
-import type { ShrinkProgress } from '../shrink/shrink.ts';
 import { perform } from './perform.ts';
 import type { Task, TaskResult } from './task.ts';
 
@@ -16,7 +15,7 @@ export interface WorkerData {
 
 type WorkerAnswer = { readonly result: TaskResult } | { readonly error: string };
 
-export type WorkerMessage = WorkerAnswer | { readonly progress: ShrinkProgress };
+export type WorkerMessage = WorkerAnswer | { readonly progress: string };
 
 const { registry, activity } = workerData as WorkerData;
 shareActivity(activity);
