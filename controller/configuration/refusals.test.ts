@@ -18,6 +18,7 @@ const files = {
   'device.conf': 'include /dev/null\n',
   'huge.conf': 'save 900 1\n'.repeat(1_000_000),
   'dump.rdb': Uint8Array.of(82, 69, 68, 73, 83, 0, 9),
+  'mac.conf': '# durable\rappendonly yes\r',
   'wide.conf': Buffer.from('\uFEFFappendonly yes\r\n', 'utf16le'),
   'conf.d/a.conf': '',
 };
@@ -36,6 +37,7 @@ it.each([
   ['redis --system-config device.conf', '`/dev/null` is not a regular file.'],
   ['redis --system-config huge.conf', '`huge.conf` has 11.0 MB'],
   ['redis --system-config dump.rdb', '`dump.rdb` is a binary file'],
+  ['redis --system-config mac.conf', 'end with a bare CR'],
   ['redis --system-config wide.conf', '`wide.conf` is encoded in UTF-16'],
   ['redis --system-config conf.d', '`conf.d` is a folder.'],
   ['redis --system-config absent.conf', 'There is no file `absent.conf`.'],

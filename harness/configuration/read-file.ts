@@ -1,7 +1,9 @@
 /** Reads a user's file, and refuses anything that cannot be a configuration before a container starts. */
+
 import { isUtf8 } from 'node:buffer';
 import { readFileSync, statSync } from 'node:fs';
 import { errorMessage, HarnessError } from '../core/util/errors.ts';
+import { hasOnlyCrLineEnds } from '../core/util/lines.ts';
 
 /** Redis's annotated example, one of the longest real files, has about 100 kB. */
 const maxBytes = 1_000_000;
@@ -26,7 +28,13 @@ export function readConfigFile(path: string, name: string): FileText {
     throw badFile(`\`${name}\` is encoded in UTF-16, which the server cannot read.`, 'Save it as UTF-8.');
   }
   if (bytes.includes(0)) throw badFile(`\`${name}\` is a binary file, not a configuration.`, 'Check the path.');
-  return { text: bytes.toString('utf8'), isUtf8: isUtf8(bytes) };
+  const text = bytes.toString('utf8');
+  if (hasOnlyCrLineEnds(text))
+    throw badFile(
+      `The lines of \`${name}\` end with a bare CR, so it may be read as one line.`,
+      'Save it with LF line ends.',
+    );
+  return { text, isUtf8: isUtf8(bytes) };
 }
 
 function bytesOf(path: string, name: string): Buffer {

@@ -32,3 +32,6 @@ export function createLineSplitter(onLine: (line: string) => void, maxLength = m
     },
   };
 }
+
+/** Most programs take such a text for a single line, so that a comment or the first value swallows the rest. */
+export const hasOnlyCrLineEnds = (text: string): boolean => text.trim().includes('\r') && !text.trim().includes('\n');

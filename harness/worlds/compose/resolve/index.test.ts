@@ -114,6 +114,7 @@ describe('the built-in reader', () => {
   });
 
   test.each([
+    ['has lines that end with a bare CR', Buffer.from('# settings\rA=1\r')],
     ['is UTF-16', Buffer.from('\ufeffA=1\n', 'utf16le')],
     ['has no valid NAME=value in line 2', 'A=1\nB="unclosed\n'],
   ])('refuses a .env that %s', (reason, content) => {

@@ -1,6 +1,8 @@
 /** Reads YAML and env files as Compose does. Integers become bigints, so that none is rounded. */
+
 import { readFileSync } from 'node:fs';
 import { isScalar, parseAllDocuments, visit } from 'yaml';
+import { hasOnlyCrLineEnds } from '../../../../core/util/lines.ts';
 import { isMapping, type Mapping, mapValues } from '../request.ts';
 import { type Context, refuse, report, within } from './problems.ts';
 import { interpolate } from './variables.ts';
@@ -18,7 +20,9 @@ const utf16Of = (bytes: Buffer) => ({ fffe: 'utf-16le', feff: 'utf-16be' })[byte
 
 export function readEnvFile(file: string): string {
   const bytes = readBytes(file);
-  return utf16Of(bytes) ? refuse('is UTF-16 (save it as UTF-8)') : new TextDecoder().decode(bytes);
+  if (utf16Of(bytes)) refuse('is UTF-16 (save it as UTF-8)');
+  const text = new TextDecoder().decode(bytes);
+  return hasOnlyCrLineEnds(text) ? refuse('has lines that end with a bare CR (save it with LF line ends)') : text;
 }
 
 export function readYaml(file: string, at: Context): Mapping {
