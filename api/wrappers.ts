@@ -75,7 +75,10 @@ function resolveFaults(faults: NonNullable<ServiceInput['faults']>): Service['fa
 export const clientProgram = (
   command: readonly [program: string, ...args: string[]],
   options: WithDurationText<ClientProgramOptions> = {},
-): ClientFactory => createClientProgram(command, resolveMillis<ClientProgramOptions>(options));
+): ClientFactory =>
+  Object.assign(createClientProgram(command, resolveMillis<ClientProgramOptions>(options)), {
+    programOptions: options,
+  });
 
 type FullRunResult = RunResult & { readonly history: History; readonly interrupted: boolean };
 

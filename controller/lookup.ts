@@ -9,8 +9,10 @@ import { type Test, testsOf } from '../harness/core/test/test.ts';
 import { HarnessError } from '../harness/core/util/errors.ts';
 import { allTestsOf } from '../harness/run/registry.ts';
 import { buildRegistry, loadBuiltInTargets, type Registry, registryUrl } from './build-registry.ts';
+import type { Context } from './context.ts';
 import { findConfig, loadConfig } from './options/config.ts';
 import type { ConfigInput } from './options/define-config.ts';
+import { configWarnings } from './options/keys/config.ts';
 import { suggestion } from './options/values.ts';
 
 export interface Project {
@@ -47,6 +49,11 @@ export async function openProject(
   const registry = buildRegistry(config, await loadBuiltInTargets(needsBuiltIns));
   const project = { registry, url: registryUrl(file, needsBuiltIns), config };
   return file === undefined ? project : { ...project, configFile: file };
+}
+
+/** @throws HarnessError if to ignore a key would change what passes */
+export function warnOfUnknownKeys({ stderr }: Context, { config }: Project): void {
+  for (const warning of configWarnings(config)) stderr.write(`Warning: ${warning}\n`);
 }
 
 export interface SelectedPattern {

@@ -1,8 +1,10 @@
 /** What each built-in checker needs when a user adds it to a test: options without a default, and more than operations and faults. */
+
 import { type Prerequisites, withPrerequisites } from '../checkers/lib/prerequisites.ts';
 import type { Checker } from '../harness/core/model/verdict.ts';
 import { HarnessError } from '../harness/core/util/errors.ts';
 import { checkers } from './built-ins.ts';
+import { refuseUnknownCheckerOptions } from './checker-options.ts';
 
 type Name = keyof typeof checkers;
 type Options = Readonly<Record<string, unknown>>;
@@ -17,6 +19,7 @@ export function createChecker(create: (...args: never[]) => Checker, args: reado
   // Deprecated aliases come last.
   const name = (Object.keys(checkers) as Name[]).find((key) => checkers[key] === create) as Name;
   const options = (args[0] ?? {}) as Options;
+  refuseUnknownCheckerOptions(name, args);
   const absent = requiredOptions[name]?.find((option) => options[option] === undefined);
   if (absent !== undefined) {
     throw new HarnessError({

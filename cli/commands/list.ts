@@ -3,7 +3,7 @@
 import { Chalk, type ChalkInstance } from 'chalk';
 import type { Registry } from '../../controller/build-registry.ts';
 import type { Context } from '../../controller/context.ts';
-import { openProject } from '../../controller/lookup.ts';
+import { openProject, warnOfUnknownKeys } from '../../controller/lookup.ts';
 import { choice } from '../../controller/options/values.ts';
 import { patternsOf } from '../../harness/core/matrix/fault-matrix.ts';
 import type { FailurePattern, Target } from '../../harness/core/model/target.ts';
@@ -37,7 +37,9 @@ export async function list(context: Context, kindName: string | undefined, flags
   const { config, reporter, json = reporter === 'json' } = flags;
   const kind = kindName === undefined ? undefined : choice(...kinds)(kindName, '`pitchpole list`');
   const needsTargets = kind === undefined || kind === 'targets' || kind === 'patterns';
-  const { registry } = await openProject(context.folder, config, needsTargets ? undefined : []);
+  const project = await openProject(context.folder, config, needsTargets ? undefined : []);
+  warnOfUnknownKeys(context, project);
+  const { registry } = project;
   const chalk = new Chalk({ level: context.stdout.colors });
   const text = json
     ? JSON.stringify(kind === undefined ? allData(registry) : dataOf(registry, kind), null, 2)

@@ -1,13 +1,16 @@
 /**
  * Finds, loads and validates `pitchpole.config.ts`. It is loaded with jiti, so TypeScript needs no build step.
  */
+
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { entryPoints } from '../../harness/core/util/entry-points.ts';
 import { errorMessage, HarnessError } from '../../harness/core/util/errors.ts';
+import { isObject } from '../../harness/service/json.ts';
 import type { ConfigInput } from './define-config.ts';
+import { knownFailure } from './keys/config.ts';
 import { applyOfflineKey } from './offline.ts';
 import type { Row } from './row.ts';
 import { table } from './table.ts';
@@ -75,6 +78,14 @@ function validate(config: unknown, file: string): asserts config is ConfigInput 
   if (!['boolean', 'undefined'].includes(typeof fields.builtIn)) {
     throw invalid('has a `builtIn` that is not a boolean', 'Write `builtIn: false`, or remove the key.');
   }
+  const known: unknown = fields.knownFailures ?? [];
+  if (!Array.isArray(known) || !known.every(isObject)) {
+    throw invalid(
+      'has `knownFailures` that are not a list of objects',
+      "Write `[{ pattern: 'shop/kill', until: '2027-12-31' }]`.",
+    );
+  }
+  knownFailure(known, 'knownFailures');
   for (const key of definitionKeys) {
     const list: unknown = fields[key];
     if (list === undefined || (Array.isArray(list) && list.every(hasName))) continue;

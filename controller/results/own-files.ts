@@ -32,6 +32,14 @@ export function recordRun(folder: string, patterns: readonly string[], stage: 's
   writeFileSync(join(folder, manifestName), JSON.stringify({ pitchpole: 1, patterns, files }));
 }
 
+/** An aborted run is in no result, and a CI artifact may lack the manifest, which is hidden. So the result names these files too. */
+export function filesOfErrors(folder: string, findings: SuiteResult['findings']): Pick<SuiteResult, 'filesOfErrors'> {
+  const aborted = findings.filter(({ outcome }) => outcome === 'ERROR').map(({ pattern }) => pattern.id);
+  if (aborted.length === 0) return {};
+  const names = ownFiles(folder).filter((name) => runSuffix.test(name) && isReserved(name, aborted));
+  return { filesOfErrors: sizesOf(folder, names) };
+}
+
 /** The names of the files that pitchpole wrote. Those that account for the others come last. */
 export function ownFiles(folder: string): string[] {
   const sizes = sizesOf(folder, readdirSync(folder));
@@ -70,6 +78,7 @@ export function ownFiles(folder: string): string[] {
   const isAccountedFor = (name: string): boolean =>
     listed.has(name) ||
     manifest?.files?.[name] === sizes[name] ||
+    suite?.filesOfErrors?.[name] === sizes[name] ||
     (name.includes('.jsonl') ? unlisted.includes(name) : logPrefixes.some((prefix) => name.startsWith(`${prefix}.`)));
   // The reports follow from the patterns.
   return [...candidates.filter((name) => !runSuffix.test(name) || isAccountedFor(name)), ...records];
@@ -101,7 +110,7 @@ const recordStart =
 /** How each kind of file begins, in every release. A log can begin with anything. */
 const signatures: Readonly<Record<string, RegExp>> = {
   html: /^<!doctype html>\n<html lang="en" data-page="(index|finding)"/,
-  xml: /^<\?xml .*\n<testsuites (tests="0" failures="0" errors="0" skipped="0"|[^>]*><testsuite name="[^"]* \((sim|docker|process)\)")/,
+  xml: /^<\?xml .*\n<testsuites (tests="0" failures="0" errors="0" (skipped="0"|time="0"\/>)|[^>]*><testsuite name="[^"]* \((sim|docker|process)\)")/,
   md: /^## pitchpole: /,
   js: /^"use strict";\(\(\)=>\{/,
   json: recordStart,

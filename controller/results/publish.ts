@@ -21,13 +21,15 @@ import { pointReplay } from '../../reports/replay-command.ts';
 import type { SuiteStart } from '../../reports/reporter.ts';
 import { createLiveFile } from '../../reports/server/live.ts';
 import type { Context } from '../context.ts';
-import { allPatterns, type Project } from '../lookup.ts';
+import { allPatterns, type Project, warnOfUnknownKeys } from '../lookup.ts';
+import { configWarnings } from '../options/keys/config.ts';
 import type { Settings } from '../options/options.ts';
 import { applyRetention, discardRun, openStore } from './folder.ts';
 import { lockFolder } from './lock.ts';
 import { describeMachine } from './machine.ts';
 import { comparedWithNeighbours, comparedWithNights, prepareNights } from './nights.ts';
 import { acceptance, currentDay, exitCodeOfSuite } from './outcome.ts';
+import { filesOfErrors } from './own-files.ts';
 import { describeProvenance, provenanceOf } from './provenance.ts';
 import { createReporters, type JsonOf, writeReportFiles } from './reporting.ts';
 
@@ -103,6 +105,8 @@ async function runAndStore(context: Context, request: Request, produce: Produce)
   const known = acceptanceOf(isFirstHand ? (project.config.knownFailures ?? []) : [], project);
   const complete = (finding: Finding): Finding =>
     purpose === 'merge' ? finding : known.accept(withReplayInfo(finding, request, context.folder));
+  const warnings = purpose === 'merge' ? [] : configWarnings(project.config);
+  if (isFollowUp) warnOfUnknownKeys(context, project);
   const nights = settings.nights && resolve(context.folder, settings.nights);
   if (nights) prepareNights(nights, settings.results && resolve(context.folder, settings.results));
   const stop = new AbortController();
@@ -148,8 +152,10 @@ async function runAndStore(context: Context, request: Request, produce: Produce)
       baseSeed,
       seeds,
       milliseconds: findings.reduce((sum, { milliseconds }) => sum + milliseconds, 0),
+      ...(warnings.length > 0 && { warnings }),
       ...produced,
       findings,
+      ...filesOfErrors(store.folder, findings),
       ...((isFollowUp || context.isFollowUp || request.isBaseline) && { followUp: true }),
       interrupted: signal.aborted || (purpose === 'merge' && produced.interrupted === true),
       environment: {

@@ -7,7 +7,14 @@ import { runConfigOf } from '../../harness/run/run-config.ts';
 import { refuseUninstalled } from '../../harness/run/uninstalled.ts';
 import { configurableTarget } from '../configuration/choose.ts';
 import type { Context } from '../context.ts';
-import { commandNeeded, openProject, type Project, type SelectedPattern, selectPatterns } from '../lookup.ts';
+import {
+  commandNeeded,
+  openProject,
+  type Project,
+  type SelectedPattern,
+  selectPatterns,
+  warnOfUnknownKeys,
+} from '../lookup.ts';
 import { settleWithNames } from '../maelstrom/node-names.ts';
 import { asProgram } from '../maelstrom/options.ts';
 import { scenarioList, underFlags, withinBudget, withScenario } from '../options/contracts.ts';
@@ -93,6 +100,7 @@ interface Request extends Selection, Pick<ResolvedSettings, 'origins'> {
 export async function runSelection(context: Context, request: Request): Promise<number> {
   const { project, settings, filters, shortcut } = request;
   const log = (text: string): void => context.stderr.write(`${text}\n`);
+  warnOfUnknownKeys(context, project);
   const chosen = withinBudget(
     underFlags(withScenario(request.chosen, settings.scenario), filters, request, log),
     settings,

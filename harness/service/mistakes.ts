@@ -18,8 +18,11 @@ export function refuseUnknownKeys(owner: string, options: object, known: readonl
 }
 
 export function suggestion(given: string, known: readonly string[]): string {
+  if (known.length === 0) return 'Remove it.';
   const nearest = closest(given, known);
-  const isTypo = nearest !== undefined && distance(given.toLowerCase(), nearest.toLowerCase()) <= 2;
+  const isTypo = distance(given.toLowerCase(), nearest.toLowerCase()) <= Math.max(2, given.length / 3);
+  const spelledOut = known.find((name) => given.length >= 3 && name.startsWith(given));
+  if (!isTypo && spelledOut !== undefined) return `Did you mean \`${spelledOut}\`?`;
   return isTypo ? `Did you mean \`${nearest}\`?` : `Use one of ${known.join(', ')}.`;
 }
 

@@ -332,6 +332,10 @@ export interface SuiteResult {
   readonly shard?: Shard & { readonly elsewhere: readonly string[] };
   /** Set in a merged result: one sentence per missing shard. */
   readonly missing?: readonly string[];
+  /** The sizes of the logs and histories of the patterns with an `ERROR`, in bytes, by file name. */
+  readonly filesOfErrors?: Readonly<Record<string, number>>;
+  /** One sentence for each key of the config file that was ignored. */
+  readonly warnings?: readonly string[];
   /** The failures and measurements, compared with earlier nights. Absent for a shard or a replay. */
   readonly changes?: NightlyChanges;
   /** Set if a real system ran with the user's configuration. */
