@@ -1,9 +1,10 @@
 /** Decides, for all reporters, which failures are new, still failing, intermittent or fixed, and which measurements got worse. */
+
 import { defined } from '../util/defined.ts';
 import { groupsOf } from '../util/groups.ts';
+import { type Evidence, hasFailed, labelOf, recentNights } from './label.ts';
 import { worstValues } from './measurements.ts';
 import {
-  type ChangeKind,
   changeKinds,
   type FailureChange,
   type MeasurementTrend,
@@ -15,12 +16,6 @@ import {
 } from './model.ts';
 import { errorName, failureKey } from './night.ts';
 
-/** A failure that some runs did not have is fixed only after this many nights without it, … */
-const cleanNights = 3;
-/** … and only if, at its former rate, so many clean runs are less likely than this. */
-const maxChance = 0.05;
-/** After this many nights with the same result, what came before no longer matters. */
-const recentNights = 7;
 /** A time is worse if it exceeds those of the recent nights by this factor, … */
 const slowerFactor = 1.2;
 /** … and by more than a brief stall explains, in nanoseconds. */
@@ -29,6 +24,8 @@ const timeNoise = 100e6;
 const higherFactor = 2;
 /** … and this many nights that show its range. */
 const nightsForCounts = 3;
+/** A value has crept up if it has been worse than in the oldest nights for this many nights, which one outlier cannot cause. */
+const creepingNights = 3;
 
 /**
  * @param earlier oldest first
@@ -80,30 +77,20 @@ interface Occurrence {
   readonly failure: NightFailure;
 }
 
-/** What one night says about one failure: `failed` of its `runs` had it. */
-interface Evidence {
-  readonly failed: number;
-  readonly runs: number;
-  /** The base seed, if it determines the runs. */
-  readonly seed: number | undefined;
-}
-
-const hasFailed = ({ failed }: Evidence): boolean => failed > 0;
-
 const sameTestIn = ({ tests }: Night, { pattern, test }: NightTest): NightTest | undefined =>
   tests.find((other) => other.pattern === pattern && other.test === test);
 
 function changeOf(latest: Occurrence, nights: readonly Night[]): FailureChange | undefined {
   const evidence = nights.map((night) => evidenceOf(night, latest));
-  const change = kindOf(
+  const label = labelOf(
     evidence.slice(0, -1).filter((one) => one !== undefined),
     evidence.at(-1),
   );
-  if (change === undefined) return undefined;
+  if (label === undefined) return undefined;
   const { pattern, test } = latest.test;
   const { anomaly, finding, point, checker } = latest.failure;
   const results = evidence.map((one) => (one === undefined ? 'untested' : hasFailed(one) ? 'failed' : 'passed'));
-  return { pattern, test, anomaly, ...defined({ finding, point, checker }), change, nights: results };
+  return { pattern, test, anomaly, ...defined({ finding, point, checker }), ...label, nights: results };
 }
 
 /** Undefined if the night could not have shown the failure. */
@@ -112,7 +99,8 @@ function evidenceOf(night: Night, { test, failure }: Occurrence): Evidence | und
   if (own === undefined) return undefined;
   const failed = own.failures.find((other) => failureKey(other) === failureKey(failure))?.runs ?? 0;
   if (failed === 0 && !(asksTheSame(own, { test, failure }) && rulesOut(own, failure))) return undefined;
-  return { failed, runs: Math.max(own.runs, failed), seed: night.world === 'sim' ? night.baseSeed : undefined };
+  const seed = night.world === 'sim' ? night.baseSeed : undefined;
+  return { failed, runs: Math.max(own.runs, failed), seed, isForced: failure.point !== undefined };
 }
 
 /** An easier test passes without a fix. An error, however, is often repaired in the config. */
@@ -125,48 +113,9 @@ function asksTheSame({ options, demands, checkers }: NightTest, { test, failure 
 /** A pass may not have reached the point, and another failure may hide this one. */
 function rulesOut({ passed, passedParts, runs }: NightTest, { anomaly, point, checker }: NightFailure): boolean {
   if (anomaly === errorName) return runs > 0;
-  const part = point ?? checker;
-  return passed || (part !== undefined && passedParts.includes(part));
+  if (point !== undefined) return passedParts.includes(point);
+  return passed || (checker !== undefined && passedParts.includes(checker));
 }
-
-/** Undefined if an earlier night has already reported the fix. */
-function kindOf(all: readonly Evidence[], tonight: Evidence | undefined): ChangeKind | undefined {
-  const before = sinceItAppeared(all);
-  if (tonight !== undefined && hasFailed(tonight)) {
-    if (before.length === 0) return 'new';
-    return before.slice(-recentNights).every(hasFailed) ? 'still-failing' : 'intermittent';
-  }
-  if (before.length === 0 || isFixed(before)) return undefined;
-  if (tonight === undefined) return 'not-retested';
-  return isFixed([...before, tonight]) ? 'fixed' : 'intermittent';
-}
-
-/** The nights from the first failure on. A failure that returns long after its fix starts again. */
-function sinceItAppeared(all: readonly Evidence[]): readonly Evidence[] {
-  let nights: Evidence[] = [];
-  for (const night of all) {
-    if (nights.length === 0 && !hasFailed(night)) continue;
-    nights.push(night);
-    if (!nights.slice(-recentNights).some(hasFailed) && isFixed(nights)) nights = [];
-  }
-  return nights;
-}
-
-/** @param nights the first one has the failure */
-function isFixed(nights: readonly Evidence[]): boolean {
-  const end = nights.findLastIndex(hasFailed) + 1;
-  const [failing, clean] = [nights.slice(0, end), nights.slice(end)];
-  if (clean.length === 0) return false;
-  const rate = sumOf(failing, 'failed') / sumOf(failing, 'runs');
-  // One failed run does not show that every run fails, unless the same run is made again.
-  const isRepeated = clean.some(({ seed }) => seed !== undefined && seed === failing[0]?.seed);
-  if (rate === 1 && (sumOf(failing, 'runs') > 1 || isRepeated)) return true;
-  const chanceWithoutFix = (1 - rate) ** sumOf(clean, 'runs');
-  return clean.length >= cleanNights && chanceWithoutFix <= maxChance;
-}
-
-const sumOf = (nights: readonly Evidence[], what: 'failed' | 'runs'): number =>
-  nights.reduce((sum, night) => sum + night[what], 0);
 
 /** @param tests tonight's tests of one pattern */
 function trendsOf(tests: readonly NightTest[], before: readonly Night[]): MeasurementTrend[] {
@@ -178,9 +127,27 @@ function trendsOf(tests: readonly NightTest[], before: readonly Night[]): Measur
       return worstValues(values).find(({ name }) => name === worst.name)?.value ?? null;
     };
     const earlier = before.map(valueIn);
-    const recent = earlier.filter((value) => value !== null).slice(-recentNights);
-    return { pattern: source.pattern, test: source.test, ...worst, earlier, isWorse: isWorse(worst, recent) };
+    const values = earlier.filter((value) => value !== null);
+    const hasJumped = isWorse(worst, values.slice(-recentNights));
+    const creptFrom = hasJumped ? undefined : startOfCreep(worst, values);
+    const { pattern, test } = source;
+    return {
+      pattern,
+      test,
+      ...worst,
+      earlier,
+      isWorse: hasJumped || creptFrom !== undefined,
+      ...defined({ creptFrom }),
+    };
   });
+}
+
+/** The highest value of the oldest nights, if small steps have led far from it, and tonight is one more. */
+function startOfCreep(tonight: WorstValue, earlier: readonly number[]): number | undefined {
+  const oldest = earlier.slice(0, Math.min(recentNights, Math.floor(earlier.length / 2)));
+  if (oldest.length < creepingNights || tonight.value <= Math.max(...earlier.slice(-recentNights))) return undefined;
+  const latest = [...earlier, tonight.value].slice(-creepingNights);
+  return latest.every((value) => isWorse({ ...tonight, value }, oldest)) ? Math.max(...oldest) : undefined;
 }
 
 function isWorse({ value, unit }: WorstValue, recent: readonly number[]): boolean {

@@ -59,6 +59,8 @@ export interface FailureChange extends Pick<NightFailure, 'anomaly' | 'finding' 
   readonly pattern: string;
   readonly test: string;
   readonly change: ChangeKind;
+  /** It had stopped, and is back too often for chance. `change` is then `new` or `still-failing`. */
+  readonly isRegression?: true;
   /** One entry for each earlier night, oldest first, and then one for this suite. */
   readonly nights: readonly ('failed' | 'passed' | 'untested')[];
 }
@@ -69,8 +71,10 @@ export interface MeasurementTrend extends WorstValue {
   readonly test: string;
   /** The value of each earlier night, oldest first. Null if that night did not measure it. */
   readonly earlier: readonly (number | null)[];
-  /** It is clearly above the values of the last nights. */
+  /** It is clearly above the values of the last nights, or has crept up. */
   readonly isWorse: boolean;
+  /** If it got worse in small steps: the highest value of the oldest nights. */
+  readonly creptFrom?: number;
 }
 
 /** What has changed since earlier nights. */

@@ -81,7 +81,7 @@ function checkersOf({ shown, sweep }: TestResult): string[] {
   return [...new Set([...silentCheckers, ...active.map(({ checker }) => checker)])];
 }
 
-/** A fix may remove the call of a point, which only a test that left nothing out can show. */
+/** A failure that names no point may have needed any of them. */
 function isExhaustive({ partial, hasUnplanned, points, details }: Sweep, test: string): boolean {
   // `all-or-nothing` also lists the pairs that `races` could not stage on their shared stack.
   const hasUnstagedPairs = test !== 'all-or-nothing' && [details.unstaged ?? []].flat().length > 0;
