@@ -1,9 +1,11 @@
 /** The implementation of `holds` from `pitchpole/test`: runs tests in this process, and turns their result into an error. */
 
 import type { SuiteResult } from '../harness/core/model/finding.ts';
+import { hasUnacceptedDoubt } from '../harness/core/test/known.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { HarnessError, messageWithHint } from '../harness/core/util/errors.ts';
-import { findingReplay, findingSentence, pageOf } from '../reports/model.ts';
+import { entriesOf } from '../reports/entries.ts';
+import { pageOf } from '../reports/model.ts';
 import { partialText, untestedServices } from '../reports/partial.ts';
 import type { Reporter, Screen } from '../reports/reporter.ts';
 import type { Context } from './context.ts';
@@ -71,14 +73,17 @@ function flagsOf(settings: NonNullable<HoldsOptions['settings']>): Readonly<Reco
 }
 
 function describeFailures({ findings, interrupted }: SuiteResult, paths: readonly string[]): string {
-  const failures = findings.filter((finding) => !isAcceptable(finding) || finding.outcome === 'INCONCLUSIVE');
+  const failures = findings.filter(
+    (finding) => !isAcceptable(finding) || finding.outcome === 'INCONCLUSIVE' || hasUnacceptedDoubt(finding),
+  );
   const paragraphs = failures.map((finding) => {
     const report = pageOf(finding, paths);
-    const replay = findingReplay(finding);
+    const [{ text, replay }, ...others] = entriesOf(finding, { findings });
     return [
-      `${finding.pattern.id}: ${findingSentence(finding)}`,
+      `${finding.pattern.id}: ${text}`,
       ...(report === undefined ? [] : [`report  ${report}`]),
       ...(replay === undefined ? [] : [`replay  ${replay}`]),
+      ...others.map(({ name, text }) => `${name}: ${text}`),
     ].join('\n');
   });
   const reasons = [...untestedServices(findings), ...paragraphs];

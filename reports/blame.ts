@@ -54,29 +54,25 @@ function timeOf(anomaly: Anomaly, checker: string, history: History | undefined)
   return subjects.at(-1)?.to ?? seenAt;
 }
 
-/** The run with the earliest anomaly first, within each verdict and among the verdicts. */
+/** The findings at points that show no wrong data, the most urgent first. */
+const withoutWrongData = ['node-crashed', 'server-error'];
+
+/** 0 is the most urgent. Points are independent of each other, whereas under load the earliest anomaly may cause the others. */
+export const urgencyOf = ({ name, point }: Anomaly): number =>
+  point === undefined ? 0 : withoutWrongData.indexOf(name) + 1;
+
+/** The run with the earliest of its most urgent anomalies first, within each verdict and among the verdicts. */
 export function earliestFirst(run: RunResult): RunResult {
   const timed = run.verdicts.map((verdict) => {
     const anomalies = verdict.anomalies
-      .map((anomaly) => ({ anomaly, at: timeOf(anomaly, verdict.checker, run.history) }))
-      .sort((a, b) => a.at - b.at);
+      .map((anomaly) => ({ anomaly, urgency: urgencyOf(anomaly), at: timeOf(anomaly, verdict.checker, run.history) }))
+      .sort((a, b) => a.urgency - b.urgency || a.at - b.at);
     // The simulator's internal invariants are reported as the cause of what the clients saw.
     const at = (verdict.checker === 'invariants' ? undefined : anomalies[0]?.at) ?? Number.MAX_VALUE;
-    return { at, verdict: { ...verdict, anomalies: anomalies.map(({ anomaly }) => anomaly) } };
+    const urgency = anomalies[0]?.urgency ?? Number.MAX_VALUE;
+    return { at, urgency, verdict: { ...verdict, anomalies: anomalies.map(({ anomaly }) => anomaly) } };
   });
-  return { ...run, verdicts: timed.sort((a, b) => a.at - b.at).map(({ verdict }) => verdict) };
-}
-
-/** Groups a run's anomalies by checker, name and crash point. */
-export function distinctViolations({ verdicts }: RunResult): (readonly [Anomaly, ...Anomaly[]])[] {
-  const kinds = new Map<string, [Anomaly, ...Anomaly[]]>();
-  for (const { checker, anomalies } of verdicts) {
-    for (const anomaly of anomalies) {
-      const kind = JSON.stringify([checker, anomaly.name, anomaly.point]);
-      if (kinds.get(kind)?.push(anomaly) === undefined) kinds.set(kind, [anomaly]);
-    }
-  }
-  return [...kinds.values()];
+  return { ...run, verdicts: timed.sort((a, b) => a.urgency - b.urgency || a.at - b.at).map(({ verdict }) => verdict) };
 }
 
 /**

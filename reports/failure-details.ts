@@ -1,7 +1,9 @@
 /** What the terminal says about each failure after the list of results. */
+
 import type { ChalkInstance } from 'chalk';
 import type { Finding, SuiteResult } from '../harness/core/model/finding.ts';
 import { proofLines } from './contract.ts';
+import { openPointsOf, repeatLines, type ViolationEntry, violationsOf } from './entries.ts';
 import {
   displayStatus,
   findingBlame,
@@ -10,13 +12,12 @@ import {
   findingShrunk,
   findingSituation,
   hasPairs,
-  otherViolations,
   pageOf,
   sweepOf,
   violationCycle,
   violationOf,
 } from './model.ts';
-import { pointDetails } from './points.ts';
+import { pointRemarks } from './points.ts';
 import { outcomeColors, outcomeOf, statusGlyph, statusLabel, statusMeaning } from './status.ts';
 import { cycleLines, visible } from './text.ts';
 
@@ -28,41 +29,73 @@ export function failureDetails(
   chalk: ChalkInstance,
 ): string[] {
   const status = displayStatus(finding);
-  const sweep = finding.outcome === 'ERROR' ? undefined : sweepOf(finding);
-  const points = sweep === undefined ? [] : pointDetails(finding, sweep);
   // The names of the anomalies are what `knownFailures` takes.
   const meaning = (finding.pattern.contract && violationOf(finding)?.because) ?? statusMeaning(status);
   const page = pageOf(finding, paths);
+  const blocks = blocksOf(finding, suite);
   const lines = [
-    ...(points.length > 0 ? points : runDetails(finding, suite)),
+    ...blocks.flatMap((block) => (blocks.length > 1 ? ['', ...block] : block)),
+    ...(blocks.length > 1 ? [''] : []),
     ...(page === undefined ? [] : [`report  ${page}`]),
   ];
   return [
     '',
     `${chalk[outcomeColors[outcomeOf(status)]](`${statusGlyph(status)} ${finding.pattern.id} ${statusLabel(status)}`)}  ${visible(meaning)}`,
-    ...lines.map((line) => `     ${line}`),
+    ...lines.map((line) => line && `     ${line}`),
   ];
 }
 
-function runDetails(finding: Finding, suite: SuiteResult): string[] {
-  const replay = findingReplay(finding);
+/** The lines of each entry. Several violations are numbered. */
+function blocksOf(finding: Finding, suite: SuiteResult): string[][] {
+  const sweep = sweepOf(finding);
+  const violations = violationsOf(finding);
+  const isViolated = violationOf(finding) !== undefined;
+  const ofViolations = violations.map((entry, index) => {
+    const isHeadline = index === 0 && isViolated && sweep === undefined;
+    const lines = isHeadline ? runDetails(finding, suite, repeatLines(entry)) : violationLines(entry, finding);
+    const heading = `${index + 1} of ${violations.length}: ${entry.anomaly.name}${entry.status === 'known' ? ' (a known failure)' : ''}`;
+    return violations.length > 1 ? [heading, ...lines] : lines;
+  });
+  const open = openPointsOf(finding).map(({ name, text, replay }) => [
+    `${name} is inconclusive: ${text}`,
+    ...replayLines(replay, finding),
+  ]);
+  const remarks = sweep === undefined ? [] : pointRemarks(finding, sweep);
+  const blocks = [...ofViolations, ...open, remarks].filter((lines) => lines.length > 0);
+  const isExplained = blocks.length > 0 && (isViolated || finding.outcome === 'INCONCLUSIVE');
+  return isExplained ? blocks : [runDetails(finding, suite, []), ...blocks];
+}
+
+function violationLines(entry: ViolationEntry, finding: Finding): string[] {
+  const { id, name, because, comparison } = entry.anomaly;
+  const replay = replayLines(entry.replay, finding);
+  if (entry.result.sweep === undefined) return [entry.text, ...repeatLines(entry), ...replay];
+  return [
+    because,
+    ...(comparison?.remedy ? [`The usual remedy for ${name}: ${comparison.remedy}`] : []),
+    ...(id === undefined ? [] : [`finding ${id}`]),
+    ...(entry.run.faults === 0 ? ['This happens without faults: the run injected none.'] : []),
+    ...replay,
+  ].map(visible);
+}
+
+const replayLines = (replay: string | undefined, { world }: Finding): string[] =>
+  replay === undefined ? [] : [`${world === 'process' ? 'rerun ' : 'replay'}  ${visible(replay)}`];
+
+function runDetails(finding: Finding, suite: SuiteResult, repeats: readonly string[]): string[] {
   const shrunk = findingShrunk(finding);
   const isOfContract = finding.pattern.contract !== undefined && violationOf(finding) !== undefined;
   return [
     ...(isOfContract ? contractLines(finding, suite) : testLines(finding, suite)),
-    ...(replay === undefined ? [] : [`${finding.world === 'process' ? 'rerun ' : 'replay'}  ${replay}`]),
+    ...repeats,
+    ...replayLines(findingReplay(finding), finding),
     ...(shrunk === undefined ? [] : [`shrunk  to ${shrunk.size}:`, `        ${shrunk.replay}`]),
   ];
 }
 
 /** Only the decisive scenario: the list of results has the others, and the page has the advice. */
 const contractLines = (finding: Finding, suite: SuiteResult): string[] =>
-  [
-    findingSentence(finding),
-    findingSituation(finding, suite) ?? [],
-    proofLines(finding),
-    otherViolations(finding),
-  ].flat();
+  [findingSentence(finding), findingSituation(finding, suite) ?? [], proofLines(finding)].flat();
 
 function testLines(finding: Finding, suite: SuiteResult): string[] {
   const isNamed = finding.tests.length > 1 || hasPairs(finding);
@@ -73,5 +106,5 @@ function testLines(finding: Finding, suite: SuiteResult): string[] {
       ...cycleLines(violationCycle(result)),
     ]);
   if (violationOf(finding) === undefined) return reasons;
-  return [reasons, findingSentence(finding), findingBlame(finding, suite) ?? [], otherViolations(finding)].flat();
+  return [reasons, findingSentence(finding), findingBlame(finding, suite) ?? []].flat();
 }

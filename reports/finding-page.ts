@@ -17,6 +17,7 @@ import { seedText } from '../harness/core/util/random.ts';
 import { earliestFirst } from './blame.ts';
 import { type Breakdown, breakdownOf } from './breakdown.ts';
 import { scenarioLines, symptomLines } from './contract.ts';
+import { type Entry, openPointsOf, repeatLines, violationsOf } from './entries.ts';
 import {
   decisiveVariant,
   displayStatus,
@@ -26,7 +27,6 @@ import {
   firstAnomaly,
   isSabotage,
   minSuccessRateText,
-  otherViolations,
   runOf,
   runsOf,
   shrunkSize,
@@ -86,6 +86,8 @@ export interface FlawPage {
   readonly traffic?: Traffic;
 }
 
+export type ListedEntry = Entry & { readonly hasComparison?: boolean };
+
 export interface FindingPage {
   readonly id: string;
   readonly title: string;
@@ -97,7 +99,10 @@ export interface FindingPage {
   readonly sentence: string;
   /** Under which circumstances a violation happened. Absent for any other result. */
   readonly situation?: string;
-  /** The other violations of the failing run. For a contract, also its advice, and the scenarios without a heading of their own. */
+  readonly violations: readonly ListedEntry[];
+  readonly openPoints: readonly ListedEntry[];
+  readonly warnings: readonly string[];
+  /** How often the run had the violation. For a contract, also its advice, and the scenarios without a heading of their own. */
   readonly others: readonly string[];
   readonly replay?: string;
   readonly facts: readonly (readonly [name: string, value: string])[];
@@ -114,6 +119,7 @@ export function findingPage(finding: Finding, suite: SuiteResult): FindingPage {
   const sections = sectionsOf(finding);
   // After a merge, the run that a test of points shows need not be that of its first section.
   const asShown = { ...finding, tests: sections };
+  const violations = violationsOf(finding);
   const replay = findingReplay(asShown);
   const situation = findingSituation(asShown, suite);
   const { card, contract, source = card?.section } = finding.pattern;
@@ -125,8 +131,17 @@ export function findingPage(finding: Finding, suite: SuiteResult): FindingPage {
     world: finding.world,
     status: displayStatus(finding),
     sentence: findingSentence(asShown),
+    violations: violations.map(({ status, name, text, replay, anomaly }) => ({
+      status,
+      name,
+      text,
+      replay,
+      hasComparison: anomaly.comparison !== undefined,
+    })),
+    openPoints: openPointsOf(finding),
+    warnings: suite.warnings ?? [],
     others: [
-      ...otherViolations(finding),
+      ...violations.slice(0, 1).flatMap(repeatLines),
       ...symptomLines(finding),
       ...(finding.outcome === 'FAIL'
         ? []
@@ -159,8 +174,8 @@ export function sectionsOf(finding: Finding): readonly TestResult[] {
   const first = violationOf(finding);
   const tests = finding.tests.toSorted((a, b) => Number(b === first) - Number(a === first));
   return tests.flatMap((result) => {
-    const failed = result.sweep?.runs.filter(({ valid }) => valid === 'invalid') ?? [];
-    if (failed.length < 2) return [result];
+    const failed = result.sweep === undefined ? [] : [...new Set(violationsOf(finding).map(({ run }) => run))];
+    if (failed.length < 2) return [{ ...result, ...defined({ shown: failed[0] }) }];
     return failed.map((shown, index) => ({ ...result, shown, test: { ...result.test, name: `failure-${index + 1}` } }));
   });
 }
@@ -214,7 +229,8 @@ function flawPage(result: TestResult, finding: Finding, suite: SuiteResult): Fla
     ...defined({ resolution: resolutionOf(result, finding) }),
     claims: result.claims ?? [],
     ...defined({ flawed, fixed }),
-    breakdowns: defined({ flawed: breakdown(buggy?.shown), fixed: breakdown(shown) }),
+    // A test of points has no load, and holds requests on purpose, so its rates and latencies mean nothing.
+    breakdowns: result.sweep !== undefined ? {} : defined({ flawed: breakdown(buggy?.shown), fixed: breakdown(shown) }),
     ...shrunkOf(result, finding, suite.id),
     primary,
     ...defined({ divergence, stability: result.stability, traffic: shown?.history && trafficOf(shown.history) }),

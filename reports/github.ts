@@ -1,8 +1,9 @@
 /** GitHub Actions output: an annotation per failure and a Markdown job summary. Only failures are described in full. */
 
-import type { Finding, SuiteResult } from '../harness/core/model/finding.ts';
+import type { SuiteResult } from '../harness/core/model/finding.ts';
 import { seedText } from '../harness/core/util/random.ts';
-import { displayStatus, findingExplanation, findingReplay, totalsOf } from './model.ts';
+import { type Entry, entriesOf, entryTitle } from './entries.ts';
+import { displayStatus, totalsOf } from './model.ts';
 import {
   changeRows,
   changesHeading,
@@ -24,8 +25,6 @@ const levels: Readonly<Partial<Record<Outcome, 'error' | 'warning'>>> = {
   INCONCLUSIVE: 'warning',
 };
 
-const levelOf = (finding: Finding) => levels[outcomeOf(displayStatus(finding))];
-
 /**
  * Workflow commands, which the runner reads from the job's output.
  *
@@ -33,24 +32,29 @@ const levelOf = (finding: Finding) => levels[outcomeOf(displayStatus(finding))];
  */
 export function annotations(suite: SuiteResult, workspace?: string): string {
   // GitHub shows only the first annotations of a step.
-  const lines = mostUrgentFirst(suite).flatMap((finding) => {
-    const level = levelOf(finding);
+  const lines = urgentEntries(suite, workspace).flatMap(({ status, title, text, replay }) => {
+    const level = levels[outcomeOf(status)];
     if (level === undefined) return [];
-    const title = `${finding.pattern.id} ${statusLabel(displayStatus(finding))}`;
-    return [`::${level} title=${inProperty(title)}::${inData(textOf(finding, suite, workspace).join('\n'))}\n`];
+    const data = inData(replay === undefined ? text : `${text}\n${replay}`);
+    return [`::${level} title=${inProperty(`${title} ${statusLabel(status)}`)}::${data}\n`];
   });
+  const warnings = (suite.warnings ?? []).map((warning) => `::warning title=Config file::${inData(warning)}\n`);
   const missing = (suite.missing ?? []).map((sentence) => `::error title=Missing::${inData(sentence)}\n`);
   const untested = untestedServices(suite.findings).map(
     (sentence) => `::error title=Not tested::${inData(sentence)}\n`,
   );
-  return [...missing, ...untested, ...lines].join('');
+  return [...missing, ...untested, ...lines, ...warnings].join('');
 }
 
-function textOf(finding: Finding, suite: SuiteResult, workspace: string | undefined): string[] {
-  const replay = findingReplay(finding);
-  // The command of a real system is portable already, and the values of its variables must not change.
-  const portable = workspace && finding.provenance === undefined ? replay?.replaceAll(`${workspace}/`, '') : replay;
-  return [findingExplanation(finding, suite), portable].filter((line) => line !== undefined);
+function urgentEntries(suite: SuiteResult, workspace: string | undefined): (Entry & { readonly title: string })[] {
+  return mostUrgentFirst(suite).flatMap((finding) =>
+    entriesOf(finding, suite).map((entry) => {
+      const { replay } = entry;
+      // The command of a real system is portable already, and the values of its variables must not change.
+      const portable = workspace && finding.provenance === undefined ? replay?.replaceAll(`${workspace}/`, '') : replay;
+      return { ...entry, title: entryTitle(finding, entry), replay: portable };
+    }),
+  );
 }
 
 /** Escapes the characters that delimit a workflow command. */
@@ -74,15 +78,13 @@ export function markdownSummary(suite: SuiteResult, workspace?: string): string 
     `${done} in ${durationText(suite.milliseconds * 1e6)}, base seed \`${seedText(suite.baseSeed)}\`.`,
     ...[...(suite.missing ?? []), ...untestedServices(suite.findings)].map((sentence) => `**${escaped(sentence)}**`),
     ...(suite.interrupted ? ['Interrupted. These are the results so far.'] : []),
+    ...(suite.warnings ?? []).map((warning) => `**Warning:** ${escaped(warning)}`),
     ...changeBlocks(suite),
-    ...mostUrgentFirst(suite).map((finding) => {
-      const [sentence = '', replay] = textOf(finding, suite, workspace);
-      return [
-        `### ${statusGlyph(displayStatus(finding))} ${escaped(finding.pattern.id)}: ${statusLabel(displayStatus(finding))}`,
-        escaped(sentence),
-        ...(replay === undefined ? [] : [`\`\`\`sh\n${replay}\n\`\`\``]),
-      ].join('\n\n');
-    }),
+    ...urgentEntries(suite, workspace).flatMap(({ status, title, text, replay }) => [
+      `### ${statusGlyph(status)} ${escaped(title)}: ${statusLabel(status)}`,
+      escaped(text),
+      ...(replay === undefined ? [] : [`\`\`\`sh\n${replay}\n\`\`\``]),
+    ]),
     ...suite.findings
       .filter((finding) => pointSummary(finding).length > 0)
       .map((finding) => `**${escaped(finding.pattern.id)}**: ${pointSummary(finding).map(escaped).join('\n- ')}`),

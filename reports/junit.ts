@@ -6,10 +6,11 @@
  */
 
 import { stripVTControlCharacters } from 'node:util';
-import type { SuiteResult } from '../harness/core/model/finding.ts';
+import type { Finding, SuiteResult } from '../harness/core/model/finding.ts';
 import { inconclusiveExitCode } from '../harness/core/util/errors.ts';
 import { proofLines, scenarioLines, symptomLines } from './contract.ts';
-import { displayStatus, findingExplanation, findingReplay, findingSituation } from './model.ts';
+import { type Entry, entriesOf, entryTitle } from './entries.ts';
+import { findingSituation } from './model.ts';
 import { untestedServices } from './partial.ts';
 import { pointSummary } from './points.ts';
 import { type Outcome, outcomeOf, statusLabel } from './status.ts';
@@ -54,29 +55,42 @@ function gapsOf({ findings, missing = [], interrupted }: SuiteResult, exitCode: 
   ];
 }
 
-export function junitText(suite: SuiteResult, exitCode = 0): string {
-  const cases = suite.findings.map((finding): Case => {
-    const status = displayStatus(finding);
-    const until = finding.accepted && `Accepted until ${finding.accepted.until}.`;
+/** The pattern's case has its first entry, and each further entry is a case of its own. */
+function casesOf(finding: Finding, suite: SuiteResult): Case[] {
+  const [first, ...others] = entriesOf(finding, suite);
+  const warnings = (suite.warnings ?? []).map((warning) => `Warning: ${warning}`);
+  const until = finding.accepted && `Accepted until ${finding.accepted.until}.`;
+  const caseOf = (entry: Entry, details: readonly (string | undefined)[] = []): Case => {
+    const { status, text, replay } = entry;
     const lines = [
-      until,
-      `${statusLabel(status)}: ${findingExplanation(finding, suite)}`,
-      finding.pattern.contract && findingSituation(finding, suite),
-      ...proofLines(finding),
-      ...symptomLines(finding),
-      findingReplay(finding),
+      status === 'known' ? until : undefined,
+      `${statusLabel(status)}: ${text}`,
+      ...details,
+      ...warnings,
+      replay,
     ];
     return {
       target: finding.target,
-      name: finding.pattern.id,
-      seconds: finding.milliseconds / 1000,
+      name: entryTitle(finding, entry),
+      seconds: 0,
       tag: tags[outcomeOf(status)],
       type: outcomeOf(status),
-      output: [...scenarioLines(finding), ...pointSummary(finding)].join('\n'),
+      output: '',
       text: lines.filter((line) => line !== undefined).join('\n'),
     };
-  });
-  cases.push(...gapsOf(suite, exitCode));
+  };
+  const situation = finding.pattern.contract && findingSituation(finding, suite);
+  const ofPattern = {
+    ...caseOf(first, [situation, ...proofLines(finding), ...symptomLines(finding)]),
+    name: finding.pattern.id,
+    seconds: finding.milliseconds / 1000,
+    output: [...scenarioLines(finding), ...pointSummary(finding), ...warnings].join('\n'),
+  };
+  return [ofPattern, ...others.map((entry) => caseOf(entry))];
+}
+
+export function junitText(suite: SuiteResult, exitCode = 0): string {
+  const cases = [...suite.findings.flatMap((finding) => casesOf(finding, suite)), ...gapsOf(suite, exitCode)];
   const totalsOf = (chosen: readonly Case[]): Attributes => {
     const count = (wanted: Tag): number => chosen.filter(({ tag }) => tag === wanted).length;
     return {
@@ -99,7 +113,9 @@ export function junitText(suite: SuiteResult, exitCode = 0): string {
     });
     return element('testsuite', { name: `${target} (${suite.world})`, ...totalsOf(own) }, children.join('\n'));
   });
-  return `<?xml version="1.0" encoding="UTF-8"?>\n${element('testsuites', totalsOf(cases), suites.join('\n'))}\n`;
+  // The schema of Jenkins' xUnit plugin forbids `skipped` on the root.
+  const { skipped: _, ...totals } = totalsOf(cases);
+  return `<?xml version="1.0" encoding="UTF-8"?>\n${element('testsuites', totals, suites.join('\n'))}\n`;
 }
 
 type Attributes = Readonly<Record<string, string | number>>;

@@ -14,7 +14,7 @@ import { type Anomaly, abstentionsOf, type CycleStep, measuresOf } from '../harn
 import { unacceptedIn } from '../harness/core/test/known.ts';
 import { pointTotals } from '../harness/core/test/points.ts';
 import { inVariant } from '../harness/core/test/test.ts';
-import { blameOf, distinctViolations, earliestFirst } from './blame.ts';
+import { blameOf, earliestFirst } from './blame.ts';
 import { coverageText } from './partial.ts';
 import { pointReplay, seedReplay, storedReplay } from './replay-command.ts';
 import { anomalyOf } from './run-page.ts';
@@ -122,23 +122,6 @@ export function findingBlame(finding: Finding, { findings }: Pick<SuiteResult, '
 export function findingSituation(finding: Finding, suite: Pick<SuiteResult, 'findings'>): string | undefined {
   const test = finding.pattern.contract && violationOf(finding)?.test;
   return test === undefined ? findingBlame(finding, suite) : `Scenario \`${test.name}\`: ${test.about}`;
-}
-
-/** How often the violation of the finding's sentence occurred, and the first of each other kind in the same run. */
-export function otherViolations(finding: Finding): string[] {
-  const result = decisiveTest(finding);
-  const run = result?.failure === 'violation' && result.sweep === undefined ? runOf(result) : undefined;
-  if (result === undefined || run === undefined) return [];
-  const main = firstAnomaly(run, result);
-  const kinds = distinctViolations(earliestFirst(run));
-  // A checker lists only its first anomalies.
-  const more = ({ length }: readonly Anomaly[]): string[] =>
-    length > 1 ? [`The run has at least ${plural(length - 1, 'more violation')} like it.`] : [];
-  const others = kinds.filter((kind) => !kind.some((anomaly) => anomaly === main));
-  return [
-    ...kinds.filter((kind) => !others.includes(kind)).flatMap(more),
-    ...others.map((kind) => [`Also: ${sentence(kind[0].because)}`, ...more(kind)].join(' ')),
-  ];
 }
 
 /** The sentence is about a single anomaly, so this names them all if there are several. */

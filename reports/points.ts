@@ -1,13 +1,11 @@
-/** What the terminal shows of a test of points: a table for each action, and each violation with its own replay command. */
+/** What the terminal shows of a test of points: a table for each action, and what was left open. */
 
 import type { ChalkInstance } from 'chalk';
 import { callFaults } from '../harness/core/faults/cluster.ts';
 import type { Finding, RunResult, TestResult } from '../harness/core/model/finding.ts';
 import { type PointResult, pointTotals, type Sweep } from '../harness/core/test/points.ts';
 import { groupsOf } from '../harness/core/util/groups.ts';
-import { distinctViolations } from './blame.ts';
 import { coverageText } from './partial.ts';
-import { pointReplay } from './replay-command.ts';
 import { outcomeColors, outcomeGlyphs, outcomes } from './status.ts';
 import { visible } from './text.ts';
 
@@ -95,35 +93,18 @@ export function doubtsOf({ valid, verdicts, doubts }: RunResult): string[] {
   return valid === 'invalid' ? [] : [...doubts, ...undecided.map(({ summary }) => summary)];
 }
 
-/** The distinct violations of each point, and the reasons why a run is inconclusive. */
-export function pointDetails(finding: Finding, { runs, points, notes }: NonNullable<TestResult['sweep']>): string[] {
-  const details = runs.flatMap((run) => {
-    const { seed, valid, faults } = run;
-    if (valid !== 'invalid')
-      return doubtsOf(run).filter((doubt) => runs.find((one) => doubtsOf(one).includes(doubt)) === run);
-    const anomalies = distinctViolations(run).map(([first]) => first);
-    return [...new Set(anomalies.map(({ point }) => point))].flatMap((point) => [
-      ...anomalies
-        .filter((anomaly) => anomaly.point === point)
-        .flatMap(({ because, id, name, comparison }) => [
-          because,
-          ...(comparison?.remedy ? [`The usual remedy for ${name}: ${comparison.remedy}`] : []),
-          ...(id === undefined ? [] : [`finding ${id}`]),
-        ]),
-      ...(faults === 0 ? ['This happens without faults: the run injected none.'] : []),
-      `replay  ${pointReplay(finding, seed, point)}`,
-    ]);
-  });
+/** Why runs are inconclusive, unless a point has the same reason, and how to try more points. */
+export function pointRemarks(finding: Finding, { runs, points, notes }: NonNullable<TestResult['sweep']>): string[] {
+  const ofPoints = points.filter(({ outcome }) => outcome === 'INCONCLUSIVE').flatMap(({ because }) => because ?? []);
+  const doubts = [...new Set(runs.flatMap(doubtsOf))].filter(
+    (doubt) => !ofPoints.some((because) => doubt.endsWith(because)),
+  );
   const hasMore =
     finding.outcome === 'FAIL' &&
     runs.length === 1 &&
     !notes.some((note) => note.startsWith('The time budget')) &&
     points.some(({ outcome }) => outcome === 'SKIPPED');
-  // The doubts of a run that failed are not among its details.
-  const open = finding.outcome === 'FAIL' ? points.filter(({ outcome }) => outcome === 'INCONCLUSIVE') : [];
-  return [
-    ...details,
-    ...open.map(({ id, because }) => `${id} is inconclusive: ${because}`),
-    ...(hasMore ? ['Add --keep-going to try the remaining points after a failure.'] : []),
-  ].map(visible);
+  return [...doubts, ...(hasMore ? ['Add --keep-going to try the remaining points after a failure.'] : [])].map(
+    visible,
+  );
 }

@@ -71,8 +71,8 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
   };
   const progressText = (): string =>
     `${durationText((progressScreen.now() - startedAt) * 1e6)} elapsed · ${finished}/${patterns} patterns${pace}`;
-  const activityOf = ({ pattern, doing }: SuiteProgress): string =>
-    failed.has(pattern) && doing !== undefined ? `${pattern} (${doing})` : pattern;
+  const activityOf = ({ pattern, doing, isMidRun }: SuiteProgress): string =>
+    (isMidRun || failed.has(pattern)) && doing !== undefined ? `${pattern} (${doing})` : pattern;
   const draw = (): void => {
     const lines = [...running.values()].map((progress) => liveLine(progress, width, progressScreen.columns));
     const block = [...lines, `   ${progressText()}`];
@@ -146,6 +146,7 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
       if (configuration !== undefined) for (const line of configurationLines(configuration, verbose)) print(line);
       for (const line of changeLines(suite)) print(line);
       print('');
+      for (const warning of suite.warnings ?? []) print(chalk.yellow(`warning: ${visible(warning)}`));
       for (const sentence of untestedServices(suite.findings)) print(chalk.red(sentence));
       if (suite.interrupted) print(chalk.yellow('interrupted: these are the results so far'));
       for (const sentence of suite.missing ?? []) print(chalk.red(`missing: ${sentence}`));

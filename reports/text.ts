@@ -5,7 +5,7 @@
  */
 
 import { formatCount, formatDuration, truncate, visible } from '../harness/core/measure/format.ts';
-import { drawnInputOf } from '../harness/core/model/flow-step.ts';
+import { drawnInputOf, isRecordedStep, stepNameOf } from '../harness/core/model/flow-step.ts';
 import type { Documentation, FailurePattern } from '../harness/core/model/target.ts';
 import type { Json, JsonObject, Nanos, Operation, WorldKind } from '../harness/core/model/types.ts';
 import type { CycleStep, Validity } from '../harness/core/model/verdict.ts';
@@ -59,6 +59,8 @@ function plainText(value: Json): string {
 
 /** An operation's request: `cas k1 [1,2]`. */
 export function requestText(operation: Pick<Operation, 'action' | 'key' | 'input'>, limit = 40): string {
+  // Its key and its input are pitchpole's own, and are not sent.
+  if (isRecordedStep(operation.action)) return visible(stepNameOf(operation.action));
   const parts = [operation.action];
   if (operation.key !== undefined) parts.push(operation.key);
   const input = drawnInputOf(operation);
@@ -71,6 +73,7 @@ export function resultText(operation: Pick<Operation, 'action' | 'input' | 'comp
   const { completion } = operation;
   if (completion.type === 'fail') return `failed: ${cut(completion.error, limit)}`;
   if (completion.type === 'info') return `unknown: ${cut(completion.error, limit)}`;
+  if (isRecordedStep(operation.action)) return `→ HTTP ${Number(Object(completion.output).status)}`;
   const rest = withoutOutcome(completion.output);
   if (rest !== undefined) return rest === '' ? 'ok' : `ok ${cut(rest, limit)}`;
   const plain = completion.output === null || completion.output === true;

@@ -4,7 +4,7 @@ import type { KnownFailure } from '../../harness/config.ts';
 import { actionsWorkload } from '../../harness/core/measure/application.ts';
 import type { Finding, KnownViolation, SuiteResult, TestResult } from '../../harness/core/model/finding.ts';
 import type { Anomaly } from '../../harness/core/model/verdict.ts';
-import { isKnown } from '../../harness/core/test/known.ts';
+import { hasUnacceptedDoubt, isKnown } from '../../harness/core/test/known.ts';
 import { isFailure, worstOutcome } from '../../harness/core/test/outcome.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { exitCodes, HarnessError, inconclusiveExitCode } from '../../harness/core/util/errors.ts';
@@ -26,6 +26,7 @@ export function exitCodeOfSuite(
   if (outcome === 'ERROR') return exitCodes.broken;
   if (outcome === 'FAIL') return 1;
   if (missing !== undefined || findings.some(({ untested }) => untested)) return inconclusiveExitCode;
+  if (findings.some(hasUnacceptedDoubt)) return inconclusiveExitCode;
   if (failOn === 'partial' && findings.some(isPartial)) return inconclusiveExitCode;
   if (outcome !== 'INCONCLUSIVE') return 0;
   const isOpen = done.some(({ target, tests }) => tests.some((result) => isUndecided(result, target)));

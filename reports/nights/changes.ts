@@ -3,9 +3,11 @@
 import { formatCount, formatDuration } from '../../harness/core/measure/format.ts';
 import type { Finding, SuiteResult } from '../../harness/core/model/finding.ts';
 import { worstValues } from '../../harness/core/nights/measurements.ts';
-import type { ChangeKind, FailureChange, MeasurementTrend, NightlyChanges } from '../../harness/core/nights/model.ts';
+import type { FailureChange, MeasurementTrend, NightlyChanges } from '../../harness/core/nights/model.ts';
+import { hasUnacceptedDoubt } from '../../harness/core/test/known.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
 import { seedText } from '../../harness/core/util/random.ts';
+import { type Entry, entryName } from '../entries.ts';
 import { displayStatus } from '../model.ts';
 import { needsAttention, outcomeGlyphs, outcomes } from '../status.ts';
 import { plural, visible } from '../text.ts';
@@ -25,20 +27,32 @@ const glyphs = { failed: outcomeGlyphs.FAIL, passed: outcomeGlyphs.PASS, unteste
 const legend = `  (oldest run first: ${glyphs.failed} failed, ${glyphs.passed} passed, ${glyphs.untested} not tested)`;
 const bars = '▁▂▃▄▅▆▇█';
 
-export const changeLabel = (change: ChangeKind): string => change.replace('-', ' ');
+export function changeLabel(failure: FailureChange): string {
+  if (failure.isRegression) return 'regressed';
+  return hasStopped(failure) ? 'passes now' : failure.change.replace('-', ' ');
+}
 
 /** The most urgent change of a pattern. A failure that it has now comes before one that it had. */
-export function changeOfPattern({ pattern }: Finding, { changes }: SuiteResult): ChangeKind | undefined {
+export function changeOfPattern({ pattern }: Finding, { changes }: SuiteResult): FailureChange | undefined {
   const own = changes?.failures.filter((failure) => failure.pattern === pattern.id) ?? [];
-  return (own.find(({ nights }) => nights.at(-1) === 'failed') ?? own[0])?.change;
+  return own.find(({ nights }) => nights.at(-1) === 'failed') ?? own[0];
 }
+
+export const changeOfEntry = (
+  { name }: Entry,
+  { pattern }: Finding,
+  { changes }: SuiteResult,
+): FailureChange | undefined =>
+  changes?.failures
+    .filter((failure) => failure.pattern === pattern.id && failure.nights.at(-1) === 'failed')
+    .find(({ finding, anomaly, point, checker }) => entryName({ id: finding, name: anomaly, point }, checker) === name);
 
 /** The patterns that need attention: new failures, and then the others from worst to best. */
 export function mostUrgentFirst(suite: SuiteResult): Finding[] {
   const rankOf = (finding: Finding): number =>
-    changeOfPattern(finding, suite) === 'new' ? -1 : outcomes.indexOf(finding.outcome);
+    changeOfPattern(finding, suite)?.change === 'new' ? -1 : outcomes.indexOf(finding.outcome);
   return suite.findings
-    .filter((finding) => needsAttention(displayStatus(finding)))
+    .filter((finding) => needsAttention(displayStatus(finding)) || hasUnacceptedDoubt(finding))
     .sort((a, b) => rankOf(a) - rankOf(b));
 }
 
@@ -65,11 +79,11 @@ function hasStopped({ change, nights }: FailureChange): boolean {
 /** The scenarios of a pattern share a row if they have the same failure on the same nights. */
 export const changeRows = ({ failures }: NightlyChanges): ChangeRow[] =>
   groupsOf(failures, ({ test: _, ...rest }) => JSON.stringify(rest)).map((same) => {
-    const [{ change, pattern, anomaly, finding, point, checker, nights }] = same;
+    const [{ pattern, anomaly, finding, point, checker, nights }] = same;
     const place = finding ?? point ?? same.map(({ test }) => test).join(', ');
     const source = finding !== undefined || checker === undefined || checker === anomaly ? '' : ` (${checker})`;
     return {
-      label: hasStopped(same[0]) ? 'passes now' : changeLabel(change),
+      label: changeLabel(same[0]),
       pattern,
       what: visible(`${anomaly}${source} in ${place}${remarkOf(same[0])}`),
       nights: nights
@@ -80,6 +94,8 @@ export const changeRows = ({ failures }: NightlyChanges): ChangeRow[] =>
   });
 
 function remarkOf(failure: FailureChange): string {
+  if (failure.change === 'not-retested' && failure.point !== undefined)
+    return ' (its point has no verdict, or no longer exists)';
   if (isBack(failure)) return ' (back again)';
   if (hasStopped(failure)) return ' (too few runs to call it fixed)';
   const isAbsent = failure.change === 'intermittent' && failure.nights.at(-1) === 'passed';
@@ -98,9 +114,10 @@ export const amountText = (value: number, unit: string): string =>
   unit === 'time' ? formatDuration(value) : formatCount(Number(value.toFixed(2)));
 
 /** `slower: 3.1 s, was 1.2 s`. */
-export function trendText({ value, unit, earlier, isWorse }: MeasurementTrend): string {
+export function trendText({ value, unit, earlier, isWorse, creptFrom }: MeasurementTrend): string {
   const previous = earlier.findLast((one) => one !== null);
   const mark = unit === 'time' ? 'slower: ' : 'higher: ';
+  if (creptFrom !== undefined) return `${mark}${amountText(value, unit)}, crept up from ${amountText(creptFrom, unit)}`;
   return `${isWorse ? mark : ''}${amountText(value, unit)}${previous === undefined ? '' : `, was ${amountText(previous, unit)}`}`;
 }
 

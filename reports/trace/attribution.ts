@@ -4,7 +4,7 @@
  */
 
 import type { Interval } from '../../harness/core/measure/phases.ts';
-import { drawnInputOf, stepInputOf } from '../../harness/core/model/flow-step.ts';
+import { drawnInputOf, isRecordedStep, stepInputOf } from '../../harness/core/model/flow-step.ts';
 import type { Call, History, Json, Operation } from '../../harness/core/model/types.ts';
 import type { LogLine, TracedRequest } from '../../harness/core/trace/trace.ts';
 
@@ -78,7 +78,8 @@ export function createAttribution(history: History, records: Records): (operatio
   });
 
   return (operation) => {
-    const { key } = operation;
+    // A recorded request does not send its key, and shares it with the same request of other tries.
+    const key = isRecordedStep(operation.action) ? undefined : operation.key;
     const sameKey = byKey.get(key) ?? [operation];
     const isOwnKey = keysNameRequests && key !== undefined;
     const attempts = isOwnKey ? sameKey.filter(({ action }) => action === operation.action) : [operation];

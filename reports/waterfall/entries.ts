@@ -55,7 +55,7 @@ export function entriesOf(history: History, anomaly: Anomaly): Entry[] {
       node: operation.node,
       isWrong: !isAboutLeaders && wrong.includes(operation),
       isSingle: single.includes(operation),
-      children: throughServices(bySender.get(operation) ?? [], operation, history),
+      children: withWrongRequest(throughServices(bySender.get(operation) ?? [], operation, history), anomaly),
     };
   });
   const faulted = new Set(history.faults.flatMap(({ what }) => namesIn(what)));
@@ -68,6 +68,13 @@ export function entriesOf(history: History, anomaly: Anomaly): Entry[] {
   return [...faultEntries(history, names, { ...window, to: end }), ...nodes, ...ofOperations, ...unowned].sort(
     (a, b) => a.from - b.from,
   );
+}
+
+/** An anomaly that is dated at the start of one request, as an early retry is, is about that request. */
+function withWrongRequest(requests: readonly Entry[], { at }: Anomaly): readonly Entry[] {
+  const [wrong, another] = requests.filter(({ from }) => from === at);
+  if (another !== undefined) return requests;
+  return requests.map((entry) => (entry === wrong ? { ...entry, isWrong: true, isSingle: true } : entry));
 }
 
 /** Undefined for a batch, and if several operations may have made the request. It then gets a row beside them. */

@@ -49,3 +49,5 @@ export const outputNameOf = (action: string): string => (recorded.test(action) ?
 
 /** `buy.pay`, or the route of a recorded step. */
 export const shownNameOf = (action: string): string => (recorded.test(action) ? stepNameOf(action) : action);
+
+export const isRecordedStep = (action: string): boolean => recorded.test(action);

@@ -7,17 +7,28 @@ import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import type { FindingPage } from '../../finding-page.ts';
 import { statusClass, statusGlyph, statusLabel } from '../../status.ts';
+import { plural, visible } from '../../text.ts';
 import { withCode } from './code.ts';
 import { Particulars } from './particulars.ts';
+import { LastOutput, SufficientFaults } from './proof/clues.ts';
+import { entryList } from './proof/entry-list.ts';
 import { opensWithPicture } from './state.ts';
 
 export function Head({ page }: { page: FindingPage }): VNode {
+  const { violations, openPoints } = page;
+  const [flaw] = page.flaws;
+  // The sentence of an error does not describe a violation that came before it.
+  const hasList = violations.length > (opensWithPicture(page) ? 1 : 0);
   return html`<header class=${`verdict ${statusClass(page.status)}`}>
     <p class="crumb"><a href=${`./${page.index}`}>All patterns of this run</a></p>
     <h1><span class="word"><span aria-hidden="true">${statusGlyph(page.status)}</span> ${statusLabel(page.status)}</span>
       <span class="name">${headingOf(page)}</span> <span class="id">${page.id}</span></h1>
-    <p class="sentence">${page.status === 'reproduced' ? html`<span class="quiet">Expected failure · </span>` : null}${withCode(page.sentence)}</p>
-    ${page.situation && html`<p class="situation">${withCode(page.situation)}</p>`}
+    ${!(hasList && opensWithPicture(page)) && html`<p class="sentence">${page.status === 'reproduced' ? html`<span class="quiet">Expected failure · </span>` : null}${withCode(page.sentence)}</p>`}
+    ${hasList && entryList(plural(violations.length, 'finding'), violations, page.replay)}
+    ${openPoints.length > 0 && entryList('Inconclusive points', openPoints, page.replay)}
+    ${page.warnings.map(warningOf)}
+    ${page.situation && html`<p class="situation">${hasList && html`<b>Finding 1: </b>`}${withCode(page.situation)}</p>`}
+    ${page.situation && flaw && html`<${SufficientFaults} flaw=${flaw} /><${LastOutput} flaw=${flaw} />`}
     ${
       page.replay === undefined
         ? null
@@ -27,6 +38,8 @@ export function Head({ page }: { page: FindingPage }): VNode {
     ${!opensWithPicture(page) && html`<${Particulars} page=${page} />`}
   </header>` as VNode;
 }
+
+export const warningOf = (text: string): VNode => html`<p><b>Warning:</b> ${withCode(visible(text))}</p>` as VNode;
 
 /** A title names what a test looks for. On its own, it would read as what the test found. */
 function headingOf(page: FindingPage): string {

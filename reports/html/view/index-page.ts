@@ -1,4 +1,4 @@
-/** The index page of a suite: the totals, what has changed, and a tile for each pattern. Failures come first. */
+/** The index page of a suite: the totals, what has changed, and a tile for each pattern or finding. Failures come first. */
 
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
@@ -9,18 +9,11 @@ import { pointTotals } from '../../../harness/core/test/points.ts';
 import { groupBy } from '../../../harness/core/util/groups.ts';
 import { seedText } from '../../../harness/core/util/random.ts';
 import { scenarioLines } from '../../contract.ts';
+import { type Entry, entriesOf, entryTitle } from '../../entries.ts';
 import { groupPairs, testedText } from '../../fault-coverage.ts';
-import {
-  displayStatus,
-  findingExplanation,
-  findingReplay,
-  isSabotage,
-  pageName,
-  testStatus,
-  totalsOf,
-} from '../../model.ts';
+import { isSabotage, pageName, testStatus, totalsOf } from '../../model.ts';
 import { mutantsPageName, scoreText } from '../../mutants.ts';
-import { changeLabel, changeOfPattern, mostUrgentFirst } from '../../nights/changes.ts';
+import { changeLabel, changeOfEntry, changeOfPattern, mostUrgentFirst } from '../../nights/changes.ts';
 import { ChangesSection, MeasurementsSection } from '../../nights/sections.ts';
 import { untestedServices } from '../../partial.ts';
 import {
@@ -36,6 +29,8 @@ import { durationText, plural, sentence } from '../../text.ts';
 import { type Proposal, unpromisedOf } from '../../unpromised.ts';
 import { withCode } from './code.ts';
 import { ConfigurationSections } from './configuration.ts';
+import { warningOf } from './frame.ts';
+import { entryAnchor } from './state.ts';
 
 export function IndexPage({ suite, mutations }: { suite: SuiteResult; mutations: readonly MutationResult[] }): VNode {
   const totals = totalsOf(suite);
@@ -45,13 +40,14 @@ export function IndexPage({ suite, mutations }: { suite: SuiteResult; mutations:
   const urgent = mostUrgentFirst(suite);
   const others = suite.findings.filter((finding) => !urgent.includes(finding));
   const tiles = (title: string, findings: readonly Finding[]): VNode =>
-    html`<section class="mechanism"><h2>${title}</h2><ul class="tiles">${findings.map((finding) => tile(finding, suite))}</ul></section>` as VNode;
+    html`<section class="mechanism"><h2>${title}</h2><ul class="tiles">${findings.flatMap((finding) => tilesOf(finding, suite))}</ul></section>` as VNode;
   return html`<main class="static index">
     <header class=${`verdict ${statusClass(worst)}`}>
       <p class="crumb">pitchpole ${suite.version}, run ${suite.id}</p>
       <h1><span class="word"><span aria-hidden="true">${statusGlyph(worst)}</span> ${outcomesText(totals.statuses) || 'nothing was run'}</span></h1>
       ${suite.interrupted ? html`<p class="sentence">Interrupted: these are the results so far.</p>` : null}
       ${gaps.map((gap) => html`<p class="sentence">${withCode(gap)}</p>`)}
+      ${(suite.warnings ?? []).map(warningOf)}
       <dl class="facts">${factsOf(suite).map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
     </header>
     <${ChangesSection} suite=${suite} />
@@ -125,13 +121,18 @@ function faultCoverageSection(coverage: readonly FaultCoverage[]): VNode {
 
 const mechanismOf = (finding: Finding): string => finding.pattern.id.split('/')[0] ?? finding.target;
 
-function tile(finding: Finding, suite: SuiteResult): VNode {
-  const status = displayStatus(finding);
-  const change = changeOfPattern(finding, suite);
-  const replay = needsAttention(status) ? findingReplay(finding) : undefined;
+const tilesOf = (finding: Finding, suite: SuiteResult): VNode[] =>
+  entriesOf(finding, suite).map((entry, index) => tile(entry, finding, suite, index === 0));
+
+function tile(entry: Entry, finding: Finding, suite: SuiteResult, isFirst: boolean): VNode {
+  const { status, name } = entry;
+  const change = name === undefined ? changeOfPattern(finding, suite) : changeOfEntry(entry, finding, suite);
+  const replay = needsAttention(status) ? entry.replay : undefined;
+  const link = `./${pageName(finding)}${isFirst || name === undefined ? '' : `#${entryAnchor(name)}`}`;
   const words = [
     finding.pattern.id,
     finding.pattern.title,
+    ...(name === undefined ? [] : [name]),
     statusLabel(status),
     status,
     change === undefined ? '' : changeLabel(change),
@@ -141,16 +142,20 @@ function tile(finding: Finding, suite: SuiteResult): VNode {
   return html`<li class=${`tile ${statusClass(status)}`} data-words=${words}>
     <p class="head"><span class=${`status ${statusClass(status)}`}><span aria-hidden="true">${statusGlyph(status)}</span> ${statusLabel(status)}</span>
       ${change === undefined ? null : html`<span class="change">${changeLabel(change)}</span>`}</p>
-    <h3>${finding.skipped === undefined ? html`<a href=${`./${pageName(finding)}`}>${finding.pattern.id}</a>` : finding.pattern.id}</h3>
+    <h3>${finding.skipped === undefined ? html`<a href=${link}>${entryTitle(finding, entry)}</a>` : finding.pattern.id}</h3>
     <p class="id">Pattern “${finding.pattern.title}”${finding.world === 'sim' ? '' : ` · ${finding.world}`}</p>
-    <p>${withCode(findingExplanation(finding, suite))}</p>
-    <ul class="plain flaws">${finding.tests.map((result) => {
-      const status = testStatus(result);
-      return html`<li><span class=${`status ${statusClass(status)}`}><span aria-hidden="true">${statusGlyph(status)}</span><span class="sr"> ${statusLabel(status)}</span></span>
-      ${` ${result.test.name}: ${runsText(result)}`}</li>`;
-    })}${scenarioLines({ ...finding, tests: [] }).map((line) => html`<li>${withCode(line)}</li>`)}</ul>
+    <p>${withCode(entry.text)}</p>
+    ${isFirst && testList(finding)}
     ${replay === undefined ? null : html`<code class="command">${replay}</code>`}
   </li>` as VNode;
+}
+
+function testList(finding: Finding): VNode {
+  return html`<ul class="plain flaws">${finding.tests.map((result) => {
+    const status = testStatus(result);
+    return html`<li><span class=${`status ${statusClass(status)}`}><span aria-hidden="true">${statusGlyph(status)}</span><span class="sr"> ${statusLabel(status)}</span></span>
+      ${` ${result.test.name}: ${runsText(result)}`}</li>`;
+  })}${scenarioLines({ ...finding, tests: [] }).map((line) => html`<li>${withCode(line)}</li>`)}</ul>` as VNode;
 }
 
 /** The results of the variants that were run. */

@@ -56,12 +56,13 @@ function sectionsOf(props: ViewProps, flaw: FlawPage, position: number, isHeadli
   const anomalies = verdicts.flatMap((verdict) => verdict.anomalies);
   const comparisons = anomalies
     .filter(({ comparison }) => comparison !== undefined)
+    .sort((a, b) => Number(b.id === main?.id) - Number(a.id === main?.id))
     .map((anomaly) =>
       unchanging(slots.ComparisonSection, { anomaly, isHeadline: isHeadline && anomaly.id === main?.id }),
     );
   const excerpt = html`<${SummarySection} ...${props} flaw=${flaw} position=${position} />${anomalies.map(reproductionOf)}`;
   const proof = html`<${Counterexample} flaw=${flaw} variant=${position === state.flaw ? state.variant : firstRun(flaw)} />`;
-  const evidence = main?.comparison ? [...comparisons, excerpt, proof] : [excerpt, proof, ...comparisons];
+  const evidence = main?.comparison ? comparisons.toSpliced(1, 0, excerpt, proof) : [excerpt, proof, ...comparisons];
   const goodput = html`<${Goodput} flaw=${flaw} position=${position} width=${state.width} />
     ${flaw.stability && unchanging(slots.Stability, { map: flaw.stability })}`;
   const isGoodputFailure = verdicts.some(({ checker, valid }) => checker === 'goodput' && valid === 'invalid');

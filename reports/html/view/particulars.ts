@@ -1,11 +1,13 @@
 /** What a finding's page says beside its verdict: other violations, links to logs, and totals. */
+
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
+import { isRecordedStep } from '../../../harness/core/model/flow-step.ts';
 import { groupsOf } from '../../../harness/core/util/groups.ts';
 import type { FindingPage, FlawPage } from '../../finding-page.ts';
 import { operationsByIndex } from '../../run-page.ts';
 import { statusMeaning } from '../../status.ts';
-import { variantLabel, visible } from '../../text.ts';
+import { requestText, variantLabel, visible } from '../../text.ts';
 import type { Cell } from '../../variants/cells.ts';
 import { withCode } from './code.ts';
 import { CompetingWrite } from './proof/race.ts';
@@ -48,7 +50,7 @@ function TraceLinks({ flaw }: { flaw: FlawPage | undefined }): VNode | null {
   const run = flaw?.[flaw.primary];
   if (flaw === undefined || run?.trace === undefined) return null;
   const start = operationsByIndex(run.history).get(run.trace.start ?? -1);
-  const name = visible(start?.key ?? start?.action ?? '');
+  const name = start && (isRecordedStep(start.action) ? requestText(start) : visible(start.key ?? start.action));
   return html`<p class="trace-links needs-js">
     ${start && html`<a href=${`#${anchorOf(flaw, run.variant, start.index)}`}>Open the trace of ${name} (#${start.index})</a>`}
     <a href=${`#${flaw.name}/${runSlug(run)}/logs`}>Search the logs</a></p>` as VNode;

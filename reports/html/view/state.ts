@@ -87,3 +87,6 @@ export const runSlug = (run: RunPage | undefined): string | undefined => (run?.n
 /** The URL fragment of an operation, which is also the id of its table row. */
 export const anchorOf = (flaw: FlawPage, variant: Shown, index: number): string =>
   `${flaw.name}/${runSlug(flaw[variant]) ?? variant}/op${index}`;
+
+/** The URL fragment of an entry: its comparison if it has one, or else its line in the list of findings. */
+export const entryAnchor = (name: string): string => `finding-${encodeURIComponent(name)}`;

@@ -6,6 +6,7 @@ import type { Anomaly } from '../../../../harness/core/model/verdict.ts';
 import { shellWord } from '../../../../harness/core/util/shell.ts';
 import { visible } from '../../../text.ts';
 import { withCode } from '../code.ts';
+import { entryAnchor } from '../state.ts';
 import { keyStatements, type Statement, showingField, wrongRows } from './key-statements.ts';
 
 /** The differences that are shown at first. */
@@ -30,7 +31,7 @@ export function ComparisonSection({ anomaly, isHeadline }: { anomaly: Anomaly; i
   );
   const heads = ['What differs', ...runs];
   const hasMore = key.length < statements.length || rows.length > keyDifferences;
-  return html`<section class="comparison">
+  return html`<section class="comparison" id=${anomaly.id && entryAnchor(visible(anomaly.id))}>
     <h3>${anomaly.name} <span class="quiet mono">${anomaly.id}</span></h3>
     ${!isHeadline && html`<p>${withCode(anomaly.because)}</p>`}
     <div class="brief">${table(requests, keyRows, 'calls')}${table(heads, differenceRows.slice(0, keyDifferences))}</div>

@@ -1,0 +1,121 @@
+/** Splits the result of a pattern into what every reporter lists: each distinct violation, and the points without a verdict. */
+
+import type { Finding, RunResult, SuiteResult, TestResult } from '../harness/core/model/finding.ts';
+import type { Anomaly } from '../harness/core/model/verdict.ts';
+import { isKnown } from '../harness/core/test/known.ts';
+import { groupsOf } from '../harness/core/util/groups.ts';
+import { earliestFirst, urgencyOf } from './blame.ts';
+import {
+  displayStatus,
+  findingExplanation,
+  findingReplay,
+  firstAnomaly,
+  runOf,
+  sweepOf,
+  testReplay,
+  testStatus,
+  violationOf,
+} from './model.ts';
+import { pointReplay } from './replay-command.ts';
+import type { DisplayStatus } from './status.ts';
+import { plural, sentence, visible } from './text.ts';
+
+export interface Entry {
+  readonly status: DisplayStatus;
+  /** Tells it from the pattern's other entries, and is the same in every run. Absent if it stands for the whole pattern. */
+  readonly name?: string;
+  readonly text: string;
+  readonly replay: string | undefined;
+}
+
+export interface ViolationEntry extends Entry {
+  readonly name: string;
+  readonly anomaly: Anomaly;
+  /** How many like it the run lists, including itself. */
+  readonly times: number;
+  readonly run: RunResult;
+  readonly result: TestResult;
+}
+
+/** The first entry has the status of the pattern. */
+export function entriesOf(finding: Finding, suite: Pick<SuiteResult, 'findings'>): readonly [Entry, ...Entry[]] {
+  const status = displayStatus(finding);
+  const violations = violationsOf(finding);
+  const open = openPointsOf(finding);
+  const whole = { status, text: findingExplanation(finding, suite), replay: findingReplay(finding) };
+  const [first, ...others] = violations;
+  if (first === undefined || violationOf(finding) === undefined) return [whole, ...violations, ...open];
+  if (others.length === 0) return [whole, ...open];
+  return [sweepOf(finding) === undefined ? { ...whole, name: first.name } : { ...first, status }, ...others, ...open];
+}
+
+/** The most urgent first. */
+export function violationsOf(finding: Finding): ViolationEntry[] {
+  const decisive = violationOf(finding);
+  const tests = finding.tests.toSorted((a, b) => Number(b === decisive) - Number(a === decisive));
+  const all = tests.flatMap((result) => failedRunsOf(result).flatMap((run) => violationsIn(run, result, finding)));
+  const isAccepted = ({ status }: Entry): number => Number(status === 'known');
+  return groupsOf(all, ({ name }) => name)
+    .map(([first]) => first)
+    .sort((a, b) => isAccepted(a) - isAccepted(b) || urgencyOf(a.anomaly) - urgencyOf(b.anomaly));
+}
+
+/** Points that are inconclusive for the same reason share an entry. */
+export function openPointsOf(finding: Finding): Entry[] {
+  const { points = [], runs = [] } = sweepOf(finding) ?? {};
+  const [run] = runs;
+  const open = points.filter(({ outcome }) => outcome === 'INCONCLUSIVE');
+  return groupsOf(open, ({ because = '' }) => because).map(([{ id, window, because = window }, ...more]) => ({
+    status: 'unknown',
+    name: visible(id),
+    text: sentence(because) + (more.length === 0 ? '' : ` The same goes for ${plural(more.length, 'more point')}.`),
+    replay: run && pointReplay(finding, run.seed, id),
+  }));
+}
+
+function failedRunsOf(result: TestResult): readonly RunResult[] {
+  if (result.sweep !== undefined) return result.sweep.runs.filter(({ valid }) => valid === 'invalid');
+  const run = runOf(result);
+  return run !== undefined && result.failure === 'violation' ? [run] : [];
+}
+
+function violationsIn(run: RunResult, result: TestResult, finding: Finding): ViolationEntry[] {
+  const main = firstAnomaly(run, result);
+  const named = earliestFirst(run)
+    .verdicts.flatMap(({ checker, anomalies }) =>
+      anomalies.map((anomaly) => ({ anomaly, name: entryName(anomaly, checker) })),
+    )
+    .sort((a, b) => Number(b.anomaly === main) - Number(a.anomaly === main));
+  const failed = result.sweep === undefined ? testStatus(result) : 'broken';
+  return groupsOf(named, ({ name }) => name).map((same) => {
+    const [{ anomaly, name }] = same;
+    return {
+      status: finding.accepted !== undefined || isKnown(anomaly, result.known) ? 'known' : failed,
+      name,
+      text: sentence(anomaly.because),
+      replay:
+        result.sweep === undefined
+          ? testReplay(finding, result, 'fixed')
+          : pointReplay(finding, run.seed, anomaly.point),
+      anomaly,
+      times: same.length,
+      run,
+      result,
+    };
+  });
+}
+
+type Named = { readonly [Field in 'id' | 'name' | 'point']?: string | undefined };
+
+export function entryName({ id, name, point }: Named, checker: string | undefined): string {
+  if (id !== undefined) return visible(id);
+  return visible(`${name}${checker === name ? '' : ` (${checker})`}${point === undefined ? '' : ` at ${point}`}`);
+}
+
+/** A checker lists only its first anomalies. */
+export const repeatLines = ({ times }: ViolationEntry): string[] =>
+  times > 1 ? [`The run has at least ${plural(times - 1, 'more violation')} like it.`] : [];
+
+/** `shop/races`, or `shop/races: race/buy.pay`. */
+export const entryTitle = ({ pattern }: Finding, { name }: Entry): string =>
+  name === undefined ? pattern.id : `${pattern.id}: ${name}`;
