@@ -31,7 +31,11 @@ interface Flags {
 export async function merge(context: Context, folders: readonly string[], flags: Flags): Promise<number> {
   const project = await openProject(context.folder, flags.config, []);
   const { settings } = resolveSettings(flags, context.variables, { ...project.config });
-  const named = folders.map((folder) => resolve(context.folder, folder));
+  const paths = folders.map((folder) => resolve(context.folder, folder));
+  // A glob such as `shard-*` may also match a file.
+  const files = paths.filter((path) => existsSync(path) && !statSync(path).isDirectory());
+  for (const file of files) context.stderr.write(`\`${file}\` is left out: it is not a folder.\n`);
+  const named = paths.filter((path) => !files.includes(path));
   const runs = [...new Set(named.flatMap((folder) => runsBelow(folder)))];
   const shards = runs
     .filter(isDone)

@@ -70,9 +70,14 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
     { command: 'npm ci && npx pitchpole run', in: '../pitchpole', shows: /\d+ PASS\b.* runs/ },
     { command: 'npm cit', exempt: 'It installs what the tests need on the machine, and CI runs it on every commit.' },
     {
-      command: 'npm install --save-dev ../pitchpole/pitchpole-*.tgz',
+      command: 'cp ../pitchpole/pitchpole-*.tgz . && npm install --save-dev ./pitchpole-*.tgz',
       before: 'cd ../pitchpole && npm pack --ignore-scripts',
       after: 'test -x node_modules/.bin/pitchpole',
+    },
+    {
+      command: 'git add --force pitchpole-*.tgz package.json package-lock.json',
+      before: 'git init',
+      after: 'git ls-files | grep tgz',
     },
     { command: 'npx pitchpole run -- npm test', ...findsKintosRace },
     {

@@ -10,7 +10,7 @@ import { readSuite } from '../../harness/histories/store.ts';
 import { fixtureSuite } from '../../reports/fixtures.ts';
 import { restoreRun } from '../compatibility/records.ts';
 import { root } from '../testing/program.ts';
-import { type Morning, onGithub, onGitlab } from './pipeline.ts';
+import { type Morning, onGithub, onGitlab, type Variables } from './pipeline.ts';
 
 let scratch = '';
 beforeEach(() => {
@@ -40,6 +40,20 @@ const own = Object.entries(checkers).map(([name, checker]) => ({
 export default { targets: [{ ...mine, name: 'twice', patterns: own }], builtIn: false, workers: 0 };
 `;
 
+function checkOut(night: number): string {
+  const folder = mkdtempSync(join(scratch, 'job-'));
+  writeFileSync(join(folder, 'pitchpole.config.ts'), configOf(night));
+  return folder;
+}
+
+/** Runs only pitchpole's part of a command. `jobs.night.test.ts` runs all of it in a shell. */
+async function inProcess(command: string, folder: string, variables: Variables) {
+  const [, words] = command.split('pitchpole ');
+  if (words === undefined) return { code: 0, out: '' };
+  const expanded = words.replace('$CI_NODE_INDEX', variables.CI_NODE_INDEX ?? '').replace('shard-*', 'shard-1 shard-2');
+  return runCli(folder, expanded.split(' '), variables);
+}
+
 test.each([
   ['GitHub', onGithub, ['step.md', 'report/index.html']],
   ['GitLab', onGitlab, ['report/index.html']],
@@ -50,7 +64,7 @@ test.each([
     const caches = new Map([['nights-main', join(scratch, 'runs')]]);
     const mornings: Morning[] = [];
     for (const night of [1, 2, 3, 4, 5])
-      mornings.push(await execute({ scratch, caches, night, config: configOf(night) }));
+      mornings.push(await execute({ caches, night, shards: 2, checkOut: () => checkOut(night), execute: inProcess }));
     const marks = mornings.map(({ folder }) =>
       readSuite(join(folder, 'report'), 'findings').changes?.failures.map(({ test, change }) => `${test} ${change}`),
     );
@@ -86,23 +100,26 @@ test.each(['e7ee2eb', '34a9c90', '1f1cbc9', 'df2d2cfd'])('a run that %s stored c
   expect(changes?.failures.filter(({ change }) => change !== 'still-failing')).toEqual([]);
 });
 
-test('a race is fixed without its point only if the test left nothing out', () => {
+test('a race is fixed only if its own point has passed', () => {
   const suite = readSuite(restoreRun('df2d2cfd', scratch), 'findings');
-  const changeAfter = (partial: boolean, command: string): string | undefined => {
+  const changeAfter = (isTried: boolean): string | undefined => {
     const runs = suite.findings
       .flatMap(({ tests }) => tests.flatMap(({ sweep }) => sweep?.runs ?? []))
       .map((run) => ({ ...run, valid: 'valid' as const }));
-    const sweep = { partial, points: [], runs, account: [], notes: [], details: {} };
+    const points = suite.findings
+      .flatMap(({ tests }) => tests.flatMap(({ sweep }) => sweep?.points ?? []))
+      .filter(({ outcome }) => isTried || outcome !== 'FAIL')
+      .map((point) => ({ ...point, outcome: 'PASS' as const }));
+    const sweep = { partial: false, points, runs, account: [], notes: [], details: {} };
     const findings = suite.findings.map((finding) => ({
       ...finding,
       tests: finding.tests.map(({ failure: _, ...result }) => ({ ...result, outcome: 'PASS' as const, sweep })),
     }));
-    const { changes } = comparedWithNights({ ...suite, findings, environment: { command } }, scratch, () => {});
+    const { changes } = comparedWithNights({ ...suite, findings }, scratch, () => {});
     return changes?.failures.find(({ finding }) => finding === 'race/buy.pay')?.change;
   };
-  expect(changeAfter(true, 'pitchpole run')).toBe('not-retested');
-  expect(changeAfter(false, 'pitchpole run --action other')).toBe('not-retested');
-  expect(changeAfter(false, 'pitchpole run')).toBe('fixed');
+  expect(changeAfter(false)).toBe('not-retested');
+  expect(changeAfter(true)).toBe('fixed');
 });
 
 test('30 nights are kept, and nothing else is deleted or compared', () => {
@@ -148,6 +165,17 @@ test('a damaged shard counts as missing, and a lost history costs no verdict', a
     code: 1,
     out: expect.stringMatching(/shard 2\/2 is missing\n2 FAIL, 3 INCONCLUSIVE/),
   });
+});
+
+test('`merge` leaves out a file that the glob for the shards matches', async () => {
+  configure(1);
+  await cli('run twice/fresh --seed 1 --seeds 1 --shard 1/1 --results shard-1');
+  writeFileSync(join(scratch, 'shard-map.json'), '{}');
+  expect(await cli('merge shard-1 shard-map.json')).toMatchObject({
+    code: 0,
+    err: expect.stringContaining('shard-map.json'),
+  });
+  expect((await cli('merge shard-map.json')).code).toBe(64);
 });
 
 test('--show-config prints a fault plan', async () => {

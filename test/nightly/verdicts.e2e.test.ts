@@ -1,7 +1,7 @@
 /** Every selected service ends with a verdict, whatever happens to another one or to the job. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
@@ -154,4 +154,18 @@ test.each([
   process.kill(receiver === 'npx' ? pid : -pid, signal);
   await once(child, 'close');
   expect(read(`${signal}/index.html`)).toContain('Interrupted: these are');
+});
+
+test('a downloaded report of an error is replaced without its hidden manifest, but a changed log is not', async () => {
+  await runServices('dead', 'run --shard 1/1 --results dead-shard');
+  await runServices('dead', 'merge dead-shard --results downloaded');
+  const report = join(folder, 'downloaded');
+  const again = async () => {
+    rmSync(join(report, '.manifest.json'));
+    return (await runServices('dead', 'run --last-failed --results downloaded')).code;
+  };
+  expect(await again()).toBe(70);
+  for (const name of readdirSync(report).filter((one) => one.endsWith('.log')))
+    writeFileSync(join(report, name), 'my notes');
+  expect(await again()).toBe(64);
 });
