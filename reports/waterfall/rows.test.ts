@@ -122,3 +122,12 @@ test.each([
   const operations = [ok('publish', 'event0001', null, 0, 1), ok('effects', null, effects, 2, 3)];
   expect(linesOf(historyOf({ operations }), 16, [0]).at(-1)).toBe(`✕#1 effects at n1 → ${gist}`);
 });
+
+test('the request at which an anomaly is dated is marked', () => {
+  const history = historyOf({
+    operations: [call(1, 0, 50)],
+    events: [10, 20, 30].flatMap((at) => request(at, 503, keyOf(1))),
+  });
+  const { rows } = waterfallOf(history, { name: 'early-retry', because: '', operations: [0], at: 20e6 }, 16);
+  expect(rows.map(({ isWrong }) => isWrong)).toEqual([true, false, true, false]);
+});

@@ -145,8 +145,8 @@ test.each([0.01, 0.03, 0.1])(
     const { labels, failingNights } = labelsAt(lasting(1000, rate), 1);
     const shareOf = (change: string): number =>
       labels.filter((label) => label?.change === change).length / failingNights;
-    expect(shareOf('fixed')).toBeLessThan(0.05);
-    expect(shareOf('new')).toBeLessThan(0.05);
+    expect(shareOf('fixed')).toBeLessThan(0.03);
+    expect(shareOf('new')).toBeLessThan(0.03);
     expect(labels.filter((label) => label?.isRegression).length / failingNights).toBeLessThan(0.02);
   },
 );

@@ -17,6 +17,8 @@ export const recentNights = 7;
 const cleanNights = 3;
 /** … and only if, at its former rate, so many clean runs are less likely than this. */
 const maxChance = 0.05;
+/** The same if it has come back before. Each of its pauses is then another chance to be wrong. */
+const maxChanceIfIntermittent = 0.01;
 /** A rare failure returns again and again, and each time might look like a regression. So this limit is lower. */
 const maxChanceOfOnset = 0.001;
 
@@ -61,7 +63,10 @@ function lastEpisode(all: readonly Evidence[]): Episode {
     const wasFixed = isBack && isFixed(before);
     const isCertain = failsAlways(stretch) || failing.every(({ isForced }) => isForced);
     const isRegression = (wasFixed && isCertain) || (isBack && chanceOf(stretch) <= maxChanceOfOnset);
-    const startsAgain = isRegression || (wasFixed && clean.length >= recentNights);
+    // A return casts doubt on the fix, which then needs stronger evidence.
+    const failedBefore = episode.nights.slice(episode.nights.findIndex(hasFailed));
+    const wasLongGone = clean.length >= recentNights && chanceOf({ clean, failing: failedBefore }) <= maxChanceOfOnset;
+    const startsAgain = isRegression || (wasFixed && wasLongGone);
     episode = startsAgain
       ? { nights: [...clean, ...failing], isRegression }
       : { ...episode, nights: [...before, ...failing] };
@@ -109,7 +114,8 @@ function isFixed(nights: readonly Evidence[]): boolean {
     failing.every(({ isForced }) => isForced) ||
     chanceOf({ clean: nights.slice(0, start), failing }) <= maxChanceOfOnset;
   const rate = sumOf(failing, 'failed') / sumOf(hasEvidentStart ? failing : nights.slice(0, end), 'runs');
-  return clean.length >= cleanNights && (1 - rate) ** sumOf(clean, 'runs') <= maxChance;
+  const limit = failing.every(hasFailed) ? maxChance : maxChanceIfIntermittent;
+  return clean.length >= cleanNights && (1 - rate) ** sumOf(clean, 'runs') <= limit;
 }
 
 const sumOf = (nights: readonly Evidence[], what: 'failed' | 'runs'): number =>

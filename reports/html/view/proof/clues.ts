@@ -20,12 +20,11 @@ export function LastOutput({ flaw }: { flaw: FlawPage }): VNode | null {
   return html`<details open><summary>The last output of ${crash.node}</summary><pre tabindex="0">${output.join('\n')}</pre></details>` as VNode;
 }
 
-export function SufficientFaults({
-  flaw: { name, shrunk, shrinkage, hasBuggyVariant },
-}: {
-  flaw: FlawPage;
-}): VNode | null {
+export function SufficientFaults({ flaw }: { flaw: FlawPage }): VNode | null {
+  const { name, shrunk, shrinkage, hasBuggyVariant, fixed } = flaw;
   if (shrunk?.history === undefined || shrinkage === undefined || hasBuggyVariant) return null;
+  // Of several anomalies, another one may have been shrunk, which needs other faults.
+  if (fixed?.verdicts.some(({ anomalies }) => anomalies.some((one) => one.name !== fixed.anomaly?.name))) return null;
   const faults = injectedFaults(shrunk.history).map((fault) => visible(faultText(fault)));
   if (faults.length >= shrinkage.of.faults || faults.length > maxFaults) return null;
   const text =

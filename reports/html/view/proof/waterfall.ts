@@ -27,7 +27,8 @@ export function WaterfallPicture({ waterfall: { rows, leftOut }, at, axis, selec
   const rowOf = (row: Row): unknown => {
     const { kind, depth, text, result, operation, isWrong, outcome } = row;
     const classes = [kind, isWrong && 'wrong', operation !== undefined && operation === selected && 'chosen'];
-    const mark = isWrong ? '✕ ' : kind === 'fault' ? '▨ ' : depth > 0 ? `${'  '.repeat(depth)}↳ ` : '';
+    const indent = depth > 0 ? `${'  '.repeat(depth)}↳ ` : '';
+    const mark = indent + (isWrong ? '✕ ' : kind === 'fault' ? '▨ ' : '');
     return html`<tr class=${classes.filter(Boolean).join(' ')}>
       <td class="number">${timestampText(row.bars[0]?.from ?? 0)}</td>
       <td title=${text} colspan=${result === '' ? 2 : 1}>${mark}${operation === undefined ? text : html`<a href=${`#${hrefOf(operation)}`}>${text}</a>`}</td>
