@@ -86,13 +86,13 @@ describe.skipIf(lacksChromium('the pages of failures'))('the first screen', { ti
     const { page, complaints } = await openPage(browser, pathToFileURL(file).href, { viewport, bypassCSP: true });
     await page.waitForSelector('main.live');
     let above = 0;
-    for (const part of ['.sentence', '.situation', '.replay', picture]) {
+    for (const part of ['.sentence, .entries', '.situation', '.replay', picture]) {
       const { y, height } = (await page.locator(part).first().boundingBox()) ?? expect.unreachable();
       expect(y, part).toBeGreaterThanOrEqual(above);
       above = y + height;
     }
     expect(above).toBeLessThanOrEqual(viewport.height);
-    expect(await page.locator('header p').count()).toBe(3);
+    expect(await page.locator('header p, header .entries').count()).toBe(3);
     expect(await page.getByText('the cause is not known').count()).toBe(finding.pattern.contract ? 1 : 0);
     expect([await violationsIn(page), complaints]).toEqual([[], []]);
     const text = await page.innerText(picture);

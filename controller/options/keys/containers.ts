@@ -111,4 +111,5 @@ const container = shapeOf<SystemContainer>({
   runtimeOptions: checkedElsewhere,
   notices: 0,
   resolvedWith: checkedElsewhere,
+  origin: checkedElsewhere,
 });

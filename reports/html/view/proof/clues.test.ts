@@ -23,7 +23,7 @@ test.each([
   const anomalies = names.map((name) => ({ name }));
   const flaw = {
     fixed: { anomaly: anomalies[0], verdicts: [{ anomalies }] },
-    shrunk: { history: historyOf({ faults: [fault('kill', 1, 2)] }) },
+    shrunk: { history: historyOf({ faults: [fault('kill', ['a'], 1, 2)] }) },
     shrinkage: { of: { faults: 6 } },
   };
   expect(render(html`<${SufficientFaults} flaw=${flaw} />` as VNode).includes('only 1 of the 6 faults')).toBe(isNamed);
