@@ -1,5 +1,6 @@
 /** A service that exits at a point, and that nothing starts again, is a finding if it does so twice. */
 
+import { stripVTControlCharacters } from 'node:util';
 import { serviceOf } from '../../core/faults/topology.ts';
 import { isRestarted } from '../../core/measure/deaths.ts';
 import { truncate } from '../../core/measure/format.ts';
@@ -23,7 +24,7 @@ export function anomalyOfExit(point: FlowPoint, tried: Execution, exit: NodeEven
   const service = serviceOf(exit.node);
   const names = requestNames(point.schedule.requests);
   const when = isRace(point) ? `with ${point.window}` : `in \`${names[0]}\`, after ${point.window}`;
-  const output = truncate(exit.name ?? 'no reason given', maxOutputLength).replace(/\.$/, '');
+  const output = truncate(stripVTControlCharacters(exit.name ?? 'no reason given'), maxOutputLength).replace(/\.$/, '');
   return {
     name: 'node-crashed',
     // A service that cannot handle a lost connection exits in every step, for one cause.

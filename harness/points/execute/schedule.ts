@@ -72,9 +72,12 @@ async function executeOnce(flows: FlowRunner, schedule: Schedule, options: Execu
     else if (!(await (move.do === 'send' ? send(state, move) : inject(state, move)))) return executionOf(state);
   }
   if (options.isThorough) await runTheRest(state);
+  if (moves.some((move) => move.do === 'inject' && breaksConnection(move.site))) await flows.awaitExit(startedAt);
   if (state.injected !== undefined && requests.length === 1) await untilWorking(state);
   return executionOf(state);
 }
+
+const breaksConnection = ({ fault }: CallSite): boolean => fault === 'cut' || fault === 'lose-reply';
 
 function executionOf(state: State): Execution {
   const { flows, start, startedAt, requests, answers, repeat, calls = [], snapshots, injected } = state;
@@ -171,7 +174,7 @@ async function inject(state: State, { request, site, meanwhile }: Move & { do: '
   else if (tail !== undefined && isAccepted(operation)) {
     executor.progress(['wait', 'waiting for the rest of its calls']);
     // A worker repeats the call that failed, perhaps after a pause.
-    const isRepeated = ['cut', 'lose-reply'].includes(site.fault) && site.call.from !== site.calls[0]?.from;
+    const isRepeated = breaksConnection(site) && site.call.from !== site.calls[0]?.from;
     await flows.untilMade(operation, [...tail.writes, ...(isRepeated ? [familyOf(site.call)] : [])], flows.patience());
   }
   await flows.untilDone([{ ...operation, returnedAt: executor.now() }, ...(second ? [second()] : [])]);

@@ -31,7 +31,14 @@ export function accountOfSuite(
   const unrewound = observer.unrewound();
   const withFiles = writes.filter(({ hasChangedFiles }) => hasChangedFiles).map(({ route }) => route);
   const limits = flows.unstaged.filter(({ variant }) => variant?.name === 'at-limit');
-  const gaps = [...leftOut.filter(({ isGap }) => isGap), ...unread, ...shortened, ...withFiles, ...limits];
+  const gaps = [
+    ...leftOut.filter(({ isGap }) => isGap),
+    ...unread,
+    ...shortened,
+    ...withFiles,
+    ...limits,
+    ...rewinding.wear.hangs,
+  ];
   return {
     partial: failure !== undefined || usedHttps || gaps.length > 0,
     account: [
@@ -55,6 +62,10 @@ export function accountOfSuite(
         ...new Set(shortened.map(({ request }) => request.route)),
       ]),
       ...listed('These change files, which are compared only as far as a read shows them', withFiles),
+      ...listed(
+        'The application stopped answering, as it does if it leaks connections, and was restarted at',
+        rewinding.wear.hangs,
+      ),
       ...listed('Not rewound', unrewound),
     ],
     details: {

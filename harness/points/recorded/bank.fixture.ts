@@ -20,6 +20,8 @@ export interface Design {
   readonly restartEndsSessions?: boolean;
   /** A limiter in memory refuses all requests beyond this many. */
   readonly maxRequests?: number;
+  /** The application hangs after this many requests. */
+  readonly leaksAfter?: number;
   /** Is asked before each replay: whether it gets HTTP 503. */
   fails?(): boolean;
 }
@@ -132,6 +134,10 @@ export function createBank(cluster: Cluster, design: Design) {
     record,
     observer: observerOf(state),
     async replay(request: Request): Promise<Exchange> {
+      if (counts.requests >= (design.leaksAfter ?? Number.POSITIVE_INFINITY)) {
+        await cluster.sleep(seconds(30));
+        throw Object.assign(new Error('timeout'), { code: 'ABORT_ERR' });
+      }
       return design.fails?.() ? { ...request, status: 503, responseHeaders: {}, response: '' } : answer(request);
     },
     async restart(sleep: (duration: Nanos) => Promise<void>): Promise<void> {

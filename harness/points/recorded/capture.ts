@@ -50,6 +50,7 @@ export async function capture(
     const mark = await observer.mark();
     const from = executor.now();
     return async (exchange) => {
+      const answeredAt = executor.now();
       learnSecrets(exchange);
       const isQuiet = (): Promise<boolean> =>
         executor.calls.flush().then(() => executor.isQuiet(from, suiteKey, cleanUp.quiet));
@@ -57,7 +58,7 @@ export async function capture(
       const { stores, providers } = await observer.drain();
       const changes = [...stores, ...providers];
       const hasChangedFiles = asksToWrite(exchange) && (await observer.hasChangedFiles());
-      timed.push({ exchange, mark, seeded, changes, hasChangedFiles, from, to: executor.now() });
+      timed.push({ exchange, mark, seeded, changes, hasChangedFiles, answeredAt, from, to: executor.now() });
     };
   });
 

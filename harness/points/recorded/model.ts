@@ -1,6 +1,6 @@
 /** A recorded suite is one long flow, whose steps send fixed bytes. It holds secrets, so it stays in memory. */
 
-import type { Call } from '../../core/model/types.ts';
+import type { Call, Nanos } from '../../core/model/types.ts';
 import type { Exchange } from '../../record/capture/exchange.ts';
 import type { Mark } from '../../service/changes/rewind.ts';
 import type { Change } from '../../service/changes/source.ts';
@@ -11,6 +11,8 @@ export interface Captured {
   /** The state before it. */
   readonly mark: Mark;
   readonly calls: readonly Call[];
+  /** When the application answered. Later calls are its clean-up, or a job. */
+  readonly answeredAt: Nanos;
   readonly changes: readonly Change[];
   readonly hasChangedFiles?: boolean;
   /** What fixtures and background jobs have changed since the request before it. */
@@ -42,7 +44,7 @@ export interface Recorded extends Captured {
   readonly writes: readonly string[];
   /** The statements that the suite's reads or the background made too, by `statementOf`. */
   readonly incidental: ReadonlySet<string>;
-  /** Its service also writes when it has no request. */
+  /** Its service also writes when it has no request, or another route was recorded with one of its writes. */
   readonly mayHaveJobs: boolean;
   readonly gives: readonly Given[];
   readonly needs: readonly Given[];

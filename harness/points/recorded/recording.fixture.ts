@@ -26,6 +26,7 @@ export function captured(line: string, { sends, gets, calls = [], inserts = {}, 
     ),
     changes: Object.entries(inserts).map(([table, row]) => ({ table, row, isNew: true })),
     seeded: [],
+    answeredAt: labels.length,
   };
 }
 

@@ -36,14 +36,19 @@ export function recordingOf({ requests, between }: Pick<Capture, 'requests' | 'b
   // A job that is seen outside the writes may also have run during one of them, by chance.
   const ofLookups = [...lookups].flatMap(({ calls }) => calls);
   const incidental = new Set([...between, ...ofLookups].filter(isWrite).map(statementOf));
-  const withJobs = new Set(between.filter(isWrite).map(({ from }) => from));
+  const lateWrites = requests.flatMap((request) => workOf(request).filter(({ sentAt }) => sentAt > request.answeredAt));
+  const late = new Set(lateWrites.map(statementOf));
+  const withJobs = new Set([...between.filter(isWrite), ...lateWrites].map(({ from }) => from));
+  const shared = sharedByRoutes(requests.map(workOf), routes);
   const writingRoutes = new Set(routes.filter((_, position) => workOf(requests[position] as Captured).length > 0));
 
   return requests.map((request, position) => {
     const route = routes[position] as string;
     const work = workOf(request);
     const own = work.filter((call) => !incidental.has(statementOf(call)));
-    const writes = [...new Set(own.map(signatureOf))];
+    // The job that one request has started may run during the next.
+    const prompt = own.filter((call) => !late.has(statementOf(call)));
+    const writes = [...new Set((prompt.length > 0 ? prompt : own).map(signatureOf))];
     const isPostedLookup = lookups.has(request) && asksToWrite(request.exchange);
     const role = isPostedLookup ? 'read' : roleOf(request, work, writingRoutes.has(route));
     return {
@@ -54,11 +59,19 @@ export function recordingOf({ requests, between }: Pick<Capture, 'requests' | 'b
       role: resets.has(request) ? 'reset' : role,
       writes,
       incidental,
-      mayHaveJobs: own.some(({ from }) => withJobs.has(from)),
+      mayHaveJobs: own.some((call) => withJobs.has(call.from) || shared.has(statementOf(call))),
       gives: gives.get(position) ?? [],
       needs: needs[position] ?? [],
     };
   });
+}
+
+/** The statements that were recorded during the requests of several routes. */
+function sharedByRoutes(work: readonly (readonly Call[])[], routes: readonly string[]): ReadonlySet<string> {
+  const uses = work.flatMap((calls, position) => calls.map((call) => ({ call, route: routes[position] })));
+  const byStatement = groupsOf(uses, ({ call }) => statementOf(call));
+  const shared = byStatement.filter((same) => same.some(({ route }) => route !== same[0].route));
+  return new Set(shared.map(([{ call }]) => statementOf(call)));
 }
 
 /** The writes that most reads make, such as the touch of a session. */

@@ -8,6 +8,7 @@ import type { Observer } from '../../service/changes/observer.ts';
 import { longIdsIn } from '../check/values.ts';
 import type { Executor } from '../execute/executor.ts';
 import { FlowRunner, type Instance } from '../execute/flows.ts';
+import { Stale } from '../rewind/proof.ts';
 import { suiteKey } from './capture.ts';
 import { answerIn, replayOf } from './client.ts';
 import { segmentsOf } from './fields.ts';
@@ -22,6 +23,8 @@ export class RecordedRunner extends FlowRunner {
   restartedAt: Nanos = 0;
   /** That of the request whose state the last rewind has restored. */
   position = 0;
+  /** Whether the current work is to end before its next request. */
+  isHung = (): boolean => false;
   /** The tokens of new logins, in place of recorded ones that no longer work. */
   readonly tokens = new Map<Given, string>();
   /** The step in whose state the application was restarted, and the number of operations that have left it as it was then. */
@@ -70,6 +73,11 @@ export class RecordedRunner extends FlowRunner {
 
   /** Whether the value was given after the state of the last rewind. */
   #isAhead = ({ giver }: Given): boolean => giver >= this.position;
+
+  override async perform(instance: Instance, step: string, side?: number): Promise<Operation> {
+    if (this.isHung()) throw new Stale('the application has stopped answering');
+    return super.perform(instance, step, side);
+  }
 
   override isRead = (step: string): boolean => this.requestOf(step).role === 'read';
 

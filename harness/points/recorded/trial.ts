@@ -4,6 +4,7 @@ import { isWrite } from '../../core/calls/effects.ts';
 import { transactionsOf } from '../../core/calls/transactions.ts';
 import { stepNameOf } from '../../core/model/flow-step.ts';
 import type { Call, Nanos, Operation } from '../../core/model/types.ts';
+import { statusOf } from '../../service/actions/answers.ts';
 import { isInsert, linkOf, signatureOf, statementOf, tableOf } from '../calls/traffic.ts';
 import { factsOfRows } from '../check/facts.ts';
 import { unevenIn, valuesIn, varyingIn } from '../check/rules.ts';
@@ -14,6 +15,7 @@ import { staleRead, whyUnfaithful } from '../rewind/proof.ts';
 import { suiteKey } from './capture.ts';
 import type { Recorded } from './model.ts';
 import { type RecordedRunner, recordedInstance } from './runner.ts';
+import { sessionsAt } from './sessions.ts';
 import { goBack, type Way } from './ways.ts';
 
 export interface Trial {
@@ -46,6 +48,8 @@ export async function tryWay(
     if (way.omitsJobs && samples.length === 0) request = withOwnWrites(request, sample.calls);
     const reason = whyUnlike(request, sample.operation, sample.calls);
     if (reason !== undefined) return reason;
+    const blind = way.sessions === 'renamed' ? deniedReadIn(flows, sample) : undefined;
+    if (blind !== undefined) return `\`${stepNameOf(blind)}\` gets HTTP 401`;
     samples.push(sample);
   }
   const [first, second] = samples as [Sample, Sample];
@@ -64,12 +68,14 @@ export async function tryWay(
  * was replayed, the application has skipped that write itself.
  */
 export function withOwnWrites(request: Recorded, replayed: readonly Call[]): Recorded {
-  const tables = new Set(replayed.map(tableOf));
+  // To insert a job is not to look at the others.
+  const tables = new Set(replayed.filter((call) => !isInsert(call)).map(tableOf));
+  const made = new Set(replayed.map(signatureOf));
   const transactions = transactionsOf(request.calls);
   function isOwn(write: Call): boolean {
     const transaction = transactions.get(write.id);
     const together = transaction?.isAtomic ? transaction.calls.filter(isWrite) : [write];
-    return together.some((call) => tables.has(tableOf(call)));
+    return together.some((call) => tables.has(tableOf(call)) || made.has(signatureOf(call)));
   }
   const own = new Set(request.calls.filter(isWrite).filter(isOwn).map(signatureOf));
   const writes = request.writes.filter((write) => own.has(write));
@@ -94,6 +100,16 @@ async function withoutPendingJobs(flows: RecordedRunner, request: Recorded, paus
   await observer.rewind(request.mark, { counters: 'marked' });
   await executor.untilQuiet(executor.now(), suiteKey, pause);
   return { ...request, mark: await observer.mark() };
+}
+
+/** A signed token cannot be renamed. A write that needs none would still replay, but its reads would show nothing. */
+function deniedReadIn(flows: RecordedRunner, { operation, snapshots }: Sample): string | undefined {
+  const tokens = sessionsAt(flows, flows.requestOf(operation.action));
+  const [before] = snapshots[0]?.views[0] ?? [];
+  const denied = [...(before?.values() ?? [])].filter((read) => statusOf(read.operation.completion) === 401);
+  const reads = denied.map((read) => flows.requestOf(read.operation.action));
+  return reads.find(({ exchange, needs }) => exchange.status !== 401 && needs.some((one) => tokens.includes(one)))
+    ?.step;
 }
 
 /** A number that the application counts on in its memory. */

@@ -141,6 +141,15 @@ test('a finding takes one restart and one more login, although the restart ends 
   expect(bank.counts).toMatchObject({ restarts: 1, logins: 2 });
 });
 
+test.each([
+  ['deposit', 'fail'],
+  ['stock', 'partial'],
+])('an application that hangs is restarted and named, and POST /%s ends as %s', async (name, expected) => {
+  const { outcome, sweep } = await explore({ posts: [name, 'visit'], leaksAfter: 36 });
+  expect([outcome, sweep.details.suspicions]).toEqual([expected, []]);
+  expect(sweep.notes).toContainEqual(expect.stringContaining('stopped answering'));
+});
+
 test('a token that the suite has signed itself, and that has expired, is named', async () => {
   const { outcome, doubts } = await explore({ posts: ['deposit'], hasOwnToken: true, tokenLasts: seconds(12) });
   expect([outcome, doubts[0]]).toEqual(['inconclusive', expect.stringContaining('HTTP 401')]);

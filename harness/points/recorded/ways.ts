@@ -21,9 +21,9 @@ export interface Way {
 /** The cheapest first. */
 export const ways: readonly Way[] = [
   { sessions: 'recorded', restarts: false, name: 'a rewind' },
+  { sessions: 'recorded', restarts: false, omitsJobs: true, name: 'a rewind, without the writes of jobs' },
   { sessions: 'renamed', restarts: false, name: 'a rewind with other session tokens' },
   { sessions: 'renewed', restarts: false, name: 'a new login' },
-  { sessions: 'recorded', restarts: false, omitsJobs: true, name: 'a rewind, without the writes of jobs' },
   { sessions: 'recorded', restarts: true, name: 'a restart' },
   { sessions: 'renewed', restarts: true, name: 'a restart and a new login' },
 ];

@@ -1,10 +1,12 @@
 /**
- * Replays wear out what no rewind restores: a token expires or ends with its process, and a rate limiter fills up. HTTP 401 or 429 is
- * such wear if the request also gets it alone, in its recorded state. Otherwise the schedule has caused it, as a logout does.
+ * Replays wear out what no rewind restores: a token expires or ends with its process, a rate limiter fills up, and a pool leaks its
+ * connections. This tells such wear from an answer that the schedule has caused, as a logout causes HTTP 401, and repairs it.
  */
 
+import { hasErrorKind } from '../../core/measure/outcomes.ts';
+import { seconds } from '../../core/model/define.ts';
 import type { Operation } from '../../core/model/types.ts';
-import { statusOf } from '../../service/actions/answers.ts';
+import { answerOf, statusOf } from '../../service/actions/answers.ts';
 import { LeftOut, Stale } from '../rewind/proof.ts';
 import type { Recorded } from './model.ts';
 import { type RecordedRunner, recordedInstance } from './runner.ts';
@@ -13,8 +15,9 @@ import { goBack, logInAgain, restartAt, type Way } from './ways.ts';
 
 const unauthorized = 401;
 const tooManyRequests = 429;
-/** A restart for the limiter may end the session, which then takes a login. */
-const maxRepairs = 2;
+const noAnswer = 0;
+/** The engine reports an exit later than a client notices it. */
+const exitNotice = seconds(1);
 
 export const lostSession = 'the recorded session would not survive the kill';
 
@@ -23,8 +26,10 @@ export class Wear {
   endsSessions = false;
   /** The steps whose token no longer works, and that no recorded request gives. */
   readonly lockedOut = new Set<string>();
+  /** The routes at which the application stopped answering until it was restarted. */
+  readonly hangs = new Set<string>();
   readonly #flows: RecordedRunner;
-  /** The steps for which no repair has helped. */
+  /** By `symptomOf`: those for which no repair has helped. */
   readonly #givenUp = new Set<string>();
 
   constructor(flows: RecordedRunner) {
@@ -33,27 +38,65 @@ export class Wear {
 
   /** If `work` meets wear, this logs in again or restarts the application, and repeats the work. @throws LeftOut */
   async without<Result>(way: Way, work: () => Promise<Result>): Promise<Result> {
-    for (let repairs = 0; ; repairs++) {
+    const repaired = new Set<number>();
+    for (let attempt = 1; ; attempt++) {
       const from = this.#flows.operations().length;
-      const [outcome] = await Promise.allSettled([work()]);
-      if (outcome.status === 'rejected' && !(outcome.reason instanceof Stale)) throw outcome.reason;
+      const outcome = await this.#attempt(work, from, !repaired.has(noAnswer));
+      const isCutShort = await this.#wasCutShort(from);
+      if (isCutShort && attempt === 1) continue;
 
-      const worn = await this.#wornSince(from, way);
-      if (worn !== undefined && repairs < maxRepairs) {
+      const worn = this.#timeoutSince(from) ?? (await this.#deniedSince(from, way));
+      if (worn !== undefined && !repaired.has(statusOf(worn.completion))) {
+        repaired.add(statusOf(worn.completion));
         await this.#repair(worn, from);
         continue;
       }
-      if (worn !== undefined) this.#givenUp.add(worn.action);
+      if (worn !== undefined) this.#givenUp.add(symptomOf(worn));
       if (outcome.status === 'rejected') throw outcome.reason;
       return outcome.value;
     }
   }
 
-  /** Wear lasts, so only the last denied request is tried alone. */
-  async #wornSince(from: number, way: Way): Promise<Operation | undefined> {
+  /** @param endsAtTimeout if the application hangs, each further request would wait as long */
+  async #attempt<Result>(
+    work: () => Promise<Result>,
+    from: number,
+    endsAtTimeout: boolean,
+  ): Promise<PromiseSettledResult<Result>> {
+    const flows = this.#flows;
+    const outer = flows.isHung;
+    flows.isHung = () => endsAtTimeout && this.#timeoutSince(from) !== undefined;
+    const [outcome] = await Promise.allSettled([work()]);
+    flows.isHung = outer;
+    if (outcome.status === 'rejected' && !(outcome.reason instanceof Stale)) throw outcome.reason;
+    return outcome;
+  }
+
+  #timeoutSince(from: number): Operation | undefined {
+    const { operations, restartedAt } = this.#flows;
+    const recent = operations()
+      .slice(from)
+      .filter(({ calledAt }) => calledAt >= restartedAt);
+    return recent.find((operation) => isTimeout(operation) && !this.#givenUp.has(symptomOf(operation)));
+  }
+
+  /** Whether the application exited during work without a fault. The next rewind starts it again. */
+  async #wasCutShort(from: number): Promise<boolean> {
+    const { executor, operations, exits } = this.#flows;
+    const own = operations().slice(from);
+    if (!own.some(({ completion }) => answerOf(completion) === 'unknown')) return false;
+    const since = (own[0] as Operation).calledAt;
+    if (executor.controls.recorder.soFar().faults.some((fault) => fault.from >= since)) return false;
+    return executor.until(() => exits().some(({ at }) => at >= since - exitNotice), exitNotice);
+  }
+
+  /** A request that is also denied alone, in its recorded state. Wear lasts, so only the last one is tried. */
+  async #deniedSince(from: number, way: Way): Promise<Operation | undefined> {
     const flows = this.#flows;
     const denied = flows.operations().slice(from).findLast(this.#isNewlyDenied);
-    if (denied === undefined || this.#givenUp.has(denied.action)) return undefined;
+    if (denied === undefined || this.#givenUp.has(symptomOf(denied))) return undefined;
+    // The other ways bring their own tokens.
+    if (way.sessions !== 'recorded' && !isThrottled(denied)) return undefined;
     await goBack(flows, flows.requestOf(denied.action), { ...way, restarts: false });
     const alone = await flows.perform(recordedInstance, denied.action);
     return this.#isNewlyDenied(alone) ? alone : undefined;
@@ -68,10 +111,11 @@ export class Wear {
   async #repair(worn: Operation, from: number): Promise<void> {
     const flows = this.#flows;
     const request = flows.requestOf(worn.action);
-    if (isThrottled(worn)) return restartAt(flows, request);
+    if (isTimeout(worn)) this.hangs.add(request.route);
+    if (isTimeout(worn) || isThrottled(worn)) return restartAt(flows, request);
     if (loginsFor(flows, request).length === 0) {
       this.lockedOut.add(request.step);
-      this.#givenUp.add(request.step);
+      this.#givenUp.add(symptomOf(worn));
       return;
     }
     const hasDied = flows.hasDiedSince((flows.operations()[from] as Operation).calledAt);
@@ -90,3 +134,5 @@ export class Wear {
 }
 
 const isThrottled = ({ completion }: Operation): boolean => statusOf(completion) === tooManyRequests;
+const isTimeout = ({ completion }: Operation): boolean => hasErrorKind(completion, 'timeout');
+const symptomOf = ({ action, completion }: Operation): string => `${action} ${statusOf(completion)}`;
