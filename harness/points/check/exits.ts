@@ -30,7 +30,7 @@ export function anomalyOfExit(point: FlowPoint, tried: Execution, exit: NodeEven
     // A service that cannot handle a lost connection exits in every step, for one cause.
     id: `node-crashed/${isRace(point) ? point.place : service}`,
     point: point.id,
-    because: `Crash: ${service} exited ${when}, and has no restart policy: ${output}.`,
+    because: `Crash: ${service} exited ${when}, and has no restart policy (from its log: ${output}).`,
     operations: tried.operations.map(({ index }) => index),
     ...defined({ fault: tried.injected?.fault, at: exit.at }),
     comparison: {

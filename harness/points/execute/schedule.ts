@@ -72,7 +72,8 @@ async function executeOnce(flows: FlowRunner, schedule: Schedule, options: Execu
     else if (!(await (move.do === 'send' ? send(state, move) : inject(state, move)))) return executionOf(state);
   }
   if (options.isThorough) await runTheRest(state);
-  if (moves.some((move) => move.do === 'inject' && breaksConnection(move.site))) await flows.awaitExit(startedAt);
+  const site = moves.find((move) => move.do === 'inject')?.site;
+  if (site !== undefined && breaksConnection(site)) await flows.awaitExit(site.call, startedAt);
   if (state.injected !== undefined && requests.length === 1) await untilWorking(state);
   return executionOf(state);
 }

@@ -43,7 +43,7 @@ export function omissionsOf(
     if (role === 'write') return planned.has(stepIdOf(step)) ? undefined : gap(reason ?? 'the run did not come to it');
     if (role === 'reset') return gap('it empties a table, as a fixture does');
     if (hasChangedRows(recording, request)) {
-      return gap(`it changed data although it ${role === 'refused' ? 'was refused' : 'looks like a read'}`);
+      return gap(`data changed during it, although it ${role === 'refused' ? 'was refused' : 'looks like a read'}`);
     }
     if (!asksToWrite(exchange)) return undefined;
     if (exchange.status >= 500) return gap(`it got HTTP ${exchange.status}`);

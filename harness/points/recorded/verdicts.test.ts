@@ -92,7 +92,7 @@ test.each([
 test.each([
   ['broken', 'it got HTTP 500'],
   ['forbidden', 'it was always refused'],
-  ['guess', 'it changed data although it was refused'],
+  ['guess', 'data changed during it, although it was refused'],
   ['reset', 'it empties a table'],
   ['like', 'it changes the answer of `GET /state`'],
 ])('POST /%s is a gap, because %s', async (name, because) => {
