@@ -213,6 +213,7 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/test/release': 70,
   'containers/test/replay': 50,
   'containers/test/rewinding/application': 60,
+  'containers/test/rewinding/features': 240,
   'containers/test/rewinding/stores': 300,
   'containers/test/serial/guide': 220,
   'containers/test/serial/mariadb': 400,

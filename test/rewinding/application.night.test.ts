@@ -97,9 +97,10 @@ test('after random changes to a volume and the layer, each rewind gives the list
 test("logs, open files and their neighbors, a store's volume and a file of the image stay as they are", async () => {
   const mark = await observer.mark();
   const files = '/uploads/new/app.log /uploads/index/open.db /uploads/index/segment /shared/data /opt/old';
-  await send(`mkdir /uploads/new; printf x | tee ${files} /uploads/new/other /opt/other`);
+  await send(`mkdir /uploads/new; printf x | tee ${files} /uploads/new/other /uploads/new/17.lock /opt/other`);
   await observer.rewind(mark, marked);
   expect(await send(`cat ${files}; ls /uploads/new`)).toBe('xxxxxapp.log');
+  expect(observer.unrewound().join()).toContain('`/uploads` of api, which are named like logs');
   expect(observer.unrewound().join()).toMatch(
     /`\/opt` of api, .*the image.*`\/uploads` of api, which a process has open/,
   );

@@ -57,6 +57,30 @@ export const servers = {
   }),
 } satisfies Record<string, () => Promise<SystemContainer>>;
 
+const latest: ImageRecipe = { name: 'latest-stores', packages: [], conda: ['postgresql=18.6', 'redis-server=8.8.0'] };
+const latestBin = '/opt/latest-stores/conda/bin';
+
+export const latestServers = {
+  postgres: async () => ({
+    image: await built(latest),
+    user: 'nobody',
+    command: [
+      'sh',
+      '-c',
+      `${latestBin}/initdb -U postgres -E UTF8 --no-sync && echo host all all all trust >> $PGDATA/pg_hba.conf &&
+        exec ${latestBin}/postgres -h '*' -c wal_level=logical`,
+    ],
+    environment: { PGDATA: '/tmp/data' },
+    healthCheck: { command: [`${latestBin}/pg_isready`] },
+    ports: [5432],
+  }),
+  redis: async () => ({
+    image: await built(latest),
+    command: [`${latestBin}/redis-server`, '--protected-mode', 'no'],
+    ports: [6379],
+  }),
+} satisfies Record<string, () => Promise<SystemContainer>>;
+
 /** The first container takes the clients' requests. */
 export async function startStack(
   containers: Readonly<Record<string, SystemContainer>>,

@@ -171,6 +171,7 @@ function testSql(name: string): void {
     }
     await observer.rewind(before, marked);
     expect(await sql('SELECT id FROM later')).toEqual([]);
+    expect(observer.unrewound().join()).toMatch(/definitions .*tables/);
     await sql('ALTER TABLE later ADD other int');
     await expect(observer.rewind(mark, marked)).rejects.toThrow('`later` was altered');
     await observer.rewind(before, marked);
@@ -292,7 +293,9 @@ function testPostgres(isDecoded: boolean): void {
     await sql('DELETE FROM large WHERE n = 7');
     await observer.rewind(mark, marked);
     expect(await sql('SELECT n FROM large WHERE n = 7')).toEqual(isDecoded ? [7] : []);
-    expect(observer.unrewound()).toEqual(isDecoded ? [] : ['`large`, which has more than 20,000 rows']);
+    expect(observer.unrewound().filter((clause) => clause.includes('large'))).toEqual(
+      isDecoded ? [] : ['`large`, which has more than 20,000 rows'],
+    );
     await sql('TRUNCATE large');
     if (isDecoded) await expect(observer.rewind(mark, marked)).rejects.toThrow(NotRewound);
   });

@@ -29,6 +29,8 @@ export interface FileChange {
   /** Missing if nothing is there. */
   readonly entry?: FileEntry;
   readonly changedAt?: number;
+  /** It is not read, so there is no `entry`: a log, a process's ID, or a folder with installed code. */
+  readonly isUnread?: true;
 }
 
 export interface FileEntry {

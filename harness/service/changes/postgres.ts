@@ -1,4 +1,5 @@
 /** Observes every database of a PostgreSQL server: through logical decoding if the server allows it, and else by snapshots. */
+
 import { posix } from 'node:path';
 import type { SystemContainer } from '../../core/model/container.ts';
 import type { Json } from '../../core/model/types.ts';
@@ -6,6 +7,8 @@ import { repositoryOf } from '../../core/util/image-choice.ts';
 import type { StoreConnection } from '../stores/drivers.ts';
 import type { Store } from '../stores/find.ts';
 import { createPgoutputDecoder, tableName } from './pgoutput.ts';
+import { createPublication } from './postgres-publication.ts';
+import { type Yielding, yieldTemplates } from './postgres-templates.ts';
 import { maxRows, snapshots } from './snapshots.ts';
 import { type Change, joined, lockWaitSeconds, type Observe, reconnecting, type Source } from './source.ts';
 
@@ -37,10 +40,24 @@ interface Table {
   readonly canPublish: boolean;
 }
 
+interface DatabaseConnection extends StoreConnection {
+  /** It was ended for `yieldTemplates`, and has lost its slot. */
+  hasYielded: boolean;
+}
+
 export const observePostgres: Observe = async (store, address, opened) => {
-  const open = (database: Store['database']): StoreConnection => {
-    const connection = reconnecting({ ...store, database }, address);
-    opened(connection.close);
+  const connections: Yielding[] = [];
+  const open = (database: Store['database']): DatabaseConnection => {
+    const { query, close, disconnect } = reconnecting({ ...store, database }, address);
+    opened(close);
+    const connection = { query, close, hasYielded: false };
+    connections.push({
+      database: String(database),
+      disconnect() {
+        connection.hasYielded = true;
+        disconnect();
+      },
+    });
     return connection;
   };
   const first = open(store.database);
@@ -62,6 +79,11 @@ export const observePostgres: Observe = async (store, address, opened) => {
       sources.push(await snapshotsOf(connection, hasRoots, decoded === undefined ? [] : published));
     for (const [schema, table, column] of (await connection.query(sequencesQuery, [])).rows)
       sequences.push(`${tableName(String(schema), String(table))}.${column}`);
+  }
+  // Only a container has a loopback address. The simulator allows no real timer.
+  if (address.startsWith('127.0.0.1:')) {
+    const { query } = open(store.database);
+    opened(yieldTemplates(async (statement) => (await query(statement, [])).rows, connections));
   }
   const isBlocked = async (): Promise<boolean> => (await first.query(blockedQuery, [])).rows.length > 0;
   return Object.assign(joined(sources), { isBlocked, sequences });
@@ -113,7 +135,7 @@ async function tablesOf(
     `SELECT nspname, relname, format('%I.%I', nspname, relname), c.oid, ${canPublish}, ${hasRoots ? rootName : 'NULL'}
      FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
      WHERE ${isUsersTable}
-       AND c.oid <> ALL ($1::oid[])
+       AND (c.oid <> ALL ($1::oid[]) OR NOT (${canPublish}))
      ORDER BY 1, 2`,
     [except.map(({ oid }) => oid)],
   );
@@ -126,20 +148,30 @@ async function tablesOf(
   }));
 }
 
-async function decoding(connection: StoreConnection, tables: readonly Table[], slot: string): Promise<Source> {
+async function decoding(connection: DatabaseConnection, tables: readonly Table[], slot: string): Promise<Source> {
   const run = async (text: string) => (await connection.query(text, [])).rows;
   if ((await run('SHOW wal_level'))[0]?.[0] !== 'logical') throw new Error('the server does not log rows');
-  await run(`SET lock_timeout = '${lockWaitSeconds}s'; SET synchronous_commit = local`);
-  // The slot ends with its connection.
-  await run(
-    "SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN ('idle_session_timeout', 'statement_timeout')",
-  );
+  async function prepare(): Promise<void> {
+    await run(`SET lock_timeout = '${lockWaitSeconds}s'; SET synchronous_commit = local`);
+    // The slot ends with its connection.
+    await run(
+      "SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN ('idle_session_timeout', 'statement_timeout')",
+    );
+  }
+  const createSlot = `SELECT pg_create_logical_replication_slot('${slot}', 'pgoutput', true)`;
+  await prepare();
   // One at a time, because holding several such locks could deadlock with a background job.
   for (const { quoted } of tables)
     await run(`SET LOCAL synchronous_commit = off; ALTER TABLE ${quoted} REPLICA IDENTITY FULL`);
   // With FOR ALL TABLES, the server would refuse the updates of a later table that has no primary key.
-  await run(`CREATE PUBLICATION ${slot} FOR TABLE ${tables.map(({ quoted }) => `ONLY ${quoted}`).join(', ')}`);
-  await run(`SELECT pg_create_logical_replication_slot('${slot}', 'pgoutput', true)`);
+  await run(
+    createPublication(
+      slot,
+      tables.map(({ quoted }) => quoted),
+    ),
+  );
+  await run(createSlot);
+  const gaps = new Set<string>();
   const truncated = new Set<string>();
   const decode = createPgoutputDecoder(truncated);
   const roots = new Map(tables.map(({ name, root }) => [name, root]));
@@ -149,10 +181,16 @@ async function decoding(connection: StoreConnection, tables: readonly Table[], s
     altered: ['wal_level=logical', 'REPLICA IDENTITY FULL and a publication for its tables'],
     get unseen() {
       const names = new Set([...truncated].map((name) => roots.get(name) ?? name));
-      return [...names].map((name) => `${truncatedRows} \`${name}\``);
+      return [...gaps, ...[...names].map((name) => `${truncatedRows} \`${name}\``)];
     },
     async drain() {
       if (first.length > 0) return first.splice(0).flat();
+      if (connection.hasYielded) {
+        await prepare();
+        await run(createSlot);
+        connection.hasYielded = false;
+        gaps.add('the changes in a database around the time at which it was copied as a template');
+      }
       await run(flushQuery);
       const rows = await run(changesQuery(slot));
       const changes = rows.flatMap(([hex]) => decode(Buffer.from(String(hex), 'hex')));

@@ -58,7 +58,11 @@ export const lockWaitSeconds = 5;
  *
  * @param restore a statement that gives a new connection the settings of the old one
  */
-export function reconnecting(store: Store, address: string, restore?: string): StoreConnection {
+export function reconnecting(
+  store: Store,
+  address: string,
+  restore?: string,
+): StoreConnection & { disconnect(): void } {
   let current = connect(store, address);
   let isClosed = false;
   return {
@@ -72,6 +76,7 @@ export function reconnecting(store: Store, address: string, restore?: string): S
         if (restore !== undefined) await current.query(restore, []);
         return current.query(text, values);
       }),
+    disconnect: () => current.close(),
     close() {
       isClosed = true;
       current.close();

@@ -34,6 +34,10 @@ export async function rewindFiles(folder: OwnFolder): Promise<Rewinder> {
     const scan = await folder.scan();
     for (const change of scan?.changes ?? []) {
       const { path, entry } = change;
+      if (change.isUnread) {
+        skip(path, 'which are named like logs, caches or installed code');
+        continue;
+      }
       const text = entry && JSON.stringify(entry);
       if (text === journal.rowsOf(path)[0]?.text) continue;
       hasChanged = true;
@@ -47,11 +51,11 @@ export async function rewindFiles(folder: OwnFolder): Promise<Rewinder> {
     [isDown, startedAt] = [scan === undefined, scan?.startedAt ?? startedAt];
   }
   async function write(edits: readonly Edit[]): Promise<void> {
-    // The files of an embedded database or an index are valid only together.
-    const groups = (await folder.inUse(edits.map(({ table }) => table))).map(placeOf).map(groupOf);
-    for (const group of groups) openGroups.add(group);
+    // The files of an embedded database or an index are valid only together. A lock that is held says nothing about its neighbors.
+    const open = await folder.inUse(edits.map(({ table }) => table));
+    for (const path of open) if (!path.endsWith('.lock')) openGroups.add(groupOf(placeOf(path)));
     for (const { table, back } of edits) {
-      if (openGroups.has(groupOf(placeOf(table))))
+      if (open.includes(table) || openGroups.has(groupOf(placeOf(table))))
         skip(table, 'which a process has open, or which are beside such a file');
       else if (back.map(entryOf).some(({ kind, content }) => kind === 'file' && content === undefined))
         skip(table, 'which are too large, or came with the image');

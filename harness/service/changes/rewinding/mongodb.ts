@@ -26,7 +26,7 @@ export const rewindMongodb: OpenRewinder = async ({ store, container, opened }) 
       for (const info of await database.listCollections({}, { nameOnly: false, maxTimeMS }).toArray()) {
         const table = `${database.databaseName}.${info.name}`;
         if (info.type === 'timeseries') skipped.set(table, `\`${table}\`, which is a time series`);
-        if (info.type === 'collection' && !info.name.startsWith('system.')) found.set(table, { ...info, database });
+        else if (!info.name.startsWith('system.')) found.set(table, { ...info, database });
       }
     }
     return found;
@@ -55,7 +55,8 @@ export const rewindMongodb: OpenRewinder = async ({ store, container, opened }) 
       hashes.delete(table);
     }
   }
-  const markCollections = collectionMarks(list);
+  const redefined = new Set<string>();
+  const markCollections = collectionMarks(list, redefined);
   const rows = rewinderOf({
     journal,
     skipped,
@@ -68,7 +69,7 @@ export const rewindMongodb: OpenRewinder = async ({ store, container, opened }) 
     keepsOrder: () => true,
   });
   return {
-    unrewound: rows.unrewound,
+    unrewound: () => [...rows.unrewound(), ...[...redefined].map((table) => `the indexes and options of \`${table}\``)],
     async mark() {
       const restoreCollections = await withRetries(markCollections);
       const restoreRows = await rows.mark();

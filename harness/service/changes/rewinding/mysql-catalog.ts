@@ -1,7 +1,6 @@
 /** What rewinding must know about the tables, counters and triggers of MySQL or MariaDB. */
 import { groupBy } from '../../../core/util/groups.ts';
 import type { Store } from '../../stores/find.ts';
-import { isUsers, nameIn, quote } from '../mysql.ts';
 import type { Counter } from './counters.ts';
 import type { Run } from './session.ts';
 
@@ -27,6 +26,12 @@ export interface Table {
   readonly triggers: readonly (readonly string[])[];
 }
 
+export const quote = (name: unknown): string => `\`${String(name).replaceAll('`', '``')}\``;
+export const nameIn = ({ database }: Store, schema: unknown, table: unknown): string =>
+  schema === database ? String(table) : `${schema}.${table}`;
+
+export const isUsers = "table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')";
+
 /** It is set only in the rewinder's session. */
 export const rewindingVariable = '@pitchpole_rewinding';
 /** Takes back every value that a table can hold, such as an ID of 0. */
@@ -43,7 +48,7 @@ export async function readTables(run: Run, store: Store): Promise<ReadonlyMap<st
   // The tables of these engines are on other servers, or made of other tables.
   const tables = await byTable(`SELECT table_schema, table_name,
       IF(engine IN ('FEDERATED', 'CONNECT', 'SPIDER', 'S3', 'MRG_MyISAM'), engine, CONVERT(table_type USING ascii)), engine
-    FROM information_schema.tables WHERE table_type NOT IN ('VIEW', 'TEMPORARY') AND ${isUsers}`);
+    FROM information_schema.tables WHERE table_type NOT IN ('VIEW', 'TEMPORARY') AND ${isUsers} ORDER BY 1, 2`);
   const columns =
     await byTable(`SELECT table_schema, table_name, column_name, CAST(column_type AS CHAR), character_set_name,
       CAST(column_key AS CHAR), extra FROM information_schema.columns WHERE ${isUsers} ORDER BY ordinal_position`);
@@ -87,9 +92,26 @@ export async function readTables(run: Run, store: Store): Promise<ReadonlyMap<st
 /** How many statements have begun that may change a definition. Reading that is much faster than reading the catalog. */
 export async function countDefinitions(run: Run): Promise<number> {
   const rows = await run(
-    "SHOW GLOBAL STATUS WHERE variable_name RLIKE '^Com_(create|alter|drop|rename)_(table|db|index|trigger|sequence)$'",
+    "SHOW GLOBAL STATUS WHERE variable_name RLIKE '^Com_(create|alter|drop|rename)_(table|db|index|trigger|sequence|view|procedure|function|event)$'",
   );
   return rows.reduce((sum, [, count]) => sum + Number(count), 0);
+}
+
+/** See `RowStore.definitions`. */
+export async function readDefinitions(run: Run): Promise<ReadonlyMap<string, string>> {
+  const queries = {
+    databases: 'SELECT schema_name FROM information_schema.schemata',
+    tables: `SELECT table_schema, table_name FROM information_schema.tables WHERE table_type <> 'VIEW' AND ${isUsers}`,
+    views: `SELECT table_schema, table_name, CRC32(view_definition) FROM information_schema.views WHERE ${isUsers}`,
+    indexes: `SELECT table_name, index_name FROM information_schema.statistics WHERE ${isUsers}`,
+    triggers: 'SELECT trigger_name FROM information_schema.triggers',
+    routines:
+      "SELECT routine_name, CRC32(routine_definition) FROM information_schema.routines WHERE routine_schema <> 'sys'",
+    events: 'SELECT event_name FROM information_schema.events',
+  };
+  const definitions = new Map<string, string>();
+  for (const [kind, query] of Object.entries(queries)) definitions.set(kind, (await run(query)).toSorted().join('\n'));
+  return definitions;
 }
 
 export const isDefining = async (run: Run): Promise<boolean> =>

@@ -1,8 +1,9 @@
 /** Reads and writes rows of MySQL or MariaDB. Each character of a cell stands for one byte. */
-import { quote } from '../mysql.ts';
+
 import { maxRows } from '../snapshots.ts';
 import { type Cell, cellsOf } from './cells.ts';
-import type { Column, Table } from './mysql-catalog.ts';
+import { type Column, quote, type Table } from './mysql-catalog.ts';
+import { jsonExpression } from './mysql-json.ts';
 import { batchesOf, type Edit } from './rows.ts';
 import type { Run } from './session.ts';
 
@@ -12,6 +13,21 @@ const numberType = /^((tiny|small|medium|big)?int|decimal|float|double|bit)\b/;
 export async function readRows(run: Run, { quoted, columns }: Table): Promise<readonly string[]> {
   const rows = await run(`SELECT ${columns.map(bytesOf)} FROM ${quoted} LIMIT ${maxRows + 1}`);
   return rows.map((row) => JSON.stringify(row.map((hex) => hex && Buffer.from(String(hex), 'hex').toString('latin1'))));
+}
+
+/**
+ * For each table, a text that changes with its rows. `CHECKSUM TABLE` joins the cells without their lengths, so it misses text that
+ * moves to the next column.
+ */
+export async function readChecksums(run: Run, tables: readonly Table[]): Promise<readonly string[]> {
+  if (tables.length === 0) return [];
+  const sums = tables.map(({ quoted, columns }, index) => {
+    const cells = columns.map((column) => `IFNULL(CRC32(${bytesOf(column)}), -1)`);
+    // CRC32 is linear, so without SHA2 two rows that swap a value could keep the sum.
+    return `SELECT ${index} AS place, COUNT(*), SUM(hash) FROM (SELECT CRC32(SHA2(CONCAT_WS(',', ${[0, ...cells]}), 256)) AS hash
+      FROM ${quoted} LIMIT ${maxRows + 1}) hashes`;
+  });
+  return (await run(`${sums.join(' UNION ALL ')} ORDER BY place`)).map(([, count, sum]) => `${count} ${sum}`);
 }
 
 export function statementsOf({ quoted, columns }: Table, { gone, back }: Edit): readonly string[] {
@@ -44,6 +60,7 @@ function bytesOf({ name, type, charset }: Column): string {
 
 function literal({ type, charset }: Column, cell: Cell = null): string {
   if (cell === null || binaryType.test(type)) return bytesLiteral(cell);
+  if (type === 'json') return jsonExpression(cell, (text) => `_utf8mb4 ${bytesLiteral(text)}`);
   return numberType.test(type) && /^-?\d[\d.]*(e[+-]?\d+)?$/.test(cell)
     ? cell
     : `_${charset ?? 'utf8mb4'} ${bytesLiteral(cell)}`;

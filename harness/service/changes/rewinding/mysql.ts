@@ -11,22 +11,24 @@ import {
   isDefining,
   lenientMode,
   readCounters,
+  readDefinitions,
   readTables,
   rewindingVariable,
   type Table,
 } from './mysql-catalog.ts';
-import { readRows, statementsOf } from './mysql-rows.ts';
+import { readChecksums, readRows, statementsOf } from './mysql-rows.ts';
 import { type Edit, rewinderOf } from './rows.ts';
 import { lockTimeoutSeconds, type OpenRewinder, type Run, replica, sessionOf, withRetries } from './session.ts';
 
 export const rewindMysql: OpenRewinder = async (own) => {
-  const run = sessionOf(own, prepare);
+  const { run } = sessionOf(own, prepare);
   // Only a privileged user may ask.
   if ((await run('SHOW REPLICA STATUS').catch(() => [])).length > 0) return replica;
   const journal = new Journal();
   const skipped = new Map<string, string>();
   const versions = new Map<string, string>();
   let tables: ReadonlyMap<string, Table> = new Map();
+  let objects: ReadonlyMap<string, string> = new Map();
   let definitions = Number.NaN;
   const tableOf = (name: string): Table => tables.get(name) as Table;
 
@@ -40,6 +42,7 @@ export const rewindMysql: OpenRewinder = async (own) => {
     if (count === definitions) return;
     const isFinal = !(await isDefining(run));
     tables = await readTables(run, own.store);
+    objects = await readDefinitions(run);
     definitions = isFinal ? count : Number.NaN;
     for (const { name, kind, quoted } of tables.values()) {
       // With a cache, it does not tell its next value.
@@ -54,16 +57,16 @@ export const rewindMysql: OpenRewinder = async (own) => {
   async function pull(): Promise<void> {
     await readCatalog();
     const followed = [...tables.values()].filter(({ name, kind }) => kind !== 'SEQUENCE' && !skipped.has(name));
-    const sums = followed.length === 0 ? [] : await run(`CHECKSUM TABLE ${followed.map(({ quoted }) => quoted)}`);
+    const sums = await readChecksums(run, followed);
     for (const [index, table] of followed.entries()) {
-      const sum = sums[index]?.[1];
+      const sum = sums[index];
       const version = `${sum} ${table.shape}`;
-      if (sum !== null && versions.get(table.name) === version) continue;
+      if (versions.get(table.name) === version) continue;
       const rows = await readRows(run, table);
       if (rows.length > maxRows) skipped.set(table.name, tooLarge(table.name));
       else journal.replace(table.name, rows);
       // A write may have come between the checksum and the rows, and may be undone later.
-      const isStable = (await run(`CHECKSUM TABLE ${table.quoted}`))[0]?.[1] === sum;
+      const isStable = (await readChecksums(run, [table]))[0] === sum;
       versions.set(table.name, isStable ? version : '');
     }
   }
@@ -96,6 +99,7 @@ export const rewindMysql: OpenRewinder = async (own) => {
       write,
       pull: () => withRetries(pull),
       renaming: (renames) => renamingCells(renames, ['latin1']),
+      definitions: () => objects,
       shapes: () => new Map([...tables].map(([name, { shape }]) => [name, shape])),
       // InnoDB sorts any other table by its key.
       keepsOrder: (name) => !tableOf(name).columns.some(({ isKey }) => isKey),

@@ -34,13 +34,15 @@ export interface Table {
 export const literal = (text: string | null = null): string =>
   text === null ? 'NULL' : `'${text.replaceAll("'", "''")}'`;
 
-const firstUserOid = 16_384;
+export const firstUserOid = 16_384;
 const versionOf = (catalog: string, oid: string): string =>
   `(SELECT sum(hashtext(xmin::text)) FROM ${catalog} WHERE ${oid} >= ${firstUserOid})`;
 
-/** An expression whose value changes with every definition, and with `TRUNCATE`. */
+/** An expression whose value changes with every definition, with `TRUNCATE`, and with the first large object. */
 export const catalogVersion = `concat_ws(' ', ${versionOf('pg_class', 'oid')}, ${versionOf('pg_attribute', 'attnum > 0 AND attrelid')},
-  ${versionOf('pg_trigger', 'NOT tgisinternal AND oid')}, ${versionOf('pg_constraint', 'oid')}, ${versionOf('pg_sequence', 'seqrelid')})`;
+  ${versionOf('pg_trigger', 'NOT tgisinternal AND oid')}, ${versionOf('pg_constraint', 'oid')}, ${versionOf('pg_sequence', 'seqrelid')},
+  ${['pg_namespace', 'pg_proc', 'pg_enum', 'pg_rewrite', 'pg_policy'].map((catalog) => versionOf(catalog, 'oid'))},
+  (SELECT sum(hashtext(rolname)) FROM pg_roles), EXISTS (SELECT FROM pg_largeobject_metadata))`;
 
 const tablesQuery = `SELECT nspname, relname, json_build_object(
     'quoted', format('%I.%I', nspname, relname),
@@ -74,11 +76,6 @@ export async function readTables(run: Run): Promise<ReadonlyMap<string, Table>> 
   });
   return new Map(tables.map((table) => [table.name, table]));
 }
-
-/** Describes the data that is not in tables of the database. */
-export const othersQuery = `SELECT format('\`%s\`, which is a %s', relname, CASE relkind WHEN 'm' THEN 'materialized view' ELSE 'foreign table' END)
-  FROM pg_class WHERE relkind IN ('m', 'f')
-  UNION ALL SELECT 'large objects, which are in no table' WHERE EXISTS (SELECT FROM pg_largeobject_metadata)`;
 
 export interface Sequence {
   readonly name: string;

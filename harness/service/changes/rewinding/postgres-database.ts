@@ -2,9 +2,11 @@
  * Follows the rows of one PostgreSQL database. Each table is read once, and logical decoding gives its changes from then on. It is
  * read again after `TRUNCATE` or a new definition, for which decoding has no rows, and after each change if it cannot be decoded.
  */
+
 import { randomBytes } from 'node:crypto';
 import { createPgoutputDecoder } from '../pgoutput.ts';
 import { changesQuery, contentVersion, flushQuery } from '../postgres.ts';
+import { createPublication } from '../postgres-publication.ts';
 import { maxRows, tooLarge } from '../snapshots.ts';
 import type { Change } from '../source.ts';
 import { type Cell, cellsOf, renamingCells } from './cells.ts';
@@ -13,12 +15,12 @@ import { Journal, type Row } from './journal.ts';
 import {
   catalogVersion,
   countersOf,
-  othersQuery,
   readSequences,
   readTables,
   type Sequence,
   type Table,
 } from './postgres-catalog.ts';
+import { Leftovers } from './postgres-leftovers.ts';
 import { inItsPartition } from './postgres-partitions.ts';
 import { cellsExpression, statementsOf } from './postgres-rows.ts';
 import type { Edit, RowStore } from './rows.ts';
@@ -42,8 +44,7 @@ export class PostgresDatabase implements RowStore {
   readonly skipped = new Map<string, string>();
   readonly counters: Counters;
   tables: ReadonlyMap<string, Table> = new Map();
-  /** The data that is not in its tables, and so is not rewound. */
-  others: readonly string[] = [];
+  readonly leftovers = new Leftovers();
   private sequences: readonly Sequence[] = [];
   private readonly readings = new Map<string, Reading>();
   private readonly decoded = new Set<string>();
@@ -68,6 +69,7 @@ export class PostgresDatabase implements RowStore {
   placed = (row: Row): Promise<Row> => inItsPartition(this.run, this.tables, row);
   rootOf = (table: string): string => this.tables.get(table)?.root ?? table;
   keepsOrder = (table: string): boolean => this.readings.get(table)?.isUnread === false;
+  definitions = (): ReadonlyMap<string, string> => this.leftovers.definitions;
   shapes = (): ReadonlyMap<string, string> =>
     new Map([...this.readings].map(([name, { table, version, isUnread }]) => [name, isUnread ? version : table.shape]));
 
@@ -97,9 +99,10 @@ export class PostgresDatabase implements RowStore {
     if (catalog !== this.seen.catalog) {
       this.tables = await readTables(this.run);
       this.sequences = await readSequences(this.run);
-      this.others = (await this.run(othersQuery)).map(String);
+      await this.leftovers.readCatalog(this.run);
       await this.publish();
     }
+    await this.leftovers.checkExtensionTables(this.run);
     await this.readChangedTables();
     if (this.slot !== undefined) await this.decode(this.slot);
     this.seen = { transactions, catalog };
@@ -129,7 +132,7 @@ export class PostgresDatabase implements RowStore {
   private async createSlot(): Promise<string | undefined> {
     if ((await this.run('SHOW wal_level'))[0]?.[0] !== 'logical') return undefined;
     const slot = `pitchpole_${randomBytes(4).toString('hex')}`;
-    await this.run(`CREATE PUBLICATION ${slot}`);
+    await this.run(createPublication(slot));
     await this.runOnSlot(`SELECT pg_create_logical_replication_slot('${slot}', 'pgoutput', true)`);
     return slot;
   }

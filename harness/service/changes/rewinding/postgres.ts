@@ -1,5 +1,7 @@
 /** Rewinds the databases of a PostgreSQL server, from version 12. It needs a superuser, as the usual images have. */
+
 import { blockedQuery, databasesQuery } from '../postgres.ts';
+import { type Yielding, yieldTemplates } from '../postgres-templates.ts';
 import type { Restore } from '../rewind.ts';
 import { serialColumnsOf } from './counters.ts';
 import { PostgresDatabase } from './postgres-database.ts';
@@ -30,27 +32,37 @@ const settingsQuery = `SELECT set_config(key, value, false) FROM json_each_text(
   WHERE current_setting(key, true) IS NOT NULL`;
 
 export const rewindPostgres: OpenRewinder = async (own) => {
-  const open = (database = own.store.database): Run =>
-    sessionOf({ ...own, store: { ...own.store, database } }, (run) => run(settingsQuery));
+  const sessions: Yielding[] = [];
+  function open(database = own.store.database): Run {
+    const session = sessionOf({ ...own, store: { ...own.store, database } }, (run) => run(settingsQuery));
+    sessions.push({ database: String(database), disconnect: session.disconnect });
+    return session.run;
+  }
   const run = open();
   if ((await run('SELECT pg_is_in_recovery()'))[0]?.[0] === true) return replica;
+  own.opened(yieldTemplates(open(), sessions));
   const listDatabases = async (): Promise<string[]> => (await withRetries(() => run(databasesQuery))).map(String);
   const names = await listDatabases();
   const databases = names.map((name) => new PostgresDatabase(() => open(name)));
   const rewinders = databases.map(rewinderOf);
   // A connection to one of these would keep the suite that made it from dropping it.
   let later: readonly string[] = [];
+  async function findLater(): Promise<void> {
+    later = (await listDatabases()).filter((name) => !names.includes(name));
+  }
   return {
     async mark() {
-      later = (await listDatabases()).filter((name) => !names.includes(name));
+      await findLater();
       const restores: Restore[] = [];
       for (const { mark } of rewinders) restores.push(await mark());
       return async (options) => {
+        await findLater();
         for (const restore of restores) await restore(options);
       };
     },
     unrewound: () => [
-      ...databases.flatMap(({ skipped, others }) => [...skipped.values(), ...others]),
+      ...new Set(rewinders.flatMap(({ unrewound }) => unrewound())),
+      ...databases.flatMap(({ leftovers }) => [...leftovers.data]),
       ...later.map((name) => `the database \`${name}\`, which was created during the run`),
     ],
     sequences: () =>
@@ -60,7 +72,7 @@ export const rewindPostgres: OpenRewinder = async (own) => {
     source: {
       method: 'logical decoding',
       get unseen() {
-        return databases.flatMap(({ skipped }) => [...skipped.values()]);
+        return databases.flatMap(({ skipped, leftovers }) => [...skipped.values(), ...leftovers.unseen]);
       },
       drain: async () => (await Promise.all(databases.map((database) => database.drain()))).flat(),
       isBlocked: async () => (await withRetries(() => run(blockedQuery))).length > 0,

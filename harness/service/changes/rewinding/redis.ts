@@ -1,43 +1,30 @@
 /**
- * Rewinds Redis or Valkey, by reading all keys. A row has a key, its type, its time to live and its content, with one character for
+ * Rewinds Redis or Valkey, by reading all keys. A row has a key, its type, its times to live and its content, with one character for
  * each byte. A key that is written back gets the time to live that it had when it was first seen.
  */
+
 import type { Redis } from 'ioredis';
 import { redisClient } from '../../stores/drivers.ts';
+import { largeKeysOf } from '../redis.ts';
 import { maxRows, tooLarge } from '../snapshots.ts';
-import { cellsOf, replacing } from './cells.ts';
+import { replacing } from './cells.ts';
 import { Journal, type Row } from './journal.ts';
+import { type Entry, readKeys } from './redis-keys.ts';
 import { type Edit, rewinderOf } from './rows.ts';
 import { type OpenRewinder, replica, withRetries } from './session.ts';
 
-/** `DUMP` is for streams and the types of modules. Its bytes cannot be renamed, and differ between equal sets. */
-const dump = `
-redis.call('SELECT', ARGV[1])
-local readers = { string = {'MGET'}, hash = {'HGETALL'}, set = {'SMEMBERS'}, list = {'LRANGE', 0, -1}, zset = {'ZRANGE', 0, -1, 'WITHSCORES'} }
-local found = {}
-for _, key in ipairs(redis.call('KEYS', '*')) do
-  local kind, life, ends = redis.call('TYPE', key).ok, redis.call('PTTL', key), 0
-  local reader = readers[kind]
-  if life >= 0 then ends = redis.pcall('PEXPIRETIME', key) end
-  if type(ends) ~= 'number' then
-    local now = redis.call('TIME')
-    ends = now[1] * 1000 + now[2] / 1000 + life
-  end
-  local content = reader and redis.call(reader[1], key, unpack(reader, 2)) or {redis.call('DUMP', key)}
-  local isUnordered = kind == 'set' or kind == 'hash' and redis.call('OBJECT', 'ENCODING', key) == 'hashtable'
-  found[#found + 1] = cjson.encode({key, reader and kind or 'dump', life, ends, isUnordered, content})
-end
-return '[' .. table.concat(found, ',') .. ']'`;
+/** The text of a row, parsed. */
+interface Key extends Pick<Entry, 'key' | 'type' | 'content'> {
+  /** In milliseconds. The field is null for the key itself. */
+  readonly lives: readonly (readonly [field: string | null, lifeMs: number])[];
+}
 
-type Entry = readonly [
-  key: string,
-  type: string,
-  lifeMs: number,
-  endsAt: number,
-  isUnordered: boolean,
-  content: string[],
-];
-type Expiries = Map<string, { readonly lifeMs: number; readonly endsAt: number }>;
+interface Database {
+  /** By `expiryId`. */
+  expiries: Map<string, { readonly lifeMs: number; readonly endsAt: number }>;
+  /** The present streams, by their digests. */
+  dumps: ReadonlyMap<string, string>;
+}
 
 const writers: Readonly<Record<string, string>> = {
   string: 'set',
@@ -45,7 +32,6 @@ const writers: Readonly<Record<string, string>> = {
   set: 'sadd',
   list: 'rpush',
   zset: 'zadd',
-  dump: 'restore',
 };
 /** A key must live long enough to be checked. */
 const minLifeMs = 1000;
@@ -68,34 +54,29 @@ export const rewindRedis: OpenRewinder = async ({ store, container, opened }) =>
   const journal = new Journal();
   const skipped = new Map<string, string>();
   /** Each database that has had a key, by a name such as `db0`. */
-  const databases = new Map<string, Expiries>();
+  const databases = new Map<string, Database>();
+  const markedDumps = new Map<string, string>();
+  let hasLargeKeys = false;
   const numberOf = (database: string): string => database.slice('db'.length);
 
   async function pull(): Promise<void> {
     const redis = await connected();
     for (const [, name = '', keys] of (await redis.info('keyspace')).matchAll(/^(db\d+):keys=(\d+)/gm)) {
       if (Number(keys) > maxRows) skipped.set(name, tooLarge(`${store.node}/${numberOf(name)}`));
-      if (!databases.has(name)) databases.set(name, new Map());
+      if (!databases.has(name)) databases.set(name, { expiries: new Map(), dumps: new Map() });
     }
-    for (const [name, before] of [...databases].filter(([one]) => !skipped.has(one))) {
-      const reply = (await redis.callBuffer('eval', dump, 0, numberOf(name))) as Buffer;
-      const entries: readonly Entry[] = JSON.parse(reply.toString('latin1'));
-      const expiries: Expiries = new Map();
-      for (const [key, , lifeMs, endsAt] of entries) {
-        const known = before.get(key);
-        if (lifeMs >= 0)
-          expiries.set(key, known && Math.abs(known.endsAt - endsAt) < toleranceMs ? known : { lifeMs, endsAt });
-      }
-      databases.set(name, expiries);
-      const texts = entries.map(([key, type, , , isUnordered, content]) =>
-        JSON.stringify([
-          key,
-          type,
-          String(expiries.get(key)?.lifeMs ?? ''),
-          ...(isUnordered ? sorted(type, content) : content),
-        ]),
+    for (const [name, database] of [...databases].filter(([one]) => !skipped.has(one))) {
+      const all = await readKeys(redis, numberOf(name));
+      const entries = all.filter(({ type }) => type !== 'large');
+      if (entries.length < all.length) hasLargeKeys = true;
+      database.dumps = new Map(
+        entries.flatMap(({ content, dump }) => (dump === undefined ? [] : [[String(content), dump]])),
       );
-      journal.replace(name, texts);
+      database.expiries = expiriesOf(entries, database);
+      journal.replace(
+        name,
+        entries.map((entry) => textOf(keyOf(entry, database))),
+      );
     }
   }
   async function write(edits: readonly Edit[]): Promise<void> {
@@ -110,43 +91,72 @@ export const rewindRedis: OpenRewinder = async ({ store, container, opened }) =>
       );
     for (const { table, gone, back } of edits) {
       transaction.select(numberOf(table));
-      add(
-        'del',
-        [...gone, ...back].map((row) => partsOf(row).key),
-      );
-      for (const { key, type, life, content } of back.map(partsOf)) {
+      for (const { key } of [...gone, ...back].map(parse)) add('del', [key]);
+      for (const { key, type, lives, content } of back.map(parse)) {
+        if (type === 'stream') add('restore', [key, '0', markedDumps.get(String(content)) as string]);
+        else if (type === 'dump') add('restore', [key, '0', ...content]);
         // `ZADD` takes each score before its member.
-        add(writers[type] as string, [
-          key,
-          ...(type === 'dump' ? ['0'] : []),
-          ...(type === 'zset' ? content.toReversed() : content),
-        ]);
-        if (life === '') continue;
-        const endsAt = now + Math.max(Number(life), minLifeMs);
-        add('pexpireat', [key, String(endsAt)]);
-        databases.get(table)?.set(key, { lifeMs: Number(life), endsAt });
+        else add(writers[type] as string, [key, ...(type === 'zset' ? content.toReversed() : content)]);
+        for (const [field, lifeMs] of lives) {
+          const endsAt = now + Math.max(lifeMs, minLifeMs);
+          if (field === null) add('pexpireat', [key, String(endsAt)]);
+          else add('hpexpireat', [key, String(endsAt), 'FIELDS', '1', field]);
+          databases.get(table)?.expiries.set(expiryId(key, field), { lifeMs, endsAt });
+        }
       }
     }
     for (const [error] of (await transaction.exec()) ?? []) if (error !== null) throw error;
   }
   await withRetries(pull);
-  return rewinderOf({ journal, skipped, write, renaming, pull: () => withRetries(pull) });
+  const rows = rewinderOf({ journal, skipped, write, renaming, pull: () => withRetries(pull) });
+  return {
+    unrewound: () => [...rows.unrewound(), ...(hasLargeKeys ? [largeKeysOf(store.node)] : [])],
+    async mark() {
+      const restore = await rows.mark();
+      for (const { dumps } of databases.values()) for (const [digest, dump] of dumps) markedDumps.set(digest, dump);
+      return restore;
+    },
+  };
 };
+
+const expiryId = (key: string, field: string | null): string => JSON.stringify([key, field]);
+const parse = ({ text }: Row): Key => JSON.parse(text);
+const textOf = ({ key, type, lives, content }: Key): string =>
+  JSON.stringify({ key, type, lives: lives.toSorted(), content });
+
+/** An expiry keeps its first time to live for as long as its end stays. */
+function expiriesOf(entries: readonly Entry[], before: Database): Database['expiries'] {
+  const found: Database['expiries'] = new Map();
+  for (const { key, expiries = [] } of entries) {
+    for (const { field = null, ...expiry } of expiries) {
+      const known = before.expiries.get(expiryId(key, field));
+      found.set(expiryId(key, field), known && Math.abs(known.endsAt - expiry.endsAt) < toleranceMs ? known : expiry);
+    }
+  }
+  return found;
+}
+
+const keyOf = ({ key, type, isUnordered, content, expiries = [] }: Entry, database: Database): Key => ({
+  key,
+  type,
+  lives: expiries.map(({ field = null }) => [field, database.expiries.get(expiryId(key, field))?.lifeMs as number]),
+  content: isUnordered ? sorted(type, content) : content,
+});
 
 function renaming(renames: ReadonlyMap<string, string>): (row: Row) => string {
   const replace = replacing(renames, ['latin1']);
   return (row) => {
-    const { key, type, life, content } = partsOf(row);
-    const renamed = type === 'dump' ? content : content.map(replace);
+    const { key, type, lives, content } = parse(row);
+    const renamed = type in writers ? content.map(replace) : content;
     // The text must be the one that the next reading gives.
     const mayMove = type !== 'list' && renamed.some((item, index) => item !== content[index]);
-    return JSON.stringify([replace(key), type, life, ...(mayMove ? sorted(type, renamed) : renamed)]);
+    return textOf({
+      key: replace(key),
+      type,
+      lives: lives.map(([field, lifeMs]) => [field && replace(field), lifeMs]),
+      content: mayMove ? sorted(type, renamed) : renamed,
+    });
   };
-}
-
-function partsOf(row: Row): { key: string; type: string; life: string; content: readonly string[] } {
-  const [key = '', type = '', life = '', ...content] = cellsOf(row) as readonly string[];
-  return { key, type, life, content };
 }
 
 function sorted(type: string, content: readonly string[]): readonly string[] {

@@ -32,6 +32,8 @@ export interface RowStore {
   isAway?(): boolean;
   /** The definition of each table. */
   shapes?(): ReadonlyMap<string, string>;
+  /** For each kind of object, such as `schemas`, a text that changes when one is created or dropped. A rewind does not undo that. */
+  definitions?(): ReadonlyMap<string, string>;
   /** Whether a read without an order gives the rows as they were written. */
   keepsOrder?(table: string): boolean;
 }
@@ -44,8 +46,12 @@ const backgroundPolls = { count: 20, everyMs: 20 };
 export function rewinderOf(store: RowStore): Rewinder {
   const markCounters = store.counters && counterMarks(store.counters);
   let latestShapes: ReadonlyMap<string, string> | undefined;
+  const redefined = new Set<string>();
   return {
-    unrewound: () => [...store.skipped.values()],
+    unrewound: () => [
+      ...store.skipped.values(),
+      ...(redefined.size === 0 ? [] : [`the definitions that changed during the run (${[...redefined].join(', ')})`]),
+    ],
     async mark() {
       await store.pull();
       const position = store.journal.mark();
@@ -53,10 +59,13 @@ export function rewinderOf(store: RowStore): Rewinder {
       const present = store.shapes?.();
       if (!isDeepStrictEqual(latestShapes, present)) latestShapes = present;
       const shapes = latestShapes;
+      const definitions = store.definitions?.();
       const restoreCounters = await markCounters?.();
       return async ({ counters, renames }) => {
         await store.pull();
         if (store.isAway?.()) return;
+        for (const [kind, text] of store.definitions?.() ?? [])
+          if (definitions?.get(kind) !== text) redefined.add(kind);
         const now = store.shapes?.();
         for (const [table, shape] of shapes ?? [])
           if (now?.get(table) !== shape) throw new NotRewound(`the table \`${table}\` was altered or dropped`);

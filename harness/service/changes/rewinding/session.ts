@@ -18,11 +18,16 @@ export const replica: Rewinder = leaving();
 
 export type Run = (statement: string) => Promise<Table['rows']>;
 
+interface Session {
+  readonly run: Run;
+  disconnect(): void;
+}
+
 /** How long a statement waits for a lock of the application. */
 export const lockTimeoutSeconds = 2;
 
 /** Repeats no statement. After a lost connection, the next one checks the container again, and has the same settings. */
-export function sessionOf({ store, container, opened }: OwnStore, prepare: (run: Run) => Promise<unknown>): Run {
+export function sessionOf({ store, container, opened }: OwnStore, prepare: (run: Run) => Promise<unknown>): Session {
   let current: StoreConnection | undefined;
   let isClosed = false;
   opened(() => {
@@ -36,19 +41,21 @@ export function sessionOf({ store, container, opened }: OwnStore, prepare: (run:
     await prepare(async (statement) => (await connection.query(statement, [])).rows);
     return connection;
   }
-  return async (statement) => {
+  function disconnect(): void {
+    current?.close();
+    current = undefined;
+  }
+  const run: Run = async (statement) => {
     current ??= await open();
     try {
       return (await current.query(statement, [])).rows;
     } catch (error) {
       // Unless PostgreSQL has refused only the statement, closing is the sure way to end its transaction and its locks.
-      if (Object(error).severity !== 'ERROR') {
-        current.close();
-        current = undefined;
-      }
+      if (Object(error).severity !== 'ERROR') disconnect();
       throw error;
     }
   };
+  return { run, disconnect };
 }
 
 /** A fixture may drop a table or end a connection in the middle of a read. */

@@ -13,14 +13,17 @@ import { posix } from 'node:path';
 import type { FileChange, FileEntry } from '../../../../core/model/own-container.ts';
 import { inOwnFolder, isSameMount, namesIn, pathOf, unless, using } from './confined.ts';
 
-/** Logs, the files of running processes, and installed code. */
-const ignoredName =
-  /^(logs?|pids|nohup\.out|lost\+found|node_modules|(site|dist)-packages|__pycache__|bootsnap.*|.*compile-cache.*|hsperfdata_.*)$|[._]log([.-]\d.*)?$|\.(pid|lock|sock)$/;
+/** Logs, the files of running processes, and installed code. They are not read, but a change is reported. */
+const logName = /^(logs?|pids|nohup\.out)$|[._]log([.-]\d.*)?$|\.(pid|sock)$/;
+const codeName =
+  /^(lost\+found|node_modules|(site|dist)-packages|__pycache__|bootsnap.*|.*compile-cache.*|hsperfdata_.*)$/;
 /** The system's programs, settings and caches, such as `usr/local/lib`, `var/cache` and `app/vendor`. */
 const ignoredInLayer =
   /^((usr\/(local\/)?)?(s?bin|lib\w*|include|etc|go|bundle)|usr\/(local\/)?share|run|var\/(cache|lib\/(apt|dpkg)))$|(^|\/)(\.git|\.cache|\.npm|vendor|gems)$/;
 
 const maxEntries = 50_000;
+/** In one folder of logs. */
+const maxWatchedLogs = 200;
 /** The agent has little memory. */
 const maxBytes = { file: 8 * 2 ** 20, scan: 16 * 2 ** 20 };
 /** The times of files advance in steps, so a recent one may change again and keep its time. */
@@ -39,6 +42,8 @@ export function createScanner(createdAt?: number): (root: number) => readonly Fi
   const top = new Map<string, Known>();
   let [isFirst, entries, bytes] = [true, 0, 0];
   let changes: FileChange[] = [];
+  /** The stamp of each path that is not read. */
+  const unread = new Map<string, string | undefined>();
 
   function forget(siblings: Map<string, Known>, path: string): void {
     const { children = new Map<string, Known>() } = siblings.get(posix.basename(path)) ?? {};
@@ -56,7 +61,8 @@ export function createScanner(createdAt?: number): (root: number) => readonly Fi
       const known = children.get(name);
       const isIgnored =
         known === undefined &&
-        (ignoredName.test(name) || (createdAt !== undefined && ignoredInLayer.test(prefix + name)));
+        (logName.test(name) || codeName.test(name) || (createdAt !== undefined && ignoredInLayer.test(prefix + name)));
+      if (isIgnored && !unread.has(prefix + name)) unread.set(prefix + name, undefined);
       // The first write to a file of the image copies it to the layer, which changes its folder.
       if (!isIgnored && (hasChanged || !known?.isFromImage)) scanEntry(root, prefix + name, children);
     }
@@ -107,11 +113,35 @@ export function createScanner(createdAt?: number): (root: number) => readonly Fi
     );
   }
 
+  function scanUnread(root: number): void {
+    for (const [path, before] of unread) {
+      const stamp = unless(outOfReach, () => stampOfUnread(root, path));
+      if (stamp !== before && !isFirst) changes.push({ path, isUnread: true });
+      if (stamp === undefined) unread.delete(path);
+      else unread.set(path, stamp);
+    }
+  }
+
   return (root) => {
     [entries, bytes] = [0, 0];
     scanFolder(root, '', top, true);
+    scanUnread(root);
     const found = changes;
     [isFirst, changes] = [false, []];
     return found;
   };
+}
+
+/** Installed code has too many files to check, so only its top folder counts. */
+function stampOfUnread(root: number, top: string): string {
+  const paths = [top];
+  const stamps: string[] = [];
+  for (const path of paths) {
+    const stats = lstatSync(`${pathOf(root)}/${path}`);
+    stamps.push(`${stats.ctimeMs} ${stats.size}`);
+    if (!stats.isDirectory() || !logName.test(posix.basename(top))) continue;
+    const names = unless(outOfReach, () => inOwnFolder(root, namesIn(path), (one) => readdirSync(pathOf(one)))) ?? [];
+    paths.push(...names.slice(0, maxWatchedLogs - paths.length).map((name) => `${path}/${name}`));
+  }
+  return stamps.join();
 }
