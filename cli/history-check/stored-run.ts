@@ -2,6 +2,7 @@
 
 import { linearizable } from '../../checkers/consistency/linearizable.ts';
 import { lineageOf } from '../../harness/core/codec/header.ts';
+import { excludingMalfunction } from '../../harness/core/faults/malfunction.ts';
 import type { Workload } from '../../harness/core/model/target.ts';
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import type { History } from '../../harness/core/model/types.ts';
@@ -33,13 +34,13 @@ export function checkStoredRun(history: History, registry: Registry): readonly V
     ? [`the test ${header.pattern}${lineage.test === undefined ? '' : ` (${lineage.test})`}`]
     : missingNames(history, workload, checkers);
   const because = `not checked completely: the config file does not define ${missing.join(', ')}. Pass the one that produced this history with --config, or check only a model with --model`;
-  return [
+  return excludingMalfunction(history, (part) => [
     ...(missing.length === 0 ? [] : [unknown('checkers', because)]),
-    ...servingVerdicts(history, !isProgram && (target === undefined || isSystem(target)), scenario),
+    ...servingVerdicts(part, !isProgram && (target === undefined || isSystem(target)), scenario),
     // Without its workload, nothing says that the system promised to be linearizable.
-    ...(lacksTest && workload === undefined ? [] : checkers).map((checker) => checker.check(history)),
+    ...(lacksTest && workload === undefined ? [] : checkers).map((checker) => checker.check(part)),
     ...(isProgram ? [abstained('traffic', 'a history does not record the limits of --expect and --availability')] : []),
-  ];
+  ]);
 }
 
 /** An older header lists no checkers, but the reads of an invariant have its name. */

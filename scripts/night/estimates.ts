@@ -212,6 +212,7 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/test/public-races/reports': 70,
   'containers/test/release': 70,
   'containers/test/replay': 50,
+  'containers/test/malfunctions': 180,
   'containers/test/rewinding/application': 60,
   'containers/test/rewinding/features': 240,
   'containers/test/rewinding/stores': 300,

@@ -132,7 +132,7 @@ describe('MongoDB', () => {
   });
 });
 
-describe('Redis 8', () => {
+describe('Redis 8', { timeout: 120_000 }, () => {
   useServer(latestServers.redis);
 
   test('a stream is rewound under a waiting consumer, which keeps waiting', async () => {

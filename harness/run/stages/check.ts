@@ -1,3 +1,4 @@
+import { describeMalfunction, excludingMalfunction, firstMalfunction } from '../../core/faults/malfunction.ts';
 import { whyNoTraffic } from '../../core/faults/traffic.ts';
 import { faultPairsOf } from '../../core/matrix/fault-coverage.ts';
 import { isApplication } from '../../core/measure/application.ts';
@@ -41,6 +42,8 @@ export function check(
   const checked = checkHistory(decisive, checkers, config);
 
   const problems = [...inconclusiveReasons, ...crashesOf(decisive, scenario), ...cleanupErrors];
+  const malfunction = firstMalfunction(decisive);
+  if (malfunction !== undefined) problems.unshift(describeMalfunction(malfunction));
   const { noFault, gaps } = untestedIn(history, config, clientNodes);
   const endedEarly = interrupted || stoppedAt !== undefined;
   const tooLittle = noFault ?? (endedEarly ? undefined : whyTooLittle(config, { history, ...checked, isExhausted }));
@@ -70,20 +73,20 @@ function checkHistory(
   { target, scenario, test, driver }: RunConfig,
 ): Pick<RunResult, 'verdicts' | 'anomalies' | 'signal'> {
   let mistake: HarnessError | undefined;
-  const verdicts = [
+  const verdicts = excludingMalfunction(history, (part) => [
     // A driver says by itself why it has sent nothing.
-    ...(driver !== undefined && history.operations.length === 0
-      ? crashVerdicts(history, scenario)
-      : servingVerdicts(history, isSystem(target), scenario)),
+    ...(driver !== undefined && part.operations.length === 0
+      ? crashVerdicts(part, scenario)
+      : servingVerdicts(part, isSystem(target), scenario)),
     ...checkers.map((checker): Verdict => {
       try {
-        return checker.check(history);
+        return checker.check(part);
       } catch (error) {
-        if (error instanceof HarnessError && isApplication(history)) mistake ??= error;
+        if (error instanceof HarnessError && part === history && isApplication(history)) mistake ??= error;
         return unknown(checker.name, `the checker threw: ${errorMessage(error)}`);
       }
     }),
-  ];
+  ]);
   const names = new Set(verdicts.flatMap(({ anomalies }) => anomalies.map(({ name }) => name)));
   if (mistake !== undefined && names.size === 0) throw mistake;
   const signal = test?.signal?.fires(history);

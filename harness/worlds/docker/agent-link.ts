@@ -35,6 +35,8 @@ export interface AgentLink {
   ask(request: AgentRequest): Promise<AgentReply>;
   /** Sends a request that returns evidence. An error becomes evidence that the request had no effect. */
   prove(request: AgentRequest): Promise<Evidence>;
+  /** Resolves to the reason when the agent has ended. */
+  readonly exited: Promise<Error>;
   /** Sends a request that gets no reply. */
   tell(request: AgentRequest): void;
   /** Adds a function that receives the agent's events. */
@@ -127,7 +129,9 @@ function linkTo(container: Docker.Container, stream: Duplex): AgentLink {
     if (reply.error === undefined) caller?.resolve(reply);
     else caller?.reject(new Error(reply.error));
   });
-  stream.on('end', onExit).on('close', onExit).on('error', onExit);
+  const exited = new Promise<Error>((resolve) => {
+    for (const event of ['end', 'close', 'error']) stream.on(event, onExit).on(event, () => resolve(exitError()));
+  });
 
   let next = 1;
   const write = (request: AgentRequest): number => {
@@ -159,6 +163,7 @@ function linkTo(container: Docker.Container, stream: Duplex): AgentLink {
   let finished: Promise<void> | undefined;
   return {
     ask,
+    exited,
     tell: (request) => void (dead || write(request)),
     onEvent: (listener) => void listeners.push(listener),
     failure: () => failure,

@@ -58,7 +58,7 @@ export function createCluster(parts: ClusterParts): Cluster {
   const { nodeOf, activeFault } = injector;
   const inspect = createInspector(parts, injector);
   const active = { cuts: 0 };
-  const limits = createLimits(injector, parts.resources);
+  const limits = createLimits(injector, parts.resources, parts.malfunctions.verify);
 
   const post = async (node: ContainerNode, path: string, body: Json, timeoutMs: number): Promise<Reply> => {
     const port = node.port(ports.clients);
@@ -107,8 +107,9 @@ export function createCluster(parts: ClusterParts): Cluster {
     },
   };
   const links: Cluster['links'] = async () => (await agent.ask({ do: 'links' }).finally(acted)).links;
+  const injectNow = onNodesWithData(injectFrom(table, cannot), injector);
   const inject = countingTraffic(
-    { nodes: ids, links, inject: onNodesWithData(injectFrom(table, cannot), injector) },
+    { nodes: ids, links, inject: (fault) => parts.malfunctions.attempt(injectNow(fault)) },
     { nodesKeepCounts: true },
   );
 

@@ -30,6 +30,7 @@ import {
 import { owner } from './engine/owner.ts';
 import { removeAll } from './engine/sweep.ts';
 import { ports } from './entry/settings.ts';
+import { createMalfunctions } from './faults/malfunctions.ts';
 import { prepare } from './images/preparation.ts';
 import type { ContainerNode } from './nodes/container-node.ts';
 import { execIn } from './nodes/exec.ts';
@@ -84,7 +85,8 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
   const http = new Agent({ keepAlive: true });
   const clock = createRunClock();
   const logOf = options.logs === undefined ? undefined : (node: NodeId): string => `${options.logs}.${node}.log`;
-  const logs = createLogCollector(options, prepared, clock, logOf);
+  const malfunctions = createMalfunctions(recorder, clock);
+  const logs = createLogCollector(options, prepared, clock, logOf, malfunctions);
   const calls =
     target.system?.recordCalls === true
       ? createCallRecording({ run, recorder, clock, progress, mask: logs.mask })
@@ -172,7 +174,8 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
       now: clock.now,
       acted: clock.act,
       closed: clock.isOver,
-      agent: started.agent,
+      agent: malfunctions.watching(started.agent),
+      malfunctions,
       abilities: started.abilities,
       isBehind: prepared.isBehind,
       nodes: byId,

@@ -36,6 +36,8 @@ export async function rewindFiles(folder: OwnFolder): Promise<Rewinder> {
       const { path, entry } = change;
       if (change.isUnread) {
         skip(path, 'which are named like logs, caches or installed code');
+        // In a volume, such a name may be that of an upload.
+        if (folder.path !== '/') hasChanged = true;
         continue;
       }
       const text = entry && JSON.stringify(entry);

@@ -1,4 +1,5 @@
 /** Helpers shared by all container faults: node lookup, agent leases and idempotent heals. */
+
 import type { Agent } from 'node:http';
 import type { ActiveFault } from '../../../core/faults/cluster.ts';
 import { allOf } from '../../../core/faults/evidence.ts';
@@ -12,6 +13,7 @@ import { ports } from '../entry/settings.ts';
 import type { NodeReport } from '../entry.ts';
 import type { ContainerNode } from '../nodes/container-node.ts';
 import { requestNode } from '../nodes/http.ts';
+import type { Malfunctions } from './malfunctions.ts';
 
 export interface ClusterParts {
   readonly target: Target;
@@ -20,6 +22,7 @@ export interface ClusterParts {
   readonly nodes: ReadonlyMap<NodeId, ContainerNode>;
   readonly helpers: readonly ContainerNode[];
   readonly agent: AgentLink;
+  readonly malfunctions: Malfunctions;
   readonly abilities: Abilities;
   readonly resources: EngineResources;
   /** The node's data folder. `onNodesWithData` keeps faults that need one away from nodes without one. */
@@ -71,7 +74,7 @@ export function createInjector(parts: ClusterParts): Injector {
     return {
       evidence,
       heal() {
-        healed ??= undo().finally(acted);
+        healed ??= parts.malfunctions.attempt(undo()).finally(acted);
         return healed;
       },
     };

@@ -28,7 +28,10 @@ function container() {
 function setUp(hasCgroupV2 = false) {
   const node = { container: container(), limits: { Memory: 512, NanoCpus: 1e9 } };
   const activeFault: Injector['activeFault'] = (evidence, heal) => ({ evidence, heal });
-  return { node, ...createLimits({ nodeOf: () => node as unknown as ContainerNode, activeFault }, { hasCgroupV2 }) };
+  return {
+    node,
+    ...createLimits({ nodeOf: () => node as unknown as ContainerNode, activeFault }, { hasCgroupV2 }, (work) => work),
+  };
 }
 
 const engineError = (statusCode: number, message: string) => Object.assign(new Error(message), { statusCode });

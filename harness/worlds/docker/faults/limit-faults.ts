@@ -1,4 +1,5 @@
 /** CPU and memory limits, applied through the engine. */
+
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ActiveFault } from '../../../core/faults/cluster.ts';
 import type { FaultOf, FaultTable, Limit } from '../../../core/faults/faults.ts';
@@ -7,6 +8,7 @@ import { reasonOf, statusOf } from '../engine/engine.ts';
 import type { EngineResources } from '../engine/resources.ts';
 import type { ContainerNode } from '../nodes/container-node.ts';
 import { type Injector, join } from './injector.ts';
+import type { Malfunctions } from './malfunctions.ts';
 
 type EngineLimit = Extract<Limit, { kind: 'cpu' | 'memory' }>;
 
@@ -19,11 +21,12 @@ export interface Limits {
 export function createLimits(
   { nodeOf, activeFault }: Pick<Injector, 'nodeOf' | 'activeFault'>,
   { hasCgroupV2 }: Pick<EngineResources, 'hasCgroupV2'>,
+  verify: Malfunctions['verify'],
 ): Limits {
   const limited = new Map<NodeId, EngineLimit[]>();
 
   /** Applies the lowest active limits to each container and reads them back. */
-  const applyLimits = async (ids: readonly NodeId[]): Promise<Evidence> =>
+  const setLimits = async (ids: readonly NodeId[]): Promise<Evidence> =>
     join(
       await Promise.all(
         [...new Set(ids)].map(async (id): Promise<Evidence> => {
@@ -49,6 +52,8 @@ export function createLimits(
         }),
       ),
     );
+
+  const applyLimits = (ids: readonly NodeId[]): Promise<Evidence> => verify(setLimits(ids));
 
   return {
     faults: { cpu: limitTo, memory: limitTo },

@@ -54,7 +54,7 @@ export function processFaults(
   const moveTo = async (id: NodeId, image: string): Promise<Evidence> => {
     const node = nodeOf(id);
     const stopped = await takeDown(id, 'stopped', stopGracefully);
-    const recreated = await serialized(id, async (): Promise<Evidence> => {
+    const recreation = serialized(id, async (): Promise<Evidence> => {
       await node.remake(image);
       const places = [...parts.nodes.values()].map(
         ({ id: other, container, address }) => [other, { container: container.id, address }] as const,
@@ -62,7 +62,7 @@ export function processFaults(
       await agent.ask({ do: 'adopt', nodes: Object.fromEntries(places) });
       return join([{ took: true, how: `${id}: recreated from ${image}` }, ...(await limits.reapply(id))]);
     }).catch((error: unknown): Evidence => ({ took: false, how: `${id}: ${errorMessage(error)}` }));
-    return join([stopped, recreated, await revive(node, async () => [])]);
+    return join([stopped, await parts.malfunctions.verify(recreation), await revive(node, async () => [])]);
   };
 
   const cutPower = (ids: readonly NodeId[], how: 'power-cut' | 'tear-write'): Promise<ActiveFault> =>

@@ -63,6 +63,9 @@ export interface Exit {
   readonly restarts: boolean;
 }
 
+/** The exit code of a container that was removed, or whose engine has gone. */
+export const lostContainerCode = -1;
+
 export interface NodeListener {
   /** Learns the secrets of each container before it starts. */
   readonly secrets: Secrets;
@@ -195,11 +198,12 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
 }
 
 async function exitStateOf(container: Docker.Container): Promise<{ ExitCode: number; OOMKilled: boolean }> {
+  const lost = { ExitCode: lostContainerCode, OOMKilled: false };
   try {
     await container.wait();
-    return (await container.inspect()).State;
+    const { State } = await container.inspect();
+    return State.Status === 'removing' ? lost : State;
   } catch {
-    // The container has been removed.
-    return { ExitCode: -1, OOMKilled: false };
+    return lost;
   }
 }

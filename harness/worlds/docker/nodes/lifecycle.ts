@@ -17,6 +17,8 @@ import { isRefused } from './ports.ts';
 
 /** How long a restarted node may take to respond. A real system may have a lot to recover. */
 const responseTimeouts = { builtIn: 10_000, system: 30_000 };
+/** A longer start of a container would pass for a slow recovery of its node. */
+const engineTimeoutMs = 30_000;
 
 export function createLifecycle(
   parts: ClusterParts,
@@ -24,10 +26,12 @@ export function createLifecycle(
   inspect: (id: NodeId, timeoutMs: number) => Promise<Inspection | undefined>,
   active: { readonly cuts: number },
 ) {
-  const { target, agent, now } = parts;
+  const { target, agent, malfunctions, now } = parts;
   const { nodeOf, record, trackClockChange } = injector;
   const downCounts = new Map<NodeId, number>();
   const pauseCounts = new Map<NodeId, number>();
+  /** The nodes whose disk was still mounted after a power cut. Until it is released, every access to it fails. */
+  const deadDisks = new Set<NodeId>();
   let starting: Promise<unknown> = Promise.resolve();
   const queues = new Map<NodeId, Promise<unknown>>();
 
@@ -37,6 +41,13 @@ export function createLifecycle(
     const isAlone =
       active.cuts === 0 && [...downCounts.values(), ...pauseCounts.values()].every((count) => count === 0);
     return isAlone && target.system.recordCalls !== undefined ? readyTimeout / 1e6 : responseTimeouts.system;
+  };
+
+  const releaseDisk = async (id: NodeId): Promise<Evidence> => {
+    const evidence = await agent.prove({ do: 'await-release', node: id });
+    if (evidence.took) deadDisks.delete(id);
+    else deadDisks.add(id);
+    return evidence;
   };
 
   /** Serializes the starts and stops of one node. */
@@ -56,7 +67,9 @@ export function createLifecycle(
   const begin = (node: ContainerNode): Promise<unknown> => {
     const start = (): Promise<unknown> =>
       trackClockChange(node.id, async () => {
-        await node.start();
+        const late = `the engine took more than ${engineTimeoutMs / 1000} s to start ${node.id}`;
+        const timer = setTimeout(malfunctions.note, engineTimeoutMs, late, now()).unref();
+        await node.start().finally(() => clearTimeout(timer));
         await agent.ask({ do: 'restarted', node: node.id });
       });
     if (active.cuts === 0) return start();
@@ -71,8 +84,10 @@ export function createLifecycle(
       if ((downCounts.get(node.id) ?? 0) > 0) return false;
       // Another heal, or the restart policy, may have been first.
       if (node.running()) return true;
+      const release = deadDisks.has(node.id) ? await releaseDisk(node.id) : undefined;
+      if (release?.took === false) throw new Error(`not started, because ${release.how}`);
       const at = now();
-      await begin(node);
+      await malfunctions.attempt(begin(node));
       record(node.id, 'started', at);
       if ((pauseCounts.get(node.id) ?? 0) > 0) record(node.id, 'paused');
       return true;
@@ -128,7 +143,7 @@ export function createLifecycle(
     downCounts.set(id, (downCounts.get(id) ?? 0) + 1);
     return serialized(id, async () => {
       const evidence = await bringDown(injector, nodeOf(id), kind, action);
-      return kind === 'power-cut' ? join([evidence, await agent.prove({ do: 'await-release', node: id })]) : evidence;
+      return kind === 'power-cut' ? join([evidence, await releaseDisk(id)]) : evidence;
     });
   };
 

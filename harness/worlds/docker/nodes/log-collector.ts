@@ -14,9 +14,10 @@ import { createHeldLog, createNodeLog } from '../../common/node-log.ts';
 import { createTraceRecorder } from '../../common/trace-recorder.ts';
 import { ports } from '../entry/settings.ts';
 import type { NodeReport } from '../entry.ts';
+import type { Malfunctions } from '../faults/malfunctions.ts';
 import type { Preparation } from '../images/preparation.ts';
 import type { RunClock } from '../run-clock.ts';
-import type { ContainerNode, NodeListener } from './container-node.ts';
+import { type ContainerNode, lostContainerCode, type NodeListener } from './container-node.ts';
 import { readStamped, withEngineTimes } from './engine-times.ts';
 import { requestNode } from './http.ts';
 
@@ -47,6 +48,7 @@ export function createLogCollector(
   { helpers, all }: Preparation,
   clock: RunClock,
   logOf: ((node: NodeId) => string) | undefined,
+  malfunctions: Malfunctions,
 ): LogCollector {
   const createLog = target.system?.holdsOutput ? createHeldLog : createNodeLog;
   const logs = new Map(logOf === undefined ? [] : all.map((id) => [id, createLog(logOf(id))]));
@@ -70,6 +72,8 @@ export function createLogCollector(
       recorder.event({ at: clock.fromEngine(BigInt(at)), node, kind: 'note', name, data });
     },
     exited(node, setting, { at, code, lastOutput, restarts }) {
+      if (code === lostContainerCode)
+        malfunctions.note(`the engine no longer has the container of ${node}`, clock.sinceBegin(at));
       if (node in helpers) {
         const isExpected = restarts || (code === 0 && mayFinish(setting)) || clock.isOver();
         if (!isExpected) failure ??= helperExitError(target.name, node, 'unexpectedly', lastOutput);

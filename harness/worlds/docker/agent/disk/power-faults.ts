@@ -43,7 +43,10 @@ export function createPowerFaults(context: AgentContext, processes: ProcessContr
     async awaitRelease(node) {
       const device = deviceOf(context, node);
       const took = device === undefined || (await untilReleased(device, releaseTimeoutMs));
-      return { took, how: `its disk ${took ? 'is unmounted' : 'is still mounted elsewhere on the host'}` };
+      return {
+        took,
+        how: took ? 'its disk is unmounted' : `the disk of ${node} is still mounted elsewhere on the host`,
+      };
     },
     async awaitWrite(node, folder) {
       const pid = await pidOf(node);
