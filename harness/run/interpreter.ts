@@ -6,6 +6,7 @@
  */
 
 import type { Nemesis } from '../core/faults/cluster.ts';
+import { firstMalfunction } from '../core/faults/malfunction.ts';
 import type { Generator } from '../core/generators/generator.ts';
 import type { Recorder } from '../core/history/history.ts';
 import type { Steps } from '../core/model/steps.ts';
@@ -77,6 +78,7 @@ export interface InterpreterOptions {
 }
 
 const pollInterval: Nanos = 50_000_000;
+const malfunctionPollInterval: Nanos = 500_000_000;
 
 /** The fault number of the liveness phase. Scheduled faults have non-negative numbers. */
 const livenessFault = -1;
@@ -96,6 +98,7 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
   let interrupted = false;
   let isExhausted = false;
   let hasGivenUp = false;
+  let isAbandoned = false;
   let stoppedAt: Nanos | undefined;
   let failure: { readonly error: unknown } | undefined;
 
@@ -122,7 +125,7 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
     pool.stop();
     faultInjector.healAll().then(
       () => {
-        if (interrupted || stoppedAt !== undefined) return finish();
+        if (interrupted || isAbandoned || stoppedAt !== undefined) return finish();
         phase = 'final';
         at(world.now() + options.settle, () => runFinalReads(options, pool, at, recover));
       },
@@ -152,6 +155,9 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
   };
   const interrupt = (): void => {
     interrupted = true;
+    endEarly();
+  };
+  const endEarly = (): void => {
     if (isLoadRunning()) endLoad();
     else if (phase !== 'healing') finish();
   };
@@ -162,22 +168,21 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
     at(world.now(), interrupt);
   };
 
-  const stopOnViolation = (): void => {
-    if (!isLoadRunning()) return;
-    if (options.violation?.() !== undefined) stoppedAt = world.now();
-    if (stoppedAt === undefined) at(world.now() + pollInterval, stopOnViolation);
-    else endLoad();
-  };
-  if (options.violation !== undefined) at(start + pollInterval, stopOnViolation);
+  onViolation(options, at, isLoadRunning, () => {
+    stoppedAt = world.now();
+    endLoad();
+  });
+  onMalfunction(options, at, () => {
+    isAbandoned = true;
+    endEarly();
+  });
 
   observe(options, at, () => finished, failed);
   const endMainPhase = (): void => {
     if (phase === 'main' && liveness === undefined) endLoad();
     if (phase !== 'main' || liveness === undefined) return;
     phase = 'liveness';
-    keepOnlyQuorum(faultInjector, { at: duration, lasts: liveness.within }, (delay, action) =>
-      at(world.now() + delay, action),
-    );
+    keepOnlyQuorum(faultInjector, { at: duration, lasts: liveness.within }, world.now(), at);
     at(world.now() + liveness.within, endLoad);
   };
   if (steps !== undefined) {
@@ -214,7 +219,7 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
     await world.run(() => finished);
     const saturation = pool.saturation();
     if (saturation !== undefined) doubts.push(saturation);
-    if (!interrupted && !hasGivenUp && stoppedAt === undefined && failure === undefined) {
+    if (!interrupted && !isAbandoned && !hasGivenUp && stoppedAt === undefined && failure === undefined) {
       await options.afterFinalReads?.({ pool, isAborted: () => interrupted, doubt: (reason) => doubts.push(reason) });
     }
   } finally {
@@ -229,10 +234,15 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
 }
 
 /** Replaces all active faults with the one of the liveness phase. */
-function keepOnlyQuorum(injector: FaultInjector, times: Pick<ScheduledFault, 'at' | 'lasts'>, after: Scheduler): void {
+function keepOnlyQuorum(
+  injector: FaultInjector,
+  times: Pick<ScheduledFault, 'at' | 'lasts'>,
+  now: Nanos,
+  at: Scheduler,
+): void {
   injector.inject({ nemesis: quorumCore.name, options: {}, ...times }, livenessFault);
   // Heal the other faults only after this one is in place, so that a node that must stay down is not restarted.
-  after(livenessHealDelay, () => injector.endOthers(livenessFault));
+  at(now + livenessHealDelay, () => injector.endOthers(livenessFault));
 }
 
 /** Outside the simulator an action runs in a timer callback, where an exception would be uncaught. */
@@ -247,6 +257,30 @@ const createScheduler =
         failed(error);
       }
     });
+
+function onViolation(
+  { world, violation }: InterpreterOptions,
+  at: Scheduler,
+  isLoadRunning: () => boolean,
+  stop: () => void,
+): void {
+  if (violation === undefined) return;
+  const poll = (): void => {
+    if (!isLoadRunning()) return;
+    if (violation() === undefined) at(world.now() + pollInterval, poll);
+    else stop();
+  };
+  at(world.now() + pollInterval, poll);
+}
+
+/** A service would be given minutes to recover, although nothing after a malfunction counts. */
+function onMalfunction({ world, recorder, recovery }: InterpreterOptions, at: Scheduler, stop: () => void): void {
+  const poll = (): void => {
+    if (firstMalfunction(recorder.soFar()) === undefined) at(world.now() + malfunctionPollInterval, poll);
+    else stop();
+  };
+  if (world.kind === 'docker' && recovery !== undefined) at(world.now(), poll);
+}
 
 function injectOnTime(
   schedule: readonly ScheduledFault[],
