@@ -242,6 +242,7 @@ export class Ledger implements Supervisor {
 
   #note(id: string, { holds, finding, outcome, because, evidence, note, onNewStack }: Tried, duration: Nanos): void {
     this.run.current = undefined;
+    if (outcome === 'PASS' && this.#unconfirmed.has(id)) this.#options.status('that difference is no finding', true);
     if (outcome !== 'SKIPPED') this.#unconfirmed.delete(id);
     if (note) this.#notes.push(`${note} Point ${id}`);
     if (onNewStack) this.postponed.set(id, onNewStack);

@@ -4,6 +4,7 @@ import type { FlowRunner } from './execute/flows.ts';
 import { type ExecutionOptions, execute } from './execute/schedule.ts';
 import type { Baselines } from './learn/baselines.ts';
 import { type Baseline, type Execution, type FlowPoint, injectionOf } from './model.ts';
+import { hasWaited } from './plan/holds.ts';
 
 /** How often a request may pass the trap before its point is given up. */
 const maxMisses = 3;
@@ -47,9 +48,10 @@ export async function executePoint(
   earlier?: Execution,
 ): Promise<Execution | string> {
   const errorsIn = ({ operations }: Execution): number => operations.filter(isError).length;
+  const overtakes = earlier !== undefined && !hasWaited(point, earlier);
   let reason = notInjected;
   for (let misses = 0; misses < maxMisses; misses++) {
-    const tried = await execute(flows, point.schedule, { ...options, point });
+    const tried = await execute(flows, point.schedule, { ...options, point, overtakes });
     if (tried.snapshots.length === 0) continue;
     if (earlier === undefined || errorsIn(tried) <= errorsIn(earlier)) return tried.injected?.inconclusive ?? tried;
     reason = 'a request of the later tries got a server error or no answer';

@@ -27,6 +27,8 @@ import { startOf } from './start.ts';
 export interface ExecutionOptions extends Starting {
   /** Names the fault in the history. */
   readonly point?: PointInfo;
+  /** The second request of the race is known not to wait for the first. If it is slow, as after a restart, the hold lasts longer. */
+  readonly overtakes?: boolean;
   /** Gives the application time to repair itself: each snapshot is repeated until this is true, or the time is up. */
   readonly isRepaired?: ((soFar: Execution) => boolean) | undefined;
 }
@@ -47,6 +49,8 @@ interface State extends ExecutionOptions, Schedule {
 }
 
 const maxRetries = 6;
+/** How much longer than usual a request may take in a new process or on a busy host. */
+const maxSlowdown = seconds(10);
 /** A read may fill a cache after its answer. */
 const lateFill = milliseconds(50);
 /** Below the usual timeouts of a call. */
@@ -188,10 +192,11 @@ async function sendMeanwhile(state: State, request: number): Promise<() => Opera
   const operation = state.flows.send(...sending(state, request));
   const { action, calledAt } = operation();
   const [usual = 0, pause = 0] = [latencies.get(action), tails.get(action)?.pause];
+  const grace = state.overtakes ? maxSlowdown : 0;
   await untilEndedOrBlocked(executor, operation, {
     quiet: Math.min(pause, milliseconds(300)),
-    stuck: milliseconds(300) + usual,
-    limit: seconds(1) + 4 * usual + pause,
+    stuck: milliseconds(300) + usual + grace,
+    limit: seconds(1) + 4 * usual + pause + grace,
     isBlocked: async () => executor.now() - calledAt >= usual && observer.isBlocked(),
   });
   return operation;

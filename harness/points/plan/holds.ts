@@ -58,10 +58,13 @@ export function holdsBeforeFills(calls: readonly NumberedCall[]): readonly Hold[
  * Before its commit, a transaction has all of its locks. If the other request does not wait then, the two cannot deadlock. If it
  * does, the locks are tried in order, up to the first at which it waits: that is where it has the most locks of its own.
  */
-export function needsNextHold(point: FlowPoint, { operations, injected }: Execution): boolean {
-  const hasWaited = (operations[injectionOf(point)?.meanwhile ?? -1]?.returnedAt ?? 0) > (injected?.healedAt ?? 0);
-  return point.unless === undefined ? hasWaited : !hasWaited;
+export function needsNextHold(point: FlowPoint, tried: Execution): boolean {
+  return point.unless === undefined ? hasWaited(point, tried) : !hasWaited(point, tried);
 }
+
+/** Whether the second request of a race was answered only after the first was released. */
+export const hasWaited = (point: FlowPoint, { operations, injected }: Execution): boolean =>
+  (operations[injectionOf(point)?.meanwhile ?? -1]?.returnedAt ?? 0) > (injected?.healedAt ?? 0);
 
 /**
  * Every write outside a transaction, and the first write and the commit of each one. A write to a table that the request has read

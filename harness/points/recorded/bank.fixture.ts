@@ -22,6 +22,8 @@ export interface Design {
   readonly maxRequests?: number;
   /** The application hangs after this many requests. */
   readonly leaksAfter?: number;
+  /** How long the first two requests after a restart take. */
+  readonly coldLatency?: Nanos;
   /** Is asked before each replay: whether it gets HTTP 503. */
   fails?(): boolean;
 }
@@ -78,6 +80,8 @@ function routesOf(state: State, query: Query): Record<string, (body: { n: number
 
 export function createBank(cluster: Cluster, design: Design) {
   const { tokenLasts = Number.POSITIVE_INFINITY, maxRequests = Number.POSITIVE_INFINITY } = design;
+  const latency = milliseconds(100);
+  const { coldLatency = latency } = design;
   const tables = { balance: 50, savings: 0, stock: 0, visits: 0 };
   const state: State = { tables, file: 0, inMemory: 0 };
   const expiries = new Map<string, Nanos>();
@@ -94,7 +98,8 @@ export function createBank(cluster: Cluster, design: Design) {
   const { calls, connect } = createNetwork(cluster, forget);
 
   async function resultOf({ path, headers, body }: Request): Promise<unknown> {
-    await cluster.sleep(milliseconds(100));
+    const isCold = counts.restarts > 0 && counts.requests < 2;
+    await cluster.sleep(isCold ? coldLatency : latency);
     if (counts.requests++ >= maxRequests) return 429;
     if (path === '/login') return { token: newToken() };
     if ((expiries.get(headers.authorization?.replace('Bearer ', '') ?? '') ?? 0) < cluster.now()) return 401;

@@ -136,6 +136,11 @@ describe.each<[string, Partial<Design>]>([
   });
 });
 
+test('slow first requests after the restart do not refute a race', async () => {
+  const { ids } = await explore({ posts: ['stock', 'buy'], coldLatency: seconds(4) });
+  expect(ids).toEqual(['race/suite.POST /buy/at-limit']);
+});
+
 test('a finding takes one restart and one more login, although the restart ends the session', async () => {
   await explore({ posts: ['deposit'], restartEndsSessions: true });
   expect(bank.counts).toMatchObject({ restarts: 1, logins: 2 });
