@@ -51,3 +51,8 @@ export const outputNameOf = (action: string): string => (recorded.test(action) ?
 export const shownNameOf = (action: string): string => (recorded.test(action) ? stepNameOf(action) : action);
 
 export const isRecordedStep = (action: string): boolean => recorded.test(action);
+
+/** The routes in the ID of a suite's point. For any other point, the step or action with which its ID starts. */
+export function stepsOfPoint(id: string): readonly string[] {
+  return id.match(/suite\..+?#[\da-f]{4}/g)?.map(stepNameOf) ?? id.split('/', 1);
+}

@@ -87,6 +87,18 @@ test('a pass under other options fixes nothing', () => {
   expect(marks(failing(), { options: 'no faults' })).toBe('not-retested');
 });
 
+test('a fix that removes the point counts if everything passed, and both of its routes were tested again', () => {
+  const race = failing({
+    finding: 'race',
+    point: 'suite.POST /pay#1111/api/hold/db:UPDATE a/with/suite.POST /add#2222',
+  });
+  const pay = 'suite.POST /pay#3333/api/hold/db:COMMIT/with/another-request';
+  const add = 'suite.POST /add#2222/api/hold/db:COMMIT/with/another-request';
+  expect(marks(race, { passed: true, passedParts: [pay, add] })).toBe('fixed');
+  expect(marks(race, { passed: true, passedParts: [pay] })).toBe('not-retested');
+  expect(marks(race, { passed: false, passedParts: [pay, add] })).toBe('not-retested');
+});
+
 test('a finding is the same at any point, and is fixed only if its point was tried', () => {
   const at = (point: string) => failing({ finding: 'race/buy', point });
   expect(marks(at('p'), at('q'))).toBe('still-failing');
