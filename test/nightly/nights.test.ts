@@ -100,17 +100,17 @@ test.each(['e7ee2eb', '34a9c90', '1f1cbc9', 'df2d2cfd'])('a run that %s stored c
   expect(changes?.failures.filter(({ change }) => change !== 'still-failing')).toEqual([]);
 });
 
-test('a race is fixed only if its own point has passed', () => {
+test('a race is fixed without its point only if its step was tested, and nothing was left out', () => {
   const suite = readSuite(restoreRun('df2d2cfd', scratch), 'findings');
-  const changeAfter = (isTried: boolean): string | undefined => {
+  const changeAfter = (isTried: boolean, partial = false): string | undefined => {
     const runs = suite.findings
       .flatMap(({ tests }) => tests.flatMap(({ sweep }) => sweep?.runs ?? []))
       .map((run) => ({ ...run, valid: 'valid' as const }));
     const points = suite.findings
       .flatMap(({ tests }) => tests.flatMap(({ sweep }) => sweep?.points ?? []))
-      .filter(({ outcome }) => isTried || outcome !== 'FAIL')
+      .filter(({ outcome, action }) => outcome !== 'FAIL' && (isTried || action !== 'buy.pay'))
       .map((point) => ({ ...point, outcome: 'PASS' as const }));
-    const sweep = { partial: false, points, runs, account: [], notes: [], details: {} };
+    const sweep = { partial, points, runs, account: [], notes: [], details: {} };
     const findings = suite.findings.map((finding) => ({
       ...finding,
       tests: finding.tests.map(({ failure: _, ...result }) => ({ ...result, outcome: 'PASS' as const, sweep })),
@@ -119,6 +119,7 @@ test('a race is fixed only if its own point has passed', () => {
     return changes?.failures.find(({ finding }) => finding === 'race/buy.pay')?.change;
   };
   expect(changeAfter(false)).toBe('not-retested');
+  expect(changeAfter(true, true)).toBe('not-retested');
   expect(changeAfter(true)).toBe('fixed');
 });
 
