@@ -13,7 +13,7 @@ test('a connection that replaces one in the middle of a read also limits its wai
     return {
       async query(text) {
         statements.push(text);
-        if (text.includes('CRC32') && connections.length === 1) throw new Error('connection lost');
+        if (text.startsWith('CHECKSUM') && connections.length === 1) throw new Error('connection lost');
         return { columns: [], rows: text.includes('information_schema.tables') ? [['shop', 'orders']] : [] };
       },
       close() {},

@@ -8,6 +8,7 @@ import { batchesOf, type Edit } from './rows.ts';
 import type { Run } from './session.ts';
 
 const binaryType = /^(\w*(binary|blob|point|linestring|polygon)|geom|vector)/;
+const varyingType = /^(varchar|varbinary|\w*text|\w*blob)/;
 const numberType = /^((tiny|small|medium|big)?int|decimal|float|double|bit)\b/;
 
 export async function readRows(run: Run, { quoted, columns }: Table): Promise<readonly string[]> {
@@ -17,17 +18,22 @@ export async function readRows(run: Run, { quoted, columns }: Table): Promise<re
 
 /**
  * For each table, a text that changes with its rows. `CHECKSUM TABLE` joins the cells without their lengths, so it misses text that
- * moves to the next column.
+ * moves to the next column. A query that hashes all cells would take several times as long as adding the lengths.
  */
 export async function readChecksums(run: Run, tables: readonly Table[]): Promise<readonly string[]> {
   if (tables.length === 0) return [];
-  const sums = tables.map(({ quoted, columns }, index) => {
-    const cells = columns.map((column) => `IFNULL(CRC32(${bytesOf(column)}), -1)`);
-    // CRC32 is linear, so without SHA2 two rows that swap a value could keep the sum.
-    return `SELECT ${index} AS place, COUNT(*), SUM(hash) FROM (SELECT CRC32(SHA2(CONCAT_WS(',', ${[0, ...cells]}), 256)) AS hash
-      FROM ${quoted} LIMIT ${maxRows + 1}) hashes`;
-  });
-  return (await run(`${sums.join(' UNION ALL ')} ORDER BY place`)).map(([, count, sum]) => `${count} ${sum}`);
+  const sums = (await run(`CHECKSUM TABLE ${tables.map(({ quoted }) => quoted)}`)).map(([, sum]) => sum);
+  const reads = tables.map((table, index) => (Number(sums[index]) === 0 ? '0' : lengthsChecksumOf(table)));
+  const [lengths = []] = await run(`SELECT ${reads}`);
+  return sums.map((sum, index) => `${sum} ${lengths[index]}`);
+}
+
+function lengthsChecksumOf({ quoted, columns }: Table): string {
+  const varying = columns.filter(({ type }) => varyingType.test(type));
+  if (varying.length < 2) return '0';
+  const keys = columns.filter(({ isKey }) => isKey).map(({ name }) => `CRC32(${quote(name)})`);
+  const lengths = varying.map(({ name }) => `LENGTH(${quote(name)})`);
+  return `(SELECT SUM(CRC32(CONCAT_WS(',', ${[...keys, ...lengths]}))) FROM ${quoted})`;
 }
 
 export function statementsOf({ quoted, columns }: Table, { gone, back }: Edit): readonly string[] {
