@@ -17,7 +17,7 @@ export interface Entrant {
 export interface Stack {
   readonly executor: Executor;
   readonly isShared: boolean;
-  /** Once the budget has interrupted a turn, nothing that the turn has seen counts. */
+  /** Once the budget or a malfunction has interrupted a turn, nothing that the turn has seen counts. */
   throwIfInterrupted(): void;
   /** Notes that the invariants hold now. */
   settled(): void;

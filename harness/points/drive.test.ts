@@ -1,7 +1,9 @@
 /** Two scripted tests on one stack, from the suite down to their stored histories. */
+
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Calls } from '../core/faults/cluster.ts';
+import { malfunctionNote } from '../core/faults/malfunction.ts';
 import { promisedClient } from '../core/model/define.ts';
 import { type Checker, invalid, valid } from '../core/model/verdict.ts';
 import type { PointInfo, PointSelection } from '../core/test/points.ts';
@@ -139,4 +141,17 @@ test.each<[string, Script, string[], string[]]>([
 
 test('--keep-going reaches the rounds that were not planned before a violation', async () => {
   expect((await runBoth({ a2: violation('a2') }, { keepGoing: true })).stacks).toEqual(['a1 b1 a2', 'a5', 'b3 b4']);
+});
+
+test('after a malfunction, no point fails and no more are tried', async () => {
+  const finding = { id: 'race/pay', name: 'race', because: '', operations: [], point: 'a2' };
+  const { stacks, outcomes, results } = await runBoth({
+    async a2(run) {
+      run.executor.note(malfunctionNote, 'the fault agent exited');
+      run.note(findingNotes.finding, finding);
+      return { outcome: 'FAIL', finding };
+    },
+  });
+  expect({ stacks, outcomes }).toEqual({ stacks: ['a1 b1 a2'], outcomes: ['INCONCLUSIVE', 'INCONCLUSIVE'] });
+  expect(results[0]?.sweep?.points.map(({ outcome }) => outcome)).not.toContain('FAIL');
 });

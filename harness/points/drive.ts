@@ -1,5 +1,6 @@
 /** One run of the tests that share a stack: start, learn, and then give one test after the other a turn. */
 
+import { describeMalfunction, firstMalfunction } from '../core/faults/malfunction.ts';
 import type { Controls } from '../core/model/driver.ts';
 import type { Nanos } from '../core/model/types.ts';
 import { type Cutoff, cutoffNote, withCrashesAfter, withPoints } from '../core/test/points.ts';
@@ -42,7 +43,11 @@ class PointRun implements Stack {
       this.#current.supervisor.emit({ type: 'progress', progress }),
     );
     this.isShared = entrants.length > 1;
-    this.throwIfInterrupted = throwIfInterrupted;
+    this.throwIfInterrupted = () => {
+      throwIfInterrupted();
+      const malfunction = firstMalfunction(controls.recorder.soFar());
+      if (malfunction !== undefined) throw new Unobservable(describeMalfunction(malfunction));
+    };
     this.#application = application;
     this.#courses = entrants.map((entrant) => new Course(entrant, this));
     this.#current = this.#courses[0] as Course;

@@ -220,7 +220,7 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/test/serial/mariadb': 400,
   'containers/test/serial/stores': 500,
   'containers/test/suites/own-stack': 120,
-  'containers/test/suites/polls': 400,
+  'containers/test/suites/polls': 500,
   'containers/test/start-up/containers': 480,
   'containers/test/stubs': 120,
   'containers/test/track-record': 1500,
