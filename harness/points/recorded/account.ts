@@ -3,15 +3,15 @@
 import { counted } from '../../core/measure/format.ts';
 import { stepIdOf, stepNameOf } from '../../core/model/flow-step.ts';
 import { groupsOf } from '../../core/util/groups.ts';
-import type { SuiteEnd } from '../../record/command/suite.ts';
 import type { FlowPoint } from '../model.ts';
 import { type Account, listed } from '../report/account.ts';
-import { omissionsOf } from './omissions.ts';
+import type { Capture } from './capture.ts';
+import { omissionsOf, strayWritesOf } from './omissions.ts';
 import type { RecordedRewinding } from './rewinding.ts';
 import type { RecordedRunner } from './runner.ts';
 
-interface Ending extends SuiteEnd {
-  /** It failed, and the user has not allowed that. */
+interface Recording extends Pick<Capture, 'between' | 'end'> {
+  /** The suite failed, and the user has not allowed that. */
   readonly isFailureUnexpected: boolean;
 }
 
@@ -19,7 +19,7 @@ export function accountOfSuite(
   flows: RecordedRunner,
   rewinding: RecordedRewinding,
   planned: readonly FlowPoint[],
-  { failure, usedHttps, isFailureUnexpected }: Ending,
+  { between, end: { failure, usedHttps }, isFailureUnexpected }: Recording,
 ): Account {
   const { requests, observer } = flows;
   const writes = requests.filter(({ role }) => role === 'write');
@@ -31,7 +31,10 @@ export function accountOfSuite(
   const unrewound = observer.unrewound();
   const withFiles = writes.filter(({ hasChangedFiles }) => hasChangedFiles).map(({ route }) => route);
   const limits = flows.unstaged.filter(({ variant }) => variant?.name === 'at-limit');
+  const replayedCalls = [...rewinding.replayed.values()].flatMap(({ profile }) => profile.calls);
+  const strays = strayWritesOf(between, replayedCalls, flows.profile);
   const gaps = [
+    ...strays,
     ...leftOut.filter(({ isGap }) => isGap),
     ...unread,
     ...shortened,
@@ -48,6 +51,7 @@ export function accountOfSuite(
     notes: [
       ...(failure === undefined ? [] : [`${failure} What it did was tested`]),
       ...(usedHttps ? ['Not tested, because they cannot be recorded: the requests that used HTTPS'] : []),
+      ...listed('Not tested, because no replayed request makes these writes', strays),
       ...groupsOf(leftOut, ({ because, isGap }) => because + isGap).flatMap((same) =>
         listed(
           `${same[0].isGap ? 'Not tested' : 'Left out'}, because ${same[0].because}`,

@@ -14,6 +14,8 @@ export interface Design {
   /** What `POST /stock` sets. Default: 5. */
   readonly stock?: number;
   readonly suiteFails?: boolean;
+  /** The suite ends with this write, in a way that is not recorded. */
+  readonly unrecorded?: string;
   readonly tokenLasts?: Nanos;
   /** The suite signs its token itself. */
   readonly hasOwnToken?: boolean;
@@ -62,6 +64,7 @@ function routesOf(state: State, query: Query): Record<string, (body: { n: number
     import: () => query('DROP staged').then(deposit),
     transfer: () => add('balance', -3).then(() => add('savings', 3)),
     buy: async () => ((await read('stock')) > 0 ? add('stock', -1) : 409),
+    claim: async () => (await read('visits')) < 5 && add('visits', 1),
     async upload() {
       const size = state.file;
       await add('visits', 1);
@@ -129,6 +132,7 @@ export function createBank(cluster: Cluster, design: Design) {
       await send({ method: 'POST', path: `/${name}`, headers, body: JSON.stringify({ n: design.stock ?? 5 }) });
       await send({ method: 'GET', path: '/state', headers, body: '' });
     }
+    if (design.unrecorded) await answer({ method: 'POST', path: `/${design.unrecorded}`, headers, body: '{}' });
     const hasFailed = design.suiteFails === true;
     return { hasFailed, usedHttps: false, failure: hasFailed ? 'The suite ended with exit code 1.' : undefined };
   };

@@ -57,7 +57,7 @@ export async function capture(
       if (asksToWrite(exchange)) await executor.until(isQuiet, cleanUp.limit);
       const { stores, providers } = await observer.drain();
       const changes = [...stores, ...providers];
-      const hasChangedFiles = asksToWrite(exchange) && (await observer.hasChangedFiles());
+      const hasChangedFiles = await observer.hasChangedFiles();
       timed.push({ exchange, mark, seeded, changes, hasChangedFiles, answeredAt, from, to: executor.now() });
     };
   });

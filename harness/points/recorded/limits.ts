@@ -10,14 +10,16 @@ import { isIgnored } from '../check/rules.ts';
 import { type Instance, withOutput } from '../execute/flows.ts';
 import { isLimit, throttlePause } from '../execute/repeater.ts';
 import { type Counter, counterIn, defaultTries, extension, pairOf, pointsAt, usesUp } from '../learn/limits.ts';
-import { noteUnstaged, type Staging, whyRefused } from '../learn/pairs.ts';
-import type { Fact, Setup, StepProfile } from '../model.ts';
+import { noteUnstaged, pointsOf, type Staging, whyRefused } from '../learn/pairs.ts';
+import type { Fact, Rivals, Setup, StepProfile } from '../model.ts';
 import type { Points } from '../subject.ts';
 import type { Recorded } from './model.ts';
 import type { RecordedRewinding } from './rewinding.ts';
 import { type RecordedRunner, recordedInstance } from './runner.ts';
 import { sessionsAt } from './sessions.ts';
 import { goBack, type Saved, save, type Way } from './ways.ts';
+
+const sameClient: Rivals = { own: [], hasSameName: true, isSameUser: true };
 
 interface Search {
   readonly flows: RecordedRunner;
@@ -31,6 +33,7 @@ interface Search {
 interface Repeats {
   /** What each accepted request changed. */
   readonly effects: readonly (readonly Fact[])[];
+  /** It may have been accepted without any effect, as with "sold out" in an HTTP 200. */
   readonly refused?: Operation;
   /** The state before the last accepted request, with its client and a rival who has come as far. */
   readonly last?: Saved | undefined;
@@ -51,16 +54,19 @@ export async function limitPoints(flows: RecordedRunner, rewinding: RecordedRewi
   flows.executor.progress(['step', `looking for a limit of \`${write.route}\``]);
   const found = await rewinding.wear.without(way, () => findLimit({ flows, write, way, own: [] }, profile));
   if (found === undefined) return [];
-  if (typeof found === 'string') return noteUnstaged(staging, pairOf(profile, {}, true), found);
+  if (typeof found === 'string') return noteUnstaged(staging, pairOf(profile, { rivals: sameClient }, true), found);
 
-  const pair = pairOf(profile, found.setup, true, found.counter);
+  const pair = pairOf(profile, found.setup, !found.isSilent, found.counter);
   rewinding.atLimit.set(write.step, found.last);
-  const points = await pointsAt(staging, pair);
+  const points = await (found.isSilent ? pointsOf(staging, pair, 0) : pointsAt(staging, pair));
+  if (typeof points === 'string') return noteUnstaged(staging, pair, points);
   return points.length > 0 ? points : noteUnstaged(staging, pair, 'the limit did not show again after a rewind');
 }
 
 interface Limit {
   readonly setup: Setup;
+  /** Beyond the limit, a request succeeds without an effect, so only the data can show a race. */
+  readonly isSilent: boolean;
   readonly counter: Counter | undefined;
   readonly last: Saved;
 }
@@ -81,7 +87,7 @@ async function findLimit(alone: Search, profile: StepProfile): Promise<Limit | s
   const isLastUnit = rivals.effects.length === 1 && rivals.refused?.action === write.step;
   if (shared !== undefined || (isLastUnit && lowersNumber(flows, write))) return reachLimit(withRivals, shared);
   if (rivals.effects.length === 2 || !lowersNumber(flows, write)) return undefined;
-  return `it lowers a number, but ${refused ? whyRefused(refused) : 'has no such effect'} if it is sent again. Let a test take the last unit, and then ask for one more`;
+  return `it lowers a number, but ${refused && !isAccepted(refused) ? whyRefused(refused) : 'has no such effect'} if it is sent again. Let a test take the last unit, and then ask for one more`;
 }
 
 async function reachLimit(search: Search, counter: Counter | undefined): Promise<Limit | string | undefined> {
@@ -107,14 +113,15 @@ async function limitAfter(search: Search, repeats: Repeats, counter: Counter | u
   const { flows, write, own, lowered } = search;
   const { effects, last } = repeats;
   const refused = repeats.refused as Operation;
+  const rivals = { own: own.map(({ step }) => step), hasSameName: own.length === 0, isSameUser: true };
+  const setup = { rivals, used: effects.length - 1, ...(lowered && { lowered }) };
+  if (last !== undefined && isAccepted(refused)) return { counter, last, setup, isSilent: true };
+
   const refusal = `${whyRefused(refused)} after ${effects.length} requests`;
   if (last === undefined || !isLimit(refused)) return `${refusal}, which is not taken for a limit`;
   await flows.executor.controls.sleep(throttlePause(flows.executor));
   const later = await flows.perform(last.instances.at(-1) as Instance, write.step);
-  if (isAccepted(later)) return `${refusal}, but only for a while`;
-
-  const rivals = { own: own.map(({ step }) => step), hasSameName: own.length === 0, isSameUser: true };
-  return { counter, last, setup: { rivals, used: effects.length - 1, ...(lowered && { lowered }) } };
+  return isAccepted(later) ? `${refusal}, but only for a while` : { counter, last, setup, isSilent: false };
 }
 
 /** Sends the write until this many are accepted, or one is not. */
@@ -133,7 +140,9 @@ async function repeat(search: Search, total: number): Promise<Repeats> {
     const operation = await flows.perform(client, write.step);
     if (!isAccepted(operation)) return { effects, refused: operation, last };
     const { stores } = await flows.observer.drain();
-    effects.push(factsOfRows(stores, flows.originOf([])).filter((fact) => !isIgnored(fact, flows.profile)));
+    const effect = factsOfRows(stores, flows.originOf([])).filter((fact) => !isIgnored(fact, flows.profile));
+    if (effect.length === 0) return { effects, refused: operation, last };
+    effects.push(effect);
     last = before;
     client = rival;
   }

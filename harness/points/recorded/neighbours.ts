@@ -1,10 +1,12 @@
 /** Finds the requests of a suite that work on the same things, although other tests may run between them. */
 
+import { isWrite } from '../../core/calls/effects.ts';
 import { stepIdOf } from '../../core/model/flow-step.ts';
 import { isSwitch } from '../../core/secrets/classify.ts';
 import { groupsOf, without } from '../../core/util/groups.ts';
 import { memoized } from '../../core/util/memoized.ts';
 import { isStatic, jsonIn, withoutQuery } from '../../record/capture/exchange.ts';
+import { followsRead } from '../plan/holds.ts';
 import { touches } from '../plan/races.ts';
 import { fieldsOf, segmentsOf } from './fields.ts';
 import type { Given, Recorded } from './model.ts';
@@ -37,6 +39,16 @@ function effectOf({ changes }: Recorded): number {
 
 const affects = (a: Recorded, b: Recorded): boolean =>
   touches({ tables: tablesOf(a) }, { tables: tablesOf(b), calls: b.calls });
+
+/** Requests of one shape may differ in what they read before they write, which is where most races are. */
+function withMostChecks(same: readonly Recorded[]): readonly Recorded[] {
+  const counts = same.map(({ calls }) => {
+    const checked = calls.filter((call) => isWrite(call) && followsRead(call, calls));
+    return new Set(checked.map(({ label }) => label)).size;
+  });
+  const most = counts.reduce((a, b) => Math.max(a, b));
+  return same.filter((_, index) => counts[index] === most);
+}
 
 /** A read that asks no store may show a file or the application's memory. Most such reads are pages, health checks and metrics. */
 function mayShowWithoutCall(write: Recorded, { exchange }: Recorded): boolean {
@@ -76,7 +88,11 @@ export class Neighbours {
     const attention = (write: Recorded): number =>
       Math.max(Number.EPSILON, ...this.#readsOf(write).map((read) => this.#closeness(write, read)));
     return groupsOf(writes, ({ step }) => stepIdOf(step)).map(
-      (same) => highestFirst(same.slice(0, maxExamples), (write) => effectOf(write) * attention(write))[0] as Recorded,
+      (same) =>
+        highestFirst(
+          withMostChecks(same).slice(0, maxExamples),
+          (write) => effectOf(write) * attention(write),
+        )[0] as Recorded,
     );
   }
 

@@ -2,12 +2,15 @@
 
 import { isWrite } from '../../core/calls/effects.ts';
 import { stepIdOf } from '../../core/model/flow-step.ts';
+import type { Call } from '../../core/model/types.ts';
 import { groupsOf } from '../../core/util/groups.ts';
 import { isWrite as asksToWrite } from '../../record/capture/exchange.ts';
 import { suggestsLogin } from '../../record/plan/hints.ts';
+import { linkOf, statementOf, tableOf } from '../calls/traffic.ts';
 import { factsOfRows } from '../check/facts.ts';
 import { isIgnored } from '../check/rules.ts';
 import type { FlowRunner } from '../execute/flows.ts';
+import type { Profile } from '../model.ts';
 import { hasPassword } from './fields.ts';
 import type { Recorded } from './model.ts';
 
@@ -45,10 +48,10 @@ export function omissionsOf(
     if (hasChangedRows(recording, request)) {
       return gap(`data changed during it, although it ${role === 'refused' ? 'was refused' : 'looks like a read'}`);
     }
+    if (request.hasChangedFiles) return gap('it changed only files, where no call can be held');
     if (!asksToWrite(exchange)) return undefined;
     if (exchange.status >= 500) return gap(`it got HTTP ${exchange.status}`);
     if (role === 'refused') return accepted.has(route) ? undefined : gap('it was always refused');
-    if (request.hasChangedFiles) return gap('it changed only files, where no call can be held');
     if (reason !== undefined) return gap(reason);
     if (writing.has(route)) return undefined;
     if (role === 'read') return { request: route, because: 'it only reads', isGap: false };
@@ -61,8 +64,24 @@ export function omissionsOf(
   return groupsOf(shown, ({ request, because }) => request + because).map(([first]) => first);
 }
 
+/**
+ * The writes of the recording that belong to no request, and that no replay has caused either. They may come from a WebSocket, from a
+ * request for a file such as `pixel.png`, or from a job.
+ */
+export function strayWritesOf(
+  between: readonly Call[],
+  replayed: readonly Call[],
+  { ignored }: Profile,
+): readonly string[] {
+  const known = new Set(replayed.map(statementOf));
+  const strays = between.filter(
+    (call) => isWrite(call) && !known.has(statementOf(call)) && !ignored.has(tableOf(call) ?? ''),
+  );
+  return [...new Set(strays.map((call) => `${linkOf(call)}: ${call.label}`))];
+}
+
 /** The effect of a login may be only its token. */
-export const isLogin = ({ exchange, gives }: Recorded): boolean =>
+const isLogin = ({ exchange, gives }: Recorded): boolean =>
   suggestsLogin(exchange) ? gives.length > 0 || hasPassword(exchange) : gives.length > 0 && hasPassword(exchange);
 
 /** Times do not count, and neither does what changes by itself. */

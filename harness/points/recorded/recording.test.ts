@@ -1,10 +1,12 @@
 import { expect, test } from 'vitest';
 import { stepIdOf } from '../../core/model/flow-step.ts';
 import type { Operation } from '../../core/model/types.ts';
+import type { Origin, Profile } from '../model.ts';
 import { withoutWorkers } from './capture.ts';
 import { givenAgain, withValues } from './givens.ts';
 import type { Recorded } from './model.ts';
 import { Neighbours } from './neighbours.ts';
+import { omissionsOf } from './omissions.ts';
 import { preparationsOf } from './preparations.ts';
 import { captured, cartTest, recording } from './recording.fixture.ts';
 import { secretsOf } from './secrets.ts';
@@ -219,4 +221,20 @@ test('procedures that only share their housekeeping are reads, and one with a wr
 
   expect(requests.map(({ role }) => role)).toEqual(['read', 'read', 'read', 'write', 'write']);
   expect(requests.map(({ writes }) => writes.length)).toEqual([0, 0, 0, 1, 1]);
+});
+
+test('of two requests with one shape, the one that reads before it writes is tested', () => {
+  const blind = captured('POST /likes', { calls: ['UPDATE likes'] });
+  const checking = captured('POST /likes', { calls: ['SELECT likes', 'UPDATE likes'] });
+  expect(new Neighbours(recording([blind, checking])).examples()).toMatchObject([{ position: 1 }]);
+});
+
+test('a GET that changes a file is a gap', () => {
+  const requests = recording([captured('GET /page'), { ...captured('GET /hit'), hasChangedFiles: true }]);
+  const omissions = omissionsOf(
+    { requests, profile: {} as Profile, originOf: () => ({}) as Origin },
+    new Set(),
+    new Map(),
+  );
+  expect(omissions).toMatchObject([{ request: 'GET /hit', isGap: true }]);
 });

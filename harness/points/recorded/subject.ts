@@ -125,7 +125,7 @@ export async function learnSuite(executor: Executor, observer: Observer, selecti
       ...(examples.length === 0 ? [whyNoWrite(observer)] : []),
       ...(isMostlyLockedOut(examples, rewinding) ? [lockedOut] : []),
     ],
-    account: (planned) => accountOfSuite(flows, rewinding, planned, { ...captured.end, isFailureUnexpected }),
+    account: (planned) => accountOfSuite(flows, rewinding, planned, { ...captured, isFailureUnexpected }),
   };
 }
 

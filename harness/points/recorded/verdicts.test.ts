@@ -115,6 +115,15 @@ test.each([5, 100_000])('the last of %i units is sold twice', async (stock) => {
   expect(ids).toEqual(['race/suite.POST /buy/at-limit']);
 });
 
+test('a limit is raced although the request beyond it succeeds, without an effect', async () => {
+  expect((await explore({ posts: ['claim'] })).ids).toEqual(['race/suite.POST /claim']);
+});
+
+test('a write that no recorded request has made is a gap', async () => {
+  const { outcome, sweep } = await explore({ posts: ['visit'], unrecorded: 'deposit' });
+  expect([outcome, sweep.notes[0]]).toEqual(['partial', expect.stringContaining('api → db: UPDATE balance')]);
+});
+
 describe.each<[string, Partial<Design>]>([
   ['tokens that expire', { tokenLasts: seconds(12) }],
   ['a rate limiter', { maxRequests: 40 }],
