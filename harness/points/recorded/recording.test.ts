@@ -238,3 +238,11 @@ test('a GET that changes a file is a gap', () => {
   );
   expect(omissions).toMatchObject([{ request: 'GET /hit', isGap: true }]);
 });
+
+test('a secret in a path is no part of the route, although it looks like a word', () => {
+  const requests = recording([
+    captured('POST /admin/forgot', { sends: { password: 'admin' }, gets: { token: 'blue-horse-staple' } }),
+    captured('POST /reset/blue-horse-staple'),
+  ]);
+  expect(requests.map(({ route }) => route)).toEqual(['POST /admin/forgot', 'POST /reset/:id']);
+});

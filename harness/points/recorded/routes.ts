@@ -2,6 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import type { Call } from '../../core/model/types.ts';
+import { isOrdinary } from '../../core/secrets/classify.ts';
 import { groupsOf } from '../../core/util/groups.ts';
 import type { Exchange } from '../../record/capture/exchange.ts';
 import { looksGenerated, operationOf, singular, wordsOf } from '../../record/plan/hints.ts';
@@ -9,6 +10,7 @@ import { leavesOf } from '../../service/json.ts';
 import { statementOf, tableOf } from '../calls/traffic.ts';
 import { fieldsOf, segmentsOf, wordWithDigit } from './fields.ts';
 import type { Captured } from './model.ts';
+import { secretsOf } from './secrets.ts';
 
 /** Such as `v2`, `v1beta1`, `r0` or `3.1`. */
 const isVersion = (segment: string): boolean => /^([vr]\d\w{0,7}|v?\d\.\d+)$/.test(segment);
@@ -24,18 +26,20 @@ function isWord(segment: string): boolean {
 /** Returns the route of each request, such as `POST /carts/:id/pay` or `POST /graphql addItem`. */
 export function routesOf(requests: readonly Captured[]): readonly string[] {
   const stored = new Set<string>();
+  // A route is a part of IDs and replay commands, which cannot be masked.
+  const secrets = new Set(requests.flatMap(({ exchange }) => secretsOf(exchange)).filter((one) => !isOrdinary(one)));
   return requests.map((request) => {
     for (const { row } of [...request.seeded, ...request.changes]) {
       for (const [, leaf] of leavesOf(row)) stored.add(String(leaf));
     }
     const { exchange } = request;
-    const path = `${exchange.to?.service ?? ''}${templateOf(request, stored)}`;
+    const path = `${exchange.to?.service ?? ''}${templateOf(request, stored, secrets)}`;
     return [exchange.method, path, operationOf(exchange) ?? []].flat().join(' ');
   });
 }
 
 /** A word is a parameter if a row has it, as it has the name of a project. */
-function templateOf({ exchange, calls }: Captured, stored: ReadonlySet<string>): string {
+function templateOf({ exchange, calls }: Captured, stored: ReadonlySet<string>, secrets: ReadonlySet<string>): string {
   const segments = segmentsOf(exchange);
   const first = segments.findIndex((segment) => segment !== '' && segment !== 'api' && !isVersion(segment));
   const last = segments.findLastIndex((segment) => segment !== '');
@@ -43,7 +47,7 @@ function templateOf({ exchange, calls }: Captured, stored: ReadonlySet<string>):
 
   function isParameter(segment: string, index: number): boolean {
     if (segment === '' || isVersion(segment)) return false;
-    if (!isWord(segment)) return true;
+    if (!isWord(segment) || secrets.has(segment)) return true;
     // Rows also store kinds and events, such as `issue` and `cancel`.
     const isKind = index <= first || tables.has(singular(segment)) || (index === last && exchange.method === 'POST');
     const isLookedUp = calls.some(({ request }) => request.includes(`'${segment}'`));
