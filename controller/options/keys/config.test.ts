@@ -40,6 +40,7 @@ test.each([
     inContainer({ mounts: [{ volume: 'v', to: '/v', writeable: true }] }),
   ],
   ['container.healthCheck', 'retrys', 'retries', inContainer({ healthCheck: { command: 'true', retrys: 1 } })],
+  ['container.runtimeOptions', 'tmpf', 'tmpfs', inContainer({ runtimeOptions: { tmpf: {} } })],
   ['helpers.db', 'comand', 'command', { helpers: () => ({ db: box({ comand: [] }) }) }],
   ['scenario.workloadOptions', 'readshare', 'readShare', { scenario: { workloadOptions: { readshare: 1 } } }],
   [
@@ -114,4 +115,9 @@ export default { builtIn: false, workers: 0, targets: [{ ...mine, patterns: [{ i
   );
   for (const text of [shard.err, shard.out, merged.out, merged.err, ...files])
     expect(text).toMatch(/setle.*Did you mean.*settle/);
+});
+
+test('a setting that the reference lacks gets a warning', () => {
+  const warnings = warningsOf({ reference: { sync: 1 }, scenario: { varied: { settings: { synk: [1, 2] } } } });
+  expect(warnings).toEqual([expect.stringMatching(/`synk`.*Did you mean `sync`/)]);
 });

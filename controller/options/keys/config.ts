@@ -1,4 +1,5 @@
 /** The keys of a config file that no `define…` function refuses. */
+
 import type { Definitions, KnownFailure } from '../../../harness/config.ts';
 import { checkedElsewhere, type Fields, mapOf, shapeOf, strictShapeOf } from '../../../harness/config-keys.ts';
 import type { DefinedNemesis } from '../../../harness/core/faults/cluster.ts';
@@ -7,6 +8,7 @@ import type { TargetInput } from '../../../harness/core/model/inputs.ts';
 import type { StubEffect } from '../../../harness/core/model/stub.ts';
 import type { BackgroundWork, Membership, System, Target, Workload } from '../../../harness/core/model/target.ts';
 import { memoized } from '../../../harness/core/util/memoized.ts';
+import { suggestion } from '../../../harness/service/mistakes.ts';
 import type { Service } from '../../../harness/service/service.ts';
 import type { ComposeSystem } from '../../../harness/worlds/compose/compose-file.ts';
 import { imageRecipe, unknownContainerKeys } from './containers.ts';
@@ -44,6 +46,7 @@ function unknownTargetKeys(target: TargetInput & { readonly definition?: Service
   return [
     ...shapeOf<Target>(targetFields)(rest, name),
     ...scenarioOf(Object.keys(definition.clients ?? {}))(definition.scenario, `${name}.scenario`),
+    ...unknownSettings(definition),
     ...mapOf(faultPlan)(definition.faults, `${name}.faults`),
     ...checker(definition.checkers, `${name}.checkers`),
     ...clients(definition.clients, `${name}.clients`),
@@ -51,6 +54,18 @@ function unknownTargetKeys(target: TargetInput & { readonly definition?: Service
       effects(stub.effects, `${name}.stubs.${host}.effects`),
     ),
   ];
+}
+
+/** A service without a `reference` has not said which settings its containers read. */
+function unknownSettings({ name, reference = {}, scenario }: Service): string[] {
+  const known = Object.keys(reference);
+  if (known.length === 0) return [];
+  return Object.keys({ ...scenario?.settings, ...scenario?.varied?.settings })
+    .filter((key) => !known.includes(key))
+    .map(
+      (key) =>
+        `\`${name}.scenario\` has the setting \`${key}\`, which is not in \`reference\`. ${suggestion(key, known)}`,
+    );
 }
 
 const effects = mapOf(shapeOf<Exclude<StubEffect, string>>({ undoes: 0 }));

@@ -13,6 +13,7 @@ import type {
   VolumeMount,
 } from '../../../harness/core/model/container.ts';
 import type { TargetInput } from '../../../harness/core/model/inputs.ts';
+import { runtimeKeys } from '../../../harness/core/model/runtime-options.ts';
 import type { ImageRecipe, OfficialImage } from '../../../harness/core/model/target.ts';
 
 /** Containers come from functions, which are called with the default nodes and settings. */
@@ -108,7 +109,7 @@ const container = shapeOf<SystemContainer>({
   init: 0,
   tty: 0,
   stdinOpen: 0,
-  runtimeOptions: checkedElsewhere,
+  runtimeOptions: shapeOf<Record<string, 0>>(Object.fromEntries(runtimeKeys.map((key) => [key, 0]))),
   notices: 0,
   resolvedWith: checkedElsewhere,
   origin: checkedElsewhere,
