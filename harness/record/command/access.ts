@@ -9,7 +9,7 @@ import type { Route } from '../capture/sockets.ts';
 import { installShims } from './docker-shims.ts';
 
 export interface Access {
-  readonly variables: { readonly BASE_URL: string; readonly PATH: string };
+  readonly variables: Readonly<Record<string, string>>;
   /** Whether a connection to the application began with a TLS handshake. */
   usedTls(): boolean;
   /** Such as `docker compose down`. */
@@ -58,7 +58,7 @@ export async function openAccess(
   }
 
   return {
-    variables: { BASE_URL, PATH: shims.path },
+    variables: { BASE_URL, ...shims.variables },
     usedTls: () => usedTls,
     skipped,
     nothingRecorded(sender, portHint) {

@@ -13,8 +13,8 @@ import { runAtTheEnd } from './at-the-end.ts';
 interface Shims {
   /** Only this user can read it. */
   readonly folder: string;
-  /** The command's `PATH`. */
-  readonly path: string;
+  /** For the command. */
+  readonly variables: { readonly PATH: string; readonly BASH_ENV: string };
   close(): Promise<unknown>;
 }
 
@@ -31,7 +31,7 @@ require('node:http')
 `;
 
 export async function installShims(redirect: (call: DockerCall) => Promise<Redirection>): Promise<Shims> {
-  const { PATH = '' } = process.env;
+  const { PATH = '', BASH_ENV = '' } = process.env;
   const parent = Buffer.byteLength(tmpdir()) > maxParentBytes ? '/tmp' : tmpdir();
   const folder = mkdtempSync(join(parent, 'pitchpole-path-'));
   // After kill -9, the command has a moment left, in which a `trap 'docker compose down'` must not find the real program.
@@ -46,7 +46,7 @@ export async function installShims(redirect: (call: DockerCall) => Promise<Redir
     const lines = [
       '#!/bin/sh',
       // The program may itself be a script that looks for the next one of its name.
-      `export PATH=${shellWord(PATH)}`,
+      `export PATH=${shellWord(PATH)} BASH_ENV=${shellWord(BASH_ENV)}`,
       `script=$(NODE_OPTIONS= ${commandOf([process.execPath, ask, socket, name, program])} "$@" </dev/null) || exit`,
       'eval "$script"',
     ];
@@ -64,12 +64,20 @@ export async function installShims(redirect: (call: DockerCall) => Promise<Redir
   if (process.platform !== 'win32') await once(server.listen(socket), 'listening');
   return {
     folder,
-    path: `${folder}${delimiter}${PATH}`,
+    variables: { PATH: `${folder}${delimiter}${PATH}`, BASH_ENV: writeBashEnv(folder, BASH_ENV) },
     close() {
       server.close().closeAllConnections();
       return removeFolder();
     },
   };
+}
+
+/** The profile of a login shell sets a new `PATH`. Bash reads this file afterwards. @param own the user's `BASH_ENV` */
+function writeBashEnv(folder: string, own: string): string {
+  const file = join(folder, 'bash-env');
+  const lines = [`if [ -f ${shellWord(own)} ]; then . ${shellWord(own)}; fi`, `PATH=${shellWord(folder)}:"$PATH"`];
+  writeFileSync(file, `${lines.join('\n')}\n`);
+  return file;
 }
 
 function scriptOf({ program }: DockerCall, redirection: Redirection): string {
