@@ -23,7 +23,15 @@ export function storedNightOf(suite: SuiteResult, at: number): StoredNight {
   const night = nightOf(suite);
   // `--set` may hold a secret.
   const tests = night.tests.map((test) => ({ ...test, options: hashOf(test.options) }));
-  return { pitchpoleNight: 1, at, fingerprint: hashOf([suite.baseSeed, suite.milliseconds, tests]), ...night, tests };
+  // A result of 0.10.0 must keep the fingerprint that its night's file has.
+  const identity = tests.map(({ passedSteps: _, ...test }) => test);
+  return {
+    pitchpoleNight: 1,
+    at,
+    fingerprint: hashOf([suite.baseSeed, suite.milliseconds, identity]),
+    ...night,
+    tests,
+  };
 }
 
 const hashOf = (value: unknown): string => createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 8);
@@ -64,6 +72,7 @@ const testSchema = z.object({
   failures: z.array(failureSchema),
   passed: z.boolean(),
   passedParts: z.array(text),
+  passedSteps: z.array(text).optional(),
   measurements: z.array(z.object({ name: text, value: number, unit: text, seed: number })),
 });
 const nightSchema = z.object({

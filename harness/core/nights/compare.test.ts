@@ -87,7 +87,7 @@ test('a pass under other options fixes nothing', () => {
   expect(marks(failing(), { options: 'no faults' })).toBe('not-retested');
 });
 
-test('a fix that removes the point counts if everything passed, and both of its routes were tested again', () => {
+test('a fix that removes the point counts if both of its routes passed at every point', () => {
   const race = failing({
     finding: 'race',
     point: 'suite.POST /pay#1111/api/hold/db:UPDATE a/with/suite.POST /add#2222',
@@ -97,6 +97,7 @@ test('a fix that removes the point counts if everything passed, and both of its 
   expect(marks(race, { passed: true, passedParts: [pay, add] })).toBe('fixed');
   expect(marks(race, { passed: true, passedParts: [pay] })).toBe('not-retested');
   expect(marks(race, { passed: false, passedParts: [pay, add] })).toBe('not-retested');
+  expect(marks(race, { passed: false, passedSteps: ['POST /pay', 'POST /add'] })).toBe('fixed');
 });
 
 test('a finding is the same at any point, and is fixed only if its point was tried', () => {

@@ -112,13 +112,16 @@ function asksTheSame({ options, demands, checkers }: NightTest, { test, failure 
 }
 
 /** A pass may not have reached the point, and another failure may hide this one. */
-function rulesOut({ passed, passedParts, runs }: NightTest, { anomaly, point, checker }: NightFailure): boolean {
+function rulesOut(
+  { passed, passedParts, passedSteps = [], runs }: NightTest,
+  { anomaly, point, checker }: NightFailure,
+): boolean {
   if (anomaly === errorName) return runs > 0;
   if (point === undefined) return passed || (checker !== undefined && passedParts.includes(checker));
   if (passedParts.includes(point)) return true;
   // A fix may change the statement, and with it the point. A route that the suite no longer sends has no points at all.
-  const tested = new Set(passedParts.flatMap(stepsOfPoint));
-  return passed && stepsOfPoint(point).every((step) => tested.has(step));
+  const tested = new Set(passed ? passedParts.flatMap(stepsOfPoint) : passedSteps);
+  return stepsOfPoint(point).every((step) => tested.has(step));
 }
 
 /** @param tests tonight's tests of one pattern */

@@ -34,6 +34,8 @@ export interface NightTest {
   readonly passed: boolean;
   /** The points that passed, or the checkers that passed in a test that failed. */
   readonly passedParts: readonly string[];
+  /** The steps and routes that passed at every point. Nights before 0.11.0 lack them. */
+  readonly passedSteps?: readonly string[] | undefined;
   readonly measurements: readonly WorstValue[];
 }
 

@@ -1,11 +1,11 @@
 /** Reduces a suite's result, of any release, to what a comparison needs. */
 
 import type { Finding, RunResult, SuiteResult, TestResult } from '../model/finding.ts';
-import type { Sweep } from '../test/points.ts';
 import { defined } from '../util/defined.ts';
 import { groupsOf } from '../util/groups.ts';
 import { measurementsOf } from './measurements.ts';
 import type { Night, NightFailure, NightTest, WorstValue } from './model.ts';
+import { isExhaustive, passedPointsOf, passedStepsOf } from './passed.ts';
 
 /** The anomaly of a test that aborted. */
 export const errorName = 'error';
@@ -30,6 +30,7 @@ function testsOf(
   const isComplete = missing === undefined && !interrupted;
   // A stored result has the selection of points only in its command.
   const hasAllActions = !environment?.command?.includes(' --action ');
+  const hasAllPoints = isComplete && !/ --(action|point)\b/.test(environment?.command ?? '');
   return tests.map((result) => ({
     pattern: pattern.id,
     test: result.test.name,
@@ -46,6 +47,7 @@ function testsOf(
       result.outcome === 'PASS' &&
       (result.sweep === undefined || (hasAllActions && isExhaustive(result.sweep, result.test.name))),
     passedParts: result.sweep !== undefined || isComplete ? passedPartsOf(result) : [],
+    ...(result.sweep && hasAllPoints && { passedSteps: passedStepsOf(result.sweep, result.test.name) }),
     measurements: worstValuesOf(result),
   }));
 }
@@ -81,19 +83,8 @@ function checkersOf({ shown, sweep }: TestResult): string[] {
   return [...new Set([...silentCheckers, ...active.map(({ checker }) => checker)])];
 }
 
-/** A failure that names no point may have needed any of them. */
-function isExhaustive({ partial, hasUnplanned, points, details }: Sweep, test: string): boolean {
-  // `all-or-nothing` also lists the pairs that `races` could not stage on their shared stack.
-  const hasUnstagedPairs = test !== 'all-or-nothing' && [details.unstaged ?? []].flat().length > 0;
-  return !partial && !hasUnplanned && !hasUnstagedPairs && points.every(({ outcome }) => outcome === 'PASS');
-}
-
 function passedPartsOf({ sweep, failure, shown }: TestResult): string[] {
-  if (sweep !== undefined) {
-    // A suspicion may be the finding that could not be confirmed this time.
-    const suspected: unknown[] = [sweep.details.suspicions ?? []].flat().map((one) => Object(one).point);
-    return sweep.points.filter(({ id, outcome }) => outcome === 'PASS' && !suspected.includes(id)).map(({ id }) => id);
-  }
+  if (sweep !== undefined) return passedPointsOf(sweep);
   const verdicts = failure === 'violation' ? (shown?.verdicts ?? []) : [];
   return verdicts.filter(({ valid, abstained }) => valid === 'valid' && !abstained).map(({ checker }) => checker);
 }

@@ -1,0 +1,36 @@
+/** Says which parts of a test of points have passed, so that a finding there counts as absent. */
+
+import { stepsOfPoint } from '../model/flow-step.ts';
+import type { Json } from '../model/types.ts';
+import type { Sweep } from '../test/points.ts';
+
+const listIn = (value: Json | undefined) => [value ?? []].flat().map((item) => Object(item));
+
+/** `all-or-nothing` also lists the pairs that `races` could not stage on their shared stack. */
+const unstagedPairsOf = ({ details }: Sweep, test: string): readonly { steps?: string[] }[] =>
+  test === 'all-or-nothing' ? [] : listIn(details.unstaged);
+
+/** A failure that names no point may have needed any of them. */
+export function isExhaustive(sweep: Sweep, test: string): boolean {
+  if (sweep.partial || sweep.hasUnplanned || unstagedPairsOf(sweep, test).length > 0) return false;
+  return sweep.points.every(({ outcome }) => outcome === 'PASS');
+}
+
+/** A suspicion may be the finding that could not be confirmed this time. */
+export function passedPointsOf({ points, details }: Sweep): string[] {
+  const suspected = new Set(listIn(details.suspicions).map(({ point }) => point));
+  return points.filter(({ id, outcome }) => outcome === 'PASS' && !suspected.has(id)).map(({ id }) => id);
+}
+
+/** The steps and routes that passed at all of their points, and of which nothing was left out. */
+export function passedStepsOf(sweep: Sweep, test: string): string[] {
+  if (sweep.hasUnplanned) return [];
+  const passed = new Set(passedPointsOf(sweep));
+  const gaps = listIn(Object(sweep.details.suite).leftOut).filter(({ isGap }) => isGap);
+  const open = new Set([
+    ...sweep.points.filter(({ id }) => !passed.has(id)).flatMap(({ id }) => stepsOfPoint(id)),
+    ...unstagedPairsOf(sweep, test).flatMap(({ steps = [] }) => steps.flatMap(stepsOfPoint)),
+    ...gaps.map(({ request }) => request),
+  ]);
+  return [...new Set([...passed].flatMap(stepsOfPoint))].filter((step) => !open.has(step));
+}
