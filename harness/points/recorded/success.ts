@@ -13,10 +13,13 @@ export function isSuccess(answer: Exchange, { exchange: recorded, role }: Record
   return !isErrorPage(answer, recorded) && leadsToSamePlace(answer, recorded);
 }
 
-/** JSON-RPC and many other APIs refuse with HTTP 200. */
+const refusal = /^(error|fail(ed|ure)?|conflict|rejected|refused|denied)$/i;
+
+/** JSON-RPC, JSend and many other APIs refuse with HTTP 200. */
 function saysNo({ response }: Exchange): boolean {
-  const { error, result, ok, success } = Object(jsonIn(response));
-  return Boolean(error) || [result, ok, success].includes(false);
+  const { error, result, ok, success, status, state } = Object(jsonIn(response));
+  if (error || [result, ok, success].includes(false)) return true;
+  return [result, status, state].some((word) => typeof word === 'string' && refusal.test(word));
 }
 
 /** PHP may print an uncaught error after it has sent HTTP 200. */
