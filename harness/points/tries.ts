@@ -6,7 +6,7 @@ import { groupsOf } from '../core/util/groups.ts';
 import { NotRewound } from '../service/changes/rewind.ts';
 import { areStrangers } from './check/answers.ts';
 import type { Assessment } from './check/assess.ts';
-import { anomalyOfExit, fatalExitIn } from './check/exits.ts';
+import { anomalyOfExit, fatalExitIn, hasUnanswered } from './check/exits.ts';
 import { findingNotes, isWrongData } from './check/findings.ts';
 import { type Confirmer, createConfirmer, suspicionOf, unconfirmed } from './confirm.ts';
 import { Refusal } from './execute/flows.ts';
@@ -142,17 +142,23 @@ export class Tries {
       return skipped('its difference waits for the likelier points');
     }
 
+    const evidence = [first.tried.injected?.evidence ?? 'the request was sent twice'];
+    const exit = await this.#confirmExit(asTried, first.tried);
+    // A request that the exit cut off may or may not have done its work, so the data shows no race.
+    if (exit !== undefined && isRace(point) && hasUnanswered(first.tried)) {
+      this.#sightings.close(point);
+      return { evidence, outcome: 'FAIL', because: `the finding ${exit.id}`, finding: exit };
+    }
+
     // The try may have begun again, because it was put off or a rewind stopped working.
     const isGone = earlier !== undefined && isUsual(first);
     const result = isGone ? suspicionOf(point, earlier, 'once') : await this.#confirm(asTried, first, watch);
     this.#results.set(point, result);
     this.#sightings.close(point);
-    const evidence = [first.tried.injected?.evidence ?? 'the request was sent twice'];
     if (result.kind === 'finding') {
       return { evidence, outcome: 'FAIL', because: `the finding ${result.id}`, finding: this.#noteFinding(result.id) };
     }
     if (result.kind === 'inconclusive') return { evidence, outcome: 'INCONCLUSIVE', because: result.because };
-    const exit = await this.#confirmExit(asTried, first.tried);
     if (exit !== undefined) return { evidence, outcome: 'FAIL', because: `the finding ${exit.id}`, finding: exit };
     const needsMore = !this.#isNamed && (isRace(point) ? needsNextHold(point, first.tried) : wentOn(first.tried));
     return {

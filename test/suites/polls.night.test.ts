@@ -39,6 +39,14 @@ test.each([
   expect(out).toContain('/with/another-user/at-limit');
 });
 
+test('an exit that cuts off two votes is a crash, and no lost update', { timeout }, async () => {
+  const { anomalies, err } = await runPolls(['polls/races', '--action', 'POST /polls/:id/vote'], {
+    BUG: '',
+    EXITS: '1',
+  });
+  expect([...new Set(anomalies.map(({ name }) => name))], err).toEqual(['node-crashed']);
+});
+
 test('an application that exits is a finding, and is started again for the other points', { timeout }, async () => {
   const flags = ['polls/all-or-nothing', '--action', 'POST /polls'];
   const { anomalies, err } = await runPolls(flags, { BUG: '1', EXITS: '1' });

@@ -7,6 +7,7 @@ import { truncate } from '../../core/measure/format.ts';
 import type { NodeEvent } from '../../core/model/types.ts';
 import type { Anomaly } from '../../core/model/verdict.ts';
 import { defined } from '../../core/util/defined.ts';
+import { answerOf } from '../../service/actions/answers.ts';
 import { type Execution, type FlowPoint, injectionOf, isRace } from '../model.ts';
 import { requestNames } from '../plan/races.ts';
 import { statementsOf } from '../report/statements.ts';
@@ -19,6 +20,9 @@ export function fatalExitIn({ exits = [] }: Execution, accepted: readonly string
     (exit) => !isRestarted(exit) && !accepted.includes(exit.node) && !accepted.includes(serviceOf(exit.node)),
   );
 }
+
+export const hasUnanswered = ({ operations }: Execution): boolean =>
+  operations.some(({ completion }) => ['unknown', 'error'].includes(answerOf(completion)));
 
 export function anomalyOfExit(point: FlowPoint, tried: Execution, exit: NodeEvent): Anomaly & { readonly id: string } {
   const service = serviceOf(exit.node);
