@@ -14,7 +14,7 @@ import { probe } from './faults/probe.ts';
 let world: DockerWorld;
 let testbed: Testbed;
 
-const simulatorOnly: readonly Capability[] = ['corruption', 'crash-point', 'redelivery'];
+const simulatorOnly: readonly Capability[] = ['corruption', 'redelivery'];
 
 /** The host's capabilities are known only after setup. A fault that it lacks is skipped, which `.ci/run` forbids. */
 const all = (Object.keys(checks) as Capability[]).filter((fault) => !simulatorOnly.includes(fault));

@@ -1,7 +1,8 @@
 /**
  * Crashes nodes at a chosen disk operation, for example between a write and its sync, and restarts them when the fault
  * ends. The selected nodes share one operation counter and crash together. The fault is skipped if they never reach the
- * operation.
+ * operation. On containers, only the data folder counts, and a write is cut only between two pages of 4 KiB. It is skipped for
+ * simulated programs.
  *
  * - `operation`: Crash at the Nth matching operation after the fault starts. Default: 1.
  * - `moment`: Crash `before`, `midway` through or `after` the operation. Default: `after`.
@@ -33,12 +34,12 @@ export const crashPoint = defineNemesis({
     const point = readPoint(options);
     const nodes = await selectNodes(context, options);
     if (nodes === undefined) return undefined;
-    const { sprung, disarm } = await cluster.trap(nodes, point);
+    const { sprung, isSprung, disarm } = await cluster.trap(nodes, point);
     const triggered = sprung.then(() => true);
     let crashed = false;
     while (!crashed && !context.over())
       crashed = await Promise.race([triggered, cluster.sleep(pollInterval).then(() => false)]);
-    if (!crashed) {
+    if (!crashed && !isSprung?.()) {
       context.skip(`${nodes.join(' ')} reached only ${disarm()} of ${point.operation} matching disk operations`);
       return undefined;
     }

@@ -76,6 +76,7 @@ async function crashRepeatedly(context: FaultContext, nodes: readonly NodeId[], 
     const until = cluster.now() + 2 * plan.every;
     while (dead.length === 0 && !over() && cluster.now() < until) await cluster.sleep(pollInterval);
     for (const { disarm } of traps) disarm();
+    for (const { sprung, isSprung } of traps) if (isSprung?.()) await sprung;
     // A process writes most during and shortly after startup, so a restart creates new crash points.
     if (dead.length === 0 && !over()) dead.push(await cluster.inject({ kind: plan.by, nodes: [random.pick(nodes)] }));
     await cluster.sleep(random.int(1_000_000, Math.max(1_000_000, plan.down)));

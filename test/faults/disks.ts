@@ -87,8 +87,16 @@ export const diskChecks: Readonly<Partial<Record<Capability, Check>>> = {
     expect(await testbed.cluster.inspect('n1')).toBeUndefined();
     await heal(active);
     const after = await inspect(testbed, 'n1');
-    expect(after.torn).toBeGreaterThan(0);
-    expect(after.found - before.found - before.syncs).toBeOneOf([4, 5]);
+    const appended = after.found - before.found - before.syncs;
+    expect(trap.disarm()).toBe(5);
+    if (testbed.cluster.world === 'sim') {
+      expect(after.torn).toBeGreaterThan(0);
+      expect(appended).toBeOneOf([4, 5]);
+    } else {
+      // Setting the trap takes time, and a short record is rarely on two pages.
+      expect(active.evidence.how).toMatch(/held (before|in the middle of) the append of \/data\//);
+      expect(appended).toBeGreaterThanOrEqual(4);
+    }
     await expectHealthyLink(testbed);
   },
 

@@ -46,6 +46,8 @@ export interface CrashPoint {
 export interface Trap {
   /** Resolves when the nodes crash. Stays pending if they never reach the crash point. */
   readonly sprung: Promise<ActiveFault>;
+  /** Whether the crash has begun, so that `sprung` resolves even after `disarm`. Absent if a crash takes no time. */
+  isSprung?(): boolean;
   /** Removes the trap and returns the number of operations that it counted. */
   disarm(): number;
 }

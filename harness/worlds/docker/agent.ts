@@ -5,6 +5,7 @@
  * If the controller's heartbeat stops or stdin closes, the agent heals everything, removes all resources with the run's
  * label, and then removes itself.
  */
+
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { probeAbilities } from './agent/abilities.ts';
@@ -24,6 +25,7 @@ import {
 } from './agent/protocol.ts';
 import { removeRun } from './agent/removal.ts';
 import { reason } from './agent/tool-errors.ts';
+import { createCrashTraps } from './agent/tracer/crash-traps.ts';
 
 /** How long the engine may keep processing the requests of a dead controller. */
 const lateResourcesMs = 1_500;
@@ -36,6 +38,7 @@ if (run === '' || !label.endsWith(`=${run}`)) throw new Error('the agent was sta
 const call = socketCaller(agentSocket);
 const onFiles = createFileRequests(call);
 const faults = createFaults({ run, call, journal: openJournal('/journal/leases.jsonl') });
+const crashTraps = createCrashTraps(faults.pidOf, reply);
 
 // Requests that change packet filters run one at a time, as do requests on processes and disks. Heartbeats, packet
 // counts and requests on calls are not queued.
@@ -115,6 +118,12 @@ async function perform(request: AgentRequest): Promise<Omit<AgentReply, 'id'>> {
       return { matches: await captured().disarm(request.trap) };
     case 'release-call':
       return { evidence: await captured().release(request.trap, request.isReset) };
+    case 'trap-file':
+      await crashTraps.arm(request);
+      return {};
+    case 'disarm-file':
+      await crashTraps.disarm(request.trap);
+      return {};
     case 'adopt':
       await faults.adopt(request.nodes);
       return {};
@@ -152,6 +161,7 @@ async function perform(request: AgentRequest): Promise<Omit<AgentReply, 'id'>> {
     case 'torn-write':
       return { evidence: await faults.tornWrite(request.node, request.folder) };
     case 'restarted':
+      await crashTraps.restarted(request.node);
       await Promise.all([capture?.restarted(request.node), faults.restarted(request.node)]);
       return {};
     case 'power-restored':

@@ -17,10 +17,10 @@ import type { Reply, System } from '../../core/model/target.ts';
 import { isSystem } from '../../core/model/target-kinds.ts';
 import type { Evidence, Json, JsonObject, Nanos, NodeId } from '../../core/model/types.ts';
 import { errorMessage } from '../../core/util/errors.ts';
-import { impossible } from './agent/protocol.ts';
 import { ports } from './entry/settings.ts';
 import { capabilitiesOf } from './faults/capabilities.ts';
 import { connectionFaults } from './faults/connection-faults.ts';
+import { crashTraps } from './faults/crash-traps.ts';
 import { onNodesWithData } from './faults/data-faults.ts';
 import { type ClusterParts, createInjector } from './faults/injector.ts';
 import { createLimits } from './faults/limit-faults.ts';
@@ -130,9 +130,7 @@ export function createCluster(parts: ClusterParts): Cluster {
     ...methodsOf(inject),
     restart,
     tearWrite,
-    trap: async () => {
-      throw new Error(`crash points are unavailable (${impossible['crash-point']})`);
-    },
+    trap: crashTraps(parts, injector, inject),
     ...(membership === undefined
       ? {}
       : { administration: createAdministration({ membership, nodes: ids, variant, sleep, inspect, ask, closed }) }),

@@ -127,6 +127,8 @@ const remedies: Partial<Record<Capability, string>> = {
   bandwidth: queue,
   power: disks,
   'torn-write': disks,
+  'crash-point':
+    'It needs what `power` and `disk-slow` need; without that, `crash-point` and `crash-loop` are skipped.',
   clock: tracing,
   drift: tracing,
   ...Object.fromEntries(diskFaultKinds.map((kind) => [kind, diskFaults[kind].needs === 'disk' ? disks : tracing])),

@@ -1,7 +1,9 @@
 /** Injects and heals each fault on two throwaway containers for `pitchpole doctor`, with the code and the evidence of a run. */
-import type { ActiveFault } from '../../core/faults/cluster.ts';
+
+import type { ActiveFault, Cluster } from '../../core/faults/cluster.ts';
 import type { FaultKind, FaultOf, FaultSpec } from '../../core/faults/faults.ts';
 import { createRecorder } from '../../core/history/history.ts';
+import { seconds } from '../../core/model/define.ts';
 import type { Target } from '../../core/model/target.ts';
 import type { impossible } from './agent/protocol.ts';
 import { type Engine, reasonOf } from './engine/engine.ts';
@@ -35,10 +37,16 @@ export async function tryFaults(engine: Engine, image: string, names: readonly s
       await attempt(kind, () => cluster.inject({ kind, ...fault } as FaultSpec));
     }
     await attempt('torn-write', () => cluster.tearWrite('writer'));
+    await attempt('crash-point', () => crashAtSync(cluster));
     return failures;
   } finally {
     await close();
   }
+}
+
+async function crashAtSync({ trap, sleep }: Cluster): Promise<ActiveFault | undefined> {
+  const { sprung } = await trap(['writer'], { operation: 1, kinds: ['sync'], moment: 'before', by: 'power' });
+  return Promise.race([sprung, sleep(seconds(30)).then(() => undefined)]);
 }
 
 async function failureOf(fault: ActiveFault | undefined): Promise<string | undefined> {

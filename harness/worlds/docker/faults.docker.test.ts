@@ -258,14 +258,7 @@ test('a control command applies until it is undone', async () => {
 
 test('unsupported faults are listed with a reason', () => {
   const { can, cannot } = world.cluster;
-  expect([...cannot.keys()]).toEqual([
-    'corruption',
-    'crash-point',
-    'redelivery',
-    'segment-reset',
-    'upgrade',
-    'membership',
-  ]);
-  expect(can.size).toBe(27);
+  expect([...cannot.keys()]).toEqual(['corruption', 'redelivery', 'segment-reset', 'upgrade', 'membership']);
+  expect(can.size).toBe(28);
   for (const reason of cannot.values()) expect(reason).not.toBe('');
 });

@@ -7,6 +7,7 @@ import type {
   CallPoint,
   Capability,
   Corruption,
+  CrashPoint,
   DiskFault,
   Disturbance,
   LinkTraffic,
@@ -69,6 +70,13 @@ export interface TrapRequest {
   readonly callees: readonly NodeId[];
 }
 
+/** A crash point, with the data folder of each of its nodes. */
+export interface FileTrapRequest {
+  readonly trap: number;
+  readonly folders: Readonly<Record<NodeId, string>>;
+  readonly point: Omit<CrashPoint, 'by' | 'file'> & { readonly file?: Pick<RegExp, 'source' | 'flags'> };
+}
+
 /** Requests on the calls between containers. All others need `capture` first. */
 export type CallRequest =
   /** Starts capturing the packets on the run's bridge. */
@@ -118,6 +126,9 @@ export type FileRequest = {
 export type AgentRequest =
   | FileRequest
   | CallRequest
+  /** Counts the nodes' file operations, and holds all of them from the crash point on. */
+  | ({ readonly do: 'trap-file' } & FileTrapRequest)
+  | { readonly do: 'disarm-file'; readonly trap: number }
   /** Starts answering name lookups and relaying the connections to stubs. */
   | ({ readonly do: 'outside' } & OutsideRequest)
   /** Also relays the connections to another address. */
@@ -184,7 +195,6 @@ export type Abilities = Readonly<Record<AbilityName, Ability>>;
 /** Faults that containers do not support on any host. */
 export const impossible = {
   corruption: 'simulator only: TCP checksums would detect the corruption and retransmit',
-  'crash-point': 'simulator only: individual disk operations cannot be intercepted in a container',
   redelivery: 'simulator only: TCP discards late copies of a segment',
   'segment-reset': 'simulator only, for unmodified programs: use `reset` with `everyMs` instead',
 } as const satisfies Partial<Record<AbilityName, string>>;
@@ -194,6 +204,8 @@ export interface AgentEvent {
   /** Calls that have ended. */
   readonly calls?: readonly Call[];
   readonly sprung?: { readonly trap: number; readonly call: Call };
+  /** A trap has counted a file operation. `held` describes it if it is the crash point. */
+  readonly fileTrap?: { readonly trap: number; readonly count: number; readonly held?: string };
   /** Why no more calls will be reported. */
   readonly captureEnded?: string;
   readonly relayed?: Relayed;

@@ -13,6 +13,7 @@ import type { ClusterParts } from './injector.ts';
 const dedicatedDiskFaults: readonly Capability[] = [
   'power',
   'torn-write',
+  'crash-point',
   ...diskFaultKinds.filter((kind) => diskFaults[kind].needs === 'disk'),
 ];
 

@@ -33,7 +33,7 @@ export interface PatchedClock {
 
 /**
  * Whether a nemesis has paused the process, in which case it must stay stopped. The process state cannot show this,
- * because a traced process (`syncs.ts`) appears stopped at every system call.
+ * because a traced process (`tracer.ts`) appears stopped at every system call.
  */
 export type IsPaused = () => boolean;
 

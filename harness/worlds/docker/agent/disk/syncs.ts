@@ -1,18 +1,12 @@
 /**
- * Slow and failing disks for unmodified programs. A small ptrace tracer intercepts the node's syncs, delays them, and
- * returns a result for some without performing them. x86-64 only.
- *
- * As on Linux, the data of a failed fsync stays lost while the tracer runs: the next fsync succeeds but saves nothing
- * until the file is written again. A write to a descriptor opened with O_SYNC or O_DSYNC counts as a sync. Syncs
- * submitted through io_uring are not system calls and are not intercepted.
- *
- * The tracer fails open: when it exits, the kernel detaches its processes and they continue. While it runs, it adds a
- * few microseconds to every system call.
+ * Slow and failing disks for unmodified programs: the tracer delays a node's syncs, and answers some without performing them.
+ * A write to a descriptor that was opened with O_SYNC or O_DSYNC counts as a sync.
  */
-import { createInterface } from 'node:readline';
+import { constants } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { execa } from 'execa';
-import { perlProgram } from '../perl.ts';
+import type { CallKind } from '../tracer/system-calls.ts';
+import { type FileCall, trace } from '../tracer/tracer.ts';
+import { createFailedSyncs } from './failed-syncs.ts';
 
 export interface SyncPolicy {
   /** How long each sync is delayed, in seconds. */
@@ -59,36 +53,52 @@ export async function holdSync(pids: readonly number[], limitMs = 1000): Promise
   }
 }
 
+const syncKinds: readonly CallKind[] = ['sync', 'sync-all', 'write-back'];
+const metadataKinds: readonly CallKind[] = ['truncate', 'rename', 'link', 'remove'];
+
 /** Resolves when all threads of the processes are traced. Threads created later are traced too. */
-export async function traceSyncs(pids: readonly number[], policy: SyncPolicy): Promise<SyncTracer> {
-  if (process.arch !== 'x64') throw new Error(`sync tracing needs x86-64, but this host is ${process.arch}`);
-  const tracer = execa('perl', [...perlProgram('syncs'), ...pids.map(String)], {
-    stdin: 'pipe',
-    stdout: 'pipe',
-    reject: false,
-    buffer: { stdout: false },
-  });
-  const exited = tracer.then(({ stderr, shortMessage }) => stderr?.split('\n')[0] || shortMessage || 'no output');
-  const pending: ((counts: SyncCounts) => void)[] = [];
-  createInterface({ input: tracer.stdout }).on('line', (line) => {
-    const [threads = 0, syncs = 0, refused = 0, empty = 0] = line.split(' ').map(Number);
-    pending.shift()?.({ threads, syncs, refused, empty });
-  });
-  tracer.stdin.on('error', () => {});
-  const handle = ({ delay, overrides, onlySyncs, metadata }: SyncPolicy): Promise<SyncCounts> =>
-    new Promise((resolve, reject) => {
-      pending.push(resolve);
-      void exited.then((why) => reject(new Error(`the sync tracer exited: ${why}`)));
-      const pairs = overrides.flatMap(({ share, answer }) => [share, answer]);
-      tracer.stdin.write(`${[delay, onlySyncs ? 0 : 1, metadata ? 1 : 0, ...pairs].join(' ')}\n`);
-    });
-  const first = await handle(policy);
-  return {
-    first,
-    handle,
-    async stop() {
-      tracer.stdin.end();
-      await exited;
+export async function traceSyncs(pids: readonly number[], initial: SyncPolicy): Promise<SyncTracer> {
+  let policy = initial;
+  const counts = { syncs: 0, refused: 0, empty: 0 };
+  const failures = createFailedSyncs();
+
+  /** Counts a sync. Returns its result, or undefined if it is to be performed. */
+  function decide(call: FileCall): number | undefined {
+    counts.syncs++;
+    const consequence = call.kind === 'sync' ? failures.consequenceFor(call) : undefined;
+    // A write cannot be acknowledged without performing it.
+    const possible = policy.overrides.filter(({ answer }) => answer < 0 || call.kind !== 'write');
+    const drawn = possible.find(({ share }) => Math.random() < share);
+    const answer = consequence === 'error' ? -constants.errno.EIO : drawn?.answer;
+    if (answer !== undefined) {
+      counts.refused++;
+      if (answer < 0 && call.kind === 'sync') failures.failed(call);
+      return answer;
+    }
+    if (consequence === undefined) return undefined;
+    counts.empty++;
+    return 0;
+  }
+
+  const tracing = await trace(pids, {
+    kinds: [...syncKinds, ...metadataKinds, 'write', 'allocate', 'close'],
+    async onCall(call, stopped) {
+      const { kind } = call;
+      if (kind === 'close') return failures.closed(call);
+      if (!syncKinds.includes(kind)) failures.written(call);
+      const isSync = syncKinds.includes(kind) || (call.isSynced && !policy.onlySyncs);
+      const answer = isSync ? decide(call) : undefined;
+      const isSlow = policy.delay > 0 && (isSync || (policy.metadata && metadataKinds.includes(kind)));
+      if (isSlow) await Promise.race([sleep(policy.delay * 1000, undefined, { ref: false }), stopped]);
+      if (answer !== undefined) await call.answer(answer);
     },
+  });
+  return {
+    first: { threads: await tracing.countThreads(), syncs: 0, refused: 0, empty: 0 },
+    async handle(next) {
+      policy = next;
+      return { threads: await tracing.countThreads(), ...counts };
+    },
+    stop: tracing.stop,
   };
 }
