@@ -1,5 +1,6 @@
 /** A world is the backend that a run executes in. It provides a clock, a cluster and client connections. */
 
+import type { TracedStore } from '../disks/traced-store.ts';
 import type { Cluster } from '../faults/cluster.ts';
 import type { Recorder } from '../history/history.ts';
 import type { Secrets } from '../secrets/secrets.ts';
@@ -10,6 +11,8 @@ import type { Nanos, NodeId, VariantSettings, WorldKind } from './types.ts';
 export interface World {
   readonly kind: WorldKind;
   readonly cluster: Cluster;
+  /** Only with `WorldOptions.tracesStore`. */
+  readonly tracedStore?: TracedStore;
   /** Nanoseconds since the run started. */
   now(): Nanos;
   /** Runs `action` at `time` or later, never earlier. */
@@ -42,6 +45,8 @@ export interface WorldOptions {
   readonly messages: boolean;
   /** The nemeses that the run may inject besides those of its schedule. */
   readonly laterNemeses?: readonly string[];
+  /** Start no node, and leave that to `World.tracedStore`. Containers only. */
+  readonly tracesStore?: boolean;
   /** Simulator only. */
   readonly fork?: Fork;
   /** Occasionally stall nodes in the middle of a handler. Simulator only. Default: false. */

@@ -275,7 +275,7 @@ function agentContainer({
       // For namespaces and loop devices, packet filters and capture, process memory, signals, and the files and limits
       // of the node's user. SYS_TIME is never granted.
       CapAdd: [
-        ...['SYS_ADMIN', 'NET_ADMIN', 'NET_RAW', 'SYS_PTRACE', 'KILL'],
+        ...['SYS_ADMIN', 'SYS_CHROOT', 'NET_ADMIN', 'NET_RAW', 'SYS_PTRACE', 'KILL'],
         ...['DAC_OVERRIDE', 'CHOWN', 'FOWNER', 'FSETID', 'SETUID', 'SETGID'],
       ],
       SecurityOpt: ['seccomp=unconfined', 'apparmor=unconfined', 'label=disable'],

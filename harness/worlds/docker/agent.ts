@@ -22,8 +22,12 @@ import {
   type AgentRequest,
   agentSocket,
   heartbeatTimeoutMs,
+  type StoreRequests,
 } from './agent/protocol.ts';
 import { removeRun } from './agent/removal.ts';
+import { launcherFiles } from './agent/store/launcher.ts';
+import { probeXfs } from './agent/store/real-disk.ts';
+import { openStore } from './agent/store/store.ts';
 import { reason } from './agent/tool-errors.ts';
 import { createCrashTraps } from './agent/tracer/crash-traps.ts';
 
@@ -48,6 +52,7 @@ let lastMessageAt = performance.now();
 let lastCheckAt = performance.now();
 let shuttingDown = false;
 let capture: Capture | undefined;
+let store: StoreRequests | undefined;
 let relay: Relay | undefined;
 
 if (process.env.PITCHPOLE_ORPHANED === '1') void abandon('the controller of this run is gone');
@@ -124,6 +129,17 @@ async function perform(request: AgentRequest): Promise<Omit<AgentReply, 'id'>> {
     case 'disarm-file':
       await crashTraps.disarm(request.trap);
       return {};
+    case 'examine-xfs':
+      await probeXfs();
+      return {};
+    case 'launcher-files':
+      return { files: await launcherFiles() };
+    case 'open-store':
+      store = await openStore(await faults.pidOf(request.node), request.folder);
+      return {};
+    case 'store':
+      if (store === undefined) throw new Error('no store is open');
+      return { result: await Reflect.apply(store[request.method], store, request.values) };
     case 'adopt':
       await faults.adopt(request.nodes);
       return {};

@@ -10,7 +10,7 @@ import type { ImageRecipe, SystemContainer } from '../../core/model/target.ts';
 import type { WorldKind } from '../../core/model/types.ts';
 import { defined } from '../../core/util/defined.ts';
 import { diskFaultKinds, diskFaults } from './agent/disk/disk-faults.ts';
-import { type Ability, impossible } from './agent/protocol.ts';
+import { type Abilities, type Ability, impossible } from './agent/protocol.ts';
 import { type AgentLink, startAgent } from './agent-link.ts';
 import { connectEngine, type Engine, reasonOf, requireEngine } from './engine/engine.ts';
 import { resourcesOf } from './engine/resources.ts';
@@ -195,6 +195,7 @@ async function examineAgent(engine: Engine, image: string): Promise<Diagnosis[]>
         { name: 'fault agent', ok: true, means: 'starts and responds' },
         ...Object.entries(abilities).map(([name, ability]) => diagnoseFault(name as Capability, ability)),
         await examineCalls(agent),
+        await examineCrashStates(agent, abilities),
       ];
     } finally {
       await agent.finish();
@@ -204,6 +205,31 @@ async function examineAgent(engine: Engine, image: string): Promise<Diagnosis[]>
     const means = reasonOf(error);
     return [{ name: 'fault agent', ok: false, means, remedy: agentRemedy(means) }];
   }
+}
+
+/** Exported for its test. */
+export async function examineCrashStates(
+  agent: Pick<AgentLink, 'ask'>,
+  { 'disk-slow': tracer, power }: Partial<Abilities>,
+): Promise<Diagnosis> {
+  const row = { name: 'crash-states', world: 'docker' } as const;
+  const lacking = (means: string, remedy: string): Diagnosis => ({ ...row, ok: false, optional: true, means, remedy });
+  if (tracer !== undefined && 'reason' in tracer)
+    return lacking(tracer.reason, 'It needs x86-64 and SYS_PTRACE; without them, this pattern is skipped.');
+  if (power !== undefined && 'reason' in power)
+    return lacking(power.reason, 'It needs loop devices and ext4; without them, its findings stay suspicions.');
+  return agent.ask({ do: 'examine-xfs' }).then(
+    () => ({
+      ...row,
+      ok: true,
+      means: 'ptrace records file operations, and ext4 and XFS on a loop device repeat a failure',
+    }),
+    (error: unknown) =>
+      lacking(
+        reasonOf(error),
+        'Load the kernel module `xfs`; without it, what ext4 does not repeat stays a suspicion.',
+      ),
+  );
 }
 
 function examineCalls(agent: AgentLink): Promise<Diagnosis> {

@@ -5,7 +5,7 @@ import { afterEach, expect, test, vi } from 'vitest';
 import type { Target } from '../../core/model/target.ts';
 import type { Abilities } from './agent/protocol.ts';
 import { type AgentLink, startAgent } from './agent-link.ts';
-import { agentRemedy, diagnoseFault } from './doctor.ts';
+import { agentRemedy, diagnoseFault, examineCrashStates } from './doctor.ts';
 import { drain, requireEngine } from './engine/engine.ts';
 import { limitsOf, resourcesOf } from './engine/resources.ts';
 import { capabilitiesOf } from './faults/capabilities.ts';
@@ -152,4 +152,14 @@ test('the pull policy and the platform decide whether an image is pulled', async
   await requireExternalImage('local', { engine }, { pull: 'always' });
   await requireExternalImage('local', { engine }, { platform: 'linux/arm64' });
   expect(pulls()).toEqual([expect.any(String), expect.stringContaining('arm64')]);
+});
+
+test('doctor says what `crash-states` lacks, and what follows from that', async () => {
+  const withoutXfs = { ask: () => Promise.reject(new Error('the kernel has no XFS')) };
+  const hosts = [{ 'disk-slow': { reason: 'no ptrace' } }, { power: { reason: 'no loop device' } }, {}];
+  expect(await Promise.all(hosts.map((abilities) => examineCrashStates(withoutXfs, abilities)))).toMatchObject([
+    { ok: false, means: 'no ptrace', remedy: expect.stringContaining('skipped') },
+    { ok: false, means: 'no loop device', remedy: expect.stringContaining('suspicions') },
+    { ok: false, means: 'the kernel has no XFS', remedy: expect.stringContaining('`xfs`') },
+  ]);
 });

@@ -42,6 +42,7 @@ import { createPhases, type Phases } from './phases.ts';
 import { createRedirect } from './redirect/redirect.ts';
 import type { Stack } from './redirect/stack.ts';
 import { createRunClock, measureEngineOffset, type RunClock } from './run-clock.ts';
+import { createTracedStore } from './store/traced-store.ts';
 import { createOutside } from './stubs/outside.ts';
 
 export interface DockerOptions {
@@ -88,7 +89,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
   const malfunctions = createMalfunctions(recorder, clock);
   const logs = createLogCollector(options, prepared, clock, logOf, malfunctions);
   const calls =
-    target.system?.recordCalls === true
+    target.system?.recordCalls === true && !options.tracesStore
       ? createCallRecording({ run, recorder, clock, progress, mask: logs.mask })
       : undefined;
   const parts = {
@@ -146,24 +147,22 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
         agent = link;
       },
     });
-    const { nodes, mainPort, proof } = started;
+    const { nodes, mainPort } = started;
     const byId = new Map(nodes.map((node) => [node.id, node]));
     containers = [...nodes, ...started.helpers];
     const connect = connectionsTo(options, started, clock, http, { run, engine, labels, outside });
     const connection: World['connection'] = (process, node) =>
       logs.traced({ ...connect(process, node), ...defined({ stubs: outside?.stubs }) });
-    const clientNode = Object.keys(roles).find((id) => roles[id] === (target.clientRole ?? roles[id]));
-    if (clientNode !== undefined) await target.prepare?.(connection(0, clientNode), recorder.header.workload);
+    const setUp = (): Promise<void> => prepareTarget(options, connection);
+    const tracedStore = options.tracesStore ? createTracedStore(options, started, clock, setUp) : undefined;
+    if (tracedStore === undefined) await setUp();
     phases.end('setup');
     await watchLinks(started);
     await calls?.begin();
     clock.begin(await measureEngineOffset(started.agent));
     phases.end('fault agent');
     options.onTimed?.('started', phases);
-    for (const { id: node } of nodes) recorder.event({ at: 0, node, kind: 'started' });
-    if (proof !== undefined && nodes[0] !== undefined) {
-      recorder.event({ at: 0, node: nodes[0].id, kind: 'note', name: assembledNote, data: proof });
-    }
+    recordStart(options, started);
     const cluster = createCluster({
       target,
       variant,
@@ -188,6 +187,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     return {
       kind: 'docker',
       runId: run,
+      ...defined({ tracedStore }),
       cluster: started.tasks.exemptIn(outside?.stubs.addTo(withCalls) ?? withCalls),
       now: clock.now,
       at: clock.at,
@@ -207,6 +207,18 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     await close().catch(() => {});
     throw outside?.failure() ?? outside?.distrust() ?? startupError(target.name, error);
   }
+}
+
+function recordStart({ recorder }: WorldOptions, { nodes, proof }: Started): void {
+  for (const { id: node } of nodes) recorder.event({ at: 0, node, kind: 'started' });
+  if (proof !== undefined && nodes[0] !== undefined) {
+    recorder.event({ at: 0, node: nodes[0].id, kind: 'note', name: assembledNote, data: proof });
+  }
+}
+
+async function prepareTarget({ target, roles, recorder }: WorldOptions, connect: World['connection']): Promise<void> {
+  const clientNode = Object.keys(roles).find((id) => roles[id] === (target.clientRole ?? roles[id]));
+  if (clientNode !== undefined) await target.prepare?.(connect(0, clientNode), recorder.header.workload);
 }
 
 /** How clients reach nodes and helpers: through their published ports on loopback. */

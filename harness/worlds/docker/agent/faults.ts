@@ -173,6 +173,7 @@ function laneOf(request: AgentRequest, journal: Journal): LaneName {
     case 'finish':
       return 'both';
     case 'links':
+    case 'store':
     case 'capture':
     case 'outside':
     case 'listen':

@@ -3,6 +3,8 @@
  * Every request except `beat` and `relay` gets a reply with the same id. Lines without an id are events.
  */
 
+import type { Disk } from '../../../core/disks/disk.ts';
+import type { StoreDisk } from '../../../core/disks/traced-store.ts';
 import type {
   CallPoint,
   Capability,
@@ -123,12 +125,32 @@ export type FileRequest = {
   | { readonly do: 'write-files'; readonly changes: readonly FileChange[] }
 );
 
+/** What can be asked about a node whose container runs the launcher. The times of a trace are on the agent's clock. */
+export interface StoreRequests extends StoreDisk {
+  start(): Promise<void>;
+  signal(name: NodeJS.Signals): Promise<void>;
+  /** Resolves to whether the node listens. */
+  awaitPort(port: number, limitMs: number): Promise<boolean>;
+  /** Resolves to the exit code, or to undefined if the node still runs. Rejects if its recording has failed. */
+  awaitExit(limitMs: number): Promise<number | undefined>;
+  /** An archive is in Base64. */
+  pack(disk: Disk): Promise<string>;
+  unpack(archive: string): Promise<Disk>;
+}
+
 export type AgentRequest =
   | FileRequest
   | CallRequest
   /** Counts the nodes' file operations, and holds all of them from the crash point on. */
   | ({ readonly do: 'trap-file' } & FileTrapRequest)
   | { readonly do: 'disarm-file'; readonly trap: number }
+  /** Returns `files`. */
+  | { readonly do: 'launcher-files' }
+  | { readonly do: 'open-store'; readonly node: NodeId; readonly folder: string }
+  /** Returns `result`. It needs `open-store` first. */
+  | { readonly do: 'store'; readonly method: keyof StoreRequests; readonly values: readonly unknown[] }
+  /** Fails if the kernel has no XFS. */
+  | { readonly do: 'examine-xfs' }
   /** Starts answering name lookups and relaying the connections to stubs. */
   | ({ readonly do: 'outside' } & OutsideRequest)
   /** Also relays the connections to another address. */
@@ -220,6 +242,8 @@ export interface AgentReply {
   readonly scan?: FolderScan;
   readonly inUse?: readonly string[];
   readonly device?: string;
+  readonly files?: Readonly<Record<string, string>>;
+  readonly result?: unknown;
   readonly connections?: number;
   readonly listeners?: readonly OpenPort[];
   readonly links?: readonly LinkTraffic[] | undefined;

@@ -2,19 +2,21 @@
 import type { SystemContainer } from '../../../core/model/container.ts';
 import type { NodeId } from '../../../core/model/types.ts';
 import type { WorldOptions } from '../../../core/model/world.ts';
-import { HarnessError } from '../../../core/util/errors.ts';
+import { errorMessage, HarnessError } from '../../../core/util/errors.ts';
 import { type Helpers, helpersOf } from '../../common/helpers.ts';
 import { type EngineResources, resourcesOf } from '../engine/resources.ts';
 import { sweep } from '../engine/sweep.ts';
 import { completeAllMounts } from '../storage/volumes-from.ts';
 import { buildImages } from './compose-build.ts';
-import { baseImage } from './images.ts';
+import { baseImage, targetImage } from './images.ts';
 import type { ImageOptions } from './pull.ts';
 import { resolveImage } from './resolve.ts';
 
 export interface Preparation {
-  /** The reference of the image that the fault agent runs on. */
+  /** The reference of the base image. */
   readonly base: string;
+  /** That of the image that the fault agent runs on. */
+  readonly agentImage: string;
   /** Resolves the `image` of a setting to a reference. */
   imageOf(name: string): string;
   /** Builds or pulls another image if necessary, for an upgrade, and returns its reference. */
@@ -40,7 +42,8 @@ export async function prepare(
     variant,
     roles,
     skipSweep,
-  }: Pick<WorldOptions, 'target' | 'variant' | 'roles'> & { readonly skipSweep?: boolean },
+    tracesStore,
+  }: Pick<WorldOptions, 'target' | 'variant' | 'roles' | 'tracesStore'> & { readonly skipSweep?: boolean },
   images: ImageOptions,
 ): Promise<Preparation> {
   const { engine, progress } = images;
@@ -74,6 +77,7 @@ export async function prepare(
   }
   return {
     base,
+    agentImage: tracesStore ? await withXfsTools(base, images) : base,
     // The nodes of a mechanism run on the base image.
     imageOf: (name) => references.get(name) ?? base,
     requireImage: async (name) => (await resolveImage(system, name, images)).reference,
@@ -83,4 +87,12 @@ export async function prepare(
     all,
     isBehind: (id) => id in helpers || (system !== undefined && clientRole !== undefined && roles[id] !== clientRole),
   };
+}
+
+/** They depend on Python, so the base image does without them. A failure that then needs XFS stays a suspicion. */
+function withXfsTools(base: string, images: ImageOptions): Promise<string> {
+  return targetImage({ name: 'xfs-tools', packages: ['xfsprogs'] }, images).catch((error: unknown) => {
+    images.progress?.(errorMessage(error));
+    return base;
+  });
 }

@@ -47,6 +47,8 @@ export interface ContainerNode {
   detach(): void;
   /** The log line that best explains the last exit, or an empty string. */
   lastOutput(): string;
+  /** Leaves the lines so far out of `lastOutput`. */
+  forgetOutput(): void;
   /** The number of lines that the container has written. */
   lines(): number;
   readonly secrets: Secrets;
@@ -191,6 +193,7 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
       attachment?.detach();
     },
     lastOutput: output.summary,
+    forgetOutput: output.forget,
     lines: output.count,
     secrets: listener.secrets,
     redact: parts.redact,

@@ -1,4 +1,5 @@
 /** Creates the containers of a run. */
+
 import type Docker from 'dockerode';
 import type { SystemContainer } from '../../../core/model/container.ts';
 import type { NodeId } from '../../../core/model/types.ts';
@@ -8,6 +9,7 @@ import { type NodeSettings, ports, settingsVariable } from '../entry/settings.ts
 import { type PackedFile, tarball } from '../images/tarball.ts';
 import { defaultDataFolder } from '../storage/mounts.ts';
 import type { Bind } from '../storage/volumes.ts';
+import { withLauncher } from '../store/launched.ts';
 import type { OutsideAccess } from '../stubs/outside.ts';
 import { createTrusting } from '../stubs/trust.ts';
 import { type ContainerNodeParts, createContainerNode } from './container-node.ts';
@@ -31,6 +33,8 @@ export interface FleetOptions extends Pick<ContainerNodeParts, 'engine' | 'liste
   readonly labels: Record<string, string>;
   readonly network: string;
   readonly isolated: boolean;
+  /** See `WorldOptions.tracesStore`. */
+  readonly tracesStore?: boolean;
   readonly outside: OutsideAccess | undefined;
   readonly progress: ((text: string) => void) | undefined;
   readonly resources: EngineResources;
@@ -56,9 +60,10 @@ export async function createNode(id: NodeId, setting: SystemContainer, options: 
   ];
   const createFrom = async (image: string) => {
     const warn = (text: string) => progress?.(`${id}: ${text}`);
+    const usual = containerOptions(setting, image, placement);
     const made = await createTrusting(
       engine,
-      containerOptions(setting, image, placement),
+      options.tracesStore ? await withLauncher(engine, usual) : usual,
       options.outside?.authority,
       warn,
     );
@@ -71,6 +76,7 @@ export async function createNode(id: NodeId, setting: SystemContainer, options: 
     return made.container;
   };
   const { container, installTrust } = await createFrom(options.imageOf(setting.image));
+  if (options.tracesStore) await installTrust();
   const { secrets } = options.listener;
   if (program === undefined) learnContainer(secrets, { ...setting, environment: await environmentOf(container) });
   for (const hook of [...(setting.postStart ?? []), ...(setting.preStop ?? [])]) learnContainer(secrets, hook);

@@ -21,6 +21,8 @@ export interface Output {
   attach(container: Docker.Container): Promise<Attachment>;
   /** The line that best explains an exit. */
   summary(): string;
+  /** Leaves the lines so far out of the summary. */
+  forget(): void;
   count(): number;
 }
 
@@ -40,6 +42,9 @@ export function createOutput(
   let last: string[] = [];
   return {
     summary: () => lastOutputOf(last),
+    forget() {
+      last = [];
+    },
     count: () => count,
     async attach(container) {
       const stream = await container.attach({ stream: true, stdout: true, stderr: true });

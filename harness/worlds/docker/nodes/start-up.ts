@@ -25,7 +25,7 @@ import { createNetwork } from './network.ts';
 import { realClock, type StartingContainer, startingContainer } from './starting.ts';
 
 export interface StartUpOptions
-  extends Pick<WorldOptions, 'target' | 'variant' | 'roles' | 'seed' | 'signal' | 'recorder'> {
+  extends Pick<WorldOptions, 'target' | 'variant' | 'roles' | 'seed' | 'signal' | 'recorder' | 'tracesStore'> {
   readonly engine: Engine;
   readonly apiVersion: string;
   readonly run: string;
@@ -62,8 +62,8 @@ export interface Started {
 type ExaminedAgent = Pick<Started, 'agent' | 'abilities'>;
 
 export async function startUp(options: StartUpOptions): Promise<Started> {
-  const { engine, run, prepared, disks, target, http, phases } = options;
-  const started = startAgent({ engine, run, image: prepared.base, disks });
+  const { engine, run, prepared, disks, target, http, phases, tracesStore = false } = options;
+  const started = startAgent({ engine, run, image: prepared.agentImage, disks: disks || tracesStore });
   const examined = started.then(async (agent) => {
     options.onAgent(agent);
     const { abilities } = await agent.ask({ do: 'examine' });
@@ -81,7 +81,9 @@ export async function startUp(options: StartUpOptions): Promise<Started> {
     tasks,
     onReady: phases.ready,
   };
-  const launching = create({ ...options, listener }, started, examined).then((all) => startAll(procedure, all));
+  const launching = create({ ...options, listener }, started, examined).then((all) =>
+    tracesStore ? Promise.all(all.values()) : startAll(procedure, all),
+  );
   // Wait for both even if one fails: nothing may appear after the run has been removed.
   await Promise.allSettled([examined, launching]);
   const [{ agent, abilities }, containers] = [await examined, await launching.catch(explainRefusal)];
@@ -92,7 +94,7 @@ export async function startUp(options: StartUpOptions): Promise<Started> {
   const places = nodes.map(({ id, container, address }) => [id, { container: container.id, address }] as const);
   await agent.ask({ do: 'adopt', nodes: Object.fromEntries(places) });
   phases.end('fault agent');
-  const proof = await untilAssembled(procedure, containers);
+  const proof = tracesStore ? undefined : await untilAssembled(procedure, containers);
   if (!isSystem(target)) await untilLinked(options, nodes, http);
   phases.end('cluster');
   const mainPort = (node: NodeId): number | undefined => containers.find(({ id }) => id === node)?.mainPort;

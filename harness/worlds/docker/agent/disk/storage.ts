@@ -103,7 +103,7 @@ export async function empty(dataPath: string): Promise<Evidence> {
 }
 
 /** Other mounts inside the data folder of a running node, such as a configuration file. They are not part of its data. */
-function mountsBelow(dataPath: string): string[] {
+export function mountsBelow(dataPath: string): string[] {
   const [root, pid] = /^\/proc\/(\d+)\/root/.exec(dataPath) ?? [];
   if (root === undefined) return [];
   const unescaped = (path: string): string =>

@@ -51,7 +51,7 @@ export function writeChange(root: number, { path, entry }: FileChange): void {
   });
 }
 
-function setRights(descriptor: number, { uid, gid, mode }: FileEntry): void {
+export function setRights(descriptor: number, { uid, gid, mode }: Pick<FileEntry, 'uid' | 'gid' | 'mode'>): void {
   fchownSync(descriptor, uid, gid);
   fchmodSync(descriptor, mode);
 }

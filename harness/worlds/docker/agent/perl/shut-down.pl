@@ -1,4 +1,4 @@
-# Shuts down the ext4 file system of a folder without flushing it.
+# Shuts down the ext4 or XFS file system of a folder without flushing it.
 # In Perl because Node.js cannot call ioctl(2), and Debian's only tool for this depends on Python.
 use strict;
 open(my $folder, '<', $ARGV[0]) or die "$!\n";

@@ -1,0 +1,69 @@
+/**
+ * A disk as a `.tar.gz`. Its folder `data` has only what the run has written: the pages from before the first start may be the
+ * user's own data. `inherited.json` says where those belong, and a replay takes them from its own data folder.
+ */
+
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { execa } from 'execa';
+import {
+  type Content,
+  type Disk,
+  diskOf,
+  emptyFile,
+  type FileId,
+  numbered,
+  type PageId,
+  pathOfFile,
+  withChange,
+} from '../../../../core/disks/disk.ts';
+import { Folder } from './folder.ts';
+import { Mirror } from './mirror.ts';
+import type { Pages } from './pages.ts';
+
+const scratch = '/journal/archive';
+const manifest = 'inherited.json';
+
+/** Returns the archive in Base64. @param lastInherited the pages up to this one were there before the first start */
+export async function pack({ names, files }: Disk, pages: Pages, lastInherited: PageId): Promise<string> {
+  const part = (file: FileId, isInherited: boolean): Content => {
+    const { size, pages: all } = files[file] as Content;
+    const chosen = numbered(all).filter(([, id]) => (isInherited ? id <= lastInherited : id > lastInherited));
+    return { size, pages: Object.fromEntries(chosen) };
+  };
+  const has = (file: FileId, isInherited: boolean): boolean => numbered(part(file, isInherited).pages).length > 0;
+  const written = Object.entries(names).filter(
+    ([, { file }]) => file === undefined || has(file, false) || !has(file, true),
+  );
+  emptyScratch();
+  mkdirSync(`${scratch}/data`);
+  new Folder(scratch, 'data').lay(
+    diskOf(Object.fromEntries(written), (file) => part(file, false)),
+    pages,
+  );
+  writeFileSync(`${scratch}/${manifest}`, JSON.stringify(diskOf(names, (file) => part(file, true))));
+  const options = ['--create', '--sparse', '--numeric-owner', '--directory', scratch];
+  const { stdout } = await execa('tar', [...options, 'data', manifest], { encoding: 'buffer' });
+  return gzipSync(stdout).toString('base64');
+}
+
+export async function unpack(archive: string, pages: Pages): Promise<Disk> {
+  emptyScratch();
+  await execa('tar', ['--extract', '--directory', scratch], { input: gunzipSync(Buffer.from(archive, 'base64')) });
+  const inherited: Disk = JSON.parse(
+    new Folder(scratch).withFile(`./${manifest}`, (file) => readFileSync(file, 'utf8')),
+  );
+  const written = new Mirror(new Folder(scratch, 'data'), pages).disk();
+  return diskOf(inherited.names, (file) => {
+    const own = written.names[pathOfFile(inherited.names, file) as string]?.file;
+    return withChange(
+      own === undefined ? emptyFile : (written.files[own] as Content),
+      inherited.files[file] as Content,
+    );
+  });
+}
+
+function emptyScratch(): void {
+  rmSync(scratch, { recursive: true, force: true });
+  mkdirSync(scratch);
+}

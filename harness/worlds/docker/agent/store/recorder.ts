@@ -1,0 +1,186 @@
+/** Records what traced processes do to their data folder. It lets one call through at a time, so the trace has one order. */
+import {
+  type Changes,
+  type FileId,
+  type FileOperation,
+  type FileTrace,
+  filesIn,
+  numbered,
+  pathOfFile,
+} from '../../../../core/disks/disk.ts';
+import { type Aim, isAimedAt } from '../../../../core/disks/traced-store.ts';
+import { defined } from '../../../../core/util/defined.ts';
+import { pathIn } from '../tracer/decode.ts';
+import type { FileCall, Observer } from '../tracer/tracer.ts';
+import type { Mirror } from './mirror.ts';
+
+const onNames = ['open', 'mkdir', 'link', 'rename', 'remove', 'chmod', 'truncate'] as const;
+
+type Seen = Omit<FileOperation, 'at'>;
+
+export class Recorder implements Observer {
+  readonly kinds = [...onNames, 'write', 'allocate', 'sync', 'sync-all', 'map', 'send'] as const;
+  readonly mirror: Mirror;
+  hasReachedAim = false;
+  /** Why the recording has ended early. */
+  failure: unknown;
+  readonly #folder: string;
+  readonly #fillDisk: () => Promise<void>;
+  readonly #trace: FileTrace & { readonly operations: FileOperation[] };
+  readonly #mapped = new Set<FileId>();
+  #turn: Promise<void> = Promise.resolve();
+  #isFrozen = false;
+  /** Its `occurrence` counts down. */
+  #aim: Aim | undefined;
+
+  /** @param folder as the processes see it */
+  constructor(folder: string, mirror: Mirror, fillDisk: () => Promise<void>) {
+    this.mirror = mirror;
+    this.#folder = folder;
+    this.#fillDisk = fillDisk;
+    this.#trace = { initial: mirror.disk(), operations: [] };
+  }
+
+  onCall = async (call: FileCall, stopped: Promise<void>): Promise<void> => {
+    if (!this.#mayMatter(call)) return;
+    let isHeld = true;
+    await this.#inTurn(async () => {
+      this.#lookAt(this.#mapped);
+      if (this.#isFrozen) return;
+      await this.#record(call.kind === 'write' ? (call.refreshed() ?? call) : call);
+      isHeld = this.#isFrozen && call.kind !== 'send';
+    });
+    if (isHeld) await stopped;
+  };
+
+  aim(aim: Aim): void {
+    this.#aim = aim;
+  }
+
+  /** A process may change a mapping after its last call. */
+  afterExit = (): Promise<void> =>
+    this.#inTurn(async () => {
+      this.#lookAt(this.#mapped);
+      if (!this.#isFrozen) this.#mapped.clear();
+    });
+
+  async freeze(): Promise<FileTrace> {
+    await this.#inTurn(async () => {
+      this.#isFrozen = true;
+    });
+    if (this.failure !== undefined) throw this.failure;
+    return this.#trace;
+  }
+
+  /** The paths that differ from the trace. */
+  unseenChanges(): string[] {
+    const { names = {}, files = {} } = this.mirror.lookAtNames();
+    const changed = filesIn(this.mirror.names)
+      .filter((file) => !this.#mapped.has(file))
+      .filter((file) => file in files || hasChanges(this.mirror.lookAtFile(file)));
+    return [...Object.keys(names), ...changed.map(this.#pathOf)];
+  }
+
+  /** A path may lead into the folder through a link. An `open` elsewhere may block, as that of a pipe does. */
+  #mayMatter(call: FileCall): boolean {
+    if (call.kind === 'sync-all' || pathIn(this.#folder, call) !== undefined) return true;
+    return call.descriptor === undefined && call.kind !== 'open' && call.kind !== 'sync';
+  }
+
+  #inTurn(action: () => Promise<void>): Promise<void> {
+    this.#turn = this.#turn.then(action).catch((error: unknown) => {
+      this.failure ??= error;
+      this.#isFrozen = true;
+    });
+    return this.#turn;
+  }
+
+  async #record(call: FileCall): Promise<void> {
+    const { kind } = call;
+    // A send may block, so it is not awaited.
+    if (kind === 'send') return this.#add({ kind, path: '.' });
+    if (kind === 'sync' || kind === 'sync-all') return this.#recordSync(call, kind);
+    const onName = onNames.find((other) => other === kind);
+    if (onName !== undefined) {
+      await call.perform();
+      return this.#lookAtNames(onName);
+    }
+    const file = this.#fileOf(call);
+    if (file === undefined) return;
+    if (kind === 'write' || kind === 'allocate') await this.#recordWrite(call, kind, file);
+    else this.#mapped.add(file);
+  }
+
+  async #recordWrite(call: FileCall, kind: 'write' | 'allocate', file: FileId): Promise<void> {
+    const { range } = call;
+    const write = { kind, file, path: this.#pathOf(file), ...defined({ range }) };
+    const aim = this.#aim?.occurrence === 1 && isAimedAt(this.#aim, write) ? this.#aim : undefined;
+    if (aim?.fillsDisk) {
+      await this.#fillDisk();
+      this.#aim = undefined;
+      this.hasReachedAim = true;
+    }
+    const endsAt = aim?.endsAt;
+    const isCut = endsAt !== undefined && range !== undefined && range.from < endsAt && endsAt < range.to;
+    await (isCut ? call.performPart(endsAt - range.from) : call.perform());
+    const changes = this.mirror.lookAtFile(file, range);
+    if (hasChanges(changes)) this.#add({ ...write, ...changes });
+    if (call.isSynced) this.#add({ ...write, kind: 'sync' });
+  }
+
+  async #recordSync(call: FileCall, kind: 'sync' | 'sync-all'): Promise<void> {
+    const file = kind === 'sync' ? this.#fileOf(call) : undefined;
+    // Asynchronous writes are no system calls of their own.
+    if (file !== undefined && !this.#mapped.has(file)) this.#lookAt([file]);
+    if (this.#isFrozen) return;
+    const result = await call.perform();
+    if (result === 0) this.#add({ kind, path: this.#pathIn(call), ...defined({ file, range: call.range }) });
+  }
+
+  /** Undefined for a folder, and for a file without a name. */
+  #fileOf(call: FileCall): FileId | undefined {
+    const { stats } = call;
+    if (stats === undefined) return this.mirror.names[this.#pathIn(call)]?.file;
+    if (!stats.isFile() || stats.nlink === 0) return undefined;
+    if (this.mirror.fileWith(stats.ino) === undefined) this.#lookAtNames('open');
+    return this.mirror.fileWith(stats.ino);
+  }
+
+  #pathIn(call: FileCall): string {
+    const path = pathIn(this.#folder, call);
+    return path ? `./${path}` : '.';
+  }
+
+  #pathOf = (file: FileId): string => pathOfFile(this.mirror.names, file) as string;
+
+  #lookAtNames(kind: Seen['kind']): void {
+    const before = this.mirror.names;
+    const changes = this.mirror.lookAtNames();
+    const paths = [...Object.keys(changes.names ?? {}), ...numbered(changes.files).map(([file]) => this.#pathOf(file))];
+    const path = paths.find((one) => one in this.mirror.names) ?? paths[0];
+    if (path === undefined) return;
+    const { file } = this.mirror.names[path] ?? before[path] ?? {};
+    const isTruncation = kind === 'open' && changes.names === undefined;
+    this.#add({ kind: isTruncation ? 'truncate' : kind, path, ...defined({ file }), ...changes });
+  }
+
+  #lookAt(files: Iterable<FileId>): void {
+    if (this.#isFrozen) return;
+    // The order of changes to several mappings is not known, so they are one operation.
+    const changed = [...files].flatMap((file) => numbered(this.mirror.lookAtFile(file).files));
+    const file = changed[0]?.[0];
+    if (file !== undefined)
+      this.#add({ kind: 'store', file, path: this.#pathOf(file), files: Object.fromEntries(changed) });
+  }
+
+  #add(operation: Seen): void {
+    this.#trace.operations.push({ at: Number(process.hrtime.bigint()), ...operation });
+    if (this.#aim === undefined || !isAimedAt(this.#aim, operation)) return;
+    this.#aim = { ...this.#aim, occurrence: this.#aim.occurrence - 1 };
+    if (this.#aim.occurrence > 0) return;
+    this.hasReachedAim = true;
+    this.#isFrozen = true;
+  }
+}
+
+const hasChanges = ({ files }: Changes): boolean => files !== undefined;
