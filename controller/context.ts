@@ -1,4 +1,5 @@
 /** Everything that a command needs from the process, passed as values so that tests can replace it. */
+import type { Replayed } from '../harness/core/test/points.ts';
 import type { Reporter, Screen } from '../reports/reporter.ts';
 
 export type Variables = Readonly<Record<string, string | undefined>>;
@@ -20,6 +21,8 @@ export interface Context {
   readonly reporter?: Reporter;
   /** The tests are run to replay an earlier result, which must stay as it is. */
   readonly isFollowUp?: boolean;
+  /** The history of a test of points that this run repeats. */
+  readonly replayed?: Replayed;
 }
 
 /** The implementation of a command. It returns the exit code, or throws a HarnessError. */

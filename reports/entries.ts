@@ -5,6 +5,7 @@ import type { Anomaly } from '../harness/core/model/verdict.ts';
 import { isKnown } from '../harness/core/test/known.ts';
 import { groupsOf } from '../harness/core/util/groups.ts';
 import { earliestFirst, urgencyOf } from './blame.ts';
+import { anomalyReplay } from './kept-disk.ts';
 import {
   displayStatus,
   findingExplanation,
@@ -93,10 +94,7 @@ function violationsIn(run: RunResult, result: TestResult, finding: Finding): Vio
       status: finding.accepted !== undefined || isKnown(anomaly, result.known) ? 'known' : failed,
       name,
       text: sentence(anomaly.because),
-      replay:
-        result.sweep === undefined
-          ? testReplay(finding, result, 'fixed')
-          : pointReplay(finding, run.seed, anomaly.point),
+      replay: result.sweep === undefined ? testReplay(finding, result, 'fixed') : anomalyReplay(finding, run, anomaly),
       anomaly,
       times: same.length,
       run,

@@ -4,6 +4,7 @@ import type { ChalkInstance } from 'chalk';
 import type { Finding, SuiteResult } from '../harness/core/model/finding.ts';
 import { proofLines } from './contract.ts';
 import { openPointsOf, repeatLines, type ViolationEntry, violationsOf } from './entries.ts';
+import { diskLines } from './kept-disk.ts';
 import {
   displayStatus,
   findingBlame,
@@ -67,14 +68,16 @@ function blocksOf(finding: Finding, suite: SuiteResult): string[][] {
 }
 
 function violationLines(entry: ViolationEntry, finding: Finding): string[] {
-  const { id, name, because, comparison } = entry.anomaly;
+  const { id, name, because, comparison, reproduction = [] } = entry.anomaly;
   const replay = replayLines(entry.replay, finding);
   if (entry.result.sweep === undefined) return [entry.text, ...repeatLines(entry), ...replay];
   return [
     because,
+    ...reproduction,
     ...(comparison?.remedy ? [`The usual remedy for ${name}: ${comparison.remedy}`] : []),
     ...(id === undefined ? [] : [`finding ${id}`]),
     ...(entry.run.faults === 0 ? ['This happens without faults: the run injected none.'] : []),
+    ...diskLines(finding, entry.run, entry.anomaly),
     ...replay,
   ].map(visible);
 }

@@ -194,7 +194,10 @@ export function testReplay(
 ): string | undefined {
   if (seed === undefined) return undefined;
   const run = runOf(result, variant);
-  if (result.sweep !== undefined) return pointReplay(finding, seed, firstAnomaly(run, result)?.point);
+  if (result.sweep !== undefined) {
+    const anomaly = firstAnomaly(run, result);
+    if (anomaly?.disk === undefined) return pointReplay(finding, seed, anomaly?.point);
+  }
   if (run?.seed === seed && run.replayFile !== undefined) return storedReplay(run.replayFile, finding);
   return seedReplay(finding, selectionOf(finding.pattern, inVariant(result.test, variant)), seed);
 }

@@ -2,7 +2,7 @@
 
 import { formatCount } from '../harness/core/measure/format.ts';
 import type { Finding } from '../harness/core/model/finding.ts';
-import { type Sweep, suiteFailure } from '../harness/core/test/points.ts';
+import { type Sweep, stateTotals, suiteFailure } from '../harness/core/test/points.ts';
 import { groupsOf } from '../harness/core/util/groups.ts';
 import { plural, sentence } from './text.ts';
 
@@ -42,6 +42,7 @@ export function coverageText(sweeps: readonly Sweep[], hasFailed: boolean): stri
   const suspicions = notes.filter((note) => note.startsWith('Suspicion: ')).length;
   const untested = new Set(sweeps.flatMap(untestedRoutesOf));
   const reasons = [
+    ...stateTotals(points),
     ...(sweeps.some(({ hasUnplanned }) => hasUnplanned) ? ['more were not planned'] : []),
     ...Object.entries(suiteFailure).flatMap(([what, start]) =>
       notes.some((note) => note.startsWith(start)) ? `the suite ${what}` : [],

@@ -22,8 +22,8 @@ export function pointTables(
   const remarks = [...notes.map((note) => chalk.dim(`   ${visible(note)}`)), ...(notes.length > 0 ? [''] : [])];
   if (isListing) return [...points.map(({ id }) => visible(id)).sort(), '', ...remarks];
   if (isBrief) return remarks;
-  // A column for each route of a suite would fit no terminal.
-  if (!isVerbose && points.some(({ action }) => action.includes(' /')))
+  // A column for each route of a suite would fit no terminal, and neither would a row for each file operation.
+  if (!isVerbose && points.some(({ action, states }) => action.includes(' /') || states !== undefined))
     return [...countsByAction(points, chalk), '', ...remarks];
   const width = Math.max(0, ...points.flatMap(({ action, call }) => [action.length, visible(call).length + 2]));
   const tables = [...new Set(points.map(({ action }) => action))].flatMap((action) => {
@@ -103,7 +103,8 @@ export function pointRemarks(finding: Finding, { runs, points, notes }: NonNulla
     finding.outcome === 'FAIL' &&
     runs.length === 1 &&
     !notes.some((note) => note.startsWith('The time budget')) &&
-    points.some(({ outcome }) => outcome === 'SKIPPED');
+    // `crash-states` always goes on.
+    points.some(({ outcome, states }) => outcome === 'SKIPPED' && states === undefined);
   return [...doubts, ...(hasMore ? ['Add --keep-going to try the remaining points after a failure.'] : [])].map(
     visible,
   );

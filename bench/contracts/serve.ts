@@ -41,7 +41,17 @@ export function serve(
   ]);
   const node = fromOutside(reference.node as NodeFactory, all, adapter.shows ?? []);
   const createWorld = worldWithStubs(system?.stubs ?? [], (id) => adapter.bridges?.[all[id] ?? '']);
-  return { ...service, createWorld, kind: 'mechanism', worlds: ['sim'], node, clients: Object.fromEntries(clients) };
+  // `crash-states` needs a container.
+  const patterns = service.patterns.filter(({ contract }) => contract !== undefined);
+  return {
+    ...service,
+    patterns,
+    createWorld,
+    kind: 'mechanism',
+    worlds: ['sim'],
+    node,
+    clients: Object.fromEntries(clients),
+  };
 }
 
 const ignore = (): void => {};

@@ -12,6 +12,7 @@ import { isAcceptable } from '../../controller/results/outcome.ts';
 import { reservedIn } from '../../controller/results/own-files.ts';
 import { publish, type Request } from '../../controller/results/publish.ts';
 import { type Finding, type RunResult, type SuiteResult, shardText } from '../../harness/core/model/finding.ts';
+import type { Anomaly } from '../../harness/core/model/verdict.ts';
 import { mapRuns } from '../../harness/core/test/map-runs.ts';
 import { errorMessage, HarnessError } from '../../harness/core/util/errors.ts';
 import { readHistory, readSuite } from '../../harness/histories/store.ts';
@@ -185,12 +186,15 @@ function unfinishedOf(context: Context, runs: readonly string[]): ReadonlyMap<nu
  * @param folder the new location of the histories that replay commands refer to
  */
 function withFiles(suite: SuiteResult, pathOf: (file: string) => string, folder?: string): SuiteResult {
+  const withDisk = (anomaly: Anomaly): Anomaly =>
+    anomaly.disk === undefined ? anomaly : { ...anomaly, disk: pathOf(anomaly.disk) };
   const run = (result: RunResult): RunResult => {
     const form = (['file', 'compressedFile', 'omittedFile'] as const).find((field) => result[field] !== undefined);
     const file = form && pathOf(result[form] as string);
     const logs = Object.entries(result.logs ?? {}).map(([node, log]) => [node, pathOf(log)]);
     return {
       ...result,
+      verdicts: result.verdicts.map((verdict) => ({ ...verdict, anomalies: verdict.anomalies.map(withDisk) })),
       ...(form && { [form]: file }),
       ...(logs.length === 0 ? {} : { logs: Object.fromEntries(logs) }),
       ...(result.traceFile === undefined ? {} : { traceFile: pathOf(result.traceFile) }),

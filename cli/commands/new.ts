@@ -1,4 +1,5 @@
 /** `pitchpole new`: writes a short config file for the user's own service, which runs as it is and shows which lines to change. */
+
 import { writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import type { Context } from '../../controller/context.ts';
@@ -7,6 +8,7 @@ import * as read from '../../controller/options/values.ts';
 import { refuseForeign } from '../../controller/results/own-files.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { fromCompose, fromImage } from '../scaffold/containers.ts';
+import { storeTemplates } from '../scaffold/stores.ts';
 import { configText, type Template, workloadTemplates } from '../scaffold/templates.ts';
 
 interface Flags {
@@ -81,10 +83,13 @@ function workloadTemplate(workload: string): Template {
 }
 
 async function contractTemplate(mechanism: string): Promise<Template> {
+  const ofStore = storeTemplates.get(mechanism);
+  if (ofStore !== undefined) return ofStore;
   const { contracts } = await import('../../workloads/contracts/index.ts');
   const { functionNameOf } = await import('../../workloads/contracts/parts/definition.ts');
   const skeleton = contracts.get(mechanism)?.skeleton;
-  if (skeleton === undefined) throw read.noSuch('contract for the mechanism', mechanism, [...contracts.keys()]);
+  if (skeleton === undefined)
+    throw read.noSuch('contract for the mechanism', mechanism, [...contracts.keys(), ...storeTemplates.keys()]);
   const reference = `// All promises and hooks: node_modules/pitchpole/docs/reference/contracts.md#${mechanism}`;
   return {
     imports: [functionNameOf(mechanism)],

@@ -7,7 +7,7 @@
  */
 
 import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { withRecordedConfig } from '../../controller/configuration/replay.ts';
 import type { Context } from '../../controller/context.ts';
 import {
@@ -83,7 +83,8 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   const opened = await withCommand(context, configured, what, stored, flags);
   const recorded = stored && findTest(opened.registry, lineageOf(stored.header));
   if (stored !== undefined && recorded?.test.kind === 'points') {
-    return (await import('../replay/replay-points.ts')).replayPoints(context, opened, recorded, stored, flags);
+    const { replayPoints } = await import('../replay/replay-points.ts');
+    return replayPoints(context, opened, recorded, { history: stored, folder: dirname(path) }, flags);
   }
   const asked = resolveSettings({ ...flags, seed: undefined, variant: undefined }, context.variables, {
     ...opened.config,

@@ -70,7 +70,7 @@ export const testCommands: Commands = {
       ),
       option(
         '--implements <mechanism>',
-        "Test the service against this mechanism's failure patterns, such as consensus, lock or rate-limit",
+        "Test the service against this mechanism's failure patterns, such as consensus, lock or rate-limit. For a plain store, give key-value or queue",
       ).argParser((mechanism, earlier?: string) => (earlier === undefined ? mechanism : `${earlier},${mechanism}`)),
       option(
         '--workload <name>',

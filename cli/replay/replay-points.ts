@@ -2,8 +2,7 @@
 import type { Context } from '../../controller/context.ts';
 import type { Project } from '../../controller/lookup.ts';
 import { run } from '../../controller/running/run.ts';
-import type { History } from '../../harness/core/model/types.ts';
-import { withPoints } from '../../harness/core/test/points.ts';
+import { type Replayed, withPoints } from '../../harness/core/test/points.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { seedText } from '../../harness/core/util/random.ts';
 import type { NamedTest } from '../../harness/run/registry.ts';
@@ -13,10 +12,11 @@ export function replayPoints(
   context: Context,
   project: Project,
   named: NamedTest,
-  history: History,
+  replayed: Replayed,
   given: { readonly config?: string; readonly [name: string]: unknown },
 ): Promise<number> {
   const { target, pattern, test } = named;
+  const { history } = replayed;
   const { header } = history;
   const [name] = Object.keys(given).filter((key) => given[key] !== undefined && !accepted.includes(key));
   if (name !== undefined) {
@@ -40,7 +40,7 @@ export function replayPoints(
     ...(point.length > 0 && { point }),
     ...given,
   };
-  const followUp = { ...context, isFollowUp: true };
+  const followUp = { ...context, isFollowUp: true, replayed };
   return isCrashTest(named) && header.changed === undefined
     ? crashService(followUp, project, target, flags)
     : run(followUp, [pattern.id], flags, project);

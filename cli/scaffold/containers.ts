@@ -24,6 +24,9 @@ export const fromImage = (image: string, nodes: number, port = defaultPort): Con
   imports: [],
   clientNode: 'n1',
   path: '/',
+  ...(nodes === 1 && {
+    shortLines: [`container: () => ({ image: ${quoted(image)}, ports: [${port}], dataFolder: '/data' }),`],
+  }),
   lines: [
     '// One container for each node. They reach each other as n1, n2 and so on.',
     `nodes: ${nodes},`,

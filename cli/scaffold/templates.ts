@@ -4,6 +4,8 @@
 export interface ContainerSection {
   readonly imports: readonly string[];
   readonly lines: readonly string[];
+  /** The same in fewer lines, if that is possible. */
+  readonly shortLines?: readonly string[];
   /** One of the services that take requests. */
   readonly clientNode: string;
   /** An HTTP path that it probably serves. */
@@ -11,6 +13,8 @@ export interface ContainerSection {
 }
 
 export interface Template {
+  /** Leaves out what is optional about the containers. */
+  readonly isShort?: boolean;
   /** How many nodes take requests. Default: 1. */
   readonly nodes?: number | undefined;
   readonly imports: readonly string[];
@@ -94,15 +98,10 @@ const templates = {
 
 export const workloadTemplates: ReadonlyMap<string, Template> = new Map(Object.entries(templates));
 
-export function configText(name: string, { imports, fields }: Template, containers: ContainerSection): string {
-  const body = [
-    `name: ${quoted(name)},`,
-    '',
-    ...containers.lines,
-    "// health: '/health', // a path that returns 2xx when a node is ready (default: its port is open)",
-    '',
-    fields(containers),
-  ];
+export function configText(name: string, { imports, fields, isShort }: Template, containers: ContainerSection): string {
+  const { lines, shortLines = lines } = containers;
+  const health = "// health: '/health', // a path that returns 2xx when a node is ready (default: its port is open)";
+  const body = [`name: ${quoted(name)},`, ...(isShort ? shortLines : ['', ...lines, health, '']), fields(containers)];
   return `import { ${[...containers.imports, 'defineConfig', 'defineService', ...imports].join(', ')} } from 'pitchpole';
 
 const service = defineService({

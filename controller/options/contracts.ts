@@ -2,7 +2,7 @@
 import { formatDuration } from '../../harness/core/measure/format.ts';
 import type { Control } from '../../harness/core/model/target.ts';
 import type { Nanos } from '../../harness/core/model/types.ts';
-import { kindOfPattern } from '../../harness/core/test/test.ts';
+import { kindOfPattern, testsOf } from '../../harness/core/test/test.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import type { SelectedPattern } from '../lookup.ts';
 import { longFlagOf, type ResolvedSettings, type Settings } from './options.ts';
@@ -58,6 +58,21 @@ export function underFlags(
   const omitted = chosen.filter(({ pattern }) => kindOfPattern(pattern) === 'steps' && !filters.includes(pattern.id));
   if (omitted.length === 0 || omitted.length === chosen.length) return chosen;
   log(`Left out, because ${longFlagOf(given)} does not apply: ${omitted.map(({ pattern }) => pattern.id).join(', ')}.`);
+  return chosen.filter((one) => !omitted.includes(one));
+}
+
+/** `--list` prints a contract's scenarios without starting anything. The points of its `crash-states` need a run, so it must be named. */
+export function underList(
+  chosen: readonly SelectedPattern[],
+  filters: readonly string[],
+  { list }: Settings,
+  log: (text: string) => void,
+): readonly SelectedPattern[] {
+  const omitted = chosen.filter(
+    ({ pattern }) => !filters.includes(pattern.id) && testsOf(pattern).some(({ explore }) => explore?.tracesStore),
+  );
+  if (!list || omitted.length === chosen.length) return chosen;
+  for (const { pattern } of omitted) log(`A run also includes ${pattern.id}. Name it to list its points.`);
   return chosen.filter((one) => !omitted.includes(one));
 }
 

@@ -101,7 +101,7 @@ export const reservedIn = (folder: string, patterns: readonly string[]): string[
 
 const commonName =
   /^((result|progress|live|\.manifest)\.json(\.part)?|index\.html|junit\.xml|summary\.md|pitchpole-report\.js|mutants-.+\.html|config-start\..*(log|log\.older|trace\.json\.gz))$/;
-const runSuffix = /\.(jsonl(\.gz|\.omitted)?|log(\.older)?|trace\.json\.gz)$/;
+const runSuffix = /\.(jsonl(\.gz|\.omitted)?|log(\.older)?|trace\.json\.gz|disk\.tar\.gz)$/;
 const historySuffix = /\.(flawed|fixed|shrunk|resolved)(\.0x[\da-f]+(-\d+)?)?\.jsonl(\.gz|\.omitted)?$/;
 
 const recordStart =
@@ -146,6 +146,7 @@ function listedIn({ findings, environment }: SuiteResult): (string | undefined)[
       const { file, compressedFile, omittedFile, traceFile, logs = {} } = run;
       const regenerated = omittedFile?.replace(/\.omitted$/, '');
       names.push(file, compressedFile, omittedFile, regenerated, traceFile, ...Object.values(logs));
+      for (const { anomalies } of run.verdicts) names.push(...anomalies.map(({ disk }) => disk));
       return run;
     });
   }

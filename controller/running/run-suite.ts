@@ -126,7 +126,10 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
       store: compact?.store ?? store,
       version,
       overrides,
-      points: pointSelectionOf(hasKnownFailure ? { ...settings, keepGoing: true } : settings),
+      points: {
+        ...pointSelectionOf(hasKnownFailure ? { ...settings, keepGoing: true } : settings),
+        ...defined({ filters: request.filters, replayed: context.replayed }),
+      },
       guided,
       repeat,
       stopAtFailure: settings.seeds === undefined && !hasKnownFailure,

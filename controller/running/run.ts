@@ -17,7 +17,7 @@ import {
 } from '../lookup.ts';
 import { settleWithNames } from '../maelstrom/node-names.ts';
 import { asProgram } from '../maelstrom/options.ts';
-import { scenarioList, underFlags, withinBudget, withScenario } from '../options/contracts.ts';
+import { scenarioList, underFlags, underList, withinBudget, withScenario } from '../options/contracts.ts';
 import { overridesOf, type ResolvedSettings, type Settings } from '../options/options.ts';
 import {
   ignoredSettings,
@@ -101,10 +101,8 @@ export async function runSelection(context: Context, request: Request): Promise<
   const { project, settings, filters, shortcut } = request;
   const log = (text: string): void => context.stderr.write(`${text}\n`);
   warnOfUnknownKeys(context, project);
-  const chosen = withinBudget(
-    underFlags(withScenario(request.chosen, settings.scenario), filters, request, log),
-    settings,
-  );
+  const selected = underList(withScenario(request.chosen, settings.scenario), filters, settings, log);
+  const chosen = withinBudget(underFlags(selected, filters, request, log), settings);
   const { image, against, nodes } = settings;
   const tests = chosen.map((selected) => ({
     ...testSubject(selected, settings.world),

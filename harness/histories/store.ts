@@ -21,6 +21,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { decodeSuite, encodeSuite } from '../core/codec/results.ts';
 import type * as stored from '../core/codec/stored.ts';
+import { keptDiskSuffix } from '../core/disks/traced-store.ts';
 import type { RunResult, SuiteResult } from '../core/model/finding.ts';
 import type { Control, FailurePattern } from '../core/model/target.ts';
 import type { NodeId } from '../core/model/types.ts';
@@ -108,10 +109,10 @@ export function createStore(root: string, wanted: string, options: StoreOptions 
     saveFile: (name, content) => write(() => writeFileSync(pathOf(name), content)),
     files() {
       const prefixes = [...written].map((name) => `${logsName(name)}.`);
-      const isLog = (name: string): boolean =>
-        name.endsWith('.log') && prefixes.some((prefix) => name.startsWith(prefix));
+      const isLogOrDisk = (name: string): boolean =>
+        (name.endsWith('.log') || name.endsWith(keptDiskSuffix)) && prefixes.some((prefix) => name.startsWith(prefix));
       const traces = new Set([...written].map((name) => traceName(logsName(name))));
-      return readdirSync(folder).filter((name) => written.has(name) || traces.has(name) || isLog(name));
+      return readdirSync(folder).filter((name) => written.has(name) || traces.has(name) || isLogOrDisk(name));
     },
     saveResult(result) {
       const file = join(folder, resultName);

@@ -22,6 +22,7 @@ const maxReserve = 0.25;
 
 export class Ledger implements Supervisor {
   run = newRun();
+  timeOffBudget: Nanos = 0;
   /** By ID: the points that wait for a run of their own. */
   readonly postponed = new Map<string, PointTest['stages']>();
   readonly #options: ExploreOptions;
@@ -36,6 +37,7 @@ export class Ledger implements Supervisor {
   readonly #extra = new Set<string>();
   /** How long the last stack took to start. */
   #startTime: Nanos = 0;
+  #isOffBudget = false;
   #plans = true;
   #hasUnplanned = false;
   #account: Account = { partial: false, account: [], notes: [], details: {} };
@@ -120,8 +122,21 @@ export class Ledger implements Supervisor {
     return isAdmitted;
   }
 
-  timeLeft = (): Nanos =>
-    Math.max(0, (this.#options.budget ?? Number.POSITIVE_INFINITY) - since(this.#startedAt.test ?? 0));
+  timeLeft = (): Nanos => {
+    const { budget } = this.#options;
+    if (budget === undefined || this.#isOffBudget) return Number.POSITIVE_INFINITY;
+    return Math.max(0, budget + this.timeOffBudget - since(this.#startedAt.test ?? 0));
+  };
+
+  /** Runs work that the budget neither counts nor interrupts. */
+  offBudget<Result>(work: () => Promise<Result>): Promise<Result> {
+    const startedAt = realNow();
+    this.#isOffBudget = true;
+    return work().finally(() => {
+      this.#isOffBudget = false;
+      this.timeOffBudget += since(startedAt);
+    });
+  }
 
   interrupts(): boolean {
     if (this.timeLeft() === 0) return true;

@@ -196,7 +196,7 @@ export function defineService(definition: Service, leaderCheck?: Checker): Targe
     application?.isChecked !== false ||
     (service.faults ?? service.clients ?? service.hooks ?? service.scenario) !== undefined;
   const patterns = patternsOf({ ...service, worlds, clients, leaderCheck }, services);
-  const general =
+  const general: Pick<Target, 'patterns' | 'optionalPatterns'> =
     application && workload
       ? withPointTests({ name, worlds, patterns }, application, workload.name, hasLoadTests)
       : { patterns };
@@ -242,6 +242,9 @@ export function defineService(definition: Service, leaderCheck?: Checker): Targe
     },
     ...general,
     patterns: [...ofContracts.patterns, ...general.patterns],
+    ...(ofContracts.optionalPatterns.length > 0 && {
+      optionalPatterns: [...ofContracts.optionalPatterns, ...(general.optionalPatterns ?? [])],
+    }),
   };
 }
 

@@ -78,6 +78,12 @@ export async function runSuite(options: SuiteOptions): Promise<SuiteResult> {
     return jobsOf(suitePattern, local, options, signal, all, log);
   });
   all.before = all.done;
+  const skippedLate = (job: Job, reason: string): Finding => {
+    const untested = !runnable.some(
+      ({ target, pattern }) => target.name === job.target.name && pattern !== job.pattern,
+    );
+    return { ...skippedFinding(job, world, reason), ...(untested && { untested }) };
+  };
   const finish = (job: Job, runs: TestRuns): void => {
     const { searched, verified, paired, error, interrupted, buggy, shown } = runs;
     const evidence = { searched, verified, interrupted, ...defined({ paired: paired && withoutFiles(paired), error }) };
@@ -88,7 +94,7 @@ export async function runSuite(options: SuiteOptions): Promise<SuiteResult> {
     );
     job.state.results[job.index] = shard === undefined ? result : { ...result, evidence };
     if (--job.state.remaining > 0) return;
-    const finding = findingOf(job, world);
+    const finding = runs.sweep?.skipped === undefined ? findingOf(job, world) : skippedLate(job, runs.sweep.skipped);
     findings.set(job.pattern, finding);
     options.finding?.(finding);
   };

@@ -24,6 +24,7 @@ const seconds: Readonly<Record<string, number>> = {
   'guides/simulate-a-node-service': 35,
   'guides/test-a-configuration': 60,
   'guides/test-a-mechanism': 200,
+  'guides/test-a-store': 90,
   'guides/test-an-application': 120,
   'guides/test-your-own-system': 110,
 
@@ -55,6 +56,7 @@ const seconds: Readonly<Record<string, number>> = {
 
   'bench/checkers': 400,
   'bench/containers': 400,
+  'bench/crash-states': 60,
   'bench/models': 20,
   'bench/published': 120,
   'bench/rewind': 120,
@@ -144,6 +146,8 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/targets/mechanisms/consensus/consensus': 50,
   'containers/test/compatibility/flags/exit-codes': 30,
   'containers/test/compatibility/output': 60,
+  'containers/test/crash-states/pattern': 150,
+  'containers/test/crash-states/real-disks': 30,
   'containers/test/contracts/cli': 30,
   'containers/test/contracts/own-programs': 20,
   'containers/test/crash-coverage': 30,

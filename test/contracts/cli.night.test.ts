@@ -1,8 +1,10 @@
 /** The Raft example through the built command line, in the simulator. */
+
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { storeTemplates } from '../../cli/scaffold/stores.ts';
 import { runCli } from '../../cli/testing/run-cli.ts';
 import { contracts } from '../../workloads/contracts/index.ts';
 import { linkPackage, useProject } from '../guides/project.ts';
@@ -68,11 +70,12 @@ test("--image with a mechanism's name points to `new`", () => {
 });
 
 test('each skeleton type-checks against the package', async () => {
-  for (const mechanism of contracts.keys()) {
+  const mechanisms = [...contracts.keys(), ...storeTemplates.keys()];
+  for (const mechanism of mechanisms) {
     mkdirSync(join(project(), mechanism));
     await runCli(join(project(), mechanism), ['new', 'mine', '--implements', mechanism]);
   }
-  const files = [...contracts.keys()].map((mechanism) => `${mechanism}/pitchpole.config.ts`);
+  const files = mechanisms.map((mechanism) => `${mechanism}/pitchpole.config.ts`);
   const flags = ['--noEmit', '--strict', '--skipLibCheck', '--module', 'nodenext'];
   expect(node('', join(root, 'node_modules/typescript/bin/tsc'), ...flags, ...files)).toEqual({ status: 0, text: '' });
 });

@@ -1,8 +1,10 @@
 /** What `explain` and `new` print and write for contracts. */
+
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
+import { storeTemplates } from '../../cli/scaffold/stores.ts';
 import { runCli } from '../../cli/testing/run-cli.ts';
 import { contracts } from '../../workloads/contracts/index.ts';
 import { root } from '../testing/program.ts';
@@ -30,3 +32,15 @@ test.each([...contracts.keys()])('the skeleton for %s loads', async (mechanism) 
   const { code, out, err } = await runCli(folder, ['run', '--list']);
   expect([code, out + err]).toEqual([0, expect.stringMatching(/About [1-9]/)]);
 });
+
+test.each([...storeTemplates.keys()])(
+  'the config for a %s has at most 20 lines, and the pattern crash-states',
+  async (kind) => {
+    const folder = join(project, kind);
+    mkdirSync(folder);
+    await runCli(folder, ['new', 'mine', '--implements', kind]);
+    expect(readFileSync(join(folder, 'pitchpole.config.ts'), 'utf8').split('\n').length).toBeLessThanOrEqual(20);
+    const { code, err } = await runCli(folder, ['run', '--list']);
+    expect([code, err]).toEqual([0, expect.stringContaining('mine/crash-states')]);
+  },
+);

@@ -314,6 +314,14 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
     { command: 'npx pitchpole run', shows: /^2 PASS/m },
   ],
 
+  'test-a-store.md': [
+    { command: 'cp node_modules/pitchpole/examples/store/app/* .' },
+    { command: 'docker build -t db .' },
+    { command: 'npx pitchpole new db --implements key-value', after: 'test -s pitchpole.config.ts' },
+    { command: 'npx pitchpole run db/crash-states', exit: 1, shows: /on XFS.*not durable.*finding power\/rename:log/s },
+    { command: 'docker build -t db .' },
+    { command: 'npx pitchpole run db/crash-states', shows: /PASS.* states tried/ },
+  ],
   'test-a-mechanism.md': [
     { command: 'cp node_modules/pitchpole/examples/raft/app/* .' },
     { command: 'docker build -t kv .' },

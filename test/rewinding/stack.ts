@@ -127,6 +127,7 @@ export async function startStack(
     connect,
     sleep: cluster.sleep,
     random: createRandom(1),
+    perform: () => Promise.reject(new Error('a rewind performs no operations')),
     invoke: () => 0,
     mask: (text) => text,
   };

@@ -41,6 +41,8 @@ export interface Anomaly {
   readonly id?: string;
   /** The steps that bring it about, as lines for a person. The first line is their title. */
   readonly reproduction?: readonly string[];
+  /** The file beside the history that has the data folder as the crash left it. */
+  readonly disk?: string;
   readonly comparison?: Comparison;
   readonly counterexample?: Counterexample;
   /** A dependency cycle: each transaction must precede the next, and the last must precede the first (Adya 1999). */

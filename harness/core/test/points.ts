@@ -2,6 +2,7 @@
  * Tests that try points one at a time, such as a fault at each call of an action. A point has the same ID in every run of the same
  * application, so the suite can name it in a replay command and give it to one shard.
  */
+import { counted, formatCount } from '../measure/format.ts';
 import type { Driver } from '../model/driver.ts';
 import type { History, JsonObject, Nanos, NodeEvent } from '../model/types.ts';
 import type { Anomaly, Verdict } from '../model/verdict.ts';
@@ -23,9 +24,20 @@ export interface PointSelection {
   readonly keepGoing?: boolean;
   /** A test without a finding passes as partial if its suite failed. Otherwise it is inconclusive. */
   readonly allowSuiteFailure?: boolean;
+  /** What the user has named on the command line. */
+  readonly filters?: readonly string[];
+  readonly replayed?: Replayed;
+}
+
+/** The stored run that `pitchpole replay` was given, and the folder of its files. */
+export interface Replayed {
+  readonly history: History;
+  readonly folder: string;
 }
 
 export interface ExploreOptions extends PointSelection {
+  /** The user has asked for this very test, so it is refused if it would be skipped. */
+  readonly isNamed?: boolean;
   /** Whether this shard tries the point. */
   isOwn(id: string): boolean;
   /** @param isStep a new step has begun, which is worth a line in a log */
@@ -51,6 +63,8 @@ export interface Explore {
   readonly sharesStack?: boolean;
   /** Its runs start the user's suite, which prints to stderr. */
   readonly runsCommand?: boolean;
+  /** Its driver needs `Controls.tracedStore`. */
+  readonly tracesStore?: boolean;
 }
 
 /** Keeps track of the points over all runs of a test. */
@@ -88,6 +102,8 @@ export interface PointResult extends PointInfo {
   /** What each injection was seen to hit. */
   readonly evidence?: readonly string[];
   readonly milliseconds?: number;
+  /** In `crash-states`, a point stands for several similar states of the disk. */
+  readonly states?: { readonly tried: number; readonly all: number };
 }
 
 /** What a test tried, and what it left out. */
@@ -99,6 +115,8 @@ export interface Sweep {
   readonly hasUnplanned?: boolean;
   /** The points were only to be listed. */
   readonly isListing?: boolean;
+  /** Why the test turned out not to apply. */
+  readonly skipped?: string;
   /** Sentences that count what was observed. */
   readonly account: readonly string[];
   /** What was seen but has no points. */
@@ -177,5 +195,12 @@ export function pointTotals({ points, isListing }: Sweep): string {
   const { length } = points;
   const total = `${length} ${length === 1 ? 'point' : 'points'}`;
   if (isListing) return `${total} listed`;
-  return length === 0 ? 'no point was tried' : `${total}: ${counts.join(', ')}`;
+  return length === 0 ? 'no point was tried' : [`${total}: ${counts.join(', ')}`, ...stateTotals(points)].join('; ');
+}
+
+/** `310 of 844 states tried`, or nothing if the points have no states. */
+export function stateTotals(points: readonly PointResult[]): string[] {
+  const counts = points.flatMap(({ states }) => states ?? []);
+  const sumOf = (field: 'tried' | 'all'): number => counts.reduce((sum, count) => sum + count[field], 0);
+  return counts.length === 0 ? [] : [`${formatCount(sumOf('tried'))} of ${counted(sumOf('all'), 'state')} tried`];
 }

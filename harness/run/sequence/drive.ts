@@ -9,26 +9,37 @@ class Stopped extends Error {}
 /** @throws any error from the driver or a client */
 export async function drive(driver: Driver, mask: Controls['mask'], options: InterpreterOptions): Promise<Interpreted> {
   const { world, recorder, random, signal, open } = options;
-  const { cluster } = world;
+  const { cluster, tracedStore } = world;
   const { clientNodes = cluster.nodes } = options;
   let failure: { readonly error: unknown } | undefined;
   let doubts: readonly string[] = [];
   let isFinished = false;
 
   let processes = 0;
+  /** A client that has thrown never completes its operation. */
+  const waiting = new Set<(error: unknown) => void>();
   const failed = (error: unknown): void => {
     failure ??= { error };
+    for (const reject of waiting) reject(error);
   };
-  const { invoke, close } = createDirectClients({ world, recorder, open, failed }, () => processes++);
+  const { invoke, invokeUnrecorded, close } = createDirectClients({ world, recorder, open, failed }, () => processes++);
   const sleep: Controls['sleep'] = async (duration) => {
     await cluster.sleep(duration);
     if (isFinished || failure !== undefined || signal?.aborted === true) throw new Stopped();
   };
 
+  const perform: Controls['perform'] = (invocation, node) =>
+    new Promise((resolve, reject) => {
+      waiting.add(reject);
+      invokeUnrecorded(invocation, node, (completion) => {
+        waiting.delete(reject);
+        resolve(completion);
+      });
+    });
   const connect: Controls['connect'] = () => world.connection(-1, clientNodes[0] as NodeId);
 
   void sleep(0)
-    .then(() => driver({ cluster, clientNodes, random, recorder, invoke, connect, mask, sleep }))
+    .then(() => driver({ cluster, clientNodes, random, recorder, tracedStore, invoke, perform, connect, mask, sleep }))
     .then(
       (reasons) => {
         doubts = reasons;

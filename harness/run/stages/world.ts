@@ -20,6 +20,8 @@ export async function startWorld({ config, secrets, roles, header, recorder }: P
     messages: config.messages ?? false,
     ...defined({ fork: config.fork, signal: config.signal, logs: config.logs, stalls: header.stalls }),
     ...defined({ rules: scenario.rules, secrets, laterNemeses: scenario.steps?.nemeses }),
+    // It injects no nemesis, but its stubs must record their requests as under steps.
+    ...(config.test?.explore?.tracesStore && { tracesStore: true, laterNemeses: [] }),
   });
 }
 

@@ -1,4 +1,5 @@
 /** The contract of mechanism M7. */
+
 import { z } from 'zod';
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
@@ -8,6 +9,7 @@ import type { ContractDefinition, FunctionRule, Given } from '../parts/definitio
 import { stubsOf } from '../parts/dependency.ts';
 import { generatedPattern } from '../parts/generated/pattern.ts';
 import { namesIn } from '../parts/keys.ts';
+import { padded, unpadded } from '../parts/padding.ts';
 import { survivesPowerLoss } from '../parts/promises.ts';
 import { nodesNamed, requireNeeds } from '../parts/validation.ts';
 import { cards } from './cards.ts';
@@ -16,6 +18,7 @@ import { model } from './model.ts';
 import { type EventsOptions, type Promises, promises } from './options.ts';
 import { recover } from './scenarios/scenario.ts';
 import { acknowledgementLost, eventDelayed, eventLoss } from './scenarios/scripts.ts';
+import { store } from './store.ts';
 
 /**
  * Producers, a broker or job queue, and one group of consumers. The client nodes are the producers. Configure quick redelivery for the
@@ -46,11 +49,18 @@ const listOfIds: FunctionRule = {
     .describe('a list of event IDs, or of rows that contain them'),
 };
 
+const takenEvent = z
+  .string()
+  .transform((text) => (namesIn('event', text)[0] === text ? text : unpadded(text)))
+  .nullable()
+  .describe('the ID or the text of an event, or null');
+
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'events',
   promises,
   operations: {
-    publish: {},
+    publish: { extras: (input) => ({ text: padded(String(input)) }) },
+    take: { isOptional: true, returns: takenEvent },
     effects: listOfIds,
     deadLetters: listOfIds,
     committed: listOfIds,
@@ -61,6 +71,7 @@ export const definition: ContractDefinition<Promises> = {
   validate,
   model,
   recover,
+  store,
   patterns: [
     { ...cards.eventLoss, symptoms: ['lost-event'], scenarios: eventLoss },
     { ...cards.duplication, symptoms: ['duplicate-effect'], scenarios: [acknowledgementLost] },
@@ -89,8 +100,26 @@ implements: events({
 
 function validate(given: Given<Promises>): void {
   requireNeeds('events', given, { repairsTornWrites: [survivesPowerLoss] });
-  const { promises: promised, service, has } = given;
+  if (given.has('take')) validateQueue(given);
+  else validateConsumers(given);
+}
+
+function validateQueue({ promises: promised, has }: Given<Promises>): void {
+  const [other] = [
+    ...(['consumers', 'dependency', 'skipsPoison', 'rebuilds'] as const).filter((name) => promised[name]),
+    ...['effects', 'deadLetters', 'committed', 'poison', 'replay'].filter(has),
+  ];
+  if (other !== undefined)
+    throw mistake(
+      `\`events\` cannot use \`${other}\` with \`take\`, which makes the client the only consumer.`,
+      'Remove one of them.',
+    );
+}
+
+function validateConsumers({ promises: promised, service, has }: Given<Promises>): void {
   const { consumers, dependency, delivery, skipsPoison, rebuilds, survives } = promised;
+  if (consumers === undefined)
+    throw mistake('`events` needs the promise `consumers`.', `Give ${promises.shape.consumers.unwrap().description}.`);
   nodesNamed(service, 'consumers', consumers);
   if (dependency !== undefined) stubsOf(service, 'dependency', dependency);
   else if (!has('effects'))

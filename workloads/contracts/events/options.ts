@@ -12,9 +12,11 @@ export interface EventsOptions extends WithHooks<EventsHooks>, WithDisk, Stated<
 }
 
 interface EventsClient {
-  /** Publishes an event about `key`. `input` is its ID, such as `event0001`. Late in a long run, it has nine digits. */
-  publish(call: ContractCall<string>): Promise<unknown>;
-  /** Returns one item for each effect of all consumers, oldest first: the event's ID, or a row that contains it. Required without `dependency`. */
+  /** Publishes an event about `key`. `input` is its ID, such as `event0001`. Late in a long run, it has nine digits. `text` is the ID with up to 40 KB of padding. */
+  publish(call: ContractCall<string> & { readonly text: string }): Promise<unknown>;
+  /** For a queue without `consumers`: removes the next event and returns its ID or text, or null if there is none. Only `crash-states` tests such a queue. */
+  take?(call: ContractCall): Promise<string | null | undefined>;
+  /** Returns one item for each effect of all consumers, oldest first: the event's ID, or a row that contains it. Required without `dependency` or `take`. */
   effects?(call: ContractCall): Promise<readonly unknown[]>;
   /** Returns the events that the consumers gave up on, in the same form. They do not count as lost. */
   deadLetters?(call: ContractCall): Promise<readonly unknown[]>;
@@ -30,8 +32,8 @@ interface EventsHooks {
 }
 
 const fields = {
-  /** The nodes or services that handle the events, such as `['worker']`. */
-  consumers: nodeNames,
+  /** The nodes or services that handle the events, such as `['worker']`. Required without `take`. */
+  consumers: nodeNames.optional(),
   /** The stub that a consumer calls with the ID of each event, such as `'mail'` or `'mail POST /send'`. Without `effects`, that call is the effect. */
   dependency: dependency.optional(),
   /** How often an acknowledged event takes effect, also if a consumer fails. Calls with the same `idempotencyKey` of the stub count once. */

@@ -1,21 +1,26 @@
 /** The contract of mechanism M18. */
+
 import { z } from 'zod';
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
+import { mistake } from '../../../harness/service/mistakes.ts';
 import { contractOf } from '../parts/contract.ts';
-import { type ContractDefinition, needsHook } from '../parts/definition.ts';
+import { type ContractDefinition, type Given, needsHook, needsOperation } from '../parts/definition.ts';
 import { generatedPattern } from '../parts/generated/pattern.ts';
-import { survivesPowerLoss } from '../parts/promises.ts';
+import { survivesKill, survivesPowerLoss } from '../parts/promises.ts';
 import { requireNeeds } from '../parts/validation.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';
 import { candidates, model } from './model.ts';
-import { type IndexOptions, type Promises, promises } from './options.ts';
+import { type IndexedRow, type IndexOptions, type Promises, promises } from './options.ts';
 import { scenarios } from './scenarios/scripts.ts';
 import { recover } from './scenarios/table.ts';
+import { store } from './store.ts';
+import { storedText, textOf, textsOf } from './texts.ts';
 
 /**
  * A secondary index on one field of a table that starts empty. It may be in the same store or in another, such as a search engine.
+ * Without `find` and `lag`, it is a plain key-value store.
  *
  * Always checked: a search returns exactly the rows that match, each once. If the outcome of a write is unknown, the index must
  * agree with what `read` returns. A row that is being written may be missing, or be found twice. Unique indexes, the order of results
@@ -44,26 +49,26 @@ export const definition: ContractDefinition<Promises> = {
   mechanism: 'index',
   promises,
   operations: {
-    write: {},
+    write: { extras: (input) => ({ text: textOf(input as number) }) },
     delete: { isOptional: true },
-    writeMany: { isOptional: true },
+    writeMany: { isOptional: true, extras: (input) => ({ texts: textsOf(input as IndexedRow[]) }) },
     deleteMany: { isOptional: true },
     clear: { isOptional: true },
     rollBack: { isOptional: true },
-    read: { isRead: true, returns: z.number().nullable().describe('a number, or null') },
-    find: { isRead: true, returns: keys },
+    read: {
+      isRead: true,
+      returns: z.union([z.number(), storedText]).nullable().describe('a number, or null, or the `text` of a write'),
+    },
+    find: { isRead: true, isOptional: true, returns: keys },
     range: { isRead: true, isOptional: true, returns: keys },
   },
   hooks: { rebuild: {} },
   timeout: () => seconds(3),
-  validate: (given) =>
-    requireNeeds('index', given, {
-      searchableDuringRebuild: [needsHook('rebuild')],
-      repairsTornWrites: [survivesPowerLoss],
-    }),
+  validate,
   model,
   candidates,
   recover,
+  store,
   patterns: [
     {
       ...cards.corruption,
@@ -90,3 +95,16 @@ export const definition: ContractDefinition<Promises> = {
 }),`,
   },
 };
+
+function validate(given: Given<Promises>): void {
+  if (given.has('find') && given.promises.lag === undefined)
+    throw mistake('`index` needs the promise `lag`.', `Give ${promises.shape.lag.unwrap().description}.`);
+  requireNeeds('index', given, {
+    // `lag: 'none'` is true without an index too.
+    lag: given.promises.lag === 0 ? [] : [needsOperation('find')],
+    range: [needsOperation('find')],
+    searchableDuringRebuild: [needsHook('rebuild'), needsOperation('find')],
+    repairsTornWrites: [survivesPowerLoss],
+    atomicBatches: [survivesKill, needsOperation('writeMany')],
+  });
+}

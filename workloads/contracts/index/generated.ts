@@ -30,7 +30,7 @@ export const generated = scenario({
     let mayRebuild = false;
     return generate(table, {
       operate() {
-        if (random.chance(shares.searches)) return ask(random.pick(table.searches));
+        if (table.has('find') && random.chance(shares.searches)) return ask(random.pick(table.searches));
         if (random.chance(shares.reads)) return ask({ action: 'read', key: random.pick(rows), input: null });
         if (bulks.length > 0 && random.chance(shares.bulks)) return ask(table.newBulk(random.pick(bulks)));
         return table.change(nextKey(), deleteShare);

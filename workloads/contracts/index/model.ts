@@ -20,14 +20,20 @@ import { recoveryTime } from '../parts/restarts.ts';
 import { countingLostKeys } from '../parts/rows/losses.ts';
 import { freshReads, writtenValues } from '../parts/rows/reads.ts';
 import { countWhile, runningMax } from '../parts/sorted.ts';
-import type { Promises } from './options.ts';
+import { lagOf, type Promises } from './options.ts';
+import { atomicBatches } from './rules/batches.ts';
 import { rowByRow } from './rules/bulk.ts';
 import { mismatchesOf } from './rules/mismatches.ts';
 
-export const model = ({ promises, service }: Pick<Given<Promises>, 'promises' | 'service'>): Checker[] =>
+export const model = ({ promises, service }: Pick<Given<Promises>, 'promises' | 'service'>): Checker[] => [
+  ...rulesOnRows({ promises, service }),
+  ...(promises.atomicBatches ? [atomicBatches] : []),
+];
+
+const rulesOnRows = ({ promises, service }: Pick<Given<Promises>, 'promises' | 'service'>): Checker[] =>
   [
-    entries(promises),
-    ...(promises.lag > 0 ? [indexLag(promises, recoveryTime(service))] : []),
+    ...(promises.lag === undefined ? [] : [entries(promises)]),
+    ...(lagOf(promises) > 0 ? [indexLag(promises, recoveryTime(service))] : []),
     writtenValues,
     countingLostKeys(freshReads),
   ].map((rule) => ({ ...rule, check: (history) => rule.check(rowByRow(history)) }));
@@ -35,7 +41,9 @@ export const model = ({ promises, service }: Pick<Given<Promises>, 'promises' | 
 export function candidates({ promises }: Given<Promises>, history: History): Candidate[] {
   const all = searchesOf(history, { ...promises, searchableDuringRebuild: true });
   const metRebuild = all.length > searchesOf(history, promises).length;
-  return metRebuild ? [{ promise: 'searchableDuringRebuild', value: true, rule: promises.lag > 0 ? 'lag' : name }] : [];
+  return metRebuild
+    ? [{ promise: 'searchableDuringRebuild', value: true, rule: lagOf(promises) > 0 ? 'lag' : name }]
+    : [];
 }
 
 const name = 'entries';
@@ -47,7 +55,7 @@ export const entries = (promises: Promises): Checker => ({
     const searches = searchesOf(history, promises);
     if (searches.length === 0) return abstained(name, 'no search succeeded');
     const anomalies = mismatchesOf(history, searches)
-      .filter(({ kind }) => promises.lag === 0 || kind === 'Phantom')
+      .filter(({ kind }) => lagOf(promises) === 0 || kind === 'Phantom')
       .slice(0, maxReported)
       .map(({ kind, seen, key, search, operations }) => ({
         name: `${kind.toLowerCase()}-entry`,
@@ -57,7 +65,8 @@ export const entries = (promises: Promises): Checker => ({
         at: endOf(search),
       }));
     if (anomalies[0] !== undefined) return invalid(name, anomalies, anomalies[0].because);
-    const outcome = promises.lag === 0 ? 'agreed with the table' : 'returned only rows that had matched at some time';
+    const outcome =
+      lagOf(promises) === 0 ? 'agreed with the table' : 'returned only rows that had matched at some time';
     return valid(name, `every search ${outcome} (${formatCount(searches.length)} in all)`);
   },
 });
@@ -66,7 +75,7 @@ export const entries = (promises: Promises): Checker => ({
 export const indexLag = (promises: Promises, recovery: Nanos): Checker =>
   limit({
     promise: 'lag',
-    atMost: promises.lag,
+    atMost: lagOf(promises),
     margin: transitMargin,
     unit: 'time',
     anomaly: 'stale-index',

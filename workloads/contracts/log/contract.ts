@@ -1,4 +1,5 @@
 /** The contract of mechanism M3. */
+
 import { z } from 'zod';
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
@@ -16,6 +17,7 @@ import { duplicates } from './scenarios/duplicates.ts';
 import { failover } from './scenarios/failover.ts';
 import { recover } from './scenarios/recover.ts';
 import { retention } from './scenarios/retention.ts';
+import { store } from './store.ts';
 
 /**
  * One append-only log, such as a write-ahead log or a partition of a topic. Configure small segments for the test, such as 1 KB.
@@ -55,6 +57,7 @@ export const definition: ContractDefinition<Promises> = {
   validate,
   model,
   recover,
+  store,
   mayRefuse,
   patterns: [
     {

@@ -83,7 +83,13 @@ async function perform(
       node,
       { ...settings, isRead: user.isRead === true },
       async (requests, session) => {
-        const value = await user.perform({ ...contextOf(connection, requests, session), node, key, input });
+        const value = await user.perform({
+          ...contextOf(connection, requests, session),
+          node,
+          key,
+          input,
+          ...user.extras?.(input),
+        });
         if (user.returns !== undefined) return shaped(action, user, value);
         if (value === false) return { type: 'fail', error: `\`${action}\` returned false` };
         // `get` hides a 404, which is no confirmation if the service takes writes as GET requests.

@@ -14,6 +14,7 @@ import type { ContractDefinition, FunctionRule, Given, PatternDefinition, Plan }
 import { functionNameOf } from './definition.ts';
 import { duration, readPromises } from './promises.ts';
 import { scenarioOf } from './scenario.ts';
+import { storeOf } from './store.ts';
 
 const hookSettings = z.object({ hookTimeout: duration.optional() });
 
@@ -90,7 +91,7 @@ function testsOf<Promises extends object>(
   const workloads: Workload[] = [];
   const clients: Record<string, ClientFactory> = {};
   /** A target has one client for each workload, and each scenario may adapt its own. */
-  const register = (scenario: string, { workload = noLoad, adapt }: Plan): string => {
+  const register = (scenario: string, { workload = noLoad, adapt }: Pick<Plan, 'workload' | 'adapt'>): string => {
     const name = `${service.name}/${mechanism}/${scenario}`;
     workloads.push({ ...workload, name });
     clients[name] = clientFor(adapt);
@@ -117,5 +118,9 @@ function testsOf<Promises extends object>(
       });
     return { ...common, controls, contract: { mechanism, symptoms: pattern.symptoms, skipped, promiseHashes } };
   };
-  return { patterns: patterns.map(patternOf), workloads, clients };
+  const tests = { patterns: patterns.map(patternOf), workloads, clients };
+  const plan = definition.store?.(given);
+  return plan === undefined
+    ? tests
+    : { ...tests, store: storeOf(definition, given, plan, register('crash-states', plan)) };
 }

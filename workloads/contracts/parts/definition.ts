@@ -1,10 +1,12 @@
 /** How a contract is written. The tests, the reference page and the skeleton of `pitchpole new` all come from this one value. */
+
 import type { z } from 'zod';
 import type { RecoveryControls, StepControls } from '../../../harness/core/model/steps.ts';
 import type { Connection, DocumentCard, Scenario, Workload } from '../../../harness/core/model/target.ts';
 import type { Completion, History, Invocation, Json, Nanos, NodeId } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import type { ContractService } from '../../../harness/service/contracts/contract.ts';
+import type { Store, StoreWorkload } from '../../../harness/service/contracts/store.ts';
 
 export interface ContractDefinition<Promises> {
   /** As in the catalogue, such as `rate-limit`. */
@@ -28,6 +30,8 @@ export interface ContractDefinition<Promises> {
   recover(controls: RecoveryControls, given: Given<Promises>): Promise<void>;
   /** See `Steps.mayRefuse`. Default: `unrepairedNodes`. */
   mayRefuse?(history: History, promises: Promises): readonly NodeId[];
+  /** Gives a service with one node the pattern `crash-states`. */
+  store?(given: Given<Promises>): StorePlan;
   /** Every pattern of the mechanism. */
   readonly patterns: readonly PatternDefinition<Promises>[];
   readonly skeleton: Skeleton;
@@ -50,6 +54,8 @@ export interface Candidate {
 export interface FunctionRule {
   /** Checks and converts the result, with null for undefined. Its description completes "must return …". Default: it is ignored. */
   readonly returns?: z.ZodType;
+  /** More fields for the function's argument. */
+  extras?(input: Json): object;
   /** It changes nothing, so any error is a `fail`. */
   readonly isRead?: true;
   /** Hooks always are. */
@@ -119,6 +125,10 @@ export interface Plan extends Partial<Pick<Scenario, Tuning>> {
   readonly shows?: readonly string[];
   /** See `Steps.run`. Before their first fault, they must see each operation succeed (`try-out.ts`). */
   steps(controls: StepControls): Promise<string>;
+}
+
+export interface StorePlan extends StoreWorkload, Pick<Plan, 'adapt'> {
+  readonly promises: Pick<Store, 'survives'> & { readonly repairsTornWrites?: boolean | undefined };
 }
 
 export type Call = (invocation: Invocation) => Promise<Completion>;

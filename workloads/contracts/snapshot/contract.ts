@@ -1,4 +1,5 @@
 /** The contract of mechanism M14. */
+
 import { z } from 'zod';
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
@@ -14,6 +15,7 @@ import { model } from './model.ts';
 import { type Promises, promises, type SnapshotOptions } from './options.ts';
 import { mayRefuse, recover } from './scenarios/bank.ts';
 import { scenarios } from './scenarios/scripts.ts';
+import { store } from './store.ts';
 
 /**
  * State that is saved in snapshots, with or without a log. It is a set of accounts, because their total exposes a snapshot that mixes
@@ -51,6 +53,7 @@ export const definition: ContractDefinition<Promises> = {
   validate,
   model,
   recover,
+  store,
   mayRefuse,
   patterns: [
     { ...cards.corruption, symptoms: ['wrong-total', 'wrong-balance', 'lost-write', 'no-recovery'], scenarios },

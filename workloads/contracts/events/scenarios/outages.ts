@@ -67,7 +67,7 @@ const backendKilled = scenario({
     {
       text: 'a broker or a database in `nodes` that is not one of the `consumers`',
       isMet: ({ service, promises }) =>
-        nodesNamed(service, 'consumers', promises.consumers).length < service.nodes.length,
+        nodesNamed(service, 'consumers', promises.consumers ?? []).length < service.nodes.length,
     },
   ],
   rounds: 5,

@@ -4,7 +4,7 @@ import { milliseconds, seconds } from '../../../../harness/core/model/define.ts'
 import type { RecoveryControls, StepControls } from '../../../../harness/core/model/steps.ts';
 import type { Json, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import { Refusal } from '../../../../harness/core/util/errors.ts';
-import type { Given, ScenarioDefinition } from '../../parts/definition.ts';
+import type { Given, Need, ScenarioDefinition } from '../../parts/definition.ts';
 import { nameOf, requestsTo } from '../../parts/dependency.ts';
 import { isOk, successesOf } from '../../parts/history.ts';
 import { callsOf, hasSucceeded } from '../../parts/hooks.ts';
@@ -27,8 +27,20 @@ interface EventsScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
   steps(bus: Bus): Promise<string>;
 }
 
-export const scenario = ({ rounds, nemeses, steps, ...rest }: EventsScenario): ScenarioDefinition<Promises> => ({
+const needsConsumers: Need<Promises> = {
+  text: '`consumers`',
+  isMet: ({ promises }) => promises.consumers !== undefined,
+};
+
+export const scenario = ({
+  rounds,
+  nemeses,
+  steps,
+  needs = [],
+  ...rest
+}: EventsScenario): ScenarioDefinition<Promises> => ({
   ...rest,
+  needs: [needsConsumers, ...needs],
   plan: (given) => ({
     duration: seconds(1) + rounds * (seconds(2) + given.promises.deliversWithin),
     nemeses: ['kill', ...(given.promises.dependency ? ['dependency'] : []), ...(nemeses?.(given.promises) ?? [])],
@@ -71,7 +83,7 @@ export const keys = ['k1', 'k2', 'k3', 'k4'];
 function busOf(controls: StepControls, given: Given<Promises>) {
   const { send, sleep, soFar, now, until, within, giveUp, clientNodes } = controls;
   const { promises, service, has } = given;
-  const consumers = nodesNamed(service, 'consumers', promises.consumers);
+  const consumers = nodesNamed(service, 'consumers', promises.consumers ?? []);
   const reads = ['effects', 'deadLetters', 'committed'].filter(has);
   const patience = seconds(20) + promises.deliversWithin;
   const usedIds = soFar().operations.flatMap(({ input }) => (typeof input === 'string' ? countUpTo(input) : []));

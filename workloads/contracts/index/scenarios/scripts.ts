@@ -9,7 +9,7 @@ import { survivesKill, survivesPowerLoss, worstCrash } from '../../parts/promise
 import { tearWrites } from '../../parts/restarts.ts';
 import { inBatches } from '../../parts/rows/rows.ts';
 import { tryOut } from '../../parts/try-out.ts';
-import type { Promises } from '../options.ts';
+import { lagOf, type Promises } from '../options.ts';
 import type { BulkAction } from './table.ts';
 import { rows, scenario, type Table } from './table.ts';
 
@@ -17,13 +17,13 @@ const rowsChange = scenario({
   name: 'rows-change',
   about:
     'Rows are updated, mostly deleted and written again. Three clients then change each row at once, and on most seeds again during rebuilds.',
-  takes: ({ promises }) => seconds(3) + 4 * promises.lag,
+  takes: ({ promises }) => seconds(3) + 4 * lagOf(promises),
   async steps(table) {
     const { change, ask, compare, giveUp, vary } = table;
     for (const deleteShare of [0, vary(0.9, 0.7, 1), vary(0.1, 0, 0.3)]) {
       await inBatches(vary(rows, rows.toReversed(), rows.toSorted()), async (key) => {
         const { input } = await change(key, deleteShare);
-        if (input !== null) await ask({ action: 'find', input });
+        if (input !== null && table.has('find')) await ask({ action: 'find', input });
       });
       await compare();
     }
@@ -48,7 +48,7 @@ const allKilled = scenario({
   about: 'All nodes are killed during writes, up to four times.',
   needs: [survivesKill],
   nemeses: () => ['kill'],
-  takes: ({ promises }) => seconds(9) + 3 * promises.lag,
+  takes: ({ promises }) => seconds(9) + 3 * lagOf(promises),
   steps: (table) => crashes(table, 'kill', Array(table.vary(3, 4)).fill('all')),
 });
 
@@ -57,7 +57,7 @@ const oneKilled = scenario({
   about: 'Each node in turn is down during writes, such as the one with the index, or the worker that updates it.',
   needs: [survivesKill, severalNodes],
   nemeses: () => ['kill'],
-  takes: ({ promises, service }) => service.nodes.length * (seconds(4) + promises.lag),
+  takes: ({ promises, service }) => service.nodes.length * (seconds(4) + lagOf(promises)),
   steps: (table) => crashes(table, 'kill', table.vary(table.service.nodes, table.service.nodes.toReversed())),
 });
 
@@ -66,7 +66,7 @@ const powerLoss = scenario({
   about: 'All nodes lose power during writes, up to six times.',
   needs: [survivesPowerLoss],
   nemeses: () => ['power'],
-  takes: ({ promises }) => seconds(15) + 5 * promises.lag,
+  takes: ({ promises }) => seconds(15) + 5 * lagOf(promises),
   steps: (table) => crashes(table, 'power', Array(table.vary(5, 6)).fill('all')),
 });
 
@@ -75,7 +75,7 @@ const tornWrite = scenario({
   about: 'The power fails in the middle of a write, several times. More rows then change, and all nodes restart again.',
   needs: [needsPromise('repairsTornWrites')],
   nemeses: () => ['torn-write', 'power', 'kill'],
-  takes: ({ promises }) => seconds(15) + 5 * promises.lag,
+  takes: ({ promises }) => seconds(15) + 5 * lagOf(promises),
   async steps(table) {
     const crash = async (nemesis: string): Promise<void> => {
       await (await table.underLoad(() => table.tryInject(nemesis, { target: 'all' })))?.heal();
@@ -91,7 +91,7 @@ const rebuiltDuringWrites = scenario({
   name: 'rebuilt-during-writes',
   about: 'The index is rebuilt during writes and searches, up to five times.',
   needs: [needsHook('rebuild')],
-  takes: ({ promises }) => seconds(4) + 5 * promises.lag,
+  takes: ({ promises }) => seconds(4) + 5 * lagOf(promises),
   async steps(table) {
     for (let round = 0; round < 5; round++) {
       await table.underLoad(() => completeHook(table, 'rebuild'));
@@ -106,7 +106,7 @@ const rebuildInterrupted = scenario({
   about: 'All nodes crash during a rebuild. More rows change, and the hook is called again.',
   needs: [needsHook('rebuild'), survivesKill],
   nemeses: ({ survives }) => [worstCrash(survives), 'disk-slow'],
-  takes: ({ promises }) => seconds(8) + 2 * promises.lag,
+  takes: ({ promises }) => seconds(8) + 2 * lagOf(promises),
   async steps(table) {
     const { promises } = table;
     const crash = worstCrash(promises.survives);
@@ -129,7 +129,7 @@ const emptied = scenario({
     'All nodes restart with a full table, an empty one, and one with a single row. With `rebuild`, each is also rebuilt and restarted.',
   needs: [survivesKill, needsOperation('delete')],
   nemeses: () => ['kill'],
-  takes: ({ promises }) => seconds(12) + 6 * promises.lag,
+  takes: ({ promises }) => seconds(12) + 6 * lagOf(promises),
   async steps(table) {
     async function restart(): Promise<void> {
       await (await table.inject('kill', { target: 'all' })).heal();
@@ -157,10 +157,10 @@ const inBulk = (name: string, action: BulkAction, happens: string): ScenarioDefi
     name,
     about: `${happens}, in turn with changes to single rows.`,
     needs: [needsOperation(action)],
-    takes: ({ promises }) => seconds(5) + 2 * bulk.roundsWithLag * promises.lag,
+    takes: ({ promises }) => seconds(5) + 2 * bulk.roundsWithLag * lagOf(promises),
     async steps(table) {
       const { newBulk, change, compare, random, promises } = table;
-      const rounds = promises.lag > 0 ? bulk.roundsWithLag : bulk.rounds;
+      const rounds = lagOf(promises) > 0 ? bulk.roundsWithLag : bulk.rounds;
       for (let round = 0; round < rounds; round++) {
         await (round === 0 ? tryOut(table, () => newBulk(action)) : table.succeed(newBulk(action)));
         // A search may bring a lazy index up to date, so some writes come before it.

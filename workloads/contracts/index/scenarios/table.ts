@@ -11,7 +11,7 @@ import { mustDelete } from '../../parts/rows/must-delete.ts';
 import { inBatches } from '../../parts/rows/rows.ts';
 import { tryOut } from '../../parts/try-out.ts';
 import { model } from '../model.ts';
-import type { Promises } from '../options.ts';
+import { lagOf, type Promises } from '../options.ts';
 import { keysIn, lateWrites, matches } from '../rules/mismatches.ts';
 
 export type Table = ReturnType<typeof tableOf>;
@@ -25,7 +25,7 @@ interface IndexScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
 export const scenario = ({ nemeses, takes, steps, ...rest }: IndexScenario): ScenarioDefinition<Promises> => ({
   ...rest,
   plan: (given) => ({
-    duration: takes(given) + given.promises.lag,
+    duration: takes(given) + lagOf(given.promises),
     nemeses: nemeses?.(given.promises) ?? [],
     shows: ['lag'],
     async steps(controls) {
@@ -54,7 +54,7 @@ export type BulkAction = 'writeMany' | 'deleteMany' | 'clear' | 'rollBack';
 
 export async function recover(controls: RecoveryControls, given: Given<Promises>): Promise<void> {
   const { soFar, mustServe } = controls;
-  if (!['write', 'read', 'find'].every((action) => hasWorked(soFar(), action))) return;
+  if (!['write', 'read', 'find'].filter(given.has).every((action) => hasWorked(soFar(), action))) return;
   const has = (action: string): boolean => hasWorked(soFar(), action);
   const table = tableOf(controls, { ...given, has }, (invocation) => mustServe(() => invocation));
   await table.readAll();
@@ -75,7 +75,7 @@ function tableOf(
   const { send, random, clientNodes, sleep, now, soFar, giveUp } = controls;
   const { has, promises, service } = given;
   const searches: readonly Invocation[] = [
-    ...numbers.map((input) => ({ action: 'find', input })),
+    ...(has('find') ? numbers : []).map((input) => ({ action: 'find', input })),
     ...(has('range') ? ranges : []).map((input) => ({ action: 'range', input })),
   ];
   const ask = (invocation: Invocation): Promise<Operation> => send({ ...invocation, node: random.pick(clientNodes) });
@@ -128,8 +128,8 @@ function tableOf(
     /** Waits until the whole index agrees with the table. Call it after each step, because the next write may repair an entry. */
     async compare(): Promise<void> {
       for (const startedAt = now(); !(await agrees()); await sleep(milliseconds(100) + (now() - startedAt) / 4)) {
-        if (now() - startedAt < promises.lag) continue;
-        const isLate = now() - startedAt > recoveryTime(service) + promises.lag + lateWrites;
+        if (now() - startedAt < lagOf(promises)) continue;
+        const isLate = now() - startedAt > recoveryTime(service) + lagOf(promises) + lateWrites;
         if (isLate || model(given).some((checker) => checker.check(soFar()).valid === 'invalid'))
           giveUp('the index did not come to agree with the table');
       }
@@ -150,6 +150,7 @@ function tableOf(
         }
       };
       const search = async (): Promise<void> => {
+        if (searches.length === 0) return;
         for (; !isDone; await pause()) await Promise.all([ask(random.pick(searches)), sleep(milliseconds(5))]);
       };
       const load = Promise.all([search(), ...Array.from({ length: clients }, write)]);
@@ -172,7 +173,7 @@ async function tryAll(table: Table): Promise<void> {
   for (const action of ['find', 'range'].filter(has)) {
     const search = searches.find((one) => one.action === action && matches(one, input)) as Invocation;
     await tryOut(table, () => search);
-    const isFound = await within(promises.lag + seconds(15), () =>
+    const isFound = await within(lagOf(promises) + seconds(15), () =>
       ask(search).then((one) => isOk(one) && keysIn(one).includes(key)),
     );
     // A range that misses a row which `find` returns is for the checker to report.

@@ -39,7 +39,7 @@ export const scenario = ({ nemeses = [], mayRefuse, steps, ...rest }: LogScenari
 export const patience = seconds(20);
 const producers = 6;
 
-const namingExpiry =
+export const namingExpiry =
   (call: Call): Call =>
   async (invocation) => {
     const completion = await call(invocation);

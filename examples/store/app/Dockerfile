@@ -1,0 +1,4 @@
+FROM node:lts-slim
+WORKDIR /app
+COPY store.mjs .
+CMD ["node", "store.mjs"]

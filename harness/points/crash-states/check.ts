@@ -1,0 +1,108 @@
+/** One try: starts the store on what a crash has left, reads, writes, kills it, and reads again. */
+import { type Crash, diskAfter, isKill, isTorn } from '../../core/disks/crashes.ts';
+import { pathOfFile } from '../../core/disks/disk.ts';
+import { PageCache } from '../../core/disks/page-cache.ts';
+import { formatCount } from '../../core/measure/format.ts';
+import type { History, Nanos } from '../../core/model/types.ts';
+import { copyPart, hasUnfinishedHook } from './histories.ts';
+import type { CrashState } from './plan.ts';
+import { isInFirstStart, type Recording } from './recording.ts';
+import { type Failure, type Outage, Session, type StoreRun, shortPatience } from './session.ts';
+import { shortPath } from './sites.ts';
+
+/** A history, and the crash that ends it. */
+export interface Past {
+  readonly history: History;
+  readonly crashedAt: Nanos;
+  readonly outage: Outage;
+}
+
+export interface Checked {
+  readonly history: History;
+  readonly failure?: Failure;
+  /** The store does not work, which its promises allow. */
+  readonly refusal?: Failure;
+}
+
+/** Tries a disk of the model. */
+export async function checkState(
+  run: StoreRun,
+  { trace, history }: Recording,
+  { moment, crash }: CrashState,
+  patience = shortPatience(run),
+): Promise<Checked> {
+  const cache = PageCache.after(trace, moment.count);
+  await run.node.lay(diskAfter(cache, crash));
+  const past = { history, crashedAt: moment.knownUntil, outage: outageOf(crash, cache) };
+  if (!isInFirstStart(moment)) return check(run, past, patience);
+  // The service's `setup` may not have run, so no request need work.
+  const session = new Session(run, patience);
+  const refusal = await session.attempt(() => session.start());
+  return { history: session.soFar(), ...(refusal && { refusal }) };
+}
+
+/** Tries the data folder as it is. */
+export async function check(run: StoreRun, { history, crashedAt, outage }: Past, patience: Nanos): Promise<Checked> {
+  const { store, controls, maxSize } = run;
+  const session = new Session(run, patience);
+  copyPart(session.recorder, history, { from: 0, to: crashedAt });
+  session.beginOutage(outage, crashedAt + 1);
+  const mayRefuse = store.mayRefuse(session.soFar());
+  const random = controls.random.split('check');
+  const small = session.clientWith(random, oddNumbersAbove(10));
+  const large = maxSize > largeSize ? session.clientWith(random, oddNumbersAbove(largeSize)) : small;
+
+  const failure = await session.attempt(async () => {
+    await session.start();
+    await store.look(small);
+    await store.add(small);
+    await store.add(large);
+    // What it has left behind may block the next call, or bring back what is removed now.
+    if (hasUnfinishedHook(session.soFar())) {
+      await store.remove?.(small);
+      await store.compact?.(small);
+    }
+    await session.restart();
+    await store.readAll(small);
+  });
+  const checked = { history: session.soFar() };
+  if (failure === undefined) return checked;
+  return mayRefuse && failure.kind !== 'wrong' ? { ...checked, refusal: failure } : { ...checked, failure };
+}
+
+const largeSize = 5000;
+
+function oddNumbersAbove(even: number): () => number {
+  let count = 0;
+  return () => even + 1 + 2 * count++;
+}
+
+export function outageOf(crash: Crash, cache: PageCache): Outage {
+  const what = describe(crash, cache);
+  if (isTorn(crash)) return { nemesis: 'torn-write', what };
+  return { nemesis: isKill(crash) ? 'kill' : 'power', what };
+}
+
+function describe(crash: Crash, { names }: PageCache): string {
+  const file = 'file' in crash ? shortPath(pathOfFile(names, crash.file) ?? 'a file') : undefined;
+  switch (crash.kind) {
+    case 'kill':
+      return 'a kill';
+    case 'torn-kill':
+      return `a kill that ends a write to ${file} at byte ${formatCount(crash.offset)}`;
+    case 'power':
+      return 'a power loss';
+    case 'power-names':
+      return 'a power loss after a commit of the file system’s journal';
+    case 'power-overwrites':
+      return 'a power loss after the data was written back, but not the file system’s journal';
+    case 'power-without':
+      return `a power loss after all but ${file} was written back`;
+    case 'power-only':
+      return `a power loss after only ${file} was written back`;
+    case 'torn-power':
+      return `a power loss after ${file} was written back up to byte ${formatCount(crash.offset)}`;
+    case 'torn-page':
+      return `a power loss after ${file} was written back except for the page at byte ${formatCount(crash.offset)}`;
+  }
+}

@@ -1,0 +1,199 @@
+/** The one run of `crash-states`: record, plan, and try one state of each point after the other, under the points' ledger. */
+import { seconds } from '../../core/model/define.ts';
+import type { Controls } from '../../core/model/driver.ts';
+import type { Nanos } from '../../core/model/types.ts';
+import { measured, type Verdict, valid } from '../../core/model/verdict.ts';
+import {
+  type ExploreOptions,
+  type Explorer,
+  type PointInfo,
+  pointTotals,
+  type Replayed,
+  type Sweep,
+} from '../../core/test/points.ts';
+import { defined } from '../../core/util/defined.ts';
+import { assert, errorMessage, HarnessError, Refusal } from '../../core/util/errors.ts';
+import type { Store } from '../../service/contracts/store.ts';
+import { suggestion } from '../../service/mistakes.ts';
+import { OutOfTime, withinBudget } from '../budget.ts';
+import { Ledger } from '../ledger.ts';
+import { noSuchPoint } from '../plan/selection.ts';
+import { show, testName } from './findings.ts';
+import { learn } from './learn.ts';
+import { plan, type State, type StatePoint } from './plan.ts';
+import { type KeptPoint, keptPointsOf, tryKept } from './replay.ts';
+import { type FollowUp, Search } from './search.ts';
+import type { StoreRun } from './session.ts';
+
+/** With the removal of the container, that is two minutes. */
+const defaultBudget = seconds(110);
+/** Without `--budget`, following up on failures may take this long on top. */
+const maxFollowUpTime = seconds(300);
+
+/** Its message is the reason. */
+class Untestable extends Error {}
+
+export const untestable = (reason: string): HarnessError =>
+  new Refusal(
+    `\`${testName}\` cannot test this service: ${reason}.`,
+    'Run its other patterns, or see docs/reference/crash-states.md.',
+  );
+
+export class StoreExplorer implements Explorer {
+  readonly #store: Store;
+  readonly #options: ExploreOptions;
+  readonly #ledger: Ledger;
+  readonly #kept: readonly KeptPoint[];
+  /** How many states of each point have been tried. */
+  readonly #tried = new Map<string, number>();
+  #points: readonly StatePoint[] = [];
+  #skipped: string | undefined;
+
+  constructor(store: Store, options: ExploreOptions) {
+    const { named, actions, replayed } = options;
+    this.#store = store;
+    this.#options = options;
+    this.#kept = replayed === undefined ? [] : keptPointsOf(replayed);
+    this.#ledger = new Ledger(
+      { budget: defaultBudget, ...options },
+      actions,
+      named !== undefined || actions !== undefined,
+    );
+  }
+
+  begin: Explorer['begin'] = () => {
+    this.#ledger.beginRun(true);
+    return async (controls) => {
+      this.#ledger.started();
+      try {
+        this.#ledger.endRun(await this.#drive(controls));
+      } catch (error) {
+        if (!(error instanceof Untestable)) throw error;
+        this.#skipped = controls.mask(error.message).replace(/\.$/, '');
+        if (this.#options.isNamed) throw untestable(this.#skipped);
+      }
+      return this.#ledger.run.doubts;
+    };
+  };
+
+  share: Explorer['share'] = () => this.#ledger.run;
+
+  repeat(): never {
+    throw new Error('only a simulated run is repeated');
+  }
+
+  hasNext = (): boolean => false;
+
+  end({ verdicts }: { readonly verdicts: readonly Verdict[] }): readonly Verdict[] {
+    const sweep = this.sweep();
+    const summary = [`${pointTotals(sweep)}.`, ...sweep.account, ...sweep.notes.map((note) => `${note}.`)];
+    return [...verdicts, measured(valid('coverage', summary.join(' ')))];
+  }
+
+  sweep(): Sweep {
+    if (this.#skipped !== undefined)
+      return { skipped: this.#skipped, partial: false, points: [], account: [], notes: [], details: {} };
+    const sweep = this.#ledger.sweep();
+    const counts = new Map(
+      this.#points.map(({ id, states }) => [id, { tried: this.#tried.get(id) ?? 0, all: states.length }]),
+    );
+    return {
+      ...sweep,
+      points: sweep.points.map((point) => ({ ...point, ...defined({ states: counts.get(point.id) }) })),
+    };
+  }
+
+  /** Resolves to the reasons why the run is inconclusive. */
+  async #drive(given: Controls): Promise<readonly string[]> {
+    const node = given.tracedStore;
+    assert(node !== undefined, 'the world has no traced store');
+    const { controls } = withinBudget(given, this.#ledger);
+    const run: StoreRun = { controls, node, store: this.#store, maxSize: 0, longestWait: 0 };
+    const asUntestable = async (error: unknown): Promise<never> => {
+      // After an interruption, this throws.
+      await given.sleep(0);
+      if (error instanceof HarnessError) throw error;
+      throw new Untestable(error instanceof OutOfTime ? outOfTime : errorMessage(error));
+    };
+    await node.open().catch(asUntestable);
+    if (this.#kept.length > 0) return this.#replay(run);
+
+    this.#options.status('recording the file operations', true);
+    const { recording, failure } = await learn(run).catch(asUntestable);
+    show(controls.recorder, recording.history);
+    this.#points = await plan(recording, run.store.survives, controls.random.split('states'), () =>
+      controls.sleep(0),
+    ).catch(asUntestable);
+    const search = new Search(run, recording, this.#followUp);
+    try {
+      await this.#tryAll(search, controls);
+    } catch (error) {
+      if (!(error instanceof OutOfTime)) throw error;
+      this.#ledger.emit({ type: 'interrupted' });
+    } finally {
+      this.#ledger.emit({ type: 'closed', account: search.account(), operations: recording.history.operations.length });
+    }
+    const isUnexplained = failure !== undefined && search.causes.size === 0;
+    return isUnexplained
+      ? [controls.mask(`the recorded run failed, but no crash state repeated that. ${failure.anomaly.because}`)]
+      : [];
+  }
+
+  /** A point goes to the end of the queue until it fails, or has no state left. */
+  async #tryAll(search: Search, { cluster }: Controls): Promise<void> {
+    const queue = this.#choose(this.#points, this.#selected());
+    const total = queue.reduce((sum, { states }) => sum + states.length, 0);
+    const spent = new Map<StatePoint, Nanos>();
+    for (const [position, point] of queue.entries()) {
+      const isAdmitted = this.#ledger.admit(point);
+      if (!isAdmitted) return;
+      this.#options.status(`[${position + 1}/${total}] ${point.window}`, position % 100 === 0);
+      const done = this.#tried.get(point.id) ?? 0;
+      const startedAt = cluster.now();
+      const tried = await search.try(point.id, point.states[done] as State);
+      const duration = (spent.get(point) ?? 0) + cluster.now() - startedAt;
+      spent.set(point, duration);
+      this.#ledger.emit({ type: 'tried', point, tried, duration });
+      if (tried.outcome !== 'SKIPPED') this.#tried.set(point.id, done + 1);
+      if (tried.outcome === 'PASS' && done + 1 < point.states.length) queue.push(point);
+    }
+  }
+
+  async #replay(run: StoreRun): Promise<readonly string[]> {
+    const { now } = run.controls.cluster;
+    for (const point of this.#choose(this.#kept, this.#kept)) {
+      this.#options.status(`starting on the disk that was kept from ${point.window}`, true);
+      const startedAt = now();
+      const tried = await this.#ledger.offBudget(() => tryKept(run, this.#options.replayed as Replayed, point));
+      this.#ledger.emit({ type: 'tried', point, tried, duration: now() - startedAt });
+    }
+    return [];
+  }
+
+  #choose<Point extends PointInfo>(all: readonly Point[], ordered: readonly Point[]): Point[] {
+    this.#ledger.emit({ type: 'planned' });
+    return [...this.#ledger.choose({ all, ordered })] as Point[];
+  }
+
+  /** @throws HarnessError if `--point` or `--action` names what the recording does not have */
+  #selected(): readonly StatePoint[] {
+    const { named, actions } = this.#options;
+    const known = [...new Set(this.#points.map(({ action }) => action))];
+    const strayAction = actions?.find((action) => !known.includes(action));
+    if (strayAction !== undefined)
+      throw new Untestable(
+        `--action names \`${strayAction}\`, which it does not have. ${suggestion(strayAction, known)}`,
+      );
+    const strayPoint = named?.find((id) => !this.#points.some((point) => point.id === id));
+    if (strayPoint !== undefined) throw noSuchPoint(strayPoint, this.#points);
+    return named === undefined ? this.#points : this.#points.filter(({ id }) => named.includes(id));
+  }
+
+  #followUp: FollowUp = (text, work) => {
+    this.#options.status(text, false);
+    const isFree = this.#options.budget === undefined && this.#ledger.timeOffBudget < maxFollowUpTime;
+    return isFree ? this.#ledger.offBudget(work) : work();
+  };
+}
+
+const outOfTime = 'the time budget ran out during its recording, so raise --budget';

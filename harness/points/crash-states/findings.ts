@@ -1,0 +1,81 @@
+/** The run's history has the recording, and the try of each finding with a note. The other tries are not stored. */
+import type { Recorder } from '../../core/history/history.ts';
+import { type History, type Json, type Nanos, unknownNode } from '../../core/model/types.ts';
+import { type Anomaly, type Checker, invalid, valid } from '../../core/model/verdict.ts';
+import { defined } from '../../core/util/defined.ts';
+import { copyPart } from './histories.ts';
+import { pictureOf } from './picture.ts';
+import type { RealTry } from './real.ts';
+import type { Failure, Outage, StoreRun } from './session.ts';
+
+export const testName = 'crash-states';
+const findingNote = 'crash-state';
+
+/** With the kept disk, it is all that a replay needs. */
+export interface StoredFinding {
+  readonly anomaly: Anomaly;
+  /** When its try began, in the run's history. */
+  readonly from: Nanos;
+  readonly crashedAt: Nanos;
+  readonly outage: Outage;
+  readonly maxSize: number;
+}
+
+export const findingsIn = ({ events }: History): StoredFinding[] =>
+  events.filter(({ name }) => name === findingNote).map(({ data }) => data as unknown as StoredFinding);
+
+export const confirmedFindings: Checker = {
+  name: testName,
+  check(history) {
+    const anomalies = findingsIn(history).map(({ anomaly }) => anomaly);
+    if (anomalies[0] !== undefined) return invalid(testName, anomalies, anomalies[0].because);
+    return valid(testName, 'no crash state failed on a real file system');
+  },
+};
+
+/** Adds a history to that of the run, which already has the requests to stubs. */
+export function show(recorder: Recorder, history: History): void {
+  const events = history.events.filter(({ node }) => node !== unknownNode);
+  copyPart(recorder, { ...history, events }, { from: 0, to: history.endedAt });
+}
+
+export function reportReal(
+  run: StoreRun,
+  real: RealTry,
+  names: { readonly id: string; readonly point: string },
+): Promise<Anomaly> {
+  const { anomaly } = real.failure as Failure;
+  const because = `${anomaly.because} This happened on ${real.fileSystem}, with ${real.past.outage.what}.`;
+  return report(run, real, { ...anomaly, ...names, because, reproduction: pictureOf(real) });
+}
+
+/** Keeps the disk and the history of a failed try. Resolves to the anomaly as the run has it. */
+export async function report(
+  { node, controls, maxSize }: StoreRun,
+  { history, past, disk }: Pick<RealTry, 'history' | 'past' | 'disk'>,
+  found: Anomaly,
+): Promise<Anomaly> {
+  const { recorder, cluster, mask } = controls;
+  const { crashedAt, outage } = past;
+  const kept = await node.keep(disk);
+  const earlierOperations = recorder.soFar().operations.length;
+  const anomaly: Anomaly = {
+    ...found,
+    because: mask(
+      kept === undefined ? `${found.because} The disk is not kept, because it holds a secret.` : found.because,
+    ),
+    operations: found.operations.map((index) => earlierOperations + index),
+    ...defined({ disk: kept }),
+  };
+  show(recorder, history);
+  const from = Math.min(...history.events.map(({ at }) => at));
+  const stored: StoredFinding = { anomaly, from, crashedAt, outage, maxSize };
+  recorder.event({
+    at: cluster.now(),
+    node: unknownNode,
+    kind: 'note',
+    name: findingNote,
+    data: stored as unknown as Json,
+  });
+  return anomaly;
+}

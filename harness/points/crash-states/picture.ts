@@ -1,0 +1,88 @@
+/** The last file operations before a crash, as lines for a person. */
+import { isKill } from '../../core/disks/crashes.ts';
+import { type FileOperation, filesIn, numbered } from '../../core/disks/disk.ts';
+import { PageCache } from '../../core/disks/page-cache.ts';
+import { counted, formatCount } from '../../core/measure/format.ts';
+import type { RealTry } from './real.ts';
+import type { Moment } from './recording.ts';
+import { describeStep, type Step } from './script.ts';
+import { shortPath } from './sites.ts';
+
+/** The numbers of rows. The earlier ones are the last change of a file that is not durable. */
+const shown = { last: 10, earlier: 4 };
+
+/** One operation, or several writes in a row to one file. */
+interface Row {
+  readonly moments: [Moment, ...Moment[]];
+  readonly isAtRisk: boolean;
+}
+
+/** The first line is the title. */
+export function pictureOf({
+  recording,
+  crash,
+  past,
+  fileSystem,
+  failure,
+}: Omit<RealTry, 'disk' | 'history'>): string[] {
+  const cache = PageCache.after(recording.trace);
+  const rows = rowsOf(recording.moments, ({ count }) => !isKill(crash) && !cache.isDurable(count - 1));
+  const fileOf = ({ moments }: Row) => moments[0].operation.file;
+  const earlier = filesIn(cache.names)
+    .map((file) => rows.findLastIndex((row) => row.isAtRisk && fileOf(row) === file))
+    .filter((position) => position >= 0 && position < rows.length - shown.last)
+    .sort((a, b) => b - a)
+    .slice(0, shown.earlier);
+  const isShown = (position: number): boolean => position >= rows.length - shown.last || earlier.includes(position);
+
+  const cells = rows.flatMap((row, position): [step: string, operation: string, mark: string][] => {
+    if (!isShown(position)) return isShown(position - 1) ? [['', '…', '']] : [];
+    const { step } = row.moments[0];
+    const continuesStep = isShown(position - 1) && rows[position - 1]?.moments[0].step === step;
+    const label = continuesStep ? '' : describeStep(recording.history, recording.steps[step] as Step);
+    return [[label, describeRow(row), row.isAtRisk ? 'not durable' : '']];
+  });
+  const widthOf = (column: 0 | 1): number => Math.max(...cells.map((line) => line[column].length));
+  return [
+    `The last file operations on ${fileSystem}:`,
+    ...cells.map(([step, operation, mark]) =>
+      `  ${step.padEnd(widthOf(0))}  ${operation.padEnd(widthOf(1))}  ${mark}`.trimEnd(),
+    ),
+    `✕ ${past.outage.what}`,
+    `✕ ${failure?.anomaly.because}`,
+  ];
+}
+
+function rowsOf(moments: readonly Moment[], isAtRisk: (moment: Moment) => boolean): Row[] {
+  const rows: Row[] = [];
+  const keyOf = (moment: Moment): string =>
+    [moment.step, moment.operation.kind, moment.operation.path, isAtRisk(moment)].join();
+  for (const moment of moments) {
+    const last = rows.at(-1);
+    const isRepeat =
+      last !== undefined && moment.operation.kind === 'write' && keyOf(last.moments[0]) === keyOf(moment);
+    if (isRepeat) last.moments.push(moment);
+    else rows.push({ moments: [moment], isAtRisk: isAtRisk(moment) });
+  }
+  return rows;
+}
+
+function describeRow({ moments }: Row): string {
+  const last = describeOperation((moments.at(-1) as Moment).operation);
+  return moments.length === 1 ? last : `${last}, after ${counted(moments.length - 1, 'other write')}`;
+}
+
+function describeOperation({ kind, path, range, names = {}, files }: FileOperation): string {
+  const name = path === '.' ? 'the data folder' : shortPath(path);
+  const oldPath = Object.keys(names).find((other) => names[other] === null);
+  const size = numbered(files)[0]?.[1].size;
+  if (kind === 'send') return 'answer sent';
+  if (kind === 'sync-all') return 'sync the file system';
+  if (kind === 'open') return `create ${name}`;
+  if (kind === 'store') return `change ${name} in memory`;
+  if (kind === 'rename' && oldPath !== undefined) return `rename ${shortPath(oldPath)} to ${name}`;
+  if (kind === 'truncate' && size !== undefined) return `truncate ${name} to ${counted(size, 'byte')}`;
+  if (range !== undefined)
+    return `${kind} ${name} (${counted(range.to - range.from, 'byte')} at ${formatCount(range.from)})`;
+  return `${kind} ${name}`;
+}

@@ -1,0 +1,65 @@
+import { expect, it } from 'vitest';
+import { historyOf } from '../../../checkers/lib/history.fixture.ts';
+import type { Disk } from '../../core/disks/disk.ts';
+import { TraceBuilder } from '../../core/disks/disks.fixture.ts';
+import { createRecorder } from '../../core/history/history.ts';
+import { createRandom } from '../../core/util/random.ts';
+import { plan } from './plan.ts';
+import { recordingOf } from './recording.ts';
+import type { Step } from './script.ts';
+import { Search } from './search.ts';
+import type { StoreRun } from './session.ts';
+
+const history = historyOf({ operations: [] });
+const nothing = async (): Promise<void> => {};
+
+/** A store that exits if its file is empty, on a host without loop devices. */
+function createRun(): StoreRun {
+  let isEmpty = false;
+  let now = 100;
+  const node = {
+    start: nothing,
+    kill: nothing,
+    async lay({ files }: Disk) {
+      isEmpty = Object.values(files).some(({ size }) => size === 0);
+    },
+    whyNotReady: async () => (isEmpty ? 'nothing listens' : undefined),
+    exit: async () => ({ code: 1, lastOutput: 'empty file', restarts: false }),
+    mount: () => Promise.reject(new Error('no loop device')),
+  };
+  const store = { rules: [], look: nothing, add: nothing, readAll: nothing, mayRefuse: () => false };
+  const controls = {
+    recorder: createRecorder(history.header),
+    cluster: { now: () => now++ },
+    clientNodes: ['n1'],
+    random: createRandom(1),
+    sleep: nothing,
+    mask: String,
+  };
+  return { node, store, controls, maxSize: 160, longestWait: 0 } as unknown as StoreRun;
+}
+
+it('a failure that the host cannot repeat is one suspicion, and one in the first start is a note', async () => {
+  const trace = new TraceBuilder().create('./db').write('./db', 0).send();
+  for (let count = 0; count < 2; count++) trace.truncate('./db', 0).write('./db', 0).send();
+  const steps: Step[] = [
+    { move: 'first-start', from: 0, to: 2.4 },
+    { move: 'look', from: 2.6, to: 3.4 },
+    { move: 'add', from: 3.45, to: 3.5 },
+    { move: 'add', from: 3.6, to: 6.4 },
+    { move: 'compact', from: 6.6, to: 9.4 },
+  ];
+  const recording = recordingOf(trace, steps, history);
+  const search = new Search(createRun(), recording, (_, work) => work());
+  for (const { id, fault, states } of await plan(recording, 'kill', createRandom(1), nothing)) {
+    expect(await search.try(id, states[0])).toMatchObject({ outcome: fault === 'disk-full' ? 'SKIPPED' : 'PASS' });
+  }
+  expect(search.account()).toMatchObject({
+    partial: true,
+    notes: [
+      expect.stringMatching(/^Suspicion: .*empty file.*cannot mount ext4.*truncate:db\/kill$/),
+      expect.stringMatching(/^Note: .*very first start/),
+      expect.stringMatching(/^No full disk was tried/),
+    ],
+  });
+});

@@ -1,0 +1,221 @@
+/** Drives the store through one history: a recording, or a try that continues a part of one. */
+import type { TracedStore } from '../../core/disks/traced-store.ts';
+import { createRecorder, type Recorder } from '../../core/history/history.ts';
+import { formatDuration, truncate } from '../../core/measure/format.ts';
+import { milliseconds, seconds } from '../../core/model/define.ts';
+import type { Controls } from '../../core/model/driver.ts';
+import { hookFault } from '../../core/model/steps.ts';
+import type { Completion, History, Invocation, JsonObject, Nanos, NodeId, Operation } from '../../core/model/types.ts';
+import type { Anomaly } from '../../core/model/verdict.ts';
+import type { Random } from '../../core/util/random.ts';
+import type { Store, StoreClient } from '../../service/contracts/store.ts';
+import { hookOutcome } from './histories.ts';
+
+/** What all sessions of a run share. */
+export interface StoreRun {
+  readonly controls: Controls;
+  readonly store: Store;
+  readonly node: TracedStore;
+  /** The size of the largest value that the store is given. */
+  maxSize: number;
+  /** The longest that the store has taken to start, or to serve a request. */
+  longestWait: Nanos;
+}
+
+export interface Failure {
+  readonly anomaly: Anomaly;
+  /** `wrong`: a rule is broken. Otherwise the store does not work. */
+  readonly kind: 'wrong' | 'exited' | 'timed-out';
+  /** What it printed before an exit, without numbers such as times. */
+  readonly exitMessage?: string;
+}
+
+/** A fault after which the node is started again. */
+export type Outage = { readonly nemesis: 'kill' | 'power' | 'torn-write'; readonly what: string };
+
+/** Well above any wait that has ended so far. */
+export const usualWait = ({ longestWait }: StoreRun): Nanos => seconds(1) + 2 * longestWait;
+
+/** Enough to suspect that the store will not recover. */
+export const shortPatience = (run: StoreRun): Nanos => usualWait(run) + (run.store.showsWithin ?? 0);
+
+/** Enough to report it. The margin lets a rule speak first, which can say more. */
+export const fullPatience = ({ store }: StoreRun): Nanos => store.recoverWithin + seconds(5) + (store.showsWithin ?? 0);
+
+const maxRestarts = 3;
+const maxErrorLength = 300;
+
+class Ended extends Error {
+  readonly failure: Failure | undefined;
+
+  constructor(failure?: Failure) {
+    super('the session has ended');
+    this.failure = failure;
+  }
+}
+
+export class Session {
+  readonly run: StoreRun;
+  readonly recorder: Recorder;
+  readonly now: () => Nanos;
+  /** How long each wait may take. */
+  patience: Nanos;
+  /** Ends the session at its next wait. */
+  isAbandoned = false;
+  readonly #id: NodeId;
+  #outage: number | undefined;
+  #restarts = 0;
+  /** How many of the run's events it has seen. */
+  #events: number;
+
+  constructor(run: StoreRun, patience: Nanos) {
+    const { recorder, cluster, clientNodes } = run.controls;
+    this.run = run;
+    this.patience = patience;
+    this.now = cluster.now;
+    this.recorder = createRecorder(recorder.header);
+    this.#id = clientNodes[0] as NodeId;
+    this.#events = recorder.soFar().events.length;
+  }
+
+  /** With the requests to stubs, which the world records for the whole run. */
+  soFar = (): History => {
+    const { events } = this.run.controls.recorder.soFar();
+    for (const event of events.slice(this.#events)) this.recorder.event(event);
+    this.#events = events.length;
+    return { ...this.recorder.soFar(), endedAt: this.now() };
+  };
+
+  clientWith = (random: Random, newNumber: () => number): StoreClient => ({
+    random,
+    newNumber,
+    soFar: this.soFar,
+    succeed: this.#succeed,
+    hook: this.#hook,
+    until: this.#until,
+  });
+
+  /** Resolves to what went wrong in the work, or in the history before it. */
+  async attempt(work: () => Promise<unknown>): Promise<Failure | undefined> {
+    try {
+      await this.run.controls.sleep(0);
+      await work();
+      return this.#violation();
+    } catch (error) {
+      if (error instanceof Ended) return error.failure;
+      throw error;
+    }
+  }
+
+  /** Records a fault that lasts until the next start, unless one does already. */
+  beginOutage({ nemesis, what }: Outage, at = this.now()): void {
+    if (this.#outage !== undefined) return;
+    this.#outage = this.#recordFault(nemesis, what, {}, at);
+    this.recorder.event({ at, node: this.#id, kind: nemesis === 'power' ? 'power-cut' : 'killed' });
+  }
+
+  /** Records that the disk has been full until now. */
+  recordFullDisk(what: string, from: Nanos): void {
+    this.recorder.heal(this.#recordFault('disk-full', what, {}, from), this.now(), []);
+  }
+
+  /** @param restarts how often in a row the restart policy has started it */
+  async start(restarts = 0): Promise<void> {
+    if (this.isAbandoned) throw new Ended();
+    this.#restarts = restarts;
+    await this.run.node.start();
+    if (this.#outage !== undefined) this.recorder.heal(this.#outage, this.now(), []);
+    this.#outage = undefined;
+    this.recorder.event({ at: this.now(), node: this.#id, kind: 'started' });
+    await this.#until(this.run.node.whyNotReady);
+  }
+
+  async restart(): Promise<void> {
+    this.beginOutage({ nemesis: 'kill', what: 'a kill' });
+    await this.run.node.kill();
+    await this.start();
+  }
+
+  #succeed: StoreClient['succeed'] = async (invocationOf) => {
+    let index = 0;
+    await this.#until(async () => {
+      const invocation = invocationOf();
+      // A client is retired after an unknown outcome.
+      const process = this.recorder.soFar().operations.filter(({ completion }) => completion.type === 'info').length;
+      index = this.recorder.invoke(invocation, process, this.#id, this.now(), 'main');
+      const completion = await this.run.controls.perform(invocation, this.#id);
+      this.recorder.complete(index, completion, this.now());
+      return errorOf(invocation, completion);
+    });
+    return this.recorder.soFar().operations[index] as Operation;
+  };
+
+  #hook: StoreClient['hook'] = async (invocation) => {
+    const id = this.#recordFault(hookFault, `${invocation.action} at ${this.#id}`, { ...invocation }, this.now());
+    const completion = await this.run.controls.perform(invocation, this.#id);
+    const at = this.now();
+    this.recorder.event(hookOutcome(at, this.#id, invocation.action, completion));
+    this.recorder.heal(id, at, []);
+    return errorOf(invocation, completion);
+  };
+
+  #until: StoreClient['until'] = async (attempt) => {
+    const { run } = this;
+    const startedAt = this.now();
+    while (!this.isAbandoned) {
+      const lack = await attempt();
+      const waited = this.now() - startedAt;
+      if (lack === undefined) {
+        run.longestWait = Math.max(run.longestWait, waited);
+        return;
+      }
+      const violation = this.#violation();
+      if (violation !== undefined || this.isAbandoned) throw new Ended(violation);
+      await this.#requireRunning();
+      if (waited >= this.patience) throw this.#noRecovery('timed-out', `after ${formatDuration(waited)}, ${lack}`);
+      await run.controls.sleep(Math.min(seconds(2), milliseconds(2) + waited / 4));
+    }
+    throw new Ended();
+  };
+
+  /** Applies the node's restart policy. */
+  async #requireRunning(): Promise<void> {
+    const exit = await this.run.node.exit();
+    if (exit === undefined || this.isAbandoned) return;
+    if (!exit.restarts || this.#restarts === maxRestarts) {
+      const output = truncate(exit.lastOutput, maxErrorLength) || 'no output';
+      throw this.#noRecovery(
+        'exited',
+        `${this.#id} exited with code ${exit.code} (${output})`,
+        exit.lastOutput.replace(/\d+/g, ''),
+      );
+    }
+    this.beginOutage({ nemesis: 'kill', what: `an exit with code ${exit.code}` });
+    await this.start(this.#restarts + 1);
+  }
+
+  /** The one that showed first. */
+  #violation(): Failure | undefined {
+    const history = this.soFar();
+    const anomalies = this.run.store.rules.flatMap((rule) => rule.check(history).anomalies);
+    const [anomaly] = anomalies.sort((a, b) => Math.max(...a.operations) - Math.max(...b.operations));
+    return anomaly && { kind: 'wrong', anomaly };
+  }
+
+  #noRecovery(kind: Failure['kind'], what: string, exitMessage = ''): Ended {
+    const operations = this.soFar()
+      .operations.slice(-1)
+      .map(({ index }) => index);
+    return new Ended({
+      kind,
+      ...(exitMessage !== '' && { exitMessage }),
+      anomaly: { name: 'no-recovery', because: `No recovery: ${what}.`, operations, at: this.now() },
+    });
+  }
+
+  #recordFault = (nemesis: string, what: string, options: JsonObject, from: Nanos): number =>
+    this.recorder.fault({ nemesis, what, options, from, nodes: [this.#id], struck: [] });
+}
+
+const errorOf = ({ action }: Invocation, completion: Completion): string | undefined =>
+  completion.type === 'ok' ? undefined : `\`${action}\` still fails (${truncate(completion.error, maxErrorLength)})`;

@@ -1,0 +1,29 @@
+/**
+ * Few writes of short values lie on two pages of a file, and only those can be torn. So a name such as `v5012` has a long form, with
+ * as many more characters as its number says. The store gets the long form, and the history has the name.
+ */
+import { counted } from '../../../harness/core/measure/format.ts';
+import { createRandom } from '../../../harness/core/util/random.ts';
+
+const maxPadding = 50_000;
+const letters = [...'abcdefghijklmnopqrstuvwxyz'];
+let noise: string | undefined;
+
+/** Letters, digits and one dot. It compresses badly, and differs from that of other names throughout. */
+export function padded(name: string): string {
+  noise ??= drawNoise();
+  const length = Number(/\d*$/.exec(name)?.[0]) % maxPadding;
+  return `${name}.${noise.slice(length, 2 * length)}`;
+}
+
+/** The name, if the text is its long form. Otherwise a description, which equals no name. */
+export function unpadded(text: string): string {
+  const [name] = text.split('.', 1) as [string];
+  if (text === padded(name)) return name;
+  return `a damaged text of ${counted(text.length, 'character')} (${text.slice(0, 12)}…)`;
+}
+
+function drawNoise(): string {
+  const random = createRandom(1);
+  return Array.from({ length: 2 * maxPadding }, () => random.pick(letters)).join('');
+}
