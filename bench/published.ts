@@ -1,8 +1,8 @@
 /**
  * How many published bugs of other people's software the contracts find, on containers. A bug counts as found if, on most seeds, the
  * affected release fails with its symptom in a scenario in which the fixed one does not. Any failure of a fixed release is a false
- * alarm, unless a script confirms it. `--proof` runs those scripts, without pitchpole. A case named `current-*` has only
- * a fixed release. It needs npm, pip, go, mvn and a JDK, and some proofs need a Redis at `REDIS_URL`.
+ * alarm, unless a script confirms it. `--proof` runs those scripts, without pitchpole. A case named `current-*` or `control-*` has only
+ * one release. It needs npm, pip, go, cargo, mvn and a JDK, and some proofs need a Redis at `REDIS_URL`.
  *
  *   npm run bench -- published [case ...] [--seeds 1,2,3] [--scenario NAME] [--release affected|fixed] [--proof]
  */
@@ -71,7 +71,8 @@ function failuresOf(one: Case, release: Release, seed: string): string[] {
   if (!releasesOf(one).includes(release) || release !== (values.release ?? release)) return [];
   const { project } = install(one, release);
   const results = mkdtempSync(join(project, `seed-${seed}-`));
-  const selection = values.scenario === undefined ? [] : ['--scenario', values.scenario];
+  const pattern = one.PATTERN === undefined ? [] : [`service/${one.PATTERN}`];
+  const selection = values.scenario === undefined ? pattern : ['--scenario', values.scenario];
   const flags = [...selection, '--seed', seed, '-j', '1', '--reporter', 'list', '--results', results];
   const { stdout, stderr } = spawnSync(process.execPath, [program, 'run', ...flags], {
     cwd: project,
@@ -106,6 +107,7 @@ function prove(one: Case): void {
       npm: `node ${script}`,
       pip: `PYTHONPATH=site python3 ${script}`,
       go: `./server ${parse(script).name}`,
+      cargo: `./server ${parse(script).name}`,
       maven: `java -cp '.:jars/*' ${parse(script).name}`,
     }[one.KIND];
     for (const release of releasesOf(one)) {

@@ -15,12 +15,16 @@ const failures = z
   .transform((source) => new RegExp(source));
 
 const fields = z.strictObject({
-  KIND: z.enum(['npm', 'pip', 'go', 'maven']),
+  KIND: z.enum(['npm', 'pip', 'go', 'maven', 'cargo']),
   AFFECTED: packages,
   /** Empty while the bug is open. */
   FIXED: packages,
   /** What both releases need too. */
   ALSO: packages,
+  /** A release of pip has no wheel. Its dependencies must then be listed. */
+  FROM_SOURCE: z.stringbool().default(false),
+  /** The only pattern to run. Default: all. */
+  PATTERN: z.string().optional(),
   /** The anomaly of the reported bug. Absent for a current release, which has only `FIXED` and must pass. */
   SYMPTOM: failures.optional(),
   /** A true failure of the fixed release, which a script confirms without pitchpole. */

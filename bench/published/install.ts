@@ -8,6 +8,15 @@ import type { Case, Release } from './case.ts';
 
 const kit = fileURLToPath(new URL('./kit', import.meta.url));
 const javaModules = 'java.base,java.logging,java.net.http,jdk.httpserver,jdk.unsupported';
+const cargoManifest = `[package]
+name = "server"
+edition = "2021"
+[[bin]]
+name = "server"
+path = "server.rs"
+[profile.release]
+opt-level = 1
+`;
 
 export interface Installed {
   /** The service, with its packages. */
@@ -16,7 +25,7 @@ export interface Installed {
   readonly project: string;
 }
 
-export function install({ name, folder, KIND, AFFECTED, FIXED, ALSO }: Case, release: Release): Installed {
+export function install({ name, folder, KIND, AFFECTED, FIXED, ALSO, FROM_SOURCE }: Case, release: Release): Installed {
   const packages = [...(release === 'fixed' ? FIXED : AFFECTED), ...ALSO];
   const digest = createHash('sha256').update(packages.join(' ')).digest('hex').slice(0, 8);
   const root = resolve('.pitchpole/bench/published', `${name}-${release}-${digest}`);
@@ -36,11 +45,15 @@ export function install({ name, folder, KIND, AFFECTED, FIXED, ALSO }: Case, rel
       writeFileSync(join(app, 'package.json'), '{}\n');
       run('npm', 'install', '--ignore-scripts', '--no-audit', '--no-fund', '--legacy-peer-deps', ...packages);
     } else if (KIND === 'pip') {
-      const platform = ['--python-version', '3.11', '--only-binary', ':all:'];
+      // pip builds a source package for another Python only without its dependencies.
+      const platform = ['--python-version', '3.11', ...(FROM_SOURCE ? ['--no-deps'] : ['--only-binary', ':all:'])];
       run('python3', '-m', 'pip', 'install', '--target', 'site', ...platform, ...packages);
     } else if (KIND === 'maven') {
       for (const artifact of packages)
         run('mvn', '-B', 'dependency:copy', `-Dartifact=${artifact}`, '-DoutputDirectory=jars');
+    } else if (KIND === 'cargo') {
+      writeFileSync(join(app, 'Cargo.toml'), cargoManifest);
+      run('cargo', 'add', ...packages);
     } else {
       if (!existsSync(join(app, 'go.mod'))) run('go', 'mod', 'init', 'service');
       run('go', 'get', ...packages);
@@ -48,6 +61,10 @@ export function install({ name, folder, KIND, AFFECTED, FIXED, ALSO }: Case, rel
     writeFileSync(marker, '');
   }
   if (KIND === 'go') run('go', 'build', '-mod=mod', '-buildvcs=false', '-o', 'server', '.');
+  if (KIND === 'cargo') {
+    run('cargo', 'build', '--release', '--target-dir', '../target');
+    cpSync(join(root, 'target/release/server'), join(app, 'server'));
+  }
   if (KIND === 'maven') {
     const runtime = join(root, '../jre');
     if (!existsSync(runtime)) run('jlink', '--add-modules', javaModules, '--output', runtime);

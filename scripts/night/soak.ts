@@ -146,6 +146,7 @@ function benchmarkPieces(firstSeed: number): Piece[] {
       bench('report', `${results}/lock-double-grant.html`),
     ),
     smoke('rewind', bench('rewind', '--repeats', '3')),
+    smoke('crash-states', bench('crash-states')),
     smoke('models', bench('models', 'rate-limit', '--seconds', '10')),
     smoke('published', bench('published', 'nedb-power-loss', '--scenario', 'generated', '--seeds', '1')),
     smoke(
