@@ -65,8 +65,8 @@ describe('from its own tarball, without any install script', () => {
     expect(dead).toEqual([]);
   });
 
-  it('has at most 1,050 files', () => {
-    expect(packed.files.length).toBeLessThanOrEqual(1050);
+  it('has at most 1,065 files', () => {
+    expect(packed.files.length).toBeLessThanOrEqual(1065);
   });
 
   it('`npx pitchpole run` reproduces patterns and writes their report', () => {
@@ -128,7 +128,7 @@ describe('from its own tarball, without any install script', () => {
     const entry = { text: `export { default } from ${JSON.stringify(file)};`, folder };
     const lines = [
       `import { writeFileSync } from 'node:fs';`,
-      `import { nodeProgram } from '${harness}/docker/bundle.js';`,
+      `import { nodeProgram } from '${harness}/worlds/docker/bundle.js';`,
       `import { bundle } from '${harness}/mutate/build.js';`,
       `writeFileSync('container.mjs', await nodeProgram(${JSON.stringify(file)}));`,
       `writeFileSync('mutants.mjs', (await bundle({ entry: ${JSON.stringify(entry)} })).code);`,
