@@ -4,7 +4,7 @@
  */
 import type { HistoryHeader } from './types.ts';
 
-export const currentRevision = 2;
+export const currentRevision = 3;
 
 const firstRevisionWith = {
   /** The steps of a contract's scenario vary with the seed. */
@@ -25,6 +25,8 @@ const firstRevisionWith = {
   stubDetails: 1,
   /** A stub decompresses a request, and keeps all values of a repeated field. */
   wholeStubRequests: 2,
+  /** `crash-point` and `crash-loop` are injected on containers, and no longer skipped. */
+  containerCrashPoints: 3,
 };
 
 export const runsWith = (change: keyof typeof firstRevisionWith, { revision = 0 }: HistoryHeader): boolean =>

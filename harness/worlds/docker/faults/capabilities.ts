@@ -2,6 +2,7 @@
 
 import type { Capability, Nemesis } from '../../../core/faults/cluster.ts';
 import { membershipMethod } from '../../../core/faults/membership.ts';
+import { runsWith } from '../../../core/model/revision.ts';
 import { hasNodeCode, isSystem } from '../../../core/model/target-kinds.ts';
 import type { WorldOptions } from '../../../core/model/world.ts';
 import { diskFaultKinds, diskFaults } from '../agent/disk/disk-faults.ts';
@@ -65,7 +66,10 @@ export function capabilitiesOf(parts: ClusterParts) {
 }
 
 /** Why this cluster does not support a fault that the host may support. */
-function whyUnsupported({ target, disks }: ClusterParts, name: Capability): string | undefined {
+function whyUnsupported({ target, disks, recorder }: ClusterParts, name: Capability): string | undefined {
+  if (name === 'crash-point' && isSystem(target) && !runsWith('containerCrashPoints', recorder.header)) {
+    return 'the release that stored this run had no crash points on containers';
+  }
   const needsDisk = dedicatedDiskFaults.includes(name);
   if (needsDisk && !disks) return 'this run was started without dedicated disks';
   // The kernel refuses while a file is open for writing, and every real system keeps one open.
