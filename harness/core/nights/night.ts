@@ -30,7 +30,6 @@ function testsOf(
   const isComplete = missing === undefined && !interrupted;
   // A stored result has the selection of points only in its command.
   const hasAllActions = !environment?.command?.includes(' --action ');
-  const hasAllPoints = isComplete && !/ --(action|point)\b/.test(environment?.command ?? '');
   return tests.map((result) => ({
     pattern: pattern.id,
     test: result.test.name,
@@ -47,7 +46,7 @@ function testsOf(
       result.outcome === 'PASS' &&
       (result.sweep === undefined || (hasAllActions && isExhaustive(result.sweep, result.test.name))),
     passedParts: result.sweep !== undefined || isComplete ? passedPartsOf(result) : [],
-    ...(result.sweep && hasAllPoints && { passedSteps: passedStepsOf(result.sweep, result.test.name) }),
+    ...(result.sweep && hasAllActions && { passedSteps: passedStepsOf(result.sweep, result.test.name) }),
     measurements: worstValuesOf(result),
   }));
 }

@@ -24,13 +24,12 @@ export function passedPointsOf({ points, details }: Sweep): string[] {
 
 /** The steps and routes that passed at all of their points, and of which nothing was left out. */
 export function passedStepsOf(sweep: Sweep, test: string): string[] {
-  if (sweep.hasUnplanned) return [];
+  // What a partial test has left out, such as a table that was not compared, may concern any step.
+  if (sweep.partial || sweep.hasUnplanned) return [];
   const passed = new Set(passedPointsOf(sweep));
-  const gaps = listIn(Object(sweep.details.suite).leftOut).filter(({ isGap }) => isGap);
   const open = new Set([
     ...sweep.points.filter(({ id }) => !passed.has(id)).flatMap(({ id }) => stepsOfPoint(id)),
     ...unstagedPairsOf(sweep, test).flatMap(({ steps = [] }) => steps.flatMap(stepsOfPoint)),
-    ...gaps.map(({ request }) => request),
   ]);
   return [...new Set([...passed].flatMap(stepsOfPoint))].filter((step) => !open.has(step));
 }
