@@ -11,7 +11,7 @@ export const folderLimits = { mebibytes: 64, names: 500 };
 
 /** The file operation at which a recording is to stop. */
 export interface Aim extends Pick<FileOperation, 'kind' | 'file'> {
-  /** Only count writes of so many bytes. */
+  /** Only count writes of this size. */
   readonly bytes?: number;
   /** From 1, and from now on. */
   readonly occurrence: number;

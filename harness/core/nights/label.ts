@@ -15,7 +15,7 @@ export interface Evidence {
 export const recentNights = 7;
 /** A failure that some runs did not have is fixed only after this many nights without it, … */
 const cleanNights = 3;
-/** … and only if, at its former rate, so many clean runs are less likely than this. */
+/** … and only if, at its former rate, that number of clean runs is less likely than this. */
 const maxChance = 0.05;
 /** The same if it has come back before. Each of its pauses is then another chance to be wrong. */
 const maxChanceIfIntermittent = 0.01;

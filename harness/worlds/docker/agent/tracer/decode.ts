@@ -55,7 +55,7 @@ export function decode(call: RawCall): DecodedCall | undefined {
   return kind === 'write' ? { ...onFile, ...decodeWrite(call, descriptor, stats) } : onFile;
 }
 
-/** Returns the `count` with which a write ends after so many bytes. It may change the process's list of buffers. */
+/** Returns the `count` with which a write ends after `bytes`. It may change the process's list of buffers. */
 export function shorten(call: RawCall, bytes: number): number {
   if (call.type.vectors === undefined) return bytes;
   let left = bytes;
