@@ -4,7 +4,7 @@
  * alarm, unless a script confirms it. `--proof` runs those scripts, without pitchpole. A case named `current-*` or `control-*` has only
  * one release. It needs npm, pip, go, cargo, mvn and a JDK, and some proofs need a Redis at `REDIS_URL`.
  *
- *   npm run bench -- published [case ...] [--seeds 1,2,3] [--scenario NAME] [--release affected|fixed] [--proof]
+ *   npm run bench -- published [case ...] [--seeds 1,2,3] [--scenario NAME] [--duration 10m] [--release affected|fixed] [--proof]
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -21,6 +21,7 @@ const { values, positionals } = parseArgs({
   options: {
     seeds: { type: 'string', default: '1,2,3' },
     scenario: { type: 'string' },
+    duration: { type: 'string' },
     release: { type: 'string' },
     proof: { type: 'boolean', default: false },
   },
@@ -73,7 +74,8 @@ function failuresOf(one: Case, release: Release, seed: string): string[] {
   const results = mkdtempSync(join(project, `seed-${seed}-`));
   const pattern = one.PATTERN === undefined ? [] : [`service/${one.PATTERN}`];
   const selection = values.scenario === undefined ? pattern : ['--scenario', values.scenario];
-  const flags = [...selection, '--seed', seed, '-j', '1', '--reporter', 'list', '--results', results];
+  const length = values.duration === undefined ? [] : ['--duration', values.duration];
+  const flags = [...selection, ...length, '--seed', seed, '-j', '1', '--reporter', 'list', '--results', results];
   const { stdout, stderr } = spawnSync(process.execPath, [program, 'run', ...flags], {
     cwd: project,
     encoding: 'utf8',

@@ -16,6 +16,8 @@ const failures = z
 
 const fields = z.strictObject({
   KIND: z.enum(['npm', 'pip', 'go', 'maven', 'cargo']),
+  /** The folder in `kit` with the service's source, if several cases share it. */
+  SERVER: z.string().optional(),
   AFFECTED: packages,
   /** Empty while the bug is open. */
   FIXED: packages,

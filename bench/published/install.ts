@@ -7,7 +7,8 @@ import { fileURLToPath } from 'node:url';
 import type { Case, Release } from './case.ts';
 
 const kit = fileURLToPath(new URL('./kit', import.meta.url));
-const javaModules = 'java.base,java.logging,java.net.http,jdk.httpserver,jdk.unsupported';
+const javaModules =
+  'java.base,java.logging,java.naming,java.net.http,java.security.jgss,java.security.sasl,jdk.httpserver,jdk.management,jdk.unsupported';
 const cargoManifest = `[package]
 name = "server"
 edition = "2021"
@@ -25,7 +26,10 @@ export interface Installed {
   readonly project: string;
 }
 
-export function install({ name, folder, KIND, AFFECTED, FIXED, ALSO, FROM_SOURCE }: Case, release: Release): Installed {
+export function install(
+  { name, folder, KIND, SERVER, AFFECTED, FIXED, ALSO, FROM_SOURCE }: Case,
+  release: Release,
+): Installed {
   const packages = [...(release === 'fixed' ? FIXED : AFFECTED), ...ALSO];
   const digest = createHash('sha256').update(packages.join(' ')).digest('hex').slice(0, 8);
   const root = resolve('.pitchpole/bench/published', `${name}-${release}-${digest}`);
@@ -33,6 +37,7 @@ export function install({ name, folder, KIND, AFFECTED, FIXED, ALSO, FROM_SOURCE
   const project = join(root, 'cases', name);
   mkdirSync(app, { recursive: true });
   for (const source of [kit, folder]) cpSync(source, app, { recursive: true });
+  if (SERVER !== undefined) cpSync(join(kit, SERVER), app, { recursive: true });
   cpSync(kit, join(root, 'kit'), { recursive: true });
   cpSync(folder, project, { recursive: true });
 
@@ -67,7 +72,11 @@ export function install({ name, folder, KIND, AFFECTED, FIXED, ALSO, FROM_SOURCE
   }
   if (KIND === 'maven') {
     const runtime = join(root, '../jre');
-    if (!existsSync(runtime)) run('jlink', '--add-modules', javaModules, '--output', runtime);
+    if (!existsSync(runtime)) {
+      run('jlink', '--add-modules', javaModules, '--output', runtime);
+      // An archive of the classes shortens each start.
+      run(join(runtime, 'bin/java'), '-Xshare:dump');
+    }
     run('javac', '-nowarn', '-cp', 'jars/*', ...readdirSync(app).filter((file) => file.endsWith('.java')));
   }
   return { app, project };

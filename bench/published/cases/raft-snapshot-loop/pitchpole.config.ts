@@ -5,7 +5,10 @@ export default only(
   defineService({
     name: 'service',
     nodes: 3,
-    container: (node, nodes) => ({ ...go('-id', node, '-peers', nodes.join()), dataFolder: '/data' }),
+    container: (node, nodes) => ({
+      ...go('-id', node, '-peers', nodes.join(), '-trailing-logs', '0'),
+      dataFolder: '/data',
+    }),
     inspect: '/status',
     leads: (state) => state.role === 'Leader' && { term: Number(state.term) },
     implements: consensus({

@@ -1,0 +1,4 @@
+import { only } from '../../kit/containers.ts';
+import { cluster } from '../../kit/etcd.ts';
+
+export default only(cluster({ snapshot: ({ post }) => post('/v3/maintenance/defragment', {}) }));

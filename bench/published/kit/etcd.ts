@@ -1,0 +1,36 @@
+/** What the cases of etcd share: its containers, and its keys as registers. */
+import { consensus, defineService, type Json, type SystemContainer, type Target } from 'pitchpole';
+import { go } from './containers.ts';
+
+type Hooks = NonNullable<Parameters<typeof consensus>[0]['hooks']>;
+
+export function member(node: string, nodes: readonly string[]): SystemContainer {
+  const flags = `--name ${node} --data-dir /data/etcd
+    --listen-peer-urls http://0.0.0.0:2380 --initial-advertise-peer-urls http://${node}:2380
+    --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://${node}:2379
+    --initial-cluster ${nodes.map((id) => `${id}=http://${id}:2380`)}`;
+  return { ...go(...flags.split(/\s+/)), ports: [2379], dataFolder: '/data' };
+}
+
+export const cluster = (hooks: Hooks): Target =>
+  defineService({
+    name: 'service',
+    nodes: 3,
+    container: member,
+    inspect: async (at) =>
+      (await fetch(`http://${at}/v3/maintenance/status`, { method: 'POST' })).json() as Promise<Json>,
+    leads: ({ leader, header, raftTerm }) =>
+      !!leader && leader === Object(header).member_id && { term: Number(raftTerm) },
+    implements: consensus({
+      electionTimeout: '2s',
+      survives: 'power-loss',
+      hooks,
+      client: {
+        async read({ key, post }) {
+          const { kvs } = await post<{ kvs?: [{ value: string }] }>('/v3/kv/range', { key: btoa(key) });
+          return kvs && Number(atob(kvs[0].value));
+        },
+        write: ({ key, input, post }) => post('/v3/kv/put', { key: btoa(key), value: btoa(`${input}`) }),
+      },
+    }),
+  });
