@@ -21,6 +21,7 @@ import { membership } from './membership.ts';
 import { clog, swizzle } from './network/clog.ts';
 import { connectionExhaustion } from './network/connections.ts';
 import { bandwidth, corrupt, duplicate, loss, reorder, slow } from './network/disturb.ts';
+import { drip } from './network/drip.ts';
 import { partition } from './network/partition.ts';
 import { partitions } from './network/partitions.ts';
 import { redeliver } from './network/redeliver.ts';
@@ -44,6 +45,7 @@ export const nemeses = {
   corrupt,
   clog,
   swizzle,
+  drip,
   reset,
   stop,
   'rolling-restart': rollingRestart,

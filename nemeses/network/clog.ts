@@ -75,7 +75,7 @@ export const swizzle = defineNemesis({
   },
 });
 
-function skipSingleNode({ cluster, skip }: FaultContext): boolean {
+export function skipSingleNode({ cluster, skip }: FaultContext): boolean {
   if (cluster.nodes.length > 1) return false;
   skip('a single node has no links to other nodes');
   return true;

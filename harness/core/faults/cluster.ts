@@ -123,6 +123,8 @@ export interface ActiveFault {
   readonly evidence: Evidence;
   /** Evidence that is only available at the end of the fault. Called once, just before `heal`. */
   effect?(): Evidence;
+  /** For a `hold` at the receiver: delivers the packets of one link that arrived within `span` of its oldest. */
+  release?(from: NodeId, to: NodeId, span: Nanos): Promise<void>;
   /** Undoes the fault and verifies the result. Further calls return the same evidence. */
   heal(): Promise<Evidence>;
 }

@@ -98,8 +98,11 @@ export type FaultSpec =
   | (OnNodes & { readonly kind: 'redelivery'; readonly share: number; readonly within: Nanos })
   /** Drops packets between nodes. Clients are not affected. */
   | { readonly kind: 'cut'; readonly grudge: Grudge }
-  /** Queues packets between nodes instead of dropping them. Healing delivers them in order. */
-  | { readonly kind: 'hold'; readonly grudge: Grudge }
+  /**
+   * Queues packets between nodes instead of dropping them. Healing delivers them in order. On containers, the queue is at the sender
+   * unless `isAtReceiver`. A sender's kernel merges the messages that wait behind a held packet.
+   */
+  | { readonly kind: 'hold'; readonly grudge: Grudge; readonly isAtReceiver?: boolean }
   /** Adds `offset` nanoseconds to the node's wall clock. Healing subtracts them. */
   | { readonly kind: 'clock'; readonly node: NodeId; readonly offset: Nanos }
   /** Speeds up the node's wall clock by `ppm` parts per million, or slows it if negative. Healing corrects it. */

@@ -146,6 +146,9 @@ async function perform(request: AgentRequest): Promise<Omit<AgentReply, 'id'>> {
     case 'watch':
       await faults.watch(request.helpers);
       return {};
+    case 'release-packets':
+      await faults.releasePackets(request.from, request.to, request.span);
+      return {};
     case 'links':
       return { links: await faults.links() };
     case 'inject':

@@ -30,6 +30,7 @@ export interface Faults extends PowerFaults {
   adopt(nodes: Readonly<Record<NodeId, NodeLocation>>): Promise<void>;
   watch(helpers: Readonly<Record<NodeId, NodeLocation>>): Promise<void>;
   links: Traffic['links'];
+  releasePackets: Traffic['release'];
   pidOf: AgentContext['pidOf'];
   inject(lease: number, fault: Fault): Promise<Evidence>;
   heal(lease: number): Promise<Evidence>;
@@ -113,6 +114,7 @@ export function createFaults({ run, call, journal }: { run: string; call: Engine
       await traffic.watch();
     },
     links: traffic.links,
+    releasePackets: traffic.release,
     pidOf,
     laneOf: (request) => laneOf(request, journal),
     async inject(id, fault) {
@@ -184,6 +186,7 @@ function laneOf(request: AgentRequest, journal: Journal): LaneName {
     case 'await-release':
       return 'none';
     case 'reset':
+    case 'release-packets':
       return 'packets';
     case 'inject':
       return forKind(request.fault.kind);

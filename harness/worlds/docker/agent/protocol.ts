@@ -37,7 +37,7 @@ export type Drop = readonly [from: NodeId, to: NodeId];
 export type Fault =
   | { readonly kind: 'cut'; readonly drops: readonly Drop[] }
   /** Packets on these links are held, and released in order when the fault is healed. */
-  | { readonly kind: 'hold'; readonly drops: readonly Drop[] }
+  | { readonly kind: 'hold'; readonly drops: readonly Drop[]; readonly isAtReceiver?: boolean }
   /** Applies to the packets that `nodes` send to `peers`. */
   | {
       readonly kind: 'disturb';
@@ -186,6 +186,8 @@ export type AgentRequest =
   | { readonly do: 'listeners'; readonly container: string }
   /** Resets the nodes' TCP connections to `peers`. Default: all connections. */
   | { readonly do: 'reset'; readonly nodes: readonly NodeId[]; readonly peers?: readonly NodeId[] | undefined }
+  /** See `ActiveFault.release`. */
+  | { readonly do: 'release-packets'; readonly from: NodeId; readonly to: NodeId; readonly span: Nanos }
   /** Creates a disk that supports power cuts. Returns its device path. */
   | { readonly do: 'disk'; readonly node: NodeId; readonly megabytes: number; readonly files?: number }
   /** Shuts down the file system without flushing, then kills the node. */

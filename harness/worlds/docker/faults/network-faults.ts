@@ -31,9 +31,16 @@ export function networkFaults(
         }),
       );
     },
-    async hold({ grudge }) {
+    async hold({ grudge, isAtReceiver }) {
       const drops = dropsOf(grudge);
-      return drops.length === 0 ? activeFault(noLink, async () => noLink) : leased({ kind: 'hold', drops });
+      if (drops.length === 0) return activeFault(noLink, async () => noLink);
+      if (!isAtReceiver) return leased({ kind: 'hold', drops });
+      return {
+        ...(await leased({ kind: 'hold', drops, isAtReceiver })),
+        async release(from, to, span) {
+          await agent.ask({ do: 'release-packets', from, to, span });
+        },
+      };
     },
     async reset({ nodes, peers }) {
       const evidence = await agent.prove({ do: 'reset', nodes: unique(nodes), peers });

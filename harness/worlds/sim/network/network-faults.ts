@@ -113,10 +113,10 @@ export function networkFaults<H extends NetworkNode>(
         },
       );
     },
-    async hold({ grudge }) {
+    async hold({ grudge, isAtReceiver }) {
       const links = linksOf(grudge);
       const isHeld = ({ from, to }: Link): boolean => network.isHeld(from.index, to.index);
-      return activate(
+      const holding = activate(
         `hold ${formatLinks(links)}`,
         () => {
           for (const { from, to } of links) network.hold(from.index, to.index);
@@ -131,6 +131,11 @@ export function networkFaults<H extends NetworkNode>(
           return { took: true, how: `${waiting} queued messages released${rest}` };
         },
       );
+      if (!isAtReceiver) return holding;
+      return {
+        ...(await holding),
+        release: async (from, to, span) => network.releaseSlice(hostOf(from).index, hostOf(to).index, span),
+      };
     },
     reset: ({ nodes, peers }) =>
       peers !== undefined

@@ -42,6 +42,8 @@ export interface SimNetwork<P extends Envelope = Packet> {
   hold(from: number, to: number): void;
   /** Returns the number of packets released, which is 0 while other holds remain. */
   release(from: number, to: number): number;
+  /** Delivers the held packets that arrived within `span` of the oldest, unless the link has another hold. */
+  releaseSlice(from: number, to: number, span: Nanos): void;
   isHeld(from: number, to: number): boolean;
   /** Drops the packets in flight between a node and its peers (default: all), like a connection reset, and returns their number. */
   reset(node: number, peers?: readonly number[]): number;
@@ -76,7 +78,7 @@ export function createNetwork<P extends Envelope = Packet>(
   for (let i = 0; i < medians.length; i++) medians[i] = shortest + random.unit() * (longest - shortest);
   const cuts = new Uint16Array(count * count);
   const holds = new Uint16Array(count * count);
-  const held = new Map<number, P[]>();
+  const held = new Map<number, { readonly packet: P; readonly since: Nanos }[]>();
   const active: ActiveDisturbance[][] = Array.from({ length: count }, () => []);
   /** Per link: the number of packets in flight, and the time of the last reset. */
   const inFlight = new Uint32Array(count * count);
@@ -87,19 +89,20 @@ export function createNetwork<P extends Envelope = Packet>(
 
   const arrive = (packet: P): void => {
     const link = packet.from * count + packet.to;
-    if (packet.sentAt <= (resetAt[link] as number)) {
-      inFlight[link] = (inFlight[link] as number) - 1;
-      events.lose(packet, 'reset');
+    if (holds[link] === 0 || packet.sentAt <= (resetAt[link] as number)) {
+      deliver(packet);
       return;
     }
-    if ((holds[link] as number) > 0) {
-      const waiting = held.get(link);
-      if (waiting === undefined) held.set(link, [packet]);
-      else waiting.push(packet);
-      return;
-    }
+    const waiting = held.get(link) ?? [];
+    waiting.push({ packet, since: scheduler.now });
+    held.set(link, waiting);
+  };
+
+  const deliver = (packet: P): void => {
+    const link = packet.from * count + packet.to;
     inFlight[link] = (inFlight[link] as number) - 1;
-    if ((cuts[link] as number) > 0) events.lose(packet, 'cut');
+    if (packet.sentAt <= (resetAt[link] as number)) events.lose(packet, 'reset');
+    else if ((cuts[link] as number) > 0) events.lose(packet, 'cut');
     else events.arrive(packet);
   };
 
@@ -158,8 +161,16 @@ export function createNetwork<P extends Envelope = Packet>(
       if (add(holds, link, -1) > 0) return 0;
       const waiting = held.get(link) ?? [];
       held.delete(link);
-      for (const packet of waiting) scheduler.at(scheduler.now, arrive, packet);
+      for (const { packet } of waiting) scheduler.at(scheduler.now, arrive, packet);
       return waiting.length;
+    },
+    releaseSlice(from, to, span) {
+      const link = from * count + to;
+      const waiting = held.get(link) ?? [];
+      const [oldest] = waiting;
+      if (oldest === undefined || holds[link] !== 1) return;
+      const { length } = waiting.filter(({ since }) => since <= oldest.since + span);
+      for (const { packet } of waiting.splice(0, length)) scheduler.at(scheduler.now, deliver, packet);
     },
     isHeld: (from, to) => (holds[from * count + to] as number) > 0,
     sent: (from, to) => sentCounts[from * count + to] as number,

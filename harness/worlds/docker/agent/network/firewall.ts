@@ -35,6 +35,8 @@ export interface PeerRules {
   readonly loss: number;
   /** Whether outgoing packets pass through the daemon in `queue.ts` while it is running. */
   readonly queued: boolean;
+  /** The same for incoming packets. */
+  readonly queuedIncoming?: boolean;
   /** The share of outgoing packets to duplicate. Undefined if duplication was never used, which leaves the mangle table alone. */
   readonly twice: number | undefined;
 }
@@ -42,6 +44,7 @@ export interface PeerRules {
 const untouched: PeerRules = { loss: 0, queued: false, twice: undefined };
 /** Marks both copies of a duplicated packet, so that the copy is not duplicated again. */
 const mark = '0x5050';
+const toQueue = `-j NFQUEUE --queue-num ${queueNumber} --queue-bypass`;
 
 /**
  * The input for `iptables-restore --noflush` that atomically gives `node` exactly these rules. Declaring a chain
@@ -66,9 +69,10 @@ export function rulesFor(
     if (to === node) lines.push(`-A ${into} -s ${address(from)} -j DROP`);
     if (from === node) lines.push(`-A ${out} -d ${address(to)} ! -p udp -j DROP`);
   }
-  for (const { id, loss, queued } of others) {
+  for (const { id, loss, queued, queuedIncoming } of others) {
     if (loss > 0) lines.push(`-A ${into} -s ${address(id)} ${chance(loss)} -j DROP`);
-    if (queued) lines.push(`-A ${out} -d ${address(id)} -j NFQUEUE --queue-num ${queueNumber} --queue-bypass`);
+    if (queued) lines.push(`-A ${out} -d ${address(id)} ${toQueue}`);
+    if (queuedIncoming) lines.push(`-A ${into} -s ${address(id)} ${toQueue}`);
   }
   if (others.some(({ twice }) => twice !== undefined)) {
     lines.push('COMMIT', '*mangle', `:${doubled} - [0:0]`);

@@ -1,6 +1,6 @@
 /**
  * Delays, reorders, throttles and holds packets without the kernel's traffic control, which many kernels lack. NFQUEUE
- * passes a node's outgoing packets to a small daemon, which releases each when it is due.
+ * passes a node's packets to a small daemon, which releases each when it is due.
  *
  * It fails open: the rule uses `--queue-bypass`, so if the daemon dies, the fault ends and the network keeps working.
  */
@@ -8,8 +8,9 @@ import { createInterface } from 'node:readline';
 import { execa } from 'execa';
 import { perlProgram } from '../perl.ts';
 
-/** How the daemon treats the packets to one address. Times are in seconds. */
-interface Destination {
+/** How the daemon treats the packets to or from one address. Times are in seconds. */
+interface Treatment {
+  readonly direction: 'to' | 'from';
   readonly address: string;
   /** Each packet is delayed by mean ± jitter (uniform). Order is preserved, because TCP treats reordering as loss. */
   readonly mean: number;
@@ -18,7 +19,7 @@ interface Destination {
   readonly share: number;
   readonly by: number;
   /**
-   * Bytes per second, or 0 for no limit. Destinations with the same limit share it. Packets that would wait more than 1 s are
+   * Bytes per second, or 0 for no limit. Addresses with the same limit share it. Packets that would wait more than 1 s are
    * dropped, as by a full buffer.
    */
   readonly rate: number;
@@ -26,8 +27,8 @@ interface Destination {
   readonly isHeld: boolean;
 }
 
-/** Packets to other addresses pass at once. */
-export type QueuePolicy = readonly Destination[];
+/** Other packets pass at once. */
+export type QueuePolicy = readonly Treatment[];
 
 /** Queue numbers are per network namespace. */
 export const queueNumber = 7;
@@ -35,6 +36,8 @@ export const queueNumber = 7;
 export interface QueueDaemon {
   /** Sets the policy. Returns the number of held packets that this released. */
   handle(policy: QueuePolicy): Promise<number>;
+  /** Releases the held packets from the address that arrived within this many seconds of the oldest. Returns their number. */
+  release(address: string, span: number): Promise<number>;
   /** Releases all packets in order and exits. Returns the number of held packets. */
   stop(): Promise<number>;
 }
@@ -59,23 +62,16 @@ export async function startQueue(namespace: readonly string[], policy: QueuePoli
       pending.push(resolve);
       void exited.then((why) => reject(new Error(why)));
     });
-  const handle = (destinations: QueuePolicy): Promise<number> => {
+  const command = (...words: readonly (string | number)[]): Promise<number> => {
     const response = nextResponse();
-    const fields = destinations.flatMap(({ address, isHeld, mean, jitter, share, by, rate }) => [
-      address,
-      Number(isHeld),
-      mean,
-      jitter,
-      share,
-      by,
-      rate,
-    ]);
-    daemon.stdin.write(`${fields.join(' ')}\n`);
+    daemon.stdin.write(`${words.join(' ')}\n`);
     return response;
   };
+  const handle = (treatments: QueuePolicy): Promise<number> => command('policy', ...treatments.flatMap(fieldsOf));
   await handle(policy);
   return {
     handle,
+    release: (address, span) => command('release', `from:${address}`, span),
     async stop() {
       // The daemon exits when its stdin closes, which also happens if the agent dies.
       const released = nextResponse().catch(() => 0);
@@ -84,4 +80,8 @@ export async function startQueue(namespace: readonly string[], policy: QueuePoli
       return released;
     },
   };
+}
+
+function fieldsOf({ direction, address, isHeld, mean, jitter, share, by, rate }: Treatment): (string | number)[] {
+  return [`${direction}:${address}`, Number(isHeld), mean, jitter, share, by, rate];
 }

@@ -22,9 +22,11 @@ export interface TrafficTotals {
   drops(): Drop[];
   holds(): Drop[];
   of(from: NodeId, to: NodeId): LinkTotals;
-  /** What the sender's queue daemon must do, or undefined if it needs none. */
-  queueOf(from: NodeId): QueuePolicy | undefined;
+  /** What the node's queue daemon must do, or undefined if it needs none. */
+  queueOf(node: NodeId): QueuePolicy | undefined;
 }
+
+const undelayed = { mean: 0, jitter: 0, share: 0, by: 0, rate: 0 };
 
 export function createTrafficTotals({
   leases,
@@ -54,14 +56,21 @@ export function createTrafficTotals({
     };
   };
 
-  const queueOf = (from: NodeId): QueuePolicy | undefined => {
-    const held = holds();
-    const policy = Object.entries(containers()).flatMap(([to, { address }]) => {
-      const { mean, jitter, share, by, rate } = sumOf(from, to);
-      const isHeld = held.some((drop) => drop[0] === from && drop[1] === to);
-      const isQueued = to !== from && (isHeld || mean + jitter + share + rate > 0);
-      return isQueued ? [{ address, mean, jitter, share, by, rate, isHeld }] : [];
-    });
+  const isHeld = (from: NodeId, to: NodeId, isAtReceiver: boolean): boolean =>
+    leases('hold')
+      .filter((lease) => (lease.isAtReceiver === true) === isAtReceiver)
+      .some((lease) => lease.drops.some((drop) => drop[0] === from && drop[1] === to));
+
+  const queueOf = (node: NodeId): QueuePolicy | undefined => {
+    const peers = Object.entries(containers()).filter(([peer]) => peer !== node);
+    const policy = peers
+      .flatMap(
+        ([peer, { address }]): QueuePolicy => [
+          { direction: 'to', address, ...sumOf(node, peer), isHeld: isHeld(node, peer, false) },
+          { direction: 'from', address, ...undelayed, isHeld: isHeld(peer, node, true) },
+        ],
+      )
+      .filter((link) => link.isHeld || link.mean + link.jitter + link.share + link.rate > 0);
     return policy.length === 0 ? undefined : policy;
   };
   return { drops, holds, of: sumOf, queueOf };

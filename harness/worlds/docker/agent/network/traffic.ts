@@ -3,7 +3,7 @@
  * a queue daemon, and verified with probe packets.
  */
 import { execa } from 'execa';
-import type { Evidence, NodeId } from '../../../../core/model/types.ts';
+import type { Evidence, Nanos, NodeId } from '../../../../core/model/types.ts';
 import type { AgentContext, RunningNode } from '../context.ts';
 import { isGone, stateOf, unlessGone } from '../processes.ts';
 import type { Lease } from '../protocol.ts';
@@ -19,6 +19,8 @@ export interface Traffic {
   watch(): Promise<void>;
   links: Counters['read'];
   inject(fault: NetworkFault): Promise<Evidence>;
+  /** See `ActiveFault.release`. */
+  release(from: NodeId, to: NodeId, span: Nanos): Promise<void>;
   /** Call after the lease has ended. */
   heal(fault: NetworkFault): Promise<Evidence>;
   /** Applies the active faults in the node's new namespace. */
@@ -70,10 +72,13 @@ export function createTraffic(context: AgentContext): Traffic {
       await execa('nsenter', [...inNet(pid), 'sh', '-c', hookDuplication(run)], { reject: false });
       doubled.add(id);
     }
-    const queued = daemons.has(id) ? (totals.queueOf(id) ?? []).map(({ address }) => address) : [];
+    const policy = daemons.has(id) ? (totals.queueOf(id) ?? []) : [];
+    const isQueued = (direction: 'to' | 'from', peer: NodeId): boolean =>
+      policy.some((link) => link.direction === direction && link.address === context.locationOf(peer).address);
     const input = rulesFor(id, totals.drops(), containers, run, (peer) => ({
       loss: totals.of(peer, id).loss,
-      queued: queued.includes(context.locationOf(peer).address),
+      queued: isQueued('to', peer),
+      queuedIncoming: isQueued('from', peer),
       twice: doubled.has(id) ? totals.of(id, peer).twice : undefined,
     }));
     const { failed, message } = await execa('nsenter', [...inNet(pid), 'iptables-restore', '-w', '--noflush'], {
@@ -123,7 +128,16 @@ export function createTraffic(context: AgentContext): Traffic {
       await counters.read();
     },
     links: counters.read,
+    async release(from, to, span) {
+      await daemons.get(to)?.daemon.release(context.locationOf(from).address, span / 1e9);
+    },
     async inject(fault) {
+      if (fault.kind === 'hold' && fault.isAtReceiver) {
+        // Probes would fill the first slices, and take longer than a node may stay without messages. The heal counts the packets.
+        const receivers = [...new Set(fault.drops.map(([, to]) => to))];
+        await apply(receivers);
+        return { took: true, how: `incoming packets are queued at ${receivers.join(' ')}` };
+      }
       await apply(touchedBy(fault));
       return verify(fault);
     },
