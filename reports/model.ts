@@ -1,6 +1,7 @@
 /** What all reporters say about a finding: its status, its sentence, its replay command, and the totals. */
 
 import { lineageOf } from '../harness/core/codec/header.ts';
+import { failedEpisodeOf } from '../harness/core/measure/episodes.ts';
 import { formatCount, percent } from '../harness/core/measure/format.ts';
 import {
   type Finding,
@@ -10,7 +11,7 @@ import {
   type SuiteResult,
   type TestResult,
 } from '../harness/core/model/finding.ts';
-import { type Anomaly, abstentionsOf, type CycleStep, measuresOf } from '../harness/core/model/verdict.ts';
+import { type Anomaly, abstentionsOf, type CycleStep, measuresOf, untestedOf } from '../harness/core/model/verdict.ts';
 import { unacceptedIn } from '../harness/core/test/known.ts';
 import { pointTotals } from '../harness/core/test/points.ts';
 import { inVariant } from '../harness/core/test/test.ts';
@@ -41,7 +42,7 @@ export function testStatus(result: TestResult): DisplayStatus {
   switch (outcome) {
     case 'PASS':
       if (ranBuggy(result)) return isSabotage(result) ? 'noticed' : 'reproduced';
-      return sweep?.partial === true ? 'partial' : 'held';
+      return sweep?.partial === true || untestedOf(result.shown?.verdicts).length > 0 ? 'partial' : 'held';
     case 'FAIL':
       if (failure === 'violation') return buggy === undefined || isSabotage(result) ? 'broken' : 'regressed';
       return isSabotage(result) ? 'not-noticed' : failure === 'missed' ? 'not-reproduced' : 'false-alarm';
@@ -199,7 +200,10 @@ export function testReplay(
     if (anomaly?.disk === undefined) return pointReplay(finding, seed, anomaly?.point);
   }
   if (run?.seed === seed && run.replayFile !== undefined) return storedReplay(run.replayFile, finding);
-  return seedReplay(finding, selectionOf(finding.pattern, inVariant(result.test, variant)), seed);
+  const command = seedReplay(finding, selectionOf(finding.pattern, inVariant(result.test, variant)), seed);
+  // The simulator repeats the whole run exactly.
+  const episode = finding.world === 'sim' || run?.seed !== seed ? undefined : failedEpisodeOf(run.verdicts);
+  return episode === undefined || finding.flags?.includes('--episode') ? command : `${command} --episode ${episode}`;
 }
 
 /** `consensus-split-brain.html`. Any world other than the simulator is appended. */

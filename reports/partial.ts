@@ -2,6 +2,7 @@
 
 import { formatCount } from '../harness/core/measure/format.ts';
 import type { Finding } from '../harness/core/model/finding.ts';
+import { untestedOf } from '../harness/core/model/verdict.ts';
 import { type Sweep, stateTotals, suiteFailure } from '../harness/core/test/points.ts';
 import { groupsOf } from '../harness/core/util/groups.ts';
 import { plural, sentence } from './text.ts';
@@ -28,11 +29,16 @@ export function partialText(findings: readonly Finding[]): string | undefined {
   );
 }
 
-/** Undefined if no pattern has passed without some of its scenarios. */
+/** Undefined if no pattern has passed without some of its scenarios, or a part of one. */
 export function skippedScenariosText(findings: readonly Finding[]): string | undefined {
   const passed = findings.filter(({ outcome }) => outcome === 'PASS');
   const { length } = passed.flatMap(({ pattern }) => pattern.contract?.skipped ?? []);
-  return length === 0 ? undefined : `${plural(length, 'scenario')} skipped, for the reasons above`;
+  const incomplete = passed.flatMap(({ tests }) => tests).filter(({ shown }) => untestedOf(shown?.verdicts).length > 0);
+  const counts = [
+    ...(length > 0 ? [`${plural(length, 'scenario')} skipped`] : []),
+    ...(incomplete.length > 0 ? [`${plural(incomplete.length, 'scenario')} incomplete`] : []),
+  ];
+  return counts.length === 0 ? undefined : `${counts.join(' and ')}, for the reasons above`;
 }
 
 export function coverageText(sweeps: readonly Sweep[], hasFailed: boolean): string {

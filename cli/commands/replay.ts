@@ -60,6 +60,7 @@ import { findingOfRuns } from '../../harness/suite/results/single-runs.ts';
 import { storedRun } from '../../harness/suite/runners/stored-run.ts';
 import { selectionFlags, selectionOf } from '../../reports/text.ts';
 import type { BreakFlags } from '../replay/breakpoint.ts';
+import { episodeToRepeat, noEpisodes } from '../replay/episode.ts';
 import { createReplayCheck } from '../replay/replay-check.ts';
 import { replayText } from '../replay/replay-text.ts';
 import { storedHistory } from '../stored-history.ts';
@@ -69,6 +70,7 @@ interface Flags extends BreakFlags {
   readonly flaw?: string;
   readonly scenario?: string;
   readonly seed?: string;
+  readonly episode?: string;
   readonly variant?: string;
   readonly json?: boolean;
   readonly config?: string;
@@ -83,6 +85,7 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   const opened = await withCommand(context, configured, what, stored, flags);
   const recorded = stored && findTest(opened.registry, lineageOf(stored.header));
   if (stored !== undefined && recorded?.test.kind === 'points') {
+    if (flags.episode !== undefined) throw noEpisodes(recorded.pattern.id);
     const { replayPoints } = await import('../replay/replay-points.ts');
     return replayPoints(context, opened, recorded, { history: stored, folder: dirname(path) }, flags);
   }
@@ -91,11 +94,16 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   });
   const { project, resolved, flags: systemFlags } = withRecordedConfig(context, opened, asked, stored?.header ?? what);
   const { settings, origins } = resolved;
-  const changes = overridesOf(settings);
-  const origin: Origin =
+  const originWith = (overrides: Overrides): Origin =>
     stored === undefined
-      ? { ...namedRun(project.registry, what, flags), world: settings.world, overrides: changes }
-      : inWorld(recordedRun(stored, project.registry, changes), origins.world === 'flag' ? settings.world : undefined);
+      ? { ...namedRun(project.registry, what, flags), world: settings.world, overrides }
+      : inWorld(
+          recordedRun(stored, project.registry, overrides),
+          origins.world === 'flag' ? settings.world : undefined,
+        );
+  const episode = episodeToRepeat(flags.episode, originWith({}), stored);
+  const changes = { ...overridesOf(settings), ...defined({ episode }) };
+  const origin = originWith(changes);
   const { pattern, test, seed, world, overrides = {} } = origin;
   const nodes = origin.nodes ?? overrides.nodes;
   const [chosen] = onImage([{ target: origin.target, pattern }], settings.image, { nodes }) as [SelectedPattern];

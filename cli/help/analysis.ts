@@ -22,6 +22,10 @@ export const debugCommands: Commands = {
       config,
       compose,
       option('--seed <seed>', 'Use this seed, as printed by `pitchpole run`'),
+      option(
+        '--episode <number>',
+        'Repeat this episode of a generated history until it fails, for at most --duration (default: 10m)',
+      ),
       flaw,
       scenario,
       variant,

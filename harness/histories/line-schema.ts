@@ -138,6 +138,7 @@ const schemas: Readonly<Record<HistoryLine['t'], LineSchema>> = {
         concurrency: optional(count),
         workload: optional(string),
         stopEarly: optional(boolean),
+        episode: optional(count),
         otherFaults: optional(boolean),
         set: optional(record),
       }),

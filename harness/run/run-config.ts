@@ -121,7 +121,7 @@ export function withSwarmDuration(test: Control, world: WorldKind, overrides: Ov
 /** Steps depend on their own load and faults, so they take only the user's settings, and a duration if they are open-ended. */
 export function scenarioOf(test: Control, world: WorldKind, overrides: Overrides = {}): Scenario {
   const { nemesis, faultPlan, ...changes } = overrides;
-  const { stopEarly: _, otherFaults: __, set, ...fields } = changes;
+  const { stopEarly: _, otherFaults: __, episode: ___, set, ...fields } = changes;
   const planned = { ...test.scenario, ...(world === 'docker' ? test.inDocker : {}) };
   const settings = set && { ...planned.settings, ...set };
   if (planned.steps !== undefined) {

@@ -27,10 +27,20 @@ export const cluster = (hooks: Hooks): Target =>
       hooks,
       client: {
         async read({ key, post }) {
-          const { kvs } = await post<{ kvs?: [{ value: string }] }>('/v3/kv/range', { key: btoa(key) });
-          return kvs && Number(atob(kvs[0].value));
+          const { kvs } = await post<{ kvs?: [{ value: string; mod_revision: string }] }>('/v3/kv/range', {
+            key: btoa(key),
+          });
+          return kvs && { value: Number(atob(kvs[0].value)), version: kvs[0].mod_revision };
         },
         write: ({ key, input, post }) => post('/v3/kv/put', { key: btoa(key), value: btoa(`${input}`) }),
+        async cas({ key, input: [expected, value], post }) {
+          const { succeeded } = await post<{ succeeded?: true }>('/v3/kv/txn', {
+            compare: [{ key: btoa(key), target: 'VALUE', value: btoa(`${expected}`) }],
+            success: [{ request_put: { key: btoa(key), value: btoa(`${value}`) } }],
+          });
+          return succeeded === true;
+        },
+        delete: ({ key, post }) => post('/v3/kv/deleterange', { key: btoa(key) }),
       },
     }),
   });

@@ -1,6 +1,6 @@
 /** Checks that a scenario's steps brought about their situation. Without it, a run without violations proves nothing. */
 import { lineageOf } from '../codec/header.ts';
-import { type Situation, situationNote } from '../model/steps.ts';
+import { type Situation, situationNote, untestedNote } from '../model/steps.ts';
 import { abstained, type Checker, measured, unknown, type Verdict, valid } from '../model/verdict.ts';
 
 const name = 'situation';
@@ -14,7 +14,11 @@ export const situation: Checker = {
       arose: false,
       because: 'the run ended first',
     };
-    return arose ? measured(valid(name, `${because}.`)) : unknown(name, `the situation did not arise: ${because}`);
+    if (!arose) return unknown(name, `the situation did not arise: ${because}`);
+    const gaps = events.filter((event) => event.kind === 'note' && event.name === untestedNote);
+    if (gaps.length === 0) return measured(valid(name, `${because}.`));
+    const untested = gaps.map(({ data }) => String(data));
+    return { ...measured(valid(name, `${because}. Partial: ${untested.join('; ')}.`)), untested };
   },
 };
 

@@ -27,6 +27,8 @@ const firstRevisionWith = {
   wholeStubRequests: 2,
   /** `crash-point` and `crash-loop` are injected on containers, and no longer skipped. */
   containerCrashPoints: 3,
+  /** A long generated history consists of episodes, and its faults have their own random stream. */
+  episodes: 3,
 };
 
 export const runsWith = (change: keyof typeof firstRevisionWith, { revision = 0 }: HistoryHeader): boolean =>

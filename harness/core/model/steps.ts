@@ -12,6 +12,7 @@ import type {
   NoRecovery,
   Operation,
 } from './types.ts';
+import type { Checker } from './verdict.ts';
 
 /** Brings about one situation, such as a leader in a minority. The load runs until `run` ends. */
 export interface Steps {
@@ -21,6 +22,10 @@ export interface Steps {
   run(controls: StepControls): Promise<string>;
   /** `run` goes on for `StepControls.duration`, which `--duration` sets. */
   readonly isOpenEnded?: true;
+  /** `run` plays numbered episodes, and `replay --episode` repeats one of them. */
+  readonly hasEpisodes?: true;
+  /** The checkers that `run` may ask about the history so far. Default: none. */
+  readonly rules?: readonly Checker[];
   /**
    * Reads the acknowledged data and then sends new work, when all faults are healed and the nodes are up. It also follows steps that
    * gave up, and a shrunk script, so it may rely only on the history.
@@ -55,6 +60,10 @@ export interface StepControls {
   readonly cluster: Cluster;
   readonly clientNodes: readonly NodeId[];
   readonly random: Random;
+  /** For faults beside a load that draws from `random`. On containers, the number of those draws depends on timing. */
+  readonly faultRandom: Random;
+  /** See `Steps.rules`. */
+  readonly rules: readonly Checker[];
   /** The duration of the scenario. */
   readonly duration: Nanos;
   /** False in the replay of a run of 0.9.0, whose steps must stay exactly as they were. */
@@ -101,6 +110,9 @@ export type HookOutcome = { readonly action: string; readonly type: Completion['
 export const situationNote = 'situation';
 
 export type Situation = { readonly arose: boolean; readonly because: string };
+
+/** The note that records what the steps left out, which makes a pass partial. Data: a clause. */
+export const untestedNote = 'untested';
 
 /** The note that records how the recovery phase ended. Data: a `RecoveryOutcome`. */
 export const recoveryNote = 'recovery-outcome';

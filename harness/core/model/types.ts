@@ -76,6 +76,8 @@ export type CompletionNotes = {
   readonly unusable?: true;
   /** The step read a field that the output of an earlier step lacks, as the rest of a sentence. */
   readonly missing?: string;
+  /** The version that a read returned with its value. */
+  readonly version?: number | string;
 };
 
 /** A request that a generator produces and a client performs. */
@@ -310,6 +312,8 @@ export interface Changes {
   readonly concurrency?: number;
   readonly workload?: string;
   readonly stopEarly?: boolean;
+  /** A generated history repeats this episode, and plays no other. */
+  readonly episode?: number;
   /** The user chose the faults. They are in `schedule`. */
   readonly otherFaults?: boolean;
   /** The target's settings that the user chose with `--set`. */

@@ -41,6 +41,8 @@ export interface Anomaly {
   readonly id?: string;
   /** The steps that bring it about, as lines for a person. The first line is their title. */
   readonly reproduction?: readonly string[];
+  /** The number of the episode in which it happened, if the history was generated. `replay --episode` takes it. */
+  readonly episode?: number;
   /** The file beside the history that has the data folder as the crash left it. */
   readonly disk?: string;
   readonly comparison?: Comparison;
@@ -100,6 +102,8 @@ export interface Verdict {
   readonly abstained?: true;
   /** If it was skipped for lack of data: the anomalies that it could not look for. */
   readonly unchecked?: readonly string[];
+  /** What the run left out, as clauses. A pass is then partial. */
+  readonly untested?: readonly string[];
   /** The summary is a measurement and is printed with every result. */
   readonly measured?: true;
   /** The stages of a failure that develops in steps. The report draws them. */
@@ -197,6 +201,10 @@ export const measured = (verdict: Verdict): Verdict => ({ ...verdict, measured: 
 /** The summaries of all measurements. */
 export const measuresOf = (verdicts: readonly Verdict[]): readonly string[] =>
   verdicts.filter(({ measured }) => measured).map(({ summary }) => summary);
+
+/** What makes a pass with these verdicts partial. */
+export const untestedOf = (verdicts: readonly Verdict[] = []): readonly string[] =>
+  verdicts.flatMap(({ untested }) => untested ?? []);
 
 /** These checks of a contract abstain when all is well, so that they alone cannot make a run pass. */
 const auxiliaryCheckers = ['results', 'unpromised'];

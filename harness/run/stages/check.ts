@@ -3,6 +3,7 @@ import { whyNoTraffic } from '../../core/faults/traffic.ts';
 import { faultPairsOf } from '../../core/matrix/fault-coverage.ts';
 import { isApplication } from '../../core/measure/application.ts';
 import { gapsOf } from '../../core/measure/coverage.ts';
+import { withEpisodes } from '../../core/measure/episodes.ts';
 import { successShare } from '../../core/measure/serving.ts';
 import { type RunResult, validityOf } from '../../core/model/finding.ts';
 import { isSystem } from '../../core/model/target-kinds.ts';
@@ -90,7 +91,8 @@ function checkHistory(
   const names = new Set(verdicts.flatMap(({ anomalies }) => anomalies.map(({ name }) => name)));
   if (mistake !== undefined && names.size === 0) throw mistake;
   const signal = test?.signal?.fires(history);
-  const all = scenario.checkCoverage === true ? withCoverage(verdicts, history) : verdicts;
+  const placed = scenario.steps?.hasEpisodes ? withEpisodes(verdicts, history) : verdicts;
+  const all = scenario.checkCoverage === true ? withCoverage(placed, history) : placed;
   return {
     verdicts: withSubstitutions(withUnknownHosts(all, history), history),
     anomalies: [...names].sort(),

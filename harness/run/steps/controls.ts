@@ -1,7 +1,7 @@
 /** What steps can do in a run: inject faults, send operations and wait. */
 import { formatDuration } from '../../core/measure/format.ts';
 import { runsWith } from '../../core/model/revision.ts';
-import { hookFault, type InjectedFault, type StepControls } from '../../core/model/steps.ts';
+import { hookFault, type InjectedFault, type StepControls, type Steps } from '../../core/model/steps.ts';
 import { type JsonObject, type Nanos, type NodeId, type Operation, unknownNode } from '../../core/model/types.ts';
 import { assert } from '../../core/util/errors.ts';
 import type { ClientPoolOptions } from '../client-pool.ts';
@@ -15,6 +15,7 @@ export interface StepsOptions extends Pick<ClientPoolOptions, 'world' | 'recorde
   readonly hooks: HookNemesis;
   /** The nemeses that may be injected. */
   readonly nemeses: readonly string[];
+  readonly steps?: Steps;
   readonly duration: Nanos;
   /** The phase of the operations. */
   readonly phase: 'main' | 'final';
@@ -34,6 +35,7 @@ export function controlsOf(options: StepsOptions): StepControls {
   const firstNode = clientNodes[0] as NodeId;
   const isVaried = runsWith('variation', recorder.header);
   const variation = options.random.split('variation');
+  const random = options.random.split('steps');
   let faults = recorder.soFar().faults.length;
 
   /** Once the phase has ended, every branch of the steps stops at its next wait. */
@@ -83,7 +85,9 @@ export function controlsOf(options: StepsOptions): StepControls {
     isVaried,
     vary: (usual, ...others) => (isVaried ? variation.pick([usual, ...others]) : usual),
     clientNodes,
-    random: options.random.split('steps'),
+    random,
+    faultRandom: runsWith('episodes', recorder.header) ? options.random.split('faults') : random,
+    rules: options.steps?.rules ?? [],
     now,
     soFar: recorder.soFar,
     sleep,

@@ -1,4 +1,5 @@
 /** The contract of mechanism M5. */
+
 import { z } from 'zod';
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
@@ -7,6 +8,7 @@ import { contractOf } from '../parts/contract.ts';
 import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { generatedPattern } from '../parts/generated/pattern.ts';
 import { survivesPowerLoss } from '../parts/promises.ts';
+import { versionedRead } from '../parts/rows/versions.ts';
 import { requireNeeds } from '../parts/validation.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';
@@ -43,8 +45,15 @@ export const definition: ContractDefinition<Promises> = {
   mechanism: 'consensus',
   promises,
   operations: {
-    read: { isRead: true, returns: z.number().nullable().describe('the number that was written, or null') },
+    read: versionedRead,
     write: {},
+    cas: {
+      isOptional: true,
+      returns: z.boolean().describe('true if it stored the value, and otherwise false'),
+      completionOf: (isStored) =>
+        isStored ? { type: 'ok', output: null } : { type: 'fail', error: '`cas` returned false' },
+    },
+    delete: { isOptional: true },
     append: { isOptional: true },
     list: {
       isOptional: true,
@@ -52,7 +61,7 @@ export const definition: ContractDefinition<Promises> = {
       returns: z.preprocess((list) => list ?? [], z.array(z.number())).describe('the numbers that were appended'),
     },
   },
-  hooks: { leave: {}, join: {}, transfer: {}, snapshot: {} },
+  hooks: { leave: {}, join: {}, transfer: {}, snapshot: {}, maintain: {} },
   timeout: ({ electionTimeout }) => Math.max(seconds(1), electionTimeout),
   validate,
   model,

@@ -1,40 +1,44 @@
 /** Generated histories of a consensus group. */
+
 import { nothing } from '../../../harness/core/generators/generators.ts';
 import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { InjectedFault } from '../../../harness/core/model/steps.ts';
-import type { NodeId, Operation } from '../../../harness/core/model/types.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import type { ScenarioDefinition } from '../parts/definition.ts';
+import { compareReplicas, readsToAudit } from '../parts/generated/audit.ts';
 import { alongside, type RandomHook } from '../parts/generated/background.ts';
-import { type FaultChoice, onEach, survivedCrashes } from '../parts/generated/faults.ts';
-import { generate, turnsOn } from '../parts/generated/generate.ts';
+import { type FaultChoice, nemesesOfReplicas, onEach, survivedCrashes } from '../parts/generated/faults.ts';
+import { generate } from '../parts/generated/generate.ts';
+import { hasEpisodes, type Replicas } from '../parts/generated/generation.ts';
+import { awaitSuccess, clientsFor, newestKey } from '../parts/generated/load.ts';
 import { isOk } from '../parts/history.ts';
-import { createKeyPicker } from '../parts/rows/key-names.ts';
-import { calledIn } from '../parts/rows/timeline.ts';
+import { withDeletes } from '../parts/rows/rows.ts';
+import { calledIn, leaderAt } from '../parts/rows/timeline.ts';
 import { tryOut } from '../parts/try-out.ts';
+import { createLoad, createLoadWithoutEpisodes } from './load.ts';
 import type { Promises } from './options.ts';
-import { isUpdate, leaderAt } from './rules/periods.ts';
+import { isUpdate } from './rules/periods.ts';
 import { strandWrites } from './scenarios/elections.ts';
 import { type Group, groupOf, onePerKey, snapshotHooks } from './scenarios/group.ts';
 import { awaitLoad, registers } from './scenarios/scenario.ts';
 import { askLeader } from './scenarios/split-brain.ts';
 
-const shares = { lists: 0.2, updates: 0.6, atServingNode: 0.95, healsWithoutCommit: 0.3 };
-
-/** A read returns the whole list, so lists are kept short. */
-const operationsPerList = 40;
+const healsWithoutCommitShare = 0.3;
+/** `verify` reads this many of the last writes, to see that the group serves. The audit reads all. */
+const verifiedWrites = 24;
 /** A group may refuse writes during a transfer, so it gets this many election timeouts between two. */
 const timeoutsBetweenTransfers = 3;
 
 export const generated: ScenarioDefinition<Promises> = {
   name: 'generated',
   about:
-    'Thousands of reads and writes meet partitions, pauses and crashes of the leader, of followers and of all nodes. Hooks are called at random.',
+    'Thousands of reads and writes meet single faults, overlapping outages, delayed messages and crashes at file operations. Hooks are called at random, and all nodes are compared after each episode.',
   plan: (given) => ({
     workload: { ...registers, generator: () => nothing },
+    adapt: withDeletes,
     duration: 0,
     nemeses: [
-      'partition',
-      'pause',
+      ...nemesesOfReplicas,
       'slow',
       ...survivedCrashes(given.promises),
       ...(given.promises.toleratesClockJumps ? ['clock'] : []),
@@ -47,8 +51,11 @@ export const generated: ScenarioDefinition<Promises> = {
 
 async function steps(group: Group): Promise<string> {
   const { promises, clientNodes, now, soFar } = group;
-  const operate = createLoad(group);
-  await alongside(group, [{ pause: () => milliseconds(20), perform: operate }], () => awaitLoad(group, 'write'));
+  const operate = hasEpisodes(group) ? createLoad(group) : createLoadWithoutEpisodes(group);
+  let turn = 0;
+  const firstLoad = { pause: () => milliseconds(20), perform: () => operate(turn++) };
+  await alongside(group, [firstLoad], () => awaitLoad(group, 'write'));
+  if (group.has('cas') || group.has('delete')) await tryUpdates(group);
   if (group.has('append')) {
     await tryOut(group, (attempt) => ({ action: 'append', key: 'trial', input: attempt + 1 }));
     await tryOut(group, () => ({ action: 'list', key: 'trial', input: null }));
@@ -56,39 +63,57 @@ async function steps(group: Group): Promise<string> {
   await group.roles();
   let verifiedAt = 0;
   const transfers = createTransfers(group);
+  const maintain = () => group.hook({ action: 'maintain', input: null, node: group.random.pick(clientNodes) });
   return generate(group, {
     operate,
+    clients: clientsFor(group, clientNodes),
     rate: 100,
     reactsWithin: promises.electionTimeout,
     faults: [...faultChoices(group, transfers), ...membershipChoices(group, transfers)],
-    hooks: [...snapshotHooks(group), ...(group.has('transfer') ? [transfers.call] : [])],
+    hooks: [
+      ...snapshotHooks(group),
+      ...(group.has('transfer') ? [transfers.call] : []),
+      ...(group.has('maintain') ? [maintain] : []),
+    ],
+    replicas: replicasOf(group, transfers),
     async verify() {
       const writes = calledIn(soFar().operations, { from: verifiedAt, to: now() }).filter(isUpdate);
       verifiedAt = now();
-      await group.readAll(clientNodes, onePerKey(writes.filter(isOk)));
+      const acknowledged = onePerKey(writes.filter(isOk));
+      await group.readAll(clientNodes, hasEpisodes(group) ? acknowledged.slice(-verifiedWrites) : acknowledged);
       await group.roles();
     },
   });
 }
 
-/** Most requests go to the node that served the last one, since followers may refuse. */
-function createLoad({ random, send, clientNodes, has }: Group): () => Promise<Operation> {
-  const nextKey = createKeyPicker(random);
-  const listShare = has('append') && turnsOn(random) ? shares.lists : 0;
-  let serving: NodeId | undefined;
-  let lastValue = 0;
-  let listOperations = 0;
-  return async () => {
-    const node = serving !== undefined && random.chance(shares.atServingNode) ? serving : random.pick(clientNodes);
-    const isList = random.chance(listShare);
-    const key = isList ? `l${Math.floor(listOperations++ / operationsPerList)}` : nextKey();
-    const request = random.chance(shares.updates)
-      ? { action: isList ? 'append' : 'write', input: ++lastValue }
-      : { action: isList ? 'list' : 'read', input: null };
-    const operation = await send({ ...request, key, node });
-    if (isOk(operation) && isUpdate(operation)) serving = node;
-    if (!isOk(operation) && node === serving) serving = undefined;
-    return operation;
+/** Sees `cas` and `delete` succeed. Each attempt gets a key of its own, since an earlier one may still take effect. */
+async function tryUpdates(group: Group): Promise<void> {
+  const send: Group['send'] = async ({ action }) => {
+    const { key = '', input, node } = await group.commit();
+    return group.send(
+      action === 'cas' ? { action, key, input: [input, 0], node } : { action: 'write', key, input: null, node },
+    );
+  };
+  for (const action of ['cas', 'delete'].filter(group.has))
+    await tryOut({ ...group, send }, () => ({ action, input: null }));
+}
+
+function replicasOf(group: Group, transfers: Transfers): Replicas {
+  const { promises, clientNodes, send, hook, random } = group;
+  return {
+    nodes: () => clientNodes,
+    crashes: () => survivedCrashes(promises),
+    awaitWrite: (among) => transfers.suspendedFor(() => group.commit(among)),
+    tryWrite: (among) => awaitSuccess(group, 4 * promises.electionTimeout, () => among.map(group.write)),
+    readers: clientNodes,
+    readNewest: (node) => send({ action: 'read', key: newestKey(group), input: null, node }),
+    audit: (nodes, since) =>
+      compareReplicas(group, nodes, readsToAudit(group, since, { write: 'read', cas: 'read', append: 'list' })),
+    hooksAt: (node) =>
+      ['transfer', 'snapshot', 'maintain'].filter(group.has).map((action) => () => {
+        const input = action === 'transfer' ? random.pick(group.except([node])) : null;
+        return hook({ action, node, input });
+      }),
   };
 }
 
@@ -118,7 +143,7 @@ function createTransfers({ promises, hook, random, except, now, soFar }: Group):
 }
 
 function faultChoices(group: Group, transfers: Transfers): FaultChoice[] {
-  const { promises, cluster, clientNodes, random, tryInject } = group;
+  const { promises, cluster, clientNodes, faultRandom: random, tryInject } = group;
   const leader = (): NodeId => leaderAt(group.soFar(), group.now()) ?? random.pick(clientNodes);
   const follower = (): NodeId => random.pick(group.except([leader()]));
   const crashKinds = survivedCrashes(promises);
@@ -126,7 +151,7 @@ function faultChoices(group: Group, transfers: Transfers): FaultChoice[] {
   /** A node that is stuck shows only when the majority needs it, so the others must often commit before the heal. */
   async function lose(kind: string, target: NodeId): Promise<InjectedFault | undefined> {
     const fault = await (kind === 'partition' ? group.cutOff([target]) : tryInject(kind, { target }));
-    if (fault === undefined || random.chance(shares.healsWithoutCommit)) return fault;
+    if (fault === undefined || random.chance(healsWithoutCommitShare)) return fault;
     return {
       ...fault,
       async heal() {
@@ -163,7 +188,7 @@ function faultChoices(group: Group, transfers: Transfers): FaultChoice[] {
 function membershipChoices(group: Group, transfers: Transfers): FaultChoice[] {
   async function inject(): Promise<InjectedFault> {
     const leaver = await transfers.suspendedFor(async () => {
-      const follower = group.random.pick((await group.roles()).followers);
+      const follower = group.faultRandom.pick((await group.roles()).followers);
       await askLeader(group, 'leave', follower);
       return follower;
     });

@@ -19,6 +19,7 @@ import type { Given } from '../parts/definition.ts';
 import { successesOf } from '../parts/history.ts';
 import { countingLostKeys } from '../parts/rows/losses.ts';
 import { hooksOf } from '../parts/rows/timeline.ts';
+import { sameVersions } from '../parts/rows/versions.ts';
 import type { Promises } from './options.ts';
 import { leaderChanges, stepDownTime } from './rules/leaders.ts';
 import { failoverTime, majorityServes } from './rules/outages.ts';
@@ -27,6 +28,7 @@ import { growingTerms } from './rules/terms.ts';
 export const model = (given: Given<Promises>): Checker[] => [
   countingLostKeys(linearizableKeys),
   linearizableLists,
+  sameVersions,
   splitBrain({ signs: 2 }),
   growingTerms,
   noCrashes(given),
@@ -40,9 +42,15 @@ export const model = (given: Given<Promises>): Checker[] => [
 /** Such a history records `list` as `read`, which is what the workload and the report call it. */
 export const hasOnlyLists = ({ header }: History): boolean => header.model === append.model;
 
+/** A history of hours has more operations than the default allows for. */
+const searchBudget = ({ operations }: History): number => 4_000_000 + 100 * operations.length;
+
 const linearizableKeys: Checker = {
   ...linearizable(),
-  check: (history) => linearizable({ except: hasOnlyLists(history) ? [] : ['append', 'list'] }).check(history),
+  check(history) {
+    const except = hasOnlyLists(history) ? [] : ['append', 'list'];
+    return linearizable({ except, configurations: searchBudget(history) }).check(history);
+  },
 };
 
 /** Lists beside registers. */
@@ -52,7 +60,7 @@ const linearizableLists: Checker = {
     if (successesOf(history, 'list').length === 0) return abstained('lists', 'there were no lists beside registers');
     const renamed: Readonly<Record<string, string>> = { append: 'append', list: 'read' };
     const operations = history.operations.map((one) => ({ ...one, action: renamed[one.action] ?? 'other' }));
-    const { check } = linearizable({ model: append.model, except: ['other'] });
+    const { check } = linearizable({ model: append.model, except: ['other'], configurations: searchBudget(history) });
     return { ...check({ ...history, operations }), checker: 'lists' };
   },
 };

@@ -1,9 +1,11 @@
 /** What a user says about a replicated store with a leader. */
+
 import { z } from 'zod';
 import type { NodeId } from '../../../harness/core/model/types.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall, WithHooks } from '../parts/client.ts';
 import { diskPromises, duration, flag, type Stated, survives, type WithDisk } from '../parts/promises.ts';
+import type { VersionedValue } from '../parts/rows/versions.ts';
 
 /** The promises, operations and hooks of `consensus`. */
 export interface ConsensusOptions extends WithHooks<ConsensusHooks>, WithDisk, Stated<typeof fields> {
@@ -11,10 +13,14 @@ export interface ConsensusOptions extends WithHooks<ConsensusHooks>, WithDisk, S
 }
 
 interface ConsensusClient {
-  /** Returns the number under `key`, or null if there is none. */
-  read(call: ContractCall): Promise<number | null | undefined>;
+  /** Returns the number under `key`, or null if there is none. With `{ value, version }`, such as a revision, all nodes must agree on the version too. */
+  read(call: ContractCall): Promise<VersionedValue>;
   /** Stores `input` under `key`. */
   write(call: ContractCall<number>): Promise<unknown>;
+  /** Compare-and-set: stores `input[1]` under `key` if that has the number `input[0]`. Returns whether it did. Only `generated` calls it. */
+  cas?(call: ContractCall<readonly [expected: number, value: number]>): Promise<boolean>;
+  /** Removes `key`, which may not exist. Only `generated` calls it. */
+  delete?(call: ContractCall): Promise<unknown>;
   /** Adds `input` to the list under `key`. With `list`, it shows an entry that is applied twice after a restart. */
   append?(call: ContractCall<number>): Promise<unknown>;
   /** Returns the list under `key`, or null if there is none. */
@@ -30,6 +36,8 @@ interface ConsensusHooks {
   transfer?(call: ContractCall<NodeId>): Promise<unknown>;
   /** Makes `node` take a snapshot and discard the log before it, and resolves when that is done. It is also called at random, and may then fail. */
   snapshot?(call: ContractCall): Promise<unknown>;
+  /** Runs maintenance at `node` that changes no value, such as a defragmentation. `generated` calls it at random, and it may fail. */
+  maintain?(call: ContractCall): Promise<unknown>;
 }
 
 const fields = {

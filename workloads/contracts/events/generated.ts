@@ -1,8 +1,9 @@
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { JsonObject } from '../../../harness/core/model/types.ts';
 import { degrade } from '../parts/dependency.ts';
+import { turnsOn } from '../parts/generated/draws.ts';
 import type { FaultChoice } from '../parts/generated/faults.ts';
-import { generate, turnsOn } from '../parts/generated/generate.ts';
+import { generate } from '../parts/generated/generate.ts';
 import { eventRateOf, pipelineFaults, pipelineNemeses, takeDown } from '../parts/pipeline.ts';
 import { killWithEvents } from './scenarios/faults.ts';
 import { type Bus, keys, scenario } from './scenarios/scenario.ts';

@@ -1,13 +1,18 @@
 import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../harness/core/model/steps.ts';
-import type { Operation } from '../../../harness/core/model/types.ts';
-import { type FaultChoice, onEach, survivedCrashes } from '../parts/generated/faults.ts';
-import { generate, turnsOn } from '../parts/generated/generate.ts';
+import type { NodeId, Operation } from '../../../harness/core/model/types.ts';
+import { turnsOn } from '../parts/generated/draws.ts';
+import { type FaultChoice, nemesesOfReplicas, onEach, survivedCrashes } from '../parts/generated/faults.ts';
+import { generate } from '../parts/generated/generate.ts';
+import { hasEpisodes, type Replicas } from '../parts/generated/generation.ts';
+import { awaitSuccess, clientsFor, nodeOfClient } from '../parts/generated/load.ts';
 import { isOk } from '../parts/history.ts';
 import { killingEachTier } from '../parts/pipeline.ts';
+import { calledIn } from '../parts/rows/timeline.ts';
 import { maxOf } from '../parts/sorted.ts';
-import { failoverTime, replicaFaults, replicaNemeses } from './scenarios/failover.ts';
-import { scenario } from './scenarios/scenario.ts';
+import { entriesOf } from './rules/records.ts';
+import { failoverTime, replicaFaults } from './scenarios/failover.ts';
+import { type Log, scenario } from './scenarios/scenario.ts';
 
 const shares = { polls: 0.15, repeats: 0.1 };
 /** A page may hold all later records, so only the end of the run reads further back than this many offsets. */
@@ -16,16 +21,20 @@ const lookBack = 40;
 export const generated = scenario({
   name: 'generated',
   about:
-    'Thousands of appends and polls, on most seeds with repeats if the log deduplicates. Trims and the crashes that a record survives come at random, with `failsOver` also faults of single replicas.',
-  nemeses: (promises) => [...new Set([...survivedCrashes(promises), ...(promises.failsOver ? replicaNemeses : [])])],
+    'Thousands of appends and polls, on most seeds with repeats if the log deduplicates. Trims and the crashes that a record survives come at random, with `failsOver` also single faults, overlapping outages and delayed messages of the replicas.',
+  nemeses: (promises) => [
+    ...new Set([...survivedCrashes(promises), ...(promises.failsOver ? ['kill', ...nemesesOfReplicas] : [])]),
+  ],
   steps(log) {
     const { random, promises } = log;
     const repeats = promises.deduplicates !== undefined && turnsOn(random);
     const acknowledged = log.offsets();
     let verified = Number.NEGATIVE_INFINITY;
-    async function operate(): Promise<Operation> {
-      if (random.chance(shares.polls)) return log.poll(random.pick(acknowledged.slice(-lookBack)));
-      const append = await log.append();
+    const hasOwnClients = promises.failsOver && hasEpisodes(log);
+    async function operate(client: number): Promise<Operation> {
+      const node = hasOwnClients ? nodeOfClient(log.clientNodes, client) : undefined;
+      if (random.chance(shares.polls)) return log.poll(random.pick(acknowledged.slice(-lookBack)), node);
+      const append = await log.append(log.newValue(), node);
       if (isOk(append)) acknowledged.push(Number(append.completion.output));
       if (!repeats) return append;
       const isRepeated = !isOk(append) || random.chance(shares.repeats);
@@ -36,7 +45,8 @@ export const generated = scenario({
       choice.kind === 'power' && !promises.repairsTornWrites ? gate.betweenCalls(choice) : choice,
     );
     return generate(log, {
-      operate: () => gate.pass(operate),
+      operate: (client) => gate.pass(() => operate(client)),
+      clients: clientsFor(log, log.clientNodes),
       rate: 60,
       faults: [
         ...crashes,
@@ -45,6 +55,7 @@ export const generated = scenario({
       ],
       hooks: log.hooks.map((hook) => () => gate.pass(hook)),
       reactsWithin: promises.failsOver ? failoverTime / 2 : milliseconds(300),
+      replicas: promises.failsOver && log.cluster.nodes.length > 1 ? replicasOf(log) : undefined,
       async verify() {
         await log.insist(
           '`poll`',
@@ -57,6 +68,43 @@ export const generated = scenario({
     });
   },
 });
+
+function replicasOf(log: Log): Replicas {
+  const { promises, cluster, clientNodes, soFar, now } = log;
+  const isAcknowledged = (one: Operation): boolean => one.action === 'append' && isOk(one);
+  return {
+    nodes: () => cluster.nodes,
+    crashes: () => survivedCrashes(promises).filter((crash) => crash === 'kill' || promises.repairsTornWrites),
+    tryWrite(among) {
+      const entries = clientNodes.filter((node) => among.includes(node));
+      return awaitSuccess(log, 2 * failoverTime, () => entries.map((node) => log.append(log.newValue(), node)));
+    },
+    readers: clientNodes,
+    readNewest: (node) => log.poll(Number(soFar().operations.findLast(isAcknowledged)?.completion.output), node),
+    async audit(nodes, since) {
+      const keptFrom = log.keptFrom();
+      const offsets = calledIn(soFar().operations, { from: since, to: now() })
+        .filter(isAcknowledged)
+        .map(({ completion }) => Number(completion.output))
+        .filter((offset) => offset >= keptFrom)
+        .sort((a, b) => a - b);
+      const complete = await Promise.all(nodes.map((node) => readsAll(log, node, offsets)));
+      return nodes.filter((_, position) => !complete[position]);
+    },
+  };
+}
+
+/** Reads page after page at one node, which gets some time to catch up. Resolves to whether it served all. */
+async function readsAll({ poll, within }: Log, node: NodeId, offsets: readonly number[]): Promise<boolean> {
+  let reached = Number.NEGATIVE_INFINITY;
+  for (const from of offsets) {
+    if (from <= reached) continue;
+    const last = await within(failoverTime, async () => entriesOf(await poll(from, node)).at(-1));
+    if (last === undefined) return false;
+    reached = last.offset;
+  }
+  return true;
+}
 
 /** Keeps calls away from a power loss, for a log that need not start after a torn write. */
 function createGate({ sleep }: StepControls) {

@@ -24,7 +24,7 @@ interface LogHooks {
 const fields = {
   /** What an acknowledged record survives on all nodes at once: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
   survives,
-  /** No acknowledged record is lost if a replica is killed, paused or cut off, even if it leads. Configure it to fail over within 5 s. */
+  /** No acknowledged record is lost if replicas are killed, paused or cut off, even the leader or several at once. With `survives: 'nothing'`, only one is killed at a time. Configure it to fail over within 5 s. */
   failsOver: flag.optional(),
   /** A record that a consumer has read survives as much as an acknowledged one. */
   durableReads: flag.optional(),

@@ -1,7 +1,13 @@
 /** Generated histories of a sharded store. */
+
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
-import { type FaultChoice, isolating, onEach, survivedCrashes } from '../parts/generated/faults.ts';
-import { type Generation, generate, turnsOn } from '../parts/generated/generate.ts';
+import { compareReplicas, readsToAudit } from '../parts/generated/audit.ts';
+import { turnsOn } from '../parts/generated/draws.ts';
+import { type FaultChoice, isolating, nemesesOfReplicas, onEach, survivedCrashes } from '../parts/generated/faults.ts';
+import { generate } from '../parts/generated/generate.ts';
+import type { Generation } from '../parts/generated/generation.ts';
+import { hasEpisodes, type Replicas } from '../parts/generated/generation.ts';
+import { awaitSuccess, clientsFor, newestKey, nodeOfClient } from '../parts/generated/load.ts';
 import { createKeyPicker } from '../parts/rows/key-names.ts';
 import { inBatches, keysWrittenSince } from '../parts/rows/rows.ts';
 import { createMover, type FirstCall, type Mover, perform } from './scenarios/mover.ts';
@@ -13,8 +19,8 @@ const shares = { scans: 0.02, reads: 0.5, movingKeys: 0.2, interruptedMoves: 0.3
 export const generated = scenario({
   name: 'generated',
   about:
-    'Thousands of reads, writes and deletes meet moves and slow links. If the data survives a kill, each node is also cut off, paused and crashed, and shards crash during moves.',
-  nemeses: ['slow', 'pause', 'partition', 'crashes'],
+    'Thousands of reads, writes and deletes meet moves and slow links. If the data survives a kill, each node is also cut off, paused and crashed, and shards meet overlapping outages, delayed messages, and crashes during moves and at file operations.',
+  nemeses: ['slow', ...nemesesOfReplicas, 'crashes'],
   duration: () => 0,
   steps(shards, first) {
     const { promises, has, clientNodes, now, soFar } = shards;
@@ -22,10 +28,13 @@ export const generated = scenario({
     let verifiedAt = 0;
     return generate(shards, {
       operate: createLoad(shards, mover),
+      clients: clientsFor(shards, clientNodes),
       rate: 80,
       reactsWithin: Math.max(seconds(1), promises.othersServeWithin ?? 0),
       faults: [...faultChoices(shards, first), ...(mover ? moveChoices(shards, mover) : [])],
       hooks: [],
+      replicas:
+        promises.survives === 'nothing' || shards.cluster.nodes.length < 2 ? undefined : replicasOf(shards, first),
       async verify() {
         const keys = new Set([...keysWrittenSince(soFar(), verifiedAt), ...first.keys()]);
         verifiedAt = now();
@@ -43,12 +52,26 @@ export const generated = scenario({
   },
 });
 
+/** The shards take the part of replicas, and the routers must agree. */
+function replicasOf(shards: Shards, owners: Owners): Replicas {
+  const { promises, clientNodes, timeout } = shards;
+  return {
+    nodes: () => [...new Set(owners.values())],
+    crashes: () => survivedCrashes(promises),
+    tryWrite: () => awaitSuccess(shards, timeout, () => [shards.change(shards.router(), shards.newKey())]),
+    readers: clientNodes,
+    readNewest: (node) => shards.send({ action: 'read', key: newestKey(shards), input: null, node }),
+    audit: (nodes, since) => compareReplicas(shards, nodes, readsToAudit(shards, since, { write: 'read' })),
+  };
+}
+
 function createLoad(shards: Shards, mover: Mover | undefined): Generation['operate'] {
   const { promises, random, send } = shards;
   const nextKey = createKeyPicker(random, shards.keys());
   const deletes = turnsOn(random);
-  return () => {
-    const node = shards.router();
+  const hasOwnRouter = hasEpisodes(shards);
+  return (client) => {
+    const node = hasOwnRouter ? nodeOfClient(shards.clientNodes, client) : shards.router();
     if (promises.completeScans && random.chance(shares.scans)) return send({ action: 'scan', input: null, node });
     const key = mover !== undefined && random.chance(shares.movingKeys) ? random.pick(mover.moving()) : nextKey();
     return random.chance(shares.reads)
@@ -76,7 +99,7 @@ function faultChoices(shards: Shards, owners: Owners): FaultChoice[] {
 
 /** A move is a round of its own, because only a crash of its source or its target may interrupt it. */
 function moveChoices(shards: Shards, mover: Mover): FaultChoice[] {
-  const { promises, cluster, random, sleep } = shards;
+  const { promises, cluster, faultRandom: random, sleep } = shards;
   let canMove = true;
   const withCrash: FirstCall = async (phase, { source, target }) => {
     const calling = shards.hook(phase);

@@ -118,7 +118,8 @@ function createShapeCheck(): ShapeCheck {
     const parsed = result instanceof Error || nan !== undefined ? undefined : returns?.safeParse(json);
     if (parsed?.success) {
       if (json !== null && !(Array.isArray(json) && json.length === 0)) proven.add(action);
-      return { type: 'ok', output: toJson(parsed.data) };
+      const output = toJson(parsed.data);
+      return user.completionOf?.(output) ?? { type: 'ok', output };
     }
     const place = placeOf(nan ?? parsed?.error.issues[0]?.path.map(String) ?? []);
     const problem =

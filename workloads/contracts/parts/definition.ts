@@ -54,6 +54,8 @@ export interface Candidate {
 export interface FunctionRule {
   /** Checks and converts the result, with null for undefined. Its description completes "must return …". Default: it is ignored. */
   readonly returns?: z.ZodType;
+  /** Records the converted result. Default: as the output of a success. */
+  completionOf?(result: Json): Completion;
   /** More fields for the function's argument. */
   extras?(input: Json): object;
   /** It changes nothing, so any error is a `fail`. */
@@ -120,6 +122,8 @@ export interface Plan extends Partial<Pick<Scenario, Tuning>> {
   readonly duration: Nanos;
   /** See `Steps.isOpenEnded`. */
   readonly isOpenEnded?: true;
+  /** See `Steps.hasEpisodes`. */
+  readonly hasEpisodes?: true;
   readonly nemeses?: readonly string[];
   /** The rules of the model that the scenario is about, by name. Their measurements are printed. Any other rule can still fail. */
   readonly shows?: readonly string[];

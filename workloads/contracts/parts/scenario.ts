@@ -29,12 +29,13 @@ export function scenarioOf<Promises extends object>(
     nemeses = [],
     steps,
     isOpenEnded,
+    hasEpisodes,
     shows = [],
     acceptedCrashes = [],
     ...tuning
   } = plan;
-  const model = definition
-    .model(given)
+  const rules = definition.model(given);
+  const model = rules
     .map((rule) => withValidProposal(proving(adaptRule(rule)), definition, given))
     .map((rule) => (shows.includes(rule.name) ? rule : unprinted(rule)));
   const mayRefuse = (history: History): readonly NodeId[] =>
@@ -53,7 +54,7 @@ export function scenarioOf<Promises extends object>(
     duration: Math.ceil(plan.duration),
     workload,
     faults: [],
-    steps: { nemeses, run: steps, recover, mayRefuse, ...defined({ isOpenEnded }) },
+    steps: { nemeses, run: steps, recover, mayRefuse, rules, ...defined({ isOpenEnded, hasEpisodes }) },
     checkers: [
       situationBeside(service, definition.mechanism),
       usableResults,

@@ -1,4 +1,5 @@
 /** The contract of mechanism M6. */
+
 import { z } from 'zod';
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
@@ -7,6 +8,7 @@ import { contractOf } from '../parts/contract.ts';
 import { type ContractDefinition, type Given, needsOperation } from '../parts/definition.ts';
 import { generatedPattern } from '../parts/generated/pattern.ts';
 import { survivesPowerLoss } from '../parts/promises.ts';
+import { versionedRead } from '../parts/rows/versions.ts';
 import { requireNeeds } from '../parts/validation.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';
@@ -37,7 +39,6 @@ import { divergence, insufficientReplicas, lostUpdate, sloppyQuorum } from './sc
  */
 export const quorum = (options: QuorumOptions): Contract => contractOf(definition, options);
 
-const value = z.number().nullable().describe('a number, or null');
 const members = z
   .array(z.number())
   .nullable()
@@ -50,9 +51,9 @@ export const definition: ContractDefinition<Promises> = {
   promises,
   operations: {
     write: {},
-    read: { isRead: true, returns: value },
+    read: versionedRead,
     delete: { isOptional: true },
-    readCopy: { isRead: true, isOptional: true, returns: value },
+    readCopy: { ...versionedRead, isOptional: true },
     add: { isOptional: true },
     members: { isRead: true, isOptional: true, returns: members },
   },

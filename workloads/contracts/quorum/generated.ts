@@ -1,10 +1,14 @@
 /** Generated histories of a quorum store. */
+
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { InjectedFault } from '../../../harness/core/model/steps.ts';
-import type { NodeId } from '../../../harness/core/model/types.ts';
-import { type FaultChoice, onEach, survivedCrashes } from '../parts/generated/faults.ts';
-import { type Generation, generate, turnsOn } from '../parts/generated/generate.ts';
-import { createKeyPicker } from '../parts/rows/key-names.ts';
+import { compareReplicas, readsToAudit } from '../parts/generated/audit.ts';
+import { turnsOn } from '../parts/generated/draws.ts';
+import { type FaultChoice, nemesesOfReplicas, onEach, survivedCrashes } from '../parts/generated/faults.ts';
+import { generate } from '../parts/generated/generate.ts';
+import type { Generation, Replicas } from '../parts/generated/generation.ts';
+import { awaitSuccess, clientsFor, newestKey, nodeOfClient } from '../parts/generated/load.ts';
+import { createKeyPicker, randomKey } from '../parts/rows/key-names.ts';
 import { largest } from './scenarios/scripts.ts';
 import { clockTolerance, converge, readsOfUpdates, repairHooks, type Store, scenario } from './scenarios/store.ts';
 
@@ -18,24 +22,25 @@ const readsAfterSwap = 40;
 export const generated = scenario({
   name: 'generated',
   about:
-    'Thousands of reads, writes and deletes meet partitions, pauses and crashes of each node and of all. `repair` is called at random.',
+    'Thousands of reads, writes and deletes meet single faults, overlapping outages, delayed messages and crashes at file operations. `repair` is called at random, and all nodes are compared after each episode.',
   nemeses: (promises) => [
-    'partition',
-    'pause',
+    ...nemesesOfReplicas,
     'slow',
     ...survivedCrashes(promises),
     ...(promises.toleratesClockSkew ? ['clock'] : []),
   ],
   timeouts: 0,
   steps(store) {
-    const { promises, has, random, now, soFar } = store;
+    const { promises, has, faultRandom: random, now, soFar } = store;
     let verifiedAt = 0;
     return generate(store, {
       operate: createLoad(store),
+      clients: clientsFor(store, store.clientNodes),
       rate: 80,
       reactsWithin: promises.availableWithin ?? seconds(2),
       faults: faultChoices(store),
       hooks: repairHooks(store),
+      replicas: store.storage.length > 1 ? replicasOf(store) : undefined,
       async verify() {
         const reads = readsOfUpdates(soFar(), verifiedAt);
         verifiedAt = now();
@@ -49,6 +54,32 @@ export const generated = scenario({
   },
 });
 
+function replicasOf(store: Store): Replicas {
+  const { promises, storage, clientNodes, random, ask, timeout } = store;
+  return {
+    nodes: () => storage,
+    crashes: () => survivedCrashes(promises),
+    tryWrite(among) {
+      const coordinators = clientNodes.filter((node) => among.includes(node) || !storage.includes(node));
+      return awaitSuccess(store, timeout, () =>
+        coordinators.map((node) => ask({ action: 'write', key: randomKey(random), node })),
+      );
+    },
+    readers: clientNodes,
+    readNewest: (node) => ask({ action: 'read', key: newestKey(store), node }),
+    async audit(nodes, since) {
+      // The copies come first, because an ordinary read may repair them.
+      if (store.has('readCopy'))
+        await compareReplicas(store, storage, readsToAudit(store, since, { write: 'readCopy', delete: 'readCopy' }));
+      return compareReplicas(
+        store,
+        nodes,
+        readsToAudit(store, since, { write: 'read', delete: 'read', add: 'members' }),
+      );
+    },
+  };
+}
+
 /** Each client keeps its coordinator, so that one that hangs does not hold up all of them. */
 function createLoad({ random, ask, sleep, clientNodes, has }: Store): Generation['operate'] {
   const nextKey = createKeyPicker(random);
@@ -59,7 +90,7 @@ function createLoad({ random, ask, sleep, clientNodes, has }: Store): Generation
   const updating = new Set<string>();
   let setOperations = 0;
   return async (client) => {
-    const node = coordinators[client % coordinators.length] as NodeId;
+    const node = nodeOfClient(coordinators, client);
     if (random.chance(setShare)) {
       const key = `s${Math.floor(setOperations++ / operationsPerSet)}`;
       return ask({ action: random.pick(['add', 'members']), key, node });
@@ -78,7 +109,7 @@ function createLoad({ random, ask, sleep, clientNodes, has }: Store): Generation
 }
 
 function faultChoices(store: Store): FaultChoice[] {
-  const { promises, storage, cluster, clientNodes, random, reach, tryInject, now } = store;
+  const { promises, storage, cluster, clientNodes, faultRandom: random, reach, tryInject, now } = store;
   const enough = store.sizeFor(largest(promises));
   async function leaveClients(size: number): Promise<InjectedFault> {
     const nodes = random.shuffle(storage);

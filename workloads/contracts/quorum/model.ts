@@ -11,6 +11,7 @@ import type { Checker } from '../../../harness/core/model/verdict.ts';
 import type { Given } from '../parts/definition.ts';
 import { countingLostKeys } from '../parts/rows/losses.ts';
 import { freshReads, writtenValues } from '../parts/rows/reads.ts';
+import { sameVersions } from '../parts/rows/versions.ts';
 import type { Promises } from './options.ts';
 import { repairedByHook, repairTime } from './rules/convergence.ts';
 import { addedMembers, keptMembers } from './rules/sets.ts';
@@ -20,6 +21,7 @@ export function model(given: Given<Promises>): Checker[] {
   const { consistency } = given.promises;
   return [
     writtenValues,
+    sameVersions,
     addedMembers,
     ...(consistency === 'eventual' ? [] : [countingLostKeys(freshReads), keptMembers]),
     ...(consistency === 'linearizable' ? [registers] : []),

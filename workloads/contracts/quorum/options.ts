@@ -1,4 +1,5 @@
 /** What a user says about a store with read and write quorums. */
+
 import { z } from 'zod';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall, WithHooks } from '../parts/client.ts';
@@ -14,6 +15,7 @@ import {
   survives,
   type WithDisk,
 } from '../parts/promises.ts';
+import type { VersionedValue } from '../parts/rows/versions.ts';
 import { nodesNamed } from '../parts/validation.ts';
 
 /** The promises, operations and hooks of `quorum`. */
@@ -21,12 +23,12 @@ export interface QuorumOptions extends WithHooks<QuorumHooks>, WithDisk, Stated<
   readonly client: QuorumClient | HttpClient;
 }
 
-type Value = Promise<number | null | undefined>;
+type Value = Promise<VersionedValue>;
 
 interface QuorumClient {
   /** Stores the number `input` under `key`, with `node` as the coordinator. */
   write(call: ContractCall<number>): Promise<unknown>;
-  /** Returns the number under `key`, or null. Of several siblings, return the largest. */
+  /** Returns the number under `key`, or null. Of several siblings, return the largest. With `{ value, version }`, all nodes must agree on the version too. */
   read(call: ContractCall): Value;
   /** Deletes `key`. */
   delete?(call: ContractCall): Promise<unknown>;

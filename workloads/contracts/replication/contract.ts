@@ -1,4 +1,5 @@
 /** The contract of mechanism M2. */
+
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
@@ -7,6 +8,7 @@ import { type ContractDefinition, type Given, needsOperation } from '../parts/de
 import { generatedPattern } from '../parts/generated/pattern.ts';
 import { flag } from '../parts/promises.ts';
 import { rowOperations } from '../parts/rows/rows.ts';
+import { versionedRead } from '../parts/rows/versions.ts';
 import { requireNeeds, requireNodes } from '../parts/validation.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';
@@ -50,8 +52,9 @@ export const definition: ContractDefinition<Promises> = {
   promises,
   operations: {
     ...rowOperations,
+    read: versionedRead,
     isPrimary: { isRead: true, returns: flag },
-    readCopy: { ...rowOperations.read, isOptional: true },
+    readCopy: { ...versionedRead, isOptional: true },
     writeElsewhere: { isOptional: true },
   },
   hooks: { promote: {}, rejoin: {}, switchover: {} },

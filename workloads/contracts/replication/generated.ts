@@ -1,10 +1,15 @@
-/** Generated histories of a primary and its replicas. Each round starts with members that agree, since no promise covers two failures at once. */
+/** Generated histories of a primary and its replicas. The primary fails only while all members agree, since no promise covers more. */
+
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { InjectedFault } from '../../../harness/core/model/steps.ts';
-import type { JsonObject, NodeId, Operation } from '../../../harness/core/model/types.ts';
+import type { NodeId, Operation } from '../../../harness/core/model/types.ts';
 import { groupsOf } from '../../../harness/core/util/groups.ts';
-import { type FaultChoice, onEach } from '../parts/generated/faults.ts';
-import { type Generation, generate, turnsOn } from '../parts/generated/generate.ts';
+import { compareReplicas, readsToAudit } from '../parts/generated/audit.ts';
+import { turnsOn } from '../parts/generated/draws.ts';
+import { aimedAt, type FaultChoice, nemesesOfReplicas, onEach } from '../parts/generated/faults.ts';
+import { generate } from '../parts/generated/generate.ts';
+import type { Generation, Replicas } from '../parts/generated/generation.ts';
+import { awaitSuccess, clientsFor, newestKey, nodeOfClient } from '../parts/generated/load.ts';
 import { createKeyPicker } from '../parts/rows/key-names.ts';
 import { keysWrittenSince } from '../parts/rows/rows.ts';
 import { retryInterval } from '../parts/rows/waits.ts';
@@ -33,8 +38,8 @@ const tears = ({ repairsTornWrites }: Promises): string[] => (repairsTornWrites 
 export const generated = scenario({
   name: 'generated',
   about:
-    'Thousands of writes, deletes and reads meet partitions, pauses and kills of one node at a time. The primary is replaced again and again if it can rejoin.',
-  nemeses: ['partition', 'pause', 'kill'],
+    'Thousands of writes, deletes and reads meet partitions, pauses and kills of one node at a time. The replicas also meet overlapping outages, delayed messages and crashes at file operations. The primary is replaced again and again if it can rejoin.',
+  nemeses: [...nemesesOfReplicas, 'kill'],
   moreNemeses: tears,
   hitsAllNodes: true,
   duration: () => 0,
@@ -44,10 +49,13 @@ export const generated = scenario({
     let verifiedAt = 0;
     return generate(set, {
       operate: createLoad(set, routing),
+      clients: clientsFor(set, set.members),
       rate: 80,
       reactsWithin: seconds(1),
       faults: faultChoices(set, routing),
+      hasLastingFaults: !promises.rejoins,
       hooks: [],
+      replicas: replicasOf(set, routing),
       async verify() {
         const keys = new Set([
           ...keysWrittenSince(soFar(), verifiedAt),
@@ -66,6 +74,21 @@ export const generated = scenario({
   },
 });
 
+const wasPrimaryReplaced = ({ soFar }: ReplicaSet): boolean => firstClaimsOf(soFar()).length > 1;
+
+function replicasOf(set: ReplicaSet, routing: Routing): Replicas {
+  const { promises, members, gateways, timeout } = set;
+  const action = canReadCopies(set) ? 'readCopy' : 'read';
+  return {
+    nodes: () => members.filter((node) => node !== routing.primary),
+    crashes: () => (promises.rejoins || !wasPrimaryReplaced(set) ? ['kill'] : []),
+    tryWrite: () => awaitSuccess(set, timeout, () => [set.change(set.entryOf(routing.primary), set.newKey())]),
+    readers: canReadCopies(set) || gateways.length === 0 ? members : gateways,
+    readNewest: (node) => set.send({ action, key: newestKey(set), input: null, node }),
+    audit: (nodes, since) => compareReplicas(set, nodes, readsToAudit(set, since, { write: action })),
+  };
+}
+
 function createLoad(set: ReplicaSet, routing: Routing): Generation['operate'] {
   const { random, members } = set;
   const nextKey = createKeyPicker(random, set.keys());
@@ -74,7 +97,7 @@ function createLoad(set: ReplicaSet, routing: Routing): Generation['operate'] {
   function operate(client: number): Promise<Operation> {
     const { primary, former } = routing;
     // Each client reads from one member, so that one that hangs does not hold up all of them.
-    const node = members[client % members.length] as NodeId;
+    const node = nodeOfClient(members, client);
     if (node !== former && random.chance(readShare))
       return set.send({ action: 'readCopy', key: nextKey(), input: null, node });
     // A later write to the same key would hide the loss of this one.
@@ -88,18 +111,15 @@ function createLoad(set: ReplicaSet, routing: Routing): Generation['operate'] {
   };
 }
 
-const replicasBeside = ({ random, members }: ReplicaSet, primary: NodeId): NodeId[] =>
-  random.shuffle(members.filter((node) => node !== primary));
-
-const aimedAt = (kind: string, node: NodeId): JsonObject =>
-  kind === 'partition' ? { side: [node] } : { target: node };
+const replicasBeside = ({ faultRandom, members }: ReplicaSet, primary: NodeId): NodeId[] =>
+  faultRandom.shuffle(members.filter((node) => node !== primary));
 
 /**
  * Without `rejoins`, a member may restart in the role that its config file gives it. So members restart only under the first
  * primary, which stays until each kind of restart has had its turn.
  */
 function faultChoices(set: ReplicaSet, routing: Routing): FaultChoice[] {
-  const { promises, cluster, members, gateways, random, soFar } = set;
+  const { promises, cluster, members, gateways, faultRandom: random } = set;
   const ofMembers = [...replicaChoices(set, routing), ...primaryChoices(set, routing)];
   // Losing what decides on failovers may cause one, after which the former primary must rejoin by itself.
   const others = promises.rejoins ? cluster.nodes.filter((node) => !members.includes(node)) : gateways;
@@ -111,8 +131,7 @@ function faultChoices(set: ReplicaSet, routing: Routing): FaultChoice[] {
     const replacesPrimary = drawn.kind === 'failover' || drawn.kind === 'switchover';
     const choice = replacesPrimary ? (restartsDue.pop() ?? drawn) : drawn;
     if (!isRestart(choice)) return choice.inject();
-    const wasPrimaryReplaced = firstClaimsOf(soFar()).length > 1;
-    return wasPrimaryReplaced ? undefined : choice.inject();
+    return wasPrimaryReplaced(set) ? undefined : choice.inject();
   }
   return [...ofMembers.map((choice) => ({ ...choice, inject: () => inject(choice) })), ...ofOthers];
 }
@@ -177,7 +196,7 @@ async function restart(set: ReplicaSet, routing: Routing): Promise<undefined> {
 
 /** The primary hands over to a replica that has just been paused, and so is behind. */
 async function switchOver(set: ReplicaSet, routing: Routing): Promise<undefined> {
-  const successor = set.random.pick(replicasBeside(set, routing.primary));
+  const successor = set.faultRandom.pick(replicasBeside(set, routing.primary));
   const paused = await set.inject('pause', { target: successor });
   await set.sleep(milliseconds(100));
   await paused.heal();

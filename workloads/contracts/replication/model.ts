@@ -7,11 +7,13 @@
  *         n1 is killed, and n2 becomes the primary
  *     n2  read k      null, even after `catchUpWithin`
  */
+
 import { splitBrain } from '../../../checkers/coordination/split-brain.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import type { Given } from '../parts/definition.ts';
 import { limit } from '../parts/limits.ts';
 import { staleReads, writtenValues } from '../parts/rows/reads.ts';
+import { sameVersions } from '../parts/rows/versions.ts';
 import { waitsOf } from '../parts/rows/waits.ts';
 import { membersOf, type Promises } from './options.ts';
 import { catchUp } from './rules/catch-up.ts';
@@ -23,6 +25,7 @@ export function model(given: Given<Promises>): Checker[] {
   const members = membersOf(given);
   return [
     writtenValues,
+    sameVersions,
     staleReads(promises.maxStaleness, (history) => possiblyLost(history, promises)),
     onePrimary(promises, members),
     failoverTime(given),

@@ -1,10 +1,12 @@
 /** What a user says about a primary with replicas. */
+
 import { z } from 'zod';
 import type { NodeId } from '../../../harness/core/model/types.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall, WithHooks } from '../parts/client.ts';
 import type { Given } from '../parts/definition.ts';
 import { diskPromises, duration, durationOrNone, flag, type Stated, type WithDisk } from '../parts/promises.ts';
+import type { VersionedValue } from '../parts/rows/versions.ts';
 
 /** The promises, operations and hooks of `replication`. */
 export interface ReplicationOptions extends WithHooks<ReplicationHooks>, WithDisk, Stated<typeof fields> {
@@ -12,8 +14,8 @@ export interface ReplicationOptions extends WithHooks<ReplicationHooks>, WithDis
 }
 
 interface ReplicationClient {
-  /** Returns the number under `key` at `node`, or null if there is none. */
-  read(call: ContractCall): Promise<number | null | undefined>;
+  /** Returns the number under `key` at `node`, or null if there is none. With `{ value, version }`, all members must agree on the version too. */
+  read(call: ContractCall): Promise<VersionedValue>;
   /** Stores `input` under `key` at `node`. Throw if too few replicas confirm it, because its outcome is then unknown. */
   write(call: ContractCall<number>): Promise<unknown>;
   /** Removes `key`. Return false if there was no such row, and the store then commits nothing. */
@@ -21,7 +23,7 @@ interface ReplicationClient {
   /** Returns whether the member `node` considers itself the primary. */
   isPrimary(call: ContractCall): Promise<boolean>;
   /** Reads `key` from the member `node` itself, if `read` goes through a gateway or is forwarded. */
-  readCopy?(call: ContractCall): Promise<number | null | undefined>;
+  readCopy?(call: ContractCall): Promise<VersionedValue>;
   /** Stores `input` under `key` in another shard, through the gateway `node`. */
   writeElsewhere?(call: ContractCall<number>): Promise<unknown>;
 }

@@ -1,5 +1,6 @@
 import { seconds } from '../../../harness/core/model/define.ts';
-import { generate, turnsOn } from '../parts/generated/generate.ts';
+import { turnsOn } from '../parts/generated/draws.ts';
+import { generate } from '../parts/generated/generate.ts';
 import { randomHook } from '../parts/hooks.ts';
 import { eventRateOf, pipelineFaults, pipelineNemeses } from '../parts/pipeline.ts';
 import { collect, emitOne } from './scenarios/job.ts';

@@ -1,4 +1,4 @@
 import { only } from '../../kit/containers.ts';
 import { cluster } from '../../kit/etcd.ts';
 
-export default only(cluster({ snapshot: ({ post }) => post('/v3/maintenance/defragment', {}) }));
+export default only(cluster({ maintain: ({ post }) => post('/v3/maintenance/defragment', {}) }));

@@ -8,18 +8,10 @@ import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import type { Given } from '../../parts/definition.ts';
 import { injected, isOk } from '../../parts/history.ts';
 import { limit, type Measurement, noiseOf } from '../../parts/limits.ts';
-import { calledIn } from '../../parts/rows/timeline.ts';
+import { calledIn, leaderAt, mayMeetRecovery } from '../../parts/rows/timeline.ts';
 import { countWhile } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
-import {
-  disruptionsOf,
-  isUpdate,
-  leaderAt,
-  meetsHealthyGroup,
-  nodesLostTo,
-  type Period,
-  periodsOf,
-} from './periods.ts';
+import { disruptionsOf, isUpdate, meetsHealthyGroup, nodesLostTo, type Period, periodsOf } from './periods.ts';
 
 type Stability = 'stableLeader' | 'toleratedDelay';
 
@@ -94,7 +86,7 @@ function stableSpansOf(history: History, promise: Stability, { promises, service
     return nemesis === 'partition' && isMinority && leader !== undefined && !lost.includes(leader);
   }
   return faults.flatMap((fault, position) =>
-    isCovered(fault) && meetsHealthyGroup(fault, faults, electionTimeout)
+    isCovered(fault) && !mayMeetRecovery(history, fault) && meetsHealthyGroup(fault, faults, electionTimeout)
       ? { from: fault.from, to: faults[position + 1]?.from ?? Number.POSITIVE_INFINITY }
       : [],
   );

@@ -9,17 +9,9 @@ import type { Given } from '../../parts/definition.ts';
 import { endOf, isOk, successesOf } from '../../parts/history.ts';
 import { limit, type Measurement, noiseOf } from '../../parts/limits.ts';
 import { recoveryTime } from '../../parts/restarts.ts';
-import { calledIn, overlaps } from '../../parts/rows/timeline.ts';
+import { calledIn, leaderAt, mayMeetRecovery, overlaps } from '../../parts/rows/timeline.ts';
 import type { Promises } from '../options.ts';
-import {
-  disruptionsOf,
-  isUpdate,
-  leaderAt,
-  meetsHealthyGroup,
-  nodesLostTo,
-  type Period,
-  periodsOf,
-} from './periods.ts';
+import { disruptionsOf, isUpdate, meetsHealthyGroup, nodesLostTo, type Period, periodsOf } from './periods.ts';
 
 interface Outage extends Interval {
   readonly operations: readonly number[];
@@ -71,7 +63,8 @@ function failoversOf(history: History, { promises: { electionTimeout }, service 
   const disruptions = disruptionsOf(history);
   return periodsOf(history, service.clientNodes).flatMap((period) => {
     const [loss] = period.faults;
-    if (loss === undefined || !meetsHealthyGroup(loss, disruptions, electionTimeout)) return [];
+    if (loss === undefined || mayMeetRecovery(history, loss)) return [];
+    if (!meetsHealthyGroup(loss, disruptions, electionTimeout)) return [];
     const leader = leaderAt(history, loss.from);
     if (leader === undefined || period.majority.includes(leader)) return [];
     const others = disruptions.filter(

@@ -4,7 +4,6 @@ import type { Fault, History, Nanos, NodeId, Operation } from '../../../../harne
 import type { Injected } from '../../parts/history.ts';
 import { callsOf, hasSucceeded } from '../../parts/hooks.ts';
 import { faultsAndHooksOf, isActive, isHook } from '../../parts/rows/timeline.ts';
-import { countWhile } from '../../parts/sorted.ts';
 
 export interface Period extends Interval {
   readonly faults: readonly Injected[];
@@ -44,19 +43,12 @@ export function periodsOf(history: History, members: readonly NodeId[]): Period[
 export function nodesLostTo({ nemesis, nodes, options }: Fault, members: readonly NodeId[]): readonly NodeId[] {
   // The members may depend on another node, such as a database.
   if (nodes.some((node) => !members.includes(node))) return members;
+  // A leader that can still send keeps the others from electing a new one, until it is paused.
+  if (nemesis === 'drip') return members;
   if (nemesis !== 'partition') return nodes;
   // Raft need not make progress while links are cut only in one direction, or only between some nodes.
   if (options.side === undefined) return members;
   return nodes.length > members.length / 2 ? members.filter((node) => !nodes.includes(node)) : nodes;
-}
-
-/** The node that was last seen to lead. */
-export function leaderAt({ observations }: History, at: Nanos): NodeId | undefined {
-  for (let position = countWhile(observations, (sample) => sample.at <= at) - 1; position >= 0; position--) {
-    const sample = observations[position];
-    if (sample?.leads !== undefined) return sample.node;
-  }
-  return undefined;
 }
 
 /** Whether the group had got over all other disruptions when the fault began. */

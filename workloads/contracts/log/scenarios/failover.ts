@@ -5,8 +5,6 @@ import { alongside } from '../../parts/generated/background.ts';
 import { type FaultChoice, isolating, onEach } from '../../parts/generated/faults.ts';
 import { type Log, scenario } from './scenario.ts';
 
-export const replicaNemeses = ['kill', 'pause', 'partition'];
-
 /** Long enough for the election timeouts that tests usually configure. */
 export const failoverTime = seconds(5);
 

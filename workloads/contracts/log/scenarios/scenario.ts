@@ -72,10 +72,10 @@ function logOf(controls: StepControls, { promises, has }: Pick<Given<Promises>, 
   let turn = 0;
   const nodeAt = (position: number): NodeId => clientNodes[position % clientNodes.length] as NodeId;
   /** Asks the nodes in turn, because all but a leader may refuse. */
-  const ask = (action: string, input: Json): Promise<Operation> => send({ action, input, node: nodeAt(turn++) });
+  const ask = (action: string, input: Json, node = nodeAt(turn++)): Promise<Operation> => send({ action, input, node });
   const newValue = (): string => valueNumbered(++values);
-  const append = (value: Json = newValue()): Promise<Operation> => ask('append', value);
-  const poll = (from: number): Promise<Operation> => ask('poll', from);
+  const append = (value: Json = newValue(), node?: NodeId): Promise<Operation> => ask('append', value, node);
+  const poll = (from: number, node?: NodeId): Promise<Operation> => ask('poll', from, node);
   const offsets = (): number[] => offsetsOf(soFar());
   const keptFrom = (): number => retentionOf(soFar(), promises)(now());
 

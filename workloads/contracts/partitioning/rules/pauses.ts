@@ -11,6 +11,7 @@ import {
   hooksOf,
   isActive,
   isCrash,
+  mayMeetRecovery,
   overlaps,
 } from '../../parts/rows/timeline.ts';
 import { waitsOf } from '../../parts/rows/waits.ts';
@@ -53,6 +54,7 @@ export const othersServe = ({ othersServeWithin }: Promises): Checker =>
       const shards = new Set(successesOf(history, 'owner').map(({ completion }) => completion.output));
       return all.flatMap((fault, position) => {
         const { nemesis, nodes, from, until } = fault;
+        if (mayMeetRecovery(history, fault)) return [];
         const isOneShard = nodes.length === 1 && shards.has(nodes[0]);
         const isAlone = all.every((other) => other === fault || !overlaps(other, { from, to: until }));
         if (!isOneShard || !isAlone || !(nemesis === 'pause' || isCrash(fault))) return [];

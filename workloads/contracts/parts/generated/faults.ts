@@ -1,11 +1,12 @@
 /** The faults that a generated history draws from. */
+import type { Capability } from '../../../../harness/core/faults/cluster.ts';
 import type { InjectedFault, StepControls } from '../../../../harness/core/model/steps.ts';
-import type { NodeId } from '../../../../harness/core/model/types.ts';
+import type { JsonObject, NodeId } from '../../../../harness/core/model/types.ts';
 import type { Survives } from '../promises.ts';
 
 /** One fault on one role, such as killing the broker. */
 export interface FaultChoice {
-  /** A seed turns all choices of one kind on or off. */
+  /** An episode turns all choices of one kind on or off. */
   readonly kind: string;
   /** Its heal starts a node, so it can hit again while the node recovers. */
   readonly restarts?: boolean;
@@ -40,3 +41,13 @@ export function isolating({ cluster, tryInject }: StepControls, nodes: readonly 
   if (cluster.nodes.length < 2) return [];
   return nodes.map((node) => ({ kind: 'partition', inject: () => tryInject('partition', { side: [node] }) }));
 }
+
+/** The options that aim a nemesis at one node. */
+export const aimedAt = (nemesis: string, node: NodeId): JsonObject =>
+  nemesis === 'partition' ? { side: [node] } : { target: node };
+
+/** @param crash one of `survivedCrashes`, each of which needs the capability of its name */
+export const canInject = ({ cluster }: StepControls, crash: string): boolean => cluster.can.has(crash as Capability);
+
+/** What a scenario injects if its `Generation` has `replicas`, besides their crashes. */
+export const nemesesOfReplicas = ['partition', 'pause', 'drip'];

@@ -15,10 +15,13 @@ export const generatedPattern = <Promises>(
     section: 'Generated histories',
     symptoms:
       'A promise is broken only after many operations, or after an unusual order of faults, hooks and silences.',
-    detection: 'Search further with --seeds, since each seed turns on other faults and hooks, or with --duration.',
+    detection: 'Search further with --duration or --seeds, since each episode turns on other faults and hooks.',
   },
   symptoms: [],
   scenarios: [
-    { ...scenario, plan: (given) => ({ ...scenario.plan(given), duration: defaultDuration, isOpenEnded: true }) },
+    {
+      ...scenario,
+      plan: (given) => ({ ...scenario.plan(given), duration: defaultDuration, isOpenEnded: true, hasEpisodes: true }),
+    },
   ],
 });

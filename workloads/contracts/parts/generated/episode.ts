@@ -1,0 +1,76 @@
+/** An episode plays rounds of one kind, with its own choice of faults and hooks. */
+import { roundNote } from '../../../../harness/core/measure/episodes.ts';
+import type { StepControls } from '../../../../harness/core/model/steps.ts';
+import type { Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
+import type { Random } from '../../../../harness/core/util/random.ts';
+import { leaderAt } from '../rows/timeline.ts';
+import { alongside, atRandom } from './background.ts';
+import { turnsOn } from './draws.ts';
+import type { Generation } from './generation.ts';
+import { clientsAt } from './load.ts';
+
+/** One way to bring faults about. It lives as long as the run, so it can remember what it has tried. */
+export interface RoundKind {
+  /** A plural in plain words, such as `overlapping outages`. */
+  readonly name: string;
+  /** Once each kind has had an episode, this one gets this many in each cycle. */
+  readonly weight: number;
+  /** See `EpisodeStart.overlaps`. */
+  readonly overlaps: boolean;
+  /** Why it cannot be played now, as a clause. If it never was, the result is partial. */
+  whyNot?(): string | undefined;
+  /** Plays at least one round, and more until the episode is over. Then it heals its faults. */
+  play(episode: Episode): Promise<void>;
+  /** What it has covered besides its rounds: "12 of 40 crash sites tried". */
+  coverage?(): string | undefined;
+}
+
+export interface Episode extends StepControls {
+  /** For what holds throughout the episode, such as its kinds of fault. It is the same in a repetition, and `faultRandom` is not. */
+  readonly setUpRandom: Random;
+  isOver(): boolean;
+  /** Runs the clients and the hooks during the work. `onAnswer` gets each operation of a client as soon as it ends. */
+  withLoad(work: (stopLoad: () => void) => Promise<void>, onAnswer?: (operation: Operation) => void): Promise<void>;
+  /** Counts a round, and says in one sentence what it does. */
+  announce(sentence: string): void;
+  /** The node that was last seen to lead. */
+  leader(): NodeId | undefined;
+  /** `n1`, or `the leader n1`. */
+  nameOf(node: NodeId): string;
+}
+
+export interface EpisodePlan {
+  /** See `EpisodeStart.number`. */
+  readonly number: number;
+  /** The number of episodes before it. */
+  readonly position: number;
+  readonly length: Nanos;
+}
+
+export function episodeOf(controls: StepControls, generation: Generation, plan: EpisodePlan): Episode {
+  const { now, soFar, note } = controls;
+  const setUpRandom = controls.faultRandom.split(`episode:${plan.number}`);
+  const end = now() + plan.length;
+  const hooks = atRandom(
+    { ...controls, vary: (...values) => setUpRandom.pick(values) },
+    generation.hooks.filter(() => turnsOn(setUpRandom)),
+  );
+  const leader = (): NodeId | undefined => leaderAt(soFar(), now());
+  return {
+    ...controls,
+    setUpRandom,
+    faultRandom: controls.faultRandom.split(`rounds:${plan.position}`),
+    isOver: () => now() >= end,
+    withLoad(work, onAnswer) {
+      async function operate(client: number): Promise<Operation> {
+        const operation = await generation.operate(client);
+        onAnswer?.(operation);
+        return operation;
+      }
+      return alongside(controls, [...clientsAt(controls, { ...generation, operate }, generation.rate), ...hooks], work);
+    },
+    announce: (sentence) => note(roundNote, sentence.replace(/^the /, 'The ')),
+    leader,
+    nameOf: (node) => (node === leader() ? `the leader ${node}` : node),
+  };
+}

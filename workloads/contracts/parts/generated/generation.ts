@@ -1,0 +1,57 @@
+/** What a contract tells the generator of long histories. */
+import { runsWith } from '../../../../harness/core/model/revision.ts';
+import type { StepControls } from '../../../../harness/core/model/steps.ts';
+import type { Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
+import type { RandomHook } from './background.ts';
+import type { FaultChoice } from './faults.ts';
+
+export interface Generation {
+  /** Sends the next operation of a client. */
+  operate(client: number): Promise<Operation>;
+  /** Default: `defaultClients`. */
+  readonly clients?: number;
+  /** Operations per second over all clients, if the service is that fast. The opening burst is faster. */
+  readonly rate: number;
+  /** The faults to inject one at a time. Only those under which the promises hold. */
+  readonly faults: readonly FaultChoice[];
+  /** After one of them, the promises may allow fewer faults. The other kinds of round then have their turn first. */
+  readonly hasLastingFaults?: boolean;
+  readonly hooks: readonly RandomHook[];
+  /** How long the service takes to react to a fault, such as an election timeout. Faults are shorter and longer than this. */
+  readonly reactsWithin: Nanos;
+  /**
+   * Waits until the service is back, and reads what the next writes would cover up. No load runs meanwhile. It must not start with
+   * new work, which could wake a service that is stuck.
+   */
+  verify(): Promise<void>;
+  /** Set if the promises also hold while some nodes go on without the others. */
+  readonly replicas?: Replicas | undefined;
+}
+
+export interface Replicas {
+  /** The nodes that may be taken away now, even several at once. */
+  nodes(): readonly NodeId[];
+  /** The nemeses that may crash them now. They may always be cut off or paused. */
+  crashes(): readonly string[];
+  /** Sends new writes until these nodes have served one without the others, or have had their time. */
+  tryWrite(among: readonly NodeId[]): Promise<unknown>;
+  /** Set if a connected majority must serve: the same, but waits for long enough to prove an outage, and then gives up. */
+  awaitWrite?(majority: readonly NodeId[]): Promise<unknown>;
+  /** The nodes that take reads. */
+  readonly readers: readonly NodeId[];
+  /** Reads the write that was acknowledged last. */
+  readNewest(reader: NodeId): Promise<Operation>;
+  /** Reads at each of the readers what may have changed since then. Resolves to those that stopped answering. */
+  audit(readers: readonly NodeId[], since: Nanos): Promise<readonly NodeId[]>;
+  /** The hooks to call at a node while it loses the lead. */
+  hooksAt?(node: NodeId): readonly RandomHook[];
+}
+
+/** Waits for a write of nodes that are all connected. */
+export const awaitMajority = (replicas: Replicas, majority: readonly NodeId[]): Promise<unknown> =>
+  (replicas.awaitWrite ?? replicas.tryWrite)(majority);
+
+export const defaultClients = 6;
+
+/** False in the replay of a run of 0.10.0, whose load and faults must stay exactly as they were. */
+export const hasEpisodes = ({ soFar }: StepControls): boolean => runsWith('episodes', soFar().header);
