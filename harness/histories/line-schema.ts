@@ -179,6 +179,7 @@ const schemas: Readonly<Record<HistoryLine['t'], LineSchema>> = {
     options: record,
     nodes: listOf(string),
     what: string,
+    trap: optional(object({ setAt: time, site: optional(string) })),
     mayKill: optional(listOf(string)),
     from: time,
     struck: evidence,

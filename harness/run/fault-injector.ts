@@ -10,7 +10,7 @@ import { injectionOf } from '../core/faults/cluster.ts';
 import type { Load, LoadAbility } from '../core/faults/load.ts';
 import type { Recorder } from '../core/history/history.ts';
 import { exitGracePeriod, fatalNeeds, isReversible } from '../core/measure/deaths.ts';
-import type { Evidence, Nanos, NodeId, ScheduledFault } from '../core/model/types.ts';
+import type { Evidence, Fault, Nanos, NodeId, ScheduledFault } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';
 import { HarnessError } from '../core/util/errors.ts';
 import type { Random } from '../core/util/random.ts';
@@ -20,6 +20,8 @@ export interface RunningFault {
   readonly injected: Promise<void>;
   /** Ends the fault and starts the healing. */
   end(): void;
+  /** Has the nemesis give up what it still waits for. If the fault is injected after all, it lasts until `end`. */
+  stopWaiting(): void;
   readonly healed: Promise<void>;
   isHealed(): boolean;
   whySkipped(): string | undefined;
@@ -79,6 +81,10 @@ export function createFaultInjector(options: FaultInjectorOptions): FaultInjecto
     doubts,
     inject(fault, number) {
       let over = false;
+      let isLate = false;
+      const stopWaiting = (): void => {
+        isLate = true;
+      };
       let resolveEnded: () => void = () => {};
       const ended = new Promise<void>((resolve) => {
         resolveEnded = resolve;
@@ -90,7 +96,7 @@ export function createFaultInjector(options: FaultInjectorOptions): FaultInjecto
         void cluster.sleep(0).then(resolveEnded);
       };
       const course: Course = {
-        over: () => over,
+        over: () => over || isLate,
         isLoadOver: () => closing,
         ended,
         onInjected() {},
@@ -105,7 +111,7 @@ export function createFaultInjector(options: FaultInjectorOptions): FaultInjecto
       });
       open.set(number, { name: fault.nemesis, healed, end });
       const [label, whySkipped] = [() => course.label(), () => course.skipped];
-      return { injected, end, healed, isHealed: () => !open.has(number), label, whySkipped };
+      return { injected, end, stopWaiting, healed, isHealed: () => !open.has(number), label, whySkipped };
     },
     endOthers(number) {
       for (const [other, { end }] of open) if (other !== number) end();
@@ -158,6 +164,7 @@ async function injectAndHeal(
   const targets: { nodes: NodeId[]; what: string[] } = { nodes: [], what: [] };
   let from: Nanos | undefined;
   let skipped: string | undefined;
+  let trap: Fault['trap'];
   let id: number | undefined;
 
   const label = (): string => `${name}${targets.what.length > 0 ? ` (${targets.what.join('; ')})` : ''}`;
@@ -184,6 +191,10 @@ async function injectAndHeal(
       targets.nodes.push(...nodes.filter((node) => !targets.nodes.includes(node)));
       targets.what.push(what);
     },
+    recordTrap(site) {
+      trap = { setAt: startedAt, ...defined({ site }) };
+    },
+    soFar: recorder.soFar,
     async inflict(pending) {
       const inflicted = await pending.catch((error: unknown) => {
         addEvidence(failure(error), injected, 'did not take effect');
@@ -237,7 +248,7 @@ async function injectAndHeal(
     ...(mayKill.length === 0 ? {} : { mayKill }),
     from: from ?? startedAt,
     struck: [...injected],
-    ...defined({ skipped }),
+    ...defined({ skipped, trap }),
   });
   if (skipped !== undefined) {
     for (const active of [...unhealed].reverse()) await active.heal();

@@ -39,7 +39,7 @@ function headerOf(config: RunConfig, workload: Workload, plan: WorkloadPlan): Hi
   const changed = pattern?.isGenerated === true ? { ...config.changed, otherFaults: true } : config.changed;
   const checkers = target.system && checkersOf(config, workload, plan.options);
   const { sourceWorld, revision = currentRevision } = config;
-  const isService = isSystem(target) || scenario.steps !== undefined;
+  const hasRevision = isSystem(target) || scenario.steps !== undefined || world === 'docker';
   const stored = encodeLineage({
     target: target.name,
     pattern: pattern?.id,
@@ -72,6 +72,6 @@ function headerOf(config: RunConfig, workload: Workload, plan: WorkloadPlan): Hi
     ...defined({ ...stored.script, changed, ...stored.sourceWorld, facts }),
     ...(world !== 'sim' ? {} : isSystem(target) ? { programs: true } : stalls ? { stalls } : {}),
     ...(script === undefined && plan.needsUniqueValues === false ? { boundaries: true } : {}),
-    ...(isService && revision > 0 ? { revision } : {}),
+    ...(hasRevision && revision > 0 ? { revision } : {}),
   };
 }

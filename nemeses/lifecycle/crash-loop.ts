@@ -34,6 +34,11 @@ export const crashLoop = defineNemesis({
   validate: validateTarget,
   async inject(context, options) {
     const plan = readPlan(options);
+    const obstacle = context.cluster.cannot.get(plan.by);
+    if (obstacle !== undefined) {
+      context.skip(`cannot ${plan.by} here: ${obstacle}`);
+      return undefined;
+    }
     const nodes = await selectNodes(context, { target: 'all', ...options });
     if (nodes === undefined) return undefined;
     context.record(

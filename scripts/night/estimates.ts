@@ -127,6 +127,7 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/harness/worlds/compose/resolve/differential': 60,
   'containers/harness/worlds/docker/busy-controller': 30,
   'containers/harness/worlds/docker/controller-death': 90,
+  'containers/harness/worlds/docker/faults/crash-traps': 40,
   'containers/harness/worlds/docker/nodes/network': 30,
   'containers/harness/worlds/sim/lockstep/lockstep': 120,
   'containers/harness/worlds/sim/node/conformance/versions': 150,

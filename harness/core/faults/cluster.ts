@@ -6,9 +6,10 @@
  */
 
 import type { Stubs } from '../model/stub.ts';
-import type { Call, Evidence, Json, JsonObject, Nanos, NodeId, WorldKind } from '../model/types.ts';
+import type { Call, Evidence, History, Json, JsonObject, Nanos, NodeId, WorldKind } from '../model/types.ts';
 import type { Random } from '../util/random.ts';
 import type { ClusterMethods } from './cluster-methods.ts';
+import type { ReachedSite, SiteWatch } from './crash-sites.ts';
 import type { Capability, FaultSpec } from './faults.ts';
 import type { Load, LoadAbility } from './load.ts';
 
@@ -40,10 +41,19 @@ export interface CrashPoint {
   readonly file?: RegExp;
   /** `kill` kills the process. `power` also loses unsynced data. */
   readonly by: 'kill' | 'power';
+  /** Only count calls at the crash sites with these names. Needs `Cluster.watchSites`. Default: all. */
+  readonly sites?: readonly string[];
+  /**
+   * Delays the crash until it resolves. Only the thread at the crash point waits meanwhile. Needs `Cluster.watchSites`, and is not
+   * called for a synchronous call of a simulated program. Default: crash at once.
+   */
+  hold?(): Promise<void>;
 }
 
 /** An armed crash point. */
 export interface Trap {
+  /** Resolves when a node is at the crash point. Absent if a crash takes no time. */
+  readonly reached?: Promise<ReachedSite>;
   /** Resolves when the nodes crash. Stays pending if they never reach the crash point. */
   readonly sprung: Promise<ActiveFault>;
   /** Whether the crash has begun, so that `sprung` resolves even after `disarm`. Absent if a crash takes no time. */
@@ -221,6 +231,8 @@ export interface Cluster extends ClusterMethods {
   restart(nodes: readonly NodeId[]): Promise<Evidence | undefined>;
   /** Crashes all of `nodes` together when their disk activity reaches `point`. */
   trap(nodes: readonly NodeId[], point: CrashPoint): Promise<Trap>;
+  /** Starts to count the nodes' calls at each crash site, which slows containers down. Only present for containers and simulated programs. */
+  watchSites?(nodes: readonly NodeId[]): Promise<SiteWatch>;
   /**
    * Cuts a node's power during a write, so that only a prefix of the unsynced data in that file survives. Resolves to
    * `undefined` if the node writes nothing for 2 s.
@@ -257,6 +269,10 @@ export interface FaultContext {
   over(): boolean;
   /** True once the load has ended or the run is interrupted. A heal that waits for more work must check it. */
   isLoadOver?(): boolean;
+  /** Records that the fault has waited for a crash point, with the name of the site that was reached. */
+  recordTrap?(site: string | undefined): void;
+  /** The history up to now. */
+  soFar?(): History;
 }
 
 /** Heals whatever the nemesis injected that is still active. */

@@ -25,8 +25,8 @@ const firstRevisionWith = {
   stubDetails: 1,
   /** A stub decompresses a request, and keeps all values of a repeated field. */
   wholeStubRequests: 2,
-  /** `crash-point` and `crash-loop` are injected on containers, and no longer skipped. */
-  containerCrashPoints: 3,
+  /** `crash-point` and `crash-loop` are injected on containers and into simulated programs, and no longer skipped. */
+  programCrashPoints: 3,
   /** A long generated history consists of episodes, and its faults have their own random stream. */
   episodes: 3,
 };

@@ -75,8 +75,12 @@ export interface StepControls {
   sleep(duration: Nanos): Promise<void>;
   /** Resolves when the fault is in place. It lasts until it is healed or the steps end. Gives up if it is skipped. */
   inject(nemesis: string, options?: JsonObject): Promise<InjectedFault>;
-  /** The same, but resolves to undefined if it is skipped. */
-  tryInject(nemesis: string, options?: JsonObject): Promise<InjectedFault | undefined>;
+  /**
+   * The same, but resolves to undefined if it is skipped.
+   *
+   * @param deadline skips a fault that is not in place by then, such as a crash point that no node reaches
+   */
+  tryInject(nemesis: string, options?: JsonObject, deadline?: Promise<unknown>): Promise<InjectedFault | undefined>;
   /** Performs one operation beside the load, on a client of its own. Default for its `node`: the first client node. */
   send(invocation: Invocation): Promise<Operation & { readonly returnedAt: Nanos }>;
   /** Has the client perform an operator's action, such as a snapshot. It is recorded as a fault, so no checker takes it for load. */

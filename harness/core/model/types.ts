@@ -138,6 +138,8 @@ export interface Fault {
   readonly what: string;
   /** The effects that can make a correct process exit, such as `disk-full`. Absent if there are none. */
   readonly mayKill?: readonly string[];
+  /** For a crash at a file operation of a program: when its trap was set, and the crash site that was reached. */
+  readonly trap?: { readonly setAt: Nanos; readonly site?: string };
   /** When it was injected. */
   readonly from: Nanos;
   /** When it was healed. */
@@ -394,7 +396,7 @@ export interface HistoryHeader extends Provenance {
   readonly stalls?: true;
   /** The workload could mix in repeated and boundary values without being asked to. Absent in older histories. */
   readonly boundaries?: true;
-  /** For a service: the revision of the way in which pitchpole runs it, which a replay keeps to. Absent before 0.10.0. */
+  /** For a service or a run on containers: the revision of the way in which pitchpole runs it, which a replay keeps to. Absent before 0.10.0. */
   readonly revision?: number;
 }
 

@@ -61,10 +61,15 @@ export function controlsOf(options: StepsOptions): StepControls {
     onSkip: (reason: string) => Skipped,
     nemesis: string,
     faultOptions: JsonObject = {},
+    deadline?: Promise<unknown>,
   ): Promise<InjectedFault | Skipped> => {
     assert(nemesis === hookFault || nemeses.includes(nemesis), `the steps inject ${nemesis}, but do not list it`);
     await whileRunning();
     const running = injector.inject({ nemesis, options: faultOptions, at: now(), lasts: 0 }, faults++);
+    if (deadline !== undefined) {
+      const isLate = await Promise.race([running.injected.then(() => false), deadline.then(() => true)]);
+      if (isLate) running.stopWaiting();
+    }
     await running.injected;
     await sleep(0);
     const skipped = running.whySkipped();

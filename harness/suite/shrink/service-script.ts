@@ -35,10 +35,11 @@ function serviceScriptOf(history: History): SeededScript {
 }
 
 function asScheduled(fault: Fault, endOfRun: Nanos): ScheduledFault {
-  const { id, nemesis, options, from, until = endOfRun } = fault;
+  const { id, nemesis, options, trap, from, until = endOfRun } = fault;
+  const at = trap === undefined ? from : trap.setAt;
   const link = options.between === 'next' ? linkOf(fault) : undefined;
   const between = options.direction === 'replies' ? link?.toReversed() : link;
-  return { nemesis, options: between ? { ...options, between } : options, at: from, lasts: until - from, stream: id };
+  return { nemesis, options: between ? { ...options, between } : options, at, lasts: until - at, stream: id };
 }
 
 const endOf = ({ at, lasts }: ScheduledFault): Nanos => at + lasts;

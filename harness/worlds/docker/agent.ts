@@ -42,10 +42,10 @@ if (run === '' || !label.endsWith(`=${run}`)) throw new Error('the agent was sta
 const call = socketCaller(agentSocket);
 const onFiles = createFileRequests(call);
 const faults = createFaults({ run, call, journal: openJournal('/journal/leases.jsonl') });
-const crashTraps = createCrashTraps(faults.pidOf, reply);
+const crashTraps = createCrashTraps(faults, reply);
 
 // Requests that change packet filters run one at a time, as do requests on processes and disks. Heartbeats, packet
-// counts and requests on calls are not queued.
+// counts and requests on calls and traps are not queued.
 const packets = createLane();
 const machines = createLane();
 let lastMessageAt = performance.now();
@@ -125,6 +125,14 @@ async function perform(request: AgentRequest): Promise<Omit<AgentReply, 'id'>> {
       return { evidence: await captured().release(request.trap, request.isReset) };
     case 'trap-file':
       await crashTraps.arm(request);
+      return {};
+    case 'hold-files':
+      crashTraps.holdAll(request.trap);
+      return {};
+    case 'report-sites':
+      return { sites: crashTraps.report(request.trap) };
+    case 'starting':
+      await crashTraps.starting(request.node);
       return {};
     case 'disarm-file':
       await crashTraps.disarm(request.trap);

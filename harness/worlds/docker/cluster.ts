@@ -130,7 +130,7 @@ export function createCluster(parts: ClusterParts): Cluster {
     ...methodsOf(inject),
     restart,
     tearWrite,
-    trap: crashTraps(parts, injector, inject),
+    ...crashTraps(parts, injector, inject),
     ...(membership === undefined
       ? {}
       : { administration: createAdministration({ membership, nodes: ids, variant, sleep, inspect, ask, closed }) }),

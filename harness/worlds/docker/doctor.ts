@@ -127,8 +127,7 @@ const remedies: Partial<Record<Capability, string>> = {
   bandwidth: queue,
   power: disks,
   'torn-write': disks,
-  'crash-point':
-    'It needs what `power` and `disk-slow` need; without that, `crash-point` and `crash-loop` are skipped.',
+  'crash-point': 'It needs what `disk-slow` needs; without that, `crash-point` and `crash-loop` are skipped.',
   clock: tracing,
   drift: tracing,
   ...Object.fromEntries(diskFaultKinds.map((kind) => [kind, diskFaults[kind].needs === 'disk' ? disks : tracing])),

@@ -47,7 +47,7 @@ export async function tryFaults(engine: Engine, image: string, names: readonly s
 }
 
 async function crashAtSync({ trap, sleep }: Cluster): Promise<ActiveFault | undefined> {
-  const { sprung } = await trap(['writer'], { operation: 1, kinds: ['sync'], moment: 'before', by: 'power' });
+  const { sprung } = await trap(['writer'], { operation: 1, kinds: ['sync'], moment: 'before', by: 'kill' });
   return Promise.race([sprung, sleep(seconds(30)).then(() => undefined)]);
 }
 

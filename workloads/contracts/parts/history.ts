@@ -25,8 +25,24 @@ export const returnedFalse = (completion: Completion): boolean => errorOf(comple
 
 export type Injected = Fault & { readonly until: Nanos };
 
+/** For the rules, a crash at a file operation is the kill or the power cut with which it ends. It begins when the call is held. */
+export function asPlainFault(fault: Fault): Fault {
+  if (fault.nemesis !== 'crash-point') return fault;
+  return { ...fault, nemesis: fault.options.by === 'kill' ? 'kill' : 'power' };
+}
+
+/** A node with a held call may still send heartbeats, so no failover is due before its crash. Any other fault has no hold. */
+export function endOfHold({ events }: History, { trap, from, nodes }: Fault): Nanos {
+  if (trap === undefined) return from;
+  const crash = events.find(
+    ({ kind, node, at }) => at >= from && nodes.includes(node) && (kind === 'killed' || kind === 'power-cut'),
+  );
+  return crash === undefined ? from : crash.at;
+}
+
 export const injected = ({ faults, endedAt }: History, ...nemeses: readonly string[]): Injected[] =>
   faults
+    .map(asPlainFault)
     .filter(({ nemesis, skipped }) => nemeses.includes(nemesis) && skipped === undefined)
     .map((fault) => ({ ...fault, until: fault.until ?? endedAt }));
 

@@ -44,10 +44,7 @@ export async function probeAbilities(): Promise<Abilities> {
       disk,
       'ext4 on a loop device, shut down between a write and its sync, with part of the write restored',
     ),
-    'crash-point': describedAs(
-      'means' in syncs ? disk : syncs,
-      'ptrace holds the node at a file operation for a kill or a power cut',
-    ),
+    'crash-point': describedAs(syncs, 'ptrace holds the node at a file operation for a kill or a power cut'),
     redelivery: { reason: impossible.redelivery },
     'segment-reset': { reason: impossible['segment-reset'] },
     files: { means: 'prlimit on each process of the container' },

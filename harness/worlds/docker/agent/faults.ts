@@ -32,6 +32,7 @@ export interface Faults extends PowerFaults {
   links: Traffic['links'];
   releasePackets: Traffic['release'];
   pidOf: AgentContext['pidOf'];
+  locationOf: AgentContext['locationOf'];
   inject(lease: number, fault: Fault): Promise<Evidence>;
   heal(lease: number): Promise<Evidence>;
   kill(node: NodeId): Promise<Evidence>;
@@ -116,6 +117,7 @@ export function createFaults({ run, call, journal }: { run: string; call: Engine
     links: traffic.links,
     releasePackets: traffic.release,
     pidOf,
+    locationOf: context.locationOf,
     laneOf: (request) => laneOf(request, journal),
     async inject(id, fault) {
       const lease = fault.kind === 'drift' ? { ...fault, since: clocks.now() } : fault;
@@ -183,6 +185,11 @@ function laneOf(request: AgentRequest, journal: Journal): LaneName {
     case 'trap-call':
     case 'disarm-call':
     case 'release-call':
+    case 'trap-file':
+    case 'hold-files':
+    case 'report-sites':
+    case 'disarm-file':
+    case 'starting':
     case 'await-release':
       return 'none';
     case 'reset':

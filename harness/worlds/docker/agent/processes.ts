@@ -6,11 +6,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 export function containerPids(first: number): number[] {
   const namespace = namespaceOf(first);
   if (namespace === undefined) return [];
-  return readdirSync('/proc')
-    .filter((name) => /^\d+$/.test(name))
-    .map(Number)
-    .filter((pid) => namespaceOf(pid) === namespace);
+  return allPids().filter((pid) => namespaceOf(pid) === namespace);
 }
+
+export const allPids = (): number[] =>
+  readdirSync('/proc')
+    .filter((name) => /^\d+$/.test(name))
+    .map(Number);
 
 function namespaceOf(pid: number): string | undefined {
   try {

@@ -14,6 +14,7 @@ import type {
   Disturbance,
   LinkTraffic,
 } from '../../../core/faults/cluster.ts';
+import type { ReachedSite, SiteReport } from '../../../core/faults/crash-sites.ts';
 import type { FileChange, FolderScan } from '../../../core/model/own-container.ts';
 import type { Call, Evidence, Nanos, NodeId } from '../../../core/model/types.ts';
 import type { OpenPort } from '../../common/start-up/model.ts';
@@ -76,8 +77,15 @@ export interface TrapRequest {
 export interface FileTrapRequest {
   readonly trap: number;
   readonly folders: Readonly<Record<NodeId, string>>;
-  readonly point: Omit<CrashPoint, 'by' | 'file'> & { readonly file?: Pick<RegExp, 'source' | 'flags'> };
+  /** Without one, the trap only counts the calls at each site. */
+  readonly point?: Omit<CrashPoint, 'by' | 'file' | 'hold'> & {
+    readonly file?: Pick<RegExp, 'source' | 'flags'>;
+    /** The other threads go on until `hold-files`. */
+    readonly holdsOneThread: boolean;
+  };
 }
+
+export type HeldCall = ReachedSite & { readonly how: string };
 
 /** Requests on the calls between containers. All others need `capture` first. */
 export type CallRequest =
@@ -143,6 +151,11 @@ export type AgentRequest =
   | CallRequest
   /** Counts the nodes' file operations, and holds all of them from the crash point on. */
   | ({ readonly do: 'trap-file' } & FileTrapRequest)
+  | { readonly do: 'hold-files'; readonly trap: number }
+  /** Returns `sites`. */
+  | { readonly do: 'report-sites'; readonly trap: number }
+  /** The node's container is about to be started. */
+  | { readonly do: 'starting'; readonly node: NodeId }
   | { readonly do: 'disarm-file'; readonly trap: number }
   /** Returns `files`. */
   | { readonly do: 'launcher-files' }
@@ -229,7 +242,7 @@ export interface AgentEvent {
   readonly calls?: readonly Call[];
   readonly sprung?: { readonly trap: number; readonly call: Call };
   /** A trap has counted a file operation. `held` describes it if it is the crash point. */
-  readonly fileTrap?: { readonly trap: number; readonly count: number; readonly held?: string };
+  readonly fileTrap?: { readonly trap: number; readonly count: number; readonly held?: HeldCall };
   /** Why no more calls will be reported. */
   readonly captureEnded?: string;
   readonly relayed?: Relayed;
@@ -239,6 +252,7 @@ export interface AgentEvent {
 
 export interface AgentReply {
   readonly id: number;
+  readonly sites?: SiteReport;
   readonly evidence?: Evidence;
   readonly abilities?: Abilities;
   readonly scan?: FolderScan;

@@ -4,11 +4,13 @@ import { capabilitiesOf } from './capabilities.ts';
 import type { ClusterParts } from './injector.ts';
 
 test.each([
-  [2, false],
-  [currentRevision, true],
-])('a service that runs by revision %i has crash points: %s', (revision, expected) => {
+  [{ system: {} }, 2, false],
+  [{ system: {} }, currentRevision, true],
+  [{ node: {} }, undefined, false],
+  [{ node: {} }, currentRevision, true],
+])('the target %j with revision %s has crash points: %s', (target, revision, expected) => {
   const parts = {
-    target: { system: {} },
+    target,
     abilities: { 'crash-point': { means: 'a tracer' } },
     resources: {},
     disks: true,

@@ -1,5 +1,6 @@
 /** Which faults a cluster supports and how, or why not, given the host, the run and the target. */
 
+import { lineageOf } from '../../../core/codec/header.ts';
 import type { Capability, Nemesis } from '../../../core/faults/cluster.ts';
 import { membershipMethod } from '../../../core/faults/membership.ts';
 import { runsWith } from '../../../core/model/revision.ts';
@@ -14,18 +15,19 @@ import type { ClusterParts } from './injector.ts';
 const dedicatedDiskFaults: readonly Capability[] = [
   'power',
   'torn-write',
-  'crash-point',
   ...diskFaultKinds.filter((kind) => diskFaults[kind].needs === 'disk'),
 ];
 
-/** Whether the run may inject one of them. */
-export const needsDedicatedDisks = (
+/** Whether the run may inject one of them. A planned crash point may end in a power cut. Steps that do that also list `power`. */
+export function needsDedicatedDisks(
   { recorder, laterNemeses = [] }: WorldOptions,
   nemeses: Readonly<Record<string, Nemesis>>,
-): boolean =>
-  [...recorder.header.schedule.map(({ nemesis }) => nemesis), ...laterNemeses].some((name) =>
-    dedicatedDiskFaults.some((need) => nemeses[name]?.needs.includes(need)),
-  );
+): boolean {
+  const needsOf = (name: string): Nemesis['needs'] => nemeses[name]?.needs ?? [];
+  const planned = recorder.header.schedule.flatMap(({ nemesis }) => needsOf(nemesis));
+  const all = [...planned, ...laterNemeses.flatMap(needsOf)];
+  return planned.includes('crash-point') || dedicatedDiskFaults.some((need) => all.includes(need));
+}
 
 /** The faults that do not need the fault agent. */
 export const engineAbilities = ({ canLimitCpu, canLimitMemory }: EngineResources) =>
@@ -67,7 +69,9 @@ export function capabilitiesOf(parts: ClusterParts) {
 
 /** Why this cluster does not support a fault that the host may support. */
 function whyUnsupported({ target, disks, recorder }: ClusterParts, name: Capability): string | undefined {
-  if (name === 'crash-point' && isSystem(target) && !runsWith('containerCrashPoints', recorder.header)) {
+  // A simulated run of a mechanism has no revision, but has always had crash points.
+  const isFromSimulator = !isSystem(target) && lineageOf(recorder.header).sourceWorld === 'sim';
+  if (name === 'crash-point' && !isFromSimulator && !runsWith('programCrashPoints', recorder.header)) {
     return 'the release that stored this run had no crash points on containers';
   }
   const needsDisk = dedicatedDiskFaults.includes(name);

@@ -1,52 +1,81 @@
 /** Crashes nodes at a file operation: the agent's tracer holds them there, and an ordinary kill or power cut follows. */
 import { posix } from 'node:path';
 import type { Cluster } from '../../../core/faults/cluster.ts';
-import type { AgentEvent } from '../agent/protocol.ts';
+import type { NodeId } from '../../../core/model/types.ts';
+import { assert } from '../../../core/util/errors.ts';
+import type { AgentEvent, HeldCall } from '../agent/protocol.ts';
 import { hasData } from './data-faults.ts';
 import { type ClusterParts, type Injector, join } from './injector.ts';
 
 export function crashTraps(
-  { agent, folderOf }: ClusterParts,
+  { agent, folderOf, malfunctions, acted }: ClusterParts,
   injector: Injector,
   inject: Cluster['inject'],
-): Cluster['trap'] {
+): Required<Pick<Cluster, 'trap' | 'watchSites'>> {
   const listeners = new Map<number, (event: NonNullable<AgentEvent['fileTrap']>) => void>();
   let traps = 0;
   agent.onEvent(({ fileTrap }) => {
     if (fileTrap !== undefined) listeners.get(fileTrap.trap)?.(fileTrap);
   });
+  const foldersOf = (nodes: readonly NodeId[]): Record<NodeId, string> =>
+    Object.fromEntries(nodes.map((node) => [node, posix.resolve(folderOf(node))]));
+  const hasSites = (node: NodeId): boolean => injector.nodeOf(node).setting.dataFolder !== undefined;
 
-  return async (nodes, { by, file, ...rest }) => {
-    const trap = ++traps;
-    let counted = 0;
-    let isSprung = false;
-    const release = (): void => {
-      listeners.delete(trap);
-      agent.tell({ do: 'disarm-file', trap });
-    };
-    const reached = new Promise<string>((resolve) => {
-      listeners.set(trap, ({ count, held }) => {
-        counted = count;
-        if (held === undefined) return;
-        isSprung = true;
-        resolve(held);
+  return {
+    async trap(nodes, { by, file, hold, ...rest }) {
+      const trap = ++traps;
+      let counted = 0;
+      let isSprung = false;
+      const release = (): void => {
+        listeners.delete(trap);
+        agent.tell({ do: 'disarm-file', trap });
+      };
+      const reached = new Promise<HeldCall>((resolve) => {
+        listeners.set(trap, ({ count, held }) => {
+          counted = count;
+          if (held === undefined) return;
+          isSprung = true;
+          resolve(held);
+        });
       });
-    });
-    const sprung = reached.then(async (how) => {
-      const crash = await inject({ kind: by, nodes }).finally(release);
-      return { ...crash, evidence: join([{ took: true, how }, crash.evidence]) };
-    });
-    const withData = nodes.filter((node) => hasData(injector, node));
-    const folders = Object.fromEntries(withData.map((node) => [node, posix.resolve(folderOf(node))]));
-    const point = { ...rest, ...(file && { file: { source: file.source, flags: file.flags } }) };
-    await agent.ask({ do: 'trap-file', trap, folders, point });
-    return {
-      sprung,
-      isSprung: () => isSprung,
-      disarm() {
-        if (!isSprung) release();
-        return counted;
-      },
-    };
+      const sprung = reached.then(async ({ how }) => {
+        await hold?.();
+        // A kill takes long enough for another thread to save what the held one has not.
+        agent.tell({ do: 'hold-files', trap });
+        const crash = await inject({ kind: by, nodes }).finally(release);
+        return { ...crash, evidence: join([{ took: true, how }, crash.evidence]) };
+      });
+      const traced = nodes.filter((node) => (rest.sites === undefined ? hasData(injector, node) : hasSites(node)));
+      const point = {
+        ...rest,
+        ...(file && { file: { source: file.source, flags: file.flags } }),
+        holdsOneThread: hold !== undefined,
+      };
+      await agent.ask({ do: 'trap-file', trap, folders: foldersOf(traced), point });
+      return {
+        reached,
+        sprung,
+        isSprung: () => isSprung,
+        disarm() {
+          if (!isSprung) release();
+          return counted;
+        },
+      };
+    },
+    async watchSites(nodes) {
+      const trap = ++traps;
+      const ask: typeof agent.ask = (request) => malfunctions.attempt(agent.ask(request)).finally(acted);
+      await ask({ do: 'trap-file', trap, folders: foldersOf(nodes.filter(hasSites)) });
+      return {
+        async report() {
+          const { sites } = await ask({ do: 'report-sites', trap });
+          assert(sites !== undefined, 'the agent reported no sites');
+          return sites;
+        },
+        async stop() {
+          await ask({ do: 'disarm-file', trap });
+        },
+      };
+    },
   };
 }

@@ -67,6 +67,7 @@ export function createLifecycle(
   const begin = (node: ContainerNode): Promise<unknown> => {
     const start = (): Promise<unknown> =>
       trackClockChange(node.id, async () => {
+        await agent.ask({ do: 'starting', node: node.id });
         const late = `the engine took more than ${engineTimeoutMs / 1000} s to start ${node.id}`;
         const timer = setTimeout(malfunctions.note, engineTimeoutMs, late, now()).unref();
         await node.start().finally(() => clearTimeout(timer));

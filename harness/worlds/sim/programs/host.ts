@@ -5,7 +5,7 @@ import type { SimClock } from '../clock.ts';
 import type { PowerLoss, SimDisk } from '../disk/disk.ts';
 import { eventCode } from '../fingerprint.ts';
 import type { Kernel } from './kernel.ts';
-import type { Program } from './machine.ts';
+import type { Machine, Program } from './machine.ts';
 import { addressOf } from './network/internet.ts';
 import { Ports } from './network/ports.ts';
 import { Socket } from './network/socket.ts';
@@ -53,6 +53,8 @@ export class ProgramHost {
   stalls: Stalls | undefined;
   /** Set by a fault that may end the process in the middle of a write. */
   beforeWrite: ((file: string, offset: number, bytes: Uint8Array) => void) | undefined;
+  /** Set if the run has crash points. */
+  beforeFileCall: Machine['beforeFileCall'] | undefined;
   /** How the last process that was not killed ended. */
   lastStatus: number | string | undefined;
   private readonly observer: HostObserver;

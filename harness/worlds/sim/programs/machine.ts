@@ -6,6 +6,8 @@
  * and is dropped once the process has ended. No method calls back synchronously. Node's tick and microtask queues are
  * drained after each event, so all code that runs between two events belongs to one process.
  */
+import type { CrashMoment, DiskOperation } from '../../../core/faults/cluster.ts';
+import type { SiteCall } from '../../../core/faults/crash-sites.ts';
 import type { Nanos, NodeId } from '../../../core/model/types.ts';
 import type { Random } from '../../../core/util/random.ts';
 import type { SimClock } from '../clock.ts';
@@ -52,6 +54,8 @@ export interface Machine {
   readonly random: Random;
   /** File names may contain slashes. Pass a sync's callback through `event`. */
   readonly disk: SimDisk;
+  /** Announces a change to a file. Returns how to stop there if it is a crash point. */
+  beforeFileCall(call: FileCall): FileStop | undefined;
   /** Runs `action` when the monotonic clock has advanced by `delay`. After a pause, timers run before network events. */
   after(delay: Nanos, action: () => void): Cancel;
   /** Wraps a callback so that calling it schedules an event of this process. */
@@ -88,6 +92,19 @@ export interface Machine {
   substitute(text: string): void;
   /** Ends the run with an error because the program needs something that cannot be simulated. The program cannot catch it. */
   refuse(error: Error): void;
+}
+
+export interface FileCall {
+  readonly call: SiteCall;
+  readonly operation?: DiskOperation;
+  /** Its name on the disk. */
+  readonly file: string;
+}
+
+export interface FileStop {
+  readonly moment: CrashMoment;
+  /** Call it at that moment. The call must never return to the program. Unless it `canWait`, the process ends at once. */
+  stop(canWait: boolean): void;
 }
 
 export interface Child {

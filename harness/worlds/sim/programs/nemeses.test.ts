@@ -30,7 +30,7 @@ it.each(supported.split(' '))('%s takes effect and is healed', async (nemesis) =
   expect(doubts).toEqual([]);
 });
 
-it.each(['corrupt', 'crash-point', 'cpu'])('%s is skipped with a reason', async (nemesis) => {
+it.each(['corrupt', 'cpu'])('%s is skipped with a reason', async (nemesis) => {
   expect((await runWith(nemesis, {})).fault.skipped).toMatch(/^cannot \S+ here: \w/);
 });
 

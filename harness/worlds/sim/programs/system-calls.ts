@@ -15,6 +15,11 @@ export function createMachine(process: ProgramProcess): Machine {
     clock: host.clock,
     random: host.random.split(process.origin.name),
     disk: diskOf(process),
+    beforeFileCall(call) {
+      if (host.beforeFileCall === undefined) return undefined;
+      if (!process.isAlive) throw new Error('the process has ended');
+      return host.beforeFileCall(call);
+    },
     after: (delay, action) => process.after(delay, action),
     event: (action) => (value) => process.post(() => action(value)),
     waitFor: (work, delay, done) => process.waitFor(work, delay, done),

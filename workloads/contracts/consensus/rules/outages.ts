@@ -6,7 +6,7 @@ import { seconds } from '../../../../harness/core/model/define.ts';
 import type { History, Nanos } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import type { Given } from '../../parts/definition.ts';
-import { endOf, isOk, successesOf } from '../../parts/history.ts';
+import { endOf, endOfHold, isOk, successesOf } from '../../parts/history.ts';
 import { limit, type Measurement, noiseOf } from '../../parts/limits.ts';
 import { recoveryTime } from '../../parts/restarts.ts';
 import { calledIn, leaderAt, mayMeetRecovery, overlaps } from '../../parts/rows/timeline.ts';
@@ -83,8 +83,9 @@ function failoversOf(history: History, { promises: { electionTimeout }, service 
 }
 
 /** One for each gap between two acknowledgements in which every node of the majority was asked. */
-function outagesIn({ operations }: History, period: Period): Outage[] {
-  const writes = calledIn(operations, period).filter(isUpdate);
+function outagesIn(history: History, period: Period): Outage[] {
+  const since = Math.max(period.from, ...period.faults.map((fault) => endOfHold(history, fault)));
+  const writes = calledIn(history.operations, { from: since, to: period.to }).filter(isUpdate);
   const acknowledgements = writes
     .filter(isOk)
     .map(endOf)

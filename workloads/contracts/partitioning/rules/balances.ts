@@ -85,7 +85,7 @@ function partialCommits(history: History): Measurement[] {
     const to = read.calledAt;
     const from = sent.reduce((last, { returnedAt = to }) => Math.max(last, returnedAt), lastFaultChange(history, to));
     const isDisturbed = history.faults.some(
-      (fault) => fault.from <= to && to < (fault.until ?? Number.POSITIVE_INFINITY),
+      (fault) => fault.skipped === undefined && fault.from <= to && to < (fault.until ?? Number.POSITIVE_INFINITY),
     );
     if (!isHalf(read) || isDisturbed || from > to)
       return { from: to, to, value: 0, seen: 'no transfer was seen to stay half applied' };

@@ -3,7 +3,7 @@ import { episodeAt, episodesOf } from '../../../../harness/core/measure/episodes
 import { type Interval, injectedFaults } from '../../../../harness/core/measure/phases.ts';
 import { hookFault } from '../../../../harness/core/model/steps.ts';
 import type { Fault, History, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
-import type { Injected } from '../history.ts';
+import { asPlainFault, type Injected } from '../history.ts';
 import { remembered } from '../remembered.ts';
 import { countWhile } from '../sorted.ts';
 
@@ -17,7 +17,7 @@ export const calledIn = (operations: readonly Operation[], { from, to }: Interva
 /** The faults and the calls of hooks, earliest first. One that is not healed lasts for ever. */
 export const faultsAndHooksOf = (history: History): Injected[] =>
   injectedFaults(history)
-    .map((fault) => ({ ...fault, until: fault.until ?? Number.POSITIVE_INFINITY }))
+    .map((fault) => ({ ...asPlainFault(fault), until: fault.until ?? Number.POSITIVE_INFINITY }))
     .sort((a, b) => a.from - b.from);
 
 export const isHook = ({ nemesis }: Fault): boolean => nemesis === hookFault;

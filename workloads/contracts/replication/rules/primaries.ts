@@ -3,7 +3,7 @@ import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import type { History, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import type { Given } from '../../parts/definition.ts';
-import { type Injected, isOk, successesOf } from '../../parts/history.ts';
+import { endOfHold, type Injected, isOk, successesOf } from '../../parts/history.ts';
 import { limit, type Measurement, noiseOf } from '../../parts/limits.ts';
 import { calledIn, faultsOf, hooksOf, isActive, isCrash } from '../../parts/rows/timeline.ts';
 import type { Promises } from '../options.ts';
@@ -57,7 +57,7 @@ function outageAfter(history: History, crash: Injected, isManual: boolean): Meas
   if (isManual && promotions.length === 0) return undefined;
   // A fault is recorded before it is in place.
   const death = history.events.find(({ kind, at }) => kind === 'killed' && isActive(crash, at));
-  const from = promotions[0]?.from ?? death?.at ?? crash.from;
+  const from = promotions[0]?.from ?? death?.at ?? endOfHold(history, crash);
   const later = calledIn(history.operations, { from, to: crash.until }).filter(
     ({ node }) => !crash.nodes.includes(node),
   );

@@ -1,94 +1,122 @@
-/** Holds nodes at a chosen file operation, so that the controller can crash them there. */
-import { basename } from 'node:path';
-import { pageSize } from '../../../../core/disks/disk.ts';
-import type { DiskOperation } from '../../../../core/faults/cluster.ts';
+/** Holds nodes at a chosen file operation, so that the controller can crash them there. A node is traced only while it has a trap. */
+import type { CrashMoment } from '../../../../core/faults/cluster.ts';
+import { bytesUntilMidway, countsFor, type DataCall } from '../../../../core/faults/crash-point.ts';
+import { createSiteNamer, SiteCounter, type SiteReport } from '../../../../core/faults/crash-sites.ts';
 import type { NodeId } from '../../../../core/model/types.ts';
-import { originalName } from '../../../../core/util/file-names.ts';
-import type { AgentContext } from '../context.ts';
-import { containerPids, unlessGone } from '../processes.ts';
+import { assert } from '../../../../core/util/errors.ts';
 import type { AgentEvent, FileTrapRequest } from '../protocol.ts';
-import { pathIn } from './decode.ts';
-import { type FileCall, type Observer, type Tracing, trace } from './tracer.ts';
+import { dataCallKinds, dataCallOf } from './data-calls.ts';
+import { createTracedNode, type NodeLookup, type TracedNode } from './traced-node.ts';
+import type { FileCall, Observer } from './tracer.ts';
 
 export interface CrashTraps {
   arm(request: FileTrapRequest): Promise<void>;
+  /** Holds every further file operation too. */
+  holdAll(trap: number): void;
+  report(trap: number): SiteReport;
   /** Lets go of what the trap holds. */
   disarm(trap: number): Promise<void>;
+  starting(node: NodeId): Promise<void>;
   restarted(node: NodeId): Promise<void>;
 }
 
 interface Armed extends FileTrapRequest {
-  readonly tracings: Map<NodeId, Tracing | undefined>;
+  readonly seen: SiteCounter;
+  /** Each lets one held thread continue. */
+  readonly releases: (() => void)[];
   count: number;
+  holdsAll: boolean;
 }
 
-export function createCrashTraps(pidOf: AgentContext['pidOf'], emit: (event: AgentEvent) => void): CrashTraps {
+export function createCrashTraps(lookup: NodeLookup, emit: (event: AgentEvent) => void): CrashTraps {
   const traps = new Map<number, Armed>();
+  const nodes = new Map<NodeId, TracedNode>();
+  const trapsOn = (node: NodeId): Armed[] => [...traps.values()].filter(({ folders }) => node in folders);
 
-  async function attach(armed: Armed, node: NodeId): Promise<void> {
-    const folder = armed.folders[node];
-    const pid = await pidOf(node);
-    if (folder === undefined || pid === undefined) return;
-    await armed.tracings.get(node)?.stop();
-    armed.tracings.set(node, await unlessGone(pid, () => trace(containerPids(pid), observerOf(armed, node, folder))));
+  function armedAs(trap: number): Armed {
+    const armed = traps.get(trap);
+    assert(armed !== undefined, `trap ${trap} is not armed`);
+    return armed;
   }
 
-  const observerOf = (armed: Armed, node: NodeId, folder: string): Observer => ({
-    kinds: ['write', 'open', 'truncate', 'rename', 'remove', 'sync'],
-    async onCall(call, stopped) {
-      const { trap, point } = armed;
-      const path = pathIn(folder, call);
-      const kind = operationOf(call);
-      if (path === undefined || kind === undefined) return;
-      if (armed.count >= point.operation) return stopped;
-      if (!matches(point, kind, kind === 'sync-directory' ? '' : path)) return;
-      const count = ++armed.count;
-      if (count < point.operation) return emit({ fileTrap: { trap, count } });
-      const moment = await advance(call, point);
-      emit({ fileTrap: { trap, count, held: `${node} was held ${moment} the ${kind} of ${call.path}` } });
-      return stopped;
-    },
-  });
+  function observerOf(node: NodeId, folder: string, seesStart: boolean): Observer {
+    const nameSite = createSiteNamer(seesStart);
+    return {
+      kinds: dataCallKinds,
+      async onCall(call, stopped) {
+        const described = dataCallOf(call, folder, nameSite);
+        if (described === undefined) return;
+        for (const armed of trapsOn(node)) {
+          if (described.site !== undefined) armed.seen.add(described.site);
+          const isHeld = await count(armed, node, call, described);
+          if (!isHeld || !traps.has(armed.trap)) continue;
+          await Promise.race([stopped, new Promise<void>((resolve) => armed.releases.push(resolve))]);
+        }
+      },
+    };
+  }
+
+  /** Resolves to whether the thread must be held. */
+  async function count(armed: Armed, node: NodeId, call: FileCall, described: DataCall): Promise<boolean> {
+    const { trap, point } = armed;
+    if (armed.holdsAll) return true;
+    if (point === undefined || armed.count >= point.operation || !countsFor(point, described)) return false;
+    armed.count++;
+    if (armed.count < point.operation) {
+      emit({ fileTrap: { trap, count: armed.count } });
+      return false;
+    }
+    armed.holdsAll = !point.holdsOneThread;
+    const { operation, site } = described;
+    const how = `${node} was held ${await advance(call, point.moment)} the ${operation ?? site?.call} of ${call.path}`;
+    emit({ fileTrap: { trap, count: armed.count, held: { node, site: site?.name, how } } });
+    return true;
+  }
+
+  function attach(node: NodeId, folder: string): Promise<void> {
+    const traced =
+      nodes.get(node) ?? createTracedNode(lookup, node, (seesStart) => observerOf(node, folder, seesStart));
+    nodes.set(node, traced);
+    return traced.attach();
+  }
 
   return {
     async arm(request) {
-      const armed: Armed = { ...request, tracings: new Map(), count: 0 };
-      traps.set(request.trap, armed);
-      await Promise.all(Object.keys(request.folders).map((node) => attach(armed, node)));
+      traps.set(request.trap, { ...request, seen: new SiteCounter(), releases: [], count: 0, holdsAll: false });
+      await Promise.all(Object.entries(request.folders).map(([node, folder]) => attach(node, folder)));
     },
+    holdAll(trap) {
+      armedAs(trap).holdsAll = true;
+    },
+    report: (trap) => armedAs(trap).seen.report(),
     async disarm(trap) {
-      for (const tracing of traps.get(trap)?.tracings.values() ?? []) await tracing?.stop();
+      const armed = traps.get(trap);
+      if (armed === undefined) return;
       traps.delete(trap);
+      for (const release of armed.releases) release();
+      const unwatched = Object.keys(armed.folders).filter((node) => trapsOn(node).length === 0);
+      await Promise.all(unwatched.map((node) => nodes.get(node)?.detach()));
+    },
+    async starting(node) {
+      if (trapsOn(node).length > 0) await nodes.get(node)?.expectStart();
     },
     async restarted(node) {
-      for (const armed of traps.values()) await attach(armed, node);
+      if (trapsOn(node).length === 0) return;
+      const isLate = await nodes.get(node)?.confirmStart();
+      if (isLate) for (const { seen } of trapsOn(node)) seen.lateStarts++;
     },
   };
 }
 
-function operationOf({ kind, stats, range, truncates }: FileCall): DiskOperation | undefined {
-  if (kind === 'write') return range?.from === stats?.size ? 'append' : 'write';
-  if (kind === 'sync') return stats?.isDirectory() ? 'sync-directory' : 'sync';
-  if (kind === 'truncate' || truncates) return 'truncate';
-  return kind === 'rename' || kind === 'remove' ? kind : undefined;
-}
-
-function matches({ kinds, file }: FileTrapRequest['point'], kind: DiskOperation, path: string): boolean {
-  if (kinds !== undefined && !kinds.includes(kind)) return false;
-  if (file === undefined) return true;
-  const names = [path, originalName(basename(path)) ?? basename(path)];
-  return names.some((name) => new RegExp(file.source, file.flags).test(name));
-}
-
-/** Takes the call to the moment, and says where it is. Linux interrupts a write only between two pages. */
-async function advance(call: FileCall, { moment }: FileTrapRequest['point']): Promise<string> {
+/** Takes the call to the moment, and says where it is. */
+async function advance(call: FileCall, moment: CrashMoment): Promise<string> {
   if (moment === 'after') {
     await call.perform();
     return 'after';
   }
   if (moment === 'before' || call.kind !== 'write' || call.range === undefined) return 'before';
-  const bytes = pageSize - (call.range.from % pageSize);
-  if (call.range.from + bytes >= call.range.to) return 'before';
+  const bytes = bytesUntilMidway(call.range.from, call.range.to - call.range.from);
+  if (bytes === 0) return 'before';
   await call.performPart(bytes);
   return 'in the middle of';
 }

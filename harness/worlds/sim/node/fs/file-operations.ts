@@ -17,7 +17,8 @@ import {
 import { attributesOf } from './attributes.ts';
 import { fail, systemCall } from './errors.ts';
 import type { FileSystem } from './file-system.ts';
-import type { Steps } from './steps.ts';
+import { type Steps, syncNow } from './steps.ts';
+import { passCrashPoint } from './stopped-call.ts';
 
 const { O_DSYNC, O_WRONLY, O_CREAT, O_TRUNC, O_EXCL, COPYFILE_EXCL } = constants;
 
@@ -27,7 +28,11 @@ const open = (files: FileSystem, path: unknown, flags?: Options['flag'], mode?: 
 function* sync(files: FileSystem, syscall: string, fd: number): Steps<void> {
   const file = files.atFile(syscall, fd, (each) => (each.entry.kind === 'device' ? fail('EINVAL') : each));
   // A file that is not on the disk has no data to sync, but the journal is still committed.
-  const error = yield { file: files.storedName(file) };
+  const request = { file: files.storedName(file) };
+  const operation = file.entry.kind === 'directory' ? 'sync-directory' : 'sync';
+  const call = { call: 'sync', operation, file: files.tree.nameOf(file.path) } as const;
+  passCrashPoint(files.owner.machine, call, { after: () => syncNow(files, request) });
+  const error = yield request;
   if (error !== undefined) files.atFile(syscall, fd, () => fail('EIO'));
 }
 

@@ -1,13 +1,16 @@
 /** The file system as one process sees it: its working directory and its open files. */
 import { constants } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { bytesUntilMidway } from '../../../../core/faults/crash-point.ts';
 import type { Random } from '../../../../core/util/random.ts';
 import type { FileContent } from '../../disk/file-content.ts';
+import type { FileCall } from '../../programs/machine.ts';
 import type { NodeProcess } from '../process.ts';
 import { pathText } from './arguments.ts';
 import { type Attributes, attributesOf, newAttributes, setAttributes } from './attributes.ts';
 import { fail, systemCall } from './errors.ts';
 import { isWithin } from './paths.ts';
+import { passCrashPoint } from './stopped-call.ts';
 import type { Entry, Tree } from './tree.ts';
 
 const { O_RDONLY, O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND, O_DIRECTORY } = constants;
@@ -57,12 +60,16 @@ export class FileSystem {
     const identity = `${tree.nameOf(path)} ${this.random.unit()}`;
     const attributes = newAttributes(identity, mode & ~0o022, globalThis.Date.now());
     Object.assign(attributes, { uid: owner.process.getuid?.() ?? 0, gid: owner.process.getgid?.() ?? 0 });
-    setAttributes(tree.create(path, kind), attributes);
+    this.#perform({ call: 'create', file: tree.nameOf(path) }, () =>
+      setAttributes(tree.create(path, kind), attributes),
+    );
     this.#touchFolderOf(path);
   }
 
   remove(path: string, kind: 'file' | 'directory'): void {
-    this.tree.remove(path, kind);
+    this.#perform({ call: 'remove', operation: 'remove', file: this.tree.nameOf(path) }, () =>
+      this.tree.remove(path, kind),
+    );
     this.#touchFolderOf(path);
   }
 
@@ -83,7 +90,9 @@ export class FileSystem {
   rename(from: string, to: string): void {
     const moved = [...this.#files.values()].filter(({ path }) => isWithin(path, from));
     for (const path of [from, ...moved.map((file) => file.path)]) if (this.tree.find(path)) this.copyUp(path);
-    this.tree.rename(from, to);
+    this.#perform({ call: 'rename', operation: 'rename', file: this.tree.nameOf(to) }, () =>
+      this.tree.rename(from, to),
+    );
     for (const file of moved) file.path = to + file.path.slice(from.length);
     for (const path of [from, to]) this.#touchFolderOf(path);
   }
@@ -133,7 +142,7 @@ export class FileSystem {
     const offset = file.flags & O_APPEND ? stored.length() : (position ?? file.position);
     const name = this.storedName(file);
     if (name === undefined) stored.write(offset, bytes);
-    else this.owner.machine.disk.write(name, offset, bytes);
+    else this.#writeToDisk(name, offset, bytes);
     if (position === undefined) file.position = offset + bytes.length;
     this.change(file.entry, { mtimeMs: globalThis.Date.now() });
   }
@@ -142,7 +151,10 @@ export class FileSystem {
     if (accessOf(file.flags) === O_RDONLY || file.entry.kind !== 'file') fail('EINVAL');
     const name = this.storedName(file);
     if (name === undefined) (file.entry.stored as FileContent).truncate(length);
-    else this.owner.machine.disk.truncate(name, length);
+    else
+      this.#perform({ call: 'truncate', operation: 'truncate', file: name }, () =>
+        this.owner.machine.disk.truncate(name, length),
+      );
     this.change(file.entry, { mtimeMs: globalThis.Date.now() });
   }
 
@@ -150,6 +162,21 @@ export class FileSystem {
   storedName({ path, entry }: OpenFile): string | undefined {
     const name = this.tree.nameOf(path);
     return entry.stored !== undefined && this.owner.machine.disk.find(name) === entry.stored ? name : undefined;
+  }
+
+  #perform(call: FileCall, change: () => void): void {
+    passCrashPoint(this.owner.machine, call, { after: change });
+    change();
+  }
+
+  #writeToDisk(file: string, offset: number, bytes: Uint8Array): void {
+    const { machine } = this.owner;
+    const operation = offset === machine.disk.lengthOf(file) ? 'append' : 'write';
+    const write = (): void => machine.disk.write(file, offset, bytes);
+    const midway = (): void =>
+      machine.disk.write(file, offset, bytes.subarray(0, bytesUntilMidway(offset, bytes.length)));
+    passCrashPoint(machine, { call: 'write', operation, file }, { midway, after: write });
+    write();
   }
 
   /** A folder of the image keeps its time. */

@@ -4,6 +4,7 @@
  */
 import { types } from 'node:util';
 import type { FileSystem } from './file-system.ts';
+import { StoppedCall } from './stopped-call.ts';
 
 /** Asks the runner to sync a file, or the directory if `file` is undefined. The runner passes back the error. */
 export interface SyncRequest {
@@ -28,16 +29,22 @@ function afterSync({ owner }: FileSystem, { file }: SyncRequest, error: Error | 
   return error;
 }
 
+export const syncNow = (files: FileSystem, request: SyncRequest): Error | undefined =>
+  afterSync(files, request, files.owner.machine.disk.syncNow(request.file));
+
 export function runNow(files: FileSystem, operation: Operation, parameters: readonly unknown[]): unknown {
   const { owner } = files;
   if (owner.hasEnded) throw new Error('The process has ended.');
   const steps = stepsOf(operation, parameters);
-  let step = steps.next();
-  while (!step.done) {
-    const request = step.value;
-    step = steps.next(request && afterSync(files, request, owner.machine.disk.syncNow(request.file)));
+  try {
+    let step = steps.next();
+    while (!step.done) step = steps.next(step.value && syncNow(files, step.value));
+    return step.value;
+  } catch (error) {
+    if (!(error instanceof StoppedCall)) throw error;
+    error.stop(false);
+    throw new Error('The process has ended.');
   }
-  return step.value;
 }
 
 /** The time of one system call in the thread pool, in nanoseconds. It varies, so concurrent calls can finish in any order. */
@@ -64,12 +71,18 @@ export function runLater(
     if (request.file === undefined) machine.disk.syncDirectory(machine.event(resume));
     else machine.disk.sync(request.file, machine.event(resume));
   };
+  const hold = ({ stop }: StoppedCall): void => {
+    // A process does not exit while it waits for a call.
+    owner.createHandle('FSReqCallback').setActive(true);
+    stop(true);
+  };
   function advance(syncError?: Error): void {
     let step: ReturnType<typeof steps.next>;
     try {
       step = steps.next(syncError);
     } catch (error) {
-      done(error as Error);
+      if (error instanceof StoppedCall) hold(error);
+      else done(error as Error);
       return;
     }
     if (step.done) done(null, step.value);

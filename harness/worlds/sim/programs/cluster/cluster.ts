@@ -15,6 +15,7 @@ import { clockFaults } from '../../clock-faults.ts';
 import { supportedFaults, unsupportedFaults } from '../../cluster.ts';
 import { injectorOf } from '../../injector.ts';
 import type { Clients } from './clients.ts';
+import { crashTraps } from './crash-traps.ts';
 import { tcpFaults } from './network-faults.ts';
 import { programFaults, simulatedDiskFaults, whyNoDisk } from './process-faults.ts';
 import type { Service } from './service.ts';
@@ -30,7 +31,6 @@ const unsupported: ReadonlyMap<Capability, string> = new Map([
   ['connections', 'the simulator does not limit file descriptors'],
   ['corruption', 'TCP checksums would turn it into packet loss; use `loss` instead'],
   ['redelivery', 'TCP discards late copies of a segment; use `reset` to make clients send a request again'],
-  ['crash-point', `${onlyForMechanisms}; \`pitchpole crash\` kills programs at their calls`],
   ['control', onlyForMechanisms],
   ['membership', onlyForMechanisms],
 ]);
@@ -74,6 +74,10 @@ export function createCluster(
     can.delete('torn-write');
     cannot.set('torn-write', `${onlyForMechanisms}; \`power\` tears the unsynced writes of programs`);
   }
+  if (!runsWith('programCrashPoints', recorder.header)) {
+    can.delete('crash-point');
+    cannot.set('crash-point', `${onlyForMechanisms}; \`pitchpole crash\` kills programs at their calls`);
+  }
 
   const { restart, ...lifecycle } = programFaults({ injector, clients, inspect, serviceOf, header: recorder.header });
   const table: FaultTable = { ...lifecycle, ...tcpFaults(injector, kernel, nodes), ...clockFaults(injector) };
@@ -97,7 +101,7 @@ export function createCluster(
     ...methodsOf(inject),
     links,
     restart,
-    trap: refuse('crash-point'),
+    ...(can.has('crash-point') ? crashTraps(services, clients, inject) : { trap: refuse('crash-point') }),
     tearWrite: (node) => tearWrite(injector.hostOf(node), clients, inject),
   };
 }

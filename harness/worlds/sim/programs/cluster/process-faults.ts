@@ -17,7 +17,7 @@ const responseTimeout = seconds(30);
 const defaultStopTimeout = seconds(10);
 
 /** The faults that need the simulated disk. */
-export const simulatedDiskFaults = ['power', 'torn-write', 'disk-rot', ...diskFaultKinds] as const;
+export const simulatedDiskFaults = ['power', 'torn-write', 'crash-point', 'disk-rot', ...diskFaultKinds] as const;
 
 export const whyNoDisk = ({ id, program }: ProgramHost): string =>
   `${id} runs ${program.description}, whose files are not on the simulated disk`;

@@ -1,0 +1,83 @@
+/** Keeps a node traced across its restarts. */
+import type { NodeId } from '../../../../core/model/types.ts';
+import type { AgentContext } from '../context.ts';
+import { containerPids, signal, unlessGone } from '../processes.ts';
+import { findFirstProcess, isBeforeCommand } from './first-process.ts';
+import { type Observer, type Tracing, trace } from './tracer.ts';
+
+export interface TracedNode {
+  /** Does nothing if the node is down or already traced. */
+  attach(): Promise<void>;
+  detach(): Promise<void>;
+  /** Resolves when the container may be started. */
+  expectStart(): Promise<void>;
+  /** Resolves to whether the tracer has missed the node's first instruction. */
+  confirmStart(): Promise<boolean>;
+}
+
+export type NodeLookup = Pick<AgentContext, 'pidOf' | 'locationOf'>;
+
+/** @param observe is called once for each life of the node */
+export function createTracedNode(
+  { pidOf, locationOf }: NodeLookup,
+  node: NodeId,
+  observe: (seesStart: boolean) => Observer,
+): TracedNode {
+  let current: { readonly pid: number; readonly tracing: Tracing; readonly seesStart: boolean } | undefined;
+  let search: AbortController | undefined;
+  let queue = Promise.resolve();
+
+  function inTurn(action: () => Promise<void>): Promise<void> {
+    const result = queue.then(action);
+    queue = result.catch(() => {});
+    return result;
+  }
+
+  async function release(): Promise<void> {
+    const ended = current;
+    current = undefined;
+    await ended?.tracing.stop();
+  }
+
+  async function follow(pid: number): Promise<void> {
+    await release();
+    const seesStart = isBeforeCommand(pid);
+    const tracing = await unlessGone(pid, () => trace(containerPids(pid), observe(seesStart)));
+    current = tracing && { pid, tracing, seesStart };
+  }
+
+  async function followRunning(): Promise<void> {
+    const pid = await pidOf(node);
+    if (pid !== undefined && pid !== current?.pid) await follow(pid);
+  }
+
+  async function followStart(found: Promise<number | undefined>): Promise<void> {
+    const pid = await found;
+    if (pid === undefined) return;
+    // It must wait while the tracer itself starts.
+    signal(pid, 'SIGSTOP');
+    await follow(pid).finally(() => signal(pid, 'SIGCONT'));
+  }
+
+  return {
+    attach: () => inTurn(followRunning),
+    detach() {
+      search?.abort();
+      return inTurn(release);
+    },
+    async expectStart() {
+      search?.abort();
+      search = new AbortController();
+      const found = findFirstProcess(locationOf(node).container, search.signal);
+      const released = inTurn(release);
+      // If this fails, `confirmStart` attaches again, and reports the error or the late start.
+      void inTurn(() => followStart(found));
+      await released;
+    },
+    async confirmStart() {
+      search?.abort();
+      await inTurn(followRunning);
+      return current?.seesStart === false;
+    },
+  };
+}
