@@ -12,6 +12,7 @@ import { generate } from '../parts/generated/generate.ts';
 import { hasEpisodes, type Replicas } from '../parts/generated/generation.ts';
 import { awaitSuccess, clientsFor, newestKey } from '../parts/generated/load.ts';
 import { isOk } from '../parts/history.ts';
+import { hooksByName } from '../parts/hooks.ts';
 import { withDeletes } from '../parts/rows/rows.ts';
 import { calledIn, leaderAt } from '../parts/rows/timeline.ts';
 import { tryOut } from '../parts/try-out.ts';
@@ -40,6 +41,7 @@ export const generated: ScenarioDefinition<Promises> = {
     nemeses: [
       ...nemesesOfReplicas,
       'slow',
+      'crash-point',
       ...survivedCrashes(given.promises),
       ...(given.promises.toleratesClockJumps ? ['clock'] : []),
     ],
@@ -76,6 +78,11 @@ async function steps(group: Group): Promise<string> {
       ...(group.has('maintain') ? [maintain] : []),
     ],
     replicas: replicasOf(group, transfers),
+    crashes: {
+      targets: () => ['all', ...group.cluster.nodes],
+      nemeses: () => survivedCrashes(promises),
+      hooksAt: (target) => hooksByName(group, ['snapshot', 'maintain'], clientNodes, target),
+    },
     async verify() {
       const writes = calledIn(soFar().operations, { from: verifiedAt, to: now() }).filter(isUpdate);
       verifiedAt = now();

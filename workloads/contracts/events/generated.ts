@@ -2,7 +2,7 @@ import { seconds } from '../../../harness/core/model/define.ts';
 import type { JsonObject } from '../../../harness/core/model/types.ts';
 import { degrade } from '../parts/dependency.ts';
 import { turnsOn } from '../parts/generated/draws.ts';
-import type { FaultChoice } from '../parts/generated/faults.ts';
+import { type FaultChoice, survivedCrashes } from '../parts/generated/faults.ts';
 import { generate } from '../parts/generated/generate.ts';
 import { eventRateOf, pipelineFaults, pipelineNemeses, takeDown } from '../parts/pipeline.ts';
 import { killWithEvents } from './scenarios/faults.ts';
@@ -22,7 +22,7 @@ export const generated = scenario({
   about:
     'Thousands of events if the consumers keep up, on most seeds with hot keys. The consumers, their links, the stub and each other service fail at random, also with silence afterwards. A replay or a wipe may end the run.',
   rounds: 0,
-  nemeses: (promises) => [...pipelineNemeses(promises), ...(promises.rebuilds ? ['wipe'] : [])],
+  nemeses: (promises) => [...pipelineNemeses(promises), 'crash-point', ...(promises.rebuilds ? ['wipe'] : [])],
   async steps(bus) {
     const { random, promises, consumers } = bus;
     const hasHotKeys = turnsOn(random);
@@ -44,6 +44,10 @@ export const generated = scenario({
       faults: [...pipelineFaults(bus, promises, consumers), ...stubFaults(bus)],
       hooks: [],
       reactsWithin: Math.min(longestReaction, promises.deliversWithin),
+      crashes: {
+        targets: () => ['all'],
+        nemeses: () => survivedCrashes(promises),
+      },
       async verify() {
         await bus.catchUp();
         await bus.drain();

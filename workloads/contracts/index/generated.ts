@@ -4,7 +4,7 @@ import { milliseconds } from '../../../harness/core/model/define.ts';
 import { turnsOn } from '../parts/generated/draws.ts';
 import { onEach, survivedCrashes } from '../parts/generated/faults.ts';
 import { generate } from '../parts/generated/generate.ts';
-import { randomHook } from '../parts/hooks.ts';
+import { hooksByName, randomHook } from '../parts/hooks.ts';
 import { rows, scenario } from './scenarios/table.ts';
 
 const shares = { searches: 0.15, reads: 0.1, bulks: 0.03, hotRows: 0.7, roundsWithRebuilds: 0.4 };
@@ -14,7 +14,7 @@ export const generated = scenario({
   name: 'generated',
   about:
     'Thousands of writes, deletes, reads and searches, on most seeds with hot rows. Some change many rows at once. Rebuilds and the crashes that a write survives come at random, on all nodes and on each alone.',
-  nemeses: survivedCrashes,
+  nemeses: (promises) => [...survivedCrashes(promises), 'crash-point'],
   takes: () => 0,
   steps(table) {
     const { random, promises, service, ask } = table;
@@ -29,6 +29,7 @@ export const generated = scenario({
     }
     // A rebuild repairs the index, so the opening burst and most rounds have none.
     let mayRebuild = false;
+    const targets = ['all', ...(service.nodes.length > 1 ? service.nodes : [])];
     return generate(table, {
       operate() {
         if (table.has('find') && random.chance(shares.searches)) return ask(random.pick(table.searches));
@@ -37,9 +38,14 @@ export const generated = scenario({
         return table.change(nextKey(), deleteShare);
       },
       rate: 100,
-      faults: onEach(table, survivedCrashes(promises), ['all', ...(service.nodes.length > 1 ? service.nodes : [])]),
+      faults: onEach(table, survivedCrashes(promises), targets),
       hooks: randomHook(table, 'rebuild').map((rebuild) => async () => mayRebuild && rebuild()),
       reactsWithin: milliseconds(service.nodes.length > 1 ? 1000 : 300),
+      crashes: {
+        targets: () => targets,
+        nemeses: () => survivedCrashes(promises),
+        hooksAt: (target) => hooksByName(table, ['rebuild'], table.clientNodes.slice(0, 1), target),
+      },
       async verify() {
         await table.finishRebuild();
         await table.compare();

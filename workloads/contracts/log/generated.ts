@@ -23,6 +23,7 @@ export const generated = scenario({
   about:
     'Thousands of appends and polls, on most seeds with repeats if the log deduplicates. Trims and the crashes that a record survives come at random, with `failsOver` also single faults, overlapping outages and delayed messages of the replicas.',
   nemeses: (promises) => [
+    'crash-point',
     ...new Set([...survivedCrashes(promises), ...(promises.failsOver ? ['kill', ...nemesesOfReplicas] : [])]),
   ],
   steps(log) {
@@ -56,6 +57,11 @@ export const generated = scenario({
       hooks: log.hooks.map((hook) => () => gate.pass(hook)),
       reactsWithin: promises.failsOver ? failoverTime / 2 : milliseconds(300),
       replicas: promises.failsOver && log.cluster.nodes.length > 1 ? replicasOf(log) : undefined,
+      crashes: {
+        targets: () => ['all', ...(promises.failsOver ? log.cluster.nodes : [])],
+        nemeses: () => crashesAmidWrites(log),
+        hooksAt: () => Object.fromEntries(log.hooks.map((trim) => ['trim', trim])),
+      },
       async verify() {
         await log.insist(
           '`poll`',
@@ -69,12 +75,15 @@ export const generated = scenario({
   },
 });
 
+const crashesAmidWrites = ({ promises }: Log): string[] =>
+  survivedCrashes(promises).filter((crash) => crash === 'kill' || promises.repairsTornWrites);
+
 function replicasOf(log: Log): Replicas {
-  const { promises, cluster, clientNodes, soFar, now } = log;
+  const { cluster, clientNodes, soFar, now } = log;
   const isAcknowledged = (one: Operation): boolean => one.action === 'append' && isOk(one);
   return {
     nodes: () => cluster.nodes,
-    crashes: () => survivedCrashes(promises).filter((crash) => crash === 'kill' || promises.repairsTornWrites),
+    crashes: () => crashesAmidWrites(log),
     tryWrite(among) {
       const entries = clientNodes.filter((node) => among.includes(node));
       return awaitSuccess(log, 2 * failoverTime, () => entries.map((node) => log.append(log.newValue(), node)));

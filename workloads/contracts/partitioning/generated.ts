@@ -20,7 +20,7 @@ export const generated = scenario({
   name: 'generated',
   about:
     'Thousands of reads, writes and deletes meet moves and slow links. If the data survives a kill, each node is also cut off, paused and crashed, and shards meet overlapping outages, delayed messages, and crashes during moves and at file operations.',
-  nemeses: ['slow', ...nemesesOfReplicas, 'crashes'],
+  nemeses: ['slow', ...nemesesOfReplicas, 'crashes', 'crash-point'],
   duration: () => 0,
   steps(shards, first) {
     const { promises, has, clientNodes, now, soFar } = shards;
@@ -35,6 +35,10 @@ export const generated = scenario({
       hooks: [],
       replicas:
         promises.survives === 'nothing' || shards.cluster.nodes.length < 2 ? undefined : replicasOf(shards, first),
+      crashes: {
+        targets: () => [...new Set(first.values())],
+        nemeses: () => survivedCrashes(promises),
+      },
       async verify() {
         const keys = new Set([...keysWrittenSince(soFar(), verifiedAt), ...first.keys()]);
         verifiedAt = now();

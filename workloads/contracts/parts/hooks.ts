@@ -43,6 +43,17 @@ export const randomHook = (
   action: string,
 ): RandomHook[] => (has(action) ? [() => hook({ action, input: null, node: clientNodes[0] as NodeId })] : []);
 
+/** Those of the hooks that the service has, by name. They are called at the target if it is one of `nodes`, or else at the first. */
+export function hooksByName(
+  { hook, has }: StepControls & Pick<Given<unknown>, 'has'>,
+  actions: readonly string[],
+  nodes: readonly NodeId[],
+  target: string,
+): Record<string, RandomHook> {
+  const node = nodes.includes(target) ? target : (nodes[0] as NodeId);
+  return Object.fromEntries(actions.filter(has).map((action) => [action, () => hook({ action, input: null, node })]));
+}
+
 /** Calls a hook until it succeeds. It may be refused while the service starts, or does the same work by itself. */
 export async function completeHook(
   controls: StepControls,

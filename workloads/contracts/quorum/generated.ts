@@ -8,6 +8,7 @@ import { type FaultChoice, nemesesOfReplicas, onEach, survivedCrashes } from '..
 import { generate } from '../parts/generated/generate.ts';
 import type { Generation, Replicas } from '../parts/generated/generation.ts';
 import { awaitSuccess, clientsFor, newestKey, nodeOfClient } from '../parts/generated/load.ts';
+import { hooksByName } from '../parts/hooks.ts';
 import { createKeyPicker, randomKey } from '../parts/rows/key-names.ts';
 import { largest } from './scenarios/scripts.ts';
 import { clockTolerance, converge, readsOfUpdates, repairHooks, type Store, scenario } from './scenarios/store.ts';
@@ -26,6 +27,7 @@ export const generated = scenario({
   nemeses: (promises) => [
     ...nemesesOfReplicas,
     'slow',
+    'crash-point',
     ...survivedCrashes(promises),
     ...(promises.toleratesClockSkew ? ['clock'] : []),
   ],
@@ -41,6 +43,11 @@ export const generated = scenario({
       faults: faultChoices(store),
       hooks: repairHooks(store),
       replicas: store.storage.length > 1 ? replicasOf(store) : undefined,
+      crashes: {
+        targets: () => ['all', ...store.storage],
+        nemeses: () => survivedCrashes(store.promises),
+        hooksAt: (target) => hooksByName(store, ['repair'], store.storage, target),
+      },
       async verify() {
         const reads = readsOfUpdates(soFar(), verifiedAt);
         verifiedAt = now();

@@ -39,7 +39,7 @@ export const generated = scenario({
   name: 'generated',
   about:
     'Thousands of writes, deletes and reads meet partitions, pauses and kills of one node at a time. The replicas also meet overlapping outages, delayed messages and crashes at file operations. The primary is replaced again and again if it can rejoin.',
-  nemeses: [...nemesesOfReplicas, 'kill'],
+  nemeses: [...nemesesOfReplicas, 'kill', 'crash-point'],
   moreNemeses: tears,
   hitsAllNodes: true,
   duration: () => 0,
@@ -47,6 +47,7 @@ export const generated = scenario({
     const { promises, random, now, soFar } = set;
     const routing: Routing = { primary, former: undefined, isHeld: false, inFlight: 0 };
     let verifiedAt = 0;
+    const replicas = replicasOf(set, routing);
     return generate(set, {
       operate: createLoad(set, routing),
       clients: clientsFor(set, set.members),
@@ -55,7 +56,8 @@ export const generated = scenario({
       faults: faultChoices(set, routing),
       hasLastingFaults: !promises.rejoins,
       hooks: [],
-      replicas: replicasOf(set, routing),
+      replicas,
+      crashes: { targets: replicas.nodes, nemeses: replicas.crashes },
       async verify() {
         const keys = new Set([
           ...keysWrittenSince(soFar(), verifiedAt),

@@ -5,7 +5,7 @@ import type { Invocation } from '../../../harness/core/model/types.ts';
 import { turnsOn } from '../parts/generated/draws.ts';
 import { onEach, survivedCrashes } from '../parts/generated/faults.ts';
 import { generate } from '../parts/generated/generate.ts';
-import { randomHook } from '../parts/hooks.ts';
+import { hooksByName, randomHook } from '../parts/hooks.ts';
 import { killingEachTier } from '../parts/pipeline.ts';
 import { payees, payers } from './rules/comparisons.ts';
 import { randomTransfer, read, scenario } from './scenarios/bank.ts';
@@ -19,7 +19,7 @@ export const generated = scenario({
   name: 'generated',
   about:
     'Thousands of transfers and reads, mostly with hot accounts. Snapshots and the crashes that the state survives come at random, and a restore at the end.',
-  nemeses: survivedCrashes,
+  nemeses: (promises) => [...survivedCrashes(promises), 'crash-point'],
   takes: [0, 0],
   async steps(bank) {
     const { random, promises, clientNodes } = bank;
@@ -40,6 +40,11 @@ export const generated = scenario({
       ],
       hooks: randomHook(bank, 'snapshot'),
       reactsWithin: milliseconds(300),
+      crashes: {
+        targets: () => ['all'],
+        nemeses: () => survivedCrashes(promises),
+        hooksAt: (target) => hooksByName(bank, ['snapshot'], clientNodes, target),
+      },
       async verify() {
         await bank.readBack();
         await bank.fill(1);

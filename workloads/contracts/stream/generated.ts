@@ -1,7 +1,8 @@
 import { seconds } from '../../../harness/core/model/define.ts';
 import { turnsOn } from '../parts/generated/draws.ts';
+import { survivedCrashes } from '../parts/generated/faults.ts';
 import { generate } from '../parts/generated/generate.ts';
-import { randomHook } from '../parts/hooks.ts';
+import { hooksByName, randomHook } from '../parts/hooks.ts';
 import { eventRateOf, pipelineFaults, pipelineNemeses } from '../parts/pipeline.ts';
 import { collect, emitOne } from './scenarios/job.ts';
 import { checkpointWait, scenario } from './scenarios/scenario.ts';
@@ -15,7 +16,7 @@ export const generated = scenario({
   about:
     'Thousands of events, on most seeds out of order and with a hot key. Checkpoints come at random, and so do faults of the processors, their links and each other service.',
   rounds: 0,
-  nemeses: pipelineNemeses,
+  nemeses: (promises) => [...pipelineNemeses(promises), 'crash-point'],
   steps(job) {
     const { random, promises, keys } = job;
     const hasHotKey = turnsOn(random);
@@ -31,6 +32,11 @@ export const generated = scenario({
       faults: pipelineFaults(job, promises, job.processors),
       hooks: randomHook(job, 'checkpoint'),
       reactsWithin: Math.min(longestReaction, checkpointWait(promises)),
+      crashes: {
+        targets: () => ['all'],
+        nemeses: () => survivedCrashes(promises),
+        hooksAt: (target) => hooksByName(job, ['checkpoint'], job.clientNodes, target),
+      },
       async verify() {
         await job.send({ action: 'results', input: null });
         await collect(job);

@@ -16,6 +16,7 @@ import { episodeOf, type RoundKind } from './episode.ts';
 import { type Generation, hasEpisodes } from './generation.ts';
 import { burst, clientsAt } from './load.ts';
 import { proofOf, roundCountsOf, roundsText } from './proof.ts';
+import { crashSites } from './rounds/crash-sites.ts';
 import { delayedMessages } from './rounds/delayed-messages.ts';
 import { overlappingOutages } from './rounds/overlapping-outages.ts';
 import { singleFaults } from './rounds/single-faults.ts';
@@ -38,7 +39,7 @@ function kindsOf(controls: StepControls, generation: Generation): RoundKind[] {
     replicas === undefined
       ? []
       : [delayedMessages(controls, replicas, reactsWithin), overlappingOutages(controls, replicas, reactsWithin)];
-  const others = controls.faultRandom.split('kinds').shuffle(ofReplicas);
+  const others = controls.faultRandom.split('kinds').shuffle([...ofReplicas, ...crashSites(controls, generation)]);
   return hasLastingFaults ? [...others, singleFaults(generation)] : [singleFaults(generation), ...others];
 }
 

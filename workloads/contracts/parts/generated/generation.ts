@@ -26,6 +26,17 @@ export interface Generation {
   verify(): Promise<void>;
   /** Set if the promises also hold while some nodes go on without the others. */
   readonly replicas?: Replicas | undefined;
+  /** For crashes at file operations. The scenario must list the nemesis `crash-point`. */
+  readonly crashes: Crashes;
+}
+
+export interface Crashes {
+  /** What may crash now: single nodes, and `all` for all at once. */
+  targets(): readonly string[];
+  /** Those of `survivedCrashes` that may now come in the middle of a request. */
+  nemeses(): readonly string[];
+  /** The hooks that may make the target change its files, by name. */
+  hooksAt?(target: string): Readonly<Record<string, RandomHook>>;
 }
 
 export interface Replicas {

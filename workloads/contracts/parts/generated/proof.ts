@@ -44,7 +44,8 @@ export function proofOf({ soFar, giveUp }: StepControls, expectsFaults: boolean)
   if (successes < minSuccesses) giveUp(`only ${served}: raise --duration`);
   const faults = injectedFaults(soFar()).filter(({ nemesis }) => nemesis !== hookFault);
   const hooks = injectedFaults(soFar()).filter(({ nemesis }) => nemesis === hookFault);
-  const skipped = soFar().faults.filter((fault) => fault.skipped !== undefined);
+  // A crash site that did not come is counted as untried.
+  const skipped = soFar().faults.filter((fault) => fault.skipped !== undefined && fault.nemesis !== 'crash-point');
   if (expectsFaults && faults.length === 0) giveUp(`every fault was skipped (${skipped[0]?.skipped ?? 'no target'})`);
   const parts = [served, `faults: ${tally(faults) || 'none'}`];
   const { length: completed } = notesOf<HookOutcome>(soFar(), hookOutcomeNote).filter(({ type }) => type === 'ok');

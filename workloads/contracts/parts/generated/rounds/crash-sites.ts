@@ -1,0 +1,231 @@
+/**
+ * A node is held before one of its file operations, and then crashed: under load or in a hook, and often again while it recovers.
+ * Each round also watches the node, and so finds the sites for the next ones.
+ */
+import type { CrashSite, SiteWatch } from '../../../../../harness/core/faults/crash-sites.ts';
+import { counted, formatCount } from '../../../../../harness/core/measure/format.ts';
+import { milliseconds, seconds } from '../../../../../harness/core/model/define.ts';
+import type { InjectedFault, StepControls } from '../../../../../harness/core/model/steps.ts';
+import type { JsonObject } from '../../../../../harness/core/model/types.ts';
+import { assert } from '../../../../../harness/core/util/errors.ts';
+import { alongside } from '../background.ts';
+import { timeUpTo } from '../draws.ts';
+import type { Episode, RoundKind } from '../episode.ts';
+import { canInject } from '../faults.ts';
+import type { Crashes, Generation } from '../generation.ts';
+import { clientsAt } from '../load.ts';
+import { SiteLedger, type Situation } from './site-ledger.ts';
+
+const shares = {
+  /** Another thread may soon save what was acknowledged during the hold. */
+  untilAcknowledged: 0.5,
+  crashesAgain: 0.5,
+};
+const times = {
+  /** With less, a crash would find little new data to harm. */
+  opening: [milliseconds(300), milliseconds(1500)],
+  longestWait: seconds(3),
+  /** Lets the nemesis set its trap before the activity begins. */
+  arming: milliseconds(5),
+  /** A hook may answer before its work is done. */
+  afterHook: milliseconds(200),
+  afterStart: milliseconds(500),
+  longestHold: milliseconds(500),
+} as const;
+/** After this many sites that did not come, a round goes on with a plain crash. */
+const attemptsPerRound = 3;
+
+/** What lasts from round to round. */
+interface Search {
+  readonly generation: Generation;
+  readonly crashes: Crashes;
+  readonly ledger: SiteLedger;
+  /** The targets that have had a round. */
+  readonly watched: Set<string>;
+  lateStarts: number;
+}
+
+interface Round {
+  readonly search: Search;
+  readonly episode: Episode;
+  readonly target: string;
+  readonly nemeses: readonly string[];
+  readonly watch: SiteWatch;
+  /** The calls of hooks, which may end only after the restart. */
+  readonly calls: Promise<unknown>[];
+}
+
+/** Its `activity` ends the sentence about a crash. */
+interface Phase extends Situation {
+  /** Brings the activity about, and resolves at its end. */
+  perform(): Promise<unknown>;
+}
+
+/** None if no crash is survived, or for simulated mechanisms, which have `pitchpole crash`. */
+export function crashSites(controls: StepControls, generation: Generation): RoundKind[] {
+  const { cluster } = controls;
+  const { crashes } = generation;
+  const isMechanism = cluster.world === 'sim' && !cluster.simulatesPrograms;
+  if (isMechanism || nemesesOf(controls, crashes).length === 0) return [];
+  const search: Search = { generation, crashes, ledger: new SiteLedger(), watched: new Set(), lateStarts: 0 };
+  const noFiles = `no node was seen to change a file ${cluster.world === 'sim' ? 'through `node:fs`' : 'in a `dataFolder`'}`;
+
+  function whyNot(): string | undefined {
+    if (nemesesOf(controls, crashes).length === 0) return 'the promises allow no more restarts';
+    return targetsOf(search).length === 0 ? noFiles : cluster.cannot.get('crash-point');
+  }
+
+  async function play(episode: Episode): Promise<void> {
+    do {
+      await playRound(search, episode);
+      await generation.verify();
+    } while (!episode.isOver() && whyNot() === undefined);
+  }
+
+  function coverage(): string | undefined {
+    if (search.watched.size === 0) return undefined;
+    const { tried, seen } = search.ledger.coverage();
+    if (seen === 0) return `no crash site, because ${noFiles}`;
+    const late =
+      search.lateStarts === 0 ? '' : ` (the tracer missed the beginning of ${counted(search.lateStarts, 'start')})`;
+    return `${formatCount(tried)} of ${counted(seen, 'crash site')} tried${late}`;
+  }
+
+  return [{ name: 'crashes at file operations', weight: 2, overlaps: true, whyNot, play, coverage }];
+}
+
+function nemesesOf(controls: StepControls, crashes: Crashes): string[] {
+  const survived = crashes.nemeses();
+  // The simulator tears unsynced writes, which a crash just before a sync always has.
+  const mayCutPower = controls.cluster.world !== 'sim' || survived.includes('torn-write');
+  const wanted = mayCutPower ? ['kill', 'power'] : ['kill'];
+  return wanted.filter((nemesis) => survived.includes(nemesis) && canInject(controls, nemesis));
+}
+
+const targetsOf = ({ crashes, watched, ledger }: Search): string[] =>
+  crashes.targets().filter((target) => !watched.has(target) || ledger.hasSites(target));
+
+async function playRound(search: Search, episode: Episode): Promise<void> {
+  const { generation, crashes } = search;
+  const { cluster, faultRandom: random } = episode;
+  const target = random.pick(targetsOf(search));
+  assert(cluster.watchSites !== undefined, 'this world has no crash sites');
+  const watch = await cluster.watchSites(target === 'all' ? cluster.nodes : [target]);
+  const round: Round = { search, episode, target, nemeses: nemesesOf(episode, crashes), watch, calls: [] };
+  // No hooks are called at random, since their file operations would pass for those of the load.
+  await alongside(episode, clientsAt(episode, generation, generation.rate), async () => {
+    const crash = await crashWhileRunning(round);
+    await episode.sleep(timeUpTo(random, 2 * generation.reactsWithin));
+    const secondCrash = await recover(round, crash, random.chance(shares.crashesAgain));
+    if (secondCrash !== undefined) await recover(round, secondCrash, false);
+    await watch.stop();
+    await Promise.all(round.calls);
+  });
+  search.watched.add(target);
+}
+
+async function crashWhileRunning(round: Round): Promise<InjectedFault> {
+  const { search, episode, target } = round;
+  const { faultRandom: random, sleep } = episode;
+  const load: Phase = { target, activity: 'under load', perform: () => sleep(times.longestWait) };
+  const opening: Phase = { ...load, perform: () => sleep(random.int(...times.opening)) };
+  let crash = await crashAtAny(round, opening, search.ledger.missed(load), 1);
+  for (let attempt = 0; crash === undefined && attempt < attemptsPerRound; attempt++) {
+    crash = await crashAtNext(round, search.ledger.takeTurn([load, ...hookPhases(round)], random));
+  }
+  if (crash !== undefined) return crash;
+  episode.announce(
+    `No crash site came. A plain kill of ${target === 'all' ? 'all nodes' : target} follows, to watch the start.`,
+  );
+  return episode.inject('kill', { target });
+}
+
+function hookPhases({ search, episode, target, calls }: Round): Phase[] {
+  const hooks = search.crashes.hooksAt?.(target) ?? {};
+  return Object.entries(hooks).map(([name, hook]) => ({
+    target,
+    activity: `around a call of \`${name}\``,
+    async perform() {
+      const call = hook();
+      calls.push(call);
+      await call;
+      await episode.sleep(times.afterHook);
+    },
+  }));
+}
+
+/** Resolves to the next crash, if there is one. */
+async function recover(round: Round, crash: InjectedFault, mayCrash: boolean): Promise<InjectedFault | undefined> {
+  const { search, episode, target } = round;
+  const afterStart = search.generation.replicas === undefined ? 'just after a start' : 'while catching up';
+  const phases: Phase[] = [
+    { target, activity: 'during a start', perform: crash.heal },
+    { target, activity: afterStart, perform: () => episode.sleep(times.afterStart) },
+  ];
+  const trapped = mayCrash ? search.ledger.takeTurn(phases, episode.faultRandom) : undefined;
+  for (const phase of phases) {
+    const next = await (phase === trapped ? crashAtNext(round, phase) : observe(round, phase));
+    if (next === undefined) continue;
+    // The interrupted start must end while the node is down.
+    await crash.heal();
+    return next;
+  }
+  return undefined;
+}
+
+async function crashAtNext(round: Round, phase: Phase): Promise<InjectedFault | undefined> {
+  const { ledger } = round.search;
+  const site = ledger.choose(phase, round.episode.faultRandom);
+  if (site === undefined) return observe(round, phase);
+  const crash = await crashAtAny(round, phase, [site], site.occurrence);
+  if (crash === undefined) ledger.count(phase, site.name, 'misses');
+  return crash;
+}
+
+/** Resolves to undefined if the phase ends first. */
+async function crashAtAny(
+  round: Round,
+  phase: Phase,
+  sites: readonly CrashSite[],
+  operation: number,
+): Promise<InjectedFault | undefined> {
+  if (sites.length === 0) return observe(round, phase);
+  const { search, episode, target } = round;
+  const names = sites.map(({ name }) => name);
+  const options = {
+    target,
+    sites: names,
+    operation,
+    moment: 'before',
+    ...drawCrash(round, sites),
+    activity: phase.activity,
+  };
+  const crash = await episode.tryInject('crash-point', options, episode.sleep(times.arming).then(phase.perform));
+  await collectSites(round, phase);
+  if (crash === undefined) return undefined;
+  const fault = episode.soFar().faults.findLast(({ nemesis }) => nemesis === 'crash-point');
+  if (fault?.trap?.site === undefined) return episode.giveUp('a crash point could not be set');
+  search.ledger.count(phase, fault.trap.site, 'crashes');
+  episode.announce(`A crash at a file operation: ${fault.what}.`);
+  return crash;
+}
+
+function drawCrash({ episode: { faultRandom: random }, nemeses }: Round, sites: readonly CrashSite[]): JsonObject {
+  // A kill leaves the same files before a sync as after it.
+  const needsPower = nemeses.includes('power') && sites.every(({ call }) => call === 'sync');
+  const by = needsPower ? 'power' : random.pick(nemeses);
+  if (random.chance(shares.untilAcknowledged))
+    return { by, holdMs: times.longestHold / 1e6, holdUntil: 'acknowledgement' };
+  return { by, holdMs: Math.round(timeUpTo(random, times.longestHold) / 1e6) };
+}
+
+async function observe(round: Round, phase: Phase): Promise<undefined> {
+  await phase.perform();
+  await collectSites(round, phase);
+}
+
+async function collectSites({ search, watch }: Round, phase: Phase): Promise<void> {
+  const { sites, lateStarts } = await watch.report();
+  search.ledger.see(phase, sites);
+  search.lateStarts += lateStarts;
+}

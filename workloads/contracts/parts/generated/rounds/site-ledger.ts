@@ -1,0 +1,108 @@
+/** Remembers the crash sites of a run, and chooses the next. The same call during another activity is another site. */
+import type { CrashSite, SiteReport } from '../../../../../harness/core/faults/crash-sites.ts';
+import { assert } from '../../../../../harness/core/util/errors.ts';
+import type { Random } from '../../../../../harness/core/util/random.ts';
+
+/** What some nodes are doing. Both are only compared. */
+export interface Situation {
+  readonly target: string;
+  readonly activity: string;
+}
+
+export interface SiteChoice extends CrashSite {
+  /** Which of its calls to hold, from 1. */
+  readonly occurrence: number;
+}
+
+interface Entry extends CrashSite {
+  readonly activity: string;
+  /** The targets that have reached it. */
+  readonly targets: Set<string>;
+  latestCalls: number;
+  crashes: number;
+  /** How often it was waited for in vain. */
+  misses: number;
+}
+
+/** The seed can put a site before one that is up to this many times rarer. */
+const rotation = 8;
+
+const attemptsAt = ({ crashes, misses }: Entry): number => crashes + misses;
+
+export class SiteLedger {
+  readonly #entries = new Map<string, Entry>();
+  /** By the site's name, over all activities. The sites that only one activity has are thus the rarer ones. */
+  readonly #calls = new Map<string, number>();
+  readonly #turns = new Map<string, number>();
+
+  see({ target, activity }: Situation, sites: SiteReport['sites']): void {
+    for (const { name, call, calls } of sites) {
+      const key = keyOf(activity, name);
+      const entry = this.#entries.get(key) ?? {
+        name,
+        call,
+        activity,
+        targets: new Set(),
+        latestCalls: 0,
+        crashes: 0,
+        misses: 0,
+      };
+      entry.targets.add(target);
+      entry.latestCalls = calls;
+      this.#entries.set(key, entry);
+      this.#calls.set(name, this.#callsAt(name) + calls);
+    }
+  }
+
+  count({ activity }: Situation, name: string, outcome: 'crashes' | 'misses'): void {
+    const entry = this.#entries.get(keyOf(activity, name));
+    assert(entry !== undefined, `the site ${name} has not been seen`);
+    entry[outcome]++;
+  }
+
+  /** The situation with the least-tried site. Equal ones take turns, so that one with many sites does not use up the run. */
+  takeTurn<Given extends Situation>(situations: readonly Given[], random: Random): Given {
+    const turnsOf = ({ activity }: Situation): number => this.#turns.get(activity) ?? 0;
+    const attemptsIn = (situation: Situation): number => {
+      const entries = this.#entriesOf(situation);
+      return entries.length === 0 ? turnsOf(situation) : Math.min(...entries.map(attemptsAt));
+    };
+    const [next] = random.shuffle(situations).sort((a, b) => attemptsIn(a) - attemptsIn(b) || turnsOf(a) - turnsOf(b));
+    assert(next !== undefined, 'there is no situation');
+    this.#turns.set(next.activity, turnsOf(next) + 1);
+    return next;
+  }
+
+  /** One of the least-tried sites, mostly a rare one. A later try may take a later call. */
+  choose(situation: Situation, random: Random): SiteChoice | undefined {
+    const [next] = this.#entriesOf(situation)
+      .map((entry) => ({ ...entry, frequency: this.#callsAt(entry.name) * rotation ** random.unit() }))
+      .sort((a, b) => attemptsAt(a) - attemptsAt(b) || a.frequency - b.frequency);
+    if (next === undefined) return undefined;
+    const { name, call, crashes, latestCalls } = next;
+    return { name, call, occurrence: crashes === 0 ? 1 : Math.round(latestCalls ** random.unit()) };
+  }
+
+  /** The sites that were too rare to come while they were waited for. */
+  missed(situation: Situation): CrashSite[] {
+    return this.#entriesOf(situation).filter(({ crashes, misses }) => crashes === 0 && misses > 0);
+  }
+
+  hasSites(target: string): boolean {
+    return [...this.#entries.values()].some(({ targets }) => targets.has(target));
+  }
+
+  coverage(): { readonly tried: number; readonly seen: number } {
+    return { tried: [...this.#entries.values()].filter(({ crashes }) => crashes > 0).length, seen: this.#entries.size };
+  }
+
+  #callsAt(name: string): number {
+    return this.#calls.get(name) ?? 0;
+  }
+
+  #entriesOf({ target, activity }: Situation): Entry[] {
+    return [...this.#entries.values()].filter((entry) => entry.activity === activity && entry.targets.has(target));
+  }
+}
+
+const keyOf = (activity: string, name: string): string => JSON.stringify([activity, name]);
