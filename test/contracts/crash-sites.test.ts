@@ -4,6 +4,7 @@ import { log } from '../../api/index.ts';
 import { defineService } from '../../api/wrappers.ts';
 import { seconds } from '../../harness/core/model/define.ts';
 import { type Situation, situationNote } from '../../harness/core/model/steps.ts';
+import type { Nanos } from '../../harness/core/model/types.ts';
 import { testsOf } from '../../harness/core/test/test.ts';
 import { assert } from '../../harness/core/util/errors.ts';
 import { runOnce } from '../../harness/run/run.ts';
@@ -12,11 +13,22 @@ import { serviceOpenings } from '../../harness/suite/shrink/service-script.ts';
 import { combine } from '../../targets/built-ins.ts';
 import { notesOf } from '../../workloads/contracts/parts/limits.ts';
 
+const call = (at: number, action: string, input: string | number) =>
+  ({ at: seconds(at), process: 0, action, input, node: 'n1', phase: 'main' }) as const;
+
 /** Repeats the second episode, which is the first of this kind. */
-function configOf(BUG: string, duration = seconds(32)): RunConfig {
+function configOf(BUG: string, duration: Nanos, dataFolder = '/data'): RunConfig {
   const target = defineService({
     name: 'journal',
-    programs: { n1: { entry: new URL('./journal.mjs', import.meta.url), ports: [8080], environment: { BUG } } },
+    nodes: 1,
+    container: () => ({
+      image: 'node:lts-slim',
+      command: ['node', '/app/journal.mjs'],
+      mounts: [{ from: new URL('.', import.meta.url), to: '/app' }],
+      ports: [8080],
+      dataFolder,
+      environment: { BUG },
+    }),
     implements: log({
       survives: 'kill',
       client: {
@@ -41,11 +53,11 @@ function configOf(BUG: string, duration = seconds(32)): RunConfig {
 }
 
 it.each([
-  ['answer', /`write of \S*log.*held for/],
-  ['trim', /`rename to \S*log`, around a call of `trim`/],
-  ['start', /`rename to \S*log`, during a start/],
-])('finds the bug in the %s, and so does the script of that run', async (bug, crash) => {
-  const config = configOf(bug);
+  ['answer', 6, /`write of log.*held for/],
+  ['trim', 10, /`rename to log`, around a call of `trim`/],
+  ['start', 30, /`rename to log`, during a start/],
+])('finds the bug in the %s, and so does the script of that run', async (bug, limit, crash) => {
+  const config = configOf(bug, seconds(limit));
   const { history, anomalies } = await runOnce(config);
   expect(anomalies).not.toEqual([]);
   expect(history.faults.map(({ what }) => what)).toContainEqual(expect.stringMatching(crash));
@@ -62,4 +74,44 @@ it('passes the fixed log, the same way each time, and counts its sites', async (
   expect([...anomalies, ...doubts]).toEqual([]);
   expect(notesOf<Situation>(history, situationNote)[0]?.because).toMatch(/[1-9]\d* of \d+ crash sites tried/);
   expect((await runOnce(config)).history.faults).toEqual(history.faults);
+});
+
+it('says so if no file in the data folder changes', async () => {
+  const { history } = await runOnce(configOf('none', seconds(1), '/elsewhere'));
+  expect(notesOf<Situation>(history, situationNote)[0]?.because).toContain('no crash site, because');
+});
+
+it.each([
+  ['before', [{ offset: 1, value: 'a' }]],
+  ['midway', [{ offset: 1, value: 'a' }]],
+  ['after', [{ offset: 1, value: 'a' }, { offset: 2 }]],
+])('a crash at the moment `%s` leaves what was written by then', async (moment, records) => {
+  const operations = [call(0.1, 'append', 'a'), call(0.2, 'append', 'b'.repeat(5000)), call(1.5, 'poll', 0)];
+  const { history } = await runOnce({
+    ...configOf('none', seconds(2)),
+    schedule: [
+      {
+        nemesis: 'crash-point',
+        options: { kind: 'append', operation: 2, moment, by: 'kill' },
+        at: 0,
+        lasts: seconds(1),
+      },
+    ],
+    script: { duration: seconds(2), operations },
+  });
+  expect(history.operations[2]?.completion.output).toMatchObject(records);
+});
+
+it.each(['kill', 'power'])('a `crash-loop` by %s restarts the program each time', async (by) => {
+  const { history, doubts } = await runOnce({
+    ...configOf('none', seconds(2)),
+    schedule: [{ nemesis: 'crash-loop', options: { by, everyMs: 50 }, at: 0, lasts: seconds(1.5) }],
+    script: {
+      duration: seconds(2),
+      operations: Array.from({ length: 100 }, (_, n) => call(n / 50, 'append', `r${n}`)),
+    },
+  });
+  expect(doubts).toEqual([]);
+  expect(history.events.filter(({ kind }) => kind === 'started').length).toBeGreaterThan(3);
+  expect(history.events.findLast(({ kind }) => kind !== 'note')?.kind).toBe('started');
 });

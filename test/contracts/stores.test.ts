@@ -73,6 +73,7 @@ describe('snapshot', () => {
     ['one read proves nothing', logged, [paid(0), pay], 'abstained'],
     ['half a transfer', unlogged, [paid(0), pay, kill, read({ a0: -1 })], 'wrong-total'],
     ['a log that is replayed twice', logged, [paid(0), pay, kill, paid(2)], 'wrong-balance'],
+    ['an allowed loss at a crash point', unlogged, [paid(0), pay, crash('crash-point'), paid(0)], 'valid'],
     ['a loss despite a log', logged, [paid(0), pay, kill, paid(0)], 'lost-write'],
     ['a loss from before a snapshot', unlogged, [paid(0), pay, save, pay, kill, paid(0)], 'lost-write'],
     [

@@ -1,5 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import { type Draft, fail, fault, follows, type historyOf, leads, ok } from '../../../checkers/lib/history.fixture.ts';
+import {
+  type Draft,
+  event,
+  fail,
+  fault,
+  follows,
+  type historyOf,
+  leads,
+  ok,
+} from '../../../checkers/lib/history.fixture.ts';
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { Fault, Observation } from '../../../harness/core/model/types.ts';
 import { createRandom } from '../../../harness/core/util/random.ts';
@@ -63,6 +72,15 @@ describe('a group that refuses writes while n1 is cut off', () => {
     expect(check(refusing(['n2', 'n3'], 70))).toEqual(['unavailable']);
     expect(check(refusing(['n2', 'n3'], 50))).toEqual([]);
     expect(check(refusing(['n2', 'n3'], 50), { failoverWithin: seconds(5) })).toEqual(['slow-failover']);
+  });
+
+  it.each([
+    [1000, ['slow-failover']],
+    [8000, []],
+  ])('counts a failover from the end of a hold at %i ms', (killedAt, anomalies) => {
+    const faults = [fault('crash-point', ['n1'], 10, 100_000, { options: { by: 'kill' }, trap: { setAt: 0 } })];
+    const parts = { ...refusing(['n2', 'n3'], 10), faults, events: [event('n1', 'killed', killedAt)] };
+    expect(check(parts, { failoverWithin: seconds(5) })).toEqual(anomalies);
   });
 
   it('passes if a node that may lead was not asked', () => {

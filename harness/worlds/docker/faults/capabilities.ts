@@ -5,6 +5,7 @@ import type { Capability, Nemesis } from '../../../core/faults/cluster.ts';
 import { membershipMethod } from '../../../core/faults/membership.ts';
 import { runsWith } from '../../../core/model/revision.ts';
 import { hasNodeCode, isSystem } from '../../../core/model/target-kinds.ts';
+import type { HistoryHeader } from '../../../core/model/types.ts';
 import type { WorldOptions } from '../../../core/model/world.ts';
 import { diskFaultKinds, diskFaults } from '../agent/disk/disk-faults.ts';
 import type { Ability } from '../agent/protocol.ts';
@@ -69,9 +70,7 @@ export function capabilitiesOf(parts: ClusterParts) {
 
 /** Why this cluster does not support a fault that the host may support. */
 function whyUnsupported({ target, disks, recorder }: ClusterParts, name: Capability): string | undefined {
-  // A simulated run of a mechanism has no revision, but has always had crash points.
-  const isFromSimulator = !isSystem(target) && lineageOf(recorder.header).sourceWorld === 'sim';
-  if (name === 'crash-point' && !isFromSimulator && !runsWith('programCrashPoints', recorder.header)) {
+  if (name === 'crash-point' && predatesCrashPoints(target, recorder.header)) {
     return 'the release that stored this run had no crash points on containers';
   }
   const needsDisk = dedicatedDiskFaults.includes(name);
@@ -81,4 +80,10 @@ function whyUnsupported({ target, disks, recorder }: ClusterParts, name: Capabil
     return `${target.name} keeps files open for writing, so its file system cannot be made read-only`;
   }
   return undefined;
+}
+
+function predatesCrashPoints(target: ClusterParts['target'], header: HistoryHeader): boolean {
+  // A simulated run of a mechanism has no revision, but has always had crash points.
+  const isFromSimulator = !isSystem(target) && lineageOf(header).sourceWorld === 'sim';
+  return !isFromSimulator && !runsWith('programCrashPoints', header);
 }

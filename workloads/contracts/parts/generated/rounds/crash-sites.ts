@@ -206,7 +206,7 @@ async function crashAtAny(
   const fault = episode.soFar().faults.findLast(({ nemesis }) => nemesis === 'crash-point');
   if (fault?.trap?.site === undefined) return episode.giveUp('a crash point could not be set');
   search.ledger.count(phase, fault.trap.site, 'crashes');
-  episode.announce(`A crash at a file operation: ${fault.what}.`);
+  episode.announce(`Crash point: ${fault.what}.`);
   return crash;
 }
 

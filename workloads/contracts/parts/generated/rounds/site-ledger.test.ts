@@ -59,3 +59,11 @@ it('goes on after a site that does not come, and keeps it as untried', () => {
 it('does not wait at one node for the site of another', () => {
   expect(ledgerOf([load, { a: 1 }]).choose({ ...load, target: 'n2' }, createRandom(1))).toBeUndefined();
 });
+
+it('looks for the sites of an activity at each target before it repeats a site', () => {
+  const ledger = ledgerOf([load, { a: 1 }]);
+  const random = createRandom(1);
+  crash(ledger, 1, 1);
+  for (const target of ['n2', 'n3']) ledger.takeTurn([{ ...hook, target }], random);
+  expect(ledger.takeTurn([load, hook], random)).toBe(hook);
+});

@@ -62,15 +62,18 @@ export class SiteLedger {
 
   /** The situation with the least-tried site. Equal ones take turns, so that one with many sites does not use up the run. */
   takeTurn<Given extends Situation>(situations: readonly Given[], random: Random): Given {
-    const turnsOf = ({ activity }: Situation): number => this.#turns.get(activity) ?? 0;
-    const attemptsIn = (situation: Situation): number => {
-      const entries = this.#entriesOf(situation);
-      return entries.length === 0 ? turnsOf(situation) : Math.min(...entries.map(attemptsAt));
-    };
-    const [next] = random.shuffle(situations).sort((a, b) => attemptsIn(a) - attemptsIn(b) || turnsOf(a) - turnsOf(b));
+    const ranked = random.shuffle(situations).map((situation) => {
+      const key = keyOf(situation.activity, situation.target);
+      const turns = this.#turns.get(key) ?? 0;
+      const attempts = this.#entriesOf(situation).map(attemptsAt);
+      // Without a known site, a turn is a look for one.
+      const least = attempts.length === 0 ? turns : Math.min(...attempts);
+      return { situation, key, turns, least, total: attempts.reduce((sum, count) => sum + count, 0) };
+    });
+    const [next] = ranked.sort((a, b) => a.least - b.least || a.total - b.total);
     assert(next !== undefined, 'there is no situation');
-    this.#turns.set(next.activity, turnsOf(next) + 1);
-    return next;
+    this.#turns.set(next.key, next.turns + 1);
+    return next.situation;
   }
 
   /** One of the least-tried sites, mostly a rare one. A later try may take a later call. */
