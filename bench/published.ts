@@ -2,9 +2,11 @@
  * How many published bugs of other people's software the contracts find, on containers. A bug counts as found if, on most seeds, the
  * affected release fails with its symptom in a scenario in which the fixed one does not. Any failure of a fixed release is a false
  * alarm, unless a script confirms it. `--proof` runs those scripts, without pitchpole. A case named `current-*` or `control-*` has only
- * one release. It needs npm, pip, go, cargo, mvn and a JDK, and some proofs need a Redis at `REDIS_URL`.
+ * one release. It needs npm, pip, go, cargo, mvn and a JDK, and some proofs need a Redis at `REDIS_URL`. Those in shell need root,
+ * strace and mkfs.xfs.
  *
- *   npm run bench -- published [case ...] [--seeds 1,2,3] [--scenario NAME] [--duration 10m] [--release affected|fixed] [--proof]
+ *   npm run bench -- published [case ...] [--seeds 1,2,3] [--scenario NAME] [--duration 10m] [--budget 1m]
+ *     [--release affected|fixed] [--proof]
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -23,6 +25,7 @@ const { values, positionals } = parseArgs({
     scenario: { type: 'string' },
     duration: { type: 'string' },
     release: { type: 'string' },
+    budget: { type: 'string' },
     proof: { type: 'boolean', default: false },
   },
 });
@@ -75,7 +78,20 @@ function failuresOf(one: Case, release: Release, seed: string): string[] {
   const pattern = one.PATTERN === undefined ? [] : [`service/${one.PATTERN}`];
   const selection = values.scenario === undefined ? pattern : ['--scenario', values.scenario];
   const length = values.duration === undefined ? [] : ['--duration', values.duration];
-  const flags = [...selection, ...length, '--seed', seed, '-j', '1', '--reporter', 'list', '--results', results];
+  const budget = values.budget === undefined ? [] : ['--budget', values.budget];
+  const flags = [
+    ...selection,
+    ...length,
+    ...budget,
+    '--seed',
+    seed,
+    '-j',
+    '1',
+    '--reporter',
+    'list',
+    '--results',
+    results,
+  ];
   const { stdout, stderr } = spawnSync(process.execPath, [program, 'run', ...flags], {
     cwd: project,
     encoding: 'utf8',
@@ -91,7 +107,7 @@ function failuresOf(one: Case, release: Release, seed: string): string[] {
   if (release === 'fixed') inconclusive += scenarios.filter(({ outcome }) => outcome === 'INCONCLUSIVE').length;
   const failures = scenarios
     .filter(({ outcome }) => outcome === 'FAIL')
-    .flatMap(({ flaw, fixed }) => (fixed?.anomalies ?? ['failed']).map((anomaly) => `${flaw.name}:${anomaly}`));
+    .flatMap(({ flaw, fixed }) => anomaliesOf(fixed).map((anomaly) => `${flaw.name}:${anomaly}`));
   const undecided = scenarios
     .filter(({ outcome }) => outcome !== 'FAIL' && outcome !== 'PASS')
     .map(({ flaw, outcome }) => `${flaw.name} ${outcome}`);
@@ -101,17 +117,28 @@ function failuresOf(one: Case, release: Release, seed: string): string[] {
   return failures;
 }
 
+/** A finding's ID follows its anomaly, so that one known cause does not hide another with the same symptom. */
+function anomaliesOf(run: SuiteResult['findings'][number]['flaws'][number]['fixed']): string[] {
+  if (run === undefined) return ['failed'];
+  const all = run.verdicts.flatMap(({ anomalies }) => anomalies);
+  return run.anomalies.flatMap((anomaly) => {
+    const findings = all.filter(({ name, id }) => name === anomaly && id !== undefined);
+    return findings.length === 0 ? [anomaly] : findings.map(({ id }) => `${anomaly} ${id}`);
+  });
+}
+
 function prove(one: Case): void {
   const scripts = readdirSync(one.folder).filter((file) => /^(proof|known)\./i.test(file));
   if (scripts.length === 0) console.log(`${one.name}: no script`);
   for (const script of scripts) {
-    const command = {
+    const inItsLanguage = {
       npm: `node ${script}`,
       pip: `PYTHONPATH=site python3 ${script}`,
       go: `./server ${parse(script).name}`,
       cargo: `./server ${parse(script).name}`,
       maven: `java -cp '.:jars/*' ${parse(script).name}`,
     }[one.KIND];
+    const command = script.endsWith('.sh') ? `bash ${script}` : inItsLanguage;
     for (const release of releasesOf(one)) {
       const { stdout, stderr } = spawnSync(command, { cwd: install(one, release).app, shell: true, encoding: 'utf8' });
       console.log(`${one.name} ${release}, ${script}: ${(stdout || stderr).trim().split('\n').at(-1)}`);

@@ -8,7 +8,7 @@ const packages = z
   .string()
   .default('')
   .transform((text) => text.split(' ').filter((name) => name !== ''));
-/** Matches failures, which are written as `scenario:anomaly`. */
+/** Matches failures, which are written as `scenario:anomaly`, and then a space and the ID if a finding has one. */
 const failures = z
   .string()
   .min(1)

@@ -1,8 +1,5 @@
 import { index } from 'pitchpole';
 import { go } from '../../kit/containers.ts';
-import { batches, store } from '../../kit/stores.ts';
+import { store, transactional } from '../../kit/stores.ts';
 
-export default store(
-  go(),
-  index({ survives: 'power-loss', repairsTornWrites: true, atomicBatches: true, client: batches }),
-);
+export default store(go(), index(transactional));

@@ -1,14 +1,5 @@
 import { index } from 'pitchpole';
 import { python } from '../../kit/containers.ts';
-import { batches, store } from '../../kit/stores.ts';
+import { maintain, store, transactional } from '../../kit/stores.ts';
 
-export default store(
-  python(),
-  index({
-    survives: 'power-loss',
-    repairsTornWrites: true,
-    atomicBatches: true,
-    client: batches,
-    hooks: { rebuild: ({ post }) => post('/maintain') },
-  }),
-);
+export default store(python('DELETE', 'FULL'), index({ ...transactional, hooks: { rebuild: maintain } }));

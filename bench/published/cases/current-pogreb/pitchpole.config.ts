@@ -1,6 +1,6 @@
 import { index } from 'pitchpole';
 import { go } from '../../kit/containers.ts';
-import { rows, store } from '../../kit/stores.ts';
+import { maintain, rows, store } from '../../kit/stores.ts';
 
 export default store(
   go(),
@@ -8,6 +8,6 @@ export default store(
     survives: 'power-loss',
     repairsTornWrites: true,
     client: rows,
-    hooks: { rebuild: ({ post }) => post('/maintain') },
+    hooks: { rebuild: maintain },
   }),
 );

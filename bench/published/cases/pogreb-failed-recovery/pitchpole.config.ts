@@ -1,8 +1,5 @@
 import { index } from 'pitchpole';
 import { go } from '../../kit/containers.ts';
-import { rows, store } from '../../kit/stores.ts';
+import { maintain, rows, store } from '../../kit/stores.ts';
 
-export default store(
-  go(),
-  index({ survives: 'kill', client: rows, hooks: { rebuild: ({ post }) => post('/maintain') } }),
-);
+export default store(go(), index({ survives: 'kill', client: rows, hooks: { rebuild: maintain } }));

@@ -1,0 +1,5 @@
+import { index } from 'pitchpole';
+import { go } from '../../kit/containers.ts';
+import { rows, store } from '../../kit/stores.ts';
+
+export default store(go(), index({ survives: 'power-loss', repairsTornWrites: true, client: rows }));
