@@ -1,6 +1,6 @@
 import { defineConfig, defineService, events, index, log } from 'pitchpole';
 
-const { IMAGE, BUG = 'none', KIND = 'table', REPAIRS = 'yes', NODES = '1', SEEDED, DB_PASSWORD } = process.env;
+const { IMAGE, BUG = 'none', KIND = 'table', REPAIRS = 'yes', NODES = '1', SEEDED, DB_PASSWORD, KNOWN } = process.env;
 const promises = { survives: 'power-loss', repairsTornWrites: REPAIRS === 'yes' };
 
 const contracts = {
@@ -35,7 +35,11 @@ const db = defineService({
     image: IMAGE,
     command: ['node', '/server.mjs'],
     environment: { BUG, ...(DB_PASSWORD && { DB_PASSWORD }) },
-    mounts: [{ from: 'server.mjs', to: '/server.mjs' }, ...(SEEDED ? [{ copy: 'seed', to: '/data' }] : [])],
+    mounts: [
+      { from: 'server.mjs', to: '/server.mjs' },
+      { from: 'submit.pl', to: '/submit.pl' },
+      ...(SEEDED ? [{ copy: 'seed', to: '/data' }] : []),
+    ],
     ports: [8080],
     dataFolder: '/data',
     workingFolder: '/data',
@@ -44,4 +48,8 @@ const db = defineService({
   implements: contracts[KIND],
 });
 
-export default defineConfig({ targets: [db], builtIn: false, world: 'docker' });
+const knownFailures = KNOWN
+  ? [{ pattern: 'db/crash-states', finding: KNOWN, until: '2999-01-01', because: 'a test' }]
+  : [];
+
+export default defineConfig({ targets: [db], knownFailures, builtIn: false, world: 'docker' });

@@ -17,12 +17,49 @@ test.each([
   ['syncs-late', 'log', 'append/write:log+answer/power', /lost-write|inconsistent-offsets/],
   ['syncs-late', 'queue', 'publish/write:log+answer/power', /lost-event/],
   ['splits-batches', 'table', 'writeMany/write:log/kill', /partial-batch/],
-  ['ignores-errors', 'table', 'write/write:log/disk-full', /no-recovery|stale-read/],
   ['refuses-tears', 'log', 'append/write:log/torn-kill', /no-recovery/],
 ])('the bug %s of a %s fails on ext4 at %s', async (BUG, KIND, point, name) => {
   const { code, text, anomalies } = await crashStates({ BUG, KIND }, '--point', point);
   expect(code, text).toBe(1);
   expect(anomalies).toMatchObject([{ name: expect.stringMatching(name), because: expect.stringContaining('on ext4') }]);
+});
+
+test.each([
+  ['splits-batches', 'kill/write:log', ['writeMany/write:log/kill', 'writeMany/write:log/disk-full']],
+  ['writes-late', 'kill/answer', ['write/write:singles+answer/kill', 'writeMany/write:batches+answer/kill']],
+])('the bug %s is the one finding %s at %j', async (BUG, id, points) => {
+  const flags = points.flatMap((point) => ['--point', point]);
+  // With this seed, the disk fills after the first row of a batch.
+  const { text, anomalies } = await crashStates({ BUG }, '--seed', '3', ...flags);
+  expect(text).toContain('2 failed');
+  expect(anomalies).toMatchObject([{ id }]);
+});
+
+test('a failure that later operations hide on a real file system is repeated at its cause', async () => {
+  const { text, anomalies } = await crashStates({ BUG: 'syncs-at-start' }, '--point', 'start/mkdir:runN/power-names');
+  expect(anomalies, text).toMatchObject([{ id: 'power/write:log' }]);
+  expect(text).not.toMatch(/mkdir run\d+.*\n +✕ a power loss/);
+});
+
+test('the picture of a full disk marks the write that failed', async () => {
+  const { text, anomalies } = await crashStates({ BUG: 'ignores-errors' }, '--point', 'write/write:log/disk-full');
+  expect(anomalies, text).toMatchObject([{ id: 'disk-full/write:log', because: expect.stringContaining('on ext4') }]);
+  expect(text).toMatch(/write log .* disk full: [\d,]+ bytes? written/);
+  expect(text).not.toContain('A second start');
+});
+
+test('a finding has the message of an exit, and says if a second start works', async () => {
+  const { text } = await crashStates({ BUG: 'exits-after-repair' }, '--point', 'write/write:log/torn-kill');
+  expect(text).toContain('(Error: the log was repaired). A second start worked');
+});
+
+test.each([
+  ['power/write:log', 0],
+  ['power/rename:log', 1],
+])('with the known failure %s, the finding power/write:log gives the exit code %i', async (KNOWN, expected) => {
+  const { code, text } = await crashStates({ BUG: 'syncs-late', KNOWN }, '--point', 'write/write:log+answer/power');
+  expect(text).toContain('1 failed');
+  expect(code, text).toBe(expected);
 });
 
 test('one cause is one finding, whose disk replays and holds only what the run wrote', async () => {
@@ -43,6 +80,11 @@ test('one cause is one finding, whose disk replays and holds only what the run w
   const replay = await pitchpole(['replay', history], { SEEDED: '1' });
   expect(replay.code, replay.text).toBe(1);
   expect(replay.text).toContain('finding power/write:log');
+  writeFileSync(join(folder(), 'seed/customers'), 'Grace Hopper');
+  expect(await pitchpole(['replay', history], variables)).toMatchObject({
+    code: 64,
+    text: expect.stringContaining('have changed'),
+  });
   rmSync(disk);
   expect(await pitchpole(['replay', history], variables)).toMatchObject({
     code: 64,
@@ -76,6 +118,9 @@ test('a store that refuses large values gets small ones', async () => {
 test.each([
   [{ BUG: 'is-large' }, 'more than 64 MiB'],
   [{ BUG: 'writes-elsewhere' }, 'does not start afresh'],
+  [{ BUG: 'has-many-files' }, 'more than 500 files'],
+  [{ BUG: 'uses-io-uring' }, 'as with io_uring'],
+  [{ BUG: 'never-starts' }, 'its command does not start. No recovery: n1 exited with code 2 (Error: no licence)'],
   [{ NODES: '2' }, 'more than one node'],
 ])('with %o it is refused by name', async (variables, reason) => {
   expect(await crashStates(variables)).toMatchObject({ code: 64, text: expect.stringContaining(reason) });

@@ -14,6 +14,7 @@ export function useStore() {
     await baseImage({ engine: connectEngine() });
     linkPackage(project);
     cpSync(new URL('./server.mjs', import.meta.url), join(project, 'server.mjs'));
+    cpSync(new URL('./submit.pl', import.meta.url), join(project, 'submit.pl'));
     cpSync(new URL('./config.mjs', import.meta.url), join(project, 'pitchpole.config.ts'));
   });
 

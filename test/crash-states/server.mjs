@@ -1,4 +1,5 @@
 // One log of changes, served as a table, a log and a queue. `BUG` turns on one mistake.
+import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
@@ -7,6 +8,11 @@ const { BUG, DB_PASSWORD } = process.env;
 const path = BUG === 'writes-elsewhere' ? '/dev/shm/log' : '/data/log';
 
 if (BUG === 'is-large') fs.writeFileSync('/data/large', Buffer.alloc(70 * 2 ** 20, 1));
+if (BUG === 'has-many-files') for (let count = 0; count < 600; count++) fs.writeFileSync(`/data/${count}`, '');
+if (BUG === 'never-starts') {
+  console.error('Error: no licence');
+  process.exit(2);
+}
 if (DB_PASSWORD !== undefined) fs.writeFileSync('/data/settings', DB_PASSWORD, { flush: true });
 
 const file = fs.openSync(path, 'a+');
@@ -14,20 +20,38 @@ const text = fs.readFileSync(path, 'utf8');
 const whole = text.slice(0, text.lastIndexOf('\n') + 1);
 if (BUG === 'refuses-tears' && whole !== text) throw new Error('the log ends in half a line');
 fs.ftruncateSync(file, whole.length);
+if (BUG === 'exits-after-repair' && whole !== text) throw new Error('the log was repaired');
+if (BUG === 'syncs-at-start') {
+  // A direct read makes the kernel write the log back, which the model of disks does not know.
+  execFileSync('dd', [`if=${path}`, 'iflag=direct', 'bs=1M', 'of=/dev/null', 'status=none']);
+  fs.mkdirSync(`/data/run${text.length}`, { recursive: true });
+}
 fs.fsyncSync(file);
 fs.fsyncSync(fs.openSync('/data'));
 const rows = {};
 for (const line of whole.split('\n').slice(0, -1)) Object.assign(rows, JSON.parse(line));
 
-function change(changes) {
-  const parts = BUG === 'splits-batches' ? Object.entries(changes).map((row) => Object.fromEntries([row])) : [changes];
+function save(changes) {
+  const line = `${JSON.stringify(changes)}\n`;
+  if (BUG === 'uses-io-uring') return execFileSync('perl', ['/submit.pl', path, line]);
   try {
-    for (const part of parts) fs.appendFileSync(file, `${JSON.stringify(part)}\n`);
+    fs.appendFileSync(file, line);
   } catch (error) {
     if (BUG !== 'ignores-errors') throw error;
   }
   if (BUG === 'syncs-late') setImmediate(() => fs.fsyncSync(file));
-  else fs.fsyncSync(file);
+  else if (BUG !== 'syncs-at-start') fs.fsyncSync(file);
+}
+
+function change(changes) {
+  if (BUG === 'splits-batches') {
+    for (const [key, value] of Object.entries(changes)) save({ [key]: value });
+  } else if (BUG === 'writes-late') {
+    fs.appendFileSync(Object.keys(changes).length > 1 ? '/data/batches' : '/data/singles', '.');
+    setImmediate(() => save(changes));
+  } else {
+    save(changes);
+  }
   Object.assign(rows, changes);
 }
 

@@ -107,6 +107,22 @@ describe('on random traces', () => {
   });
 });
 
+it.each([
+  [100, 1],
+  [99, 2],
+])('without the journal, a write from byte %i on leaves a file of 100 bytes with its page %i', (from, page) => {
+  const cache = new PageCache({ ...diskWith({ './a': [] }), files: [{ size: 100, pages: [1] }] });
+  cache.apply({
+    at: 1,
+    kind: 'write',
+    path: './a',
+    file: 0,
+    range: { from, to: 200 },
+    files: [{ size: 200, pages: [2] }],
+  });
+  expect(pageOf(diskAfter(cache, { kind: 'power-overwrites' }).files[0] as Content, 0)).toBe(page);
+});
+
 describe('after a file with the pages 2 and 3 was synced', () => {
   const synced = (): TraceBuilder => new TraceBuilder().create('./a').write('./a', 0, 2).sync('./a');
   const firstPage = { range: { from: 0, to: 100 } };

@@ -52,6 +52,8 @@ export function diskAfter(cache: PageCache, crash: Crash): Disk {
   const { commitsJournal, ranges } = writeBackOf(cache, crash);
   return diskOf(commitsJournal ? cache.names : cache.durableNames, (file) => {
     const { current, synced, truncated } = cache.file(file);
+    // The last page would differ only beyond the stored size, and so make an equal disk look like another one.
+    if (!commitsJournal && hasOnlyAppends(cache, file)) return synced;
     let stored = commitsJournal ? truncated : synced;
     for (const range of ranges) if (range.file === file) stored = writtenBack(stored, current, range);
     return commitsJournal ? stored : resized(stored, synced.size);
@@ -74,6 +76,12 @@ export function writeBackOf(cache: PageCache, crash: Crash): WriteBack {
 
 const dirtyFiles = (cache: PageCache): FileId[] =>
   filesIn(cache.names).filter((file) => cache.file(file).unsynced.length > 0);
+
+function hasOnlyAppends(cache: PageCache, file: FileId): boolean {
+  const { synced, unsynced } = cache.file(file);
+  const ranges = unsynced.map((position) => cache.operations[position]?.range);
+  return ranges.every((range) => range !== undefined && range.from >= synced.size);
+}
 
 /** Linux checks for a fatal signal between the pages of a write. */
 function tornKills(cache: PageCache): Crash[] {

@@ -48,28 +48,23 @@ export interface Changes {
   readonly files?: Disk['files'];
 }
 
+export const callsOnNames = ['open', 'mkdir', 'link', 'rename', 'remove', 'chmod', 'truncate'] as const;
+
+/** The kinds of system calls in a trace. `send` is a write to a socket, which may be an answer. */
+export const recordedCalls = [...callsOnNames, 'write', 'allocate', 'sync', 'sync-all', 'send'] as const;
+export type RecordedCall = (typeof recordedCalls)[number];
+
 export interface FileOperation extends Changes {
   /** When it had been performed. */
   readonly at: Nanos;
-  /** `store` is a change without a system call, as through a mapping. `send` is a write to a socket, which may be an answer. */
-  readonly kind:
-    | 'write'
-    | 'store'
-    | 'truncate'
-    | 'allocate'
-    | 'open'
-    | 'mkdir'
-    | 'link'
-    | 'rename'
-    | 'remove'
-    | 'chmod'
-    | 'sync'
-    | 'sync-all'
-    | 'send';
+  /** `store` is a change without a system call, as through a mapping. */
+  readonly kind: RecordedCall | 'store';
   readonly path: string;
   readonly file?: FileId;
   /** Of a write, or of a sync of a part of a file. */
   readonly range?: ByteRange;
+  /** Only if a full disk has refused the operation, or a part of it: the bytes that it still took. */
+  readonly written?: number;
 }
 
 export interface FileTrace {

@@ -37,7 +37,7 @@ export interface StoreDisk {
   kill(): Promise<void>;
   /** Kills the node, and replaces the content of its data folder. */
   lay(disk: Disk): Promise<void>;
-  /** The data folder as it is. */
+  /** The data folder as it is. Rejects if it is over its limits. */
   look(): Promise<Disk>;
   /** Puts an empty file system over the data folder. Rejects if the host cannot. */
   mount(fileSystem: FileSystem): Promise<void>;
@@ -72,8 +72,8 @@ export interface TracedStore extends StoreDisk {
   exit(): Promise<{ readonly code: number; readonly lastOutput: string; readonly restarts: boolean } | undefined>;
   /** Saves what the run has written to a disk in the results. Resolves to the file's name, or to undefined if that has a secret. */
   keep(disk: Disk): Promise<string | undefined>;
-  /** Reads such a file. */
-  load(path: string): Promise<Disk>;
+  /** Reads such a file. Resolves to undefined if the data from before the first start has changed since. */
+  load(path: string): Promise<Disk | undefined>;
 }
 
 /** The end of the name of a kept disk. */

@@ -7,16 +7,22 @@ import { PageCache } from '../../core/disks/page-cache.ts';
 import { checkState } from './check.ts';
 import { type CrashState, digestOf } from './plan.ts';
 import { isInFirstStart, type Moment, type Recording } from './recording.ts';
-import { type StoreRun, usualWait } from './session.ts';
+import { invocationOf, type Step } from './script.ts';
+import { type Failure, type StoreRun, usualWait } from './session.ts';
 import type { Sites } from './sites.ts';
 
 const kill: Crash = { kind: 'kill' };
+
+/** The cause if a store answers before it has written all that it needs. */
+export const earlyAnswer = 'kill/answer';
 
 export interface Cause {
   /** Such as `power/rename:log`. */
   readonly name: string;
   /** The simplest state that was seen to fail. */
   readonly example: CrashState;
+  /** The same crash at the earliest moment at which it was seen to fail. */
+  readonly earliest: CrashState;
 }
 
 /** Returns a function that finds the cause of a failed state. */
@@ -24,53 +30,58 @@ export function createCauseSearch(
   run: StoreRun,
   recording: Recording,
   sites: Sites,
-): (state: CrashState) => Promise<Cause> {
+): (state: CrashState, failure: Failure) => Promise<Cause> {
   const moments = recording.moments.filter((moment) => !isInFirstStart(moment));
-  const siteNames = moments.map(({ count }) => sites.causeBefore(count));
-  const results = new Map<string, boolean>();
+  const results = new Map<string, Failure | undefined>();
 
   function keyOf(moment: Moment, crash: Crash): string {
     const disk = diskAfter(PageCache.after(recording.trace, moment.count), crash);
     return [moment.step, moment.isAnswered, isTorn(crash), digestOf(disk)].join();
   }
 
-  async function fails(position: number, crash: Crash): Promise<boolean> {
+  /** A try's own kill may do harm by chance, which says nothing about a failure that showed before that kill. */
+  async function fails(position: number, crash: Crash, original: Failure): Promise<boolean> {
     const moment = moments[position];
     if (moment === undefined) return false;
     const key = keyOf(moment, crash);
     if (!results.has(key)) {
       const { failure } = await checkState(run, recording, { moment, crash }, usualWait(run));
-      results.set(key, failure !== undefined);
+      results.set(key, failure);
     }
-    return results.get(key) === true;
+    const result = results.get(key);
+    return result !== undefined && (original.followsOwnKill || !result.followsOwnKill);
   }
 
+  /** If a kill does harm from an answer on, the cause is what was not yet written. The operation before the answer is chance. */
+  const siteOf = ({ operation, count }: Moment, crash: Crash): string =>
+    crash.kind === 'kill' && operation.kind === 'send' ? 'answer' : sites.causeBefore(count);
+
   /** The steps back double until one passes, and then halve, until only one site is left. */
-  async function firstFailingSite(position: number, crash: Crash): Promise<string> {
+  async function causeAt(position: number, crash: Crash, original: Failure): Promise<Cause> {
+    const siteNames = moments.map((moment) => siteOf(moment, crash));
     let [passing, failing] = [crash.kind === 'torn-kill' ? position - 1 : -1, position];
     const sitesLeft = (): number => new Set(siteNames.slice(passing + 1, failing + 1)).size;
     for (let stride = 1; sitesLeft() > 1; stride *= 2) {
       const earlier = Math.max(failing - stride, Math.ceil((passing + failing) / 2));
-      const hasFailed = await fails(earlier, crash);
+      const hasFailed = await fails(earlier, crash, original);
       if (hasFailed) failing = earlier;
       else passing = earlier;
     }
-    return siteNames[failing] as string;
+    return {
+      name: `${classOf(crash)}/${siteNames[failing]}`,
+      example: { moment: moments[position] as Moment, crash },
+      earliest: { moment: moments[failing] as Moment, crash },
+    };
   }
 
-  const causeAt = async (position: number, crash: Crash): Promise<Cause> => ({
-    name: `${classOf(crash)}/${await firstFailingSite(position, crash)}`,
-    example: { moment: moments[position] as Moment, crash },
-  });
-
-  return async ({ moment, crash }) => {
-    results.set(keyOf(moment, crash), true);
+  return async ({ moment, crash }, failure) => {
+    results.set(keyOf(moment, crash), failure);
     const position = moments.indexOf(moment);
     for (const [at, simpler] of simplerThan(position, crash)) {
-      const hasFailed = await fails(at, simpler);
-      if (hasFailed) return causeAt(at, simpler);
+      const hasFailed = await fails(at, simpler, failure);
+      if (hasFailed) return causeAt(at, simpler, failure);
     }
-    return causeAt(position, crash);
+    return causeAt(position, crash, failure);
   };
 }
 
@@ -80,6 +91,23 @@ function simplerThan(position: number, crash: Crash): [position: number, Crash][
   if (crash.kind === 'torn-kill') simpler.push([position - 1, kill]);
   else if ('offset' in crash) simpler.push([position, { kind: 'power-without', file: crash.file }]);
   return simpler;
+}
+
+/** A full disk may do no more than end the work at its write, or leave the harm to the kill that follows the answer. */
+export function killsAround(write: Moment, { moments }: Recording): CrashState[] {
+  const before = moments[moments.indexOf(write) - 1];
+  const answer = moments.find(({ step, operation }) => step === write.step && operation.kind === 'send');
+  return [before, write, answer]
+    .filter((moment) => moment !== undefined)
+    .filter((moment) => !isInFirstStart(moment))
+    .map((moment) => ({ moment, crash: kill }));
+}
+
+/** Requests share the code that writes a file. A start, a stop or a hook is one piece of work on many files. */
+export function causeOfFullDisk(write: Moment, { steps, history }: Recording, sites: Sites): string {
+  const step = steps[write.step] as Step;
+  const isOnManyFiles = step.move === 'start' || step.move === 'stop' || step.move === 'compact';
+  return `disk-full/${isOnManyFiles ? invocationOf(history, step).action : sites.causeBefore(write.count)}`;
 }
 
 function classOf(crash: Crash): string {

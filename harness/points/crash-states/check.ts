@@ -4,6 +4,7 @@ import { pathOfFile } from '../../core/disks/disk.ts';
 import { PageCache } from '../../core/disks/page-cache.ts';
 import { formatCount } from '../../core/measure/format.ts';
 import type { History, Nanos } from '../../core/model/types.ts';
+import type { StoreClient } from '../../service/contracts/store.ts';
 import { copyPart, hasUnfinishedHook } from './histories.ts';
 import type { CrashState } from './plan.ts';
 import { isInFirstStart, type Recording } from './recording.ts';
@@ -52,7 +53,7 @@ export async function check(run: StoreRun, { history, crashedAt, outage }: Past,
   const small = session.clientWith(random, oddNumbersAbove(10));
   const large = maxSize > largeSize ? session.clientWith(random, oddNumbersAbove(largeSize)) : small;
 
-  const failure = await session.attempt(async () => {
+  const early = await session.attempt(async () => {
     await session.start();
     await store.look(small);
     await store.add(small);
@@ -62,12 +63,19 @@ export async function check(run: StoreRun, { history, crashedAt, outage }: Past,
       await store.remove?.(small);
       await store.compact?.(small);
     }
-    await session.restart();
-    await store.readAll(small);
   });
+  const failure = early ?? (await killAndRead(session, small));
   const checked = { history: session.soFar() };
   if (failure === undefined) return checked;
   return mayRefuse && failure.kind !== 'wrong' ? { ...checked, refusal: failure } : { ...checked, failure };
+}
+
+async function killAndRead(session: Session, client: StoreClient): Promise<Failure | undefined> {
+  const failure = await session.attempt(async () => {
+    await session.restart();
+    await session.run.store.readAll(client);
+  });
+  return failure && { ...failure, followsOwnKill: true };
 }
 
 const largeSize = 5000;

@@ -11,7 +11,6 @@ import {
   type Replayed,
   type Sweep,
 } from '../../core/test/points.ts';
-import { defined } from '../../core/util/defined.ts';
 import { assert, errorMessage, HarnessError, Refusal } from '../../core/util/errors.ts';
 import type { Store } from '../../service/contracts/store.ts';
 import { suggestion } from '../../service/mistakes.ts';
@@ -47,6 +46,7 @@ export class StoreExplorer implements Explorer {
   /** How many states of each point have been tried. */
   readonly #tried = new Map<string, number>();
   #points: readonly StatePoint[] = [];
+  #search: Search | undefined;
   #skipped: string | undefined;
 
   constructor(store: Store, options: ExploreOptions) {
@@ -94,13 +94,13 @@ export class StoreExplorer implements Explorer {
     if (this.#skipped !== undefined)
       return { skipped: this.#skipped, partial: false, points: [], account: [], notes: [], details: {} };
     const sweep = this.#ledger.sweep();
-    const counts = new Map(
-      this.#points.map(({ id, states }) => [id, { tried: this.#tried.get(id) ?? 0, all: states.length }]),
-    );
-    return {
-      ...sweep,
-      points: sweep.points.map((point) => ({ ...point, ...defined({ states: counts.get(point.id) }) })),
-    };
+    const totals = new Map(this.#points.map(({ id, states }) => [id, states.length]));
+    for (const { id } of this.#kept) totals.set(id, 1);
+    const points = sweep.points.map((point) => ({
+      ...(this.#search?.withSuspicion(point) ?? point),
+      states: { tried: this.#tried.get(point.id) ?? 0, all: totals.get(point.id) as number },
+    }));
+    return { ...sweep, points };
   }
 
   /** Resolves to the reasons why the run is inconclusive. */
@@ -125,6 +125,7 @@ export class StoreExplorer implements Explorer {
       controls.sleep(0),
     ).catch(asUntestable);
     const search = new Search(run, recording, this.#followUp);
+    this.#search = search;
     try {
       await this.#tryAll(search, controls);
     } catch (error) {
@@ -166,6 +167,7 @@ export class StoreExplorer implements Explorer {
       const startedAt = now();
       const tried = await this.#ledger.offBudget(() => tryKept(run, this.#options.replayed as Replayed, point));
       this.#ledger.emit({ type: 'tried', point, tried, duration: now() - startedAt });
+      this.#tried.set(point.id, 1);
     }
     return [];
   }

@@ -45,7 +45,8 @@ export function reportReal(
   names: { readonly id: string; readonly point: string },
 ): Promise<Anomaly> {
   const { anomaly } = real.failure as Failure;
-  const because = `${anomaly.because} This happened on ${real.fileSystem}, with ${real.past.outage.what}.`;
+  const recovery = real.passesSecondStart ? ' A second start worked, and no data was lost.' : '';
+  const because = `${anomaly.because}${recovery} This happened on ${real.fileSystem}, with ${real.past.outage.what}.`;
   return report(run, real, { ...anomaly, ...names, because, reproduction: pictureOf(real) });
 }
 

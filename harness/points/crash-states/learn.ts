@@ -16,6 +16,7 @@ export interface Learned {
 
 /** Rejects with the reason if the store cannot be tested. */
 export async function learn(run: StoreRun): Promise<Learned> {
+  await startUntraced(run);
   run.maxSize = await largestValue(run);
   const player = await startAfresh(run, 'it does not start afresh when its data folder is reset');
   const failure = await player.play(scriptOf(run.store).slice(firstStart.length));
@@ -36,6 +37,15 @@ export async function learn(run: StoreRun): Promise<Learned> {
   };
 }
 
+/** The tracer makes a start with many files slow, and must not be blamed for a command that never works. */
+async function startUntraced(run: StoreRun): Promise<void> {
+  const session = new Session(run, fullPatience(run));
+  const failure = await session.attempt(() => session.start());
+  if (failure !== undefined) throw new Error(`its command does not start. ${failure.anomaly.because}`);
+  await run.node.kill();
+  await run.node.look();
+}
+
 async function startAfresh(run: StoreRun, otherwise: string): Promise<Player> {
   await run.node.record();
   const player = new Player(new Session(run, fullPatience(run)));
@@ -49,7 +59,10 @@ async function largestValue(run: StoreRun): Promise<number> {
   const { store, controls } = run;
   let failure: Failure | undefined;
   for (const size of maxSizes) {
-    const { session } = await startAfresh(run, 'it does not work under the tracer');
+    const { session } = await startAfresh(
+      run,
+      'it starts, but its `setup`, a first read or a start under the tracer fails',
+    );
     let number = size;
     const client = session.clientWith(controls.random.split('sizes'), () => ++number);
     session.patience = size === maxSizes.at(-1) ? fullPatience(run) : 2 * shortPatience(run);

@@ -33,6 +33,11 @@ export function pictureOf({
     .filter((position) => position >= 0 && position < rows.length - shown.last)
     .sort((a, b) => b - a)
     .slice(0, shown.earlier);
+  const refused = rows.find(({ moments }) => moments[0].operation.written !== undefined);
+  if (refused !== undefined) {
+    const endOfStep = rows.findLastIndex(({ moments }) => moments[0].step === refused.moments[0].step);
+    earlier.push(rows.indexOf(refused), endOfStep);
+  }
   const isShown = (position: number): boolean => position >= rows.length - shown.last || earlier.includes(position);
 
   const cells = rows.flatMap((row, position): [step: string, operation: string, mark: string][] => {
@@ -40,7 +45,7 @@ export function pictureOf({
     const { step } = row.moments[0];
     const continuesStep = isShown(position - 1) && rows[position - 1]?.moments[0].step === step;
     const label = continuesStep ? '' : describeStep(recording.history, recording.steps[step] as Step);
-    return [[label, describeRow(row), row.isAtRisk ? 'not durable' : '']];
+    return [[label, describeRow(row), markOf(row)]];
   });
   const widthOf = (column: 0 | 1): number => Math.max(...cells.map((line) => line[column].length));
   return [
@@ -56,7 +61,7 @@ export function pictureOf({
 function rowsOf(moments: readonly Moment[], isAtRisk: (moment: Moment) => boolean): Row[] {
   const rows: Row[] = [];
   const keyOf = (moment: Moment): string =>
-    [moment.step, moment.operation.kind, moment.operation.path, isAtRisk(moment)].join();
+    [moment.step, moment.operation.kind, moment.operation.path, moment.operation.written, isAtRisk(moment)].join();
   for (const moment of moments) {
     const last = rows.at(-1);
     const isRepeat =
@@ -65,6 +70,12 @@ function rowsOf(moments: readonly Moment[], isAtRisk: (moment: Moment) => boolea
     else rows.push({ moments: [moment], isAtRisk: isAtRisk(moment) });
   }
   return rows;
+}
+
+function markOf({ moments, isAtRisk }: Row): string {
+  const { written } = moments[0].operation;
+  if (written !== undefined) return `disk full: ${counted(written, 'byte')} written`;
+  return isAtRisk ? 'not durable' : '';
 }
 
 function describeRow({ moments }: Row): string {
@@ -79,6 +90,7 @@ function describeOperation({ kind, path, range, names = {}, files }: FileOperati
   if (kind === 'send') return 'answer sent';
   if (kind === 'sync-all') return 'sync the file system';
   if (kind === 'open') return `create ${name}`;
+  if (kind === 'link') return `create the link ${name}`;
   if (kind === 'store') return `change ${name} in memory`;
   if (kind === 'rename' && oldPath !== undefined) return `rename ${shortPath(oldPath)} to ${name}`;
   if (kind === 'truncate' && size !== undefined) return `truncate ${name} to ${counted(size, 'byte')}`;

@@ -3,10 +3,12 @@ import { historyOf } from '../../../checkers/lib/history.fixture.ts';
 import { TraceBuilder } from '../../core/disks/disks.fixture.ts';
 import { createRandom } from '../../core/util/random.ts';
 import type { Store } from '../../service/contracts/store.ts';
+import { causeOfFullDisk } from './cause.ts';
 import { pictureOf } from './picture.ts';
 import { plan, type StatePoint } from './plan.ts';
 import { type Recording, recordingOf } from './recording.ts';
 import { firstStart, type Step } from './script.ts';
+import { sitesOf } from './sites.ts';
 
 type Work = (trace: TraceBuilder) => unknown;
 
@@ -57,6 +59,16 @@ it('random temporary names do not change the IDs of the points', async () => {
   const ids = idsOf(await pointsOf(record(replace('./tmpxqzw'), replace('./tmpk3j_a'))));
   expect(idsOf(await pointsOf(record(replace('./tmp9hhbv'), replace('./tmpuuiop'))))).toEqual(ids);
   expect(ids).toContain('add/write:log.new/kill');
+});
+
+it.each([
+  ['add', ['disk-full/write:log', 'disk-full/write:index']],
+  ['start', ['disk-full/start', 'disk-full/start']],
+] as const)('a full disk at two files of the move %s has the causes %j', (move, causes) => {
+  const played = record((trace) => trace.write('./log', 0).create('./index').write('./index', 0));
+  const recording = { ...played, steps: played.steps.map((step) => ({ ...step, move })) };
+  const writes = recording.moments.filter(({ operation }) => operation.kind === 'write');
+  expect(writes.map((write) => causeOfFullDisk(write, recording, sitesOf(recording.trace)))).toEqual(causes);
 });
 
 it('the picture marks what is not durable, and ends with the answer, the crash and the wrong read', () => {

@@ -4,15 +4,15 @@ import { type Crash, crashesAt, isKill, writeBackOf } from '../../core/disks/cra
 import type { Disk } from '../../core/disks/disk.ts';
 import { PageCache } from '../../core/disks/page-cache.ts';
 import { type Aim, bytesOf, type FileSystem, isAimedAt } from '../../core/disks/traced-store.ts';
-import { milliseconds, seconds } from '../../core/model/define.ts';
 import type { Nanos } from '../../core/model/types.ts';
 import { defined } from '../../core/util/defined.ts';
 import { errorMessage } from '../../core/util/errors.ts';
+import { OutOfTime } from '../budget.ts';
 import { type Checked, check, outageOf, type Past } from './check.ts';
 import type { CrashState, State } from './plan.ts';
 import { isInFirstStart, type Moment, type Recording, recordingOf } from './recording.ts';
 import { firstStart, type Move, Player, type Step } from './script.ts';
-import { fullPatience, Session, type StoreRun, shortPatience } from './session.ts';
+import { fullPatience, Session, type StoreRun, shortPatience, usualWait } from './session.ts';
 import { shortPath } from './sites.ts';
 
 export interface RealTry extends Checked {
@@ -23,6 +23,8 @@ export interface RealTry extends Checked {
   readonly crash: Crash;
   /** What the crash has left. */
   readonly disk: Disk;
+  /** The store exited in its start, but passed the check after another one. */
+  readonly passesSecondStart?: boolean;
 }
 
 /** The host cannot mount that file system. */
@@ -56,7 +58,7 @@ export function crashForReal(
     session.isAbandoned = true;
     const trace = await node.freeze();
     // An answer that has left the node must reach the client.
-    await Promise.race([played, controls.cluster.sleep(state.moment.isAnswered ? seconds(1) : milliseconds(50))]);
+    if (state.moment.isAnswered) await Promise.race([played, controls.cluster.sleep(usualWait(run))]);
     const crashedAt = session.now();
     const steps = structuredClone(player.steps);
 
@@ -127,8 +129,22 @@ async function onFileSystem(
   const player = new Player(new Session(run, fullPatience(run)));
   const failure = await player.play(firstMoves);
   const tried = failure === undefined ? await goOn(player) : undefined;
+  const passesSecondStart = tried !== undefined && (await trySecondStart(run, tried));
   await run.node.unmount();
-  return tried;
+  return tried && { ...tried, passesSecondStart };
+}
+
+async function trySecondStart(run: StoreRun, { failure, history, past }: RealTry): Promise<boolean> {
+  const hasStarted = history.operations.some(({ calledAt }) => calledAt > past.crashedAt);
+  if (failure?.kind !== 'exited' || hasStarted) return false;
+  try {
+    const second = await check(run, past, shortPatience(run));
+    return second.failure === undefined;
+  } catch (error) {
+    // The finding stands without this.
+    if (error instanceof OutOfTime) return false;
+    throw error;
+  }
 }
 
 /** The moves to play before the aim is set, and after that. */

@@ -37,6 +37,11 @@ export async function tryKept(run: StoreRun, { history }: Replayed, { finding, p
   const disk = await node.load(path).catch(() => {
     throw new Refusal(`\`${path}\` is not a disk that pitchpole has kept.`, 'Run the test again.');
   });
+  if (disk === undefined)
+    throw new Refusal(
+      'The kept disk needs the files that the data folder had before its first start, but they have changed.',
+      'Restore them, or run the test again.',
+    );
   await node.lay(disk);
 
   // The operations before the crash are not sent again, but take their time in this run's history.

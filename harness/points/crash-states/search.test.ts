@@ -4,22 +4,26 @@ import type { Disk } from '../../core/disks/disk.ts';
 import { TraceBuilder } from '../../core/disks/disks.fixture.ts';
 import { createRecorder } from '../../core/history/history.ts';
 import { createRandom } from '../../core/util/random.ts';
+import { createCauseSearch } from './cause.ts';
 import { plan } from './plan.ts';
-import { recordingOf } from './recording.ts';
+import { type Moment, recordingOf } from './recording.ts';
 import type { Step } from './script.ts';
 import { Search } from './search.ts';
 import type { StoreRun } from './session.ts';
+import { sitesOf } from './sites.ts';
 
 const history = historyOf({ operations: [] });
 const nothing = async (): Promise<void> => {};
 
 /** A store that exits if its file is empty, on a host without loop devices. */
-function createRun(): StoreRun {
+function createRun({ isEmptiedByKill = false } = {}): StoreRun {
   let isEmpty = false;
   let now = 100;
   const node = {
     start: nothing,
-    kill: nothing,
+    async kill() {
+      isEmpty ||= isEmptiedByKill;
+    },
     async lay({ files }: Disk) {
       isEmpty = Object.values(files).some(({ size }) => size === 0);
     },
@@ -39,6 +43,23 @@ function createRun(): StoreRun {
   return { node, store, controls, maxSize: 160, longestWait: 0 } as unknown as StoreRun;
 }
 
+it('the harm of each try’s own kill does not move the cause of an earlier failure', async () => {
+  const trace = new TraceBuilder().create('./db').write('./db', 0).send().write('./db', 1).create('./index').send();
+  const steps: Step[] = [
+    { move: 'first-start', from: 0, to: 2.1 },
+    { move: 'look', from: 2.2, to: 2.3 },
+    { move: 'add', from: 2.6, to: 3.4 },
+    { move: 'add', from: 3.6, to: 6.4 },
+  ];
+  const recording = recordingOf(trace, steps, history);
+  const findCause = createCauseSearch(createRun({ isEmptiedByKill: true }), recording, sitesOf(trace));
+  const cause = await findCause(
+    { moment: recording.moments.at(-1) as Moment, crash: { kind: 'kill' } },
+    { kind: 'exited', anomaly: { name: 'no-recovery', because: 'No recovery.', operations: [] } },
+  );
+  expect(cause.name).toBe('kill/write:index');
+});
+
 it('a failure that the host cannot repeat is one suspicion, and one in the first start is a note', async () => {
   const trace = new TraceBuilder().create('./db').write('./db', 0).send();
   for (let count = 0; count < 2; count++) trace.truncate('./db', 0).write('./db', 0).send();
@@ -51,9 +72,13 @@ it('a failure that the host cannot repeat is one suspicion, and one in the first
   ];
   const recording = recordingOf(trace, steps, history);
   const search = new Search(createRun(), recording, (_, work) => work());
-  for (const { id, fault, states } of await plan(recording, 'kill', createRandom(1), nothing)) {
+  const points = await plan(recording, 'kill', createRandom(1), nothing);
+  for (const { id, fault, states } of points) {
     expect(await search.try(id, states[0])).toMatchObject({ outcome: fault === 'disk-full' ? 'SKIPPED' : 'PASS' });
   }
+  const results = points.map(({ states: _, ...point }) => search.withSuspicion({ ...point, outcome: 'PASS' }));
+  const suspected = results.filter(({ outcome }) => outcome === 'INCONCLUSIVE').map(({ id }) => id);
+  expect(suspected.sort()).toEqual(['add/truncate:db/kill', 'compact/truncate:db/kill']);
   expect(search.account()).toMatchObject({
     partial: true,
     notes: [

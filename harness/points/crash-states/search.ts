@@ -1,10 +1,14 @@
 /** Tries the states of a recording, and follows each failure up: to its cause, and then to a real file system. */
 import { counted } from '../../core/measure/format.ts';
+import type { Nanos } from '../../core/model/types.ts';
+import type { PointResult } from '../../core/test/points.ts';
+import { groupsOf } from '../../core/util/groups.ts';
+import { OutOfTime } from '../budget.ts';
 import type { Account } from '../report/account.ts';
 import { skipped, type Tried } from '../run.ts';
-import { createCauseSearch } from './cause.ts';
+import { type Cause, causeOfFullDisk, createCauseSearch, earlyAnswer, killsAround } from './cause.ts';
 import { checkState } from './check.ts';
-import { confirm } from './confirm.ts';
+import { type Confirmation, confirm } from './confirm.ts';
 import { reportReal } from './findings.ts';
 import { type CrashState, isCrashState, type State } from './plan.ts';
 import { fillForReal, NoFileSystem, type RealTry } from './real.ts';
@@ -36,16 +40,19 @@ const maxConfirmations = 2;
 const passed: Tried = { holds: true, outcome: 'PASS' };
 
 export class Search {
-  /** The IDs of the findings. */
-  readonly causes = new Set<string>();
+  /** The name of each finding's anomaly, by its ID. */
+  readonly causes = new Map<string, string>();
   readonly #run: StoreRun;
   readonly #recording: Recording;
   readonly #followUp: FollowUp;
   readonly #sites: Sites;
   readonly #findCause: ReturnType<typeof createCauseSearch>;
-  readonly #remarks = new Map<string, Remark>();
+  readonly #remarks: Remark[] = [];
   readonly #causesByExitMessage = new Map<string, string>();
-  readonly #confirmations = new Map<string, number>();
+  /** Those that confirmed nothing, by cause and kind of crash. */
+  readonly #confirmations = new Map<string, Confirmation[]>();
+  /** The failed states that took the result of a similar one. */
+  #unrepeated = 0;
   /** The failure that is being followed up. */
   #open: Remark | undefined;
   #whyNoFullDisk: string | undefined;
@@ -58,18 +65,35 @@ export class Search {
     this.#findCause = createCauseSearch(run, recording, this.#sites);
   }
 
+  /** A failure that is not confirmed passes here, so that the other states of its point are tried. See `withSuspicion`. */
   async try(point: string, state: State): Promise<Tried> {
     const tried = await (isCrashState(state) ? this.#tryCrash(point, state) : this.#tryFullDisk(point, state));
     this.#open = undefined;
     return tried;
   }
 
+  /** A point with a suspicion has not passed. It has failed if another point has confirmed the cause. */
+  withSuspicion(result: PointResult): PointResult {
+    if (result.outcome === 'FAIL') return result;
+    const suspicion = this.#remarks.find(({ kind, point }) => kind === 'suspicion' && point === result.id);
+    // The budget often ends amid one more failure of a known cause, which must not change the exit code.
+    if (suspicion === undefined) return this.#open?.point === result.id ? { ...result, outcome: 'SKIPPED' } : result;
+    const { cause, because } = suspicion;
+    if (cause !== undefined && this.causes.has(cause))
+      return { ...result, outcome: 'FAIL', because: sameCauseAs(cause) };
+    return { ...result, outcome: 'INCONCLUSIVE', because: this.#run.controls.mask(because) };
+  }
+
   account(): Account {
     const { mask } = this.#run.controls;
     const { trace, history } = this.#recording;
-    const remarks = [...this.#remarks.values(), ...(this.#open ? [this.#open] : [])]
-      .filter(({ cause }) => cause === undefined || !this.causes.has(cause))
-      .map((remark) => ({ ...remark, because: mask(remark.because) }));
+    const unexplained = this.#remarks
+      .concat(this.#open ?? [])
+      .filter(({ cause }) => cause === undefined || !this.causes.has(cause));
+    const remarks = groupsOf(unexplained, ({ kind, cause }) => `${kind} ${cause}`).map(([example]) => ({
+      ...example,
+      because: mask(example.because),
+    }));
     const suspicions = remarks
       .filter(({ kind }) => kind === 'suspicion')
       .map(({ point, because }) => ({ point, because }));
@@ -78,6 +102,11 @@ export class Search {
       partial: suspicions.length > 0,
       account: [
         `Recorded ${counted(history.operations.length, 'operation')} with ${counted(fileOperations, 'file operation')}.`,
+        ...(this.#unrepeated > 0
+          ? [
+              `Not repeated on a real file system, because similar ones were: ${counted(this.#unrepeated, 'failed state')}.`,
+            ]
+          : []),
       ],
       notes: [
         ...remarks.map(({ kind, because, point }) => `${openings[kind]} ${because} Point ${point}`),
@@ -90,30 +119,29 @@ export class Search {
   async #tryCrash(point: string, state: CrashState): Promise<Tried> {
     const { failure, refusal } = await checkState(this.#run, this.#recording, state);
     if (refusal !== undefined) this.#noteRefusal(point, state, refusal);
-    if (failure === undefined) return passed;
+    return failure === undefined ? passed : this.#explain(point, state, failure);
+  }
+
+  async #explain(point: string, state: CrashState, failure: Failure): Promise<Tried> {
     const known = this.#knownCauseOf(failure);
     if (known !== undefined) return sameCause(known);
     this.#suspect(point, failure);
-    const findCause = () => this.#findCause(state);
+    const findCause = () => this.#findCause(state, failure);
     // Once the test has failed, it can afford to run out of time here.
-    const { name: cause, example } = await (this.causes.size > 0
+    const cause = await (this.causes.size > 0
       ? findCause()
       : this.#followUp('looking for the cause of a failure', findCause));
-    if (this.causes.has(cause)) return sameCause(cause);
+    if (this.causes.has(cause.name)) return sameCause(cause.name);
     // A kill is the easiest to repeat. Of two power losses, a file system may allow only one.
-    const simplest = example.crash.kind === 'kill' ? example : state;
+    const simplest = cause.example.crash.kind === 'kill' ? cause.example : state;
     return this.#followUp('repeating a failure on a real file system', () =>
       this.#confirm(point, cause, simplest, failure),
     );
   }
 
-  async #confirm(point: string, cause: string, state: CrashState, { kind, anomaly }: Failure): Promise<Tried> {
-    const key = `${cause} ${state.crash.kind}`;
-    const confirmations = this.#confirmations.get(key) ?? 0;
-    if (confirmations === maxConfirmations) return passed;
-    this.#confirmations.set(key, confirmations + 1);
-
-    const confirmation = await confirm(this.#run, this.#recording, state);
+  async #confirm(point: string, found: Cause, state: CrashState, { kind, anomaly }: Failure): Promise<Tried> {
+    const cause = found.name;
+    const confirmation = await this.#repeat(found, state);
     if (confirmation.result === 'confirmed') return this.#report(point, cause, confirmation.real);
     if (kind === 'timed-out') {
       // The store may only be slow. If so, the runs since then have raised the patience.
@@ -121,9 +149,9 @@ export class Search {
       if (failure === undefined) return passed;
     }
     const { because } = anomaly;
-    if (confirmation.result === 'refuted') this.#note({ kind: 'refuted', point, cause, because });
+    if (confirmation.result === 'refuted') this.#remarks.push({ kind: 'refuted', point, cause, because });
     else
-      this.#note({
+      this.#remarks.push({
         kind: 'suspicion',
         point,
         cause,
@@ -132,21 +160,38 @@ export class Search {
     return passed;
   }
 
+  async #repeat({ name, earliest }: Cause, state: CrashState): Promise<Confirmation> {
+    const key = `${name} ${state.crash.kind}`;
+    const earlier = this.#confirmations.get(key) ?? [];
+    if (earlier.length === maxConfirmations) {
+      this.#unrepeated++;
+      return earlier.at(-1) as Confirmation;
+    }
+    const own = await confirm(this.#run, this.#recording, state);
+    if (own.result === 'confirmed') return own;
+    this.#confirmations.set(key, [...earlier, own]);
+    if (earlier.length > 0 || earliest.moment === state.moment) return own;
+    // The operations since the cause may have made a real file system store the data.
+    const atCause = await confirm(this.#run, this.#recording, earliest);
+    return atCause.result === 'confirmed' ? atCause : own;
+  }
+
   async #tryFullDisk(point: string, state: State): Promise<Tried> {
-    const cause = `disk-full/${this.#sites.causeBefore(state.moment.count)}`;
-    const conclude = async (real: RealTry | undefined): Promise<Tried> => {
+    const cause = causeOfFullDisk(state.moment, this.#recording, this.#sites);
+    const fill = (patience: Nanos) => fillForReal(this.#run, this.#recording, state, patience);
+    try {
+      let real = await fill(shortPatience(this.#run));
+      if (real?.failure !== undefined && !this.causes.has(cause)) {
+        const ofKill = await this.#tryKillsAround(point, state, real.failure);
+        if (ofKill.outcome === 'FAIL') return ofKill;
+        if (real.failure.kind === 'timed-out') {
+          this.#suspect(point, real.failure);
+          real = await this.#followUp('a state failed; giving it more time', () => fill(fullPatience(this.#run)));
+        }
+      }
       if (real === undefined) return skipped('a second run did not reach this write');
       if (real.refusal !== undefined) this.#noteRefusal(point, state, real.refusal);
-      if (real.failure === undefined) return passed;
-      return this.#report(point, cause, real);
-    };
-    try {
-      const real = await fillForReal(this.#run, this.#recording, state, shortPatience(this.#run));
-      if (real?.failure?.kind !== 'timed-out' || this.causes.has(cause)) return await conclude(real);
-      this.#suspect(point, real.failure);
-      return await this.#followUp('a state failed; giving it more time', () =>
-        fillForReal(this.#run, this.#recording, state, fullPatience(this.#run)).then(conclude),
-      );
+      return real.failure === undefined ? passed : await this.#report(point, cause, real);
     } catch (error) {
       if (!(error instanceof NoFileSystem)) throw error;
       this.#whyNoFullDisk = error.message;
@@ -154,36 +199,45 @@ export class Search {
     }
   }
 
+  /** Fails if a kill alone does the same harm as the full disk. */
+  async #tryKillsAround(point: string, { moment }: State, { anomaly }: Failure): Promise<Tried> {
+    try {
+      for (const state of killsAround(moment, this.#recording)) {
+        const { failure } = await checkState(this.#run, this.#recording, state);
+        if (failure?.anomaly.name === anomaly.name) return await this.#explain(point, state, failure);
+      }
+    } catch (error) {
+      // The full disk was real, so its failure is reported even if no time is left.
+      if (!(error instanceof OutOfTime)) throw error;
+    }
+    return passed;
+  }
+
   async #report(point: string, cause: string, real: RealTry): Promise<Tried> {
     const failure = real.failure as Failure;
     const known = this.causes.has(cause) ? cause : this.#knownCauseOf(failure);
     if (known !== undefined) return sameCause(known);
     const finding = await reportReal(this.#run, real, { id: cause, point });
-    this.causes.add(cause);
+    this.causes.set(cause, finding.name);
     if (failure.exitMessage !== undefined) this.#causesByExitMessage.set(failure.exitMessage, cause);
     return { holds: true, outcome: 'FAIL', because: finding.because, finding };
   }
 
-  #knownCauseOf = ({ exitMessage }: Failure): string | undefined =>
-    exitMessage && this.#causesByExitMessage.get(exitMessage);
+  #knownCauseOf({ anomaly, exitMessage, followsOwnKill }: Failure): string | undefined {
+    // Each try kills the store right after an answer.
+    if (followsOwnKill && this.causes.get(earlyAnswer) === anomaly.name) return earlyAnswer;
+    return exitMessage && this.#causesByExitMessage.get(exitMessage);
+  }
 
   #suspect(point: string, { anomaly }: Failure): void {
     this.#open = { kind: 'suspicion', point, because: `${anomaly.because} The test ended before it was confirmed.` };
   }
 
   #noteRefusal(point: string, { moment }: Pick<State, 'moment'>, { anomaly }: Failure): void {
-    this.#note({ kind: isInFirstStart(moment) ? 'first-start' : 'refusal', point, because: anomaly.because });
-  }
-
-  /** Keeps one example of each kind and cause. */
-  #note(remark: Remark): void {
-    const key = `${remark.kind} ${remark.cause}`;
-    if (!this.#remarks.has(key)) this.#remarks.set(key, remark);
+    this.#remarks.push({ kind: isInFirstStart(moment) ? 'first-start' : 'refusal', point, because: anomaly.because });
   }
 }
 
-const sameCause = (cause: string): Tried => ({
-  holds: true,
-  outcome: 'FAIL',
-  because: `it has the same cause as the finding ${cause}`,
-});
+const sameCauseAs = (cause: string): string => `it has the same cause as the finding ${cause}`;
+
+const sameCause = (cause: string): Tried => ({ holds: true, outcome: 'FAIL', because: sameCauseAs(cause) });

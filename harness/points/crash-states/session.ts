@@ -28,6 +28,8 @@ export interface Failure {
   readonly kind: 'wrong' | 'exited' | 'timed-out';
   /** What it printed before an exit, without numbers such as times. */
   readonly exitMessage?: string;
+  /** It showed only after the try's own kill, which may be its cause instead of the state. */
+  readonly followsOwnKill?: boolean;
 }
 
 /** A fault after which the node is started again. */

@@ -141,9 +141,11 @@ export interface StoreRequests extends StoreDisk {
   awaitPort(port: number, limitMs: number): Promise<boolean>;
   /** Resolves to the exit code, or to undefined if the node still runs. Rejects if its recording has failed. */
   awaitExit(limitMs: number): Promise<number | undefined>;
+  /** After an exit: writes a line to both stdout and stderr. */
+  print(line: string): Promise<void>;
   /** An archive is in Base64. */
   pack(disk: Disk): Promise<string>;
-  unpack(archive: string): Promise<Disk>;
+  unpack(archive: string): Promise<Disk | undefined>;
 }
 
 export type AgentRequest =

@@ -12,7 +12,7 @@ import type { Secrets } from '../../../core/secrets/secrets.ts';
 import { createRestartPolicy, policyOf } from '../../common/restart-policy.ts';
 import { type Engine, reasonOf } from '../engine/engine.ts';
 import type { ResourceLimits } from '../engine/resources.ts';
-import { type Attachment, createOutput } from './output.ts';
+import { type Attachment, createOutput, type Output } from './output.ts';
 import { publishedPorts } from './ports.ts';
 
 export interface ContainerNode {
@@ -49,6 +49,7 @@ export interface ContainerNode {
   lastOutput(): string;
   /** Leaves the lines so far out of `lastOutput`. */
   forgetOutput(): void;
+  readonly awaitMark: Output['awaitMark'];
   /** The number of lines that the container has written. */
   lines(): number;
   readonly secrets: Secrets;
@@ -194,6 +195,7 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
     },
     lastOutput: output.summary,
     forgetOutput: output.forget,
+    awaitMark: output.awaitMark,
     lines: output.count,
     secrets: listener.secrets,
     redact: parts.redact,

@@ -23,6 +23,8 @@ export interface Output {
   summary(): string;
   /** Leaves the lines so far out of the summary. */
   forget(): void;
+  /** Resolves when this line has come on both stdout and stderr, and so all before it. The line itself is not logged. */
+  awaitMark(line: string): Promise<void>;
   count(): number;
 }
 
@@ -40,11 +42,16 @@ export function createOutput(
 ): Output {
   let count = 0;
   let last: string[] = [];
+  let mark: { readonly line: string; missing: number; resolve(): void } | undefined;
   return {
     summary: () => lastOutputOf(last),
     forget() {
       last = [];
     },
+    awaitMark: (line) =>
+      new Promise((resolve) => {
+        mark = { line, missing: 2, resolve };
+      }),
     count: () => count,
     async attach(container) {
       const stream = await container.attach({ stream: true, stdout: true, stderr: true });
@@ -56,6 +63,11 @@ export function createOutput(
       follow(stdout, createLineSplitter(listener.line, maxNoteLength));
       for (const input of [stdout, stderr]) {
         const splitter = createLineSplitter((text) => {
+          if (mark !== undefined && text.trimEnd() === mark.line) {
+            mark.missing--;
+            if (mark.missing === 0) mark.resolve();
+            return;
+          }
           const redacted = redact(text);
           count++;
           last = [...last.slice(1 - recentLineCount), redacted];

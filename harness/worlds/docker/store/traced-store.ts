@@ -20,8 +20,9 @@ import { readinessOf } from './readiness.ts';
 /** The longest wait of one request, so that an interruption is noticed. */
 const pollMs = 250;
 const defaultStopSeconds = 10;
-/** The output of a process comes another way than the news of its exit. */
-const outputDelayMs = 30;
+const outputMark = 'pitchpole: the command has exited';
+/** The mark is lost if the container is gone, or the command has left its output full and non-blocking. */
+const markTimeoutMs = 5000;
 
 export function createTracedStore(
   options: WorldOptions,
@@ -79,7 +80,10 @@ export function createTracedStore(
     async exit() {
       const code = await remote('awaitExit')(0);
       if (code === undefined) return undefined;
-      await sleep(outputDelayMs);
+      // The output of a process comes another way than the news of its exit.
+      const marked = node.awaitMark(outputMark);
+      await remote('print')(outputMark);
+      await Promise.race([marked, sleep(markTimeoutMs, undefined, { ref: false })]);
       const restarts = setting.restart?.on === 'exit' || (setting.restart?.on === 'failure' && code !== 0);
       return { code, lastOutput: node.lastOutput(), restarts };
     },

@@ -35,6 +35,11 @@ syscall($SYS_dup3, fileno $orders_of_agent, $ORDERS_DESCRIPTOR, $O_CLOEXEC);
 syscall($SYS_dup3, fileno $reports_for_agent, $REPORTS_DESCRIPTOR, $O_CLOEXEC);
 
 while (my $order = <$orders>) {
+  if ($order =~ /^print (.*)/) {
+    syswrite STDOUT, "\n$1\n";
+    syswrite STDERR, "\n$1\n";
+    next;
+  }
   my $child = fork // die "fork: $!\n";
   if ($child == 0) {
     skip_syncs() if $order eq "start-without-syncs\n";

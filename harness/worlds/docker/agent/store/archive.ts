@@ -3,6 +3,7 @@
  * user's own data. `inherited.json` says where those belong, and a replay takes them from its own data folder.
  */
 
+import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { execa } from 'execa';
@@ -41,18 +42,21 @@ export async function pack({ names, files }: Disk, pages: Pages, lastInherited: 
     diskOf(Object.fromEntries(written), (file) => part(file, false)),
     pages,
   );
-  writeFileSync(`${scratch}/${manifest}`, JSON.stringify(diskOf(names, (file) => part(file, true))));
+  const inherited = diskOf(names, (file) => part(file, true));
+  writeFileSync(`${scratch}/${manifest}`, JSON.stringify({ ...inherited, checksum: checksumOf(inherited, pages) }));
   const options = ['--create', '--sparse', '--numeric-owner', '--directory', scratch];
   const { stdout } = await execa('tar', [...options, 'data', manifest], { encoding: 'buffer' });
   return gzipSync(stdout).toString('base64');
 }
 
-export async function unpack(archive: string, pages: Pages): Promise<Disk> {
+/** Resolves to undefined if this run lacks the inherited pages. */
+export async function unpack(archive: string, pages: Pages): Promise<Disk | undefined> {
   emptyScratch();
   await execa('tar', ['--extract', '--directory', scratch], { input: gunzipSync(Buffer.from(archive, 'base64')) });
-  const inherited: Disk = JSON.parse(
+  const inherited: Disk & { readonly checksum: string } = JSON.parse(
     new Folder(scratch).withFile(`./${manifest}`, (file) => readFileSync(file, 'utf8')),
   );
+  if (inherited.checksum !== checksumOf(inherited, pages)) return undefined;
   const written = new Mirror(new Folder(scratch, 'data'), pages).disk();
   return diskOf(inherited.names, (file) => {
     const own = written.names[pathOfFile(inherited.names, file) as string]?.file;
@@ -61,6 +65,15 @@ export async function unpack(archive: string, pages: Pages): Promise<Disk> {
       inherited.files[file] as Content,
     );
   });
+}
+
+/** Short, so that it does not give away a file that has only a password. */
+function checksumOf({ files }: Disk, pages: Pages): string {
+  const hash = createHash('sha256');
+  for (const [, content] of numbered(files)) {
+    for (const [, id] of numbered(content.pages)) hash.update(pages.bytesOf(id));
+  }
+  return hash.digest('hex').slice(0, 4);
 }
 
 function emptyScratch(): void {

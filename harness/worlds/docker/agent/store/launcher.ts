@@ -52,6 +52,11 @@ export class Launcher {
     await this.#next('started');
   }
 
+  print(line: string): void {
+    assert(this.exitCode !== undefined, 'the launcher takes no order while the command runs');
+    writeSync(this.#orders, `print ${line}\n`);
+  }
+
   signal(name: NodeJS.Signals): void {
     const innermostId = new RegExp(`^NSpid:.*\\s${this.#child}$`, 'm');
     for (const pid of this.#others()) {

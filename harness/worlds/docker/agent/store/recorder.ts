@@ -1,25 +1,26 @@
 /** Records what traced processes do to their data folder. It lets one call through at a time, so the trace has one order. */
+import { constants } from 'node:os';
 import {
   type Changes,
+  callsOnNames,
   type FileId,
   type FileOperation,
   type FileTrace,
   filesIn,
   numbered,
   pathOfFile,
+  recordedCalls,
 } from '../../../../core/disks/disk.ts';
-import { type Aim, isAimedAt } from '../../../../core/disks/traced-store.ts';
+import { type Aim, bytesOf, isAimedAt } from '../../../../core/disks/traced-store.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { pathIn } from '../tracer/decode.ts';
 import type { FileCall, Observer } from '../tracer/tracer.ts';
 import type { Mirror } from './mirror.ts';
 
-const onNames = ['open', 'mkdir', 'link', 'rename', 'remove', 'chmod', 'truncate'] as const;
-
 type Seen = Omit<FileOperation, 'at'>;
 
 export class Recorder implements Observer {
-  readonly kinds = [...onNames, 'write', 'allocate', 'sync', 'sync-all', 'map', 'send'] as const;
+  readonly kinds = [...recordedCalls, 'map'] as const;
   readonly mirror: Mirror;
   hasReachedAim = false;
   /** Why the recording has ended early. */
@@ -30,6 +31,7 @@ export class Recorder implements Observer {
   readonly #mapped = new Set<FileId>();
   #turn: Promise<void> = Promise.resolve();
   #isFrozen = false;
+  #hasFilledDisk = false;
   /** Its `occurrence` counts down. */
   #aim: Aim | undefined;
 
@@ -100,7 +102,7 @@ export class Recorder implements Observer {
     // A send may block, so it is not awaited.
     if (kind === 'send') return this.#add({ kind, path: '.' });
     if (kind === 'sync' || kind === 'sync-all') return this.#recordSync(call, kind);
-    const onName = onNames.find((other) => other === kind);
+    const onName = callsOnNames.find((other) => other === kind);
     if (onName !== undefined) {
       await call.perform();
       return this.#lookAtNames(onName);
@@ -117,14 +119,16 @@ export class Recorder implements Observer {
     const aim = this.#aim?.occurrence === 1 && isAimedAt(this.#aim, write) ? this.#aim : undefined;
     if (aim?.fillsDisk) {
       await this.#fillDisk();
+      this.#hasFilledDisk = true;
       this.#aim = undefined;
       this.hasReachedAim = true;
     }
     const endsAt = aim?.endsAt;
     const isCut = endsAt !== undefined && range !== undefined && range.from < endsAt && endsAt < range.to;
-    await (isCut ? call.performPart(endsAt - range.from) : call.perform());
+    const result = await (isCut ? call.performPart(endsAt - range.from) : call.perform());
     const changes = this.mirror.lookAtFile(file, range);
-    if (hasChanges(changes)) this.#add({ ...write, ...changes });
+    const written = this.#hasFilledDisk ? writtenIfRefused(result, bytesOf(write)) : undefined;
+    if (hasChanges(changes) || written !== undefined) this.#add({ ...write, ...changes, ...defined({ written }) });
     if (call.isSynced) this.#add({ ...write, kind: 'sync' });
   }
 
@@ -181,6 +185,12 @@ export class Recorder implements Observer {
     this.hasReachedAim = true;
     this.#isFrozen = true;
   }
+}
+
+function writtenIfRefused(result: number | undefined, wanted: number | undefined): number | undefined {
+  if (result === -constants.errno.ENOSPC) return 0;
+  if (result === undefined || wanted === undefined) return undefined;
+  return 0 <= result && result < wanted ? result : undefined;
 }
 
 const hasChanges = ({ files }: Changes): boolean => files !== undefined;

@@ -62,6 +62,8 @@ class Store implements StoreRequests {
     return this.#launcher.exitCode;
   }
 
+  print = async (line: string): Promise<void> => this.#launcher.print(line);
+
   signal = async (name: NodeJS.Signals): Promise<void> => this.#launcher.signal(name);
 
   async kill(): Promise<void> {
@@ -127,7 +129,7 @@ class Store implements StoreRequests {
 
   pack = (disk: Disk): Promise<string> => pack(disk, this.#pages, this.#lastInitialPage);
 
-  unpack = (archive: string): Promise<Disk> => unpack(archive, this.#pages);
+  unpack = (archive: string): Promise<Disk | undefined> => unpack(archive, this.#pages);
 
   #hasExited = (): boolean => this.#launcher.exitCode !== undefined;
 

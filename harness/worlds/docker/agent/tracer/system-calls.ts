@@ -1,22 +1,8 @@
 /** The system calls of x86-64 that act on files. */
+import type { RecordedCall } from '../../../../core/disks/disk.ts';
 
-/** `write-back` starts to store data, but promises nothing. `send` is a write to a socket. */
-export type CallKind =
-  | 'write'
-  | 'truncate'
-  | 'allocate'
-  | 'open'
-  | 'mkdir'
-  | 'link'
-  | 'rename'
-  | 'remove'
-  | 'chmod'
-  | 'sync'
-  | 'sync-all'
-  | 'write-back'
-  | 'map'
-  | 'close'
-  | 'send';
+/** `write-back` starts to store data, but promises nothing. */
+export type CallKind = RecordedCall | 'write-back' | 'map' | 'close';
 
 /** The optional fields are positions among the arguments. */
 export interface SystemCall {
