@@ -29,8 +29,7 @@ test.each([
   ['writes-late', 'kill/answer', ['write/write:singles+answer/kill', 'writeMany/write:batches+answer/kill']],
 ])('the bug %s is the one finding %s at %j', async (BUG, id, points) => {
   const flags = points.flatMap((point) => ['--point', point]);
-  // With this seed, the disk fills after the first row of a batch.
-  const { text, anomalies } = await crashStates({ BUG }, '--seed', '3', ...flags);
+  const { text, anomalies } = await crashStates({ BUG }, '--seed', '1', ...flags);
   expect(text).toContain('2 failed');
   expect(anomalies).toMatchObject([{ id }]);
 });

@@ -55,6 +55,15 @@ it('a store that survives only a kill gets no power loss', async () => {
   expect(points.map(({ fault }) => fault).sort()).toEqual(['disk-full', 'kill', 'torn-kill']);
 });
 
+it('the disk is also filled at the last write of a point', async () => {
+  const recording = record((trace) => {
+    for (let page = 0; page < 20; page++) trace.write('./log', page);
+  });
+  const full = (await pointsOf(recording)).find(({ fault }) => fault === 'disk-full');
+  expect(full?.states).toHaveLength(2);
+  expect(full?.states[1]?.moment).toBe(recording.moments.at(-1));
+});
+
 it('random temporary names do not change the IDs of the points', async () => {
   const ids = idsOf(await pointsOf(record(replace('./tmpxqzw'), replace('./tmpk3j_a'))));
   expect(idsOf(await pointsOf(record(replace('./tmp9hhbv'), replace('./tmpuuiop'))))).toEqual(ids);

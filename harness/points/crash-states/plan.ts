@@ -70,11 +70,10 @@ export async function plan(
     };
   }
   const groups = groupsOf(random.shuffle([...distinct.states(), ...fullDisks]), (state) => infoOf(state).id);
-  // A full disk needs a run of its own, so it gets one state for each point.
   const points = groups.map(
     (states): StatePoint => ({
       ...infoOf(states[0]),
-      states: isCrashState(states[0]) ? diverseFirst(states, recording) : [states[0]],
+      states: isCrashState(states[0]) ? diverseFirst(states, recording) : anyAndLast(states),
     }),
   );
   return inOrder(random.shuffle(points));
@@ -123,6 +122,12 @@ function takesSpace({ operation: { kind, file } }: Moment, cache: PageCache): bo
   if (file === undefined || (kind !== 'write' && kind !== 'allocate')) return false;
   const { previous, current } = cache.file(file);
   return Math.ceil(current.size / pageSize) > Math.ceil(previous.size / pageSize);
+}
+
+/** A full disk needs a run of its own, so a point gets only two. Its last write finds the most work half done. */
+function anyAndLast(states: StatePoint['states']): StatePoint['states'] {
+  const last = states.reduce((latest, state) => (state.moment.count > latest.moment.count ? state : latest));
+  return last === states[0] ? [last] : [states[0], last];
 }
 
 /** A store with one file has few points. A header, a write that grows the file and the last one before a sync still differ. */
