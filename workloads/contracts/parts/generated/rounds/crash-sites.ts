@@ -8,6 +8,8 @@ import { milliseconds, seconds } from '../../../../../harness/core/model/define.
 import type { InjectedFault, StepControls } from '../../../../../harness/core/model/steps.ts';
 import type { JsonObject } from '../../../../../harness/core/model/types.ts';
 import { assert } from '../../../../../harness/core/util/errors.ts';
+import { isOk } from '../../history.ts';
+import { calledIn } from '../../rows/timeline.ts';
 import { alongside } from '../background.ts';
 import { timeUpTo } from '../draws.ts';
 import type { Episode, RoundKind } from '../episode.ts';
@@ -19,7 +21,8 @@ import { SiteLedger, type Situation } from './site-ledger.ts';
 const shares = {
   /** Another thread may soon save what was acknowledged during the hold. */
   untilAcknowledged: 0.5,
-  crashesAgain: 0.5,
+  /** A start has many sites, which must wait until the others have been tried. */
+  crashesAgain: { atFirst: 0.3, later: 0.75 },
 };
 const times = {
   /** With less, a crash would find little new data to harm. */
@@ -29,9 +32,11 @@ const times = {
   arming: milliseconds(5),
   /** A hook may answer before its work is done. */
   afterHook: milliseconds(200),
-  afterStart: milliseconds(500),
+  afterStart: milliseconds(300),
   longestHold: milliseconds(500),
 } as const;
+/** In times `reactsWithin`. A follower may never serve. */
+const longestCatchUp = 4;
 /** After this many sites that did not come, a round goes on with a plain crash. */
 const attemptsPerRound = 3;
 
@@ -114,10 +119,9 @@ async function playRound(search: Search, episode: Episode): Promise<void> {
   const round: Round = { search, episode, target, nemeses: nemesesOf(episode, crashes), watch, calls: [] };
   // No hooks are called at random, since their file operations would pass for those of the load.
   await alongside(episode, clientsAt(episode, generation, generation.rate), async () => {
-    const crash = await crashWhileRunning(round);
+    let crash: InjectedFault | undefined = await crashWhileRunning(round);
     await episode.sleep(timeUpTo(random, 2 * generation.reactsWithin));
-    const secondCrash = await recover(round, crash, random.chance(shares.crashesAgain));
-    if (secondCrash !== undefined) await recover(round, secondCrash, false);
+    while (crash !== undefined) crash = await recover(round, crash);
     await watch.stop();
     await Promise.all(round.calls);
   });
@@ -155,14 +159,21 @@ function hookPhases({ search, episode, target, calls }: Round): Phase[] {
 }
 
 /** Resolves to the next crash, if there is one. */
-async function recover(round: Round, crash: InjectedFault, mayCrash: boolean): Promise<InjectedFault | undefined> {
+async function recover(round: Round, crash: InjectedFault): Promise<InjectedFault | undefined> {
   const { search, episode, target } = round;
   const afterStart = search.generation.replicas === undefined ? 'just after a start' : 'while catching up';
   const phases: Phase[] = [
     { target, activity: 'during a start', perform: crash.heal },
-    { target, activity: afterStart, perform: () => episode.sleep(times.afterStart) },
+    { target, activity: afterStart, perform: () => awaitService(round) },
   ];
-  const trapped = mayCrash ? search.ledger.takeTurn(phases, episode.faultRandom) : undefined;
+  const isOnlyRecoveryLeft = search.ledger.hasLeftOnly(
+    target,
+    phases.map(({ activity }) => activity),
+  );
+  const share = isOnlyRecoveryLeft ? shares.crashesAgain.later : shares.crashesAgain.atFirst;
+  const known = phases.filter((phase) => search.ledger.hasSitesIn(phase));
+  const mayCrash = episode.faultRandom.chance(share) && known.length > 0;
+  const trapped = mayCrash ? search.ledger.takeTurn(known, episode.faultRandom) : undefined;
   for (const phase of phases) {
     const next = await (phase === trapped ? crashAtNext(round, phase) : observe(round, phase));
     if (next === undefined) continue;
@@ -171,6 +182,18 @@ async function recover(round: Round, crash: InjectedFault, mayCrash: boolean): P
     return next;
   }
   return undefined;
+}
+
+/** A node may answer its inspection long before it has recovered and rejoined. */
+async function awaitService({ search, episode, target }: Round): Promise<void> {
+  const { clientNodes, now, soFar } = episode;
+  const from = now();
+  const restarted = clientNodes.filter((node) => target === 'all' || node === target);
+  await episode.within(longestCatchUp * search.generation.reactsWithin, () => {
+    const served = calledIn(soFar().operations, { from, to: now() }).filter(isOk);
+    return served.length > 0 && restarted.every((node) => served.some((operation) => operation.node === node));
+  });
+  await episode.sleep(times.afterStart);
 }
 
 async function crashAtNext(round: Round, phase: Phase): Promise<InjectedFault | undefined> {

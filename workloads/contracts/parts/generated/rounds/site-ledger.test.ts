@@ -56,7 +56,9 @@ it('goes on after a site that does not come, and keeps it as untried', () => {
   expect(ledger.coverage()).toEqual({ tried: 1, seen: 2 });
 });
 
-it('does not wait at one node for the site of another', () => {
+it('waits at one node for the site of another only if they have one in common', () => {
+  const replicas = ledgerOf([load, { a: 900, b: 1 }], [{ ...load, target: 'n2' }, { a: 900 }]);
+  expect(replicas.choose({ ...load, target: 'n2' }, createRandom(1))?.name).toBe('b');
   expect(ledgerOf([load, { a: 1 }]).choose({ ...load, target: 'n2' }, createRandom(1))).toBeUndefined();
 });
 
@@ -66,4 +68,13 @@ it('looks for the sites of an activity at each target before it repeats a site',
   crash(ledger, 1, 1);
   for (const target of ['n2', 'n3']) ledger.takeTurn([{ ...hook, target }], random);
   expect(ledger.takeTurn([load, hook], random)).toBe(hook);
+});
+
+it('knows when only one activity has untried sites', () => {
+  const ledger = ledgerOf([load, { a: 1 }], [hook, { b: 1 }]);
+  expect(ledger.hasLeftOnly('n1', ['hook'])).toBe(false);
+  ledger.count(load, 'a', 'crashes');
+  expect(ledger.hasLeftOnly('n1', ['hook'])).toBe(true);
+  ledger.count(hook, 'b', 'misses');
+  expect(ledger.hasLeftOnly('n1', ['hook'])).toBe(false);
 });

@@ -91,8 +91,18 @@ export class SiteLedger {
     return this.#entriesOf(situation).filter(({ crashes, misses }) => crashes === 0 && misses > 0);
   }
 
+  /** Whether the target has sites that were never waited for, and all of them belong to these activities. */
+  hasLeftOnly(target: string, activities: readonly string[]): boolean {
+    const left = this.#entriesAt(target).filter((entry) => attemptsAt(entry) === 0);
+    return left.length > 0 && left.every(({ activity }) => activities.includes(activity));
+  }
+
   hasSites(target: string): boolean {
-    return [...this.#entries.values()].some(({ targets }) => targets.has(target));
+    return this.#entriesAt(target).length > 0;
+  }
+
+  hasSitesIn(situation: Situation): boolean {
+    return this.#entriesOf(situation).length > 0;
   }
 
   coverage(): { readonly tried: number; readonly seen: number } {
@@ -104,7 +114,14 @@ export class SiteLedger {
   }
 
   #entriesOf({ target, activity }: Situation): Entry[] {
-    return [...this.#entries.values()].filter((entry) => entry.activity === activity && entry.targets.has(target));
+    return this.#entriesAt(target).filter((entry) => entry.activity === activity);
+  }
+
+  /** Targets that have a site in common run the same program, so each may reach the sites of the other. */
+  #entriesAt(target: string): Entry[] {
+    const all = [...this.#entries.values()];
+    const alike = new Set(all.filter(({ targets }) => targets.has(target)).flatMap(({ targets }) => [...targets]));
+    return all.filter(({ targets }) => [...targets].some((other) => alike.has(other)));
   }
 }
 
