@@ -56,7 +56,9 @@ export default defineConfig({
   test: {
     reporters,
     expect,
-    testTimeout: 30_000,
+    // These only end a test that hangs. A slow host must not fail one.
+    testTimeout: 300_000,
+    hookTimeout: 300_000,
     // By default, Vitest leaves one core idle, which is half of a two-core machine.
     maxWorkers: '100%',
     // Simulated runs make much short-lived garbage. A larger young generation saves about a tenth of their time.

@@ -56,7 +56,10 @@ function createMockCluster(setup: MockOptions, log: string[]) {
         grudges.push(fault.grudge);
         return active('cut');
       case 'hold':
-        return active(`hold ${[...fault.grudge.keys()].join(' ')}`);
+        return active(`hold ${[...fault.grudge.keys()].join(' ')}`).then((held) => ({
+          ...held,
+          release: async (from, to) => void log.push(`release ${from}>${to}`),
+        }));
       case 'clock':
         return active(`bend ${fault.node} ${fault.offset}`);
       case 'drift':

@@ -19,7 +19,7 @@ import {
   type SelectedPattern,
   testNamed,
 } from '../../controller/lookup.ts';
-import { flagsOf, overridesOf, resolveSettings } from '../../controller/options/options.ts';
+import { flagsOf, overridesOf, type ResolvedSettings, resolveSettings } from '../../controller/options/options.ts';
 import {
   refuseCompose,
   refuseInapplicable,
@@ -108,13 +108,7 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   const nodes = origin.nodes ?? overrides.nodes;
   const [chosen] = onImage([{ target: origin.target, pattern }], settings.image, { nodes }) as [SelectedPattern];
   refuseWorld(stored === undefined ? inChosenWorld(chosen, resolved) : chosen, world);
-  // A replay accepts the flags of the load for every kind of test.
-  refuseInapplicable([testSubject(chosen, world)], resolved, ['image', 'allowSuiteFailure']);
-  refuseInapplicable([worldSubject(world)], resolved, ['build']);
-  warnOfIgnored(context, [testSubject(chosen, world)], resolved);
-  refuseUnknownSettings(chosen.target, changes.set);
-  refuseNemeses(settings, project);
-  refuseWorkload(settings, [chosen], project);
+  refuseOptions(context, project, chosen, world, resolved);
   const log = (text: string): void => context.stderr.write(`${text}\n`);
   const simulation = isSimulatedService(chosen, world)
     ? await prepareServices(context, { chosen: [chosen], nodes })
@@ -214,6 +208,23 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   );
   // A buggy variant that is inconclusive has not failed as expected.
   return mustPass(test) || result.interrupted ? exitCode : Number(finding.outcome !== 'PASS');
+}
+
+function refuseOptions(
+  context: Context,
+  project: Project,
+  chosen: SelectedPattern,
+  world: WorldKind,
+  resolved: ResolvedSettings,
+): void {
+  const { settings } = resolved;
+  // A replay accepts the flags of the load for every kind of test.
+  refuseInapplicable([testSubject(chosen, world)], resolved, ['image', 'allowSuiteFailure']);
+  refuseInapplicable([worldSubject(world)], resolved, ['build']);
+  warnOfIgnored(context, [testSubject(chosen, world)], resolved);
+  refuseUnknownSettings(chosen.target, overridesOf(settings).set);
+  refuseNemeses(settings, project);
+  refuseWorkload(settings, [chosen], project);
 }
 
 /** The arguments that select this run: its history file and any other world, or its pattern and seed. */

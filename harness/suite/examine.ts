@@ -32,6 +32,8 @@ export interface ExamineOptions extends NamedTest {
   tick(test: NamedTest['test'], runs: number): void;
   /** Reports the current activity. @param isStep it is worth a line in a log */
   doing(what: string, isStep?: boolean): void;
+  /** Reports how far a slow run has come. */
+  heartbeat(doing: string): void;
 }
 
 /**

@@ -23,7 +23,7 @@ describe('a mistake is refused by name', () => {
     [{ stableleader: true }, 'no option `stableleader`'],
     [{ client: undefined }, '`client.read`'],
     [{ client: httpClient({ read: client.read }) }, '`client.write`'],
-    [{ client: { ...client, cas: client.read } }, 'no option `cas`'],
+    [{ client: { ...client, swap: client.read } }, 'no option `swap`'],
     [{ hooks: { snapshot: '/snapshot' } }, '`hooks.snapshot`'],
     [{ hookTimeout: 30 }, 'has 30 as `hookTimeout`'],
     [{ hooks: { leave: client.read } }, 'no `join`'],

@@ -31,6 +31,7 @@ export const networkChecks: Readonly<Partial<Record<Capability, Check>>> = {
   },
 
   async hold(testbed) {
+    await expectSlices(testbed);
     const before = await inspect(testbed, 'n2');
     const active = await expectInjected(testbed.cluster.inject({ kind: 'hold', grudge: fromFirst }));
     await testbed.pass(200);
@@ -178,3 +179,21 @@ const fromFirst = new Map<NodeId, readonly NodeId[]>([
   ['n2', ['n1']],
   ['n3', ['n1']],
 ]);
+
+/** A hold at the receiver delivers a part of one link, and nothing of another. */
+const expectSlices: Check = async (testbed) => {
+  const grudge = new Map([['n3', ['n1', 'n2']]]);
+  const active = await expectInjected(testbed.cluster.inject({ kind: 'hold', grudge, isAtReceiver: true }));
+  async function counts(): Promise<[number, number]> {
+    await testbed.pass(100);
+    const { received } = await inspect(testbed, 'n3');
+    return [received.n1?.count ?? 0, received.n2?.count ?? 0];
+  }
+  const [first, second] = await counts();
+  expect(await counts()).toEqual([first, second]);
+  await active.release?.('n1', 'n3', 50 * ms);
+  await expect.poll(async () => (await counts())[0]).toBeGreaterThan(first);
+  expect((await counts())[1]).toBe(second);
+  await heal(active);
+  await testbed.pass(500);
+};

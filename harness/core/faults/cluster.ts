@@ -238,6 +238,8 @@ export interface Cluster extends ClusterMethods {
    * `undefined` if the node writes nothing for 2 s.
    */
   tearWrite(node: NodeId): Promise<ActiveFault | undefined>;
+  /** Syncs the data folders, as the kernel does by itself after about 30 s. Only present for containers. */
+  syncDisks?(nodes: readonly NodeId[]): Promise<void>;
   /** Watches and intercepts the calls between nodes and helpers. Only present if this run records calls. */
   readonly calls?: Calls;
   /** The stubs of outside providers, with the requests that they have received. Only present if the service has any. */

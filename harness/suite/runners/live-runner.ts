@@ -6,6 +6,7 @@
  */
 
 import { whyNoSituation } from '../../core/measure/situation.ts';
+import { milliseconds } from '../../core/model/define.ts';
 import type { RunResult } from '../../core/model/finding.ts';
 import type { WorldKind } from '../../core/model/types.ts';
 import { measured, type Verdict, valid } from '../../core/model/verdict.ts';
@@ -37,7 +38,7 @@ export function createLiveRunner(options: LiveOptions): SearchingRunner {
     attemptLive(
       options,
       plan,
-      () => untilSituation(() => runLive(options, plan, repetition), options.signal),
+      () => untilSituation(() => runLive(options, plan, repetition), options),
       (error) => isUsageError(error, overrides),
     );
 
@@ -95,13 +96,22 @@ export async function attemptLive<Result>(
 
 const maxAttempts = 3;
 
-/** Repeats a run whose steps missed their situation, and says so. A run with a violation or any other doubt is never repeated. */
-async function untilSituation(run: () => Promise<RunResult>, signal: AbortSignal): Promise<RunResult> {
+/**
+ * Repeats a run whose steps missed their situation, and says so. A run with a violation or any other doubt is never repeated, and
+ * neither is one that has used up half of `--duration`.
+ */
+async function untilSituation(
+  run: () => Promise<RunResult>,
+  { signal, overrides, test }: LiveOptions,
+): Promise<RunResult> {
+  const duration = test.scenario.steps?.hasEpisodes ? overrides.duration : undefined;
+  const startedAt = performance.now();
+  const isLate = (): boolean => duration !== undefined && milliseconds(performance.now() - startedAt) > duration / 2;
   const earlier: Verdict[] = [];
   for (let attempt = 1; ; attempt++) {
     const result = await run();
     const why = result.vacuous && whyNoSituation(result.verdicts);
-    if (!why || attempt === maxAttempts || signal.aborted)
+    if (!why || attempt === maxAttempts || signal.aborted || isLate())
       return { ...result, verdicts: [...result.verdicts, ...earlier] };
     earlier.push(measured(valid(`attempt-${attempt}`, `In attempt ${attempt}, ${why}.`)));
   }
@@ -121,6 +131,7 @@ function runLive(options: LiveOptions, { seed, schedule }: Planned, repetition: 
       seed,
       registries,
       signal,
+      heartbeat: (text) => options.heartbeat(`${runLabel(options, seed)}: ${text}`),
       stopEarly: overrides.stopEarly ?? false,
       ...defined({ createWorld, schedule }),
       messages: world === 'process',

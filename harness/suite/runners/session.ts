@@ -34,8 +34,6 @@ export interface SimOptions extends ExamineOptions {
   progress(): TestProgress;
   /** Called after each batch. */
   save(update: Partial<TestProgress>): void;
-  /** Reports how far a slow task has come. */
-  heartbeat(doing: string): void;
   /** Reports a failure before its finding is complete. */
   announce(failure: string, at?: SuiteProgress['at']): void;
 }

@@ -181,6 +181,9 @@ async function perform(request: AgentRequest): Promise<Omit<AgentReply, 'id'>> {
       return { evidence: await faults.powerCut(request.node, request.folder) };
     case 'await-release':
       return { evidence: await faults.awaitRelease(request.node) };
+    case 'sync-disk':
+      await faults.syncDisk(request.node, request.folder);
+      return {};
     case 'await-write':
       return { evidence: await faults.awaitWrite(request.node, request.folder) };
     case 'tear-write':

@@ -88,7 +88,7 @@ export function createCluster(parts: ClusterParts): Cluster {
   const ask = (id: NodeId, body: Json, timeout: Nanos): Promise<Reply> =>
     post(nodeOf(id), '/request', body, timeout / 1e6);
 
-  const { faults, restart, tearWrite } = processFaults(parts, injector, inspect, active, limits);
+  const { faults, restart, syncDisks, tearWrite } = processFaults(parts, injector, inspect, active, limits);
   const table: FaultTable = {
     ...faults,
     ...networkFaults(parts, injector, active),
@@ -129,6 +129,7 @@ export function createCluster(parts: ClusterParts): Cluster {
     inject,
     ...methodsOf(inject),
     restart,
+    syncDisks,
     tearWrite,
     ...crashTraps(parts, injector, inject),
     ...(membership === undefined

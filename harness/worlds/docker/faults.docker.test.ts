@@ -158,7 +158,8 @@ test('a clock fault moves the wall clock by the offset and leaves the monotonic 
 
 test('a power cut loses what was not synced and keeps what was', async () => {
   await world.answer('n2', { verb: 'append', sync: true });
-  const { count } = await world.answer<{ count: number }>('n2', { verb: 'append', sync: true });
+  const { count } = await world.answer<{ count: number }>('n2', { verb: 'append', sync: false });
+  await world.cluster.syncDisks?.(['n2']);
   for (let lost = 0; lost < 5; lost++) await world.answer('n2', { verb: 'append', sync: false });
   expect(await world.state('n2')).toMatchObject({ count: count + 5 });
   const active = await world.cluster.inject({ kind: 'power', nodes: ['n2'] });

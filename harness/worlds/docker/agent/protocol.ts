@@ -209,6 +209,8 @@ export type AgentRequest =
   | { readonly do: 'power-cut'; readonly node: NodeId; readonly folder: string }
   /** Waits until the disk can be mounted afresh. Send after `power-cut` or `tear-write`, once the container has exited. */
   | { readonly do: 'await-release'; readonly node: NodeId }
+  /** Syncs the node's dedicated disk, if it has one and is running. */
+  | { readonly do: 'sync-disk'; readonly node: NodeId; readonly folder: string }
   /** Waits up to 2 s for the node to write to a file. */
   | { readonly do: 'await-write'; readonly node: NodeId; readonly folder: string }
   /** Cuts the power between a write and its sync. */

@@ -19,7 +19,7 @@ export function processFaults(
   inspect: (id: NodeId, timeoutMs: number) => Promise<Inspection | undefined>,
   active: { readonly cuts: number },
   limits: Limits,
-): { readonly faults: ProcessFaults } & Pick<Cluster, 'restart' | 'tearWrite'> {
+): { readonly faults: ProcessFaults } & Required<Pick<Cluster, 'restart' | 'syncDisks' | 'tearWrite'>> {
   const { agent, folderOf } = parts;
   const { downCounts, pauseCounts, serialized, revive, bringUp, takeDown } = createLifecycle(
     parts,
@@ -112,6 +112,10 @@ export function processFaults(
       const evidence = join(await Promise.all(restarted));
       parts.acted();
       return evidence;
+    },
+    async syncDisks(nodes) {
+      const withData = nodes.filter((id) => nodeOf(id).setting.dataFolder !== undefined);
+      await Promise.all(withData.map((id) => agent.ask({ do: 'sync-disk', node: id, folder: folderOf(id) })));
     },
     async tearWrite(id) {
       if (!hasData(injector, id)) return undefined;

@@ -1,7 +1,9 @@
 /** A Docker world of toy nodes for the container tests, with access to its history and a request helper. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { createRecorder } from '../../../core/history/history.ts';
+import { currentRevision } from '../../../core/model/revision.ts';
 import type { Reply } from '../../../core/model/target.ts';
 import type { HistoryHeader, Json, NodeEvent, NodeId } from '../../../core/model/types.ts';
 import { createDockerWorld, type DockerOptions, type DockerWorld } from '../world.ts';
@@ -31,6 +33,7 @@ export async function createToyWorld(nodes: number, options: DockerOptions = {})
   const roles = toy.roles(nodes);
   const header: HistoryHeader = {
     pitchpole: 1,
+    revision: currentRevision,
     target: toy.name,
     world: 'docker',
     seed: 1,

@@ -15,6 +15,8 @@ import { disruptionsOf, isUpdate, meetsHealthyGroup, nodesLostTo, type Period, p
 
 interface Outage extends Interval {
   readonly operations: readonly number[];
+  /** False if the faults changed before a write was acknowledged. */
+  readonly hasEnded: boolean;
 }
 
 /** How long to wait for a leader: ten elections, and time to reconnect. */
@@ -54,12 +56,15 @@ export const failoverTime = (given: Given<Promises>): Checker =>
     atMost: given.promises.failoverWithin,
     unit: 'time',
     anomaly: 'slow-failover',
-    isReached: () => true,
+    isReached: (history) => failoversOf(history, given).some(({ hasEnded }) => hasEnded),
     measure: (history) => failoversOf(history, given),
   });
 
 /** The promise covers the loss of the leader, but not the time that other nodes take to restart or to reconnect. */
-function failoversOf(history: History, { promises: { electionTimeout }, service }: Given<Promises>): Measurement[] {
+function failoversOf(
+  history: History,
+  { promises: { electionTimeout }, service }: Given<Promises>,
+): (Measurement & Outage)[] {
   const disruptions = disruptionsOf(history);
   return periodsOf(history, service.clientNodes).flatMap((period) => {
     const [loss] = period.faults;
@@ -102,6 +107,7 @@ function outagesIn(history: History, period: Period): Outage[] {
     return {
       from: first.calledAt,
       to: proven,
+      hasEnded: position < acknowledgements.length,
       operations: [...new Set([first, ...lastAtEach])].map(({ index }) => index),
     };
   });

@@ -44,7 +44,7 @@ function kindsOf(controls: StepControls, generation: Generation): RoundKind[] {
 }
 
 async function generateEpisodes(controls: StepControls, generation: Generation): Promise<string> {
-  const { now, note, soFar, faultRandom } = controls;
+  const { cluster, now, note, soFar, faultRandom } = controls;
   const { replicas, reactsWithin, verify } = generation;
   const { duration: given, episode: repeated } = soFar().header.changed ?? {};
   const end = now() + (given ?? (repeated === undefined ? controls.duration : repetitionTime));
@@ -58,6 +58,8 @@ async function generateEpisodes(controls: StepControls, generation: Generation):
     return hasViolation();
   }
 
+  // A cluster that does not survive a power cut in its first seconds would end each run there. The scripts test that.
+  if (replicas !== undefined) await cluster.syncDisks?.(cluster.nodes);
   await playBurst(controls, generation);
   let isViolated = await review();
   let position = 0;

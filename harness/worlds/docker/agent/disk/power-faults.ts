@@ -1,4 +1,5 @@
 /** Power cuts and torn writes on a node's dedicated disk. */
+import { execa } from 'execa';
 import type { Evidence, NodeId } from '../../../../core/model/types.ts';
 import type { AgentContext } from '../context.ts';
 import type { ProcessControl } from '../process-control.ts';
@@ -12,6 +13,7 @@ import { type FileSnapshots, restorePrefix, snapshotRecentFiles, waitForWrite } 
 export interface PowerFaults {
   powerCut(node: NodeId, folder: string): Promise<Evidence>;
   awaitRelease(node: NodeId): Promise<Evidence>;
+  syncDisk(node: NodeId, folder: string): Promise<void>;
   awaitWrite(node: NodeId, folder: string): Promise<Evidence>;
   tearWrite(node: NodeId, folder: string): Promise<Evidence>;
   tornWrite(node: NodeId, folder: string): Promise<Evidence>;
@@ -47,6 +49,11 @@ export function createPowerFaults(context: AgentContext, processes: ProcessContr
         took,
         how: took ? 'its disk is unmounted' : `the disk of ${node} is still mounted elsewhere on the host`,
       };
+    },
+    async syncDisk(node, folder) {
+      const pid = await pidOf(node);
+      if (pid === undefined || deviceOf(context, node) === undefined) return;
+      await unlessGone(pid, () => execa('sync', ['--file-system', `/proc/${pid}/root${folder}`]));
     },
     async awaitWrite(node, folder) {
       const pid = await pidOf(node);

@@ -19,6 +19,8 @@ import { clientsAt } from '../load.ts';
 import { SiteLedger, type Situation } from './site-ledger.ts';
 
 const shares = {
+  /** Only the leader acknowledges writes, so it gets more than its turn. */
+  leader: 0.3,
   /** Another thread may soon save what was acknowledged during the hold. */
   untilAcknowledged: 0.5,
   /** A start has many sites, which must wait until the others have been tried. */
@@ -113,7 +115,9 @@ const targetsOf = ({ crashes, watched, ledger }: Search): string[] =>
 async function playRound(search: Search, episode: Episode): Promise<void> {
   const { generation, crashes } = search;
   const { cluster, faultRandom: random } = episode;
-  const target = random.pick(targetsOf(search));
+  const targets = targetsOf(search);
+  const leader = targets.find((node) => node === episode.leader());
+  const target = leader !== undefined && random.chance(shares.leader) ? leader : random.pick(targets);
   assert(cluster.watchSites !== undefined, 'this world has no crash sites');
   const watch = await cluster.watchSites(target === 'all' ? cluster.nodes : [target]);
   const round: Round = { search, episode, target, nemeses: nemesesOf(episode, crashes), watch, calls: [] };

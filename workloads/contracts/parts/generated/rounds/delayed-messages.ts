@@ -3,7 +3,7 @@
  * link ahead of another, and is asked for the newest write before each.
  */
 import type { StepControls } from '../../../../../harness/core/model/steps.ts';
-import type { Nanos, Operation } from '../../../../../harness/core/model/types.ts';
+import type { Nanos, NodeId } from '../../../../../harness/core/model/types.ts';
 import { alongside } from '../background.ts';
 import { timeUpTo } from '../draws.ts';
 import type { Episode, RoundKind } from '../episode.ts';
@@ -12,12 +12,14 @@ import { awaitMajority, type Replicas } from '../generation.ts';
 const shares = { leader: 0.9, paused: 0.85 };
 const slices = 16;
 const maxEarlySlices = 4;
+/** On a busy host, a fault takes much longer than its slices. */
+const maxOpenReads = 2 * slices;
 /** In parts of `reactsWithin`. All slices together must take less than the node needs to notice its isolation. */
 const times = { betweenSlices: 1 / 60, longestSlice: 1 / 5, beforePause: 1 / 10, betweenRounds: 1 / 3 };
 
 export const delayedMessages = (controls: StepControls, replicas: Replicas, reactsWithin: Nanos): RoundKind => ({
   name: 'delayed messages',
-  weight: 1,
+  weight: 2,
   overlaps: true,
   whyNot: () => controls.cluster.cannot.get('hold'),
   play: (episode) =>
@@ -40,24 +42,40 @@ async function playRound(episode: Episode, replicas: Replicas, reactsWithin: Nan
   );
 
   const interval = times.betweenSlices * reactsWithin;
-  const drip = await inject('drip', {
+  const options = {
     target,
     slices,
     earlySlices: random.int(0, maxEarlySlices),
     everyMs: Math.ceil(interval / 1e6),
     sliceMs: Math.ceil((times.longestSlice * reactsWithin) / 1e6),
-  });
+  };
+  const drip = await whileReading(episode, replicas, replicas.readers, interval, () => inject('drip', options));
   await sleep(timeUpTo(random, times.beforePause * reactsWithin));
   const pause = isPaused ? await inject('pause', { target }) : undefined;
   await replicas.tryWrite(nodes.filter((node) => node !== target));
   await pause?.heal();
 
   const reader = replicas.readers.includes(target) ? target : random.pick(replicas.readers);
-  const reads: Promise<Operation>[] = [];
-  async function startRead(): Promise<void> {
-    // On a busy host, the heal takes much longer than its slices.
-    if (reads.length < 2 * slices) reads.push(replicas.readNewest(reader));
+  await whileReading(episode, replicas, [reader], interval, drip.heal);
+}
+
+/** Keeps starting reads without waiting for their answers. The ordinary clients soon hang. */
+async function whileReading<Result>(
+  episode: Episode,
+  replicas: Replicas,
+  readers: readonly NodeId[],
+  interval: Nanos,
+  work: () => Promise<Result>,
+): Promise<Result> {
+  let open = 0;
+  async function read(reader: NodeId): Promise<void> {
+    open++;
+    await replicas.readNewest(reader);
+    open--;
   }
-  await startRead();
-  await alongside(episode, [{ pause: () => interval, perform: startRead }], drip.heal);
+  async function startReads(): Promise<void> {
+    if (open < maxOpenReads) for (const reader of readers) void read(reader);
+  }
+  await startReads();
+  return alongside(episode, [{ pause: () => interval, perform: startReads }], work);
 }
