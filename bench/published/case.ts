@@ -16,7 +16,7 @@ const failures = z
 
 const fields = z.strictObject({
   KIND: z.enum(['npm', 'pip', 'go', 'maven', 'cargo']),
-  /** The folder in `kit` with the service's source, if several cases share it. */
+  /** The folder with the service's source, relative to `kit`, if it is shared. */
   SERVER: z.string().optional(),
   AFFECTED: packages,
   /** Empty while the bug is open. */

@@ -54,8 +54,8 @@ export function install(
       const platform = ['--python-version', '3.11', ...(FROM_SOURCE ? ['--no-deps'] : ['--only-binary', ':all:'])];
       run('python3', '-m', 'pip', 'install', '--target', 'site', ...platform, ...packages);
     } else if (KIND === 'maven') {
-      for (const artifact of packages)
-        run('mvn', '-B', 'dependency:copy', `-Dartifact=${artifact}`, '-DoutputDirectory=jars');
+      writeFileSync(join(app, 'pom.xml'), mavenProject(packages));
+      run('mvn', '-B', 'dependency:copy', '-DoutputDirectory=jars');
     } else if (KIND === 'cargo') {
       writeFileSync(join(app, 'Cargo.toml'), cargoManifest);
       run('cargo', 'add', ...packages);
@@ -80,4 +80,21 @@ export function install(
     run('javac', '-nowarn', '-cp', 'jars/*', ...readdirSync(app).filter((file) => file.endsWith('.java')));
   }
   return { app, project };
+}
+
+/** Lists the jars to copy, so that Maven starts only once. Each is given as `group:artifact:version`. */
+function mavenProject(packages: readonly string[]): string {
+  const items = packages.map((coordinates) => {
+    const [group, artifact, version] = coordinates.split(':');
+    return `<artifactItem><groupId>${group}</groupId><artifactId>${artifact}</artifactId><version>${version}</version></artifactItem>`;
+  });
+  return `<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>bench</groupId><artifactId>server</artifactId><version>0</version>
+  <build><plugins><plugin>
+    <artifactId>maven-dependency-plugin</artifactId>
+    <configuration><artifactItems>${items.join('')}</artifactItems></configuration>
+  </plugin></plugins></build>
+</project>
+`;
 }

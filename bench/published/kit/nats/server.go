@@ -1,4 +1,5 @@
 // A NATS server with one stream of three replicas, served over HTTP. The arguments are this node and all nodes.
+// NATS_CONFIG may name a file with more settings. Direct gets are off, so only the leader of the stream answers a read.
 package main
 
 import (
@@ -28,7 +29,8 @@ func createStream(js nats.JetStreamContext) {
 	}
 	for ; ; time.Sleep(200 * time.Millisecond) {
 		if _, err := js.AddStream(&nats.StreamConfig{Name: "records", Replicas: 3}); err == nil {
-			orExit(os.Create("/data/created"))
+			orExit(0, orExit(os.Create("/data/created")).Sync())
+			orExit(0, orExit(os.Open("/data")).Sync())
 			return
 		}
 	}
@@ -39,11 +41,15 @@ func main() {
 	for _, node := range os.Args[2:] {
 		options.Routes = append(options.Routes, server.RoutesFromStr("nats://"+node+":6222")...)
 	}
+	if file := os.Getenv("NATS_CONFIG"); file != "" {
+		orExit(0, options.ProcessConfigFile(file))
+	}
 	broker := orExit(server.NewServer(options))
 	broker.ConfigureLogger()
 	go broker.Start()
 	broker.ReadyForConnections(time.Minute)
-	js := orExit(orExit(nats.Connect(nats.DefaultURL)).JetStream(nats.MaxWait(time.Second)))
+	connection := orExit(nats.Connect(nats.DefaultURL))
+	js := orExit(connection.JetStream(nats.MaxWait(time.Second)))
 	if os.Args[1] == os.Args[2] {
 		createStream(js)
 	}
@@ -58,8 +64,12 @@ func main() {
 	})
 	serveJSON("GET /records/{from}", func(r *http.Request) (any, error) {
 		from, _ := strconv.ParseUint(r.PathValue("from"), 10, 64)
+		info, err := js.StreamInfo("records")
+		if err != nil {
+			return nil, err
+		}
 		page := []record{}
-		for offset := max(from, 1); len(page) < pageSize; offset++ {
+		for offset := max(from, info.State.FirstSeq, 1); len(page) < pageSize; offset++ {
 			message, err := js.GetMsg("records", offset)
 			if errors.Is(err, nats.ErrMsgNotFound) {
 				break
@@ -70,6 +80,23 @@ func main() {
 			page = append(page, record{offset, string(message.Data)})
 		}
 		return page, nil
+	})
+	serveJSON("POST /trim/{before}", func(r *http.Request) (any, error) {
+		before, err := strconv.ParseUint(r.PathValue("before"), 10, 64)
+		if err != nil || before <= 1 { // a purge with the sequence 0 would remove everything
+			return nil, err
+		}
+		request := orExit(json.Marshal(server.JSApiStreamPurgeRequest{Sequence: before}))
+		reply, err := connection.Request("$JS.API.STREAM.PURGE.records", request, time.Second)
+		if err != nil {
+			return nil, err
+		}
+		var purged server.JSApiStreamPurgeResponse
+		orExit(0, json.Unmarshal(reply.Data, &purged))
+		return nil, purged.ToError()
+	})
+	serveJSON("GET /status", func(*http.Request) (any, error) {
+		return map[string]bool{"leads": broker.JetStreamIsStreamLeader(server.DEFAULT_GLOBAL_ACCOUNT, "records")}, nil
 	})
 	log.Fatal(http.ListenAndServe(":8080", nil))
 }
