@@ -40,7 +40,6 @@ export const generated: ScenarioDefinition<Promises> = {
     duration: 0,
     nemeses: [
       ...nemesesOfReplicas,
-      'slow',
       'crash-point',
       ...survivedCrashes(given.promises),
       ...(given.promises.toleratesClockJumps ? ['clock'] : []),

@@ -20,7 +20,7 @@ export const generated = scenario({
   name: 'generated',
   about:
     'Thousands of reads, writes and deletes meet moves and slow links. If the data survives a kill, each node is also cut off, paused and crashed, and shards meet overlapping outages, delayed messages, and crashes during moves and at file operations.',
-  nemeses: ['slow', ...nemesesOfReplicas, 'crashes', 'crash-point'],
+  nemeses: [...nemesesOfReplicas, 'crashes', 'crash-point'],
   duration: () => 0,
   steps(shards, first) {
     const { promises, has, clientNodes, now, soFar } = shards;

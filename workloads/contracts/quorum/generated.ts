@@ -26,7 +26,6 @@ export const generated = scenario({
     'Thousands of reads, writes and deletes meet single faults, overlapping outages, delayed messages and crashes at file operations. `repair` is called at random, and all nodes are compared after each episode.',
   nemeses: (promises) => [
     ...nemesesOfReplicas,
-    'slow',
     'crash-point',
     ...survivedCrashes(promises),
     ...(promises.toleratesClockSkew ? ['clock'] : []),

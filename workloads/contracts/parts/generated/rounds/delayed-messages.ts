@@ -2,20 +2,22 @@
  * A node, mostly the leader, is left behind with messages in flight, and the others go on. It then gets those messages in slices, one
  * link ahead of another, and is asked for the newest write before each.
  */
-import type { StepControls } from '../../../../../harness/core/model/steps.ts';
+import type { InjectedFault, StepControls } from '../../../../../harness/core/model/steps.ts';
 import type { Nanos, NodeId } from '../../../../../harness/core/model/types.ts';
 import { alongside } from '../background.ts';
 import { timeUpTo } from '../draws.ts';
 import type { Episode, RoundKind } from '../episode.ts';
 import { awaitMajority, type Replicas } from '../generation.ts';
 
-const shares = { leader: 0.9, paused: 0.85 };
+const shares = { leader: 0.9, paused: 0.85, episodesWithSlowLinks: 0.85 };
 const slices = 16;
 const maxEarlySlices = 4;
 /** On a busy host, a fault takes much longer than its slices. */
 const maxOpenReads = 2 * slices;
 /** In parts of `reactsWithin`. All slices together must take less than the node needs to notice its isolation. */
 const times = { betweenSlices: 1 / 60, longestSlice: 1 / 5, beforePause: 1 / 10, betweenRounds: 1 / 3 };
+/** In parts of `reactsWithin`. None of them disturbs a leader. */
+const linkDelays = [1 / 50, 1 / 30, 1 / 20];
 
 export const delayedMessages = (controls: StepControls, replicas: Replicas, reactsWithin: Nanos): RoundKind => ({
   name: 'delayed messages',
@@ -24,10 +26,22 @@ export const delayedMessages = (controls: StepControls, replicas: Replicas, reac
   whyNot: () => controls.cluster.cannot.get('hold'),
   play: (episode) =>
     episode.withLoad(async () => {
+      const slow = await slowLinks(episode, reactsWithin);
       do await playRound(episode, replicas, reactsWithin);
       while (!episode.isOver());
+      await slow?.heal();
     }),
 });
+
+/** On fast links, few messages are in flight when the hold begins, and TCP soon stops sending and merges the later ones. */
+async function slowLinks(
+  { tryInject, setUpRandom: random }: Episode,
+  reactsWithin: Nanos,
+): Promise<InjectedFault | undefined> {
+  if (!random.chance(shares.episodesWithSlowLinks)) return undefined;
+  const delay = random.pick(linkDelays) * reactsWithin;
+  return tryInject('slow', { target: 'all', meanMs: Math.ceil(delay / 1e6), jitterMs: 0 });
+}
 
 async function playRound(episode: Episode, replicas: Replicas, reactsWithin: Nanos): Promise<void> {
   const { faultRandom: random, sleep, inject } = episode;
