@@ -23,6 +23,7 @@ const seconds: Readonly<Record<string, number>> = {
   'guides/search': 130,
   'guides/simulate-a-node-service': 35,
   'guides/test-a-configuration': 60,
+  'guides/test-a-cluster': 600,
   'guides/test-a-mechanism': 200,
   'guides/test-a-store': 90,
   'guides/test-an-application': 120,

@@ -322,6 +322,23 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
     { command: 'docker build -t db .' },
     { command: 'npx pitchpole run db/crash-states', shows: /PASS.* states tried/ },
   ],
+  'test-a-cluster.md': [
+    { command: 'cp node_modules/pitchpole/examples/etcd/* .' },
+    { command: 'sh build.sh 3.5.21' },
+    {
+      command: 'npx pitchpole run kv/generated --seed 1 --duration 15m',
+      exit: 1,
+      shows: /Stale read.*\(delayed messages\).* --episode \d+/s,
+    },
+    { command: 'npx pitchpole replay kv/generated --seed 1 --episode 3', exit: 1, shows: /Stale read/ },
+    { command: 'sh build.sh 3.5.36' },
+    {
+      command: 'npx pitchpole replay kv/generated --seed 1 --episode 3 --duration 5m',
+      narrow: '--duration 30s',
+      shows: /episode 3 was played \d+ times? without a violation.*PASS \(partial\)/s,
+    },
+  ],
+
   'test-a-mechanism.md': [
     { command: 'cp node_modules/pitchpole/examples/raft/app/* .' },
     { command: 'docker build -t kv .' },

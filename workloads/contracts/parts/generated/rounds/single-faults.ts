@@ -46,7 +46,9 @@ export function singleFaults({ faults, reactsWithin, verify }: Generation): Roun
     coverage() {
       const played = new Set([...turns.keys()].map(({ kind }) => kind));
       const left = new Set(faults.map(({ kind }) => kind).filter((kind) => !played.has(kind)));
-      return left.size === 0 ? undefined : `single faults left to other seeds: ${[...left].join(', ')}`;
+      return left.size === 0 || played.size === 0
+        ? undefined
+        : `single faults left to other seeds: ${[...left].join(', ')}`;
     },
   };
 }
