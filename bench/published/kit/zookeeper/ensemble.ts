@@ -3,8 +3,10 @@ import { consensus, defineService, type Target } from 'pitchpole';
 import { java } from '../containers.ts';
 import { registers } from '../registers.ts';
 
+// The first snapshot is not synced, and a server that loses it in a power cut starts only with `snapshot.trust.empty`.
+// That is safe here, because no log is ever purged.
 const command = `/jre/bin/java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx256m -Dzookeeper.snapCount=5000
-  -cp /app/jars/*:/app Server`;
+  -Dzookeeper.snapshot.trust.empty=true -cp /app/jars/*:/app Server`;
 
 export const ensemble: Target = defineService({
   name: 'service',
