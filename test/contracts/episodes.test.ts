@@ -60,7 +60,7 @@ describe('a run of the default length', () => {
   });
 
   it('repeats one of its episodes, and says how often', async () => {
-    const repeated = await run({ episode: 3, duration: seconds(14) });
+    const repeated = await run({ episode: 3, duration: seconds(20) });
     const { kind } = episodesOf(result.history)[2] ?? {};
     expect(episodesOf(repeated.history).map((episode) => episode.kind)).toEqual([kind, kind]);
     expect(untestedOf(repeated.verdicts)).toEqual([expect.stringContaining('episode 3 was played 2 times')]);

@@ -5,7 +5,7 @@ import {
   fail,
   fault,
   follows,
-  type historyOf,
+  historyOf,
   leads,
   ok,
 } from '../../../checkers/lib/history.fixture.ts';
@@ -15,6 +15,7 @@ import { createRandom } from '../../../harness/core/util/random.ts';
 import { answerAt, givenOf, problemsOf, seeds, threeNodes, trafficOf, writeAt } from '../parts/rows/rows.fixture.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
+import { failoverTime } from './rules/outages.ts';
 
 const promises: Promises = { electionTimeout: seconds(0.5), survives: 'kill' };
 const check = (parts: Parameters<typeof historyOf>[0], more: Partial<Promises> = {}): string[] =>
@@ -81,6 +82,21 @@ describe('a group that refuses writes while n1 is cut off', () => {
     const faults = [fault('crash-point', ['n1'], 10, 100_000, { options: { by: 'kill' }, trap: { setAt: 0 } })];
     const parts = { ...refusing(['n2', 'n3'], 10), faults, events: [event('n1', 'killed', killedAt)] };
     expect(check(parts, { failoverWithin: seconds(5) })).toEqual(anomalies);
+  });
+
+  it.each([
+    ['just after the last refusal', [3100], ['4500ms']],
+    ['long after it', [9000], []],
+    ['never', [], []],
+  ])('proposes a time only if it is known: a write succeeds %s', (_, times, proposals) => {
+    const { faults, operations } = refusing(['n2', 'n3'], 4);
+    const history = historyOf({
+      faults,
+      operations: [...operations, ...times.map((at) => writeAt(at, 3, 'n2'))],
+      observations: [leads('n1', 1, 0), leads('n1', 1, 1)],
+    });
+    const { unpromised = [] } = failoverTime(givenOf(promises)).check(history);
+    expect(unpromised.map(({ value }) => value)).toEqual(proposals);
   });
 
   it('passes if a node that may lead was not asked', () => {

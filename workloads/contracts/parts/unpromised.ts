@@ -6,7 +6,7 @@ import { HarnessError } from '../../../harness/core/util/errors.ts';
 import type { Candidate, ContractDefinition, Given } from './definition.ts';
 
 /** A time that was measured once is exceeded on another day. */
-const headroom = 1.5;
+export const headroom = 1.5;
 
 /** A rule from `limit` proposes its measurement as the promise. This drops a proposal that the contract would refuse. */
 export const withValidProposal = <Promises>(

@@ -1,4 +1,5 @@
 /** For how long a connected majority acknowledged nothing, although each of its nodes got writes. */
+
 import { breaches } from '../../../../checkers/lib/breaches.ts';
 import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import type { Interval } from '../../../../harness/core/measure/phases.ts';
@@ -10,13 +11,14 @@ import { endOf, endOfHold, isOk, successesOf } from '../../parts/history.ts';
 import { limit, type Measurement, noiseOf } from '../../parts/limits.ts';
 import { recoveryTime } from '../../parts/restarts.ts';
 import { calledIn, leaderAt, mayMeetRecovery, overlaps } from '../../parts/rows/timeline.ts';
+import { headroom } from '../../parts/unpromised.ts';
 import type { Promises } from '../options.ts';
 import { disruptionsOf, isUpdate, meetsHealthyGroup, nodesLostTo, type Period, periodsOf } from './periods.ts';
 
 interface Outage extends Interval {
   readonly operations: readonly number[];
-  /** False if the faults changed before a write was acknowledged. */
-  readonly hasEnded: boolean;
+  /** When a write was acknowledged again. `to` is earlier if no writes were sent. Undefined if the faults changed first. */
+  readonly endedBy: Nanos | undefined;
 }
 
 /** How long to wait for a leader: ten elections, and time to reconnect. */
@@ -56,7 +58,12 @@ export const failoverTime = (given: Given<Promises>): Checker =>
     atMost: given.promises.failoverWithin,
     unit: 'time',
     anomaly: 'slow-failover',
-    isReached: (history) => failoversOf(history, given).some(({ hasEnded }) => hasEnded),
+    isReached(history, value) {
+      const upperBounds = failoversOf(history, given).flatMap((failover) =>
+        failover.endedBy === undefined ? [] : failover.value + failover.endedBy - failover.to,
+      );
+      return upperBounds.length > 0 && upperBounds.every((bound) => bound <= headroom * value);
+    },
     measure: (history) => failoversOf(history, given),
   });
 
@@ -107,7 +114,7 @@ function outagesIn(history: History, period: Period): Outage[] {
     return {
       from: first.calledAt,
       to: proven,
-      hasEnded: position < acknowledgements.length,
+      endedBy: acknowledgements[position],
       operations: [...new Set([first, ...lastAtEach])].map(({ index }) => index),
     };
   });
