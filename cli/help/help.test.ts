@@ -43,7 +43,7 @@ describe('--help', () => {
   });
 
   it('says which flags a kind of test refuses', async () => {
-    expect(await output('help run --all')).toMatch(/Tests of points.*\n +--concurrency, --duration/);
+    expect(await output('help run --all')).toMatch(/Tests of points.*crash-states.*\n +--concurrency, --duration/);
   });
 
   it.each(['buggy', 'flawed'])('`--variant %s` selects the buggy variant', async (name) => {

@@ -4,7 +4,7 @@ import { programSettings, type Scope, settingsNotFor } from '../../controller/op
 import type { HelpTable } from './command.ts';
 
 const titles: Readonly<Record<Scope, string>> = {
-  points: 'Tests of points: `races`, `all-or-nothing`, `crash-points`, and a command after `--`',
+  points: 'Tests of points: `races`, `all-or-nothing`, `crash-points`, `crash-states`, and `-- <command>`',
   'written-points': 'Tests of points without a test suite',
   contract: 'The scenarios of `implements` (the pattern `generated` does take --duration)',
   load: 'Tests under load: the other tests of a service, and most built-in patterns',

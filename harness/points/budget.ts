@@ -1,7 +1,7 @@
 /** Ends whatever a run is doing when its time budget runs out. */
 
 import type { Calls } from '../core/faults/cluster.ts';
-import { formatDuration } from '../core/measure/format.ts';
+import { counted, formatDuration } from '../core/measure/format.ts';
 import { seconds } from '../core/model/define.ts';
 import type { Controls } from '../core/model/driver.ts';
 import type { Evidence, Nanos } from '../core/model/types.ts';
@@ -69,24 +69,30 @@ export function withSuiteLimit(
 interface Times {
   readonly budget: Nanos;
   readonly elapsed: Nanos;
-  /** Since the first point began. */
+  /** Since the first point began, without the time that the budget does not count. */
   readonly onPoints: Nanos | undefined;
 }
 
-/** Says that the budget ran out, and what the remaining points would take. */
+/** How far a test has come. */
+export interface Tally {
+  readonly unit: 'point' | 'state';
+  readonly tried: number;
+  readonly left: number;
+}
+
+/** Says that the budget ran out, and what the rest would take. */
 export function budgetNote(
   { budget, elapsed, onPoints }: Times,
-  tried: number,
-  left: number,
+  { unit, tried, left }: Tally,
   hasUnplanned: boolean,
 ): string {
   const start = `The time budget of ${formatDuration(budget)} ran out`;
   if (onPoints === undefined) return `${start} before the first point: raise --budget to try the points`;
   if (left <= 0 || tried === 0)
-    return `${start} before all points were planned and tried: raise --budget to try the rest`;
+    return `${start} before all ${unit}s were planned and tried: raise --budget to try the rest`;
   const rest = (onPoints * left) / tried;
   const minutes = Math.ceil((elapsed + rest) / seconds(60));
   const shards = Math.ceil(1 + left / tried);
-  const estimate = `The remaining ${left === 1 ? 'point' : `${left} points`} would take about ${Math.ceil(rest / seconds(60))} min`;
+  const estimate = `The remaining ${left === 1 ? unit : counted(left, unit)} would take about ${Math.ceil(rest / seconds(60))} min`;
   return `${start}. ${estimate}: run ${hasUnplanned ? 'these' : 'all'} with --budget ${minutes}m, or in parts with --shard 1/${shards} and so on`;
 }

@@ -5,7 +5,7 @@ import type { Nanos } from '../core/model/types.ts';
 import type { Anomaly } from '../core/model/verdict.ts';
 import type { ExploreOptions, PointInfo, PointResult, Sweep, Unconfirmed } from '../core/test/points.ts';
 import { defined } from '../core/util/defined.ts';
-import { budgetNote } from './budget.ts';
+import { budgetNote, type Tally } from './budget.ts';
 import { isWrongData } from './check/findings.ts';
 import type { Progress } from './execute/executor.ts';
 import type { Account } from './report/account.ts';
@@ -27,6 +27,7 @@ export class Ledger implements Supervisor {
   readonly postponed = new Map<string, PointTest['stages']>();
   readonly #options: ExploreOptions;
   readonly #actions: readonly string[] | undefined;
+  readonly #tally: () => Tally;
   readonly #results = new Map<string, PointResult>();
   readonly #notes: string[] = [];
   readonly #announced = new Set<string | undefined>();
@@ -49,7 +50,14 @@ export class Ledger implements Supervisor {
   /** Set when the budget has run out. */
   #budgetNote: string | undefined;
 
-  constructor(options: ExploreOptions, actions: readonly string[] | undefined, isShortened: boolean) {
+  /** @param tally for a test that tries a point many times */
+  constructor(
+    options: ExploreOptions,
+    actions: readonly string[] | undefined,
+    isShortened: boolean,
+    tally?: () => Tally,
+  ) {
+    this.#tally = tally ?? this.#tallyOfPoints;
     this.#actions = actions;
     this.#options = options;
     this.#isShortened = isShortened;
@@ -295,16 +303,20 @@ export class Ledger implements Supervisor {
     return hasTime;
   }
 
+  #tallyOfPoints = (): Tally => {
+    const tried = [...this.#results.values()].filter((result) => result.milliseconds !== undefined).length;
+    return { unit: 'point', tried, left: this.#total() - tried };
+  };
+
   #runOut(): void {
     const { test = 0, points } = this.#startedAt;
-    const tried = [...this.#results.values()].filter((result) => result.milliseconds !== undefined).length;
     const times = {
       budget: this.#options.budget ?? 0,
       elapsed: since(test),
-      onPoints: points === undefined ? undefined : since(points),
+      onPoints: points === undefined ? undefined : since(points) - this.timeOffBudget,
     };
     this.#isShortened = true;
-    this.#budgetNote = budgetNote(times, tried, this.#total() - tried, this.#hasUnplanned);
+    this.#budgetNote = budgetNote(times, this.#tally(), this.#hasUnplanned);
   }
 }
 

@@ -148,7 +148,7 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/targets/mechanisms/consensus/consensus': 50,
   'containers/test/compatibility/flags/exit-codes': 30,
   'containers/test/compatibility/output': 60,
-  'containers/test/crash-states/pattern': 230,
+  'containers/test/crash-states/pattern': 270,
   'containers/test/crash-states/real-disks': 30,
   'containers/test/contracts/cli': 30,
   'containers/test/contracts/own-programs': 20,

@@ -34,6 +34,18 @@ test.each([
   expect(anomalies).toMatchObject([{ id }]);
 });
 
+test('two causes with the same exit message each keep their name', async () => {
+  const points = ['--point', 'write/truncate:singles/kill', '--point', 'writeMany/truncate:batches/kill'];
+  const { text, anomalies } = await crashStates({ BUG: 'rewrites-markers' }, ...points);
+  expect(anomalies.map(({ id }) => id).sort(), text).toEqual(['kill/write:batches', 'kill/write:singles']);
+});
+
+test('when the budget runs out, the estimate counts the states that are left', async () => {
+  const { text } = await crashStates({}, '--budget', '20s');
+  const [, tried, all] = /(\d+) of (\d+) states tried/.exec(text) ?? [];
+  expect(text).toContain(`The remaining ${Number(all) - Number(tried)} states would take`);
+});
+
 test('a failure that later operations hide on a real file system is repeated at its cause', async () => {
   const { text, anomalies } = await crashStates({ BUG: 'syncs-at-start' }, '--point', 'start/mkdir:runN/power-names');
   expect(anomalies, text).toMatchObject([{ id: 'power/write:log' }]);

@@ -14,6 +14,10 @@ if (BUG === 'never-starts') {
   process.exit(2);
 }
 if (DB_PASSWORD !== undefined) fs.writeFileSync('/data/settings', DB_PASSWORD, { flush: true });
+if (BUG === 'rewrites-markers') {
+  const markers = ['/data/singles', '/data/batches'].filter((marker) => fs.existsSync(marker));
+  if (markers.some((marker) => fs.statSync(marker).size === 0)) throw new Error('a file is empty');
+}
 
 const file = fs.openSync(path, 'a+');
 const text = fs.readFileSync(path, 'utf8');
@@ -44,10 +48,12 @@ function save(changes) {
 }
 
 function change(changes) {
+  const marker = Object.keys(changes).length > 1 ? '/data/batches' : '/data/singles';
+  if (BUG === 'rewrites-markers') fs.writeFileSync(marker, '.');
   if (BUG === 'splits-batches') {
     for (const [key, value] of Object.entries(changes)) save({ [key]: value });
   } else if (BUG === 'writes-late') {
-    fs.appendFileSync(Object.keys(changes).length > 1 ? '/data/batches' : '/data/singles', '.');
+    fs.appendFileSync(marker, '.');
     setImmediate(() => save(changes));
   } else {
     save(changes);

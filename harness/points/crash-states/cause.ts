@@ -74,8 +74,23 @@ export function createCauseSearch(
     };
   }
 
+  /** If the store answers early, a try's own kill can fail any state, which must not give the finding its name. */
+  async function causeOfOwnKill(original: Failure): Promise<Cause | undefined> {
+    const direct = { ...original, followsOwnKill: false };
+    for (const answer of lastAnswers(recording)) {
+      const position = moments.indexOf(answer);
+      const hasFailed = await fails(position, kill, direct);
+      if (!hasFailed || results.get(keyOf(answer, kill))?.anomaly.name !== original.anomaly.name) continue;
+      const cause = await causeAt(position, kill, direct);
+      if (cause.name === earlyAnswer) return cause;
+    }
+    return undefined;
+  }
+
   return async ({ moment, crash }, failure) => {
     results.set(keyOf(moment, crash), failure);
+    const ofOwnKill = failure.followsOwnKill ? await causeOfOwnKill(failure) : undefined;
+    if (ofOwnKill !== undefined) return ofOwnKill;
     const position = moments.indexOf(moment);
     for (const [at, simpler] of simplerThan(position, crash)) {
       const hasFailed = await fails(at, simpler, failure);
@@ -101,6 +116,12 @@ export function killsAround(write: Moment, { moments }: Recording): CrashState[]
     .filter((moment) => moment !== undefined)
     .filter((moment) => !isInFirstStart(moment))
     .map((moment) => ({ moment, crash: kill }));
+}
+
+/** Those to a small write and to a large one, as each try makes before its kill. */
+function lastAnswers({ moments, steps }: Recording): Moment[] {
+  const answers = moments.filter(({ operation }) => operation.kind === 'send');
+  return ['add', 'add-large'].flatMap((move) => answers.findLast(({ step }) => steps[step]?.move === move) ?? []);
 }
 
 /** Requests share the code that writes a file. A start, a stop or a hook is one piece of work on many files. */

@@ -67,7 +67,8 @@ export async function check(run: StoreRun, { history, crashedAt, outage }: Past,
   const failure = early ?? (await killAndRead(session, small));
   const checked = { history: session.soFar() };
   if (failure === undefined) return checked;
-  return mayRefuse && failure.kind !== 'wrong' ? { ...checked, refusal: failure } : { ...checked, failure };
+  const isRefusal = failure.kind !== 'wrong' && !failure.servesDamagedData;
+  return mayRefuse && isRefusal ? { ...checked, refusal: failure } : { ...checked, failure };
 }
 
 async function killAndRead(session: Session, client: StoreClient): Promise<Failure | undefined> {

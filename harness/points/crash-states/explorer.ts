@@ -14,7 +14,7 @@ import {
 import { assert, errorMessage, HarnessError, Refusal } from '../../core/util/errors.ts';
 import type { Store } from '../../service/contracts/store.ts';
 import { suggestion } from '../../service/mistakes.ts';
-import { OutOfTime, withinBudget } from '../budget.ts';
+import { OutOfTime, type Tally, withinBudget } from '../budget.ts';
 import { Ledger } from '../ledger.ts';
 import { noSuchPoint } from '../plan/selection.ts';
 import { show, testName } from './findings.ts';
@@ -46,6 +46,7 @@ export class StoreExplorer implements Explorer {
   /** How many states of each point have been tried. */
   readonly #tried = new Map<string, number>();
   #points: readonly StatePoint[] = [];
+  #tally: Tally = { unit: 'state', tried: 0, left: 0 };
   #search: Search | undefined;
   #skipped: string | undefined;
 
@@ -58,6 +59,7 @@ export class StoreExplorer implements Explorer {
       { budget: defaultBudget, ...options },
       actions,
       named !== undefined || actions !== undefined,
+      () => this.#tally,
     );
   }
 
@@ -145,7 +147,9 @@ export class StoreExplorer implements Explorer {
     const queue = this.#choose(this.#points, this.#selected());
     const total = queue.reduce((sum, { states }) => sum + states.length, 0);
     const spent = new Map<StatePoint, Nanos>();
+    let left = total;
     for (const [position, point] of queue.entries()) {
+      this.#tally = { unit: 'state', tried: position, left };
       const isAdmitted = this.#ledger.admit(point);
       if (!isAdmitted) return;
       this.#options.status(`[${position + 1}/${total}] ${point.window}`, position % 100 === 0);
@@ -156,6 +160,7 @@ export class StoreExplorer implements Explorer {
       spent.set(point, duration);
       this.#ledger.emit({ type: 'tried', point, tried, duration });
       if (tried.outcome !== 'SKIPPED') this.#tried.set(point.id, done + 1);
+      left -= tried.outcome === 'PASS' ? 1 : point.states.length - done;
       if (tried.outcome === 'PASS' && done + 1 < point.states.length) queue.push(point);
     }
   }

@@ -3,6 +3,7 @@ import { historyOf } from '../../../checkers/lib/history.fixture.ts';
 import type { Disk } from '../../core/disks/disk.ts';
 import { TraceBuilder } from '../../core/disks/disks.fixture.ts';
 import { createRecorder } from '../../core/history/history.ts';
+import { type Checker, invalid, valid } from '../../core/model/verdict.ts';
 import { createRandom } from '../../core/util/random.ts';
 import { createCauseSearch } from './cause.ts';
 import { plan } from './plan.ts';
@@ -58,6 +59,34 @@ it('the harm of each try’s own kill does not move the cause of an earlier fail
     { kind: 'exited', anomaly: { name: 'no-recovery', because: 'No recovery.', operations: [] } },
   );
   expect(cause.name).toBe('kill/write:index');
+});
+
+it('an early answer has the same name, whichever state shows it first', async () => {
+  const trace = new TraceBuilder().create('./db').write('./db', 0).send();
+  trace.write('./db', 1).send().write('./db', 2).send();
+  const steps: Step[] = [
+    { move: 'first-start', from: 0, to: 2.1 },
+    { move: 'look', from: 2.2, to: 2.3 },
+    { move: 'add', from: 2.6, to: 2.7 },
+    { move: 'add', from: 3.6, to: 5.5 },
+    { move: 'add', from: 5.6, to: 7.5 },
+  ];
+  const recording = recordingOf(trace, steps, history);
+  const anomaly = { name: 'stale-read', because: 'Stale read.', operations: [] };
+  const losesLastAnswer: Checker = {
+    name: 'reads',
+    check({ faults: [crash, ownKill] }) {
+      const followsAnswer = ownKill !== undefined || steps.some(({ to }) => crash?.from === to + 1);
+      return followsAnswer ? invalid('reads', [anomaly], anomaly.because) : valid('reads', 'none was stale');
+    },
+  };
+  const base = createRun();
+  const run = { ...base, store: { ...base.store, rules: [losesLastAnswer] } };
+  for (const moment of recording.moments.slice(-4)) {
+    const findCause = createCauseSearch(run, recording, sitesOf(trace));
+    const failure = { kind: 'wrong', anomaly, followsOwnKill: !moment.isAnswered } as const;
+    expect(await findCause({ moment, crash: { kind: 'kill' } }, failure)).toMatchObject({ name: 'kill/answer' });
+  }
 });
 
 it('a failure that the host cannot repeat is one suspicion, and one in the first start is a note', async () => {

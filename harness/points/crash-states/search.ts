@@ -48,7 +48,6 @@ export class Search {
   readonly #sites: Sites;
   readonly #findCause: ReturnType<typeof createCauseSearch>;
   readonly #remarks: Remark[] = [];
-  readonly #causesByExitMessage = new Map<string, string>();
   /** Those that confirmed nothing, by cause and kind of crash. */
   readonly #confirmations = new Map<string, Confirmation[]>();
   /** The failed states that took the result of a similar one. */
@@ -219,14 +218,12 @@ export class Search {
     if (known !== undefined) return sameCause(known);
     const finding = await reportReal(this.#run, real, { id: cause, point });
     this.causes.set(cause, finding.name);
-    if (failure.exitMessage !== undefined) this.#causesByExitMessage.set(failure.exitMessage, cause);
     return { holds: true, outcome: 'FAIL', because: finding.because, finding };
   }
 
-  #knownCauseOf({ anomaly, exitMessage, followsOwnKill }: Failure): string | undefined {
+  #knownCauseOf({ anomaly, followsOwnKill }: Failure): string | undefined {
     // Each try kills the store right after an answer.
-    if (followsOwnKill && this.causes.get(earlyAnswer) === anomaly.name) return earlyAnswer;
-    return exitMessage && this.#causesByExitMessage.get(exitMessage);
+    return followsOwnKill && this.causes.get(earlyAnswer) === anomaly.name ? earlyAnswer : undefined;
   }
 
   #suspect(point: string, { anomaly }: Failure): void {

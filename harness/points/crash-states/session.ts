@@ -26,8 +26,8 @@ export interface Failure {
   readonly anomaly: Anomaly;
   /** `wrong`: a rule is broken. Otherwise the store does not work. */
   readonly kind: 'wrong' | 'exited' | 'timed-out';
-  /** What it printed before an exit, without numbers such as times. */
-  readonly exitMessage?: string;
+  /** Until the timeout, it answered a read with something that is no value. That is no refusal. */
+  readonly servesDamagedData?: boolean;
   /** It showed only after the try's own kill, which may be its cause instead of the state. */
   readonly followsOwnKill?: boolean;
 }
@@ -174,7 +174,7 @@ export class Session {
       const violation = this.#violation();
       if (violation !== undefined || this.isAbandoned) throw new Ended(violation);
       await this.#requireRunning();
-      if (waited >= this.patience) throw this.#noRecovery('timed-out', `after ${formatDuration(waited)}, ${lack}`);
+      if (waited >= this.patience) throw this.#timedOut(startedAt, waited, lack);
       await run.controls.sleep(Math.min(seconds(2), milliseconds(2) + waited / 4));
     }
     throw new Ended();
@@ -186,11 +186,7 @@ export class Session {
     if (exit === undefined || this.isAbandoned) return;
     if (!exit.restarts || this.#restarts === maxRestarts) {
       const output = truncate(exit.lastOutput, maxErrorLength) || 'no output';
-      throw this.#noRecovery(
-        'exited',
-        `${this.#id} exited with code ${exit.code} (${output})`,
-        exit.lastOutput.replace(/\d+/g, ''),
-      );
+      throw this.#noRecovery('exited', `${this.#id} exited with code ${exit.code} (${output})`);
     }
     this.beginOutage({ nemesis: 'kill', what: `an exit with code ${exit.code}` });
     await this.start(this.#restarts + 1);
@@ -204,13 +200,26 @@ export class Session {
     return anomaly && { kind: 'wrong', anomaly };
   }
 
-  #noRecovery(kind: Failure['kind'], what: string, exitMessage = ''): Ended {
+  /** An unusable answer counts only if it lasts, because a store may serve a placeholder while it starts. */
+  #timedOut(startedAt: Nanos, waited: Nanos, lack: string): Ended {
+    const after = `after ${formatDuration(waited)}`;
+    const last = this.soFar().operations.findLast(({ calledAt }) => calledAt >= startedAt);
+    if (last?.completion.type !== 'fail' || !last.completion.notes?.unusable)
+      return this.#noRecovery('timed-out', `${after}, ${lack}`);
+    const because = `Unexpected value: ${after}, ${truncate(last.completion.error, maxErrorLength)}.`;
+    return new Ended({
+      kind: 'timed-out',
+      servesDamagedData: true,
+      anomaly: { name: 'unexpected-value', because, operations: [last.index], at: this.now() },
+    });
+  }
+
+  #noRecovery(kind: Failure['kind'], what: string): Ended {
     const operations = this.soFar()
       .operations.slice(-1)
       .map(({ index }) => index);
     return new Ended({
       kind,
-      ...(exitMessage !== '' && { exitMessage }),
       anomaly: { name: 'no-recovery', because: `No recovery: ${what}.`, operations, at: this.now() },
     });
   }
