@@ -32,6 +32,7 @@ const all = ['{harness,controller,cli,api,checkers,nemeses,workloads,targets,rep
  */
 const isolated = [
   'controller/options/offline.test.ts',
+  'controller/running/clusters.test.ts',
   'harness/worlds/compose/{compose-file,differential,variable-uses}.test.ts',
   'harness/worlds/docker/{other-engines,engine/credentials,nodes/container-node}.test.ts',
   'harness/worlds/docker/agent/clock/*.test.ts',

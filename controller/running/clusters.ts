@@ -3,8 +3,7 @@
  * schedule needs them, and keeps the containers on request.
  */
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { seconds } from '../../harness/core/model/define.ts';
@@ -18,6 +17,7 @@ import type { WorldFactory } from '../../harness/run/run.ts';
 import { connectEngine, requireEngine } from '../../harness/worlds/docker/engine/engine.ts';
 import { removeAll } from '../../harness/worlds/docker/engine/sweep.ts';
 import { needsDedicatedDisks } from '../../harness/worlds/docker/faults/capabilities.ts';
+import { createBuildFolder } from '../../harness/worlds/docker/images/build-folder.ts';
 import { type PlannedRun, settingsOf, usedImages } from '../../harness/worlds/docker/images/provenance.ts';
 import { createDockerWorld } from '../../harness/worlds/docker/world.ts';
 import type { Project } from '../lookup.ts';
@@ -50,8 +50,8 @@ export async function openClusters(
   const { version, apiVersion } = await requireEngine(engine);
   const { nemeses } = project.registry;
   const userTargets = project.config.targets ?? [];
-  const entry =
-    project.configFile === undefined || userTargets.length === 0 ? undefined : writeEntry(project.configFile);
+  const hasOwnNodeCode = userTargets.some(({ node }) => node !== undefined);
+  const entry = project.configFile === undefined || !hasOwnNodeCode ? undefined : await writeEntry(project.configFile);
   let keptRun: string | undefined;
   /** A misconfigured container fails the same way every time, so the error is cached. */
   const configErrors = new Map<string, HarnessError>();
@@ -123,8 +123,8 @@ const portKeyOf = ({ target, roles, variant }: WorldOptions): string => {
 };
 
 /** Writes the bundler's entry point for a node program that includes the config file's targets. */
-function writeEntry(configFile: string): { file: string; remove(): void } {
-  const folder = mkdtempSync(join(tmpdir(), 'pitchpole-entry-'));
+async function writeEntry(configFile: string): Promise<{ file: string; remove(): void }> {
+  const folder = await createBuildFolder();
   const file = join(folder, 'entry.mjs');
   const start = fileURLToPath(
     new URL(import.meta.url.endsWith('.ts') ? '../start-node.ts' : '../start-node.js', import.meta.url),

@@ -1,5 +1,5 @@
 /**
- * A temporary folder for building an image. It holds hundreds of megabytes, so its name identifies the owner, and a
+ * A temporary folder for building an image or a node's program. Its name identifies the owner, and a
  * later build removes it if that process was killed.
  */
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
@@ -10,12 +10,18 @@ import { owner, ownerStatus } from '../engine/owner.ts';
 /** Holds the folder's name, which proves that the folder is a build's and not a copy. */
 const markerName = '.pitchpole-build';
 
-export async function withBuildFolder<T>(work: (folder: string) => Promise<T>): Promise<T> {
+/** The caller removes it. */
+export async function createBuildFolder(): Promise<string> {
   await removeDeadFolders();
   // A colon would split the path in some tools' arguments.
   const folder = await mkdtemp(join(tmpdir(), `pitchpole-image-${owner().replaceAll(':', '+')}-`));
+  await writeFile(join(folder, markerName), basename(folder));
+  return folder;
+}
+
+export async function withBuildFolder<T>(work: (folder: string) => Promise<T>): Promise<T> {
+  const folder = await createBuildFolder();
   try {
-    await writeFile(join(folder, markerName), basename(folder));
     return await work(folder);
   } finally {
     await rm(folder, { recursive: true, force: true });
