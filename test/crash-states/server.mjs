@@ -49,7 +49,7 @@ function save(changes) {
 
 function change(changes) {
   const marker = Object.keys(changes).length > 1 ? '/data/batches' : '/data/singles';
-  if (BUG === 'rewrites-markers') fs.writeFileSync(marker, '.');
+  if (BUG === 'rewrites-markers') fs.writeFileSync(marker, '.', { flush: true });
   if (BUG === 'splits-batches') {
     for (const [key, value] of Object.entries(changes)) save({ [key]: value });
   } else if (BUG === 'writes-late') {
