@@ -29,6 +29,8 @@ const firstRevisionWith = {
   programCrashPoints: 3,
   /** A long generated history consists of episodes, and its faults have their own random stream. */
   episodes: 3,
+  /** A contract of a library draws its situations whatever is promised, and the simulator waits for production times. */
+  drawnSituations: 3,
 };
 
 export const runsWith = (change: keyof typeof firstRevisionWith, { revision = 0 }: HistoryHeader): boolean =>
