@@ -1,18 +1,23 @@
 /**
- * How many published bugs of other people's software the contracts find, on containers. A bug counts as found if, on most seeds, the
+ * How many published bugs of other people's software the contracts find. A bug counts as found if, on most seeds, the
  * affected release fails with its symptom in a scenario in which the fixed one does not. Any failure of a fixed release is a false
  * alarm, unless a script confirms it. `--proof` runs those scripts, without pitchpole. A case named `current-*` or `control-*` has only
  * one release. It needs npm, pip, go, cargo, mvn and a JDK, and some proofs need a Redis at `REDIS_URL`. Those in shell need root,
  * strace and mkfs.xfs.
  *
+ * `--world sim` runs the Node.js libraries in the simulator. `--settings-only` makes only the required promises and those that
+ * state a library's settings. A promise under "would fail" then counts too, if it has the symptom and the fixed release lacks it.
+ *
  *   npm run bench -- published [case ...] [--seeds 1,2,3] [--scenario NAME] [--duration 10m] [--budget 1m]
- *     [--release affected|fixed] [--proof]
+ *     [--release affected|fixed] [--world docker|sim] [--settings-only] [--proof]
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { SuiteResult } from '../api/index.ts';
+import type { Unpromised } from '../harness/core/model/verdict.ts';
+import { proposedIn } from '../reports/unpromised.ts';
 import { provideImages } from '../test/examples/images.ts';
 import { program } from '../test/testing/program.ts';
 import { type Case, type Release, readCases, releasesOf } from './published/case.ts';
@@ -26,6 +31,8 @@ const { values, positionals } = parseArgs({
     duration: { type: 'string' },
     release: { type: 'string' },
     budget: { type: 'string' },
+    world: { type: 'string', default: 'docker' },
+    'settings-only': { type: 'boolean', default: false },
     proof: { type: 'boolean', default: false },
   },
 });
@@ -33,10 +40,16 @@ const seeds = values.seeds.split(',');
 if (![undefined, 'affected', 'fixed'].includes(values.release)) {
   throw new Error(`There is no release \`${values.release}\`. Give affected or fixed.`);
 }
-const all = readCases();
+if (!['docker', 'sim'].includes(values.world)) {
+  throw new Error(`There is no world \`${values.world}\`. Give docker or sim.`);
+}
+const needsLibrary = values.world === 'sim' || values['settings-only'];
+const all = readCases().filter(({ SIMULATED }) => SIMULATED || !needsLibrary);
 const unknown = positionals.find((wanted) => !all.some(({ name }) => name === wanted));
 if (unknown !== undefined) {
-  throw new Error(`There is no case \`${unknown}\`. Choose from: ${all.map(({ name }) => name).join(', ')}.`);
+  throw new Error(
+    `There is no case \`${unknown}\` for these options. Choose from: ${all.map(({ name }) => name).join(', ')}.`,
+  );
 }
 const cases = all.filter(({ name }) => positionals.length === 0 || positionals.includes(name));
 let inconclusive = 0;
@@ -44,7 +57,8 @@ let inconclusive = 0;
 if (values.proof) {
   for (const one of cases) prove(one);
 } else {
-  await provideImages(['node:lts-slim', 'python:3.11-slim', 'postgres:15', 'redis:7'], console.log);
+  if (values.world === 'docker')
+    await provideImages(['node:lts-slim', 'python:3.11-slim', 'postgres:15', 'redis:7'], console.log);
   const results = cases.map(measure);
   const found = results.filter(({ isFound }) => isFound).length;
   const alarms = results.filter(({ hasFalseAlarm }) => hasFalseAlarm).length;
@@ -60,19 +74,34 @@ function measure(one: Case): { readonly isFound: boolean; readonly hasFalseAlarm
   let hits = 0;
   let hasFalseAlarm = false;
   for (const seed of seeds) {
-    const affected = failuresOf(one, 'affected', seed);
-    const fixed = failuresOf(one, 'fixed', seed);
-    if (affected.some((failure) => one.SYMPTOM?.test(failure) && !fixed.includes(failure))) hits++;
-    if (fixed.some((failure) => one.KNOWN?.test(failure) !== true)) hasFalseAlarm = true;
+    const affected = runRelease(one, 'affected', seed);
+    const fixed = runRelease(one, 'fixed', seed);
+    const failures = affected.failures.filter((failure) => !fixed.failures.includes(failure));
+    const named = affected.wouldFail.filter(
+      ({ promise }) => !fixed.wouldFail.some((other) => other.promise === promise),
+    );
+    if ([...failures, ...named.map(describeBreach)].some((failure) => one.SYMPTOM?.test(failure))) hits++;
+    if (fixed.failures.some((failure) => one.KNOWN?.test(failure) !== true)) hasFalseAlarm = true;
   }
   const found = one.SYMPTOM === undefined ? 'no bug to find' : `found on ${hits} of ${seeds.length} seeds`;
   console.log(`${one.name}: ${found}${hasFalseAlarm ? ', FALSE ALARM' : ''}`);
   return { isFound: hits > seeds.length / 2, hasFalseAlarm };
 }
 
-/** Runs the contract, and prints each scenario that did not pass. Returns the failures as `scenario:anomaly`. */
-function failuresOf(one: Case, release: Release, seed: string): string[] {
-  if (!releasesOf(one).includes(release) || release !== (values.release ?? release)) return [];
+interface Result {
+  /** Each is `scenario:anomaly`. */
+  readonly failures: readonly string[];
+  readonly wouldFail: readonly Unpromised[];
+}
+
+function describeBreach({ promise, anomaly }: Unpromised): string {
+  return `would fail ${promise}:${anomaly}`;
+}
+
+/** Runs the contract, and prints each scenario that did not pass. */
+function runRelease(one: Case, release: Release, seed: string): Result {
+  if (!releasesOf(one).includes(release) || release !== (values.release ?? release))
+    return { failures: [], wouldFail: [] };
   const { project } = install(one, release);
   const results = mkdtempSync(join(project, `seed-${seed}-`));
   const pattern = one.PATTERN === undefined ? [] : [`service/${one.PATTERN}`];
@@ -83,10 +112,11 @@ function failuresOf(one: Case, release: Release, seed: string): string[] {
     ...selection,
     ...length,
     ...budget,
+    ...(values.world === 'sim' ? ['--world', 'sim', '--seeds', '1'] : []),
     '--seed',
     seed,
     '-j',
-    '1',
+    values.world === 'sim' ? '0' : '1',
     '--reporter',
     'list',
     '--results',
@@ -94,6 +124,7 @@ function failuresOf(one: Case, release: Release, seed: string): string[] {
   ];
   const { stdout, stderr } = spawnSync(process.execPath, [program, 'run', ...flags], {
     cwd: project,
+    env: { ...process.env, SETTINGS_ONLY: String(values['settings-only']) },
     encoding: 'utf8',
   });
   writeFileSync(`${results}.log`, stderr + stdout);
@@ -112,9 +143,13 @@ function failuresOf(one: Case, release: Release, seed: string): string[] {
     .filter(({ outcome }) => outcome !== 'FAIL' && outcome !== 'PASS')
     .map(({ flaw, outcome }) => `${flaw.name} ${outcome}`);
   const passed = `${scenarios.filter(({ outcome }) => outcome === 'PASS').length} passed`;
+  const runs = scenarios.flatMap(({ flaw, fixed }) =>
+    fixed === undefined ? [] : { scenario: flaw.name, verdicts: fixed.verdicts },
+  );
+  const wouldFail = values['settings-only'] ? proposedIn(runs).filter(({ isKept }) => !isKept) : [];
   const label = `${one.name} ${release}, seed ${seed}, ${Math.round(milliseconds / 1000)} s`;
-  console.log(`  ${label}: ${[...failures, ...undecided, passed].join(', ')}`);
-  return failures;
+  console.log(`  ${label}: ${[...failures, ...wouldFail.map(describeBreach), ...undecided, passed].join(', ')}`);
+  return { failures, wouldFail };
 }
 
 /** A finding's ID follows its anomaly, so that one known cause does not hide another with the same symptom. */

@@ -16,6 +16,8 @@ const failures = z
 
 const fields = z.strictObject({
   KIND: z.enum(['npm', 'pip', 'go', 'maven', 'cargo']),
+  /** A Node.js library other than a store. Its config has `programs`, for `--world sim`. */
+  SIMULATED: z.stringbool().default(false),
   /** The folder with the service's source, relative to `kit`, if it is shared. */
   SERVER: z.string().optional(),
   AFFECTED: packages,

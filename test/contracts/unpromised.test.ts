@@ -17,7 +17,7 @@ import { route, serviceOf } from './stateless.fixture.ts';
 const usual: Promises = { algorithm: 'fixed-window', limit: 1, per: 1e9, scope: 'user' };
 
 function printed(...verdicts: Verdict[]): string {
-  const tests = verdicts.map((verdict) => ({ shown: { verdicts: [verdict] } }));
+  const tests = verdicts.map((verdict) => ({ test: { name: 'burst' }, shown: { verdicts: [verdict] } }));
   const finding = { target: 'api', pattern: { contract: { mechanism: 'rate-limit' } }, tests } as unknown as Finding;
   return unpromisedOf([finding])
     .flatMap(({ title, lines }) => [title, ...lines])

@@ -46,4 +46,8 @@ export const replicas = (replica: SystemContainer) => ({
     name === 'redis' ? { ...redis(), command: ['redis-server', '--protected-mode', 'no'] } : replica,
 });
 
+/** The optional promises that no setting in the case's service states. `--settings-only` leaves them out. */
+export const documented = <const Promises extends object>(promises: Promises): Partial<Promises> =>
+  process.env.SETTINGS_ONLY === 'true' ? {} : promises;
+
 export const only = (target: Target): Config => defineConfig({ targets: [target], builtIn: false, world: 'docker' });

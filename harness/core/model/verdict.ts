@@ -110,6 +110,8 @@ export interface Verdict {
   readonly stages?: Stages;
   /** What the service did where its contract has no promise. It does not affect the result. */
   readonly unpromised?: readonly Unpromised[];
+  /** The optional promises with which this run might not have passed. They are not called kept, whatever other runs show. */
+  readonly doubtfulPromises?: readonly string[];
 }
 
 /** A promise that a service did not make, and whether it kept it in one run. */
@@ -123,6 +125,12 @@ export interface Unpromised {
   readonly seen: string;
   /** Of the values that no run broke, the one with the highest rank is shown. */
   readonly rank: number;
+  /** The anomaly that the run would have had. Only if the promise was not kept. */
+  readonly anomaly?: string;
+  /** Most libraries of this kind make the promise, so a breach is probably a bug. */
+  readonly isUsual?: boolean;
+  /** For an upper limit that comes from a measurement: `value` as a count, or in nanoseconds. */
+  readonly atMost?: number;
 }
 
 /** The stages of a failure and of its recovery, in order. A stage that was not reached has no time. */

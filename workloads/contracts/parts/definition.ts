@@ -46,6 +46,8 @@ export interface Candidate {
   readonly rule?: string;
   /** The history could break it, but is too short to show that it is kept. */
   readonly isPartlyTested?: boolean;
+  /** Most libraries promise this value. Its breach is shown first, even if a weaker value was kept. */
+  readonly isUsual?: boolean;
   /** See `Unpromised.rank`. Default: 0. */
   readonly rank?: number;
 }

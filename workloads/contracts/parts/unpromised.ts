@@ -3,12 +3,13 @@ import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { History, Json, Nanos } from '../../../harness/core/model/types.ts';
 import { abstained, type Checker, type Unpromised, type Verdict } from '../../../harness/core/model/verdict.ts';
 import { HarnessError } from '../../../harness/core/util/errors.ts';
+import { groupsOf } from '../../../harness/core/util/groups.ts';
 import type { Candidate, ContractDefinition, Given } from './definition.ts';
 
 /** A time that was measured once is exceeded on another day. */
 export const headroom = 1.5;
 
-/** A rule from `limit` proposes its measurement as the promise. This drops a proposal that the contract would refuse. */
+/** A rule from `limit` proposes its measurement as the promise. This drops a proposal that the contract would refuse, or test further. */
 export const withValidProposal = <Promises>(
   rule: Checker,
   definition: ContractDefinition<Promises>,
@@ -20,7 +21,10 @@ export const withValidProposal = <Promises>(
     const { unpromised: [measurement] = [], ...rest } = verdict;
     if (measurement === undefined) return verdict;
     const { promise, value } = measurement;
-    return withPromise(definition, given, promise, value) === undefined ? rest : verdict;
+    const stricter = withPromise(definition, given, promise, value);
+    if (stricter === undefined || opensScenario(definition, given, stricter)) return rest;
+    const atMost = Number(stricter.promises[promise as keyof Promises]);
+    return { ...rest, unpromised: [{ ...measurement, atMost }] };
   },
 });
 
@@ -45,31 +49,81 @@ export const triesCandidates = <Promises>(
   name,
   check(history) {
     const candidates = definition.candidates?.(given, history) ?? [];
-    const unpromised = candidates.flatMap((candidate) => tryOn(history, candidate, definition, given) ?? []);
-    return { ...abstained(name, 'what was not promised cannot fail'), unpromised };
+    const verdicts = definition.model(given).map((rule) => withValidProposal(rule, definition, given).check(history));
+    const run = { definition, given, history, verdicts };
+    const unpromised = candidates.flatMap((candidate) => tryCandidate(run, candidate) ?? []);
+    const measured = verdicts.flatMap((verdict) => verdict.unpromised ?? []);
+    const kept = [...measured, ...unpromised].filter(({ isKept }) => isKept);
+    const doubtfulPromises = conflictsAmong(run, groupsOf(kept, ({ promise }) => promise).map(highestRanked));
+    return { ...abstained(name, 'what was not promised cannot fail'), unpromised, doubtfulPromises };
   },
 });
 
-function tryOn<Promises>(
-  history: History,
-  { promise, value, rule = promise, rank = 0, isPartlyTested }: Candidate,
-  definition: ContractDefinition<Promises>,
-  given: Given<Promises>,
+interface Run<Promises> {
+  readonly definition: ContractDefinition<Promises>;
+  readonly given: Given<Promises>;
+  readonly history: History;
+  /** With the promises that were made. */
+  readonly verdicts: readonly Verdict[];
+}
+
+function tryCandidate<Promises>(
+  { definition, given, history, verdicts }: Run<Promises>,
+  { promise, value, rule = promise, rank = 0, isPartlyTested, isUsual = false }: Candidate,
 ): Unpromised | undefined {
   const stricter = withPromise(definition, given, promise, value);
   if (stricter === undefined) return undefined;
-  const verdictWith = (config: Given<Promises>): Verdict | undefined =>
-    definition
-      .model(config)
-      .find((checker) => checker.name === rule)
-      ?.check(history);
-  const verdict = verdictWith(stricter);
+  const checker = definition.model(stricter).find((one) => one.name === rule);
+  const verdict = checker?.check(history);
   if (verdict === undefined || verdict.abstained || verdict.valid === 'unknown') return undefined;
   const [breach] = verdict.anomalies;
-  if (breach === undefined && isPartlyTested) return undefined;
-  if (breach === undefined) return { promise, value, rank, isKept: true, seen: verdict.summary };
-  const failsAnyway = verdictWith(given)?.valid === 'invalid';
-  return failsAnyway ? undefined : { promise, value, rank, isKept: false, seen: breach.because };
+  if (breach === undefined) {
+    if (isPartlyTested || opensScenario(definition, given, stricter)) return undefined;
+    return { promise, value, rank, isKept: true, seen: verdict.summary };
+  }
+  const failsAnyway = verdicts.some((one) => one.checker === rule && one.valid === 'invalid');
+  if (failsAnyway) return undefined;
+  return { promise, value, rank, isUsual, isKept: false, seen: breach.because, anomaly: breach.name };
+}
+
+/** A scenario that has not run may have the situation that breaks the promise. */
+function opensScenario<Promises>(
+  { patterns }: ContractDefinition<Promises>,
+  given: Given<Promises>,
+  stricter: Given<Promises>,
+): boolean {
+  return patterns
+    .flatMap((pattern) => ('scenarios' in pattern ? pattern.scenarios : []))
+    .some(({ needs = [] }) => needs.some(({ isMet }) => !isMet(given)) && needs.every(({ isMet }) => isMet(stricter)));
+}
+
+const highestRanked = (values: readonly Unpromised[]): Unpromised =>
+  values.reduce((best, one) => (one.rank > best.rank ? one : best));
+
+/** A promise may also tighten other rules than its own. Returns the promises without which the rest pass together. */
+function conflictsAmong<Promises>(run: Run<Promises>, kept: readonly Unpromised[]): string[] {
+  if (kept.length === 0 || passesWith(run, kept)) return [];
+  const accepted: Unpromised[] = [];
+  for (const one of kept) {
+    if (passesWith(run, [...accepted, one])) accepted.push(one);
+  }
+  return kept.filter((one) => !accepted.includes(one)).map(({ promise }) => promise);
+}
+
+function passesWith<Promises>(
+  { definition, given, history, verdicts }: Run<Promises>,
+  added: readonly Unpromised[],
+): boolean {
+  let stricter = given;
+  for (const { promise, value } of added) {
+    const next = withPromise(definition, stricter, promise, value);
+    if (next === undefined) return false;
+    stricter = next;
+  }
+  const notPassed = verdicts.filter(({ valid }) => valid !== 'valid').map(({ checker }) => checker);
+  return definition
+    .model(stricter)
+    .every((rule) => notPassed.includes(rule.name) || rule.check(history).valid === 'valid');
 }
 
 /** Undefined if the user has already decided about the promise, or if the config would be refused with it. */

@@ -3,6 +3,7 @@ import { node, only, redis } from '../../kit/containers.ts';
 
 const service = defineService({
   name: 'service',
+  programs: {},
   nodes: ['redis', 'api', 'worker'],
   clientNodes: ['api'],
   container: (name) => (name === 'redis' ? redis() : node(name)),

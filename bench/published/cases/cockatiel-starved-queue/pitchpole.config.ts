@@ -1,8 +1,9 @@
 import { bulkhead, defineService } from 'pitchpole';
-import { node, only } from '../../kit/containers.ts';
+import { documented, node, only } from '../../kit/containers.ts';
 
 const service = defineService({
   name: 'service',
+  programs: {},
   nodes: 1,
   container: () => node(),
   stubs: { dep: { as: 'sink' } },
@@ -10,8 +11,7 @@ const service = defineService({
     dependency: 'dep',
     concurrency: 4,
     queue: 4,
-    admitsWithin: '100ms',
-    fifo: true,
+    ...documented({ admitsWithin: '100ms', fifo: true }),
     client: {
       call: ({ key, get }) => get(`/call/${key}`),
       callAndCancel: ({ key, input, get }) => get(`/call/${key}?cancelAfter=${input}`),

@@ -1,9 +1,10 @@
 import { batch, defineService } from 'pitchpole';
-import { node, only } from '../../kit/containers.ts';
+import { documented, node, only } from '../../kit/containers.ts';
 
 export default only(
   defineService({
     name: 'service',
+    programs: {},
     nodes: 1,
     container: () => node(),
     stubs: { dep: { 'GET /users': ({ query }) => query.ids?.split(',').map((id) => ({ id })) } },
@@ -11,10 +12,8 @@ export default only(
       dependency: 'dep',
       maxSize: 5,
       maxWait: '1s',
-      minInterval: '1s',
       acknowledges: 'delivered',
-      atMostOnce: true,
-      returnsResults: true,
+      ...documented({ minInterval: '1s', atMostOnce: true, returnsResults: true }),
       client: { submit: ({ key, get }) => get(`/users/${key}`) },
     }),
   }),

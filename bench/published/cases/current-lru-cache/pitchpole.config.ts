@@ -1,25 +1,28 @@
 import { cache, defineService } from 'pitchpole';
-import { node, only } from '../../kit/containers.ts';
+import { documented, node, only } from '../../kit/containers.ts';
 
 export default only(
   defineService({
     name: 'service',
+    programs: {},
     nodes: 1,
     container: () => node(),
     stubs: { dep: { as: 'store' } },
     implements: cache({
       dependency: 'dep',
       ttl: '2s',
-      keepsFor: '2s',
-      keepsWrites: true,
-      evictsLeastRecent: true,
-      loadsPerMiss: 1,
-      invalidatesWithin: '0s',
-      refusesLateFills: true,
-      readsThrough: true,
-      forgetsFailures: true,
       capacity: 40,
-      staysWithinCapacity: true,
+      ...documented({
+        keepsFor: '2s',
+        keepsWrites: true,
+        evictsLeastRecent: true,
+        loadsPerMiss: 1,
+        invalidatesWithin: '0s',
+        refusesLateFills: true,
+        readsThrough: true,
+        forgetsFailures: true,
+        staysWithinCapacity: true,
+      }),
       client: {
         read: ({ key, get }) => get(`/read/${key}`),
         write: ({ key, input, put }) => put(`/write/${key}`, { value: input }),

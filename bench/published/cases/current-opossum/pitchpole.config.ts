@@ -1,8 +1,9 @@
 import { circuitBreaker, defineService } from 'pitchpole';
-import { node, only } from '../../kit/containers.ts';
+import { documented, node, only } from '../../kit/containers.ts';
 
 const service = defineService({
   name: 'service',
+  programs: {},
   nodes: 1,
   container: () => node(),
   stubs: { dep: { as: 'sink' } },
@@ -13,9 +14,8 @@ const service = defineService({
     minimumCalls: 6,
     window: '2s',
     resetTimeout: '1s',
-    trials: 1,
-    reopensAtOnce: true,
     ignoresClientErrors: true,
+    ...documented({ trials: 1, reopensAtOnce: true }),
     client: { call: ({ key, get }) => get(`/call/${key}`) },
   }),
 });

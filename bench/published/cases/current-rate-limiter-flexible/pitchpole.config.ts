@@ -1,9 +1,10 @@
 import { defineService, rateLimit } from 'pitchpole';
-import { node, only, replicas } from '../../kit/containers.ts';
+import { documented, node, only, replicas } from '../../kit/containers.ts';
 
 export default only(
   defineService({
     name: 'service',
+    programs: {},
     ...replicas(node()),
     implements: rateLimit({
       algorithm: 'fixed-window',
@@ -11,7 +12,7 @@ export default only(
       per: '2s',
       scope: 'user',
       shared: true,
-      startsAtFirstRequest: true,
+      ...documented({ startsAtFirstRequest: true }),
       client: {
         request: ({ key, post }) => post(`/consume/${key}/1`),
         consume: ({ key, input, post }) => post(`/consume/${key}/${input}`),

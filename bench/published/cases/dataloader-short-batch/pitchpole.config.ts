@@ -1,8 +1,9 @@
 import { batch, defineService } from 'pitchpole';
-import { node, only } from '../../kit/containers.ts';
+import { documented, node, only } from '../../kit/containers.ts';
 
 const service = defineService({
   name: 'service',
+  programs: {},
   nodes: 1,
   container: () => node(),
   stubs: { dep: { 'GET /users': ({ query }) => query.ids?.split(',').map((id) => ({ id })) } },
@@ -10,10 +11,8 @@ const service = defineService({
     dependency: 'dep',
     maxSize: 5,
     maxWait: '1s',
-    minInterval: '1s',
     acknowledges: 'delivered',
-    atMostOnce: true,
-    returnsResults: true,
+    ...documented({ minInterval: '1s', atMostOnce: true, returnsResults: true }),
     client: { submit: ({ key, get }) => get(`/users/${key}`) },
   }),
 });

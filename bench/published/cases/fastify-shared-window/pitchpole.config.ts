@@ -1,9 +1,10 @@
 import { defineService, rateLimit } from 'pitchpole';
-import { node, only } from '../../kit/containers.ts';
+import { documented, node, only } from '../../kit/containers.ts';
 
 export default only(
   defineService({
     name: 'service',
+    programs: {},
     nodes: 1,
     container: () => node(),
     implements: rateLimit({
@@ -11,7 +12,7 @@ export default only(
       limit: 10,
       per: '2s',
       scope: 'user',
-      startsAtFirstRequest: true,
+      ...documented({ startsAtFirstRequest: true }),
       client: { request: ({ key, get }) => get(`/search?user=${key}`) },
     }),
   }),

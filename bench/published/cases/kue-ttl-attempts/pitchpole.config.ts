@@ -1,9 +1,10 @@
 import { defineService, events } from 'pitchpole';
-import { node, only, redis } from '../../kit/containers.ts';
+import { documented, node, only, redis } from '../../kit/containers.ts';
 
 export default only(
   defineService({
     name: 'service',
+    programs: {},
     nodes: ['redis', 'api', 'worker'],
     clientNodes: ['api'],
     container: (name) => (name === 'redis' ? redis() : node(name)),
@@ -13,8 +14,8 @@ export default only(
       dependency: 'dep',
       delivery: 'at-least-once',
       deliversWithin: '6s',
-      skipsPoison: true,
       survives: 'nothing', // its documentation warns that a lost connection to Redis can leave jobs stuck
+      ...documented({ skipsPoison: true }),
       client: { publish: ({ input, post }) => post(`/mails/${input}`), deadLetters: ({ get }) => get('/failed') },
     }),
   }),

@@ -1,22 +1,25 @@
 import { defineService, retry } from 'pitchpole';
-import { node, only } from '../../kit/containers.ts';
+import { documented, node, only } from '../../kit/containers.ts';
 
 const service = defineService({
   name: 'service',
+  programs: {},
   nodes: 1,
   container: () => node(),
   stubs: { dep: { as: 'sink' } },
   implements: retry({
     dependency: 'dep',
     attempts: 3,
-    retriesOn: ['5xx', '429', 'disconnect'],
-    usesAllAttempts: true,
-    sameRequest: true,
-    skipsClientErrors: true,
-    givesUpWithin: '100ms',
-    backoff: '300ms',
-    delays: ['300ms', '600ms'],
-    retryAfter: 'honored',
+    ...documented({
+      retriesOn: ['5xx', '429', 'disconnect'],
+      usesAllAttempts: true,
+      sameRequest: true,
+      skipsClientErrors: true,
+      givesUpWithin: '100ms',
+      backoff: '300ms',
+      delays: ['300ms', '600ms'],
+      retryAfter: 'honored',
+    }),
     client: { call: ({ key, get }) => get(`/call/${key}`) },
   }),
 });

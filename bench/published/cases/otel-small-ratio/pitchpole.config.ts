@@ -1,16 +1,16 @@
 import { defineService, sampling } from 'pitchpole';
-import { node, only } from '../../kit/containers.ts';
+import { documented, node, only } from '../../kit/containers.ts';
 
 export default only(
   defineService({
     name: 'service',
+    programs: {},
     nodes: 1,
     container: () => node(),
     implements: sampling({
       share: 0.001,
       visibleWithin: '100ms',
-      random: true,
-      consistent: true,
+      ...documented({ random: true, consistent: true }),
       client: { emit: ({ input, post }) => post('/events', input), sample: ({ get }) => get('/sample') },
     }),
   }),

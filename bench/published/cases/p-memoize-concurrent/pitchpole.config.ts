@@ -1,18 +1,16 @@
 import { cache, defineService } from 'pitchpole';
-import { node, only } from '../../kit/containers.ts';
+import { documented, node, only } from '../../kit/containers.ts';
 
 const service = defineService({
   name: 'service',
+  programs: {},
   nodes: 1,
   container: () => node(),
   stubs: { dep: { 'GET /items/:id': ({ params }) => ({ id: params.id }) } },
   implements: cache({
     dependency: 'dep',
     ttl: '2s',
-    keepsFor: '2s',
-    loadsPerMiss: 1,
-    readsThrough: true,
-    forgetsFailures: true,
+    ...documented({ keepsFor: '2s', loadsPerMiss: 1, readsThrough: true, forgetsFailures: true }),
     client: { read: ({ key, get }) => get(`/read/${key}`), clear: ({ post }) => post('/clear/all') },
   }),
 });

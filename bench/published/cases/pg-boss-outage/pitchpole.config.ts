@@ -4,6 +4,7 @@ import { node, only, postgres } from '../../kit/containers.ts';
 export default only(
   defineService({
     name: 'service',
+    programs: {},
     nodes: ['db', 'api', 'worker'],
     clientNodes: ['api'],
     container: (name) => (name === 'db' ? postgres() : node(name)),

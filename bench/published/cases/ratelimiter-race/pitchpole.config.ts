@@ -3,6 +3,7 @@ import { node, only, replicas } from '../../kit/containers.ts';
 
 const service = defineService({
   name: 'service',
+  programs: {},
   ...replicas(node()),
   implements: rateLimit({
     algorithm: 'fixed-window',

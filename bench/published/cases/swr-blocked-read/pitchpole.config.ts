@@ -1,22 +1,20 @@
 import { cache, defineService } from 'pitchpole';
-import { node, only } from '../../kit/containers.ts';
+import { documented, node, only } from '../../kit/containers.ts';
 
 export default only(
   defineService({
     name: 'service',
+    programs: {},
     nodes: 1,
     container: () => node(),
     stubs: { dep: { as: 'store' } },
     implements: cache({
       dependency: 'dep',
       ttl: '3s',
-      loadsPerMiss: 1,
-      invalidatesWithin: '0s',
-      readsThrough: true,
-      forgetsFailures: true,
       keepsFor: '1s',
       refreshesAfter: '1s',
       staleWhileRevalidate: '2s',
+      ...documented({ loadsPerMiss: 1, invalidatesWithin: '0s', readsThrough: true, forgetsFailures: true }),
       client: {
         read: ({ key, get }) => get(`/items/${key}`),
         write: ({ key, input, put }) => put(`/items/${key}`, { value: input }),
