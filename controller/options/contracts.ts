@@ -79,21 +79,29 @@ export function underList(
 /** In real time, a promise such as a lease of an hour would otherwise occupy the machine for a day. */
 const defaultBudget: Nanos = 600_000_000_000;
 
-/** Skips each scenario that would outlast `--budget`. Cut short, it would prove nothing. */
+/** Undefined if there is time for the scenario. */
+function whyTooLong(control: Control, settings: Settings): string | undefined {
+  const isSimulated = settings.world === 'sim';
+  const need = control.scenario.steps?.realTimeNeed;
+  if (need !== undefined && !isSimulated) return `needs ${need}, or the simulator`;
+  if (settings.budget === undefined && (isSimulated || isOpenEnded(control))) return undefined;
+  const budget = settings.budget ?? defaultBudget;
+  const duration = durationOf(control, settings);
+  if (duration <= budget) return undefined;
+  const remedy = isOpenEnded(control) ? 'lower --duration' : "shorten the service's timeouts";
+  return `needs about ${formatDuration(duration)}: ${remedy}, or raise --budget from ${formatDuration(budget)}`;
+}
+
+/** Skips each scenario that would take too long. Cut short, it would prove nothing. */
 export function withinBudget(chosen: readonly SelectedPattern[], settings: Settings): readonly SelectedPattern[] {
-  const { budget = settings.world === 'sim' ? Number.POSITIVE_INFINITY : defaultBudget } = settings;
   return chosen.map((selected) => {
     const { contract, controls = [] } = selected.pattern;
-    const long = controls
-      .filter((control) => settings.budget !== undefined || !isOpenEnded(control))
-      .filter((control) => durationOf(control, settings) > budget);
-    if (contract === undefined || long.length === 0) return selected;
-    const skipped = long.map((control) => {
-      const remedy = isOpenEnded(control) ? 'lower --duration' : "shorten the service's timeouts";
-      const because = `needs about ${formatDuration(durationOf(control, settings))}: ${remedy}, or raise --budget from ${formatDuration(budget)}`;
-      return { name: control.name, because };
+    const skipped = controls.flatMap((control) => {
+      const because = whyTooLong(control, settings);
+      return because === undefined ? [] : { name: control.name, because };
     });
-    const rest = controls.filter((control) => !long.includes(control));
+    if (contract === undefined || skipped.length === 0) return selected;
+    const rest = controls.filter((control) => whyTooLong(control, settings) === undefined);
     const pattern = {
       ...selected.pattern,
       controls: rest,

@@ -26,6 +26,7 @@ import { playRecovery, type RecoveryPlan } from './recovery/phase.ts';
 import { playInSequence } from './sequence/sequencer.ts';
 import { controlsOf } from './steps/controls.ts';
 import { createHookNemesis } from './steps/hooks.ts';
+import { growingPause } from './steps/idle-time.ts';
 import { playSteps } from './steps/play-steps.ts';
 
 export interface Interpreted {
@@ -65,6 +66,8 @@ export interface InterpreterOptions {
   readonly schedule: readonly ScheduledFault[];
   /** Replace the schedule, and decide when the load ends. */
   readonly steps?: Steps;
+  /** See `StepControls.skipsIdleTime`. */
+  readonly skipsIdleTime?: boolean;
   readonly nemeses: Readonly<Record<string, Nemesis>>;
   /** See `Scenario.liveness`. */
   readonly liveness?: { readonly within: Nanos };
@@ -297,7 +300,7 @@ function injectOnTime(
 
 /** Samples every node's state at an interval. A node that has not responded yet is skipped, and does not delay the others. */
 function observe(
-  { world, recorder, observeEvery }: InterpreterOptions,
+  { world, recorder, observeEvery, skipsIdleTime }: InterpreterOptions,
   at: Scheduler,
   isFinished: () => boolean,
   failed: (error: unknown) => void,
@@ -319,7 +322,8 @@ function observe(
   };
   const inspectAll = (): void => {
     for (const node of cluster.nodes) void inspect(node);
-    at(world.now() + observeEvery, inspectAll);
+    const pause = skipsIdleTime ? growingPause(observeEvery, world.now()) : observeEvery;
+    at(world.now() + pause, inspectAll);
   };
   if (observeEvery > 0) at(world.now() + observeEvery, inspectAll);
 }

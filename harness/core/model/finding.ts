@@ -175,6 +175,8 @@ export interface Verified<Run = RunResult> extends RunTotals {
 /** An unexpected error, which ends a test. */
 export interface RunError {
   readonly message: string;
+  /** A stall of the host ended a scenario, which is then inconclusive. */
+  readonly isStall?: true;
   /** The run that threw it, if a seed reproduces it. */
   readonly run?: RunId;
 }

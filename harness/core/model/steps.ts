@@ -24,6 +24,10 @@ export interface Steps {
   readonly isOpenEnded?: true;
   /** `run` plays numbered episodes, and `replay --episode` repeats one of them. */
   readonly hasEpisodes?: true;
+  /** `run` may wait for production times, such as a day. See `StepControls.skipsIdleTime`. */
+  readonly waitsLong?: boolean;
+  /** Why the scenario is skipped outside the simulator. Completes "needs …". */
+  readonly realTimeNeed?: string;
   /** The checkers that `run` may ask about the history so far. Default: none. */
   readonly rules?: readonly Checker[];
   /**
@@ -68,6 +72,10 @@ export interface StepControls {
   readonly duration: Nanos;
   /** False in the replay of a run of 0.9.0, whose steps must stay exactly as they were. */
   readonly isVaried: boolean;
+  /** Whether a long wait costs little, as in the simulator. The steps of a library's contract then wait for any promised time. */
+  readonly skipsIdleTime: boolean;
+  /** The share of the simulator's allowance for such waits that is left. At 0 the steps are ended, and a pass is partial. */
+  idleTimeLeft(): number;
   /** Picks one of the values by the seed, without drawing from `random`. Unless the run `isVaried`, that is the first. */
   vary<Value>(usual: Value, ...others: readonly Value[]): Value;
   now(): Nanos;

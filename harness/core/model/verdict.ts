@@ -102,6 +102,8 @@ export interface Verdict {
   readonly abstained?: true;
   /** If it was skipped for lack of data: the anomalies that it could not look for. */
   readonly unchecked?: readonly string[];
+  /** It is `unknown` because a stall of the host could explain a breach, so another attempt may decide it. */
+  readonly mayBeStall?: true;
   /** What the run left out, as clauses. A pass is then partial. */
   readonly untested?: readonly string[];
   /** The summary is a measurement and is printed with every result. */

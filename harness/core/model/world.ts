@@ -23,6 +23,8 @@ export interface World {
   run(finished: () => boolean): Promise<void>;
   /** A hex hash of all events so far. Deterministic worlds only. */
   hash?(): string;
+  /** The number of events that simulated programs have run so far. */
+  events?(): number;
   /** Every call of `Environment.mark`, in order. Only in worlds that record marks. */
   marks?(): readonly string[];
   /** Stops all nodes and releases all resources. Idempotent. */
@@ -51,6 +53,8 @@ export interface WorldOptions {
   readonly fork?: Fork;
   /** Occasionally stall nodes in the middle of a handler. Simulator only. Default: false. */
   readonly stalls?: boolean;
+  /** The clocks of simulated programs do not drift, as those of containers on one host. Default: false. */
+  readonly hasSteadyClocks?: boolean;
   /** Simulator only. */
   readonly rules?: Rules;
   /** Path prefix for node output: `n1` logs to `<logs>.n1.log`. Containers only. */

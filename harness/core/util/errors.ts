@@ -52,6 +52,9 @@ export class Refusal extends HarnessError {
 /** A service or one of its programs needs something that the simulator lacks. */
 export class SimulationRefusal extends Refusal {}
 
+/** The host stalled for so long that a run was lost. */
+export class HostOverload extends HarnessError {}
+
 /** True if the disk is full or the user's quota is exhausted. */
 export const isDiskFull = (error: unknown): boolean =>
   error instanceof Error && 'code' in error && (error.code === 'ENOSPC' || error.code === 'EDQUOT');

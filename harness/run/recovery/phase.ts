@@ -4,6 +4,7 @@
  *
  * Its requests are part of the history, so the checkers also see what they return.
  */
+
 import { serviceOf } from '../../core/faults/topology.ts';
 import { damagedNodes, deathsOf, isRestarted, isReversible, lastChangeOf } from '../../core/measure/deaths.ts';
 import { formatDuration, truncate } from '../../core/measure/format.ts';
@@ -31,6 +32,7 @@ import {
 import { defined } from '../../core/util/defined.ts';
 import type { RunConfig } from '../run-config.ts';
 import { GivenUp } from '../steps/controls.ts';
+import { growingPause, whileIdleTimeLasts } from '../steps/idle-time.ts';
 import { noteHostStalls } from '../steps/play-steps.ts';
 import { repeatFailedReads } from './failed-reads.ts';
 import { createPatience, type Deadline, type Patience } from './patience.ts';
@@ -89,7 +91,8 @@ export async function playRecovery(plan: RecoveryPlan, controls: StepControls): 
   let outcome: RecoveryOutcome = { result: 'recovered' };
   try {
     await awaitNodes(phase);
-    await recover({ ...controls, failRecovery, mustServe: (...request) => mustServe(phase, ...request) });
+    const recovery = recover({ ...controls, failRecovery, mustServe: (...request) => mustServe(phase, ...request) });
+    await whileIdleTimeLasts(controls, recovery);
     requireNoExit(phase);
   } catch (error) {
     if (error instanceof StaysBroken) controls.note(noRecoveryNote, error.failure);
@@ -135,7 +138,7 @@ async function mustServe(
   phase: Phase,
   ...[invocationOf, isServed = isOk, lacks]: Parameters<RecoveryControls['mustServe']>
 ): Promise<Operation> {
-  const { clientNodes, send, sleep } = phase.controls;
+  const { clientNodes, send, sleep, skipsIdleTime } = phase.controls;
   const deadline = phase.patience.deadlineIn(phase.mayRefuse.length > 0 ? limitAfterDamage : phase.limit);
   const attempts: Operation[] = [];
   for (;;) {
@@ -147,7 +150,8 @@ async function mustServe(
     requireNoExit(phase);
     if (attempts.length < clientNodes.length) continue;
     if (isLast) endUnserved(phase, deadline, attempts, lacks);
-    await sleep(pauseAfter(attempts.length));
+    const pause = pauseAfter(attempts.length);
+    await sleep(skipsIdleTime ? growingPause(pause, deadline.waited()) : pause);
   }
 }
 

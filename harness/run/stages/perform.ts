@@ -16,6 +16,7 @@ import { recoveryPlanOf } from '../recovery/phase.ts';
 import { createSaboteur } from '../sabotage.ts';
 import { playScript } from '../script.ts';
 import { drive } from '../sequence/drive.ts';
+import { skipsIdleTime } from '../steps/idle-time.ts';
 import type { PreparedRun } from './prepare.ts';
 
 /** What tells one simulated execution from another. */
@@ -88,6 +89,7 @@ function optionsOf(run: PreparedRun): Omit<InterpreterOptions, 'world' | 'open'>
     duration: plan.duration,
     settle: scenario.settle,
     observeEvery: scenario.observeEvery,
+    skipsIdleTime: skipsIdleTime(scenario, header),
     schedule: header.schedule,
     nemeses: registries.nemeses,
     ...defined({

@@ -6,6 +6,7 @@ import { defined } from '../../core/util/defined.ts';
 import { errorMessage } from '../../core/util/errors.ts';
 import { createSimWorld } from '../../worlds/sim/world.ts';
 import type { RunConfig, WorldFactory } from '../run-config.ts';
+import { skipsIdleTime } from '../steps/idle-time.ts';
 import type { PreparedRun } from './prepare.ts';
 
 export async function startWorld({ config, secrets, roles, header, recorder }: PreparedRun): Promise<World> {
@@ -18,6 +19,8 @@ export async function startWorld({ config, secrets, roles, header, recorder }: P
     seed,
     recorder,
     messages: config.messages ?? false,
+    // Over a day, the usual drift would add seconds to a promised time.
+    hasSteadyClocks: skipsIdleTime(scenario, header),
     ...defined({ fork: config.fork, signal: config.signal, logs: config.logs, stalls: header.stalls }),
     ...defined({ rules: scenario.rules, secrets, laterNemeses: scenario.steps?.nemeses }),
     // It injects no nemesis, but its stubs must record their requests as under steps.

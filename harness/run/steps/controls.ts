@@ -1,4 +1,5 @@
 /** What steps can do in a run: inject faults, send operations and wait. */
+
 import { formatDuration } from '../../core/measure/format.ts';
 import { runsWith } from '../../core/model/revision.ts';
 import { hookFault, type InjectedFault, type StepControls, type Steps } from '../../core/model/steps.ts';
@@ -8,6 +9,7 @@ import type { ClientPoolOptions } from '../client-pool.ts';
 import type { DirectClients } from '../direct-clients.ts';
 import type { FaultInjector } from '../fault-injector.ts';
 import type { HookNemesis } from './hooks.ts';
+import { growingPause, idleTimeLeft } from './idle-time.ts';
 
 export interface StepsOptions extends Pick<ClientPoolOptions, 'world' | 'recorder' | 'random' | 'clientNodes'> {
   readonly injector: FaultInjector;
@@ -17,6 +19,7 @@ export interface StepsOptions extends Pick<ClientPoolOptions, 'world' | 'recorde
   readonly nemeses: readonly string[];
   readonly steps?: Steps;
   readonly duration: Nanos;
+  readonly skipsIdleTime?: boolean;
   /** The phase of the operations. */
   readonly phase: 'main' | 'final';
   /** Whether the phase has ended, as after an interruption. */
@@ -32,6 +35,7 @@ const longestSleep: Nanos = 250_000_000;
 export function controlsOf(options: StepsOptions): StepControls {
   const { world, recorder, clientNodes, injector, clients, hooks, nemeses, duration, phase, isOver } = options;
   const { cluster, now } = world;
+  const skipsIdleTime = options.skipsIdleTime === true;
   const firstNode = clientNodes[0] as NodeId;
   const isVaried = runsWith('variation', recorder.header);
   const variation = options.random.split('variation');
@@ -46,15 +50,18 @@ export function controlsOf(options: StepsOptions): StepControls {
   const sleep: StepControls['sleep'] = async (time) => {
     const end = now() + Math.ceil(time);
     do {
-      await cluster.sleep(Math.max(0, Math.min(longestSleep, end - now())));
+      const left = Math.max(0, end - now());
+      await cluster.sleep(skipsIdleTime ? left : Math.min(longestSleep, left));
       await whileRunning();
     } while (now() < end);
   };
   const within: StepControls['within'] = async (limit, find) => {
-    for (const deadline = now() + limit; ; await sleep(pollInterval)) {
+    const start = now();
+    for (;;) {
       const found = await find();
       if (found !== undefined && found !== false) return found;
-      if (now() >= deadline) return undefined;
+      if (now() >= start + limit) return undefined;
+      await sleep(skipsIdleTime ? growingPause(pollInterval, now() - start) : pollInterval);
     }
   };
   const injectOr = async <Skipped>(
@@ -88,6 +95,8 @@ export function controlsOf(options: StepsOptions): StepControls {
     cluster,
     duration,
     isVaried,
+    skipsIdleTime,
+    idleTimeLeft: () => idleTimeLeft(world, recorder),
     vary: (usual, ...others) => (isVaried ? variation.pick([usual, ...others]) : usual),
     clientNodes,
     random,

@@ -1,13 +1,16 @@
 /** Plays a scenario's steps beside the load, and records whether their situation arose. */
+
 import { hostStallNote, type StepControls, type Steps, situationNote } from '../../core/model/steps.ts';
 import { GivenUp, pollInterval } from './controls.ts';
+import { whileIdleTimeLasts } from './idle-time.ts';
 
 /** Resolves when the load should end. */
 export async function playSteps(steps: Steps, controls: StepControls): Promise<void> {
   void noteHostStalls(controls);
   try {
     await controls.sleep(0);
-    controls.note(situationNote, { arose: true, because: await steps.run(controls) });
+    const proof = await whileIdleTimeLasts(controls, steps.run(controls));
+    controls.note(situationNote, { arose: true, because: proof ?? 'only the first steps were played' });
   } catch (error) {
     if (!(error instanceof GivenUp)) throw error;
     controls.note(situationNote, { arose: false, because: error.message });

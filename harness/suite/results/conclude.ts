@@ -81,7 +81,9 @@ function* problems(test: Test, runs: Runs, circumstances: Circumstances): Iterab
     tried === 1
       ? `on seed ${runName(first)}`
       : `on ${all.length} of ${countOf(tried, circumstances)} (first: ${runName(first)})`;
-  if (error !== undefined) yield { outcome: 'ERROR', because: error.message, ...defined({ run: error.run }) };
+  if (error !== undefined) {
+    yield { outcome: error.isStall ? 'INCONCLUSIVE' : 'ERROR', because: error.message, ...defined({ run: error.run }) };
+  }
   const failure = firstUnaccepted(failed, circumstances.known);
   if (failure !== undefined) {
     const parts = anomalyGroups(failure, failed).map(

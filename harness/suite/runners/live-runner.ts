@@ -12,7 +12,7 @@ import type { WorldKind } from '../../core/model/types.ts';
 import { measured, type Verdict, valid } from '../../core/model/verdict.ts';
 import { variantLabel, variantOf } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
-import { HarnessError, messageWithHint, Refusal } from '../../core/util/errors.ts';
+import { HarnessError, HostOverload, messageWithHint, Refusal } from '../../core/util/errors.ts';
 import { seedText } from '../../core/util/random.ts';
 import { historyName } from '../../histories/store.ts';
 import type { Registries } from '../../run/registry.ts';
@@ -38,7 +38,7 @@ export function createLiveRunner(options: LiveOptions): SearchingRunner {
     attemptLive(
       options,
       plan,
-      () => untilSituation(() => runLive(options, plan, repetition), options),
+      () => untilDecided(() => runLive(options, plan, repetition), options),
       (error) => isUsageError(error, overrides),
     );
 
@@ -89,7 +89,12 @@ export async function attemptLive<Result>(
       error instanceof Refusal || (error instanceof HarnessError && (error.code === 'missing' || isRefusal(error)));
     if (isMistake && options.mayRefuse) throw error;
     const message = `${runLabel(options, seed)}: ${messageWithHint(error)}`;
-    errors.push({ message, ...(schedule === undefined && { run: { variant: variantOf(test), seed } }) });
+    const isStall = error instanceof HostOverload && test.scenario.steps !== undefined;
+    errors.push({
+      message,
+      ...(isStall && { isStall }),
+      ...(schedule === undefined && { run: { variant: variantOf(test), seed } }),
+    });
     return undefined;
   }
 }
@@ -97,10 +102,10 @@ export async function attemptLive<Result>(
 const maxAttempts = 3;
 
 /**
- * Repeats a run whose steps missed their situation, and says so. A run with a violation or any other doubt is never repeated, and
- * neither is one that has used up half of `--duration`.
+ * Repeats a run whose steps missed their situation, or that has a breach which a stall could explain, and says so. A run with a violation
+ * is never repeated, and neither is one that has used up half of `--duration`.
  */
-async function untilSituation(
+async function untilDecided(
   run: () => Promise<RunResult>,
   { signal, overrides, test }: LiveOptions,
 ): Promise<RunResult> {
@@ -110,11 +115,19 @@ async function untilSituation(
   const earlier: Verdict[] = [];
   for (let attempt = 1; ; attempt++) {
     const result = await run();
-    const why = result.vacuous && whyNoSituation(result.verdicts);
-    if (!why || attempt === maxAttempts || signal.aborted || isLate())
+    const why = whyUndecided(result);
+    if (why === undefined || attempt === maxAttempts || signal.aborted || isLate())
       return { ...result, verdicts: [...result.verdicts, ...earlier] };
     earlier.push(measured(valid(`attempt-${attempt}`, `In attempt ${attempt}, ${why}.`)));
   }
+}
+
+function whyUndecided({ valid: validity, vacuous, verdicts, doubts }: RunResult): string | undefined {
+  if (vacuous !== undefined) return whyNoSituation(verdicts);
+  if (validity !== 'unknown' || doubts.length > 0) return undefined;
+  const undecided = verdicts.filter((verdict) => verdict.valid === 'unknown');
+  // Another attempt must not hide any other doubt.
+  return undecided.every(({ mayBeStall }) => mayBeStall) ? undecided[0]?.summary : undefined;
 }
 
 const runLabel = ({ test }: ExamineOptions, seed: number): string =>

@@ -2,13 +2,14 @@
  * The controller's connection to the fault agent. Starts the agent's container, sends heartbeats, and sends requests
  * over the attached stdin and stdout, because `docker exec` would cost 50 ms per request.
  */
+
 import { createInterface } from 'node:readline';
 import { type Duplex, PassThrough } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import { formatDuration } from '../../core/measure/format.ts';
 import type { Evidence } from '../../core/model/types.ts';
-import { HarnessError } from '../../core/util/errors.ts';
+import { type HarnessError, HostOverload } from '../../core/util/errors.ts';
 import { lastOutputOf, recentLineCount } from '../common/last-output.ts';
 import {
   type AgentEvent,
@@ -198,7 +199,7 @@ function linkTo(container: Docker.Container, stream: Duplex): AgentLink {
 }
 
 const overloadError = (silentMs: number): HarnessError =>
-  new HarnessError({
+  new HostOverload({
     code: 'broken',
     message: `The host is overloaded: pitchpole stalled for ${formatDuration(silentMs * 1e6)}, and its containers were removed.`,
     hint: 'Run it again with fewer other programs running, or at a lower `--rate`.',

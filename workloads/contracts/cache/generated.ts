@@ -13,6 +13,7 @@ import { transitMargin } from '../parts/limits.ts';
 import type { Player, Sequences } from '../parts/sequences/definition.ts';
 import { usualLanes } from '../parts/sequences/definition.ts';
 import { someOf } from '../parts/sequences/draw.ts';
+import { drawServerError } from '../parts/sequences/inputs.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
@@ -39,10 +40,17 @@ const faults = {
 };
 type LoadFault = keyof typeof faults;
 
-type Move =
-  | { readonly action: 'read' | (typeof changes)[number]; readonly node: NodeId }
-  | { readonly fault: LoadFault };
+type Move = { readonly action: 'read' | (typeof changes)[number]; readonly node: NodeId } | FaultMove;
 
+interface FaultMove {
+  readonly fault: LoadFault;
+  /** Of a load that fails. */
+  readonly status: number;
+  /** The share of the longest delay that a slow load takes. */
+  readonly slowness: number;
+}
+
+const usualStatus = 503;
 /** Two such delays stay within the time for which `loadsPerMiss` holds. */
 const slowLoad = milliseconds(450);
 /** More waiting reads could take all threads of the service. Changes that overlap may reach the store and the cache in different orders. */
@@ -59,17 +67,21 @@ function sequences(given: Given<Promises>): Sequences<Move> {
     timingAnomalies: ['too-stale', 'cache-stampede', 'needless-load', 'blocked-read', 'cached-failure'],
     nemeses: ['dependency'],
     shows: ['ttl'],
-    palette(random) {
+    palette(random, drawsSituations) {
+      const details = () =>
+        drawsSituations
+          ? { status: drawServerError(random), slowness: random.pick([0.05, 0.3, 1, 1]) }
+          : { status: usualStatus, slowness: 1 };
       const nodes = someOf(random, service.clientNodes);
       const others = someOf<Move>(random, [
         { action: 'read', node: random.pick(nodes) },
         ...changes.filter(has).map((action) => ({ action, node: random.pick(nodes) })),
-        ...allFaults.map((fault) => ({ fault })),
+        ...allFaults.map((fault) => ({ fault, ...details() })),
       ]);
       const readShare = random.pick([0.5, 0.8, 1]);
       return () => (random.chance(readShare) ? { action: 'read', node: random.pick(nodes) } : random.pick(others));
     },
-    describe: (move) => ('fault' in move ? faults[move.fault] : `${move.action} at ${move.node}`),
+    describe: (move) => ('fault' in move ? describeFault(move) : `${move.action} at ${move.node}`),
     async prepare(controls, newKey) {
       const reader = await openReader(controls, given, newKey);
       const route = loadRouteOf(controls.soFar(), promises);
@@ -87,6 +99,11 @@ function sequences(given: Given<Promises>): Sequences<Move> {
   };
 }
 
+function describeFault({ fault, status }: FaultMove): string {
+  const fails = fault === 'fails' || fault === 'failsSlowly';
+  return fails && status !== usualStatus ? `${faults[fault]} with HTTP ${status}` : faults[fault];
+}
+
 /** Undefined if writes use it too. A fault must spare those, because nothing is known about a key after a failed write. */
 function loadRouteOf(history: History, { dependency }: Promises): string | undefined {
   const requests = requestsTo(history, dependency).filter((request) => keysOf(request).length > 0);
@@ -102,18 +119,18 @@ function playerOf(
 ): Player<Move> {
   const { send, sleep, newValue } = reader;
   const delay = Math.min(slowLoad, ttl / 4);
-  const latencyMs = Math.ceil(delay / milliseconds(1));
-  const answers = { slow: { latencyMs }, fails: { status: 503 }, failsSlowly: { status: 503, latencyMs } };
   let pending: Promise<InjectedFault> | undefined;
   const open = { reads: 0, changes: 0 };
 
-  async function inject(fault: LoadFault): Promise<void> {
+  async function inject({ fault, status, slowness }: FaultMove): Promise<void> {
     if (route === undefined) return;
     const scope = { route, contains: key };
     if (fault === 'held') {
       const held = await degrade(reader, dependency, { ...scope, failure: 'hang-reply', times: 1 });
-      return sleep(delay).then(held.heal);
+      return sleep(slowness * delay).then(held.heal);
     }
+    const latencyMs = Math.ceil((slowness * delay) / milliseconds(1));
+    const answers = { slow: { latencyMs }, fails: { status }, failsSlowly: { status, latencyMs } };
     const replaced = pending;
     pending = degrade(reader, dependency, { ...scope, answers: [answers[fault]] });
     await Promise.all([pending, replaced?.then(({ heal }) => heal())]);
@@ -121,7 +138,7 @@ function playerOf(
 
   return {
     async play(move) {
-      if ('fault' in move) return route === undefined ? 'skipped' : inject(move.fault).then(() => []);
+      if ('fault' in move) return route === undefined ? 'skipped' : inject(move).then(() => []);
       const kind = move.action === 'read' ? 'reads' : 'changes';
       if (open[kind] >= maxOpen[kind]) return 'skipped';
       open[kind]++;

@@ -21,9 +21,9 @@ import { deadlock, starvation } from './scenarios/waiting.ts';
  *
  * Always checked: a lock has one holder at a time, until that holder releases it or its lease ends. A former holder cannot release it.
  * With `renew` and `isHeld`, the holder is never turned down within its lease, and a former holder is while another has the lock.
- * At the end, a released lock can be taken again.
+ * `isHeld` also turns down an owner if another has had the lock since. At the end, a released lock can be taken again.
  *
- * Scenarios wait for leases to end, so use one of a few seconds. To test `survives`, it must outlast a restart. A lease that never
+ * Scenarios wait for leases to end, so on containers use one of a few seconds. To test `survives`, it must outlast a restart. A lease that never
  * ends fails if `freedWithin` is promised, and is otherwise inconclusive. Re-entrant and shared locks are not checked.
  *
  * @example
@@ -97,6 +97,12 @@ function validate({ promises: given, has, timeout }: Given<Promises>): void {
     throw mistake(
       '`lock` cannot check `breaksDeadlockWithin`, because a lease or a request would end first.',
       'Use a `lease` that is twice as long, and a longer `timeoutMs`.',
+    );
+  }
+  if (given.renewsItself && (given.lease === 'none' || freedWithin !== undefined)) {
+    throw mistake(
+      '`lock` has `renewsItself`, which needs a `lease` and excludes `freedWithin`.',
+      'Give the lease that is renewed, and no `freedWithin`.',
     );
   }
   if (minWait > maxWait) throw mistake('`lock` has a `minWait` above its `maxWait`.', 'Lower it, or raise `maxWait`.');

@@ -2,7 +2,7 @@
 
 import { formatCount } from '../../../harness/core/measure/format.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
-import type { History, Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
+import type { Fault, History, Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import type { Given } from '../parts/definition.ts';
 import { successesOf } from '../parts/history.ts';
 import { never } from '../parts/intervals.ts';
@@ -54,6 +54,8 @@ function sequences({ promises, service, has, timeout }: Given<Promises>): Sequen
     count: 5,
     periods: 3,
     timingAnomalies: ['stuck-lock', 'late-answer'],
+    // Only another node can grant a lock whose lease has ended during a pause.
+    ...(lease !== 'none' && service.clientNodes.length > 1 && { pauses: [1.5 * lease] }),
     adapt: readingGrants,
     shows: ['grantsWhenFree', 'handsOverWithin'],
     palette(random) {
@@ -77,7 +79,7 @@ function sequences({ promises, service, has, timeout }: Given<Promises>): Sequen
       const room = { perLock: waits ? maxOpen.waits : maxOpen.refuses, left: waits ? maxWaiters : never };
       return {
         lanes: usualLanes,
-        begin: async (newKey) => playerOf(locks, newKey(), room, Math.min(longestPatience, timeout / 2)),
+        begin: async (newKey) => playerOf(locks, newKey(), room, Math.min(longestPatience, timeout / 2), has('isHeld')),
         reached: (history) => reached(history, locks),
       };
     },
@@ -99,12 +101,18 @@ interface Room {
 }
 
 /** @param patience after this wait, the holders make way, because nothing is known about a lock once a request has timed out */
-function playerOf({ ask, use, visit, sleep }: Locks, key: string, room: Room, patience: Nanos): Player<Move> {
+function playerOf(locks: Locks, key: string, room: Room, patience: Nanos, canCheck: boolean): Player<Move> {
+  const { ask, use, visit, sleep, now, soFar, clientNodes, lease } = locks;
   const grants: Operation[] = [];
   const unreleased = new Set<Operation>();
   const lastCalls = new Map<Operation, Promise<Operation>>();
   let open = 0;
   let overdue = 0;
+  let hasOutlastedLease = false;
+  const pauseOf = (node: NodeId): Fault | undefined =>
+    soFar().faults.find(({ nodes, until }) => until === undefined && nodes.includes(node));
+  /** A pause may be longer than the timeout of a request, so clients turn to the other nodes. */
+  const isAvoided = (node: NodeId): boolean => clientNodes.length > 1 && pauseOf(node) !== undefined;
 
   /** An owner makes one call at a time, as the libraries expect. */
   function act(action: Use, grant: Operation): Promise<Operation> {
@@ -138,11 +146,26 @@ function playerOf({ ask, use, visit, sleep }: Locks, key: string, room: Room, pa
   return {
     async play(move) {
       if (move.action === 'acquire')
-        return open < room.perLock && room.left > 0 ? acquire(move.node, move.keeps) : 'skipped';
+        return open < room.perLock && room.left > 0 && !isAvoided(move.node)
+          ? acquire(move.node, move.keeps)
+          : 'skipped';
       const grant = grants.at(move.by === 'latest' ? -1 : -2);
-      return grant === undefined ? 'skipped' : [await act(move.action, grant)];
+      return grant === undefined || isAvoided(grant.node) ? 'skipped' : [await act(move.action, grant)];
+    },
+    async beforeResume(paused) {
+      const pause = pauseOf(paused);
+      const other = clientNodes.find((node) => node !== paused);
+      if (pause === undefined || other === undefined || now() - pause.from < lease) return;
+      hasOutlastedLease = true;
+      await Promise.all([...unreleased].filter(({ node }) => node !== paused).map((grant) => act('release', grant)));
+      await acquire(other, false);
     },
     async finish() {
+      if (hasOutlastedLease && canCheck) {
+        // By then, the paused holders must know what they have lost.
+        await sleep(lease + transitMargin);
+        await Promise.all([...unreleased].map((grant) => act('isHeld', grant)));
+      }
       await releaseAll();
       await visit(key, grants[0]?.node);
     },

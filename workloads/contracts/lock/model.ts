@@ -22,6 +22,7 @@ import { grantsWhenFree, handovers, holderKeepsLock } from './rules/availability
 import { expiry } from './rules/expiry.ts';
 import { byLock, cannotFollow, confirmedHoldsOf, type Hold, holderOf, isGrant } from './rules/holds.ts';
 import { deadlocks, fairness, longestWait, shortestWait } from './rules/queues.ts';
+import { silentRetakes } from './rules/retakes.ts';
 
 export const model = ({ promises }: Given<Promises>): readonly Checker[] =>
   [oneHolder, expiry, fairness, deadlocks, holderKeepsLock, grantsWhenFree, handovers, shortestWait, longestWait].map(
@@ -40,6 +41,7 @@ const oneHolder = (promises: Promises): Checker => ({
     const grants = holds.filter(({ grant }) => isGrant(grant));
     const kinds = [
       doubleGrants(holds, history, promises),
+      silentRetakes(holds, history),
       promises.tokens ? regressions(grants) : [],
       staleWrites(history),
     ];

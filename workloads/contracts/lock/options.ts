@@ -16,7 +16,7 @@ export type Grant = { readonly token?: number; readonly id?: string };
 export type Holder = Grant & { readonly owner: string };
 
 interface LockClient {
-  /** Asks for the lock `key` for `input.owner`, and may wait. Returns true, `{ token }` or `{ id }` for a grant, which may have other fields such as a TTL. False, `{ acquired: false }`, HTTP 409 and 423 mean that it is taken. */
+  /** Asks for the lock `key` for `input.owner`, and may wait. Return true, `{ token }` or `{ id }` for a grant, and false if it is taken. HTTP 409 and 423 also mean that. Do not pass on other fields of an answer, whose meaning would be guessed. */
   acquire(call: ContractCall<Holder>): Promise<boolean | Grant>;
   /** Releases the lock `key`, at the node that granted it. `input` has the `owner`, and the `token` or `id` of its grant. */
   release(call: ContractCall<Holder>): Promise<unknown>;
@@ -31,6 +31,8 @@ interface LockClient {
 const fields = {
   /** The shortest time for which a grant lasts, or `'none'` if it lasts until it is released. */
   lease: z.union([z.literal('none'), duration]).describe("a duration with a unit, such as '2s', or 'none'"),
+  /** The node that granted a lock renews its lease until it is released. Scenarios that wait for an expiry are then left out. */
+  renewsItself: flag.optional(),
   /** What grants, the order of tokens and the newest token that `write` has seen survive on all nodes at once: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
   survives,
   /** A lock that is never released is free again within this time after its grant or its last renewal. After a restart, twice this time is allowed. */
@@ -57,3 +59,6 @@ export const promises = z.object(fields);
 export type Promises = z.output<typeof promises>;
 
 export const leaseOf = ({ lease }: Promises): number => (lease === 'none' ? Number.POSITIVE_INFINITY : lease);
+
+/** Whether a lock ends if its owner does nothing. */
+export const expires = ({ lease, renewsItself }: Promises): boolean => lease !== 'none' && !renewsItself;

@@ -32,7 +32,6 @@ export async function recover(controls: RecoveryControls, { promises }: Given<Pr
   const history = soFar();
   const holds = holdsOf(history, leaseOf(promises));
   if (holds.length === 0) return;
-  const healedAt = history.faults.at(-1)?.until;
   const releaseWorks = byLock(holds).some((ofLock) => wasGrantedWithinLease(ofLock, leaseOf(promises)));
   const released = new Set(
     holds.filter(({ release }) => release !== undefined && isOk(release)).map(({ grant }) => grant),
@@ -40,6 +39,9 @@ export async function recover(controls: RecoveryControls, { promises }: Given<Pr
 
   /** Undefined if the lock may stay taken. */
   function freeAt(requests: readonly Operation[]): Nanos | undefined {
+    // A pause does nothing to a lock that is no longer in use.
+    const usedUntil = maxOf(requests.map(endOf));
+    const healedAt = history.faults.findLast(({ nemesis, from }) => nemesis !== 'pause' || from <= usedUntil)?.until;
     const isReleased = requests.every((request) => isRefusal(request) || released.has(request));
     if (isReleased && releaseWorks && healedAt === undefined) return 0;
     if (promises.lease === 'none' && healedAt === undefined && wasLeftIdle(history, holds, requests)) return 0;

@@ -107,14 +107,15 @@ function testsOf<Promises extends object>(
       return { ...common, contract: { mechanism, symptoms: [], skipped: [], notCheckable: pattern.notCheckable } };
     }
     const skipped = pattern.scenarios.flatMap(({ name, needs = [] }) => {
-      const unmet = needs.filter(({ isMet }) => !isMet(given)).map(({ text }) => text);
+      const unmet = needs.filter(({ isMet, isForRealTime }) => !isForRealTime && !isMet(given)).map(({ text }) => text);
       return unmet.length === 0 ? [] : [{ name, because: `needs ${unmet.join(' and ')}` }];
     });
     const controls = pattern.scenarios
       .filter(({ name }) => !skipped.some((other) => other.name === name))
-      .map(({ name, about, plan }) => {
+      .map(({ name, about, needs = [], plan }) => {
         const planned = plan(given);
-        return { name, about, scenario: scenarioOf(definition, given, planned, register(name, planned)) };
+        const realTimeNeed = needs.find(({ isMet }) => !isMet(given))?.text;
+        return { name, about, scenario: scenarioOf(definition, given, planned, register(name, planned), realTimeNeed) };
       });
     return { ...common, controls, contract: { mechanism, symptoms: pattern.symptoms, skipped, promiseHashes } };
   };

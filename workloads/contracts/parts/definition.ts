@@ -90,6 +90,8 @@ export type PatternDefinition<Promises> = PatternCard &
     | {
         /** The anomalies that are symptoms of this pattern. Any other fails under its own name. */
         readonly symptoms: readonly string[];
+        /** It plays generated sequences, as the contract of a library does. */
+        readonly hasSequences?: true;
         readonly scenarios: readonly ScenarioDefinition<Promises>[];
       }
     | { /** Why it cannot be seen from outside. */ readonly notCheckable: string }
@@ -107,6 +109,8 @@ export interface ScenarioDefinition<Promises> {
 export interface Need<Promises> {
   /** Completes "needs …", such as "the hook `snapshot`". */
   readonly text: string;
+  /** It only keeps a wait short, so the simulator runs the scenario without it. */
+  readonly isForRealTime?: true;
   isMet(given: Given<Promises>): boolean;
 }
 

@@ -1,14 +1,14 @@
 /** Shows a measurement beside its promise. What was not promised cannot fail. */
-import { stallsOf } from '../../../checkers/lib/stalls.ts';
+
 import { anomaliesTitle, formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
 import type { Interval } from '../../../harness/core/measure/phases.ts';
-import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
-import { hostStallNote } from '../../../harness/core/model/steps.ts';
+import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { History, Nanos } from '../../../harness/core/model/types.ts';
-import { abstained, type Checker, invalid, measured, unknown, valid } from '../../../harness/core/model/verdict.ts';
-import { remembered } from './remembered.ts';
-import { countWhile } from './sorted.ts';
+import { abstained, type Checker, invalid, measured, valid } from '../../../harness/core/model/verdict.ts';
+import { explainedByStall, noiseOf } from './time/busy-host.ts';
 import { limitAbove } from './unpromised.ts';
+
+export { noiseOf };
 
 export interface Limit {
   /** The name of the promise, and of the checker. */
@@ -65,7 +65,8 @@ export const limit = ({ promise, atMost, margin = 0, unit, anomaly, measure, isR
     const proof = all.find(
       (one) => one.value - (one.noise ?? (unit === 'time' ? noiseOf(history, one) : 0)) > atMost + margin,
     );
-    if (proof === undefined) return unknown(promise, `${beside(largest)}, which a busy host could explain`, details);
+    if (proof === undefined)
+      return explainedByStall(promise, `${beside(largest)}, which a busy host could explain`, details);
     const because = `${anomaliesTitle([anomaly])}: ${beside(proof)}.`;
     const { operations = [], from, to: at } = proof;
     // A count over the whole run has no start of its own.
@@ -76,41 +77,6 @@ export const limit = ({ promise, atMost, margin = 0, unit, anomaly, measure, isR
 
 /** Of a unit such as `calls`, `batches` or `retries`. */
 const singularOf = (unit: string): string => unit.replace(/ies$/, 'y').replace(/ches$/, 'ch').replace(/s$/, '');
-
-/** Shorter stalls of the controller are not recorded. */
-const leastNoise = milliseconds(50);
-/** The controller sees only its own stalls. A request also waits for the service and the engine's proxy, on the same host. */
-const stalledProcesses = 3;
-
-/** A stall delays what happens this long before or after it. */
-export const stallReach = seconds(1);
-
-/** How much longer something may have taken in this interval because the host was busy, or the simulator stalled a node. */
-export function noiseOf(history: History, { from, to }: Interval): Nanos {
-  const { byStart, longest } = allStallsOf(history);
-  const first = countWhile(byStart, (stall) => stall.from < from - stallReach - longest);
-  const end = countWhile(byStart, (stall) => stall.from <= to + stallReach);
-  const near = longestOf(byStart.slice(first, end).filter((stall) => stall.to >= from - stallReach));
-  return history.header.world === 'sim' ? near : leastNoise + stalledProcesses * near;
-}
-
-interface Stalls {
-  readonly byStart: readonly Interval[];
-  readonly longest: Nanos;
-}
-
-const allStallsOf = remembered((history: History): Stalls => {
-  const all = history.header.world === 'sim' ? stallsOf(history) : hostStallsOf(history);
-  return { byStart: all.toSorted((a, b) => a.from - b.from), longest: longestOf(all) };
-});
-
-const hostStallsOf = ({ events }: History): readonly Interval[] =>
-  events
-    .filter(({ kind, name }) => kind === 'note' && name === hostStallNote)
-    .map(({ at, data }) => ({ from: at - Number(data), to: at }));
-
-const longestOf = (stalls: readonly Interval[]): Nanos =>
-  stalls.reduce((most, { from, to }) => Math.max(most, to - from), 0);
 
 /** The data of the notes that the steps recorded under this name. */
 export const notesOf = <Data>({ events }: History, name: string): Data[] =>

@@ -12,6 +12,8 @@ import { usableResults } from './client.ts';
 import { type ContractDefinition, functionNameOf, type Given, type Plan } from './definition.ts';
 import { proving } from './proofs.ts';
 import { recovered, unrepairedNodes } from './recovery.ts';
+import { beforePauses } from './sequences/verdict.ts';
+import { onBusyHost } from './time/busy-host.ts';
 import { triesCandidates, withValidProposal } from './unpromised.ts';
 
 export function scenarioOf<Promises extends object>(
@@ -19,6 +21,7 @@ export function scenarioOf<Promises extends object>(
   given: Given<Promises>,
   plan: Plan,
   workload: string,
+  realTimeNeed?: string,
 ): Scenario {
   const { service, promises } = given;
   const { scenario: own, hasLeads } = service;
@@ -36,11 +39,12 @@ export function scenarioOf<Promises extends object>(
   } = plan;
   const rules = definition.model(given);
   const model = rules
-    .map((rule) => withValidProposal(proving(adaptRule(rule)), definition, given))
+    .map((rule) => withValidProposal(proving(adaptRule(onBusyHost(rule))), definition, given))
     .map((rule) => (shows.includes(rule.name) ? rule : unprinted(rule)));
   const mayRefuse = (history: History): readonly NodeId[] =>
     (definition.mayRefuse ?? unrepairedNodes)(history, promises);
   const recover = (controls: RecoveryControls): Promise<void> => definition.recover(controls, given);
+  const waitsLong = definition.patterns.some((pattern) => 'hasSequences' in pattern);
   return {
     concurrency: 1,
     rate: 1,
@@ -54,12 +58,20 @@ export function scenarioOf<Promises extends object>(
     duration: Math.ceil(plan.duration),
     workload,
     faults: [],
-    steps: { nemeses, run: steps, recover, mayRefuse, rules, ...defined({ isOpenEnded, hasEpisodes }) },
+    steps: {
+      nemeses,
+      run: steps,
+      recover,
+      mayRefuse,
+      rules,
+      waitsLong,
+      ...defined({ isOpenEnded, hasEpisodes, realTimeNeed }),
+    },
     checkers: [
       situationBeside(service, definition.mechanism),
       usableResults,
       ...model,
-      ...(definition.candidates === undefined ? [] : [triesCandidates(definition, given)]),
+      ...(definition.candidates === undefined ? [] : [beforePauses(triesCandidates(definition, given))]),
       recovered(mayRefuse),
       ...own.checkers,
     ],

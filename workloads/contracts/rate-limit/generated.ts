@@ -11,7 +11,7 @@ import { sequencesPattern } from '../parts/sequences/pattern.ts';
 import { decisionsIn, model } from './model.ts';
 import type { Promises } from './options.ts';
 import { boundsOf } from './rules/bounds.ts';
-import { type Limiter, namingDecisions, prepareLimiter, reachableLimit, shortPeriod } from './scenarios/scenario.ts';
+import { type Limiter, namingDecisions, prepareLimiter, reachableLimit, waitsForRefill } from './scenarios/scenario.ts';
 
 export const generated = sequencesPattern({
   mechanism: 'rate-limit',
@@ -56,8 +56,9 @@ function sequences(given: Given<Promises>): Sequences<Move> {
       await limiter.exhaust('first');
       return {
         lanes: hasRoomForUsers ? usualLanes : 1,
+        ...(promises.scope === 'user' && { visit: (user: string) => limiter.volley(user, 1) }),
         async begin(newUser) {
-          if (promises.scope === 'global' && shortPeriod.isMet(given)) await controls.sleep(recovery);
+          if (promises.scope === 'global' && waitsForRefill(controls, given)) await controls.sleep(recovery);
           return playerOf(limiter, newUser());
         },
         reached(history) {

@@ -11,10 +11,10 @@
 import { isRejected } from '../../../checkers/traffic/admission.ts';
 import { formatCount } from '../../../harness/core/measure/format.ts';
 import type { History, Nanos, NodeId } from '../../../harness/core/model/types.ts';
-import { type Anomaly, abstained, type Checker, invalid, unknown, valid } from '../../../harness/core/model/verdict.ts';
+import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../harness/core/model/verdict.ts';
 import type { Given } from '../parts/definition.ts';
-import { noiseOf } from '../parts/limits.ts';
 import { maxOf } from '../parts/sorted.ts';
+import { explainedByStall, noiseOf, timerNoiseOf } from '../parts/time/busy-host.ts';
 import type { Promises } from './options.ts';
 import { admittedTooLittle, type Outage } from './rules/at-least.ts';
 import { admittedTooMuch } from './rules/at-most.ts';
@@ -39,7 +39,7 @@ const keepsLimit = (promises: Promises, clientNodes: readonly NodeId[]): Checker
     const outages = outagesOf(history, promises, clientNodes);
     const firstFault = history.faults[0]?.from ?? Number.POSITIVE_INFINITY;
     const anomaliesOf = (counter: Counter, noise: Nanos): Anomaly[] => {
-      const lenient = { ...promises, tick: (promises.tick ?? 0) + noise };
+      const lenient = withLateRefill(promises, noise);
       // A fault may move a window.
       const windows = windowsOf(counter.requests, lenient).filter(({ from, to }) => Math.max(from, to) < firstFault);
       return [
@@ -48,17 +48,29 @@ const keepsLimit = (promises: Promises, clientNodes: readonly NodeId[]): Checker
       ];
     };
 
+    /** Unless windows are counted from a first request, only a refill that is late right then can explain an excess. */
+    const excessesOf = (counter: Counter): Anomaly[] =>
+      between(restarts, counter).flatMap((part) => {
+        const [excess] = admittedTooMuch(part, promises, []);
+        if (excess === undefined) return [];
+        const cited = new Set(excess.operations);
+        const requests = part.requests.filter(({ index }) => cited.has(index));
+        const noise = maxOf(requests.map((request) => timerNoiseOf(history, request)));
+        return admittedTooMuch({ ...part, requests }, withLateRefill(promises, noise), []);
+      });
+
     const suspects = countersOf(history, promises).filter((counter) => anomaliesOf(counter, 0).length > 0);
     // A timer that refills the limit is late on a busy host.
     const proven = suspects.flatMap((counter) => {
       const noise = noiseDuring(history, counter);
       const ofDecisions = anomaliesOf(withoutRemaining(counter), noise);
-      return ofDecisions.length > 0 ? ofDecisions : anomaliesOf(counter, noise);
+      if (ofDecisions.length > 0) return ofDecisions;
+      return [...excessesOf(withoutRemaining(counter)), ...anomaliesOf(counter, noise)];
     });
-    if (proven[0] !== undefined) return invalid(name, proven, proven[0].because);
+    if (proven[0] !== undefined) return invalid(name, proven, `${proven[0].because}${hintFor(history)}`);
     if (suspects[0] !== undefined) {
       const doubt = 'A refill that is late on a busy host could explain that: test with a longer `per`, or give `tick`';
-      return unknown(name, `${anomaliesOf(suspects[0], 0)[0]?.because} ${doubt}`);
+      return explainedByStall(name, `${anomaliesOf(suspects[0], 0)[0]?.because} ${doubt}`);
     }
     const text = decisionsIn(history);
     return history.operations.some(isRejected)
@@ -66,6 +78,16 @@ const keepsLimit = (promises: Promises, clientNodes: readonly NodeId[]): Checker
       : abstained(name, `the limit was never reached: ${text}`);
   },
 });
+
+const withLateRefill = (promises: Promises, delay: Nanos): Promises => ({
+  ...promises,
+  tick: (promises.tick ?? 0) + delay,
+});
+
+const hintFor = ({ operations }: History): string =>
+  operations.some(isRejected)
+    ? ''
+    : ' No request was rejected at all. If the service says no in its answer, as with `{ allowed: false }`, make `request` return false then.';
 
 export const decisionsIn = ({ operations }: History): string =>
   `${formatCount(operations.filter(isAdmitted).length)} requests were admitted and ${formatCount(operations.filter(isRejected).length)} rejected`;

@@ -2,25 +2,46 @@
 
 import { isRejected } from '../../../checkers/traffic/admission.ts';
 import type { RecoveryControls } from '../../../harness/core/model/steps.ts';
-import type { Invocation } from '../../../harness/core/model/types.ts';
-import { groupsOf } from '../../../harness/core/util/groups.ts';
+import type { History, Invocation, Nanos } from '../../../harness/core/model/types.ts';
+import { groupBy, groupsOf } from '../../../harness/core/util/groups.ts';
 import type { Given } from '../parts/definition.ts';
 import { transitMargin } from '../parts/limits.ts';
+import { drawsSituations } from '../parts/sequences/rounds.ts';
+import { maxOf } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
 import { boundsOf } from './rules/bounds.ts';
-import { isAdmitted } from './rules/counters.ts';
-import { shortPeriod } from './scenarios/scenario.ts';
+import { isAdmitted, ownerOf } from './rules/counters.ts';
+import { hasTimedOut, waitsForRefill } from './scenarios/scenario.ts';
 
-export async function recover({ soFar, sleep, mustServe }: RecoveryControls, given: Given<Promises>): Promise<void> {
+/** Among more users, those with a single request are left out. */
+const maxUsers = 100;
+
+export async function recover(controls: RecoveryControls, given: Given<Promises>): Promise<void> {
+  const { soFar, sleep, mustServe } = controls;
   const { promises } = given;
+  const queueTime = drawsSituations(controls) ? queueTimeOf(soFar(), promises) : 0;
+  if (queueTime > 0) {
+    if (!waitsForRefill(controls, given)) controls.giveUp('requests may still wait in a queue of the limiter');
+    await sleep(queueTime);
+  }
   const admitted = soFar().operations.filter(isAdmitted);
   const limits = groupsOf(admitted, ({ node, key }) => (promises.scope === 'user' ? `${node} ${key}` : node));
+  const uses = groupBy(soFar().operations, ({ key }) => key);
+  const hadCrowd = drawsSituations(controls) && limits.length > maxUsers;
   for (const [{ node, key = '' }] of limits) {
+    if (hadCrowd && uses.get(key)?.length === 1) continue;
     const request = (): Invocation => ({ action: 'request', key, node, input: null });
     const answer = await mustServe(request, (one) => isAdmitted(one) || isRejected(one));
-    if (isAdmitted(answer) || !shortPeriod.isMet(given)) continue;
+    if (isAdmitted(answer) || !waitsForRefill(controls, given)) continue;
     // Rejected requests may count too, so polling could keep the limit used up.
     await sleep(boundsOf(promises).recovery + transitMargin);
     await mustServe(request);
   }
+}
+
+/** A limiter that never rejects may delay instead. It then needs this long for the requests whose clients have given up. */
+function queueTimeOf({ operations }: History, promises: Promises): Nanos {
+  if (operations.some(isRejected)) return 0;
+  const queues = groupsOf(operations.filter(hasTimedOut), (request) => ownerOf(request, promises));
+  return maxOf([0, ...queues.map(({ length }) => Math.ceil(length / promises.limit) * promises.per)]);
 }

@@ -27,7 +27,6 @@ import { drawStalls } from './stalls.ts';
 
 export interface ProgramWorld extends World {
   hash(): string;
-  /** The number of events that processes have run so far, for benchmarks. */
   events(): number;
 }
 
@@ -47,7 +46,8 @@ export async function createProgramWorld(
   const deployed = Object.entries(deployment.programs);
   const missing = Object.keys(roles).find((id) => !Object.hasOwn(deployment.programs, id));
   assert(missing === undefined, `${target.name} has no program for ${missing}`);
-  const kernel = createKernel(options, deployed.length + 1);
+  const clock = { ...options.clock, ...(options.hasSteadyClocks && { driftPpm: 0 }) };
+  const kernel = createKernel({ ...options, clock }, deployed.length + 1);
   const { scheduler, loop } = kernel;
   const clients = createClients(kernel, deployment.clients);
   const logs = createLogs(options, deployment, clients);

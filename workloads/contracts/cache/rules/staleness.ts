@@ -79,6 +79,8 @@ function servedBy({ requests }: Timeline): (read: Operation) => Nanos {
   };
 }
 
+const hasServerError = ({ outcome }: StubExchange): boolean => typeof outcome === 'number' && outcome >= 500;
+
 /** How long before each read the cache can last have been filled. This needs no values. */
 function ages({ key, reads, writes, requests }: Timeline, askedBy: (read: Operation) => Nanos): Measurement[] {
   const lastAnswer = runningMax(requests, ({ endedAt = never }) => endedAt);
@@ -90,7 +92,7 @@ function ages({ key, reads, writes, requests }: Timeline, askedBy: (read: Operat
     // No value for a written key is a fallback, which has no age.
     const isServed = isOk(read) && (hasValue(read) || writes.length === 0);
     const isLimited = isRateLimited(read.completion);
-    if (last === undefined || isLimited || (!isServed && last.outcome !== 503)) return [];
+    if (last === undefined || isLimited || (!isServed && !hasServerError(last))) return [];
     const from = Math.max(
       lastAnswer(isEarlier),
       lastWrite((write) => !precedes(read, write)),

@@ -4,7 +4,7 @@ import { formatCount, formatDuration } from '../../../../harness/core/measure/fo
 import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { JsonObject, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
-import type { Need, ScenarioDefinition } from '../../parts/definition.ts';
+import type { ScenarioDefinition } from '../../parts/definition.ts';
 import { needsOperation, needsPromise } from '../../parts/definition.ts';
 import { degrade } from '../../parts/dependency.ts';
 import { endOf } from '../../parts/history.ts';
@@ -17,28 +17,27 @@ import { keepsValues, servesAfterFailure, servesDuringRefresh } from '../rules/k
 import { reloads } from '../rules/staleness.ts';
 import type { removals } from '../rules/timeline.ts';
 import { longestTtl, type Reader } from './reader.ts';
-import { scenario } from './scripts.ts';
+import { needsShort, scenario } from './scripts.ts';
 
-/** Longer times are not waited for. */
+/** Longer times are not waited for in real time. */
 const longestWait = seconds(10);
-
-const needsShort = (name: 'ttl' | 'keepsFor'): Need<Promises> => ({
-  text: `a \`${name}\` of at most 10 s`,
-  isMet: ({ promises }) => (promises[name] ?? never) <= longestWait,
-});
 
 const readPause = milliseconds(100);
 /** Both stay within the time for which `loadsPerMiss` holds. */
 const slowRefreshMs = 900;
 const slowLoadMs = 500;
 
+/** A long time gets this many reads, and the usual pace at its end, when a value may expire. */
+const longWatch = { reads: 50, end: seconds(5) };
+
 /** Does not wait for one read before it sends the next. */
-async function readFor({ read, sleep, now }: Reader, key: string, time: Nanos): Promise<void> {
+async function readFor({ read, sleep, now, skipsIdleTime }: Reader, key: string, time: Nanos): Promise<void> {
   const reads: Promise<Operation>[] = [];
   const end = now() + time;
   while (now() < end) {
     reads.push(read(key));
-    await sleep(readPause);
+    const longPause = Math.min(time / longWatch.reads, end - longWatch.end - now());
+    await sleep(skipsIdleTime ? Math.max(readPause, longPause) : readPause);
   }
   await Promise.all(reads);
 }
@@ -59,7 +58,7 @@ export const valueKept = scenario({
   name: 'value-kept',
   about:
     'Keys are read for three lifetimes: one steadily, one after a pause, one that is written in the middle of a lifetime, and one without a value.',
-  needs: [needsShort('keepsFor')],
+  needs: needsShort('keepsFor', longestWait),
   shows: ['keepsFor', 'refreshesAfter'],
   async steps(reader, given) {
     const { sleep, write, vary } = reader;
@@ -87,7 +86,7 @@ const growingPauses = [0, 0.1, 0.2, 0.6];
 
 export const valueReread = scenario({
   name: 'value-reread',
-  about: 'A key is read after growing pauses, for most of `keepsFor` or of its first 30 s.',
+  about: 'A key is read after growing pauses, for most of `keepsFor`, or on containers of its first 30 s.',
   needs: [needsPromise('keepsFor')],
   shows: ['keepsFor'],
   async steps(reader, { promises }) {
@@ -95,8 +94,10 @@ export const valueReread = scenario({
     const key = await settledKey(reader, promises);
     if (mayBeFullAt(soFar(), promises) < never) giveUp('the cache may be full: raise `capacity` for the test');
     const since = now();
+    const { keepsFor = 0 } = promises;
+    const watchTime = reader.skipsIdleTime ? keepsFor : Math.min(keepsFor, longestTtl);
     for (const share of growingPauses) {
-      await sleep(share * Math.min(promises.keepsFor ?? 0, longestTtl));
+      await sleep(share * watchTime);
       await tryOut(reader, () => ({ action: 'read', key, input: null }));
     }
     return `a key was read ${growingPauses.length} times in the first ${formatDuration(now() - since)} of its life`;
@@ -122,7 +123,7 @@ async function refreshUnder(reader: Reader, promises: Promises, fault: JsonObjec
 export const slowRefresh = scenario({
   name: 'slow-refresh',
   about: 'A key is read steadily while its refresh is slow.',
-  needs: [needsShort('keepsFor'), needsPromise('staleWhileRevalidate')],
+  needs: [...needsShort('keepsFor', longestWait), needsPromise('staleWhileRevalidate')],
   shows: ['staleWhileRevalidate'],
   async steps(reader, given) {
     await refreshUnder(reader, given.promises, { latencyMs: slowRefreshMs }, given.promises.staleWhileRevalidate);
@@ -138,7 +139,7 @@ export const slowRefresh = scenario({
 export const failedRefresh = scenario({
   name: 'failed-refresh',
   about: 'A key is read steadily while its refreshes fail, and afterwards.',
-  needs: [needsShort('keepsFor'), needsPromise('staleIfError')],
+  needs: [...needsShort('keepsFor', longestWait), needsPromise('staleIfError')],
   shows: ['staleIfError'],
   async steps(reader, given) {
     await refreshUnder(reader, given.promises, {}, given.promises.staleIfError);
@@ -151,13 +152,14 @@ const edges = { keys: 100, time: seconds(20), lead: milliseconds(3), reads: 12 }
 
 export const readsAtExpiry = scenario({
   name: 'reads-at-expiry',
-  about: 'For 20 s, up to 100 keys are each read without a pause in the milliseconds in which their values expire.',
-  needs: [needsShort('ttl'), needsPromise('readsThrough')],
+  about:
+    'For 20 s or two lifetimes, up to 100 keys are each read without a pause in the milliseconds in which their values expire.',
+  needs: [...needsShort('ttl', longestWait), needsPromise('readsThrough')],
   shows: ['readsThrough'],
   extraTime: edges.time,
   async steps({ storedKey, read, isHit, sleep, now, lifetime, giveUp }, { promises: { capacity = never } }) {
     const length = Math.min(edges.keys, Math.ceil(capacity / 2));
-    const end = now() + lifetime + edges.time;
+    const end = now() + lifetime + Math.max(edges.time, 2 * lifetime);
     let expiries = 0;
     async function follow(position: number): Promise<void> {
       await sleep((position / length) * lifetime);

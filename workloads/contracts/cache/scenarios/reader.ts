@@ -11,7 +11,7 @@ import { loadsOf, valueRead } from '../rules/reads.ts';
 
 export type Reader = Awaited<ReturnType<typeof openReader>>;
 
-/** A longer TTL is not waited for. */
+/** A longer TTL is not waited for in real time. */
 export const longestTtl = seconds(30);
 
 /** Resolves once it has seen a miss and a hit. */
@@ -23,8 +23,11 @@ export async function openReader(
   const { clientNodes, send, within, until, now, soFar } = controls;
   const { dependency, ttl = Number.POSITIVE_INFINITY } = promises;
   const newValue = createNames('value');
-  const lifetime = ttl <= longestTtl ? ttl : 0;
-  const pause = Math.max(milliseconds(100), lifetime / 10);
+  const shortLifetime = ttl <= longestTtl ? ttl : 0;
+  const lifetime = controls.skipsIdleTime ? (promises.ttl ?? 0) : shortLifetime;
+  const pause = Math.max(milliseconds(100), shortLifetime / 10);
+  /** Between the reads that wait for an expiry. */
+  const agingPause = Math.max(pause, lifetime / 10);
   const loads = (key: string, since: Nanos) => withKey(loadsOf(soFar(), promises, since), key);
   const read = (key: string, turn = 0) =>
     send({ action: 'read', key, input: null, node: clientNodes[turn % clientNodes.length] as NodeId });
@@ -45,14 +48,15 @@ export async function openReader(
   async function holdLoad(key: string, count: number, options: JsonObject) {
     const fault = await degrade(controls, dependency, { ...options, contains: key });
     const isHeld = (): boolean => loads(key, fault.since).some(({ endedAt }) => endedAt === undefined);
+    const grace = lifetime > longestTtl ? 2 * agingPause : seconds(1);
     do {
       let isAnswered = false;
       const reads = readAll(key, count).then(() => {
         isAnswered = true;
       });
       await within(seconds(5), () => isAnswered || isHeld());
-      if (await within(pause, isHeld)) return () => fault.heal().then(() => reads);
-    } while (now() < fault.since + lifetime + seconds(1));
+      if (await within(agingPause, isHeld)) return () => fault.heal().then(() => reads);
+    } while (now() < fault.since + lifetime + grace);
     await fault.heal();
     return undefined;
   }
@@ -70,5 +74,19 @@ export async function openReader(
       async () => valueRead(await read(first)) ?? undefined,
     );
   await until(seconds(5), 'no repeated read was answered without a load', async () => isHit(await read(first)));
-  return { ...controls, lifetime, pause, newKey, newValue, storedKey, loads, read, readAll, write, isHit, holdLoad };
+  return {
+    ...controls,
+    lifetime,
+    pause,
+    agingPause,
+    newKey,
+    newValue,
+    storedKey,
+    loads,
+    read,
+    readAll,
+    write,
+    isHit,
+    holdLoad,
+  };
 }

@@ -1,10 +1,10 @@
 /** Situations in which a cache may load too often, or serve a value for too long. */
 
-import { formatCount } from '../../../../harness/core/measure/format.ts';
+import { formatCount, formatDuration } from '../../../../harness/core/measure/format.ts';
 import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import type { Need } from '../../parts/definition.ts';
-import { type Given, needsOperation, type ScenarioDefinition } from '../../parts/definition.ts';
+import { type Given, needsOperation, needsPromise, type ScenarioDefinition } from '../../parts/definition.ts';
 import { degrade, promisesOf } from '../../parts/dependency.ts';
 import { isOk } from '../../parts/history.ts';
 import { never } from '../../parts/intervals.ts';
@@ -36,6 +36,16 @@ export const scenario = ({
     steps: async (controls) => steps(await openReader(controls, given), given),
   }),
 });
+
+/** The promise, and in real time one that is no longer than `longest`. */
+export const needsShort = (name: 'ttl' | 'keepsFor', longest: Nanos): Need<Promises>[] => [
+  needsPromise(name),
+  {
+    text: `a \`${name}\` of at most ${formatDuration(longest)}`,
+    isForRealTime: true,
+    isMet: ({ promises }) => (promises[name] ?? never) <= longest,
+  },
+];
 
 export const concurrentMisses = scenario({
   name: 'concurrent-misses',
@@ -70,15 +80,10 @@ export const valueAges = scenario({
   name: 'value-ages',
   about:
     'Keys are read again and again for longer than the TTL: one with a value, one never written, and one whose load has failed.',
-  needs: [
-    {
-      text: 'a `ttl` of at most 30 s',
-      isMet: ({ promises: { ttl } }) => ttl !== undefined && ttl <= longestTtl,
-    },
-  ],
+  needs: needsShort('ttl', longestTtl),
   shows: ['ttl'],
   async steps(reader, { promises, service }) {
-    const { newKey, storedKey, read, loads, now, sleep, giveUp, lifetime, pause } = reader;
+    const { newKey, storedKey, read, loads, now, sleep, giveUp, lifetime, agingPause } = reader;
     const keys = [await storedKey(), newKey()];
     // An open breaker would look like a cached error.
     if (promisesOf(service, 'circuit-breaker') === undefined) {
@@ -93,7 +98,7 @@ export const valueAges = scenario({
     const since = now();
     const areReloaded = (): boolean => keys.every((key) => loads(key, since).length > 0);
     const readingTime = (): Nanos => (areReloaded() ? 1.5 * lifetime : 2 * lifetime + seconds(3));
-    while (now() < since + readingTime()) await sleep(reader.vary(1, 0.5, 0.8) * pause).then(round);
+    while (now() < since + readingTime()) await sleep(reader.vary(1, 0.5, 0.8) * agingPause).then(round);
     if (promises.extendsOnRead) await sleep(lifetime + seconds(1)).then(round);
     return areReloaded()
       ? `${keys.length} keys were read for longer than the TTL, and each was loaded again`

@@ -2,7 +2,7 @@
 
 import { precedes } from '../../../../harness/core/history/precedes.ts';
 import { formatDuration } from '../../../../harness/core/measure/format.ts';
-import type { Nanos, Operation } from '../../../../harness/core/model/types.ts';
+import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { groupBy, groupsOf } from '../../../../harness/core/util/groups.ts';
 import { endOf } from '../../parts/history.ts';
@@ -11,13 +11,13 @@ import { firstAfter, lastWhile } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 import { isGrant, isRefusal, mayHaveRenewed } from './holds.ts';
 
-export const expiry = ({ freedWithin }: Promises): Checker =>
+export const expiry = ({ freedWithin, lease }: Promises): Checker =>
   limit({
     promise: 'freedWithin',
     atMost: freedWithin,
     unit: 'time',
     anomaly: 'stuck-lock',
-    isReached: () => true,
+    isReached: (history, value) => lease !== 'none' && expiredWhileAsked(history, lease, value),
     measure(history) {
       const grants = groupBy(history.operations.filter(isGrant), ({ node }) => node);
       const requests = history.operations.filter((one) => one.action === 'acquire' || mayHaveRenewed(one));
@@ -41,6 +41,24 @@ export const expiry = ({ freedWithin }: Promises): Checker =>
         });
     },
   });
+
+/**
+ * Whether a lock that was never released was refused after about this time, and granted soon afterwards. A refusal alone shows no
+ * limit, and neither does a grant after a silence: each request might start the lease again.
+ */
+function expiredWhileAsked({ operations }: History, lease: Nanos, time: Nanos): boolean {
+  return groupsOf(operations, ({ key = '' }) => key).some((ofLock) => {
+    const [first, second] = ofLock.filter(isGrant);
+    if (first === undefined || second === undefined) return false;
+    const between = ofLock.filter((one) => one.index > first.index && one !== second && one.calledAt < endOf(second));
+    const last = between.at(-1);
+    if (last === undefined || !between.every(isRefusal)) return false;
+    const wasRefusedLong = last.calledAt - endOf(first) >= nearly * time;
+    return wasRefusedLong && endOf(second) - last.calledAt < Math.min(lease, time) / 2;
+  });
+}
+
+const nearly = 0.9;
 
 interface Refused {
   readonly refusal: Operation;

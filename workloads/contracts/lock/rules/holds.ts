@@ -6,7 +6,7 @@ import type { Interval } from '../../../../harness/core/measure/phases.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import { groupBy, groupsOf } from '../../../../harness/core/util/groups.ts';
-import { endOf, isOk } from '../../parts/history.ts';
+import { endOf, injected, isOk } from '../../parts/history.ts';
 import { never } from '../../parts/intervals.ts';
 import { remembered } from '../../parts/remembered.ts';
 import { firstAfter, largestSoFar } from '../../parts/sorted.ts';
@@ -50,8 +50,15 @@ export const holdsOf = (history: History, lease: Nanos): Hold[] =>
 /** Also those that a renewal or `isHeld` has confirmed. */
 export const confirmedHoldsOf = remembered((history: History, lease: Nanos): readonly Hold[] => {
   const granted = new Set(history.operations.filter(isGrant).map(identityOf));
+  const pauses = injected(history, 'pause');
+  // `isHeld` may read a flag that only the next renewal clears.
+  const mayBeOutdated = (one: Operation): boolean =>
+    one.action === 'isHeld' &&
+    pauses.some(
+      ({ nodes, from, until }) => nodes.includes(one.node) && endOf(one) >= from && one.calledAt < until + lease,
+    );
   const answers = history.operations.filter(
-    (one) => isGrant(one) || (isConfirmation(one) && granted.has(identityOf(one))),
+    (one) => isGrant(one) || (isConfirmation(one) && granted.has(identityOf(one)) && !mayBeOutdated(one)),
   );
   return holdsFrom(answers, history, lease);
 });

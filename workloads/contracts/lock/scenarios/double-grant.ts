@@ -5,9 +5,9 @@ import { milliseconds, seconds } from '../../../../harness/core/model/define.ts'
 import type { Operation } from '../../../../harness/core/model/types.ts';
 import { type Need, needsOperation, needsPromise } from '../../parts/definition.ts';
 import { survivesKill, survivesPowerLoss } from '../../parts/promises.ts';
-import type { Promises } from '../options.ts';
+import { expires, type Promises } from '../options.ts';
 import { earliestExpiry, holderOf, isGrant, isRefusal } from '../rules/holds.ts';
-import { type Locks, mustUse, needsLease, scenario, timeToExpire } from './scenario.ts';
+import { type Locks, mustUse, needsExpiry, needsLease, scenario, timeToExpire } from './scenario.ts';
 
 const racedLocks = ({ vary }: Locks): number => vary(8, 10, 12);
 
@@ -63,7 +63,7 @@ const repeatedRelease = scenario({
 const leaseEnds = scenario({
   name: 'lease-ends',
   about: 'Others ask throughout a lease. A former holder releases too late, and several owners race for expired locks.',
-  needs: [needsLease],
+  needs: [needsExpiry],
   leases: 3,
   async steps(locks) {
     const { take, sleep, lease, promises } = locks;
@@ -93,7 +93,7 @@ const takeover = { locks: 48, rivals: 8, within: seconds(8), gaps: [0, 0, 1].map
 const takeovers = scenario({
   name: 'takeovers',
   about: 'Up to 48 locks expire. Eight owners race for each, at once or a millisecond apart.',
-  needs: [needsLease],
+  needs: [needsExpiry],
   leases: 2,
   async steps({ take, ask, newKey, visit, sleep, now, random, promises, giveUp }) {
     const keys = [(await take()).key, (await take()).key];
@@ -126,7 +126,7 @@ const lateWrite = scenario({
   async steps(locks) {
     const former = await locks.take();
     await mustUse(locks, 'write', former);
-    if (locks.promises.lease === 'none') await mustUse(locks, 'release', former);
+    if (!expires(locks.promises)) await mustUse(locks, 'release', former);
     await locks.sleep(timeToExpire(locks.promises));
     await mustUse(locks, 'write', await locks.take(former.key));
     await writeLate(locks, former);

@@ -1,4 +1,7 @@
-/** Reads the answer of `acquire`. A refusal may have a token too, so other fields are ignored only if they cannot mean "no". */
+/**
+ * Reads the answer of `acquire`, which should be a boolean, `{ token }` or `{ id }`. Configs for earlier releases pass on whole
+ * responses, whose other fields are ignored only if they cannot mean "no". The word lists are kept for those, and must not grow.
+ */
 import { z } from 'zod';
 import type { JsonObject } from '../../../../harness/core/model/types.ts';
 import { defined } from '../../../../harness/core/util/defined.ts';
@@ -31,9 +34,7 @@ const notGranted = z.union([z.object({ acquired: z.literal(false) }), z.object({
 
 export const answer = z
   .union([z.boolean(), notGranted.transform(() => false), grant])
-  .describe(
-    'true, false, or an object with a numeric `token` or a string `id`, and no flag or status that could mean a refusal',
-  );
+  .describe('false for a refusal, and for a grant true, or an object with only a numeric `token` or a string `id`');
 
 /** The names that the scenarios and the recovery give to owners. */
 const ownerName = /^(first|owner|final)-\d+$/;

@@ -4,6 +4,7 @@ import { needsOperation } from '../../parts/definition.ts';
 import { isOk } from '../../parts/history.ts';
 import { transitMargin } from '../../parts/limits.ts';
 import { maxOf } from '../../parts/sorted.ts';
+import { expires } from '../options.ts';
 import type { Locks, Use } from './scenario.ts';
 import { mustUse, scenario, timeToExpire } from './scenario.ts';
 
@@ -90,11 +91,11 @@ async function askLate(locks: Locks, action: Use): Promise<string> {
       await sleep(expiry / lateCalls);
       await use(action, former);
     }
-    if (promises.lease === 'none') await use('release', holder);
+    if (!expires(promises)) await use('release', holder);
     await rival;
     await visit(former.key);
   }
-  const endings = promises.lease === 'none' ? [true] : [true, false];
+  const endings = expires(promises) ? [true, false] : [true];
   await Promise.all(endings.flatMap((isReleased) => [play(isReleased, true), play(isReleased, false)]));
   return `${2 * endings.length} former holders called \`${action}\`, half of them when the lock had a new holder`;
 }

@@ -6,7 +6,7 @@ import type { Nanos, NodeId, Operation } from '../../../../harness/core/model/ty
 import { Refusal } from '../../../../harness/core/util/errors.ts';
 import type { Need, ScenarioDefinition } from '../../parts/definition.ts';
 import { tryOut } from '../../parts/try-out.ts';
-import { leaseOf, type Promises } from '../options.ts';
+import { expires, leaseOf, type Promises } from '../options.ts';
 import { earliestExpiry, holderOf, holdsOf, isGrant } from '../rules/holds.ts';
 import { readingGrants } from './grant.ts';
 
@@ -41,6 +41,11 @@ interface LockScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
 }
 
 export const needsLease: Need<Promises> = { text: 'a `lease`', isMet: ({ promises }) => promises.lease !== 'none' };
+
+export const needsExpiry: Need<Promises> = {
+  text: 'a `lease` that runs out',
+  isMet: ({ promises }) => expires(promises),
+};
 
 export const scenario = ({
   leases = 0,

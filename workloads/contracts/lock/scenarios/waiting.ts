@@ -6,7 +6,7 @@ import { transitMargin } from '../../parts/limits.ts';
 import { survivesKill } from '../../parts/promises.ts';
 import { earliestExpiry, holderOf, isGrant, isRefusal } from '../rules/holds.ts';
 import { queueSpacing } from '../rules/queues.ts';
-import { needsLease, scenario, timeToExpire } from './scenario.ts';
+import { needsExpiry, scenario, timeToExpire } from './scenario.ts';
 
 const waiters = 3;
 
@@ -65,7 +65,7 @@ const holderVanishes = scenario({
   name: 'holder-vanishes',
   about:
     'Two holders never release their locks. Others keep asking for one, and ask for the other when it must be free.',
-  needs: [needsLease],
+  needs: [needsExpiry],
   leases: 1,
   shows: ['freedWithin'],
   async steps({ take, sleep, promises, vary }) {

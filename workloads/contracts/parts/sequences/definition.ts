@@ -1,11 +1,11 @@
 /** What a contract contributes to generated sequences. */
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
-import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
+import type { History, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import type { Plan } from '../definition.ts';
 import type { Palette } from './draw.ts';
 
 export interface Sequences<Move> extends Pick<Plan, 'adapt' | 'nemeses' | 'shows'> {
-  /** The promised times, such as a window or a lease. Those that are too long to wait for are left out. */
+  /** The promised times, such as a window or a lease. In real time, those that are too long to wait for are left out. */
   readonly times: readonly (Nanos | undefined)[];
   /** See `Scale.count`. */
   readonly count: number;
@@ -13,6 +13,8 @@ export interface Sequences<Move> extends Pick<Plan, 'adapt' | 'nemeses' | 'shows
   readonly periods?: number;
   /** The anomalies that a slow host could cause. They count only if they recur. */
   readonly timingAnomalies: readonly string[];
+  /** How long a process may be paused. Default: for up to 1 s, which a request outlasts. */
+  readonly pauses?: readonly Nanos[];
   readonly palette: Palette<Move>;
   /** For the report: "renew", "the next load fails". */
   describe(move: Move): string;
@@ -29,6 +31,8 @@ export interface Stage<Move> {
    * for any shared state to be as new. With several lanes, its faults name their key in `contains`.
    */
   begin(newKey: () => string): Promise<Player<Move>>;
+  /** Uses a new key once. With it, hundreds of other keys come and go beside some sequences. */
+  visit?(key: string): Promise<unknown>;
   /** What the sequences reached, with counts: "40 requests were rejected". Gives up if that is too little for a pass. */
   reached(history: History): string;
 }
@@ -36,6 +40,8 @@ export interface Stage<Move> {
 export interface Player<Move> {
   /** Is called on time, even while earlier moves are open. Any other move may have been removed. Resolves with what it sent. */
   play(move: Move): Promise<readonly Operation[] | 'skipped'>;
+  /** Is called at the end of a pause of `node`, which lasts until this resolves. */
+  beforeResume?(node: NodeId): Promise<void>;
   /** After the last move has returned: heals the faults, and waits for or asks for what the service still owes. */
   finish?(): Promise<void>;
 }

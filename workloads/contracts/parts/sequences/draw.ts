@@ -22,8 +22,15 @@ export interface Scale {
   readonly length: Nanos;
 }
 
-/** Chooses a mix of moves for one stretch of a sequence. The result draws from that mix. */
-export type Palette<Move> = (random: Random) => () => Move;
+/**
+ * Chooses a mix of moves for one stretch of a sequence. The result draws from that mix.
+ *
+ * @param drawsSituations false in the replay of a run without `drawnSituations`, whose draws must stay as they were
+ */
+export type Palette<Move> = (random: Random, drawsSituations: boolean) => () => Move;
+
+/** A palette for one run. */
+export type Mixes<Move> = (random: Random) => () => Move;
 
 /** All at once, at an even pace, at once after a silence, or densely around the moment in which something expires. */
 const shapes = ['burst', 'steady', 'pause', 'edge'] as const;
@@ -54,7 +61,7 @@ export function someOf<Item>(random: Random, items: readonly Item[]): Item[] {
   return chosen.length > 0 ? chosen : [random.pick(items)];
 }
 
-export function drawSequence<Move>(random: Random, scale: Scale, palette: Palette<Move>): Sequence<Move> {
+export function drawSequence<Move>(random: Random, scale: Scale, palette: Mixes<Move>): Sequence<Move> {
   const chosen = someOf(random, shapes);
   const steps: Step<Move>[] = [];
   // A window, a lease or a timer is most likely to have started with one of these.
@@ -75,6 +82,49 @@ export function drawSequence<Move>(random: Random, scale: Scale, palette: Palett
     now += afterStretch * time;
   }
   return steps;
+}
+
+/** The service sees a step a little later than it is sent, so the steps at an edge start just before it, and end after it. */
+const aroundEdge = { lead: milliseconds(3), size: 10 };
+
+/**
+ * A long sequence soon leaves the state of a new key, and its later steps blur what the earlier ones did. This one has a small
+ * opening, then a silence, uneven steps or steps at the first edge, and then one or two bursts that show the state.
+ */
+export function drawShortSequence<Move>(random: Random, { times, count }: Scale, palette: Mixes<Move>): Sequence<Move> {
+  const time = random.pick(times);
+  const burst = burstOf(count);
+  const opening = atOnce(0, random.pick([1, 1, random.int(1, burst), burst]));
+  const gap = random.pick(edgeGaps);
+  const middle = random.pick([
+    [],
+    Array.from({ length: random.int(1, burst) }, () => random.unit() * time).sort((a, b) => a - b),
+    Array.from({ length: aroundEdge.size }, (_, position) => time - aroundEdge.lead + position * gap),
+  ]);
+  const first = (middle.at(-1) ?? 0) + random.pick(pauses) * time;
+  const second = first + random.pick(pauses) * time;
+  return withMoves(random, palette, [opening, middle, atOnce(first, burst), atOnce(second, random.pick([0, burst]))]);
+}
+
+/** Three bursts within `time`. The later ones show whether the service still knows of the first. */
+export function drawBursts<Move>(random: Random, { count }: Scale, palette: Mixes<Move>, time: Nanos): Sequence<Move> {
+  const stretches = [0, time / 2, time].map((at) => atOnce(at, burstOf(count)));
+  return withMoves(random, palette, stretches);
+}
+
+const burstOf = (count: number): number => Math.min(maxStretch, count + 3);
+
+const atOnce = (at: Nanos, length: number): Nanos[] => Array.from({ length }, () => at);
+
+function withMoves<Move>(
+  random: Random,
+  palette: Mixes<Move>,
+  stretches: readonly (readonly Nanos[])[],
+): Sequence<Move> {
+  return stretches.flatMap((moments) => {
+    const nextMove = palette(random);
+    return moments.map((at) => ({ at: Math.max(0, Math.round(at)), move: nextMove() }));
+  });
 }
 
 interface Position {

@@ -3,8 +3,8 @@ import type { StubArrival } from '../../../../harness/core/measure/stub-traffic.
 import { stubNotes } from '../../../../harness/core/model/stub.ts';
 import type { Fault, History, Nanos, NodeEvent, Operation } from '../../../../harness/core/model/types.ts';
 import { namesIn } from '../keys.ts';
-import { stallReach } from '../limits.ts';
 import { countWhile } from '../sorted.ts';
+import { busy, isHostStall, stallReach } from '../time/busy-host.ts';
 
 export type Part = {
   readonly from: Nanos;
@@ -16,10 +16,20 @@ export type Part = {
 export function only(history: History, part: Part): History {
   const { operations, faults, traffic } = contentOf(history, part);
   const own = new Set(traffic);
-  const nearby = between(history.events, ({ at }) => at, part.from - stallReach, part.to + stallReach);
-  const events = nearby.filter((event) => own.has(event) || !isTraffic(event));
+  const isNear = ({ at }: NodeEvent): boolean => part.from - stallReach <= at && at <= part.to + stallReach;
+  const around = between(history.events, ({ at }) => at, part.from - busy.reach, part.to + busy.reach);
+  const events = around.filter((event) => (isTraffic(event) ? own.has(event) : isNear(event) || isHostStall(event)));
   return { ...history, operations, faults, events, endedAt: part.to };
 }
+
+/** The history up to a time at which no sequence was being played. */
+export const upTo = (history: History, time: Nanos): History => ({
+  ...history,
+  operations: history.operations.filter(({ calledAt }) => calledAt <= time),
+  faults: history.faults.filter(({ from }) => from <= time),
+  events: history.events.filter(({ at }) => at <= time),
+  endedAt: time,
+});
 
 export function without(history: History, parts: readonly Part[]): History {
   if (parts.length === 0) return history;
@@ -43,12 +53,13 @@ interface Content {
 function contentOf(history: History, { from, to, keys }: Part): Content {
   const ownKeys = new Set(keys);
   const isOwn = (text = ''): boolean => keys === undefined || namesIn('key', text).some((key) => ownKeys.has(key));
+  const affects = ({ nemesis, options }: Fault): boolean => nemesis === 'pause' || isOwn(String(options.contains));
   const traffic = between(history.events, ({ at }) => at, from, to).filter(isTraffic);
   const arrivals = traffic.filter(({ name }) => name === stubNotes.start).map(({ data }) => data as StubArrival);
   const requests = new Set(arrivals.filter(({ path, text }) => isOwn(`${path} ${text}`)).map(({ id }) => id));
   return {
     operations: between(history.operations, ({ calledAt }) => calledAt, from, to).filter(({ key }) => isOwn(key)),
-    faults: history.faults.filter((one) => from <= one.from && one.from <= to && isOwn(String(one.options.contains))),
+    faults: history.faults.filter((one) => from <= one.from && one.from <= to && affects(one)),
     traffic: traffic.filter((event) => requests.has(requestIdOf(event))),
   };
 }

@@ -1,12 +1,16 @@
 /** The pattern `generated` of a mechanism that acts on single calls: many short sequences, in place of one long history. */
+
 import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import { seconds } from '../../../../harness/core/model/define.ts';
+import { untestedNote } from '../../../../harness/core/model/steps.ts';
 import type { Nanos } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { defined } from '../../../../harness/core/util/defined.ts';
 import type { ContractDefinition, Given, PatternDefinition, Plan, ScenarioDefinition } from '../definition.ts';
+import { onBusyHost } from '../time/busy-host.ts';
 import type { Sequences } from './definition.ts';
 import type { Scale } from './draw.ts';
+import { drawsSituations } from './rounds.ts';
 import { searchSequences } from './search.ts';
 import { withRepetitions } from './verdict.ts';
 
@@ -18,7 +22,7 @@ interface SequencesScenario<Promises, Move>
 
 const defaultDuration = seconds(30);
 const leastRounds = 2;
-/** A sequence lasts several times as long, so a longer time needs `--duration`. */
+/** A sequence lasts several times as long, so in real time a longer one needs `--duration`. */
 const longestTime = seconds(30);
 /** Paces the sequences if no promise does. */
 const defaultTime = seconds(1);
@@ -37,29 +41,39 @@ export const sequencesPattern = <Promises, Move>({
     detection: 'Search further with --seeds or --duration.',
   },
   symptoms: [],
-  scenarios: [{ name: 'generated', ...texts, plan: (given) => planOf(sequences(given), model(given)) }],
+  hasSequences: true,
+  scenarios: [{ name: 'generated', ...texts, plan: (given) => planOf(sequences(given), model(given).map(onBusyHost)) }],
 });
 
 function planOf<Move>(sequences: Sequences<Move>, model: readonly Checker[]): Plan {
-  const { adapt, nemeses, shows, count, periods = 4, timingAnomalies } = sequences;
+  const { adapt, nemeses = [], shows, count, periods = 4, timingAnomalies } = sequences;
   const promised = sequences.times.filter((time): time is Nanos => time !== undefined && time > 0);
   const scaleUpTo = (longest: Nanos): Scale => {
     const short = promised.filter((time) => time <= longest);
     const times = short.length > 0 ? short : [defaultTime];
     return { times, count, length: periods * Math.max(...times) };
   };
+  const quickScale = scaleUpTo(longestTime);
+  const duration = Math.max(defaultDuration, leastRounds * quickScale.length);
   return {
-    ...defined({ adapt, nemeses, shows }),
-    duration: Math.max(defaultDuration, leastRounds * scaleUpTo(longestTime).length),
+    ...defined({ adapt, shows }),
+    nemeses: [...nemeses, 'pause'],
+    duration,
     isOpenEnded: true,
     adaptRule: (rule) => withRepetitions(rule, timingAnomalies),
     async steps(controls) {
-      const longest = Math.max(longestTime, controls.duration / periods);
-      const proof = await searchSequences(controls, sequences, scaleUpTo(longest), model);
+      const longest = controls.skipsIdleTime
+        ? Number.POSITIVE_INFINITY
+        : Math.max(longestTime, controls.duration / periods);
+      const extent = { scale: scaleUpTo(longest), quickScale, effort: controls.duration / duration };
+      const proof = await searchSequences(controls, sequences, extent, model);
       const tooLong = promised.find((time) => time > longest);
       if (tooLong === undefined) return proof;
       const minutes = Math.ceil((periods * tooLong) / seconds(60));
-      return `${proof}; none waited for the promised ${formatDuration(tooLong)}: shorten it, or give --duration ${minutes}m`;
+      const gap = `waited for the promised ${formatDuration(tooLong)}: shorten it, or give --duration ${minutes}m`;
+      if (!drawsSituations(controls)) return `${proof}; none ${gap}`;
+      controls.note(untestedNote, `no sequence ${gap}`);
+      return proof;
     },
   };
 }

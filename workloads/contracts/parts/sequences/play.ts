@@ -1,10 +1,12 @@
 /** Plays sequences side by side on fresh keys, and has the model check each. */
+
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
 import type { Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import type { Anomaly, Checker } from '../../../../harness/core/model/verdict.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
-import type { Stage } from './definition.ts';
+import type { Player, Stage } from './definition.ts';
+import { type Disturbance, playCrowd, playPause } from './disturbance.ts';
 import type { Sequence, Step } from './draw.ts';
 import { only, type Part } from './part.ts';
 
@@ -12,6 +14,7 @@ import { only, type Part } from './part.ts';
 export interface Play<Move> {
   /** Without the steps that the player skipped. */
   readonly sequence: Sequence<Move>;
+  readonly disturbance: Disturbance | undefined;
   readonly part: Part;
   /** The time of its first step. */
   readonly startedAt: Nanos;
@@ -29,19 +32,42 @@ export const problemLike = ({ rule, anomaly }: Problem, { problems }: Play<unkno
   problems.find((other) => other.rule === rule && other.anomaly?.name === anomaly?.name);
 
 /** Takes at most `Stage.lanes` sequences. */
-export type PlayRound<Move> = (sequences: readonly Sequence<Move>[]) => Promise<readonly Play<Move>[]>;
+export type PlayRound<Move> = (
+  sequences: readonly Sequence<Move>[],
+  disturbance?: Disturbance,
+) => Promise<readonly Play<Move>[]>;
 
 /** Keeps the bursts of different sequences apart. */
 const laneOffset = milliseconds(43);
 
+/** What the sequences of a round share. */
+interface Round<Move> {
+  readonly disturbance: Disturbance | undefined;
+  readonly players: Player<Move>[];
+  /** Starts with the first sequence, and resolves when the disturbance is over. */
+  disturbing?: Promise<void>;
+}
+
 export function createRounds<Move>(
-  { now, sleep, soFar }: StepControls,
+  controls: StepControls,
   stage: Stage<Move>,
   model: readonly Checker[],
   newKey: () => string,
 ): PlayRound<Move> {
-  async function play(sequence: Sequence<Move>, lane: number): Promise<Omit<Play<Move>, 'problems'>> {
-    await sleep((lane + 1) * laneOffset);
+  const { now, sleep, soFar } = controls;
+  const disturb = (disturbance: Disturbance, { players }: Round<Move>): Promise<void> =>
+    disturbance.kind === 'pause'
+      ? playPause(controls, disturbance, players)
+      : playCrowd(controls, disturbance, stage, newKey);
+
+  async function play(
+    sequence: Sequence<Move>,
+    lane: number,
+    round: Round<Move>,
+  ): Promise<Omit<Play<Move>, 'problems'>> {
+    const { disturbance } = round;
+    // A disturbance must meet a sequence at the same step in every lane.
+    await sleep(disturbance === undefined ? (lane + 1) * laneOffset : laneOffset);
     const from = now();
     const keys: string[] = [];
     const player = await stage.begin(() => {
@@ -60,11 +86,22 @@ export function createRounds<Move>(
       await sleep(at);
       await Promise.all(steps.map(playStep));
     });
+    if (disturbance !== undefined) {
+      round.players.push(player);
+      round.disturbing ??= disturb(disturbance, round);
+      moments.push(round.disturbing);
+    }
     await Promise.all(moments);
     await player.finish?.();
     const to = Math.max(now(), soFar().endedAt);
     const played = sequence.filter((step) => sent.has(step));
-    return { sequence: played, startedAt, sent, part: stage.lanes > 1 ? { from, to, keys } : { from, to } };
+    return {
+      sequence: played,
+      disturbance,
+      startedAt,
+      sent,
+      part: stage.lanes > 1 ? { from, to, keys } : { from, to },
+    };
   }
 
   function problemsIn(part: Part): Problem[] {
@@ -75,9 +112,10 @@ export function createRounds<Move>(
     });
   }
 
-  return async (sequences) => {
+  return async (sequences, disturbance) => {
+    const round: Round<Move> = { disturbance, players: [] };
     // Checking blocks the timers of the other sequences, so it waits for all of them.
-    const plays = await Promise.all(sequences.map(play));
+    const plays = await Promise.all(sequences.map((sequence, lane) => play(sequence, lane, round)));
     return plays.map((one) => ({ ...one, problems: problemsIn(one.part) }));
   };
 }

@@ -38,6 +38,7 @@ async function search(answer: (moves: string, sequence: number) => string | fals
   const now = () => Date.now() * 1e6;
   const controls = {
     now,
+    cluster: { world: 'docker' },
     soFar: recorder.soFar,
     duration: seconds(10),
     random: createRandom(1),
@@ -70,7 +71,7 @@ async function search(answer: (moves: string, sequence: number) => string | fals
     }),
   };
   const [proof] = await Promise.all([
-    searchSequences(controls, sequences, scale, model).catch(String),
+    searchSequences(controls, sequences, { scale, quickScale: scale, effort: 1 }, model).catch(String),
     vi.runAllTimersAsync(),
   ]);
   const history = recorder.end(now());
@@ -102,6 +103,11 @@ test('a timing failure that does not recur is counted, and passes', async () => 
 test('a timing failure that recurs is found beside an earlier failure', async () => {
   const { verdicts } = await search((moves, sequence) => (sequence < 8 ? 'wrong' : moves.endsWith('ab') && 'late'));
   expect(verdicts.map(({ valid }) => valid)).toEqual(['invalid', 'invalid']);
+});
+
+test('a timing failure that recurs only once is inconclusive', async () => {
+  const { verdicts } = await search((_, sequence) => [2, 8].includes(sequence) && 'late');
+  expect(verdicts[1]?.valid).toBe('unknown');
 });
 
 test('gives up if the host was too slow for most sequences', async () => {

@@ -1,20 +1,19 @@
 /** The steps of generated sequences: plays rounds of them, confirms timing failures, and shrinks what failed. */
-import { formatCount, formatDuration } from '../../../../harness/core/measure/format.ts';
-import { seconds } from '../../../../harness/core/model/define.ts';
+
+import { counted, formatCount } from '../../../../harness/core/measure/format.ts';
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
-import type { Nanos } from '../../../../harness/core/model/types.ts';
 import type { Checker, Verdict } from '../../../../harness/core/model/verdict.ts';
 import { groupsOf } from '../../../../harness/core/util/groups.ts';
 import { createNames } from '../keys.ts';
 import type { Sequences } from './definition.ts';
-import { drawSequence, type Scale } from './draw.ts';
+import { describeDisturbance } from './disturbance.ts';
+import type { Scale } from './draw.ts';
 import { linesOf } from './lines.ts';
 import { createRounds, type Play, type PlayRound, type Problem, problemLike } from './play.ts';
-import { shrink } from './shrink.ts';
-import { type Failing, failingNote, type Unconfirmed, unconfirmedNote } from './verdict.ts';
+import { crowdedRounds, type DrawnRound, drawsSituations, type Extent, pausedRounds, plainRounds } from './rounds.ts';
+import { shrink, shrinkingBudget } from './shrink.ts';
+import { type Failing, failingNote, pausesNote, type Unconfirmed, unconfirmedNote } from './verdict.ts';
 
-/** Shrinking gets this time, or that of a few long sequences. */
-const shrinking = { time: seconds(35), rounds: 3 };
 /** A timing failure counts once it has recurred in this many rounds, and is dropped once it has not in as many. */
 const roundsToDecide = 2;
 /** A failure may also need a race, so each of those rounds plays a few copies. */
@@ -40,36 +39,47 @@ interface Suspect<Move> {
 export async function searchSequences<Move>(
   controls: StepControls,
   sequences: Sequences<Move>,
-  scale: Scale,
+  extent: Extent,
   model: readonly Checker[],
 ): Promise<string> {
-  const { now, soFar, giveUp } = controls;
+  const { soFar, giveUp } = controls;
   const newKey = createNames('key');
   const stage = await sequences.prepare(controls, newKey);
   const playRound = createRounds(controls, stage, model, newKey);
   const search: Search<Move> = { controls, sequences, lanes: stage.lanes, playRound, failures: new Map() };
-  const random = controls.random.split('sequences');
-  const end = now() + controls.duration;
+  const draws = { ...extent, controls, sequences, stage, random: controls.random.split('sequences') };
   const counts = { played: 0, unconfirmed: 0 };
-  // A failure does not end the search, or a known one would hide all others.
-  do {
-    const drawn = Array.from({ length: stage.lanes }, () => drawSequence(random, scale, sequences.palette));
-    const plays = await search.playRound(drawn);
-    const unconfirmed = await examine(search, plays);
-    counts.played += plays.length;
-    counts.unconfirmed += plays.filter((play) => unconfirmed.includes(play)).length;
-  } while (now() < end);
-
-  const played = `${formatCount(counts.played)} ${counts.played === 1 ? 'sequence' : 'sequences'}`;
-  if (search.failures.size > 0) {
-    await shrinkFailures(search, Math.max(shrinking.time, shrinking.rounds * scale.length));
-    return `the search played ${played}`;
+  // A failure does not end these rounds, or a known one would hide all others.
+  async function playAll(rounds: Iterable<DrawnRound<Move>>): Promise<void> {
+    for (const round of rounds) {
+      const plays = await playRound(round.sequences, round.disturbance);
+      const unconfirmed = await examine(search, plays);
+      counts.played += plays.length;
+      counts.unconfirmed += plays.filter((play) => unconfirmed.includes(play)).length;
+    }
   }
-  const dropped = `${formatCount(counts.unconfirmed)} of ${played} had a timing failure that did not recur`;
-  if (counts.unconfirmed > maxUnconfirmedShare * counts.played)
-    giveUp(`${dropped}: use a quieter host, or longer times`);
-  const reached = `in ${played}, ${stage.reached(soFar())}`;
-  return counts.unconfirmed === 0 ? reached : `${reached}; ${dropped}`;
+  function summary(): string {
+    const played = counted(counts.played, 'sequence');
+    if (search.failures.size > 0) return `the search played ${played}`;
+    const dropped = `${formatCount(counts.unconfirmed)} of ${played} had a timing failure that did not recur`;
+    if (counts.unconfirmed > maxUnconfirmedShare * counts.played)
+      giveUp(`${dropped}: use a quieter host, or longer times`);
+    const reached = `in ${played}, ${stage.reached(soFar())}`;
+    return counts.unconfirmed === 0 ? reached : `${reached}; ${dropped}`;
+  }
+
+  await playAll(plainRounds(draws));
+  if (drawsSituations(controls)) await playAll(crowdedRounds(draws));
+  let proof = summary();
+  // Pauses come last, because many rules hold only until the first fault.
+  if (drawsSituations(controls) && search.failures.size === 0) {
+    const rounds = pausedRounds(draws);
+    controls.note(pausesNote, null);
+    await playAll(rounds);
+    proof += `; ${formatCount(rounds.length * stage.lanes)} more met a paused process`;
+  }
+  await shrinkFailures(search, extent.scale);
+  return proof;
 }
 
 /**
@@ -78,6 +88,7 @@ export async function searchSequences<Move>(
  * 1. An anomaly that does not depend on timing is a failure at once.
  * 2. Any other problem is played again, and an anomaly that recurs is a failure. The repeats may show new problems.
  * 3. What did not recur is noted, so that its rule leaves that sequence out of the final verdict.
+ * 4. Anything else stays in the history, and makes the result inconclusive.
  */
 async function examine<Move>(search: Search<Move>, round: readonly Play<Move>[]): Promise<Play<Move>[]> {
   const { controls, sequences, failures } = search;
@@ -92,13 +103,18 @@ async function examine<Move>(search: Search<Move>, round: readonly Play<Move>[])
   const suspects = newSuspectsIn(round, search);
   suspects.filter(isCertain).forEach(record);
 
+  // A paused process keeps no promised time.
+  if (round.some(({ disturbance }) => disturbance?.kind === 'pause')) return [];
+
   const recurring = new Set<Checker>();
-  for (const suspect of oneOfEachKind(suspects.filter((one) => !isCertain(one)))) {
+  const uncertain = suspects.filter((one) => !isCertain(one));
+  for (const alike of groupsOf(uncertain, kindOf)) {
+    const [suspect] = alike;
     const { rule, anomaly } = suspect.problem;
     // The run fails anyway, so a rule that could not decide is not worth the time.
     if (anomaly === undefined && failures.size > 0) continue;
-    const { recurs, repeats } = await repeat(search, suspect);
-    if (recurs) recurring.add(rule);
+    const { recurs, isSettled, repeats } = await repeat(search, alike);
+    if (!isSettled) recurring.add(rule);
     if (recurs && anomaly !== undefined) record(suspect);
     suspects.push(...newSuspectsIn(repeats, search));
     suspects.filter(isCertain).forEach(record);
@@ -133,43 +149,56 @@ const kindOf = ({ problem }: Suspect<unknown>): string => `${problem.rule.name} 
 const oneOfEachKind = <Move>(suspects: readonly Suspect<Move>[]): Suspect<Move>[] =>
   groupsOf(suspects, kindOf).map(([first]) => first);
 
-/** Plays the sequence again without the others, whose load may have been the cause. */
+interface Repetition<Move> {
+  readonly recurs: boolean;
+  /** The first play can be put down to chance. */
+  readonly isSettled: boolean;
+  readonly repeats: readonly Play<Move>[];
+}
+
+/** Plays the sequences with one kind of problem again, without the others, whose load may have been the cause. */
 async function repeat<Move>(
-  { playRound, lanes }: Search<Move>,
-  { play, problem }: Suspect<Move>,
-): Promise<{ readonly recurs: boolean; readonly repeats: readonly Play<Move>[] }> {
-  const showsIt = (again: Play<Move>): boolean =>
-    problem.anomaly === undefined
-      ? again.problems.some(({ rule }) => rule === problem.rule)
-      : problemLike(problem, again) !== undefined;
+  { controls, playRound, lanes }: Search<Move>,
+  [{ play, problem }, ...others]: readonly [Suspect<Move>, ...Suspect<Move>[]],
+): Promise<Repetition<Move>> {
+  const again = drawsSituations(controls) ? [play, ...others.map((other) => other.play)] : [play];
+  while (again.length < Math.min(lanes, maxCopies)) again.push(play);
+  const sequences = again.map(({ sequence }) => sequence);
+  const troublesRule = ({ problems }: Play<Move>): boolean => problems.some(({ rule }) => rule === problem.rule);
+  const showsIt = (copy: Play<Move>): boolean =>
+    problem.anomaly === undefined ? troublesRule(copy) : problemLike(problem, copy) !== undefined;
   const repeats: Play<Move>[] = [];
   let hits = 0;
   let misses = 0;
   while (hits < roundsToDecide && misses < roundsToDecide) {
-    const copies = await playRound(Array.from({ length: Math.min(lanes, maxCopies) }, () => play.sequence));
+    const copies = await playRound(sequences, play.disturbance);
     repeats.push(...copies);
     if (copies.some(showsIt)) hits++;
     else misses++;
   }
-  return { recurs: hits === roundsToDecide, repeats };
+  const recurs = hits === roundsToDecide;
+  // A busy host also hides breaches, so there a single further one leaves the question open.
+  const isOpen = controls.cluster.world !== 'sim' && repeats.some(troublesRule);
+  return { recurs, isSettled: !recurs && !isOpen, repeats };
 }
 
-async function shrinkFailures<Move>(search: Search<Move>, shrinkTime: Nanos): Promise<void> {
-  const { now } = search.controls;
-  const end = now() + shrinkTime;
+async function shrinkFailures<Move>(search: Search<Move>, scale: Scale): Promise<void> {
+  const budget = shrinkingBudget(search.controls, search.lanes, scale);
   for (const { play, problem } of search.failures.values()) {
-    const smallest = await shrink(play, problem, { ...search, timeLeft: () => end - now() });
+    const smallest = await shrink(play, problem, { ...search, budget });
     const size = `${smallest.sequence.length} of ${play.sequence.length} steps`;
-    const title = `The smallest sequence that failed within ${formatDuration(shrinkTime)} of shrinking (${size}):`;
+    const title = `The smallest sequence that failed within ${budget.text} of shrinking (${size}):`;
     report(search, { play: smallest, problem }, title);
   }
 }
 
 function report<Move>({ controls, sequences }: Search<Move>, { play, problem }: Suspect<Move>, title: string): void {
+  const reproduction = [title, ...linesOf(play.sequence, sequences.describe)];
+  if (play.disturbance !== undefined) reproduction.push(describeDisturbance(play.disturbance));
   controls.note(failingNote, {
     rule: problem.rule.name,
     anomaly: problem.anomaly?.name ?? '',
     part: play.part,
-    reproduction: [title, ...linesOf(play.sequence, sequences.describe)],
+    reproduction,
   } satisfies Failing);
 }

@@ -1,8 +1,11 @@
 /** Brings into a rule's verdict what the search found out by playing sequences again. It reads only the history. */
+
 import { lineageOf } from '../../../../harness/core/codec/header.ts';
+import type { History } from '../../../../harness/core/model/types.ts';
 import { type Checker, invalid, unknown } from '../../../../harness/core/model/verdict.ts';
 import { notesOf } from '../limits.ts';
-import { only, type Part, without } from './part.ts';
+import { remembered } from '../remembered.ts';
+import { only, type Part, upTo, without } from './part.ts';
 
 /** A sequence had a timing failure that did not recur. */
 export const unconfirmedNote = 'sequence-unconfirmed';
@@ -12,6 +15,19 @@ export type Unconfirmed = { readonly rule: string; readonly part: Part };
 export const failingNote = 'sequence-failed';
 export type Failing = Unconfirmed & { readonly anomaly: string; readonly reproduction: readonly string[] };
 
+/** From here on, processes are paused. No promised time holds then. */
+export const pausesNote = 'sequences-with-pauses';
+
+const partBeforePauses = remembered((history: History): History => {
+  const start = history.events.find(({ name }) => name === pausesNote);
+  return start === undefined ? history : upTo(history, start.at);
+});
+
+export const beforePauses = (checker: Checker): Checker => ({
+  ...checker,
+  check: (history) => checker.check(partBeforePauses(history)),
+});
+
 export const withRepetitions = (rule: Checker, timingAnomalies: readonly string[]): Checker => ({
   ...rule,
   check(history) {
@@ -20,20 +36,25 @@ export const withRepetitions = (rule: Checker, timingAnomalies: readonly string[
     const isOwn = (note: Unconfirmed): boolean => note.rule === rule.name;
     const unconfirmed = notesOf<Unconfirmed>(history, unconfirmedNote).filter(isOwn);
     const parts = unconfirmed.map(({ part }) => part);
-    const verdict = rule.check(without(history, parts));
+    const settled = without(history, parts);
+    const ofAll = rule.check(settled);
+    const unpaused = partBeforePauses(settled);
+    const verdict = unpaused === settled ? ofAll : rule.check(unpaused);
     const failures = notesOf<Failing>(history, failingNote).filter(isOwn);
     const smallest = new Map(failures.map((failure) => [failure.anomaly, failure]));
     const reproduced = [...smallest.values()].flatMap(({ part, anomaly, reproduction }) => {
       const shown = rule.check(only(history, part)).anomalies.find(({ name }) => name === anomaly);
       return shown === undefined ? [] : { ...shown, reproduction };
     });
-    const others = verdict.anomalies.filter(
+    const others = ofAll.anomalies.filter(
       ({ name }) => !timingAnomalies.includes(name) && !reproduced.some((shown) => shown.name === name),
     );
 
     const anomalies = [...reproduced, ...others];
     if (anomalies[0] !== undefined) return invalid(rule.name, anomalies, anomalies[0].because, verdict.details);
-    if (verdict.valid !== 'invalid') return verdict;
+    if (verdict.valid === 'valid') return verdict;
+    // The search has tried again already, so the run is not repeated.
+    if (verdict.valid === 'unknown') return unknown(rule.name, verdict.summary, verdict.details);
     const doubt = 'A busy host could explain that, and it was not seen to recur';
     return unknown(rule.name, `${verdict.summary} ${doubt}`, verdict.details);
   },

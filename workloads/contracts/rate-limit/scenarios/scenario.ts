@@ -1,12 +1,15 @@
 /** What all rate-limit scenarios share: bursts that are sized from the limit. */
+
 import { isRejected, limitedError } from '../../../../checkers/traffic/admission.ts';
 import { formatCount } from '../../../../harness/core/measure/format.ts';
+import { hasErrorKind } from '../../../../harness/core/measure/outcomes.ts';
 import { commonestError } from '../../../../harness/core/measure/serving.ts';
 import { seconds } from '../../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
 import type { NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import type { Call, Given, Need, ScenarioDefinition } from '../../parts/definition.ts';
 import { isOk, isRateLimited } from '../../parts/history.ts';
+import { drawsSituations } from '../../parts/sequences/rounds.ts';
 import { tryOut } from '../../parts/try-out.ts';
 import type { Promises } from '../options.ts';
 import { type Bounds, boundsOf } from '../rules/bounds.ts';
@@ -64,10 +67,16 @@ export const reachableLimit: Need<Promises> = {
 
 const longestPeriod = seconds(60);
 
-export const shortPeriod: Need<Promises> = {
+const shortPeriod: Need<Promises> = {
   text: 'a refill within a minute',
+  isForRealTime: true,
   isMet: ({ promises }) => boundsOf(promises).period <= longestPeriod,
 };
+
+export const waitsForRefill = ({ skipsIdleTime }: StepControls, given: Given<Promises>): boolean =>
+  skipsIdleTime || shortPeriod.isMet(given);
+
+export const hasTimedOut = ({ completion }: Operation): boolean => hasErrorKind(completion, 'timeout');
 
 /** Only a clear rejection counts as one. Any other error may have come after the request was counted. */
 export const namingDecisions =
@@ -89,9 +98,9 @@ const mostAtOnce = 48;
 /** Sees each operation succeed. */
 export async function prepareLimiter(controls: StepControls, given: Given<Promises>): Promise<Limiter> {
   const limiter = limiterOf(controls, given);
-  const refill = (): Promise<void> => controls.sleep(Math.min(limiter.recovery, 3 * longestPeriod));
+  const refillTime = controls.skipsIdleTime ? limiter.recovery : Math.min(limiter.recovery, 3 * longestPeriod);
   // A new bucket may start empty.
-  if ((await limiter.volley('first', 1)).some(isRejected)) await refill();
+  if ((await limiter.volley('first', 1)).some(isRejected)) await controls.sleep(refillTime);
   if (!controls.soFar().operations.some(isAdmitted)) {
     await tryOut(controls, () => ({ action: 'request', key: 'first', input: null }));
   }
@@ -124,12 +133,19 @@ function limiterOf(controls: StepControls, { promises, has }: Given<Promises>): 
     const sent: Operation[] = [];
     while (!sent.some(isRejected) && sent.length <= 4 * (bounds.mostWithin(0) / bundle + mostAtOnce)) {
       sent.push(...(await volley(user, Math.min(bundle * mostAtOnce, 2 * bounds.mostWithin(0) + surplus), nodes)));
+      // A limiter that delays requests would only get a longer queue.
+      if (drawsSituations(controls) && sent.some(hasTimedOut)) break;
     }
     return sent;
   };
   const exhaust: Limiter['exhaust'] = async (user, nodes) => {
     const sent = await flood(user, nodes);
     if (sent.some(isRejected)) return sent.filter(isAdmitted).length;
+    if (drawsSituations(controls) && sent.some(hasTimedOut)) {
+      giveUp(
+        'requests above the limit timed out. If the limiter delays them, use its call that does not wait, and return false if that has no room',
+      );
+    }
     const advice = sent.every(isAdmitted)
       ? 'lower the limit for the test'
       : `if "${commonestError(sent)}" is a rejection, return false for it`;

@@ -1,0 +1,16 @@
+/** Inputs that the contracts draw in the same way, whatever is promised. */
+import { milliseconds } from '../../../../harness/core/model/define.ts';
+import type { Nanos } from '../../../../harness/core/model/types.ts';
+import type { Random } from '../../../../harness/core/util/random.ts';
+
+export const drawServerError = (random: Random): number => random.pick([500, 502, 503, 504]);
+
+/** Whole milliseconds. Each order of magnitude is as likely, so that answers often overtake each other. */
+export const drawDelay = (random: Random, longest: Nanos): Nanos =>
+  milliseconds(Math.ceil((longest / milliseconds(1)) ** random.unit()));
+
+/** Returns a function that draws the number of a key: from one, from a few, or from so many that they hardly repeat. */
+export function createKeyDraw(random: Random): () => number {
+  const count = random.pick([1, 3, 1000]);
+  return () => random.int(1, count);
+}
