@@ -171,6 +171,8 @@ export {
   type WithinBoundsOptions,
   withinBounds,
 } from '../harness/service/invariants/quantities.ts';
+export type { DependencyError, ModuleCall, ModuleContext, ModuleDependency } from '../harness/service/modules/call.ts';
+export type { ServiceModule } from '../harness/service/modules/module.ts';
 export type {
   /** The description of a service for `defineService`. */
   Service,
@@ -212,6 +214,20 @@ export type { LogOptions } from '../workloads/contracts/log/options.ts';
 export { partitioning } from '../workloads/contracts/partitioning/contract.ts';
 export type { PartitioningOptions } from '../workloads/contracts/partitioning/options.ts';
 export type { ContractCall } from '../workloads/contracts/parts/client.ts';
+export type { WithOptionalClient } from '../workloads/contracts/parts/contract.ts';
+export type {
+  BatchModule,
+  BulkheadModule,
+  CacheModule,
+  CircuitBreakerModule,
+  FanOutModule,
+  LockModule,
+  ProxyModule,
+  RateLimitModule,
+  RetryModule,
+  SamplingModule,
+  ShadowModule,
+} from '../workloads/contracts/parts/modules/types.ts';
 export { proxy } from '../workloads/contracts/proxy/contract.ts';
 export type { ProxyOptions } from '../workloads/contracts/proxy/options.ts';
 export { quorum } from '../workloads/contracts/quorum/contract.ts';

@@ -77,6 +77,15 @@ test('--workload also applies to a Compose file, and one without a template poin
   expect(readFileSync(join(folder, 'pitchpole.config.ts'), 'utf8')).toContain('register: httpClient(');
 });
 
+test('a library gets a module, unless a file has its name', async () => {
+  writeFileSync(join(folder, 'taken.pitchpole.ts'), 'mine');
+  expect((await runCli(folder, ['new', 'taken', '--implements', 'retry'])).code).toBe(64);
+  expect(readFileSync(join(folder, 'taken.pitchpole.ts'), 'utf8')).toBe('mine');
+  await runCli(folder, ['new', 'pay', '--implements', 'retry']);
+  expect(readFileSync(join(folder, 'pitchpole.config.ts'), 'utf8')).toMatch(/module: .*guesses/s);
+  expect(await patterns()).toMatchObject([{ name: 'pay', nodes: 1 }]);
+});
+
 test('never overwrites a config file', async () => {
   writeFileSync(join(folder, 'pitchpole.config.ts'), 'export default {};');
   expect(await runCli(folder, ['new', 'store'])).toMatchObject({ code: 64, err: expect.stringContaining('already') });

@@ -54,6 +54,11 @@ await build({
   outdir: 'dist/targets/packages/programs',
   splitting: true,
 });
+await build({
+  ...common,
+  entryPoints: ['harness/service/modules/program/main.ts'],
+  outdir: 'dist/harness/service/modules/program',
+});
 
 run('reports/html/build.mjs');
 

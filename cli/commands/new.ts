@@ -1,15 +1,22 @@
 /** `pitchpole new`: writes a short config file for the user's own service, which runs as it is and shows which lines to change. */
 
-import { writeFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { lstatSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Context } from '../../controller/context.ts';
 import { findConfig } from '../../controller/options/config.ts';
 import * as read from '../../controller/options/values.ts';
 import { refuseForeign } from '../../controller/results/own-files.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { fromCompose, fromImage } from '../scaffold/containers.ts';
+import {
+  type ModuleTemplate,
+  moduleConfigText,
+  moduleFileOf,
+  moduleTemplates,
+  moduleText,
+} from '../scaffold/modules.ts';
 import { storeTemplates } from '../scaffold/stores.ts';
-import { configText, type Template, workloadTemplates } from '../scaffold/templates.ts';
+import { configText, guessedPromises, type Template, workloadTemplates } from '../scaffold/templates.ts';
 
 interface Flags {
   readonly image?: string;
@@ -20,6 +27,9 @@ interface Flags {
   readonly workload?: string;
   readonly implements?: string;
 }
+
+const configFile = 'pitchpole.config.ts';
+const howToRun = '  npx pitchpole run\nResults go into .pitchpole, which belongs in your .gitignore.';
 
 export async function create(context: Context, name: string, flags: Flags): Promise<number> {
   const {
@@ -51,24 +61,49 @@ export async function create(context: Context, name: string, flags: Flags): Prom
   if (mechanism?.includes(',')) {
     throw usageError('--implements takes one mechanism.', 'Start with one, and then list the others in `implements`.');
   }
+  const wantsContainers = [image, compose, nodes, flags.port].some((flag) => flag !== undefined);
+  if (mechanism !== undefined && !wantsContainers) {
+    const ofModule = moduleTemplates.get(mechanism);
+    if (ofModule !== undefined) return createModule(context, name, mechanism, ofModule);
+  }
   const template = mechanism === undefined ? workloadTemplate(workload) : await contractTemplate(mechanism);
   const port = flags.port === undefined ? undefined : read.wholeNumber(1, 65_535)(flags.port, '--port');
   const containers =
     compose === undefined
       ? fromImage(image ?? name, read.wholeNumber(1, 99)(nodes ?? `${template.nodes ?? 1}`, '--nodes'), port)
       : fromCompose(context, { files: [compose].flat() }, nodes?.split(','), port);
-  const file = join(context.folder, 'pitchpole.config.ts');
-  // A link to a missing file does not count as a config file.
-  refuseForeign([file]);
-  writeFileSync(file, configText(name, template, containers));
+  writeConfig(context, configText(name, template, containers));
 
   const advice =
     (mechanism ?? workload) === 'actions'
       ? `So far it only checks that ${containers.clientNode} recovers. Add your own actions and invariants, then run:`
       : `Adapt its requests${mechanism === undefined ? '' : ' and promises'} to ${name}, then run:`;
-  context.stdout.write(`Created ${relative(context.folder, file)}. ${advice}\n`);
-  context.stdout.write('  npx pitchpole run\nResults go into .pitchpole, which belongs in your .gitignore.\n');
+  context.stdout.write(`Created ${configFile}. ${advice}\n${howToRun}\n`);
   return 0;
+}
+
+function createModule(context: Context, name: string, mechanism: string, template: ModuleTemplate): number {
+  const file = moduleFileOf(name);
+  const path = join(context.folder, file);
+  if (lstatSync(path, { throwIfNoEntry: false }) !== undefined) {
+    throw usageError(`The file \`${file}\` already exists.`, 'Choose another name for the service, or move the file.');
+  }
+  writeConfig(context, moduleConfigText(name, mechanism, template));
+  writeFileSync(path, moduleText(template), { flag: 'wx' });
+  const lines = [
+    `Created ${file} and ${configFile}. Call your code in the first, give its settings in the second, then run:`,
+    howToRun,
+    'This tests Node.js code. For a service in containers, delete both files and add --image or --compose.',
+  ];
+  context.stdout.write(`${lines.join('\n')}\n`);
+  return 0;
+}
+
+function writeConfig({ folder }: Context, text: string): void {
+  const file = join(folder, configFile);
+  // A link to a missing file does not count as a config file.
+  refuseForeign([file]);
+  writeFileSync(file, text);
 }
 
 function workloadTemplate(workload: string): Template {
@@ -90,11 +125,10 @@ async function contractTemplate(mechanism: string): Promise<Template> {
   const skeleton = contracts.get(mechanism)?.skeleton;
   if (skeleton === undefined)
     throw read.noSuch('contract for the mechanism', mechanism, [...contracts.keys(), ...storeTemplates.keys()]);
-  const reference = `// All promises and hooks: node_modules/pitchpole/docs/reference/contracts.md#${mechanism}`;
   return {
     imports: [functionNameOf(mechanism)],
     nodes: skeleton.nodes,
-    fields: () => `${reference}\n${skeleton.fields}`,
+    fields: () => [...guessedPromises(mechanism), skeleton.fields].join('\n'),
   };
 }
 

@@ -58,7 +58,7 @@ export const testCommands: Commands = {
   new: {
     summary: 'Create a config file for your own mechanism or service',
     details:
-      'Writes pitchpole.config.ts for a service that runs in containers, with example requests to adapt. It never overwrites a config file.',
+      'Writes pitchpole.config.ts for a service that runs in containers, with example requests to adapt. For rate-limit, retry, circuit-breaker, bulkhead, cache, lock, batch and fan-out, it writes a Node.js module and its config instead, unless you give --image, --compose, --port or --nodes. It never overwrites a file.',
     argument: ['<name>', 'The name of the service, in lowercase letters, digits and hyphens'],
     options: [
       option('--image <image>', 'Run the nodes from this image (default: the name of the service)'),
@@ -79,6 +79,7 @@ export const testCommands: Commands = {
     ],
     examples: [
       'pitchpole new kv --implements consensus',
+      'pitchpole new limiter --implements rate-limit',
       'pitchpole new shop --compose compose.yaml',
       'pitchpole new store --image registry.example/store:1.4 --nodes 3',
       'pitchpole new shop --compose compose.yaml --compose compose.test.yaml --nodes api,db',

@@ -24,6 +24,12 @@ export interface Template {
 
 export const quoted = (text: string): string => `'${text.replace(/['\\]/g, '\\$&')}'`;
 
+/** The comment above a contract. */
+export const guessedPromises = (mechanism: string): string[] => [
+  '// These promises are guesses. Give your own settings, and remove what you do not promise.',
+  `// All promises and hooks: node_modules/pitchpole/docs/reference/contracts.md#${mechanism}`,
+];
+
 /** Works with any HTTP service, so that the first run needs no change. */
 const actions: Template = {
   imports: ['eventually'],

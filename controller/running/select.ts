@@ -9,7 +9,7 @@ import { type Project, type SelectedPattern, selectPatterns } from '../lookup.ts
 import { overridesOf, type ResolvedSettings, type Settings } from '../options/options.ts';
 import { underSet } from '../options/set.ts';
 import { defaultRun, type Selection } from './default-run.ts';
-import { howToSimulate, inChosenWorld } from './simulated-services.ts';
+import { howToSimulate, inChosenWorld, whyOnlySimulated } from './simulated-services.ts';
 
 /** @param only the IDs of the patterns that failed in the last run */
 export function select(
@@ -76,7 +76,7 @@ function inWorld(
   throw new HarnessError({
     code: 'no-match',
     message: `No pattern of ${filters.length === 0 ? 'the selection' : filters.map((name) => `\`${name}\``).join(', ')} runs in the world \`${world}\`.`,
-    hint: `Run \`pitchpole run ${[...filters, '-w', other].join(' ')}\`.${world === 'sim' ? howToSimulate(chosen) : ''}`,
+    hint: `Run \`pitchpole run ${[...filters, '-w', other].join(' ')}\`.${world === 'sim' ? howToSimulate(chosen) : whyOnlySimulated(chosen)}`,
   });
 }
 

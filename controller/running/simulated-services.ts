@@ -41,6 +41,12 @@ export function howToSimulate(chosen: readonly SelectedPattern[]): string {
     : '';
 }
 
+/** Continues the hint of a selection that runs only in the simulator. */
+export const whyOnlySimulated = (chosen: readonly SelectedPattern[]): string =>
+  chosen.some(({ target }) => target.system?.programs !== undefined && !target.worlds.includes('docker'))
+    ? ' A service that has only a `module` or `programs` has no containers.'
+    : '';
+
 /** Replay commands leave out the default world, but such a service runs there only if it is named. */
 export const worldFlags = (target: Target, world: WorldKind, { config }: Project): readonly string[] =>
   world === 'sim' && isSystem(target) && (target.worlds.includes('docker') || config.world !== undefined)

@@ -20,7 +20,7 @@ interface Rule {
 }
 
 const isText = (value: unknown): boolean => typeof value === 'string';
-const isPath = (value: unknown): value is string | URL => isText(value) || value instanceof URL;
+export const isPath = (value: unknown): value is string | URL => isText(value) || value instanceof URL;
 const isPositive = (value: unknown): boolean => Number.isInteger(value) && (value as number) > 0;
 const path: Rule = { expected: 'a path or a file URL', accepts: isPath };
 const texts: Rule = { expected: 'a list of strings', accepts: (value) => Array.isArray(value) && value.every(isText) };
@@ -64,7 +64,8 @@ export function resolvePrograms(programs: ServicePrograms, hasContainers: boolea
   return Object.fromEntries(entries);
 }
 
-const absolute = (place: string | URL): string => (typeof place === 'string' ? resolve(place) : fileURLToPath(place));
+export const absolute = (place: string | URL): string =>
+  typeof place === 'string' ? resolve(place) : fileURLToPath(place);
 
 function validate(owner: string, program: ServiceProgram, hasContainers: boolean): void {
   refuseUnknownKeys(owner, program, Object.keys(rules));

@@ -25,6 +25,8 @@ import type { HttpClient } from './http-client.ts';
 import type { HttpOptions } from './http-session.ts';
 import type { Invariant } from './invariants/invariant.ts';
 import { mistake, preview, refuseUnknownKeys } from './mistakes.ts';
+import { checkExports } from './modules/check-exports.ts';
+import { resolveModule, type ServiceModule } from './modules/module.ts';
 import { layoutOf, type ServiceNodes } from './nodes.ts';
 import { patternsOf } from './patterns.ts';
 import { layoutOfPrograms, type Programs, resolvePrograms, type ServicePrograms } from './programs.ts';
@@ -44,6 +46,11 @@ export interface Service extends Partial<Pick<System, 'container' | 'helpers' | 
    * A function receives the run's settings. The nodes and their ports are those that it returns for `reference`.
    */
   readonly programs?: ServicePrograms | ((variant: VariantSettings) => ServicePrograms);
+  /**
+   * A Node.js file that exports the operations of `implements`, in place of a server and a `client`: `'./limiter.ts'`. It runs only in
+   * the simulator, as the node `module`, and starts after any `programs`. A string is relative to the working directory.
+   */
+  readonly module?: string | URL | ServiceModule;
   /** The mechanisms that the service implements, such as `consensus({ … })`. It gets a test for each of their failure patterns. */
   readonly implements?: Contract | readonly Contract[];
   /** What the application's users do, by name. Together with `invariants`, they are one workload. */
@@ -99,6 +106,7 @@ const serviceKeys: Readonly<Record<keyof Service | 'services', 0>> = {
   helpers: 0,
   image: 0,
   programs: 0,
+  module: 0,
   replicas: 0,
   describe: 0,
   services: 0,
@@ -154,8 +162,10 @@ const scenarioKeys: Readonly<Record<Exclude<keyof Scenario, 'steps'>, 0>> = {
  */
 export function defineService(definition: Service, leaderCheck?: Checker): Target & { readonly definition: Service } {
   refuseUnknownKeys('`defineService`', definition, Object.keys(serviceKeys));
-  const programs = programsOf(definition);
-  const service = withContainers(definition, programs?.(definition.reference ?? {}));
+  const module = resolveModule(definition);
+  const expanded = module?.service ?? definition;
+  const programs = programsOf(expanded);
+  const service = withContainers(expanded, programs?.(definition.reference ?? {}));
   const { name, container, helpers, image, setup, users, recordCalls = true, reference = {} } = service;
   const worlds = worldsOf(definition);
   refuseUnknownKeys('`scenario`', service.scenario ?? {}, Object.keys(scenarioKeys));
@@ -211,6 +221,7 @@ export function defineService(definition: Service, leaderCheck?: Checker): Targe
       hasLeads: leads !== undefined,
       http: service.http ?? {},
       scenario: sharedWithContracts(service),
+      ...defined({ moduleExports: module?.used }),
     },
     general.patterns,
   );
@@ -232,6 +243,7 @@ export function defineService(definition: Service, leaderCheck?: Checker): Targe
       ...status,
     },
     async prepare(connection: Connection, running: string) {
+      if (module !== undefined) await checkExports(connection, module);
       if (setup !== undefined) await setUp(connection, setup, http);
       if (application !== undefined && running === workload?.name) {
         if (users !== undefined) await logInAll(connection, http);
@@ -298,7 +310,7 @@ function withContainers(service: Service, programs: Programs | undefined): Servi
   const { name, container } = service;
   if (container !== undefined) return { ...service, ...withStores(container, service.helpers) };
   if (programs === undefined) {
-    const hint = "Add `...composeFile('compose.yaml')`, `container` or `programs`.";
+    const hint = "Add `...composeFile('compose.yaml')`, `container`, `programs` or `module`.";
     throw mistake(`The service \`${name}\` does not say what to run.`, hint);
   }
   const key = (['helpers', 'image'] as const).find((option) => service[option] !== undefined);

@@ -13,7 +13,7 @@ const withHooks = { file: fromRoot('workloads/contracts/parts/client.ts'), name:
 export const contractsPage = (): string =>
   page(
     'Contracts',
-    "A contract says which mechanism a service [implements](../guides/test-a-mechanism.md). Import its function from `pitchpole`. Durations are text, such as `'2s'`. Operations go into `client`, hooks into `hooks`, and each receives a [`ContractCall`](api.md#contractcall).",
+    "A contract says which mechanism a service [implements](../guides/test-a-mechanism.md). Import its function from `pitchpole`. Durations are text, such as `'2s'`. Operations go into `client`, hooks into `hooks`, and each receives a [`ContractCall`](api.md#contractcall). A [Node.js module](modules.md) exports them instead.",
     table(['Option of a contract with hooks', 'Description'], membersOf(withHooks).map(row)),
     `Mechanisms: ${[...contracts.keys()].map(link).join(', ')}.`,
     ...[...contracts.values()].map(section),

@@ -73,7 +73,7 @@ test('each skeleton type-checks against the package', async () => {
   const mechanisms = [...contracts.keys(), ...storeTemplates.keys()];
   for (const mechanism of mechanisms) {
     mkdirSync(join(project(), mechanism));
-    await runCli(join(project(), mechanism), ['new', 'mine', '--implements', mechanism]);
+    await runCli(join(project(), mechanism), ['new', 'mine', '--implements', mechanism, '--image', 'mine']);
   }
   const files = mechanisms.map((mechanism) => `${mechanism}/pitchpole.config.ts`);
   const flags = ['--noEmit', '--strict', '--skipLibCheck', '--module', 'nodenext'];

@@ -28,7 +28,7 @@ test.each(['consensus/split-brain', 'consensus/log-compaction', 'cache/hot-key']
 test.each([...contracts.keys()])('the skeleton for %s loads', async (mechanism) => {
   const folder = join(project, mechanism);
   mkdirSync(folder);
-  await runCli(folder, ['new', 'mine', '--implements', mechanism]);
+  await runCli(folder, ['new', 'mine', '--implements', mechanism, '--image', 'mine']);
   const { code, out, err } = await runCli(folder, ['run', '--list']);
   expect([code, out + err]).toEqual([0, expect.stringMatching(/About [1-9]/)]);
 });

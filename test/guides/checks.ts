@@ -309,8 +309,9 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
   ],
 
   'test-a-library.md': [
-    { command: 'npm install opossum@9' },
+    { command: 'npm install opossum@9 vitest@4' },
     { command: 'npx pitchpole run', exit: 1, shows: /Stuck closed: a call reached pay\.example/ },
+    { command: 'npx vitest run', exit: 1, shows: /Stuck closed.*report .*replay +npx pitchpole replay/s },
     { command: 'npx pitchpole run', shows: /^2 PASS/m },
   ],
 

@@ -13,8 +13,17 @@ export interface Contract {
   readonly mechanism: string;
   /** The promises that were made, with durations in nanoseconds. */
   readonly promises: Readonly<Record<string, unknown>>;
+  /** Only if a `module` can implement it. */
+  readonly module?: ModuleNeeds;
   /** Adapts the mechanism's scenarios to a service. */
   testsFor(service: ContractService): ContractTests;
+}
+
+/** The functions that a module exports for a contract, and the stubs that they are given. */
+export interface ModuleNeeds {
+  readonly required: readonly string[];
+  readonly optional: readonly string[];
+  readonly dependencies: readonly { readonly target: string; readonly route?: string }[];
 }
 
 /** What a contract knows about its service. */
@@ -26,6 +35,8 @@ export interface ContractService {
   readonly hasLeads: boolean;
   readonly http: HttpOptions;
   readonly stubs: readonly ResolvedStub[];
+  /** The operations and hooks of its `module`, if it has one. */
+  readonly moduleExports?: readonly string[];
   /** All of its contracts. One mechanism may change what another can be seen to do. */
   readonly contracts: readonly Contract[];
   /** What the service sets for each of its tests. */

@@ -4,7 +4,7 @@ import { seconds } from '../../../harness/core/model/define.ts';
 import type { History } from '../../../harness/core/model/types.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
-import { contractOf } from '../parts/contract.ts';
+import { contractOf, type WithOptionalClient } from '../parts/contract.ts';
 import type { Candidate, ContractDefinition, Given } from '../parts/definition.ts';
 import { requestsTo, stubsOf } from '../parts/dependency.ts';
 import { namesIn } from '../parts/keys.ts';
@@ -41,7 +41,7 @@ import {
  *   client: { submit: ({ key, post }) => post('/events', { id: key }) },
  * });
  */
-export const batch = (options: BatchOptions): Contract => contractOf(definition, options);
+export const batch = (options: WithOptionalClient<BatchOptions>): Contract => contractOf(definition, options);
 
 const keysOrFalse = z
   .unknown()
@@ -50,6 +50,7 @@ const keysOrFalse = z
 
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'batch',
+  module: { dependencies: ({ dependency }) => [dependency] },
   promises,
   operations: { submit: { returns: keysOrFalse }, flush: { isOptional: true } },
   timeout: ({ maxWait }) => seconds(5) + 2 * maxWait,

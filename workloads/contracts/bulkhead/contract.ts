@@ -2,7 +2,7 @@
 
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
-import { contractOf } from '../parts/contract.ts';
+import { contractOf, type WithOptionalClient } from '../parts/contract.ts';
 import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
 import { recover } from '../parts/guarded/recovery.ts';
@@ -33,10 +33,11 @@ import { scenarios } from './scenarios/scripts.ts';
  *   },
  * });
  */
-export const bulkhead = (options: BulkheadOptions): Contract => contractOf(definition, options);
+export const bulkhead = (options: WithOptionalClient<BulkheadOptions>): Contract => contractOf(definition, options);
 
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'bulkhead',
+  module: { dependencies: ({ dependency }) => [dependency] },
   promises,
   operations: { call: {}, callAndCancel: { isOptional: true }, callOther: { isOptional: true } },
   timeout: ({ concurrency, maxWait = 0, requestTimeout = 0 }) =>

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
-import { contractOf } from '../parts/contract.ts';
+import { contractOf, type WithOptionalClient } from '../parts/contract.ts';
 import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
 import { never } from '../parts/intervals.ts';
@@ -41,7 +41,7 @@ import { concurrentMisses, keyRewritten, keysChurn, scan, valueAges } from './sc
  *   client: { read: ({ key, get }) => get(`/items/${key}`) },
  * });
  */
-export const cache = (options: CacheOptions): Contract => contractOf(definition, options);
+export const cache = (options: WithOptionalClient<CacheOptions>): Contract => contractOf(definition, options);
 
 const newestValue = z
   .unknown()
@@ -50,6 +50,7 @@ const newestValue = z
 
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'cache',
+  module: { dependencies: ({ dependency }) => [dependency], commands: ['write', 'invalidate', 'refresh', 'clear'] },
   promises,
   operations: {
     read: { isRead: true, returns: newestValue },

@@ -2,7 +2,7 @@
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
-import { contractOf } from '../parts/contract.ts';
+import { contractOf, type WithOptionalClient } from '../parts/contract.ts';
 import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
 import { recover } from '../parts/guarded/recovery.ts';
@@ -32,10 +32,12 @@ import { scenarios } from './scenarios/scripts.ts';
  *   client: { call: ({ key, post }) => post('/checkout', { order: key }) },
  * });
  */
-export const circuitBreaker = (options: CircuitBreakerOptions): Contract => contractOf(definition, options);
+export const circuitBreaker = (options: WithOptionalClient<CircuitBreakerOptions>): Contract =>
+  contractOf(definition, options);
 
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'circuit-breaker',
+  module: { dependencies: ({ dependency }) => [dependency] },
   promises,
   operations: { call: {}, callAndCancel: { isOptional: true }, callOther: { isOptional: true } },
   timeout: () => seconds(10),

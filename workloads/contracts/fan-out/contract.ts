@@ -4,7 +4,7 @@ import { seconds } from '../../../harness/core/model/define.ts';
 import type { History } from '../../../harness/core/model/types.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
-import { contractOf } from '../parts/contract.ts';
+import { contractOf, type WithOptionalClient } from '../parts/contract.ts';
 import type { Candidate, ContractDefinition, Given } from '../parts/definition.ts';
 import { isOk } from '../parts/history.ts';
 import { cards } from './cards.ts';
@@ -29,7 +29,7 @@ import { scenarios } from './scenarios/scripts.ts';
  *   client: { query: async ({ key, get }) => ({ result: await get(`/search?q=${key}`), complete: true }) },
  * });
  */
-export const fanOut = (options: FanOutOptions): Contract => contractOf(definition, options);
+export const fanOut = (options: WithOptionalClient<FanOutOptions>): Contract => contractOf(definition, options);
 
 const answer = z
   .object({ result: z.json().optional(), complete: z.boolean() })
@@ -38,6 +38,7 @@ const answer = z
 
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'fan-out',
+  module: { dependencies: ({ workers }) => workers },
   promises,
   operations: { query: { isRead: true, returns: answer } },
   timeout: ({ deadline }) => seconds(3) + 2 * deadline,

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
-import { contractOf } from '../parts/contract.ts';
+import { contractOf, type WithOptionalClient } from '../parts/contract.ts';
 import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { transitMargin } from '../parts/limits.ts';
 import { cards } from './cards.ts';
@@ -37,10 +37,11 @@ import { deadlock, starvation } from './scenarios/waiting.ts';
  *   },
  * });
  */
-export const lock = (options: LockOptions): Contract => contractOf(definition, options);
+export const lock = (options: WithOptionalClient<LockOptions>): Contract => contractOf(definition, options);
 
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'lock',
+  module: { decisions: ['renew', 'write'] },
   promises,
   operations: {
     acquire: { returns: answer },

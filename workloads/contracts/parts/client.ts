@@ -127,7 +127,7 @@ function createShapeCheck(): ShapeCheck {
         ? `\`${action}\` threw ${describeThrown(result)}`
         : `\`${action}\` returned ${preview(result)}${place && `, which is wrong${place}`}, but must return ${returns?.description}`;
     if (proven.has(action)) return { ...undecided(user, problem), output: json, notes: { unusable: true } };
-    const hint = 'Fix it in the config file. `get` returns the parsed body, or null for a 404.';
+    const hint = 'Fix that function. In a `client`, `get` returns the parsed body, or null for a 404.';
     throw new Refusal(`The ${isHook ? 'hook' : 'operation'} ${problem}.`, hint);
   };
 }

@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { nothing } from '../../../harness/core/generators/generators.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { ClientFactory, FailurePattern, Workload } from '../../../harness/core/model/target.ts';
+import { defined } from '../../../harness/core/util/defined.ts';
 import { hashLabel } from '../../../harness/core/util/random.ts';
 import type { Contract, ContractTests } from '../../../harness/service/contracts/contract.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
@@ -12,18 +13,25 @@ import { mistake, preview, refuseUnknownKeys } from '../../../harness/service/mi
 import { clientsOf, type UserFunction, type WithHooks } from './client.ts';
 import type { ContractDefinition, FunctionRule, Given, PatternDefinition, Plan } from './definition.ts';
 import { functionNameOf } from './definition.ts';
+import { moduleNeedsOf, optionsOfModule } from './modules/functions.ts';
 import { duration, readPromises } from './promises.ts';
 import { scenarioOf } from './scenario.ts';
 import { storeOf } from './store.ts';
+
+/** The options of a contract that a `module` can implement. Such a service has no `client`. */
+export type WithOptionalClient<Options extends { readonly client: object }> = Omit<Options, 'client'> &
+  Partial<Pick<Options, 'client'>>;
+
+type Functions = { readonly client?: object } & WithHooks<object>;
 
 const hookSettings = z.object({ hookTimeout: duration.optional() });
 
 /** @throws HarnessError that names a promise, an operation or a hook that is missing, unknown or invalid */
 export function contractOf<Promises extends Readonly<Record<string, unknown>>>(
   definition: ContractDefinition<Promises>,
-  options: { readonly client: object } & WithHooks<object>,
+  options: Functions,
 ): Contract {
-  const { mechanism, operations, hooks } = definition;
+  const { mechanism, hooks } = definition;
   const owner = `\`${functionNameOf(mechanism)}\``;
   refuseUnknownKeys(owner, options, [
     ...Object.keys(definition.promises.shape),
@@ -32,16 +40,23 @@ export function contractOf<Promises extends Readonly<Record<string, unknown>>>(
   ]);
   const promises = readPromises(owner, definition.promises, { ...options });
   const { hookTimeout = seconds(30) } = readPromises(owner, hookSettings, { ...options });
-  const client = (options.client as Partial<HttpClient> | undefined)?.given ?? { actions: options.client, options: {} };
-  const functions = new Map([
-    ...functionsOf(owner, 'client', client.actions ?? {}, operations),
-    ...functionsOf(owner, 'hooks', options.hooks ?? {}, hooks ?? {}),
-  ]);
+  const awaitsModule = definition.module !== undefined && options.client === undefined;
+  const written = awaitsModule ? undefined : clientOf(owner, definition, options);
   return {
     mechanism,
     promises,
+    ...defined({ module: moduleNeedsOf(definition, promises) }),
     testsFor(service) {
-      const http: HttpOptions = { timeoutMs: definition.timeout(promises) / 1e6, ...service.http, ...client.options };
+      const { moduleExports } = service;
+      if (moduleExports !== undefined && (options.client ?? options.hooks) !== undefined) {
+        throw mistake(
+          `${owner} takes neither \`client\` nor \`hooks\` if its service is a \`module\`.`,
+          'Export those functions from the module instead.',
+        );
+      }
+      const source = moduleExports === undefined ? options : optionsOfModule(definition, moduleExports);
+      const { functions, httpOptions } = written ?? clientOf(owner, definition, source);
+      const http: HttpOptions = { timeoutMs: definition.timeout(promises) / 1e6, ...service.http, ...httpOptions };
       const settings = sessionOptions('`http`', http);
       const has = (name: string): boolean => functions.has(name);
       const given = { promises, service, has, hookTimeout, timeout: milliseconds(settings.timeoutMs) };
@@ -49,6 +64,19 @@ export function contractOf<Promises extends Readonly<Record<string, unknown>>>(
       return testsOf(definition, given, clientsOf(functions, settings, hookTimeout));
     },
   };
+}
+
+function clientOf<Promises>(
+  owner: string,
+  { operations, hooks }: ContractDefinition<Promises>,
+  options: Functions,
+): { readonly functions: ReadonlyMap<string, UserFunction>; readonly httpOptions: HttpOptions } {
+  const client = (options.client as Partial<HttpClient> | undefined)?.given ?? { actions: options.client, options: {} };
+  const functions = new Map([
+    ...functionsOf(owner, 'client', client.actions ?? {}, operations),
+    ...functionsOf(owner, 'hooks', options.hooks ?? {}, hooks ?? {}),
+  ]);
+  return { functions, httpOptions: client.options };
 }
 
 function functionsOf(

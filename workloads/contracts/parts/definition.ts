@@ -5,7 +5,7 @@ import type { RecoveryControls, StepControls } from '../../../harness/core/model
 import type { Connection, DocumentCard, Scenario, Workload } from '../../../harness/core/model/target.ts';
 import type { Completion, History, Invocation, Json, Nanos, NodeId } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
-import type { ContractService } from '../../../harness/service/contracts/contract.ts';
+import type { ContractService, ModuleNeeds } from '../../../harness/service/contracts/contract.ts';
 import type { Store, StoreWorkload } from '../../../harness/service/contracts/store.ts';
 
 export interface ContractDefinition<Promises> {
@@ -15,6 +15,8 @@ export interface ContractDefinition<Promises> {
   readonly promises: z.ZodType<Promises> & { readonly shape: Readonly<Record<string, z.ZodType>> };
   readonly operations: Readonly<Record<string, FunctionRule>>;
   readonly hooks?: Readonly<Record<string, FunctionRule>>;
+  /** Only if a user's module can implement it. `modules/types.ts` has the type of its exports. */
+  readonly module?: ModuleRules<Promises>;
   /** The timeout of each request, unless the user sets one. */
   timeout(promises: Promises): Nanos;
   /** Throws a `mistake` if the promises, the functions and the service do not fit together. */
@@ -64,6 +66,16 @@ export interface FunctionRule {
   readonly isRead?: true;
   /** Hooks always are. */
   readonly isOptional?: true;
+}
+
+/** How the functions of a module differ from those of a client, which has HTTP statuses to go by. */
+interface ModuleRules<Promises> {
+  /** The stubs that the functions are given. */
+  dependencies?(promises: Promises): ModuleNeeds['dependencies'];
+  /** The operations that must return true or false. */
+  readonly decisions?: readonly string[];
+  /** The operations that succeed unless they throw, even if they return false, as `Map.delete` may. */
+  readonly commands?: readonly string[];
 }
 
 /** What the user has said. */

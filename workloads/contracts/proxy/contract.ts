@@ -2,7 +2,7 @@
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
-import { contractOf } from '../parts/contract.ts';
+import { contractOf, type WithOptionalClient } from '../parts/contract.ts';
 import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { nameOf, stubsOf } from '../parts/dependency.ts';
 import { requireLongerTimeout } from '../parts/forwarding.ts';
@@ -32,10 +32,11 @@ import { routingRules } from './scenarios/routing-rules.ts';
  *   client: { call: ({ key, get }) => get(`/items/${key}`) },
  * });
  */
-export const proxy = (options: ProxyOptions): Contract => contractOf(definition, options);
+export const proxy = (options: WithOptionalClient<ProxyOptions>): Contract => contractOf(definition, options);
 
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'proxy',
+  module: { dependencies: ({ backends }) => [backends] },
   promises,
   operations: { call: {} },
   timeout: ({ deadline = 0 }) => seconds(3) + deadline,

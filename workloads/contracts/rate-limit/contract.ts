@@ -4,7 +4,7 @@ import { seconds } from '../../../harness/core/model/define.ts';
 import type { History } from '../../../harness/core/model/types.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
-import { contractOf } from '../parts/contract.ts';
+import { contractOf, type WithOptionalClient } from '../parts/contract.ts';
 import type { Candidate, ContractDefinition, Given } from '../parts/definition.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';
@@ -32,7 +32,7 @@ import { overAdmission } from './scenarios/over-admission.ts';
  *   client: { request: ({ key, get }) => get('/search', { 'x-user': key }) },
  * });
  */
-export const rateLimit = (options: RateLimitOptions): Contract => contractOf(definition, options);
+export const rateLimit = (options: WithOptionalClient<RateLimitOptions>): Contract => contractOf(definition, options);
 
 /** A bucket holds fractions, and a counter may have passed its limit. */
 const wholeTokens = z
@@ -42,6 +42,7 @@ const wholeTokens = z
 
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'rate-limit',
+  module: { decisions: ['request', 'consume'], commands: ['reset'] },
   promises,
   operations: {
     request: {},

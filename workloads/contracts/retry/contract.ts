@@ -1,7 +1,7 @@
 /** The contract of mechanism M8. */
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
-import { contractOf } from '../parts/contract.ts';
+import { contractOf, type WithOptionalClient } from '../parts/contract.ts';
 import { type ContractDefinition, needsPromise } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
 import { recover } from '../parts/guarded/recovery.ts';
@@ -28,10 +28,11 @@ import { scenarios } from './scenarios/scripts.ts';
  *   client: { call: ({ key, post }) => post('/checkout', { order: key }) },
  * });
  */
-export const retry = (options: RetryOptions): Contract => contractOf(definition, options);
+export const retry = (options: WithOptionalClient<RetryOptions>): Contract => contractOf(definition, options);
 
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'retry',
+  module: { dependencies: ({ dependency }) => [dependency] },
   promises,
   operations: { call: {}, callAndCancel: { isOptional: true } },
   timeout: ({ attempts, delays, maxBackoff = delays?.at(-1)?.most ?? 0, maxRetryAfter = 0, deadline }) =>

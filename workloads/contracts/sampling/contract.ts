@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
-import { contractOf } from '../parts/contract.ts';
+import { contractOf, type WithOptionalClient } from '../parts/contract.ts';
 import type { ContractDefinition } from '../parts/definition.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';
@@ -30,10 +30,11 @@ import { biasedSample } from './scenarios/scripts.ts';
  *   },
  * });
  */
-export const sampling = (options: SamplingOptions): Contract => contractOf(definition, options);
+export const sampling = (options: WithOptionalClient<SamplingOptions>): Contract => contractOf(definition, options);
 
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'sampling',
+  module: { commands: ['emit'] },
   promises,
   operations: {
     emit: {},

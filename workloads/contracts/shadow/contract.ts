@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
-import { contractOf } from '../parts/contract.ts';
+import { contractOf, type WithOptionalClient } from '../parts/contract.ts';
 import type { ContractDefinition } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
 import { requireLongerTimeout } from '../parts/forwarding.ts';
@@ -32,10 +32,11 @@ import { scenarios } from './scenarios/scripts.ts';
  *   client: { call: ({ key, post }) => post('/orders', { key }) },
  * });
  */
-export const shadow = (options: ShadowOptions): Contract => contractOf(definition, options);
+export const shadow = (options: WithOptionalClient<ShadowOptions>): Contract => contractOf(definition, options);
 
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'shadow',
+  module: { dependencies: (made) => [made.production, made.shadow] },
   promises,
   operations: { call: { returns: z.unknown().describe('the body of the answer') } },
   hooks: { divergences: { returns: z.int().nonnegative().describe('a whole number'), isRead: true } },

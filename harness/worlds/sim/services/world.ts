@@ -1,5 +1,5 @@
 /** Runs a service in the simulator: each container's program on a simulated machine. */
-import { dirname, resolve } from 'node:path';
+import { dirname, isAbsolute, resolve } from 'node:path';
 import type { Connection, Target } from '../../../core/model/target.ts';
 import type { NodeId, Provenance, VariantSettings } from '../../../core/model/types.ts';
 import type { World, WorldOptions } from '../../../core/model/world.ts';
@@ -82,9 +82,13 @@ async function deploy(plan: ProgramPlan): Promise<DeployedProgram> {
     return { program, settings: { ...settings, stopSignal }, isHealthy: () => program.isReady() };
   }
   const { stopSignal, steps, settings: files, substitutions, main } = plan.options;
+  // An argument may be the file that really runs, as with a `module`.
+  const sources = [main.entry, ...args.filter(isAbsolute)].flatMap(
+    (path) => imageOf(files).moduleAt(resolve(main.cwd ?? files.root, path)) ?? [],
+  );
   return {
     program: scriptProgram(steps, files, substitutions),
-    folders: [files.root, dirname(imageOf(files).moduleAt(resolve(main.cwd ?? files.root, main.entry)) ?? '.')],
+    folders: [files.root, ...sources.map(dirname)],
     settings: { ...settings, ...defined({ stopSignal }) },
     ...defined({ isHealthy: plan.healthCheck && requesting(plan.healthCheck) }),
   };
