@@ -8,6 +8,7 @@ import type { HttpOptions } from './http-session.ts';
 
 const stored = new Map<string, string>();
 const received: string[] = [];
+const misdirected: string[] = [];
 
 /** `/status/503?body=…&to=…` answers with that status, body and location. Other paths are a key-value store. */
 const server = createServer(async (request, response) => {
@@ -16,6 +17,11 @@ const server = createServer(async (request, response) => {
   if (pathname === '/silent') return;
   if (pathname === '/broken') return void request.socket.destroy();
   if (pathname === '/headers') return void response.end(`${request.headers['x-a']} ${request.headers['x-b']}`);
+  if (pathname === '/misdirected') {
+    misdirected.push(Buffer.concat(await request.toArray()).toString());
+    // The first answer stays incomplete.
+    return void (misdirected.length === 1 ? response.writeHead(421).flushHeaders() : response.end());
+  }
   const status = /^\/status\/(\d+)$/.exec(pathname)?.[1];
   const location = searchParams.get('to');
   if (status !== undefined) {
@@ -174,4 +180,9 @@ describe('an action with several requests', () => {
     expect(completion.type).toBe('fail');
     expect(received).not.toContain('PUT /late');
   });
+});
+
+test('a request that is repeated after HTTP 421 keeps its body', async () => {
+  const completion = await invoke('write', { write: ({ put }) => put('/misdirected', 281) });
+  expect([completion.type, misdirected]).toEqual(['ok', ['281', '281']]);
 });

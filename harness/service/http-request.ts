@@ -1,5 +1,7 @@
 /** Sends one HTTP request: with `fetch`, or with the simulator's faster transport if that does the same. Neither follows redirects. */
+
 import type { Connection } from '../core/model/target.ts';
+import { defined } from '../core/util/defined.ts';
 
 export type HttpHeaders = Readonly<Record<string, string>>;
 
@@ -27,20 +29,34 @@ export interface HttpRequest extends Omit<RequestInit, 'headers' | 'redirect' | 
   readonly host?: string | undefined;
 }
 
-export const viaFetch = (url: URL, { timeoutMs, host, ...request }: HttpRequest): Promise<Response> =>
-  fetch(url, { ...request, redirect: 'manual', signal: AbortSignal.timeout(timeoutMs), ...(host && withHost(host)) });
-
-interface Dispatcher {
-  dispatch(options: { readonly headers: HttpHeaders }, handler: object): boolean;
+export function viaFetch(
+  { http }: Connection,
+  url: URL,
+  { timeoutMs, host, ...request }: HttpRequest,
+): Promise<Response> {
+  const isSimulated = http !== undefined;
+  const body = typeof request.body === 'string' && !isSimulated ? request.body : undefined;
+  const dispatching: object = host === undefined && body === undefined ? {} : { dispatcher: restoring(host, body) };
+  return fetch(url, { ...request, redirect: 'manual', signal: AbortSignal.timeout(timeoutMs), ...dispatching });
 }
 
-/** `fetch` drops a `Host` header, so it is added on the way to its connection pool. Each version of undici's handlers has its own. */
-function withHost(host: string): object {
+interface Dispatcher {
+  dispatch(options: { readonly headers: HttpHeaders; readonly body?: unknown }, handler: object): boolean;
+}
+
+/**
+ * Puts back what `fetch` drops on the way to its connection pool: a `Host` header, and sometimes the body when it repeats a request
+ * after HTTP 421. The service would then store an empty value. Each version of undici's handlers has its own pool.
+ */
+function restoring(host: string | undefined, body: string | undefined): Dispatcher {
   const poolOf = (version: number): Dispatcher =>
     Reflect.get(globalThis, Symbol.for(`undici.globalDispatcher.${version}`));
-  const dispatch: Dispatcher['dispatch'] = (options, handler) =>
-    poolOf('onHeaders' in handler ? 1 : 2).dispatch({ ...options, headers: { ...options.headers, host } }, handler);
-  return { dispatcher: { dispatch } };
+  return {
+    dispatch(options, handler) {
+      const headers = { ...options.headers, ...defined({ host }) };
+      return poolOf('onHeaders' in handler ? 1 : 2).dispatch({ ...options, headers, ...defined({ body }) }, handler);
+    },
+  };
 }
 
 /** `fetch` acts on these headers, and validates unusual names and values. */
@@ -50,10 +66,12 @@ const isPlainHeader = ([name, value]: readonly [string, string]): boolean =>
   !/^(host|connection|keep-alive|upgrade|expect|content-length|(accept|transfer)-encoding|if-.*|range)$/.test(name);
 
 /** For a request whose response is read as text. */
-export async function sendPlain({ http }: Connection, url: URL, request: HttpRequest): Promise<Reply> {
+export async function sendPlain(connection: Connection, url: URL, request: HttpRequest): Promise<Reply> {
+  const { http } = connection;
   const { method = 'GET', headers, body, timeoutMs, host } = request;
   const isText = body === undefined || typeof body === 'string';
-  if (http === undefined || !isText || !Object.entries(headers).every(isPlainHeader)) return viaFetch(url, request);
+  if (http === undefined || !isText || !Object.entries(headers).every(isPlainHeader))
+    return viaFetch(connection, url, request);
   const response = await http({ url, method, headers: host ? { ...headers, host } : headers, body, timeoutMs });
   const { status } = response;
   const text = async (): Promise<string> => response.body;

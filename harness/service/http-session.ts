@@ -136,7 +136,7 @@ export async function overHttp(
       };
     return {
       ...requestsOver(over(plain), options.hasExactIntegers === true),
-      send: over(viaFetch),
+      send: over((url, request) => viaFetch(connection, url, request)),
       at: (other, otherPort) => requestsAs(visitor, other, otherPort),
       stub: (host) => stubLogOf(connection, host),
       address(other, otherPort) {
