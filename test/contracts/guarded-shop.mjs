@@ -5,11 +5,18 @@ import { setTimeout as sleep } from 'node:timers/promises';
 const { order, counting, bug, passesKey } = JSON.parse(process.env.DESIGN);
 
 async function charge(key) {
-  const headers = { 'idempotency-key': { 'new-key': crypto.randomUUID(), 'one-key': 'k' }[bug] ?? key };
-  const signal = bug === 'no-timeout' ? undefined : AbortSignal.timeout(400);
+  const headers = {
+    'idempotency-key':
+      { 'new-key': crypto.randomUUID(), 'repeats-trial': crypto.randomUUID(), 'one-key': 'k' }[bug] ?? key,
+  };
+  const signal = bug === 'no-timeout' ? undefined : AbortSignal.timeout(bug === 'leaks-after-30s' ? 30_000 : 400);
   const response = await fetch(`http://pay.example${passesKey ? key : '/'}`, { method: 'POST', headers, signal });
   await response.text();
-  if (response.status >= ({ 'throws-on-400': 400, 'ignores-status': 600 }[bug] ?? 500)) throw new Error('failed');
+  if (
+    response.status >=
+    ({ 'throws-on-400': 400, 'throws-above-400': 401, 'ignores-500': 501, 'ignores-status': 600 }[bug] ?? 500)
+  )
+    throw new Error('failed');
   return response.status;
 }
 
@@ -46,6 +53,7 @@ function breaker(inner) {
       () => true,
       () => false,
     );
+    if (isOk && own.hasTrial && bug === 'repeats-trial') await inner(key);
     own.results.push({ isOk, at: Date.now() });
     if (own === circuit && own.until !== undefined) circuit = isOk ? closed() : open();
     else if (own === circuit && thresholds[counting](own.results)) circuit = open();
@@ -64,7 +72,8 @@ function bulkhead(inner) {
     }
     free--;
     const status = await inner(key).catch((error) => {
-      if (bug !== 'leaks') free++;
+      const leaks = bug === 'leaks' || (bug === 'leaks-after-30s' && error.name === 'TimeoutError');
+      if (!leaks) free++;
       throw error;
     });
     if (status !== 400 || bug !== 'leaks-on-400') free++;

@@ -43,9 +43,15 @@ describe('the contracts retry, circuitBreaker and bulkhead', () => {
     ['closes-on-any-success', 'early-trial', 'late-success', ['breaker']],
     ['leaks-on-400', 'leaked-permits', 'pool-refills', ['bulkhead']],
     ['rejection-releases', 'over-capacity', 'pool-refills', ['retry', 'bulkhead']],
+    ['leaks-after-30s', 'leaked-permits', 'generated', ['bulkhead']],
     ['waits', 'long-queue', 'queue-fills', ['bulkhead']],
   ])('report the bug %s as %s', async (bug, anomaly, scenario, order) => {
     expect(await problemsOf({ order, bug, scenario })).toEqual([`${scenario}: ${anomaly}`]);
+  });
+
+  it('report a breaker that sends its trial twice', async () => {
+    const design = { order: ['breaker'], bug: 'repeats-trial', passesKey: true, scenario: 'outage' } as const;
+    expect(await problemsOf(design)).toEqual(['outage: double-effect']);
   });
 
   it('report that a pool which has leaked all its permits does not recover', async () => {

@@ -1,4 +1,6 @@
 /** Runs the scenarios of a service's contracts in the simulator. */
+
+import type { RunResult } from '../../harness/core/model/finding.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import { testsOf } from '../../harness/core/test/test.ts';
 import { runOnce } from '../../harness/run/run.ts';
@@ -8,7 +10,20 @@ import { combine } from '../../targets/built-ins.ts';
 
 /** The anomalies of each scenario, or why it was inconclusive. @param scenario Default: all. */
 export async function problemsIn(target: Target, scenario?: string, seed = 1): Promise<string[]> {
-  const problems: string[] = [];
+  const runs = await runsOf(target, scenario, seed);
+  return runs.flatMap(({ scenario: name, run }) => {
+    const found = run.valid === 'unknown' ? [whyInconclusive(run)] : run.anomalies;
+    return found.map((problem) => `${name}: ${problem}`);
+  });
+}
+
+interface ScenarioRun {
+  readonly scenario: string;
+  readonly run: RunResult;
+}
+
+export async function runsOf(target: Target, scenario?: string, seed = 1): Promise<ScenarioRun[]> {
+  const runs: ScenarioRun[] = [];
   for (const pattern of target.patterns) {
     for (const test of testsOf(pattern).filter(({ name }) => name === (scenario ?? name))) {
       const run = await runOnce({
@@ -16,9 +31,8 @@ export async function problemsIn(target: Target, scenario?: string, seed = 1): P
         seed,
         registries: combine([target]),
       });
-      const found = run.valid === 'unknown' ? [whyInconclusive(run)] : run.anomalies;
-      problems.push(...found.map((problem) => `${test.name}: ${problem}`));
+      runs.push({ scenario: test.name, run });
     }
   }
-  return problems;
+  return runs;
 }

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { batch } from '../../api/index.ts';
 import { fail, historyOf, ok } from '../../checkers/lib/history.fixture.ts';
 import type { Finding } from '../../harness/core/model/finding.ts';
-import type { Verdict } from '../../harness/core/model/verdict.ts';
+import { unknown, type Verdict, valid } from '../../harness/core/model/verdict.ts';
 import { unpromisedOf } from '../../reports/unpromised.ts';
 import { givenOf } from '../../workloads/contracts/parts/guarded/model.fixture.ts';
 import { limit } from '../../workloads/contracts/parts/limits.ts';
@@ -77,6 +77,43 @@ test('proposes a time above the worst measurement, if the contract takes it', ()
   expect(printed(measuring('tolerance', 100), measuring('unknown', 100))).toBe('');
 });
 
+test('calls nothing kept if a scenario gave up, or measured more', () => {
+  expect(printed(measuring('tick', 100), unknown('situation', 'the lock was never freed'))).toBe('');
+  expect(printed(measuring('tick', 100), measuring('tick', 610, false))).toBe('');
+});
+
+test('shows the breach of a usual value first, although a weaker value was kept', () => {
+  const breach = { rank: 0, isKept: false, seen: 'it broke' };
+  const unpromised = [
+    { ...breach, promise: 'startsFull', value: true },
+    { ...breach, promise: 'tick', value: '10ms', isUsual: true },
+  ];
+  const text = printed(measuring('tick', 100), { ...valid('unpromised', ''), unpromised });
+  expect(text).toMatch(/^.*most libraries.*\ntick: '10ms', \/\/ it broke \(in burst\)\n.*\nstartsFull: .*$/);
+});
+
+test('does not call two promises kept that fail together', () => {
+  const rule = (name: string, value: number) =>
+    limit({
+      promise: name,
+      atMost: 1,
+      unit: 'calls',
+      anomaly: 'late',
+      measure: () => [{ from: 0, to: 0, value, seen: name }],
+    });
+  const flags = ['ignoresRejected', 'startsAtFirstRequest'] as const;
+  const exclusive: typeof definition = {
+    ...definition,
+    patterns: [],
+    validate() {},
+    candidates: () => flags.map((promise) => ({ promise, value: true })),
+    model: ({ promises }) => flags.map((name) => rule(name, flags.filter((flag) => promises[flag]).length)),
+  };
+  expect(printed(triesCandidates(exclusive, givenOf(usual)).check(historyOf({})))).toMatch(
+    /kept.*\nignoresRejected: .*$/,
+  );
+});
+
 test('puts no plural after a count of 1', () => {
   const unpromised = [
     { promise: 'reopensAtOnce', value: true, rank: 0, isKept: true, seen: '1 failed trials, 0 wrong' },
@@ -101,7 +138,6 @@ test('names the promises that only a skipped scenario would test', () => {
     '// maxRetryAfter: runs long-retry-after',
     '// delays: runs growing-pauses',
     '// jitter: runs equal-failures',
-    '// failureRate: runs mixed-failures',
     '// closesAfter: runs fails-after-closing',
     '// ignoresLateSuccess: runs late-success',
     '// requestTimeout: runs request-times-out',

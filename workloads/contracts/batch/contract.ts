@@ -113,7 +113,7 @@ function candidates({ promises }: Given<Promises>, history: History): Candidate[
   if (maxSize !== undefined && maxWait >= 2 * transitMargin) found.push({ promise: 'flushesAt', value: maxSize });
   // `maxWait` may have been rounded up.
   if ((flushesAt ?? maxSize) !== undefined)
-    found.push({ promise: 'minInterval', value: durationText(maxWait / 2, Math.floor) });
+    found.push({ promise: 'minInterval', value: durationText(maxWait / 2, Math.floor), isUsual: true });
   if (acknowledges === 'delivered') found.push({ promise: 'returnsResults', value: true, rule: 'items' });
   return found;
 }

@@ -10,6 +10,8 @@ import type { Player, Sequences } from '../parts/sequences/definition.ts';
 import { describeMove, type Move, paletteOf, playFault, type TimedFault } from '../parts/sequences/moves.ts';
 import { only } from '../parts/sequences/part.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
+import { varied } from '../parts/sequences/varied.ts';
+import { serverErrors } from '../parts/statuses.ts';
 import { tryOut } from '../parts/try-out.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
@@ -35,6 +37,8 @@ export const generated = sequencesPattern({
 
 /** The share of failures among the faults. It is small, because little is promised about the items near one. */
 const failureShare = 0.15;
+/** Some protocols, such as OTLP, forbid sending a batch again after HTTP 500. */
+const transientErrors = serverErrors.filter((status) => status !== 500);
 /** A breaker may be open for a while. */
 const longestBackoff = seconds(60);
 
@@ -45,11 +49,11 @@ function sequences({ promises, has }: Given<Promises>): Sequences<Move> {
     timingAnomalies: ['late-flush', 'early-flush', 'unanswered-call', 'too-many-batches'],
     nemeses: ['dependency'],
     adapt: (call) => readingAcknowledgements(call, promises),
-    palette(random) {
+    palette: varied<Move>((random) => {
       const next = paletteOf(['submit'], () => drawFault(random, promises))(random);
       const flushShare = has('flush') ? random.pick([0, 0, 0.2]) : 0;
       return () => (random.chance(flushShare) ? 'flush' : next());
-    },
+    }, vary),
     describe: describeMove,
     async prepare(controls, newKey) {
       const producer = await openProducer(controls, promises, newKey);
@@ -76,6 +80,12 @@ function drawFault(random: Random, { dependency, maxWait }: Promises): TimedFaul
   }
   const latencyMs = Math.ceil((random.pick([0.3, 0.9]) * lasts) / 1e6);
   return { text: `the sink takes ${latencyMs} ms per batch`, options: { ...dependency, latencyMs }, lasts };
+}
+
+function vary(random: Random, move: Move): Move {
+  if (typeof move === 'string' || move.options.failure !== 'error') return move;
+  const status = random.pick(transientErrors);
+  return { ...move, text: `one batch may get HTTP ${status}`, options: { ...move.options, status } };
 }
 
 function createPlayer(producer: Producer, promises: Promises): Player<Move> {

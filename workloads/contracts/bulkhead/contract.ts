@@ -18,10 +18,11 @@ import { scenarios } from './scenarios/scripts.ts';
  * An endpoint with a fixed limit on its concurrent requests to a dependency, for which a stub stands in.
  *
  * Always checked: the dependency never has more than `concurrency` requests open, and the whole pool is available again after errors,
- * rejections and timeouts of up to 5 s. For a longer one, give `requestTimeout`.
+ * rejections and timeouts of up to 5 s, or 2 minutes in the simulator. For a longer one, give `requestTimeout`.
  * A request is open until it is answered or its connection is closed, so a timeout must cancel it. A limit that
  * adapts to latency does not fit. Only the first client node is called. If the endpoint also has retries or a breaker, list them too.
- * If the service passes `key` on to the dependency, it is also checked that only a full pool rejects a call. `minWait` and `fifo` need that.
+ * If the service passes `key` on to the dependency, it is also checked that only a full pool rejects a call, and that a served
+ * request is not sent again. `minWait` and `fifo` need the key too.
  *
  * @example
  * bulkhead({

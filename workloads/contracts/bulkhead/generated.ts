@@ -5,12 +5,14 @@ import type { JsonObject, Nanos } from '../../../harness/core/model/types.ts';
 import type { Random } from '../../../harness/core/util/random.ts';
 import type { Given } from '../parts/definition.ts';
 import { requestsTo } from '../parts/dependency.ts';
-import { delayed, describeAnswer, served } from '../parts/guarded/answers.ts';
+import { delayed, describeAnswer, describeCancellation, served } from '../parts/guarded/answers.ts';
 import { callsOf } from '../parts/guarded/calls.ts';
 import { type Caller, failures, manyCalls, startCalling } from '../parts/guarded/scenario.ts';
 import type { Player, Sequences } from '../parts/sequences/definition.ts';
 import { someOf } from '../parts/sequences/draw.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
+import { varied } from '../parts/sequences/varied.ts';
+import { withAnyStatus } from '../parts/statuses.ts';
 import { model, timedPool } from './model.ts';
 import type { Promises } from './options.ts';
 import { releaseTime } from './rules/admission.ts';
@@ -52,9 +54,12 @@ function sequences(given: Given<Promises>): Sequences<Move> {
       'needless-rejection',
       'early-rejection',
     ],
-    palette: (random) => paletteOf(random, time, has('callAndCancel')),
+    palette: varied<Move>(
+      (random) => paletteOf(random, time, has('callAndCancel')),
+      (random, move) => ({ ...move, answer: withAnyStatus(random, move.answer) }),
+    ),
     describe: ({ answer, cancelAfterMs }) =>
-      `call with ${describeAnswer(answer)}${cancelAfterMs === undefined ? '' : `, canceled after ${cancelAfterMs} ms`}`,
+      `call with ${describeAnswer(answer)}${describeCancellation(cancelAfterMs)}`,
     async prepare(controls) {
       const caller = await startCalling(controls, given);
       const countPermits = async (): Promise<number> => {
@@ -62,6 +67,11 @@ function sequences(given: Given<Promises>): Sequences<Move> {
         await caller.pause(releaseTime);
         return (await caller.hold(concurrency + 1, concurrency, () => caller.pause(0))).held.length;
       };
+      if (controls.skipsIdleTime) {
+        await countPermits();
+        await closeCircuit(caller, given);
+        await outlastTimeout(caller, promises);
+      }
       return {
         lanes: 1,
         async begin() {
@@ -76,6 +86,24 @@ function sequences(given: Given<Promises>): Sequences<Move> {
       };
     },
   };
+}
+
+/** Few services wait longer for an answer. */
+const longestTimeout = seconds(125);
+
+/** Permits are often lost at the service's own timeout, which need not be promised. */
+async function outlastTimeout(
+  { during, call, pause, within, now, soFar }: Caller,
+  { dependency }: Promises,
+): Promise<void> {
+  await pause(releaseTime);
+  const since = now();
+  await during({ ...failures.timeout, times: 1 }, async () => {
+    await call();
+    await within(longestTimeout, () =>
+      requestsTo(soFar(), dependency, since).every(({ outcome }) => outcome !== undefined),
+    );
+  });
 }
 
 function paletteOf(random: Random, time: Nanos, canCancel: boolean): () => Move {

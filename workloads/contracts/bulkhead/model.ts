@@ -23,6 +23,7 @@ import {
   slackOf,
   wasAnswered,
 } from '../parts/guarded/calls.ts';
+import { effectRules, withoutFallback } from '../parts/guarded/effects.ts';
 import { sparesOthers } from '../parts/guarded/isolation.ts';
 import { breakerOf, hasAny, successesToClose } from '../parts/guarded/scenario.ts';
 import { indicesOf } from '../parts/history.ts';
@@ -40,13 +41,28 @@ export const model = (given: Given<Promises>): readonly Checker[] => [
   ...(visibleQueue.isMet(given) ? queueRules(given.promises) : []),
   ...(onlyGuard.isMet(given) ? admissionRules(given.promises) : []),
   sparesOthers(given.promises.dependency),
+  ...effectRules(given),
 ];
 
 export function candidates({ promises: { maxWait, queue } }: Given<Promises>): Candidate[] {
   // Most pools wait for exactly `maxWait`. One with a queue and no time limit keeps any `minWait`.
   const wait = maxWait ?? (queue ? seconds(1) : undefined);
-  const waits = wait === undefined ? [] : [{ promise: 'minWait', value: durationText(wait, Math.floor) }];
-  return [...waits, { promise: 'fifo', value: true }];
+  const waits =
+    wait === undefined
+      ? []
+      : [
+          {
+            promise: 'minWait',
+            value: durationText(wait, Math.floor),
+            isUsual: maxWait !== undefined && queue !== undefined,
+          },
+        ];
+  return [
+    ...waits,
+    { promise: 'fifo', value: true },
+    { promise: 'admitsWithin', value: '100ms', isUsual: true, isPartlyTested: true },
+    withoutFallback,
+  ];
 }
 
 export const onlyGuard: Need<Promises> = {

@@ -45,6 +45,8 @@ const fields = {
   requestTimeout: duration.optional(),
   /** Calls get their permits in the order of their arrival. */
   fifo: flag.optional(),
+  /** There is no fallback: a call fails if it is rejected, or if each of its requests gets a server error or no answer. */
+  reportsFailures: flag.optional(),
 };
 
 export const promises = z.object(fields);

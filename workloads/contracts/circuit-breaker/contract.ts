@@ -18,7 +18,8 @@ import { scenarios } from './scenarios/scripts.ts';
  * stub, so a fallback may answer 200. Configure a short `resetTimeout` and `window` for the test.
  *
  * Always checked: the circuit stays closed below its threshold, opens at it, stays open for `resetTimeout`, and then admits a call.
- * It recovers however its trials end: slowly, with an error that does not count, or canceled.
+ * A served request with the call's `key` is not sent again, unless the service lists `retry`.
+ * The circuit recovers however its trials end: slowly, with an error that does not count, or canceled.
  * Libraries differ in when a trial closes the circuit, and in what a slow call does to it: see `closesAfter` and `ignoresLateSuccess`.
  * Retries may be inside or outside the breaker. A window of time may restart at any moment, so twice the threshold may pass there.
  * Thresholds for slow calls are not checked. Only the first client node is called, and it must have one circuit, not one per worker.

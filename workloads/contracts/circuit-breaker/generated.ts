@@ -4,7 +4,7 @@ import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { JsonObject, Nanos } from '../../../harness/core/model/types.ts';
 import type { Random } from '../../../harness/core/util/random.ts';
 import type { Given } from '../parts/definition.ts';
-import { delayed, describeAnswer, served } from '../parts/guarded/answers.ts';
+import { delayed, describeAnswer, describeCancellation, served } from '../parts/guarded/answers.ts';
 import { callsOf, type GuardedCall, wasRejected } from '../parts/guarded/calls.ts';
 import {
   type Caller,
@@ -17,6 +17,8 @@ import {
 import type { Player, Sequences } from '../parts/sequences/definition.ts';
 import { someOf } from '../parts/sequences/draw.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
+import { varied } from '../parts/sequences/varied.ts';
+import { clientErrors, serverErrors, withAnyStatus } from '../parts/statuses.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
 import { fewestFailures, mostFailures } from './rules/threshold.ts';
@@ -26,7 +28,7 @@ import { kindsOf, shows } from './scenarios/scripts.ts';
 export const generated = sequencesPattern({
   mechanism: 'circuit-breaker',
   about:
-    'Calls succeed, fail, get HTTP 400 or answer slowly while the circuit is closed, open and half open, one by one and together.',
+    'Calls succeed, fail, get a client error or answer slowly while the circuit is closed, open and half open, one by one and together.',
   needs: [manyCalls],
   model,
   sequences,
@@ -38,6 +40,9 @@ interface Move {
   readonly times: number;
   /** It waits for earlier such moves. Most can be proved about a call that is alone. */
   readonly isInTurn: boolean;
+  readonly cancelAfterMs?: number;
+  /** The answer to a slow call that begins before these. One more call follows when it has ended. */
+  readonly lateAnswer?: JsonObject;
 }
 
 /** The shares of the sequences whose quick calls go in turn, and of those that begin with an outage. */
@@ -52,9 +57,11 @@ function sequences(given: Given<Promises>): Sequences<Move> {
     periods: 3,
     shows,
     timingAnomalies: ['stuck-closed'],
-    palette: (random) => paletteOf(random, promises),
-    describe: ({ answer, times, isInTurn }) =>
-      `${times > 1 ? `up to ${times} calls` : 'call'}${isInTurn ? ' in turn' : ''}, with ${describeAnswer(answer)}`,
+    palette: varied<Move>(
+      (random) => paletteOf(random, promises),
+      (random, move) => vary(random, move, given),
+    ),
+    describe,
     async prepare(controls) {
       const caller = await startCalling(controls, given);
       await trip(caller, promises);
@@ -62,6 +69,7 @@ function sequences(given: Given<Promises>): Sequences<Move> {
       let isClosed = true;
       return {
         lanes: 1,
+        firstMoves: firstOutagesOf(caller, promises),
         async begin() {
           if (!isClosed) caller.giveUp('the circuit did not close again');
           await caller.call();
@@ -80,6 +88,20 @@ function sequences(given: Given<Promises>): Sequences<Move> {
       };
     },
   };
+}
+
+function describe({ answer, times, isInTurn, cancelAfterMs, lateAnswer }: Move): string {
+  const calls = `${times > 1 ? `up to ${times} calls` : 'call'}${isInTurn ? ' in turn' : ''}`;
+  const during = lateAnswer === undefined ? '' : `, during a call with ${describeAnswer(lateAnswer)}`;
+  return `${calls}, with ${describeAnswer(answer)}${describeCancellation(cancelAfterMs)}${during}`;
+}
+
+/** Each may take a `resetTimeout`, so real time allows for only the commonest statuses that the scripted scenarios lack. */
+function firstOutagesOf({ skipsIdleTime }: Caller, promises: Promises): Move[] {
+  const statuses = skipsIdleTime ? [...serverErrors, ...clientErrors] : [500, 404];
+  // A window may still hold the successes of an earlier recovery.
+  const times = mostFailures(promises, 2 * successesToClose(promises)) + 1;
+  return statuses.map((status) => ({ answer: { status }, times, isInTurn: true }));
 }
 
 function paletteOf(random: Random, promises: Promises): () => Move {
@@ -111,25 +133,52 @@ function paletteOf(random: Random, promises: Promises): () => Move {
   };
 }
 
-function playerOf({ meet, now }: Caller, { service }: Given<Promises>): Player<Move> {
+/** The first two are shares of the outages, and the last of the single calls. */
+const variations = { clientErrors: 0.25, lateAnswer: 0.5, canceled: 0.05 };
+/** A slow call reaches the dependency in the first time. The second is enough for an outage, and below most timeouts. */
+const slowCall = { headStart: milliseconds(30), latency: milliseconds(300) };
+
+function vary(random: Random, move: Move, { has }: Given<Promises>): Move {
+  const isOutage = move.times > 1;
+  if (!isOutage) {
+    const isCanceled = has('callAndCancel') && random.chance(variations.canceled);
+    if (isCanceled) return { ...move, answer: failures.timeout, cancelAfterMs: random.pick([150, 300]) };
+    return { ...move, answer: withAnyStatus(random, move.answer) };
+  }
+  const answer = withAnyStatus(random, random.chance(variations.clientErrors) ? failures['HTTP 400'] : move.answer);
+  if (!random.chance(variations.lateAnswer)) return { ...move, answer };
+  return { ...move, answer, lateAnswer: delayed(served, slowCall.latency) };
+}
+
+function playerOf({ meet, now, sleep }: Caller, { service }: Given<Promises>): Player<Move> {
   let turn: Promise<unknown> = Promise.resolve();
   let backlog = 0;
 
-  async function repeat({ answer, times }: Move, dueAt: Nanos): Promise<GuardedCall[]> {
+  async function repeat({ answer, times, cancelAfterMs }: Move, dueAt: Nanos): Promise<GuardedCall[]> {
     const calls: GuardedCall[] = [];
     while (calls.length < times && now() < dueAt + longestAnswer) {
-      const call = await meet(forEachAttempt(service, answer));
+      const call = await meet(forEachAttempt(service, answer), cancelAfterMs);
       calls.push(call);
       if (wasRejected(call)) break;
     }
     return calls;
   }
 
+  async function playInTurn(move: Move, dueAt: Nanos): Promise<GuardedCall[]> {
+    if (move.lateAnswer === undefined) return repeat(move, dueAt);
+    const [slow, calls] = await Promise.all([
+      meet([move.lateAnswer]),
+      sleep(slowCall.headStart).then(() => repeat(move, dueAt)),
+    ]);
+    const next = await meet([]);
+    return [slow, ...calls, next];
+  }
+
   return {
     async play(move) {
       const dueAt = now();
       if (move.isInTurn) {
-        const calls = turn.then(() => repeat(move, dueAt));
+        const calls = turn.then(() => playInTurn(move, dueAt));
         turn = calls;
         return calls;
       }

@@ -16,6 +16,7 @@ import type { Checker } from '../../../harness/core/model/verdict.ts';
 import type { Candidate, Given } from '../parts/definition.ts';
 import { countBefore, nameOf } from '../parts/dependency.ts';
 import { slackOf } from '../parts/guarded/calls.ts';
+import { effectRules, withoutFallback } from '../parts/guarded/effects.ts';
 import { sparesOthers } from '../parts/guarded/isolation.ts';
 import { indicesOf } from '../parts/history.ts';
 import { limit, type Measurement, transitMargin } from '../parts/limits.ts';
@@ -23,15 +24,20 @@ import type { Promises } from './options.ts';
 import { opens, opensAtRate, staysClosed, streaksOf } from './rules/opening.ts';
 import { citedUpTo, earliestTrial, mayHaveWaited, roundsOf } from './rules/rounds.ts';
 
-export const model = ({ promises }: Given<Promises>): readonly Checker[] => [
-  ...[staysClosed, opens, opensAtRate, staysOpen, halfOpens, reopens].map((rule) => rule(promises)),
-  limitsTrials(promises),
-  sparesOthers(promises.dependency),
+export const model = (given: Given<Promises>): readonly Checker[] => [
+  ...[staysClosed, opens, opensAtRate, staysOpen, halfOpens, reopens, limitsTrials].map((rule) => rule(given.promises)),
+  sparesOthers(given.promises.dependency),
+  ...effectRules(given),
 ];
 
-/** Each other promise has a scenario that names it. */
-export const candidates = (): Candidate[] => [
-  { promise: 'reopensAtOnce', value: true },
+export const candidates = ({ promises }: Given<Promises>): Candidate[] => [
+  withoutFallback,
+  // With several trials, most breakers wait for all of them.
+  { promise: 'reopensAtOnce', value: true, isUsual: promises.trials === 1 },
+  // Their rules also pass a history that lacks the situation.
+  { promise: 'ignoresClientErrors', value: true, rule: 'stays-closed', isPartlyTested: true },
+  { promise: 'closesAfter', value: promises.trials ?? 1, rule: 'stays-closed', isPartlyTested: true },
+  { promise: 'ignoresLateSuccess', value: true, rule: 'stays-open', isPartlyTested: true },
   // If the service has a limit on trials, the rule proposes that.
   { promise: 'trials', value: 1, isPartlyTested: true },
 ];

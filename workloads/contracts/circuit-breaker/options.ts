@@ -23,7 +23,7 @@ interface CircuitBreakerClient {
 const fields = {
   /** The stub behind the breaker, such as `'pay.example'`, or one route: `'pay.example POST /charges'`. */
   dependency,
-  /** What counts as a failure: any of `'5xx'` (tried with HTTP 503), `'disconnect'` and `'timeout'`. */
+  /** What counts as a failure: any of `'5xx'`, `'disconnect'` and `'timeout'`. `'5xx'` is short for `'500'`, `'502'`, `'503'` and `'504'`. */
   opensOn: failureKinds,
   /** The circuit opens after this many failures in a row, or within `window` if that is given. Give this or `failureRate`. */
   failures: count.optional(),
@@ -53,8 +53,10 @@ const fields = {
   reopensAtOnce: flag.optional(),
   /** After a successful trial, some calls may still be rejected for a few seconds. */
   rampsUp: flag.optional(),
-  /** HTTP 400 does not count as a failure. */
+  /** HTTP 400, 403, 404 and 422 do not count as failures. */
   ignoresClientErrors: flag.optional(),
+  /** There is no fallback: a call fails if it is rejected, or if each of its requests gets a server error or no answer. */
+  reportsFailures: flag.optional(),
 };
 
 export const promises = z.object(fields);

@@ -98,8 +98,13 @@ function candidates(given: Given<Promises>, { operations }: History): Candidate[
   const hasPartial = operations.some((query) => isOk(query) && !isComplete(query));
   return [
     { promise: 'withoutOneWorker', value: 'partial' },
-    { promise: 'minConcurrency', value: given.promises.maxConcurrency ?? workersOf(given).length },
-    ...['ordered', 'failsFast', 'stopsDispatch', 'cancels'].map((promise) => ({ promise, value: true })),
+    {
+      promise: 'minConcurrency',
+      value: given.promises.maxConcurrency ?? workersOf(given).length,
+      isUsual: given.promises.maxConcurrency !== undefined,
+    },
+    { promise: 'ordered', value: true, isUsual: true },
+    ...['failsFast', 'stopsDispatch', 'cancels'].map((promise) => ({ promise, value: true })),
     ...(hasPartial ? [{ promise: 'additive', value: true, rule: 'aggregate' }] : []),
   ];
 }

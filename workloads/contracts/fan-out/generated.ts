@@ -1,22 +1,32 @@
 /** All queries share the workers and their breakers, so one sequence runs at a time. */
 
 import { formatCount } from '../../../harness/core/measure/format.ts';
+import type { JsonObject } from '../../../harness/core/model/types.ts';
+import type { Random } from '../../../harness/core/util/random.ts';
 import type { Given } from '../parts/definition.ts';
 import { nameOf } from '../parts/dependency.ts';
-import type { Sequences } from '../parts/sequences/definition.ts';
-import { describeMove, type Move, paletteOf, playerOf } from '../parts/sequences/moves.ts';
+import { describeAnswer } from '../parts/guarded/answers.ts';
+import type { Player, Sequences } from '../parts/sequences/definition.ts';
+import { describeMove, paletteOf, playerOf, type Move as SharedMove } from '../parts/sequences/moves.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
+import { varied } from '../parts/sequences/varied.ts';
+import { serverErrors } from '../parts/statuses.ts';
 import { isComplete, model } from './model.ts';
 import type { Promises } from './options.ts';
 import { quietTime } from './rules/dispatch.ts';
-import { openCoordinator, queryKeys, queryOf, workersOf } from './scenarios/coordinator.ts';
+import { type Coordinator, openCoordinator, queryKeys, queryOf, workersOf } from './scenarios/coordinator.ts';
+import { askAlone, heldShare, slowLatencyMs } from './scenarios/scripts.ts';
 
 export const generated = sequencesPattern({
   mechanism: 'fan-out',
-  about: 'Queries overlap while workers fail, hang, lose their answers, or answer just before or after the deadline.',
+  about:
+    'Queries overlap while workers fail, hang, lose their answers, or answer just before or after the deadline. Others run alone, with another delay at each worker.',
   model,
   sequences,
 });
+
+/** A list is a query that runs alone, with the fault of each worker. Only then are its requests known. */
+type Move = SharedMove | JsonObject[];
 
 /** More queries would test the capacity of the service, about which nothing is promised. */
 const most = { calls: 4, faults: 3 };
@@ -39,18 +49,22 @@ function sequences(given: Given<Promises>): Sequences<Move> {
     periods: 2,
     timingAnomalies: ['late-answer', 'missing-result', 'late-request', 'leftover-request', 'too-many-requests'],
     nemeses: ['dependency'],
-    palette: paletteOf(queryKeys, (random) => {
-      const worker = random.pick(workersOf(given));
-      const [failure, verb] = random.pick(failures);
-      return {
-        text: `${nameOf(worker)} ${verb}`,
-        options: { ...worker, failure },
-        lasts: random.pick(faultLengths) * deadline,
-      };
-    }),
-    describe: (move) => (typeof move === 'string' ? `query ${move}` : describeMove(move)),
+    palette: varied<Move>(
+      paletteOf(queryKeys, (random) => {
+        const worker = random.pick(workersOf(given));
+        const [failure, verb] = random.pick(failures);
+        return {
+          text: `${nameOf(worker)} ${verb}`,
+          options: { ...worker, failure },
+          lasts: random.pick(faultLengths) * deadline,
+        };
+      }),
+      (random, move) => vary(random, move, given),
+    ),
+    describe,
     async prepare(controls) {
-      const { recover, send, sleep } = await openCoordinator(controls, given);
+      const coordinator = await openCoordinator(controls, given);
+      const { recover, sleep } = coordinator;
       return {
         lanes: 1,
         async begin() {
@@ -58,11 +72,45 @@ function sequences(given: Given<Promises>): Sequences<Move> {
           await recover();
           await recover();
           await sleep(quietTime);
-          return playerOf(controls, most, (key) => send(queryOf(key)));
+          return createPlayer(coordinator, given.promises);
         },
         reached: ({ operations, faults }) =>
           `${formatCount(operations.filter(isComplete).length)} of ${formatCount(operations.length)} queries had a complete result, with ${faults.length} faults`,
       };
+    },
+  };
+}
+
+function describe(move: Move): string {
+  if (Array.isArray(move))
+    return `at the end, a query alone, whose workers give ${move.map(describeAnswer).join(', ')}`;
+  return typeof move === 'string' ? `query ${move}` : describeMove(move);
+}
+
+const aloneShare = 0.1;
+
+function vary(random: Random, move: Move, given: Given<Promises>): Move {
+  if (!random.chance(aloneShare)) return move;
+  const workers = workersOf(given);
+  const longestMs = slowLatencyMs(given.promises.deadline, workers);
+  const faulty = random.pick(workers);
+  const fault = random.pick<JsonObject>([{}, { failure: 'hang-reply' }, { status: random.pick(serverErrors) }]);
+  return workers.map((worker) => ({ ...worker, latencyMs: random.int(1, longestMs), ...(worker === faulty && fault) }));
+}
+
+/** The queries that run alone wait until the other moves have ended. */
+function createPlayer(coordinator: Coordinator, { deadline }: Promises): Player<Move> {
+  const shared = playerOf(coordinator, most, (key) => coordinator.send(queryOf(key)));
+  const waiting: JsonObject[][] = [];
+  return {
+    async play(move) {
+      if (!Array.isArray(move)) return shared.play(move);
+      waiting.push(move);
+      return [];
+    },
+    async finish() {
+      if (waiting.length > 0) await coordinator.recover();
+      for (const faults of waiting) await askAlone(coordinator, faults, heldShare * deadline);
     },
   };
 }

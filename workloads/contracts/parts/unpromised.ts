@@ -5,6 +5,7 @@ import { abstained, type Checker, type Unpromised, type Verdict } from '../../..
 import { HarnessError } from '../../../harness/core/util/errors.ts';
 import { groupsOf } from '../../../harness/core/util/groups.ts';
 import type { Candidate, ContractDefinition, Given } from './definition.ts';
+import { onBusyHost } from './time/busy-host.ts';
 
 /** A time that was measured once is exceeded on another day. */
 export const headroom = 1.5;
@@ -74,8 +75,9 @@ function tryCandidate<Promises>(
   const stricter = withPromise(definition, given, promise, value);
   if (stricter === undefined) return undefined;
   const checker = definition.model(stricter).find((one) => one.name === rule);
-  const verdict = checker?.check(history);
-  if (verdict === undefined || verdict.abstained || verdict.valid === 'unknown') return undefined;
+  if (checker === undefined) return undefined;
+  const verdict = onBusyHost(checker).check(history);
+  if (verdict.abstained || verdict.valid === 'unknown') return undefined;
   const [breach] = verdict.anomalies;
   if (breach === undefined) {
     if (isPartlyTested || opensScenario(definition, given, stricter)) return undefined;

@@ -4,12 +4,14 @@ import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { JsonObject } from '../../../harness/core/model/types.ts';
 import type { Random } from '../../../harness/core/util/random.ts';
 import type { Given } from '../parts/definition.ts';
-import { delayed, describeAnswer, served } from '../parts/guarded/answers.ts';
+import { delayed, describeAnswer, describeCancellation, served } from '../parts/guarded/answers.ts';
 import { callsOf } from '../parts/guarded/calls.ts';
 import { type Caller, failures, manyCalls, startCalling } from '../parts/guarded/scenario.ts';
 import type { Player, Sequences } from '../parts/sequences/definition.ts';
 import { someOf } from '../parts/sequences/draw.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
+import { varied } from '../parts/sequences/varied.ts';
+import { clientErrors, serverErrors, withAnyStatus } from '../parts/statuses.ts';
 import { model } from './model.ts';
 import { type Promises, retriedKinds } from './options.ts';
 import { retriesOf } from './rules/attempts.ts';
@@ -25,8 +27,11 @@ export const generated = sequencesPattern({
   sequences,
 });
 
-/** The answers to one call. */
-type Move = readonly JsonObject[];
+interface Move {
+  /** One for each attempt. */
+  readonly answers: readonly JsonObject[];
+  readonly cancelAfterMs?: number;
+}
 
 const slowness = milliseconds(170);
 /** A service with few workers must still answer them all in time. */
@@ -42,8 +47,12 @@ function sequences(given: Given<Promises>): Sequences<Move> {
     count: 4,
     shows: ['attempts'],
     timingAnomalies: ['late-answer', 'late-retry', 'early-retry', 'missing-retry', 'needless-retry', 'ignored-success'],
-    palette: (random) => paletteOf(random, promises),
-    describe: (answers) => `call, which meets ${answers.map(describeAnswer).join(', then ')}`,
+    palette: varied<Move>(
+      (random) => paletteOf(random, promises),
+      (random, move) => vary(random, move, given),
+    ),
+    describe: ({ answers, cancelAfterMs }) =>
+      `call, which meets ${answers.map(describeAnswer).join(', then ')}${describeCancellation(cancelAfterMs)}`,
     async prepare(controls) {
       const caller = await startCalling(controls, given);
       // The sequences may lack the only kind of failure that the service retries.
@@ -54,6 +63,7 @@ function sequences(given: Given<Promises>): Sequences<Move> {
       return {
         // Calls may share a budget or a pool of connections.
         lanes: 1,
+        firstMoves: [...serverErrors, ...clientErrors].map((status) => ({ answers: [{ status }, served] })),
         async begin() {
           await caller.recover();
           return playerOf(caller, given);
@@ -89,18 +99,40 @@ function paletteOf(random: Random, promises: Promises): () => Move {
       const position = random.int(0, answers.length - 1);
       answers[position] = random.pick(long);
     }
-    return [...answers, random.pick(endings)];
+    return { answers: [...answers, random.pick(endings)] };
   };
+}
+
+/** The longest outlasts most timeouts, and still lets a service without one answer in time. */
+const latencies = [20, 60, 600, 2500].map(milliseconds);
+const cancelTimesMs = [20, 80, 150, 400, 1000];
+/** Of all calls. */
+const shares = { delayed: 0.15, canceled: 0.15 };
+
+function vary(random: Random, move: Move, { has }: Given<Promises>): Move {
+  const slow = random.chance(shares.delayed) ? random.int(0, move.answers.length - 1) : undefined;
+  const answers = move.answers
+    .map((answer) => withAnyStatus(random, answer))
+    // The wait that `Retry-After` asks for is measured from the arrival of the request.
+    .map((answer, position) =>
+      position === slow && answer.retryAfter === undefined ? delayed(answer, random.pick(latencies)) : answer,
+    );
+  const isCanceled = has('callAndCancel') && random.chance(shares.canceled);
+  return isCanceled ? { answers, cancelAfterMs: random.pick(cancelTimesMs) } : { answers };
 }
 
 function playerOf(caller: Caller, given: Given<Promises>): Player<Move> {
   const mayOverlap = caller.passesKeys && independentCalls.isMet(given);
   let open = 0;
   return {
-    async play(answers) {
+    async play({ answers, cancelAfterMs }) {
+      // The last request of a canceled call may overlap the next call.
+      if (cancelAfterMs !== undefined && !mayOverlap) return 'skipped';
       if (open >= (mayOverlap ? mostOpenCalls : 1)) return 'skipped';
       open++;
-      const calls = mayOverlap ? [await caller.meet(answers)] : await meetInTurn(caller, given.promises, [answers]);
+      const calls = mayOverlap
+        ? [await caller.meet(answers, cancelAfterMs)]
+        : await meetInTurn(caller, given.promises, [answers]);
       open--;
       return calls;
     },

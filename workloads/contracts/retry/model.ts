@@ -24,12 +24,13 @@ import {
   wasRejected,
   wentThrough,
 } from '../parts/guarded/calls.ts';
+import { reportsFailures, withoutFallback } from '../parts/guarded/effects.ts';
 import { indicesOf } from '../parts/history.ts';
 import { limit } from '../parts/limits.ts';
 import { maxOf } from '../parts/sorted.ts';
 import { durationText } from '../parts/unpromised.ts';
 import { type Promises, retriedKinds } from './options.ts';
-import { isPrompt, kindOf, type Retry, retriesOf } from './rules/attempts.ts';
+import { failedWith, isPrompt, type Retry, retriesOf } from './rules/attempts.ts';
 import { decisionRules } from './rules/decisions.ts';
 import { backedOff, backoffSample, pauseBefore, pauseRules } from './rules/pauses.ts';
 import { requestRules } from './rules/requests.ts';
@@ -41,21 +42,29 @@ export const model = (given: Given<Promises>): readonly Checker[] => [
   ...decisionRules(given),
   ...pauseRules(given.promises),
   ...requestRules(given.promises),
+  reportsFailures(given.promises),
 ];
 
 export function candidates({ promises }: Given<Promises>, history: History): Candidate[] {
   const retries = retriesOf(history, promises);
   const kinds = retriedKinds.filter((kind) =>
-    retries.some(({ position, request }) => position === 0 && kindOf(request) === kind),
+    retries.some(({ position, request }) => position === 0 && failedWith(request, kind)),
   );
-  const flags = ['usesAllAttempts', 'sameRequest', 'skipsClientErrors'];
-  if (retries.some(({ request }) => request.key !== undefined)) flags.push('idempotent');
+  const hasKeys = retries.some(({ request }) => request.key !== undefined);
   // With `retryAfter`, the deadline also covers the waits.
   const mayHonor = keepsDeadline({ ...promises, retryAfter: 'honored' }).check(history).valid === 'valid';
   const honoring =
     mayHonor && retries.some(({ request }) => request.retryAfter?.as === 'date') ? ['seconds', 'honored'] : [];
   return [
-    ...flags.map((promise) => ({ promise, value: true })),
+    ...['usesAllAttempts', 'sameRequest', 'skipsClientErrors'].map((promise) => ({
+      promise,
+      value: true,
+      isUsual: true,
+    })),
+    withoutFallback,
+    ...(hasKeys ? [{ promise: 'idempotent', value: true }] : []),
+    { promise: 'givesUpWithin', value: '100ms', isUsual: true, isPartlyTested: true },
+    { promise: 'retriesOn', value: ['5xx'], isUsual: promises.attempts > 1, isPartlyTested: true },
     // The run that has seen the most kinds knows best.
     { promise: 'retriesOn', value: kinds, rank: kinds.length },
     ...honoring.map((value, position) => ({ promise: 'retryAfter', value, rank: position + 1 })),

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall } from '../parts/client.ts';
 import { dependency } from '../parts/dependency.ts';
+import { singleStatuses } from '../parts/guarded/scenario.ts';
 import { count, duration, durationOrZero, flag, oneOf, type Stated } from '../parts/promises.ts';
 
 /** The promises and the operation of `retry`. */
@@ -25,27 +26,29 @@ const pauseRange = z
   .refine(({ least, most }) => least <= most);
 
 export const retriedKinds = ['5xx', '429', 'disconnect', 'timeout'] as const;
-export type Kind = (typeof retriedKinds)[number];
+export type Kind = (typeof retriedKinds | typeof singleStatuses)[number];
 
 const fields = {
   /** The stub whose requests are retried, such as `'pay.example'`, or one route: `'pay.example POST /charges'`. */
   dependency,
   /** The most requests that one call causes, including the first: `retries: 2` in a library makes 3. */
   attempts: count,
-  /** The failures that are retried: any of `'5xx'` (tried with HTTP 503), `'429'`, `'disconnect'` and `'timeout'`. */
+  /** The failures that are retried: any of `'5xx'`, `'429'`, `'disconnect'` and `'timeout'`. `'5xx'` is short for `'500'`, `'502'`, `'503'` and `'504'`. */
   retriesOn: z
-    .array(z.enum(retriedKinds))
+    .array(z.enum([...retriedKinds, ...singleStatuses]))
     .min(1)
-    .describe("a list with one or more of '5xx', '429', 'disconnect' and 'timeout'")
+    .describe(
+      "a list with one or more of '5xx', '429', 'disconnect' and 'timeout', or of '500', '502', '503' and '504'",
+    )
     .optional(),
   /**
-   * A call gives up on a failure of `retriesOn` (default: `'5xx'`) only after all `attempts`, or near its `deadline`. Not with a
+   * A call gives up on a failure of `retriesOn` (default: `'503'`) only after all `attempts`, or near its `deadline`. Not with a
    * `budget`, a breaker, a bulkhead or a rate limit.
    */
   usesAllAttempts: flag.optional(),
   /** A retry has the method, path, query and body of the first attempt, and lacks none of its headers. */
   sameRequest: flag.optional(),
-  /** HTTP 400 is not retried. */
+  /** HTTP 400, 403, 404 and 422 are not retried. */
   skipsClientErrors: flag.optional(),
   /** The shortest pause between an error response and its retry, after any jitter. */
   backoff: duration.optional(),
@@ -77,6 +80,8 @@ const fields = {
     .optional(),
   /** Each call has its own idempotency key, and repeats it after a lost answer. The stub needs `idempotencyKey`. */
   idempotent: flag.optional(),
+  /** There is no fallback: a call fails if it is rejected, or if each of its requests gets a server error or no answer. */
+  reportsFailures: flag.optional(),
 };
 
 export const promises = z.object(fields);

@@ -7,7 +7,7 @@ import type { Invocation, Nanos, Operation } from '../../../../harness/core/mode
 import type { Call } from '../../parts/definition.ts';
 import { requestsTo } from '../../parts/dependency.ts';
 import { hasStatus } from '../../parts/history.ts';
-import { createNames, requireKey } from '../../parts/keys.ts';
+import { createNames, requireKey, withKey } from '../../parts/keys.ts';
 import { tryOut } from '../../parts/try-out.ts';
 import type { Promises } from '../options.ts';
 import { drain } from './drain.ts';
@@ -64,9 +64,19 @@ export async function openProducer(
     tryOut(controls, () => itemOf(newKey())),
     producer.submit(producer.newKeys((promises.maxSize ?? 1) - 1)),
   ]);
-  await requireKey(controls, promises.dependency, first, promises.maxWait);
+  await awaitFirstBatch(producer, promises, first);
   await producer.drain();
   return producer;
+}
+
+/** A timer that is far too long, or missing, is a bug of the service. The config is blamed only if more items and time do not help. */
+async function awaitFirstBatch(producer: Producer, promises: Promises, first: Operation): Promise<void> {
+  const { within, batches, submit, newKeys, skipsIdleTime } = producer;
+  const batch = await within(seconds(5) + promises.maxWait, () => withKey(batches(), first.key)[0]);
+  if (batch !== undefined) return;
+  await submit(newKeys(promises.flushesAt ?? largestBurst));
+  const patience = skipsIdleTime ? seconds(600) : seconds(30);
+  await requireKey(producer, promises.dependency, first, patience);
 }
 
 /** HTTP 202 is the usual answer for an item that is not yet delivered. */

@@ -16,10 +16,11 @@ import {
   wasRejected,
   wentThrough,
 } from '../../parts/guarded/calls.ts';
-import { successesToClose } from '../../parts/guarded/scenario.ts';
+import { includesStatus, successesToClose } from '../../parts/guarded/scenario.ts';
 import { indicesOf } from '../../parts/history.ts';
 import { remembered } from '../../parts/remembered.ts';
 import { maxOf } from '../../parts/sorted.ts';
+import { isClientError } from '../../parts/statuses.ts';
 import type { Promises } from '../options.ts';
 import { fewestFailures, type Result } from './threshold.ts';
 
@@ -55,7 +56,7 @@ export function resultsOf(call: GuardedCall, usual: Nanos, promises: Promises): 
   if (requests.length === 0) return wasRejected(call) ? [] : [failure];
   return requests.flatMap((request, position) => {
     const slowFrom = (position === 0 ? from : request.startedAt) + usual + slowness;
-    const isIgnored = request.outcome === 400 && promises.ignoresClientErrors;
+    const isIgnored = isClientError(request.outcome) && promises.ignoresClientErrors;
     // Some breakers count it as a success, and others not at all.
     if (isIgnored && (requests[position + 1]?.startedAt ?? to) <= slowFrom) return [];
     return { from, to, mayHaveFailed: to > slowFrom || !wasServed(request) || !succeeded(call) };
@@ -168,7 +169,7 @@ function hasFailed(call: GuardedCall, { opensOn }: Promises): boolean {
     if (outcome === 'abandoned' || endedAt > call.returnedAt) return opensOn.includes('timeout');
     if (outcome === 'closed') return opensOn.includes('disconnect');
     const mayBeIgnoredTimeout = endedAt - startedAt > slowness && !opensOn.includes('timeout');
-    return Number(outcome) >= 500 && opensOn.includes('5xx') && !mayBeIgnoredTimeout;
+    return includesStatus(opensOn, outcome) && !mayBeIgnoredTimeout;
   };
   return (call.isAlone || call.isKeyed) && wasAnswered(call) && call.requests.length > 0 && call.requests.every(counts);
 }

@@ -23,6 +23,12 @@ const toleratesOneFailure: Need<Promises> = {
   isMet: ({ promises }) => fewestFailures(promises) > 1,
 };
 
+/** This is a design, and no promise that a breaker with `failures` could add. */
+const countsRate: Need<Promises> = {
+  text: 'a breaker that opens at a `failureRate`',
+  isMet: ({ promises }) => promises.failureRate !== undefined,
+};
+
 export const failsQuickly: Need<Promises> = {
   text: "more than 'timeout' in `opensOn`",
   isMet: ({ promises }) => kindsOf(promises)[0] !== 'timeout',
@@ -173,7 +179,7 @@ const longestMix = { windows: 3, time: seconds(20) };
 const mixedFailures = scenario<Promises>({
   name: 'mixed-failures',
   about: 'More calls fail than `failureRate` allows, but some succeed between them.',
-  needs: [needsPromise('failureRate'), failsQuickly],
+  needs: [countsRate, failsQuickly],
   duration: ({ promises }) => seconds(2) + untilHalfOpen(promises),
   async steps({ meet, call, now, giveUp }, { promises, service }) {
     const inRow = failuresInRow(promises);

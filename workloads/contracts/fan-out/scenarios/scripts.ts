@@ -71,10 +71,10 @@ const lateAnswers = scenario({
 /** More workers in turn would only take longer. */
 const mostTurns = 6;
 /** The share of the deadline for which a single worker holds its answer. From 1 on, the answer would be late. */
-const heldShare = 0.6;
+export const heldShare = 0.6;
 
 /** Leaves time within the deadline even if the workers are asked one after another. */
-const slowLatencyMs = (deadline: Nanos, workers: readonly Dependency[]): number =>
+export const slowLatencyMs = (deadline: Nanos, workers: readonly Dependency[]): number =>
   Math.ceil(deadline / (workers.length + 1) / 1e6);
 
 const slowWorkers = scenario({
@@ -143,7 +143,7 @@ export const scenarios = [workersError, workersHang, lateAnswers, slowWorkers, u
 const holding = (worker: Dependency): JsonObject => ({ ...worker, failure: 'hang-reply' });
 
 /** Sends one query during the faults. The pauses around it show which requests are its own. */
-async function askAlone(coordinator: Coordinator, faults: readonly JsonObject[], lasts: Nanos): Promise<void> {
+export async function askAlone(coordinator: Coordinator, faults: readonly JsonObject[], lasts: Nanos): Promise<void> {
   const { workers, inject, send, sleep, recover, reached, giveUp } = coordinator;
   await sleep(2 * quietTime);
   const active = await Promise.all(faults.map((options) => inject('dependency', options)));

@@ -18,3 +18,6 @@ export function describeAnswer({ failure, status = 200, retryAfter, retryAfterAs
     .filter(Boolean)
     .join(' ');
 }
+
+export const describeCancellation = (afterMs: number | undefined): string =>
+  afterMs === undefined ? '' : `, canceled after ${afterMs} ms`;

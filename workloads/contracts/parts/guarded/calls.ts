@@ -5,7 +5,8 @@ import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
 import { type Dependency, requestsDuring, requestsTo } from '../dependency.ts';
-import { indicesOf } from '../history.ts';
+import { indicesOf, injected } from '../history.ts';
+import { faultSpanOf, overlapsAny } from '../intervals.ts';
 import { keysOf, namesIn } from '../keys.ts';
 import { noiseOf } from '../limits.ts';
 import { remembered } from '../remembered.ts';
@@ -15,7 +16,7 @@ export interface GuardedCall extends Operation {
   readonly returnedAt: Nanos;
   /** Those with its key, and those without a key that arrived while it was open. */
   readonly requests: readonly StubExchange[];
-  /** No other call was open, so the requests are its own. */
+  /** No other call was open, so the requests are its own. Nor was a process paused. */
   readonly isAlone: boolean;
   /** The service passes keys on, and each of the requests has this one. So they are its own, whatever else was open. */
   readonly isKeyed: boolean;
@@ -29,10 +30,13 @@ function findCalls(history: History, dependency: Dependency): readonly GuardedCa
   const byKey = groupBy(requestsTo(history, dependency), (request) => keysOf(request).find((key) => keys.has(key)));
   const withoutKey = byKey.get(undefined) ?? [];
   byKey.delete(undefined);
+  const metPause = overlapsAny(injected(history, 'pause').map(faultSpanOf));
   let busyUntil = 0;
   return operations.map((operation, position): GuardedCall => {
     const { key = '', calledAt, returnedAt = history.endedAt } = operation;
-    const isAlone = busyUntil <= calledAt && returnedAt <= (operations[position + 1]?.calledAt ?? returnedAt);
+    const hasNoOverlap = busyUntil <= calledAt && returnedAt <= (operations[position + 1]?.calledAt ?? returnedAt);
+    // In a paused process, a call may time out before its request is sent, which looks like a rejection.
+    const isAlone = hasNoOverlap && !metPause({ from: calledAt, to: returnedAt });
     busyUntil = Math.max(busyUntil, returnedAt);
     const others = requestsDuring(withoutKey, { ...operation, returnedAt });
     const requests = [...(byKey.get(key) ?? []), ...others].sort(byArrival);

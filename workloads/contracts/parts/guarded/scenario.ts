@@ -1,6 +1,7 @@
 /** The steps that a retry, a breaker and a bulkhead share. Each allows for the other two on the same endpoint. */
 import { z } from 'zod';
 import { formatDuration } from '../../../../harness/core/measure/format.ts';
+import type { StubOutcome } from '../../../../harness/core/measure/stub-traffic.ts';
 import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
 import type { Invocation, JsonObject, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
@@ -9,17 +10,29 @@ import type { Call, Given, Need, ScenarioDefinition } from '../definition.ts';
 import { type Dependency, degrade, nameOf, promisesOf, requestsTo, tryThrough } from '../dependency.ts';
 import { isRateLimited } from '../history.ts';
 import { createNames, keysOf } from '../keys.ts';
+import { isServerError } from '../statuses.ts';
 import { tryOut } from '../try-out.ts';
 import { type Burst, burstsOf, callsOf, type GuardedCall, rateLimited, slackOf, wentThrough } from './calls.ts';
 
+/** For a service to which only some server errors are failures. */
+export const singleStatuses = ['500', '502', '503', '504'] as const;
+
+/** Whether these kinds of failure include the outcome of a request as a server error. */
+export const includesStatus = (kinds: readonly string[], outcome: StubOutcome | undefined): boolean =>
+  isServerError(outcome) && (kinds.includes('5xx') || kinds.includes(String(outcome)));
+
 export const failureKinds = z
-  .array(z.enum(['5xx', 'disconnect', 'timeout']))
+  .array(z.enum(['5xx', 'disconnect', 'timeout', ...singleStatuses]))
   .min(1)
-  .describe("a list with one or more of '5xx', 'disconnect' and 'timeout'");
+  .describe("a list with one or more of '5xx', 'disconnect' and 'timeout', or of '500', '502', '503' and '504'");
 
 /** As options of the nemesis `dependency`. */
 export const failures = {
   '5xx': { status: 503 },
+  '500': { status: 500 },
+  '502': { status: 502 },
+  '503': { status: 503 },
+  '504': { status: 504 },
   disconnect: { failure: 'close-reply' },
   'HTTP 429': { status: 429 },
   'HTTP 400': { status: 400 },

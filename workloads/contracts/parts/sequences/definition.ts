@@ -31,6 +31,8 @@ export interface Stage<Move> {
    * for any shared state to be as new. With several lanes, its faults name their key in `contains`.
    */
   begin(newKey: () => string): Promise<Player<Move>>;
+  /** Inputs that are too few to leave to chance, such as each status. Each is played first, as a sequence of its own. */
+  readonly firstMoves?: readonly Move[];
   /** Uses a new key once. With it, hundreds of other keys come and go beside some sequences. */
   visit?(key: string): Promise<unknown>;
   /** What the sequences reached, with counts: "40 requests were rejected". Gives up if that is too little for a pass. */

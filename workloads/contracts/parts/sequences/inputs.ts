@@ -2,8 +2,9 @@
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { Nanos } from '../../../../harness/core/model/types.ts';
 import type { Random } from '../../../../harness/core/util/random.ts';
+import { serverErrors } from '../statuses.ts';
 
-export const drawServerError = (random: Random): number => random.pick([500, 502, 503, 504]);
+export const drawServerError = (random: Random): number => random.pick(serverErrors);
 
 /** Whole milliseconds. Each order of magnitude is as likely, so that answers often overtake each other. */
 export const drawDelay = (random: Random, longest: Nanos): Nanos =>

@@ -45,6 +45,9 @@ export const drawsSituations = ({ soFar }: StepControls): boolean => runsWith('d
 /** Long and short sequences take turns. Each round is drawn when the one before it has been played. */
 export function* plainRounds<Move>(draws: Draws<Move>): Generator<DrawnRound<Move>> {
   const { controls, stage, random, effort } = draws;
+  if (drawsSituations(controls)) {
+    for (const move of stage.firstMoves ?? []) yield { sequences: [[{ at: 0, move }]] };
+  }
   const end = controls.now() + controls.duration;
   const maxOperations = controls.soFar().operations.length + effort * simulated.operations;
   function goesOn(rounds: number): boolean {

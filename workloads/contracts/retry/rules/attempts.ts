@@ -4,6 +4,7 @@ import { milliseconds, seconds } from '../../../../harness/core/model/define.ts'
 import type { History, Nanos } from '../../../../harness/core/model/types.ts';
 import { callsOf, followsSuccesses, type GuardedCall, slackOf } from '../../parts/guarded/calls.ts';
 import { remembered } from '../../parts/remembered.ts';
+import { isServerError } from '../../parts/statuses.ts';
 import type { Kind, Promises } from '../options.ts';
 
 export interface Attempt {
@@ -44,15 +45,17 @@ export const attemptsOf = remembered((history: History, { dependency }: Promises
 export const retriesOf = (history: History, promises: Promises): Retry[] =>
   attemptsOf(history, promises).filter((attempt): attempt is Retry => attempt.retry !== undefined);
 
-const kinds: Readonly<Record<string, Kind>> = { 503: '5xx', 429: '429', closed: 'disconnect', abandoned: 'timeout' };
-
 /** A slower answer may have come after the service's timeout. */
 export const isPrompt = ({ startedAt, endedAt = Number.POSITIVE_INFINITY }: StubExchange): boolean =>
   endedAt - startedAt < milliseconds(100);
 
-/** How it failed, if the service must have seen that in the same way. */
-export const kindOf = (request: StubExchange): Kind | undefined =>
-  typeof request.outcome !== 'number' || isPrompt(request) ? kinds[String(request.outcome)] : undefined;
+/** Whether it failed in this way, and the service must have seen that. */
+export function failedWith(request: StubExchange, kind: Kind): boolean {
+  const { outcome } = request;
+  if (kind === 'disconnect') return outcome === 'closed';
+  if (kind === 'timeout') return outcome === 'abandoned';
+  return isPrompt(request) && (kind === '5xx' ? isServerError(outcome) : outcome === Number(kind));
+}
 
 /** What the answer's `Retry-After` asked for, if it had one. */
 export function askedWait({ retryAfter, outcome }: StubExchange): Nanos | undefined {

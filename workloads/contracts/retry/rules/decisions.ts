@@ -10,8 +10,9 @@ import type { Given, Need } from '../../parts/definition.ts';
 import { callsOf, followsSuccesses, slackOf, wasAnswered } from '../../parts/guarded/calls.ts';
 import { breakerOf, hasAny } from '../../parts/guarded/scenario.ts';
 import { transitMargin } from '../../parts/limits.ts';
+import { isClientError } from '../../parts/statuses.ts';
 import type { Promises } from '../options.ts';
-import { type Attempt, attemptsOf, honoredWait, isPrompt, kindOf } from './attempts.ts';
+import { type Attempt, attemptsOf, failedWith, honoredWait, isPrompt } from './attempts.ts';
 import { delayAt } from './pauses.ts';
 
 export const decisionRules = (given: Given<Promises>): Checker[] => [
@@ -45,6 +46,11 @@ function mayRefuseWait(request: StubExchange, promises: Promises): boolean {
   );
 }
 
+function describeFailure({ outcome }: StubExchange): string {
+  if (typeof outcome === 'number') return `HTTP ${outcome}`;
+  return outcome === 'closed' ? 'a closed connection' : 'a timeout';
+}
+
 const retriesFailures = ({ promises, service }: Given<Promises>): Checker =>
   breaches({
     name: 'retriesOn',
@@ -59,7 +65,7 @@ const retriesFailures = ({ promises, service }: Given<Promises>): Checker =>
         const [first, second] = call.requests;
         if (first === undefined || wasServed(first)) return [];
         failing++;
-        const kind = retriesOn?.find((one) => one === kindOf(first));
+        const kind = retriesOn?.find((one) => failedWith(first, one));
         if (kind === undefined || !call.isAlone || !wasAnswered(call)) return [];
         if (second !== undefined) return [{ at, breach: undefined }];
         const mayBeOutOfBudget = budget === undefined && failing > leastBudget;
@@ -76,7 +82,7 @@ const retriesFailures = ({ promises, service }: Given<Promises>): Checker =>
         // Too little time may have been left for a retry.
         if (deadline !== undefined && delay > deadline / 2) return [];
 
-        const breach = `Missing retry: a call gave up after its first request failed (\`retriesOn\`: promised for '${kind}').`;
+        const breach = `Missing retry: a call gave up after its first request met ${describeFailure(first)} (\`retriesOn\`: promised for '${kind}').`;
         return [{ at, operations: [index], breach }];
       });
     },
@@ -97,15 +103,15 @@ const usesAllAttempts = (promises: Promises): Checker =>
     what: 'calls that gave up',
     cases: (history) =>
       (promises.usesAllAttempts ? attemptsOf(history, promises) : []).flatMap((last): Case[] => {
-        const { attempts, retriesOn = ['5xx'] } = promises;
+        const { attempts, retriesOn = ['503'] } = promises;
         const { call, position, request, retry, slack } = last;
-        const kind = retriesOn.find((one) => one === kindOf(request));
+        const kind = retriesOn.find((one) => failedWith(request, one));
         if (retry !== undefined || kind === undefined || !wasAnswered(call)) return [];
         const { index, returnedAt: at } = call;
         if (position + 1 >= attempts) return [{ at, breach: undefined }];
         // In a stall, an attempt may time out before it is sent.
         if (slack > transitMargin || mayRefuseWait(request, promises) || isNearDeadline(last, promises)) return [];
-        const breach = `Missing retry: a call gave up on '${kind}' after ${position + 1} of ${attempts} attempts (\`usesAllAttempts\`: promised).`;
+        const breach = `Missing retry: a call gave up on ${describeFailure(request)} after ${position + 1} of ${attempts} attempts (\`usesAllAttempts\`: promised).`;
         return [{ at, operations: [index], breach }];
       }),
   });
@@ -114,14 +120,14 @@ const skipsClientErrors = (promises: Promises): Checker =>
   breaches({
     name: 'skipsClientErrors',
     anomaly: 'needless-retry',
-    what: 'answers with HTTP 400',
+    what: 'client errors',
     cases: (history) =>
       (promises.skipsClientErrors ? attemptsOf(history, promises) : [])
-        .filter(({ request, wasSeen }) => request.outcome === 400 && wasSeen)
-        .map(({ call, retry }) => ({
+        .filter(({ request, wasSeen }) => isClientError(request.outcome) && wasSeen)
+        .map(({ call, request, retry }) => ({
           at: call.returnedAt,
           operations: [call.index],
-          breach: retry && 'Needless retry: HTTP 400 was retried (`skipsClientErrors`: promised).',
+          breach: retry && `Needless retry: HTTP ${request.outcome} was retried (\`skipsClientErrors\`: promised).`,
         })),
   });
 

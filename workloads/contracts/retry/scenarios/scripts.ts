@@ -24,9 +24,9 @@ const eachFailure = scenario<Promises>({
     const { dependency, attempts, idempotent, backoff = 0 } = promises;
     const counts = new Map<string, number>();
     await recover(successesToEarn(promises));
-    for (const [kind, failure] of inAnyOrder(Object.entries(failures))) {
+    for (const kind of inAnyOrder(['5xx', 'disconnect', 'HTTP 429', 'HTTP 400', 'timeout'] as const)) {
       // `times` ends a loop that has no limit.
-      await during({ ...failure, times: attempts + 100 }, async () => {
+      await during({ ...failures[kind], times: attempts + 100 }, async () => {
         const { calledAt, returnedAt, requests } = await call();
         // An inner layer may still be retrying.
         if (requests.length > 1 || requests[0]?.endedAt === undefined)

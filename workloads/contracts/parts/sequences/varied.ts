@@ -1,0 +1,10 @@
+/** Changes the details of each drawn move, such as its status. The replay of a run of 0.10.0 gets the moves unchanged. */
+import type { Random } from '../../../../harness/core/util/random.ts';
+import type { Palette } from './draw.ts';
+
+export const varied =
+  <Move>(palette: Palette<Move>, vary: (random: Random, move: Move) => Move): Palette<Move> =>
+  (random, drawsSituations) => {
+    const nextMove = palette(random, drawsSituations);
+    return drawsSituations ? () => vary(random, nextMove()) : nextMove;
+  };
