@@ -33,6 +33,8 @@ import { search } from './sim-runner.ts';
 
 /** By then a script is either small or needs many more runs, which `pitchpole shrink` does. */
 const shrinkLimits = { maxRuns: 30, maxOperations: 2000 };
+/** A run that has shrunk its own sequence gains little from a script, and a long one would take minutes. */
+const maxOperationsWithSequence = 500;
 /** A script with more operations than this is too long to read. */
 const maxShortScript = 20;
 /** One in this many runs is executed twice. */
@@ -115,6 +117,8 @@ async function shrinkRun(
   original: RunResult | undefined,
 ): Promise<ShrunkRun | undefined> {
   if (original?.history === undefined) return undefined;
+  const hasSequence = original.verdicts.some(({ anomalies }) => anomalies.some((one) => one.reproduction));
+  if (hasSequence && original.history.operations.length > maxOperationsWithSequence) return undefined;
   const { share } = session.options;
   const rank = shrinkFirst ? urgent : share.from + 0.5;
   const inTurn: Pool = { ...pool, run: (task, progress) => turns.take(rank, () => pool.run(task, progress)) };
