@@ -51,7 +51,9 @@ export const crashPoint = defineNemesis({
   validate: validateTarget,
   async inject(context, options) {
     const { cluster } = context;
-    const point = readPoint(context, options);
+    // A hold can end before its crash point has been recorded.
+    const remarks: string[] = [];
+    const point = readPoint({ ...context, record: (_, remark) => remarks.push(remark) }, options);
     const activity = stringOption(options, 'activity', undefined);
     if (cluster.watchSites === undefined && (point.sites !== undefined || point.hold !== undefined)) {
       context.skip('`sites` and `holdMs` need containers or simulated programs');
@@ -79,6 +81,7 @@ export const crashPoint = defineNemesis({
     const what = describe(nodes, point, place);
     context.record(nodes, activity === undefined ? what : `${what}, ${activity}`);
     await context.inflict(sprung);
+    for (const remark of remarks) context.record([], remark);
     return undefined;
   },
 });

@@ -5,7 +5,7 @@ import type { StepControls } from '../../../../harness/core/model/steps.ts';
 import type { Invocation, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import { isOk } from '../history.ts';
 import { countWhile } from '../sorted.ts';
-import type { Replicas } from './generation.ts';
+import { catchUpPatience, type Replicas } from './generation.ts';
 
 export interface Auditor {
   /** The first call must come before any fault. */
@@ -41,7 +41,7 @@ export function createAuditor(controls: StepControls, replicas: Replicas, reacts
   }
   return {
     async audit() {
-      const patience = allServeReads ? 10 * reactsWithin + seconds(10) : 0;
+      const patience = allServeReads ? catchUpPatience(reactsWithin) : 0;
       const nodes = await answering(audits === 0 ? firstPatience : patience);
       allServeReads ||= nodes.length === readers.length;
       const startedAt = now();

@@ -1,4 +1,5 @@
 /** What a contract tells the generator of long histories. */
+import { seconds } from '../../../../harness/core/model/define.ts';
 import { runsWith } from '../../../../harness/core/model/revision.ts';
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
 import type { Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
@@ -61,6 +62,9 @@ export interface Replicas {
 /** Waits for a write of nodes that are all connected. */
 export const awaitMajority = (replicas: Replicas, majority: readonly NodeId[]): Promise<unknown> =>
   (replicas.awaitWrite ?? replicas.tryWrite)(majority);
+
+/** How long to wait for a node that is known to serve, once it has caught up. */
+export const catchUpPatience = (reactsWithin: Nanos): Nanos => 10 * reactsWithin + seconds(10);
 
 export const defaultClients = 6;
 

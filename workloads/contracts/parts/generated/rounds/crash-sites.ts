@@ -2,11 +2,14 @@
  * A node is held before one of its file operations, and then crashed: under load or in a hook, and often again while it recovers.
  * Each round also watches the node, and so finds the sites for the next ones.
  */
+
 import type { CrashSite, SiteWatch } from '../../../../../harness/core/faults/crash-sites.ts';
+import { episodesOf } from '../../../../../harness/core/measure/episodes.ts';
 import { counted, formatCount } from '../../../../../harness/core/measure/format.ts';
+import type { Interval } from '../../../../../harness/core/measure/phases.ts';
 import { milliseconds, seconds } from '../../../../../harness/core/model/define.ts';
 import type { InjectedFault, StepControls } from '../../../../../harness/core/model/steps.ts';
-import type { JsonObject } from '../../../../../harness/core/model/types.ts';
+import type { JsonObject, NodeId } from '../../../../../harness/core/model/types.ts';
 import { assert } from '../../../../../harness/core/util/errors.ts';
 import { isOk } from '../../history.ts';
 import { calledIn } from '../../rows/timeline.ts';
@@ -14,7 +17,7 @@ import { alongside } from '../background.ts';
 import { timeUpTo } from '../draws.ts';
 import type { Episode, RoundKind } from '../episode.ts';
 import { canInject } from '../faults.ts';
-import type { Crashes, Generation } from '../generation.ts';
+import { type Crashes, catchUpPatience, type Generation } from '../generation.ts';
 import { clientsAt } from '../load.ts';
 import { SiteLedger, type Situation } from './site-ledger.ts';
 
@@ -37,8 +40,8 @@ const times = {
   afterStart: milliseconds(300),
   longestHold: milliseconds(500),
 } as const;
-/** In times `reactsWithin`. A follower may never serve. */
-const longestCatchUp = 4;
+/** In times `reactsWithin`, for followers that never serve. */
+const assumedCatchUp = 4;
 /** After this many sites that did not come, a round goes on with a plain crash. */
 const attemptsPerRound = 3;
 
@@ -193,10 +196,16 @@ async function awaitService({ search, episode, target }: Round): Promise<void> {
   const { clientNodes, now, soFar } = episode;
   const from = now();
   const restarted = clientNodes.filter((node) => target === 'all' || node === target);
-  await episode.within(longestCatchUp * search.generation.reactsWithin, () => {
-    const served = calledIn(soFar().operations, { from, to: now() }).filter(isOk);
-    return served.length > 0 && restarted.every((node) => served.some((operation) => operation.node === node));
-  });
+  function haveServed(nodes: readonly NodeId[], interval: Interval): boolean {
+    const served = calledIn(soFar().operations, interval).filter(isOk);
+    return served.length > 0 && nodes.every((node) => served.some((operation) => operation.node === node));
+  }
+  const { reactsWithin } = search.generation;
+  const [firstEpisode] = episodesOf(soFar());
+  assert(firstEpisode !== undefined, 'a round is part of an episode');
+  const allServe = haveServed(clientNodes, { from: 0, to: firstEpisode.from });
+  const patience = allServe ? catchUpPatience(reactsWithin) : assumedCatchUp * reactsWithin;
+  await episode.within(patience, () => haveServed(restarted, { from, to: now() }));
   await episode.sleep(times.afterStart);
 }
 
