@@ -26,7 +26,7 @@ import { concurrentMisses, keyRewritten, keysChurn, scan, valueAges } from './sc
 
 /**
  * A cache in front of a stub. Keys are texts such as `key0001`, and must appear in the path, the query or the body of a load.
- * Configure a short TTL for the test, such as 2 s.
+ * On containers, configure a short TTL, such as 2 s.
  *
  * Always checked: no read returns the value of another key, and a key is loaded again after `invalidate`, `refresh` and `clear`.
  * Concurrent loads, stale reads and evictions are measured, and fail only

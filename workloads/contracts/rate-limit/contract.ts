@@ -16,7 +16,7 @@ import { falseLimiting } from './scenarios/false-limiting.ts';
 import { overAdmission } from './scenarios/over-admission.ts';
 
 /**
- * A rate limiter that rejects what exceeds its limit. Configure a short window for the test, such as 10 requests in 2 s.
+ * A rate limiter that rejects what exceeds its limit. On containers, configure a short window, such as 10 requests in 2 s.
  * With `consume`, any limit can be reached.
  *
  * Always checked: no interval has more admitted requests than the algorithm allows, and without faults no request is rejected
@@ -91,7 +91,7 @@ function candidates({ promises: { algorithm, per } }: Given<Promises>, { operati
     'sliding-counter': ['ignoresRejected'],
   }[algorithm];
   const isPartlyTested = algorithm !== 'token-bucket' && endedAt < 2 * per;
-  return names.map((promise) => ({ promise, value: true, rule: 'limit', isPartlyTested }));
+  return names.map((promise) => ({ promise, value: true, rule: 'limit', isPartlyTested, isUsual: promise !== 'ignoresRejected' }));
 }
 
 const onlyFor = { burst: 'token-bucket', startsFull: 'token-bucket', startsAtFirstRequest: 'fixed-window' } as const;

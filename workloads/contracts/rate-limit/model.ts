@@ -48,7 +48,7 @@ const keepsLimit = (promises: Promises, clientNodes: readonly NodeId[]): Checker
       ];
     };
 
-    /** Unless windows are counted from a first request, only a refill that is late right then can explain an excess. */
+    /** If an excess does not depend on where the windows start, only a refill that is late right then can explain it. */
     const excessesOf = (counter: Counter): Anomaly[] =>
       between(restarts, counter).flatMap((part) => {
         const [excess] = admittedTooMuch(part, promises, []);
@@ -67,7 +67,8 @@ const keepsLimit = (promises: Promises, clientNodes: readonly NodeId[]): Checker
       if (ofDecisions.length > 0) return ofDecisions;
       return [...excessesOf(withoutRemaining(counter)), ...anomaliesOf(counter, noise)];
     });
-    if (proven[0] !== undefined) return invalid(name, proven, `${proven[0].because}${hintFor(history)}`);
+    const anomalies = proven.map((anomaly) => withHint(anomaly, history));
+    if (anomalies[0] !== undefined) return invalid(name, anomalies, anomalies[0].because);
     if (suspects[0] !== undefined) {
       const doubt = 'A refill that is late on a busy host could explain that: test with a longer `per`, or give `tick`';
       return explainedByStall(name, `${anomaliesOf(suspects[0], 0)[0]?.because} ${doubt}`);
@@ -84,10 +85,14 @@ const withLateRefill = (promises: Promises, delay: Nanos): Promises => ({
   tick: (promises.tick ?? 0) + delay,
 });
 
-const hintFor = ({ operations }: History): string =>
-  operations.some(isRejected)
-    ? ''
-    : ' No request was rejected at all. If the service says no in its answer, as with `{ allowed: false }`, make `request` return false then.';
+/** A short sequence may lack a rejection by chance. */
+const manyRequests = 100;
+
+function withHint(anomaly: Anomaly, { operations }: History): Anomaly {
+  if (operations.length < manyRequests || operations.some(isRejected)) return anomaly;
+  const hint = 'If a rejection is an answer such as `{ allowed: false }`, make `request` return false for it.';
+  return { ...anomaly, because: `${anomaly.because} No request was rejected at all. ${hint}` };
+}
 
 export const decisionsIn = ({ operations }: History): string =>
   `${formatCount(operations.filter(isAdmitted).length)} requests were admitted and ${formatCount(operations.filter(isRejected).length)} rejected`;

@@ -12,6 +12,7 @@ import { timelinesOf } from '../rules/timeline.ts';
 
 /** Shares of the TTL. Jitter and a time for stale values make a value's life shorter. */
 const keptShares = [0.25, 0.5, 1];
+const usualFlags = ['readsThrough', 'forgetsFailures'];
 const withoutTtl = seconds(1);
 
 export function candidates({ promises, service }: Given<Promises>, history: History): Candidate[] {
@@ -27,13 +28,13 @@ export function candidates({ promises, service }: Given<Promises>, history: Hist
     'evictsLeastRecent',
   ];
   const found: Candidate[] = [
-    ...flags.map((promise) => ({ promise, value: true })),
-    { promise: 'invalidatesWithin', value: '0s' },
-    ...keptShares.map((share) => ({ promise: 'keepsFor', value: text(share * (ttl ?? withoutTtl)), rank: share })),
+    ...flags.map((promise) => ({ promise, value: true, isUsual: usualFlags.includes(promise) })),
+    { promise: 'invalidatesWithin', value: '0s', isUsual: true },
+    ...keptShares.map((share) => ({ promise: 'keepsFor', value: text(share * (ttl ?? withoutTtl)), rank: share, isUsual: ttl !== undefined && share < 1 })),
   ];
   if (timelines.some(hasReadDuringLoad)) {
     for (const value of new Set([1, service.clientNodes.length]))
-      found.push({ promise: 'loadsPerMiss', value, rank: -value });
+      found.push({ promise: 'loadsPerMiss', value, rank: -value, isUsual: value === service.clientNodes.length });
   }
   if (keepsFor === undefined) return found;
   if (timelines.some(({ writes }) => writes.length > 1))
