@@ -53,8 +53,8 @@ export interface WorldOptions {
   readonly fork?: Fork;
   /** Occasionally stall nodes in the middle of a handler. Simulator only. Default: false. */
   readonly stalls?: boolean;
-  /** The clocks of simulated programs do not drift, as those of containers on one host. Default: false. */
-  readonly hasSteadyClocks?: boolean;
+  /** As on one real host, the clocks of simulated programs do not drift, and may tick between two readings. Default: false. */
+  readonly hasHostClocks?: boolean;
   /** Simulator only. */
   readonly rules?: Rules;
   /** Path prefix for node output: `n1` logs to `<logs>.n1.log`. Containers only. */

@@ -20,7 +20,7 @@ export async function startWorld({ config, secrets, roles, header, recorder }: P
     recorder,
     messages: config.messages ?? false,
     // Over a day, the usual drift would add seconds to a promised time.
-    hasSteadyClocks: skipsIdleTime(scenario, header),
+    hasHostClocks: skipsIdleTime(scenario, header),
     ...defined({ fork: config.fork, signal: config.signal, logs: config.logs, stalls: header.stalls }),
     ...defined({ rules: scenario.rules, secrets, laterNemeses: scenario.steps?.nemeses }),
     // It injects no nemesis, but its stubs must record their requests as under steps.

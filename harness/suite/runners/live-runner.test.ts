@@ -1,8 +1,10 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import type { Steps } from '../../core/model/steps.ts';
 import type { FailurePattern } from '../../core/model/target.ts';
+import { type Checker, unknown, valid } from '../../core/model/verdict.ts';
 import type { World, WorldOptions } from '../../core/model/world.ts';
-import { HarnessError } from '../../core/util/errors.ts';
+import { HarnessError, HostOverload } from '../../core/util/errors.ts';
 import { readHistory } from '../../histories/store.ts';
 import { notebook } from '../../run/notebook.fixture.ts';
 import { createSimWorld } from '../../worlds/sim/world.ts';
@@ -60,6 +62,39 @@ describe('the live runner, with the simulator standing in for Docker', () => {
     const flaw = findings[0]?.flaws[0];
     expect(flaw?.flawed).toMatchObject({ valid: 'invalid', anomalies: ['lost-write'] });
     expect(flaw).toMatchObject({ status: 'unknown', because: expect.stringContaining('pitchpole doctor --clean') });
+  });
+
+  async function outcomeOfSteps(check: Checker['check'], createDockerWorld = createSimWorld) {
+    const { flaws, ...base } = named('harmless');
+    const steps: Steps = { nemeses: [], run: ({ sleep }) => sleep(2e9).then(() => 'the steps waited') };
+    const controls = flaws.slice(0, 1).map(({ name, scenario }) => ({
+      name,
+      about: 'Waits.',
+      scenario: { ...scenario, faults: [], steps, checkers: [{ name: 'prompt', check }] },
+    }));
+    const pattern: FailurePattern = { ...base, flaws: [], controls, worlds: ['docker'] };
+    const { findings } = await run('harmless', { patterns: [{ target: live, pattern }], createDockerWorld });
+    return findings[0]?.outcome;
+  }
+
+  test.each([
+    [2, 'PASS'],
+    [3, 'INCONCLUSIVE'],
+  ])('a breach that a stall can explain in %i attempts ends as %s', async (stalled, outcome) => {
+    let attempts = 0;
+    const check: Checker['check'] = () => {
+      attempts++;
+      return attempts > stalled ? valid('prompt', 'in time') : { ...unknown('prompt', 'late'), mayBeStall: true };
+    };
+    expect(await outcomeOfSteps(check)).toBe(outcome);
+    expect(attempts).toBe(3);
+  });
+
+  test('a scenario that a stall has ended is inconclusive, so that it does not hide the failure of another', async () => {
+    const overloaded = () => {
+      throw new HostOverload({ code: 'broken', message: 'stalled', hint: 'run it again' });
+    };
+    expect(await outcomeOfSteps(() => valid('prompt', 'in time'), overloaded)).toBe('INCONCLUSIVE');
   });
 
   test('an error in one run is a crash of that pattern', async () => {

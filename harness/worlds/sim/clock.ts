@@ -24,6 +24,8 @@ export interface SimClock extends Clock {
   reboot(): void;
   /** Reads as `until` until the scheduler catches up. Used while a handler is stalled (`stalls.ts`). */
   runAhead(until: Nanos): void;
+  /** Follows a reading. See `ClockOptions.tickChance`. It never puts the clock more than a millisecond ahead. */
+  mayTick(): void;
 }
 
 export function createClock(scheduler: Scheduler, random: Random, options: ClockOptions): SimClock {
@@ -37,8 +39,9 @@ export function createClock(scheduler: Scheduler, random: Random, options: Clock
   let drift = 0;
   let driftingSince = 0;
   const drifted = (): Nanos => (drift === 0 ? 0 : Math.floor((time() - driftingSince) * drift * 1e-6));
+  const now = (): Nanos => elapsed() + offset + drifted();
   return {
-    now: () => elapsed() + offset + drifted(),
+    now,
     monotonic: () => base + elapsed(),
     shift(by) {
       offset += by;
@@ -59,6 +62,11 @@ export function createClock(scheduler: Scheduler, random: Random, options: Clock
     },
     runAhead(until) {
       ahead = until;
+    },
+    mayTick() {
+      if (options.tickChance === undefined || ahead > scheduler.now) return;
+      const ticks = random.chance(options.tickChance);
+      if (ticks) ahead = scheduler.now + (Math.floor(now() / 1e6) + 1) * 1e6 - now();
     },
   };
 }

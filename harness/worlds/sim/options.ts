@@ -33,6 +33,8 @@ export interface ClockOptions {
   readonly offset: Nanos;
   /** The maximum rate error in either direction, in parts per million. Default: 50. */
   readonly driftPpm: number;
+  /** The probability that the next millisecond begins right after a program has read the wall clock. Default: 0. */
+  readonly tickChance?: number;
 }
 
 export interface SimOptions {

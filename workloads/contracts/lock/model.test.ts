@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
-import { type Draft, historyOf, info, ok } from '../../../checkers/lib/history.fixture.ts';
+import { type Draft, fault, historyOf, info, ok } from '../../../checkers/lib/history.fixture.ts';
 import type { Json } from '../../../harness/core/model/types.ts';
 import { delayOf, givenOf, problemsOf, seeded } from '../parts/guarded/model.fixture.ts';
 import { type Design, flawedDesigns, play, soundDesigns } from './designs.fixture.ts';
 import { model } from './model.ts';
 import { promises } from './options.ts';
+import { expiry } from './rules/expiry.ts';
 import { holdsOf } from './rules/holds.ts';
 import { answer, readingGrants } from './scenarios/grant.ts';
 
@@ -42,6 +43,25 @@ test.each<[string, Draft[], string[]]>([
   ],
 ])('checks %s', (_, later, anomalies) => {
   expect(found([acquire('a', { token: 1 }, 0), ...later])).toEqual(anomalies);
+});
+
+test('an owner must not be confirmed after another has had the lock, unless it has renewed or just resumed', () => {
+  const lost = [acquire('a', true, 0), acquire('b', true, 1500), release('b', 1600)];
+  const check = ok('isHeld', { owner: 'a' }, true, 2000, 2001, on);
+  expect(found([...lost, check])).toEqual(['double-grant']);
+  expect(found([...lost, ok('renew', { owner: 'a' }, null, 1800, 1801, on), check])).toEqual([]);
+  expect(problemsOf(rules, { operations: [...lost, check], faults: [fault('pause', ['n1'], 100, 1900)] })).toEqual([]);
+});
+
+test.each([
+  ['was granted right after a refusal', [acquire('c', true, 1050)], true],
+  ['was granted only after a silence', [acquire('c', true, 2000)], false],
+  ['was released', [release('a', 1000), acquire('c', true, 1050)], false],
+  ['stayed taken', [], false],
+])('proposes `freedWithin` only after an expiry: the lock %s', (_, later, isProposed) => {
+  const operations = [acquire('a', true, 0), acquire('b', false, 950), ...later];
+  const { unpromised } = expiry({ ...promised, freedWithin: undefined }).check(historyOf({ operations }));
+  expect(unpromised !== undefined).toBe(isProposed);
 });
 
 test("shows a former holder's release between two grants", () => {

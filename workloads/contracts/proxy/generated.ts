@@ -2,10 +2,12 @@
 
 import { formatCount } from '../../../harness/core/measure/format.ts';
 import { wasServed } from '../../../harness/core/measure/stub-traffic.ts';
+import { defined } from '../../../harness/core/util/defined.ts';
 import type { Given } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
 import { forwardedTo } from '../parts/forwarding.ts';
 import type { Sequences } from '../parts/sequences/definition.ts';
+import { drawServerError } from '../parts/sequences/inputs.ts';
 import { describeMove, type Move, paletteOf, playerOf } from '../parts/sequences/moves.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
 import { model } from './model.ts';
@@ -22,9 +24,10 @@ export const generated = sequencesPattern({
 
 const most = { calls: 32, faults: 1 };
 
-const faults = [
+/** @param status Default: that of the nemesis, 503. */
+const faultsWith = (status: number | undefined) => [
   { text: 'a backend closes its connections', options: { failure: 'close' } },
-  { text: 'a backend answers HTTP 503', options: {} },
+  { text: `a backend answers HTTP ${status ?? 503}`, options: defined({ status }) },
   { text: 'a backend holds its calls', options: { failure: 'hang', contains: 'key' } },
   { text: 'a backend loses its answers to calls', options: { failure: 'close-reply', contains: 'key' } },
 ];
@@ -41,8 +44,8 @@ function sequences({ promises, service }: Given<Promises>): Sequences<Move> {
     periods: 3,
     timingAnomalies: ['dead-backend', 'health-flapping', 'slow-recovery', 'late-answer', 'overloaded-backend'],
     nemeses: ['dependency'],
-    palette: paletteOf(['call'], (random) => ({
-      ...random.pick(faults),
+    palette: paletteOf(['call'], (random, drawsSituations) => ({
+      ...random.pick(faultsWith(drawsSituations ? drawServerError(random) : undefined)),
       lasts: random.pick(faultLengths) * removalTime(promises),
     })),
     describe: describeMove,

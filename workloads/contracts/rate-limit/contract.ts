@@ -91,7 +91,13 @@ function candidates({ promises: { algorithm, per } }: Given<Promises>, { operati
     'sliding-counter': ['ignoresRejected'],
   }[algorithm];
   const isPartlyTested = algorithm !== 'token-bucket' && endedAt < 2 * per;
-  return names.map((promise) => ({ promise, value: true, rule: 'limit', isPartlyTested, isUsual: promise !== 'ignoresRejected' }));
+  return names.map((promise) => ({
+    promise,
+    value: true,
+    rule: 'limit',
+    isPartlyTested,
+    isUsual: promise !== 'ignoresRejected',
+  }));
 }
 
 const onlyFor = { burst: 'token-bucket', startsFull: 'token-bucket', startsAtFirstRequest: 'fixed-window' } as const;

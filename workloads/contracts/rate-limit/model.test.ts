@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { type Draft, fail, fault, info, ok } from '../../../checkers/lib/history.fixture.ts';
+import { type Draft, fail, fault, info, note, ok } from '../../../checkers/lib/history.fixture.ts';
+import { hostStallNote } from '../../../harness/core/model/steps.ts';
 import type { Random } from '../../../harness/core/util/random.ts';
 import { delayOf, givenOf, type Parts, problemsOf, seeded } from '../parts/guarded/model.fixture.ts';
 import { model } from './model.ts';
@@ -13,6 +14,17 @@ const rejected = (from: number, to = from): Draft => fail('request', null, from,
 
 test('reports a second request in the window', () => {
   expect(found({ operations: [admitted(0), admitted(500)] })).toEqual(['over-admission']);
+});
+
+test.each([
+  [600, 10_000, 'over-admission'],
+  [2500, 100, 'over-admission'],
+  [2500, 10_000, 'unknown'],
+])('20 tokens from a bucket of 10, with a stall of %i ms at %i ms, are %s', (stall, at, problem) => {
+  const operations = [admitted(0), ...Array.from({ length: 20 }, (_, position) => admitted(10_000 + position))];
+  const events = [note('?', hostStallNote, stall * 1e6, at)];
+  const bucket = { algorithm: 'token-bucket', limit: 5, burst: 10 } as const;
+  expect(found({ operations, events, header: { world: 'docker' } }, bucket)).toEqual([problem]);
 });
 
 test('allows rejections after a restart only until the limiter works again', () => {

@@ -39,9 +39,9 @@ export async function recover(controls: RecoveryControls, given: Given<Promises>
   }
 }
 
-/** A limiter that never rejects may delay instead. It then needs this long for the requests whose clients have given up. */
+/** A limiter that never rejects may delay instead. After this time, it has served the abandoned requests and has room again. */
 function queueTimeOf({ operations }: History, promises: Promises): Nanos {
   if (operations.some(isRejected)) return 0;
   const queues = groupsOf(operations.filter(hasTimedOut), (request) => ownerOf(request, promises));
-  return maxOf([0, ...queues.map(({ length }) => Math.ceil(length / promises.limit) * promises.per)]);
+  return maxOf([0, ...queues.map(({ length }) => (Math.ceil(length / promises.limit) + 1) * promises.per)]);
 }

@@ -1,10 +1,12 @@
 /** The contract of mechanism M17. */
+
 import { z } from 'zod';
 import { seconds } from '../../../harness/core/model/define.ts';
+import type { History } from '../../../harness/core/model/types.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
 import { contractOf, type WithOptionalClient } from '../parts/contract.ts';
-import type { ContractDefinition } from '../parts/definition.ts';
+import type { Candidate, ContractDefinition, Given } from '../parts/definition.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';
 import { model } from './model.ts';
@@ -53,10 +55,7 @@ export const definition: ContractDefinition<Promises> = {
       throw mistake(`\`sampling\` has \`${extra}\`, which does not apply to a reservoir.`, 'Remove it.');
   },
   model,
-  candidates: ({ promises: promised }, history) =>
-    eventsOf(history, promised).some(({ isError, isKept }) => isError && !isKept)
-      ? [{ promise: 'keepsErrors', value: true, rule: 'share' }]
-      : [],
+  candidates,
   recover,
   patterns: [
     { ...cards.biasedSample, symptoms: ['biased-sample', 'biased-estimate'], scenarios: biasedSample },
@@ -78,3 +77,10 @@ export const definition: ContractDefinition<Promises> = {
 }),`,
   },
 };
+
+function candidates({ promises: promised }: Given<Promises>, history: History): Candidate[] {
+  const found: Candidate[] = ['consistent', 'followsParent'].map((promise) => ({ promise, value: true }));
+  const dropsErrors = eventsOf(history, promised).some(({ isError, isKept }) => isError && !isKept);
+  if (dropsErrors) found.push({ promise: 'keepsErrors', value: true, rule: 'share' });
+  return found;
+}

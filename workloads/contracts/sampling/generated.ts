@@ -30,6 +30,10 @@ interface Series {
 /** A length that is drawn anew each time cannot fall in step with a sampler that counts. */
 const longestSeries = 12;
 
+/** These are also sent without their promises, but in few stretches, because they say little about the share. */
+const traceKinds: readonly Series['kind'][] = ['event of one trace', 'event with a parent'];
+const traceShare = 0.15;
+
 /** A correct sample is empty less than once in 100 million runs that should have kept this many events. */
 const surelyKept = 20;
 
@@ -45,9 +49,11 @@ function sequences(given: Given<Promises>): Sequences<Series> {
     timingAnomalies: [],
     adapt: accepting202('emit'),
     shows: ['share', 'size'],
-    palette(random) {
+    palette(random, drawsSituations) {
       const nodes = someOf(random, service.clientNodes);
-      const chosen = someOf(random, kinds);
+      // A reservoir is checked by its size, for which each event must be left to chance.
+      const addsTraces = drawsSituations && promises.share !== undefined && random.chance(traceShare);
+      const chosen = someOf(random, addsTraces ? traceKinds : kinds);
       return () => ({ node: random.pick(nodes), kind: random.pick(chosen) });
     },
     describe: ({ node, kind }) => `${kind} at ${node}, up to ${longestSeries} in a row`,

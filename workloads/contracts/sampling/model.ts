@@ -104,8 +104,8 @@ export function unbiased(promises: Promises, fixedGroupings?: readonly Grouping[
     // However many sequences are checked, their rates add up to less than that of the whole history.
     const alpha = rate / (1 + offsetOf(history)) ** 2;
     const groupings = fixedGroupings ?? groupingsOf(history, promises);
-    // The events of one trace share a decision, so only the first counts.
-    const independent = promises.consistent ? tracesOf(all).map(([first]) => first) : all;
+    // The events of one trace may share a decision, so only the first counts.
+    const independent = tracesOf(all).map(([first]) => first);
     const events = independent.filter((event) => !(keepsErrors && event.isError) && !hasParent(event));
     if (events.length === 0) return abstained(name, 'no event was left to chance');
     const unsure = unsureIn(history);

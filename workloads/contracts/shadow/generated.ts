@@ -1,10 +1,12 @@
 /** All calls share the queue of copies, so one sequence runs at a time. */
 
 import { formatCount } from '../../../harness/core/measure/format.ts';
-import { seconds } from '../../../harness/core/model/define.ts';
+import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import { defined } from '../../../harness/core/util/defined.ts';
 import type { Given } from '../parts/definition.ts';
 import { callerThrough, callsOf, forwardedTo } from '../parts/forwarding.ts';
 import type { Sequences } from '../parts/sequences/definition.ts';
+import { drawDelay, drawServerError } from '../parts/sequences/inputs.ts';
 import { describeMove, type Move, paletteOf, playerOf } from '../parts/sequences/moves.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
 import { isSmall, model } from './model.ts';
@@ -22,23 +24,31 @@ export const generated = sequencesPattern({
 const most = { calls: 8, faults: 1 };
 /** How long a copy may wait in a queue behind the one before it. */
 const copyTime = seconds(1);
+const slowAnswer = milliseconds(100);
 
 function sequences({ promises }: Given<Promises>): Sequences<Move> {
   const { production, shadow, share, addedDelay } = promises;
   const time = seconds(0.5) + addedDelay;
-  const faults = [
-    { text: 'the shadow answers HTTP 503', options: shadow },
+  const faultsWith = (status: number | undefined, latencyMs: number) => [
+    { text: `the shadow answers HTTP ${status ?? 503}`, options: { ...shadow, ...defined({ status }) } },
     { text: 'the shadow closes its connections', options: { ...shadow, failure: 'close' } },
     { text: 'the shadow hangs', options: { ...shadow, failure: 'hang' } },
-    { text: 'the shadow is slow', options: { ...shadow, latencyMs: 100 } },
-    { text: 'production is slow', options: { ...production, latencyMs: 100 } },
+    { text: 'the shadow is slow', options: { ...shadow, latencyMs } },
+    { text: 'production is slow', options: { ...production, latencyMs } },
   ];
   return {
     times: [time],
     count: most.calls,
     timingAnomalies: ['late-answer', 'too-many-copies', 'wrong-share', 'production-affected'],
     nemeses: ['dependency'],
-    palette: paletteOf(['call'], (random) => ({ ...random.pick(faults), lasts: random.pick([0.2, 0.7, 1.5]) * time })),
+    palette: paletteOf(['call'], (random, drawsSituations) => {
+      const status = drawsSituations ? drawServerError(random) : undefined;
+      const delay = drawsSituations ? drawDelay(random, slowAnswer) : slowAnswer;
+      return {
+        ...random.pick(faultsWith(status, delay / milliseconds(1))),
+        lasts: random.pick([0.2, 0.7, 1.5]) * time,
+      };
+    }),
     describe: describeMove,
     async prepare(controls, newKey) {
       const { soFar, sleep, giveUp } = controls;

@@ -29,7 +29,10 @@ export class ProcessClock {
   /** The value of `Date.now()`. */
   nowMs(): number {
     if (++this.#readings > freeReadings) this.block(readingCost);
-    return epochMs + Math.floor(this.#owner.machine.clock.now() / 1e6);
+    const { clock } = this.#owner.machine;
+    const reading = epochMs + Math.floor(clock.now() / 1e6);
+    clock.mayTick();
+    return reading;
   }
 
   monotonic(): Nanos {

@@ -30,6 +30,7 @@ export interface ProgramWorld extends World {
   events(): number;
 }
 
+const hostClock = { driftPpm: 0, tickChance: 0.3 };
 const prepareTimeout = seconds(600);
 
 /**
@@ -46,7 +47,7 @@ export async function createProgramWorld(
   const deployed = Object.entries(deployment.programs);
   const missing = Object.keys(roles).find((id) => !Object.hasOwn(deployment.programs, id));
   assert(missing === undefined, `${target.name} has no program for ${missing}`);
-  const clock = { ...options.clock, ...(options.hasSteadyClocks && { driftPpm: 0 }) };
+  const clock = { ...options.clock, ...(options.hasHostClocks && hostClock) };
   const kernel = createKernel({ ...options, clock }, deployed.length + 1);
   const { scheduler, loop } = kernel;
   const clients = createClients(kernel, deployment.clients);

@@ -30,7 +30,12 @@ export function candidates({ promises, service }: Given<Promises>, history: Hist
   const found: Candidate[] = [
     ...flags.map((promise) => ({ promise, value: true, isUsual: usualFlags.includes(promise) })),
     { promise: 'invalidatesWithin', value: '0s', isUsual: true },
-    ...keptShares.map((share) => ({ promise: 'keepsFor', value: text(share * (ttl ?? withoutTtl)), rank: share, isUsual: ttl !== undefined && share < 1 })),
+    ...keptShares.map((share) => ({
+      promise: 'keepsFor',
+      value: text(share * (ttl ?? withoutTtl)),
+      rank: share,
+      isUsual: ttl !== undefined && share < 1,
+    })),
   ];
   if (timelines.some(hasReadDuringLoad)) {
     for (const value of new Set([1, service.clientNodes.length]))

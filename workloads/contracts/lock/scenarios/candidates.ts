@@ -17,9 +17,11 @@ const queueTime = seconds(2);
 const leastRefusals = 3;
 
 export function candidates({ promises }: Given<Promises>, history: History): Candidate[] {
-  const found: Candidate[] = [{ promise: 'grantsWhenFree', value: true, isUsual: true },
- // The rule proposes its own measurement if that is shorter.
- { promise: 'handsOverWithin', value: '2s', isUsual: true, isPartlyTested: true }];
+  const found: Candidate[] = [
+    { promise: 'grantsWhenFree', value: true, isUsual: true },
+    // The rule proposes its own measurement if that is shorter.
+    { promise: 'handsOverWithin', value: '2s', isUsual: true, isPartlyTested: true },
+  ];
 
   const holds = holdsOf(history, leaseOf(promises));
   if (holds.every(({ token }) => token !== undefined) && byLock(holds).length < holds.length)

@@ -23,11 +23,11 @@ export type Move = string | TimedFault;
 const faultShares = [0, 0.1, 0.3];
 
 export const paletteOf =
-  (calls: readonly string[], drawFault: (random: Random) => TimedFault): Palette<Move> =>
-  (random) => {
+  (calls: readonly string[], drawFault: (random: Random, drawsSituations: boolean) => TimedFault): Palette<Move> =>
+  (random, drawsSituations) => {
     const share = random.pick(faultShares);
     const chosen = someOf(random, calls);
-    return () => (random.chance(share) ? drawFault(random) : random.pick(chosen));
+    return () => (random.chance(share) ? drawFault(random, drawsSituations) : random.pick(chosen));
   };
 
 export const describeMove = (move: Move): string =>

@@ -18,10 +18,11 @@ export type Event = Input & Pick<Operation, 'node' | 'index'> & { readonly isKep
 /** The share of the events that a statistical check needs. */
 export const leastShare = 0.98;
 
-/** The acknowledged events whose node was read late enough, and before the next fault. */
+/** The acknowledged events whose node was read late enough, and before the next restart. */
 export function eventsOf(history: History, { visibleWithin }: Promises): Event[] {
+  const restarts = history.faults.filter(({ nemesis }) => nemesis !== 'pause');
   const phaseOf = ({ node, calledAt }: Operation): string =>
-    `${node} ${history.faults.filter(({ from }) => from <= calledAt).length}`;
+    `${node} ${restarts.filter(({ from }) => from <= calledAt).length}`;
   const reads = new Map(successesOf(history, 'sample').map((read) => [phaseOf(read), read]));
   return [...groupBy(successesOf(history, 'emit'), phaseOf)]
     .flatMap(([phase, all]) => {
