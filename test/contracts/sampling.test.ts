@@ -19,11 +19,11 @@ const half: Promises = { share: 0.5, visibleWithin: 1e9 };
 const coin: Sampler = (events, random) => events.filter(() => random.chance(0.5));
 const everyOther: Sampler = (events) => events.filter(({ id }) => id % 2 === 0);
 
-function run(sampler: Sampler, length: number, seed = 1, readAt = 5000): History {
+function run(sampler: Sampler, length: number, seed = 1, readAt = 5000, perTrace = 1): History {
   const random = createRandom(seed);
   const events = Array.from({ length }, (_, id) => ({
     id,
-    traceId: `${id >> 1}`,
+    traceId: `${Math.floor(id / perTrace)}`,
     isError: false,
     ...drawSkewed(random, nodes),
   }));
@@ -110,7 +110,7 @@ describe('the contract sampling', () => {
 
   it('tells whole traces from partial ones', () => {
     const byTrace: Sampler = (events) => events.filter(({ traceId }) => Number(traceId) % 2 === 0);
-    expect([byTrace, coin].map((sampler) => outcome(wholeTraces(half), run(sampler, 100)))).toEqual([
+    expect([byTrace, coin].map((sampler) => outcome(wholeTraces(half), run(sampler, 100, 1, 5000, 2)))).toEqual([
       'valid',
       'partial-trace',
     ]);

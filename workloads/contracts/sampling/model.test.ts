@@ -51,7 +51,7 @@ test.each<[string, Promises, (events: Input[], random: Random) => Input[]]>([
   ['a reservoir', { size: 200, visibleWithin: 1e9 }, (events, random) => random.shuffle(events).slice(0, 200)],
 ])('accepts %s under any delay, but not without its errors', (_, promises, sampler) =>
   seeded((random) => {
-    const events = eventsOf(600, 6);
+    const events = eventsOf(600, promises.consistent ? 6 : 1);
     const emits = events.map((event) => {
       const to = event.id + delayOf(random, 3000);
       return random.chance(0.01) ? info('emit', event, event.id, to) : ok('emit', event, null, event.id, to);

@@ -105,7 +105,7 @@ export function unbiased(promises: Promises, fixedGroupings?: readonly Grouping[
     const alpha = rate / (1 + offsetOf(history)) ** 2;
     const groupings = fixedGroupings ?? groupingsOf(history, promises);
     // The events of one trace may share a decision, so only the first counts.
-    const independent = tracesOf(all).map(([first]) => first);
+    const independent = share === undefined && !promises.consistent ? all : tracesOf(all).map(([first]) => first);
     const events = independent.filter((event) => !(keepsErrors && event.isError) && !hasParent(event));
     if (events.length === 0) return abstained(name, 'no event was left to chance');
     const unsure = unsureIn(history);

@@ -39,8 +39,24 @@ export function shrinkingBudget(controls: StepControls, lanes: number, { length 
   return { text: formatDuration(time), allows: ({ part }) => end - now() >= part.to - part.from };
 }
 
+/** A failure that needs a race does not show in each play, so a sequence that has stayed long gets more passes. */
+const again = { passes: 5, aboveSteps: 12 };
+
 /** Resolves with the smallest play that was seen to have the problem. */
 export async function shrink<Move>(
+  failing: Play<Move>,
+  problem: Problem,
+  shrinking: Shrinking<Move>,
+): Promise<Play<Move>> {
+  let smallest = await shrinkOnce(failing, problem, shrinking);
+  if (!drawsSituations(shrinking.controls)) return smallest;
+  for (let pass = 0; pass < again.passes && smallest.sequence.length > again.aboveSteps; pass++) {
+    smallest = await shrinkOnce(smallest, problem, shrinking);
+  }
+  return smallest;
+}
+
+async function shrinkOnce<Move>(
   failing: Play<Move>,
   problem: Problem,
   { controls, playRound, lanes, budget }: Shrinking<Move>,
