@@ -24,7 +24,7 @@ export interface World {
   /** A hex hash of all events so far. Deterministic worlds only. */
   hash?(): string;
   /** The number of events that simulated programs have run so far. */
-  events?(): number;
+  programEvents?(): number;
   /** Every call of `Environment.mark`, in order. Only in worlds that record marks. */
   marks?(): readonly string[];
   /** Stops all nodes and releases all resources. Idempotent. */

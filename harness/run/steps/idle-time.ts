@@ -32,7 +32,7 @@ const alwaysAllowed = seconds(600);
 /** See `StepControls.idleTimeLeft`. */
 export function idleTimeLeft(world: World, recorder: Recorder): number {
   if (world.now() < alwaysAllowed) return 1;
-  const idleEvents = (world.events?.() ?? 0) - eventsPerOperation * recorder.soFar().operations.length;
+  const idleEvents = (world.programEvents?.() ?? 0) - eventsPerOperation * recorder.soFar().operations.length;
   return 1 - Math.max(world.now() / longestRun, idleEvents / maxIdleEvents);
 }
 

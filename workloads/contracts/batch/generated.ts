@@ -50,7 +50,7 @@ function sequences({ promises, has }: Given<Promises>): Sequences<Move> {
     nemeses: ['dependency'],
     adapt: (call) => readingAcknowledgements(call, promises),
     palette: varied<Move>((random) => {
-      const next = paletteOf(['submit'], () => drawFault(random, promises))(random);
+      const next = paletteOf(['submit'], () => drawFault(random, promises))(random, false);
       const flushShare = has('flush') ? random.pick([0, 0, 0.2]) : 0;
       return () => (random.chance(flushShare) ? 'flush' : next());
     }, vary),

@@ -65,6 +65,7 @@ function sequences(given: Given<Promises>): Sequences<Move> {
     count: 5,
     periods: 3,
     timingAnomalies: ['too-stale', 'cache-stampede', 'needless-load', 'blocked-read', 'cached-failure'],
+    timeoutAnomalies: ['missing-value'],
     nemeses: ['dependency'],
     shows: ['ttl'],
     palette(random, drawsSituations) {

@@ -43,6 +43,7 @@ function sequences({ promises, service }: Given<Promises>): Sequences<Move> {
     count: maxRequests * hosts.length,
     periods: 3,
     timingAnomalies: ['dead-backend', 'health-flapping', 'slow-recovery', 'late-answer', 'overloaded-backend'],
+    timeoutAnomalies: ['lost-affinity', 'unbalanced-load'],
     nemeses: ['dependency'],
     palette: paletteOf(['call'], (random, drawsSituations) => ({
       ...random.pick(faultsWith(drawsSituations ? drawServerError(random) : undefined)),

@@ -1,13 +1,15 @@
 /** Each sequence is one user. */
+
 import { isRejected } from '../../../checkers/traffic/admission.ts';
 import { formatCount } from '../../../harness/core/measure/format.ts';
 import { commonestError } from '../../../harness/core/measure/serving.ts';
-import type { NodeId } from '../../../harness/core/model/types.ts';
+import type { NodeId, Operation } from '../../../harness/core/model/types.ts';
 import type { Given } from '../parts/definition.ts';
 import { isOk } from '../parts/history.ts';
 import { type Player, type Sequences, usualLanes } from '../parts/sequences/definition.ts';
 import { type Palette, someOf } from '../parts/sequences/draw.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
+import { drawsSituations } from '../parts/sequences/rounds.ts';
 import { decisionsIn, model } from './model.ts';
 import type { Promises } from './options.ts';
 import { boundsOf } from './rules/bounds.ts';
@@ -92,9 +94,16 @@ const paletteOf =
     };
   };
 
-function playerOf({ send, flood }: Limiter, key: string): Player<Move> {
+function playerOf(limiter: Limiter, key: string): Player<Move> {
+  const { send, volley, flood } = limiter;
+  async function exhaust(node: NodeId): Promise<readonly Operation[]> {
+    // One request is enough for a user who is already over the limit.
+    const probe = drawsSituations(limiter) ? await volley(key, 1, [node]) : [];
+    if (probe.some(isRejected)) return probe;
+    return [...probe, ...(await flood(key, [node]))];
+  }
   return {
     play: async ({ action, node, cost = null }) =>
-      action === 'exhaust' ? flood(key, [node]) : [await send({ action, key, node, input: cost })],
+      action === 'exhaust' ? exhaust(node) : [await send({ action, key, node, input: cost })],
   };
 }

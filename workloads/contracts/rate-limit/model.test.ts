@@ -27,6 +27,12 @@ test.each([
   expect(found({ operations, events, header: { world: 'docker' } }, bucket)).toEqual([problem]);
 });
 
+test('a request that met a pause may be admitted without being counted', () => {
+  const parts = { operations: [admitted(0), admitted(100, 600)], faults: [fault('pause', ['n1'], 101, 599)] };
+  expect(found(parts)).toEqual([]);
+  expect(found(parts, { failsClosed: true })).toEqual(['over-admission']);
+});
+
 test('allows rejections after a restart only until the limiter works again', () => {
   const faults = [fault('kill', ['n1'], 0, 100)];
   expect(found({ operations: [rejected(9000)], faults })).toEqual([]);

@@ -27,7 +27,6 @@ import { drawStalls } from './stalls.ts';
 
 export interface ProgramWorld extends World {
   hash(): string;
-  events(): number;
 }
 
 const hostClock = { driftPpm: 0, tickChance: 0.3 };
@@ -108,7 +107,7 @@ export async function createProgramWorld(
       stubs?.finish();
     },
     hash: kernel.fingerprint.hex,
-    events: () => loop.events,
+    programEvents: () => loop.events,
     close,
   };
 }

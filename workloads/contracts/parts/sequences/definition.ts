@@ -13,6 +13,8 @@ export interface Sequences<Move> extends Pick<Plan, 'adapt' | 'nemeses' | 'shows
   readonly periods?: number;
   /** The anomalies that a slow host could cause. They count only if they recur. */
   readonly timingAnomalies: readonly string[];
+  /** Further anomalies that do not count beside a pause, because the service's own timeouts may fire when it resumes. */
+  readonly timeoutAnomalies?: readonly string[];
   /** How long a process may be paused. Default: for up to 1 s, which a request outlasts. */
   readonly pauses?: readonly Nanos[];
   readonly palette: Palette<Move>;

@@ -9,9 +9,3 @@ export const drawServerError = (random: Random): number => random.pick(serverErr
 /** Whole milliseconds. Each order of magnitude is as likely, so that answers often overtake each other. */
 export const drawDelay = (random: Random, longest: Nanos): Nanos =>
   milliseconds(Math.ceil((longest / milliseconds(1)) ** random.unit()));
-
-/** Returns a function that draws the number of a key: from one, from a few, or from so many that they hardly repeat. */
-export function createKeyDraw(random: Random): () => number {
-  const count = random.pick([1, 3, 1000]);
-  return () => random.int(1, count);
-}

@@ -46,7 +46,7 @@ export const sequencesPattern = <Promises, Move>({
 });
 
 function planOf<Move>(sequences: Sequences<Move>, model: readonly Checker[]): Plan {
-  const { adapt, nemeses = [], shows, count, periods = 4, timingAnomalies } = sequences;
+  const { adapt, nemeses = [], shows, count, periods = 4, timingAnomalies, timeoutAnomalies } = sequences;
   const promised = sequences.times.filter((time): time is Nanos => time !== undefined && time > 0);
   const scaleUpTo = (longest: Nanos): Scale => {
     const short = promised.filter((time) => time <= longest);
@@ -60,7 +60,7 @@ function planOf<Move>(sequences: Sequences<Move>, model: readonly Checker[]): Pl
     nemeses: [...nemeses, 'pause'],
     duration,
     isOpenEnded: true,
-    adaptRule: (rule) => withRepetitions(rule, timingAnomalies),
+    adaptRule: (rule) => withRepetitions(rule, timingAnomalies, timeoutAnomalies),
     async steps(controls) {
       const longest = controls.skipsIdleTime
         ? Number.POSITIVE_INFINITY

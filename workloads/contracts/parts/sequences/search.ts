@@ -92,8 +92,11 @@ export async function searchSequences<Move>(
  */
 async function examine<Move>(search: Search<Move>, round: readonly Play<Move>[]): Promise<Play<Move>[]> {
   const { controls, sequences, failures } = search;
+  const wasPaused = round.some(({ disturbance }) => disturbance?.kind === 'pause');
+  const doubted = [...sequences.timingAnomalies];
+  if (wasPaused) doubted.push(...(sequences.timeoutAnomalies ?? []));
   const isCertain = ({ problem: { anomaly } }: Suspect<Move>): boolean =>
-    anomaly !== undefined && !sequences.timingAnomalies.includes(anomaly.name);
+    anomaly !== undefined && !doubted.includes(anomaly.name);
   const record = (failure: Suspect<Move>): void => {
     if (failures.has(kindOf(failure))) return;
     failures.set(kindOf(failure), failure);
@@ -104,7 +107,7 @@ async function examine<Move>(search: Search<Move>, round: readonly Play<Move>[])
   suspects.filter(isCertain).forEach(record);
 
   // A paused process keeps no promised time.
-  if (round.some(({ disturbance }) => disturbance?.kind === 'pause')) return [];
+  if (wasPaused) return [];
 
   const recurring = new Set<Checker>();
   const uncertain = suspects.filter((one) => !isCertain(one));

@@ -2,7 +2,7 @@
 
 import { lineageOf } from '../../../../harness/core/codec/header.ts';
 import type { History } from '../../../../harness/core/model/types.ts';
-import { type Checker, invalid, unknown } from '../../../../harness/core/model/verdict.ts';
+import { type Anomaly, type Checker, invalid, unknown } from '../../../../harness/core/model/verdict.ts';
 import { notesOf } from '../limits.ts';
 import { remembered } from '../remembered.ts';
 import { only, type Part, upTo, without } from './part.ts';
@@ -28,7 +28,11 @@ export const beforePauses = (checker: Checker): Checker => ({
   check: (history) => checker.check(partBeforePauses(history)),
 });
 
-export const withRepetitions = (rule: Checker, timingAnomalies: readonly string[]): Checker => ({
+export const withRepetitions = (
+  rule: Checker,
+  timingAnomalies: readonly string[],
+  timeoutAnomalies: readonly string[] = [],
+): Checker => ({
   ...rule,
   check(history) {
     // A replay follows a script, and plays nothing again.
@@ -46,7 +50,9 @@ export const withRepetitions = (rule: Checker, timingAnomalies: readonly string[
       const shown = rule.check(only(history, part)).anomalies.find(({ name }) => name === anomaly);
       return shown === undefined ? [] : { ...shown, reproduction };
     });
-    const others = ofAll.anomalies.filter(
+    const mayBeTimeout = ({ name }: Anomaly): boolean => timeoutAnomalies.includes(name);
+    const found = [...ofAll.anomalies.filter((one) => !mayBeTimeout(one)), ...verdict.anomalies.filter(mayBeTimeout)];
+    const others = found.filter(
       ({ name }) => !timingAnomalies.includes(name) && !reproduced.some((shown) => shown.name === name),
     );
 

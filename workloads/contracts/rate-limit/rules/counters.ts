@@ -3,7 +3,7 @@ import { isRejected } from '../../../../checkers/traffic/admission.ts';
 import type { Interval } from '../../../../harness/core/measure/phases.ts';
 import type { History, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
-import { isOk } from '../../parts/history.ts';
+import { injected, isOk } from '../../parts/history.ts';
 import { countWhile, largestSoFar } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 
@@ -33,17 +33,26 @@ export const ownerOf = ({ key, node }: Operation, { scope, shared }: Promises): 
 export const decidedBy = ({ completion, returnedAt }: Operation): Nanos =>
   completion.type === 'info' || returnedAt === undefined ? Number.POSITIVE_INFINITY : returnedAt;
 
-export const countersOf = ({ operations }: History, promises: Promises): Counter[] =>
-  [...groupBy(operations, (operation) => ownerOf(operation, promises))].flatMap(([owner, own]) =>
-    betweenResets(own).map((requests) => ({ owner, requests })),
+export function countersOf(history: History, promises: Promises): Counter[] {
+  const pauses = promises.failsClosed ? [] : injected(history, 'pause');
+  // After a pause, a limiter may take its store to have timed out, and fail open.
+  const wasPaused = ({ node, from, to }: Request): boolean =>
+    pauses.some((pause) => pause.nodes.includes(node) && from <= pause.until && pause.from <= to);
+  return [...groupBy(history.operations, (operation) => ownerOf(operation, promises))].flatMap(([owner, own]) =>
+    betweenResets(own).map((requests) => ({
+      owner,
+      requests: requests.map((one) => (wasPaused(one) ? undecided(one) : one)),
+    })),
   );
+}
+
+const undecided = ({ remaining: _, ...request }: Request): Request => ({ ...request, outcome: 'unknown' });
 
 /** Each `reset` starts a new counter. A request that overlaps with it may belong to either. */
 function betweenResets(operations: readonly Operation[]): Request[][] {
   const counters: Request[][] = [];
   let current: Request[] = [];
   let resetUntil = Number.NEGATIVE_INFINITY;
-  const undecided = ({ remaining: _, ...request }: Request): Request => ({ ...request, outcome: 'unknown' });
   for (const operation of operations) {
     if (operation.action !== 'reset') {
       const request = requestOf(operation);
