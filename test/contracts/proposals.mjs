@@ -1,4 +1,4 @@
-// A retry, a pool and a batcher, each with the bugs that BUG selects.
+// A retry, a pool, a loader and a batcher, each with the bugs that BUG selects.
 import { createServer } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -19,6 +19,8 @@ const lowestRetried = { 'above-400': 401, 'above-500': 501 }[BUG] ?? 500;
 const waiting = [];
 let free = 2;
 const items = [];
+const loaded = new Map();
+let openBatch;
 
 const routes = {
   async retry(key) {
@@ -37,6 +39,22 @@ const routes = {
     if (waiting.length > 0) waiting.shift()();
     else free++;
     return status === 200;
+  },
+  async load(key) {
+    if (openBatch === undefined || openBatch.size === 5) {
+      const batch = { keys: [], size: 0 };
+      batch.status = sleep(500).then(() => {
+        if (openBatch === batch) openBatch = undefined;
+        return batch.keys.length > 0 ? post(batch.keys) : 200;
+      });
+      openBatch = batch;
+    }
+    if (!loaded.has(key) || BUG === 'counts-hits') openBatch.size++;
+    if (!loaded.has(key)) {
+      openBatch.keys.push(key);
+      loaded.set(key, openBatch.status);
+    }
+    return (await loaded.get(key)) === 200;
   },
   submit(key) {
     items.push(key);

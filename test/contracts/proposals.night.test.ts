@@ -45,3 +45,9 @@ test.each([
 ])('a breaker with the bug %s fails with %s', async (bug, anomaly) => {
   expect(await problemsOf({ order: ['breaker'], bug, scenario: 'generated' })).toEqual([`generated: ${anomaly}`]);
 });
+
+test('a loader whose cache hits fill its batches fails', async () => {
+  const loader = { acknowledges: 'delivered', maxSize: 5, minInterval: '500ms', client: { submit: route('load') } };
+  expect(await problemsIn(batcher(loader, 'counts-hits'), 'generated')).toEqual(['generated: early-flush']);
+  expect(await problemsIn(batcher(loader), 'generated')).toEqual([]);
+});

@@ -26,6 +26,7 @@ import {
   type Producer,
   readingAcknowledgements,
 } from './scenarios/producer.ts';
+import { findCachedKey, repeatKey, withRepeats } from './scenarios/repeats.ts';
 
 export const generated = sequencesPattern({
   mechanism: 'batch',
@@ -48,7 +49,7 @@ function sequences({ promises, has }: Given<Promises>): Sequences<Move> {
     count: Math.min(fullSizeOf(promises), largestBurst),
     timingAnomalies: ['late-flush', 'early-flush', 'unanswered-call', 'too-many-batches'],
     nemeses: ['dependency'],
-    adapt: (call) => readingAcknowledgements(call, promises),
+    adapt: (call) => withRepeats(readingAcknowledgements(call, promises)),
     palette: varied<Move>((random) => {
       const next = paletteOf(['submit'], () => drawFault(random, promises))(random, false);
       const flushShare = has('flush') ? random.pick([0, 0, 0.2]) : 0;
@@ -58,9 +59,10 @@ function sequences({ promises, has }: Given<Promises>): Sequences<Move> {
     async prepare(controls, newKey) {
       const producer = await openProducer(controls, promises, newKey);
       if (has('flush')) await tryOut(controls, () => flushCall);
+      const cachedKey = await findCachedKey(producer, promises);
       return {
         lanes: 1,
-        begin: async () => createPlayer(producer, promises),
+        begin: async () => createPlayer(producer, promises, cachedKey),
         reached(history) {
           const items = itemsOf(history, promises).filter(({ taken }) => taken.length > 0);
           if (items.length === 0) controls.giveUp('the sink took no item');
@@ -82,13 +84,17 @@ function drawFault(random: Random, { dependency, maxWait }: Promises): TimedFaul
   return { text: `the sink takes ${latencyMs} ms per batch`, options: { ...dependency, latencyMs }, lasts };
 }
 
+const submitAmongRepeats = 'submit, and repeat an old key if the service has cached it';
+const repeatShare = 0.25;
+
 function vary(random: Random, move: Move): Move {
+  if (move === 'submit') return random.chance(repeatShare) ? submitAmongRepeats : move;
   if (typeof move === 'string' || move.options.failure !== 'error') return move;
   const status = random.pick(transientErrors);
   return { ...move, text: `one batch may get HTTP ${status}`, options: { ...move.options, status } };
 }
 
-function createPlayer(producer: Producer, promises: Promises): Player<Move> {
+function createPlayer(producer: Producer, promises: Promises, cachedKey: string | undefined): Player<Move> {
   const { submit, newKeys, send, now, until, sleep } = producer;
   const from = now();
   // Polling the whole history would slow down a long run.
@@ -103,7 +109,10 @@ function createPlayer(producer: Producer, promises: Promises): Player<Move> {
       if (typeof move === 'string') {
         // A queue may drop what it has no room for.
         backlog = now() < slowUntil ? backlog + 1 : 0;
-        return backlog > 2 * fullSizeOf(promises) ? 'skipped' : submit(newKeys(1));
+        if (backlog > 2 * fullSizeOf(promises)) return 'skipped';
+        if (move !== submitAmongRepeats || cachedKey === undefined) return submit(newKeys(1));
+        const sent = await Promise.all([submit(newKeys(1)), repeatKey(producer, promises, cachedKey)]);
+        return sent.flat();
       }
       const { latencyMs } = move.options;
       if (latencyMs === undefined) {

@@ -11,7 +11,7 @@ export interface BatchOptions extends Stated<typeof fields> {
 }
 
 interface BatchClient {
-  /** Submits one item that contains the text `key`. Return false for an answer that is no acknowledgement, such as a fallback. */
+  /** Submits one item that contains the text `key`. Return false for an answer that is no acknowledgement, such as a fallback. With `'delivered'`, one key is submitted repeatedly. */
   submit(call: ContractCall): Promise<unknown>;
   /** Sends all acknowledged items now, and returns when the sink has answered their batches. Leave it out if your flush does not wait, or sends only one batch. */
   flush?(call: ContractCall): Promise<unknown>;

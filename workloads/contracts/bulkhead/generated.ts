@@ -54,10 +54,7 @@ function sequences(given: Given<Promises>): Sequences<Move> {
       'needless-rejection',
       'early-rejection',
     ],
-    palette: varied<Move>(
-      (random) => paletteOf(random, time, has('callAndCancel')),
-      (random, move) => ({ ...move, answer: withAnyStatus(random, move.answer) }),
-    ),
+    palette: varied<Move>((random) => paletteOf(random, time, has('callAndCancel')), vary),
     describe: ({ answer, cancelAfterMs }) =>
       `call with ${describeAnswer(answer)}${describeCancellation(cancelAfterMs)}`,
     async prepare(controls) {
@@ -117,6 +114,15 @@ function paletteOf(random: Random, time: Nanos, canCancel: boolean): () => Move 
     const isCanceled = cancels && random.chance(0.5);
     return isCanceled ? { answer, cancelAfterMs: Math.round(drawTime() / milliseconds(1)) } : { answer };
   };
+}
+
+/** While a few calls hold their permits for long, the queue must drain through the others. */
+const longHolds = { share: 0.25, shortestMs: 800, longestMs: 1800 };
+
+function vary(random: Random, move: Move): Move {
+  const answer = withAnyStatus(random, move.answer);
+  if (!random.chance(longHolds.share)) return { ...move, answer };
+  return { ...move, answer: delayed(answer, milliseconds(random.int(longHolds.shortestMs, longHolds.longestMs))) };
 }
 
 function playerOf({ meet }: Caller, promises: Promises): Player<Move> {

@@ -12,7 +12,7 @@ import { requestsTo } from '../../parts/dependency.ts';
 import { closingTime } from '../../parts/forwarding.ts';
 import { endOf, isOk } from '../../parts/history.ts';
 import { never, overlapsAny, spanOf } from '../../parts/intervals.ts';
-import { keysOf } from '../../parts/keys.ts';
+import { keysOf, withKey } from '../../parts/keys.ts';
 import { limit, type Measurement, noiseOf, transitMargin } from '../../parts/limits.ts';
 import { countWhile, maxOf, runningMax, runningMin } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
@@ -87,7 +87,11 @@ export const collectsItems = (promises: Promises): Checker => ({
     const { minInterval, maxSize = never, flushesAt = maxSize } = promises;
     if (minInterval === undefined) return abstained('minInterval', 'not promised');
     const { items, disturbances } = timelineOf(history, promises);
-    const hadOtherCause = overlapsAny([...disturbances, ...flushesOf(history).map(spanOf)]);
+    const hadOtherCause = overlapsAny([
+      ...disturbances,
+      ...flushesOf(history).map(spanOf),
+      ...sentRepeatsOf(history, promises),
+    ]);
     const gaps = groupsOf(batchesOf(items), routeOf).flatMap((batches) =>
       batches.flatMap((second, position) => {
         // A full batch may take the rest of the queue along, so the one before the pair must not be full either.
@@ -165,6 +169,16 @@ export const answersCalls = (promises: Promises): Checker =>
       });
     },
   });
+
+/** A batch with a repeated key may be full, although it has fewer different keys. */
+function sentRepeatsOf(history: History, { dependency }: Promises): Interval[] {
+  const repeat = history.operations.find(({ action }) => action === 'resubmit');
+  if (repeat === undefined) return [];
+  return withKey(requestsTo(history, dependency), repeat.key).map(({ startedAt }) => ({
+    from: startedAt,
+    to: startedAt,
+  }));
+}
 
 const flushesOf = ({ operations }: History): Operation[] => operations.filter(({ action }) => action === 'flush');
 
