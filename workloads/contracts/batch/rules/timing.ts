@@ -99,8 +99,8 @@ export const collectsItems = (promises: Promises): Checker => ({
         if (before === undefined || first === undefined) return [];
         if ([before, first, second].some((batch) => keysOf(batch).length >= flushesAt)) return [];
         if (hadOtherCause({ from: before.startedAt, to: second.startedAt })) return [];
-        // The first may have been slow on its way, but it did not leave before its last item came.
-        const from = maxOf(first.members.map(({ calledAt }) => calledAt));
+        // The first may have taken up to the margin on its way, but it did not leave before its last item came.
+        const from = maxOf([first.startedAt - transitMargin, ...first.members.map(({ calledAt }) => calledAt)]);
         return [{ from, to: second.startedAt, members: [before, first, second].flatMap(({ members }) => members) }];
       }),
     );
