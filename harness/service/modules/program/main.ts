@@ -1,6 +1,5 @@
 /** The program that the simulator runs for a `module`: loads the user's file, and serves its functions. */
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import { json } from 'node:stream/consumers';
 import { inspect } from 'node:util';
 import type { Json } from '../../../core/model/types.ts';
 import { assert } from '../../../core/util/errors.ts';
@@ -51,6 +50,7 @@ function isClass(value: object): boolean {
 }
 
 async function serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  response.sendDate = false;
   try {
     const answer = request.method === 'GET' ? loaded : await perform(request);
     response.setHeader('content-type', 'application/json').end(JSON.stringify(answer));
@@ -61,19 +61,33 @@ async function serve(request: IncomingMessage, response: ServerResponse): Promis
 }
 
 async function perform(request: IncomingMessage): Promise<ModuleAnswer> {
-  const { key, input, cancelAfterMs, needsResult } = (await json(request)) as ModuleRequest;
+  const { key, input, cancelAfterMs, needsResult } = JSON.parse(await bodyOf(request)) as ModuleRequest;
   if ('error' in loaded) throw new Error(`the module did not load: ${loaded.error}`);
   const operation = functions.get(String(request.url).slice(1));
   assert(operation !== undefined, 'the exports are checked before the first call');
   const controller = new AbortController();
   const timer = cancelAfterMs === undefined ? undefined : setTimeout(() => controller.abort(), cancelAfterMs);
   try {
-    const result = await operation({ ...context, key, input, signal: controller.signal });
+    const result = await operation({
+      key,
+      input,
+      // To create a signal takes longer than most operations.
+      get signal() {
+        return controller.signal;
+      },
+      ...context,
+    });
     const isSent = needsResult ? result !== undefined : typeof result === 'boolean';
     return isSent ? { result: asJson(result) } : {};
   } finally {
     clearTimeout(timer);
   }
+}
+
+function bodyOf(request: IncomingMessage): Promise<string> {
+  const chunks: Buffer[] = [];
+  request.on('data', (chunk: Buffer) => chunks.push(chunk));
+  return new Promise((resolve) => request.on('end', () => resolve(Buffer.concat(chunks).toString())));
 }
 
 /** What JSON cannot hold, such as NaN or a cycle, becomes text. The operation itself has not failed. */
