@@ -8,6 +8,7 @@ export default only(
     ...replicas(node()),
     implements: lock({
       lease: '2s',
+      renewsItself: true,
       survives: 'nothing',
       ...documented({ grantsWhenFree: true }),
       // no `freedWithin`: a lock lasts as long as its holder's process

@@ -81,9 +81,11 @@ export function crowdedRounds<Move>(draws: Draws<Move>): DrawnRound<Move>[] {
 /** A pause begins just after a step, so that it often meets an open call. */
 export function pausedRounds<Move>(draws: Draws<Move>): DrawnRound<Move>[] {
   const { controls, stage, random, scale, quickScale, effort } = draws;
-  const rounds = controls.skipsIdleTime && stage.lanes === 1 ? pauseCounts.cheap : pauseCounts.usual;
+  const simulatedRounds = Math.ceil(effort * (stage.lanes === 1 ? pauseCounts.cheap : pauseCounts.usual));
+  // In real time, these rounds come on top of `--duration`.
+  const length = controls.skipsIdleTime ? simulatedRounds : pauseCounts.usual;
   const ownPauses = (draws.sequences.pauses ?? []).filter((pause) => pause <= scale.length);
-  return Array.from({ length: Math.ceil(effort * rounds) }, () => {
+  return Array.from({ length }, () => {
     const sequences = Array.from({ length: stage.lanes }, () => drawShortSequence(random, quickScale, mixesOf(draws)));
     const at = random.pick(sequences.flat()).at + drawDelay(random, latestPauseStart);
     const lasts = random.pick(ownPauses.length > 0 ? ownPauses : usualPauses);
