@@ -23,8 +23,11 @@ import { singleFaults } from './rounds/single-faults.ts';
 import { generateWithoutEpisodes } from './without-episodes.ts';
 
 const episodeLength = { usual: seconds(20), least: seconds(8) };
-/** Every write of the burst is read at each replica, and bugs between replicas need faults more than volume. */
-const longestReplicatedBurst = seconds(5);
+const longestBurst = {
+  usual: seconds(120),
+  /** Every write of the burst is read at each replica, and bugs between replicas need faults more than volume. */
+  replicated: seconds(5),
+};
 /** For how long `--episode` repeats one, unless `--duration` is given. */
 const repetitionTime = seconds(600);
 
@@ -107,7 +110,7 @@ function kindOfEpisode(random: Random, kinds: readonly RoundKind[], number: numb
 
 function playBurst(controls: StepControls, generation: Generation): Promise<void> {
   const share = burst.shareOfRun * controls.duration;
-  const length = generation.replicas === undefined ? share : Math.min(share, longestReplicatedBurst);
+  const length = Math.min(share, generation.replicas === undefined ? longestBurst.usual : longestBurst.replicated);
   const hooks = generation.hooks.filter(() => turnsOn(controls.faultRandom));
   const load = [...clientsAt(controls, generation, burst.speedUp * generation.rate), ...atRandom(controls, hooks)];
   return alongside(controls, load, () => controls.sleep(length));
