@@ -1,8 +1,9 @@
 /** The page of the contracts: what a user writes for each mechanism, and which scenarios that buys. */
+
 import { contracts } from '../../workloads/contracts/index.ts';
 import type { ContractDefinition } from '../../workloads/contracts/parts/definition.ts';
 import { functionNameOf } from '../../workloads/contracts/parts/definition.ts';
-import { testabilityOf } from '../../workloads/contracts/parts/testability.ts';
+import { describeNeed, testabilityOf } from '../../workloads/contracts/parts/testability.ts';
 import { linkToApi } from './api.ts';
 import { code, codeBlock, link, page, paragraphs, table } from './markdown.ts';
 import { type Member, membersOf } from './members.ts';
@@ -65,7 +66,7 @@ function section({ mechanism, patterns, promises, operations, hooks = {} }: Cont
           index === 0 ? id : '',
           code(scenario),
           about,
-          needs.map((need) => need.text).join(', '),
+          needs.map(describeNeed).join(', '),
         ]);
       }),
     ),

@@ -1,7 +1,10 @@
 /** Whether a user's implementation can be tested for a pattern. The reference and `pitchpole explain` say it in the same words. */
 
-import type { PatternDefinition } from './definition.ts';
+import type { Need, PatternDefinition } from './definition.ts';
 import { functionNameOf } from './definition.ts';
+
+export const describeNeed = ({ text, isForRealTime }: Need<never>): string =>
+  isForRealTime ? `${text} (only on containers)` : text;
 
 /** For example: "Yes, with `bulkhead`. `healthy-neighbor` needs the operation `callOther`." */
 export function testabilityOf(mechanism: string, pattern: PatternDefinition<unknown>): string {
@@ -9,7 +12,8 @@ export function testabilityOf(mechanism: string, pattern: PatternDefinition<unkn
 
   const scenariosByNeed = new Map<string, string[]>();
   for (const { name, needs = [] } of pattern.scenarios) {
-    for (const { text } of needs) scenariosByNeed.set(text, [...(scenariosByNeed.get(text) ?? []), `\`${name}\``]);
+    for (const text of needs.map(describeNeed))
+      scenariosByNeed.set(text, [...(scenariosByNeed.get(text) ?? []), `\`${name}\``]);
   }
 
   const sentences = [...scenariosByNeed].map(([need, names]) => {
