@@ -152,7 +152,7 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/test/crash-states/real-disks': 30,
   'containers/test/contracts/cli': 30,
   'containers/test/contracts/modules': 120,
-  'containers/test/contracts/proposals': 60,
+  'containers/test/contracts/proposals': 120,
   'containers/test/contracts/own-programs': 20,
   'containers/test/crash-coverage': 30,
   'containers/test/examples/simulated-cli': 30,

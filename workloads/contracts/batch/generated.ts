@@ -48,6 +48,8 @@ function sequences({ promises, has }: Given<Promises>): Sequences<Move> {
     times: [promises.maxWait],
     count: Math.min(fullSizeOf(promises), largestBurst),
     timingAnomalies: ['late-flush', 'early-flush', 'unanswered-call', 'too-many-batches'],
+    // `redeliversWithin` is about one failure, and a timeout may be the second.
+    timeoutAnomalies: ['lost-item'],
     nemeses: ['dependency'],
     adapt: (call) => withRepeats(readingAcknowledgements(call, promises)),
     palette: varied<Move>((random) => {
