@@ -29,6 +29,8 @@ export interface Episode extends StepControls {
   /** For what holds throughout the episode, such as its kinds of fault. It is the same in a repetition, and `faultRandom` is not. */
   readonly setUpRandom: Random;
   isOver(): boolean;
+  /** Whether a kind with slow rounds may go on although the episode is over. Only a long run has time for that. */
+  mayOverrun(): boolean;
   /** Runs the clients and the hooks during the work. `onAnswer` gets each operation of a client as soon as it ends. */
   withLoad(work: (stopLoad: () => void) => Promise<void>, onAnswer?: (operation: Operation) => void): Promise<void>;
   /** Counts a round, and says in one sentence what it does. */
@@ -45,12 +47,14 @@ export interface EpisodePlan {
   /** The number of episodes before it. */
   readonly position: number;
   readonly length: Nanos;
+  /** See `Episode.mayOverrun`. */
+  readonly longest: Nanos;
 }
 
 export function episodeOf(controls: StepControls, generation: Generation, plan: EpisodePlan): Episode {
   const { now, soFar, note } = controls;
   const setUpRandom = controls.faultRandom.split(`episode:${plan.number}`);
-  const end = now() + plan.length;
+  const start = now();
   const hooks = atRandom(
     { ...controls, vary: (...values) => setUpRandom.pick(values) },
     generation.hooks.filter(() => turnsOn(setUpRandom)),
@@ -60,7 +64,8 @@ export function episodeOf(controls: StepControls, generation: Generation, plan: 
     ...controls,
     setUpRandom,
     faultRandom: controls.faultRandom.split(`rounds:${plan.position}`),
-    isOver: () => now() >= end,
+    isOver: () => now() >= start + plan.length,
+    mayOverrun: () => now() < start + plan.longest,
     withLoad(work, onAnswer) {
       async function operate(client: number): Promise<Operation> {
         const operation = await generation.operate(client);

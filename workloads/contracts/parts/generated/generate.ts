@@ -22,7 +22,7 @@ import { overlappingOutages } from './rounds/overlapping-outages.ts';
 import { singleFaults } from './rounds/single-faults.ts';
 import { generateWithoutEpisodes } from './without-episodes.ts';
 
-const episodeLength = { usual: seconds(20), least: seconds(8) };
+const episodeLength = { usual: seconds(20), least: seconds(8), longest: seconds(80) };
 const longestBurst = {
   usual: seconds(120),
   /** Every write of the burst is read at each replica, and bugs between replicas need faults more than volume. */
@@ -74,7 +74,8 @@ async function generateEpisodes(controls: StepControls, generation: Generation):
     if (whyNot !== undefined && repeated !== undefined) controls.giveUp(`no ${kind.name} here: ${whyNot}`);
     if (whyNot !== undefined) continue;
     note(episodeNote, { number, kind: kind.name, overlaps: kind.overlaps } satisfies EpisodeStart);
-    await kind.play(episodeOf(controls, generation, { number, position, length }));
+    const longest = Math.min(episodeLength.longest, (end - now()) / (kinds.length + 2));
+    await kind.play(episodeOf(controls, generation, { number, position, length, longest }));
     isViolated = await review();
   }
 

@@ -44,6 +44,8 @@ const times = {
 const assumedCatchUp = 4;
 /** After this many sites that did not come, a round goes on with a plain crash. */
 const attemptsPerRound = 3;
+/** In an episode. Each round has a restart, so a slow service or host would otherwise get only one. */
+const wantedRounds = 6;
 
 /** What lasts from round to round. */
 interface Search {
@@ -86,10 +88,13 @@ export function crashSites(controls: StepControls, generation: Generation): Roun
   }
 
   async function play(episode: Episode): Promise<void> {
+    let rounds = 0;
+    const hasTime = (): boolean => !episode.isOver() || (rounds < wantedRounds && episode.mayOverrun());
     do {
       await playRound(search, episode);
       await generation.verify();
-    } while (!episode.isOver() && whyNot() === undefined);
+      rounds++;
+    } while (hasTime() && whyNot() === undefined);
   }
 
   function coverage(): string | undefined {
@@ -129,7 +134,6 @@ async function playRound(search: Search, episode: Episode): Promise<void> {
     let crash: InjectedFault | undefined = await crashWhileRunning(round);
     await episode.sleep(timeUpTo(random, 2 * generation.reactsWithin));
     while (crash !== undefined) crash = await recover(round, crash);
-    await watch.stop();
     await Promise.all(round.calls);
   });
   search.watched.add(target);
@@ -165,9 +169,9 @@ function hookPhases({ search, episode, target, calls }: Round): Phase[] {
   }));
 }
 
-/** Resolves to the next crash, if there is one. */
+/** Resolves to the next crash. If there is none, it ends the watch. */
 async function recover(round: Round, crash: InjectedFault): Promise<InjectedFault | undefined> {
-  const { search, episode, target } = round;
+  const { search, episode, target, watch } = round;
   const afterStart = search.generation.replicas === undefined ? 'just after a start' : 'while catching up';
   const phases: Phase[] = [
     { target, activity: 'during a start', perform: crash.heal },
@@ -179,8 +183,15 @@ async function recover(round: Round, crash: InjectedFault): Promise<InjectedFaul
   );
   const share = isOnlyRecoveryLeft ? shares.crashesAgain.later : shares.crashesAgain.atFirst;
   const known = phases.filter((phase) => search.ledger.hasSitesIn(phase));
-  const mayCrash = episode.faultRandom.chance(share) && known.length > 0;
-  const trapped = mayCrash ? search.ledger.takeTurn(known, episode.faultRandom) : undefined;
+  const isChosen = episode.faultRandom.chance(share);
+  const isUnexplored = known.length === 0 && !search.watched.has(target);
+  if (!isChosen && !isUnexplored) {
+    // A traced start takes several times as long.
+    await watch.stop();
+    for (const phase of phases) await phase.perform();
+    return undefined;
+  }
+  const trapped = known.length > 0 ? search.ledger.takeTurn(known, episode.faultRandom) : undefined;
   for (const phase of phases) {
     const next = await (phase === trapped ? crashAtNext(round, phase) : observe(round, phase));
     if (next === undefined) continue;
@@ -188,6 +199,7 @@ async function recover(round: Round, crash: InjectedFault): Promise<InjectedFaul
     await crash.heal();
     return next;
   }
+  await watch.stop();
   return undefined;
 }
 
