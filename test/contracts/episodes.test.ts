@@ -84,6 +84,26 @@ it('stops a long run after the episode with its first violation, and names the r
   expect(anomaly?.reproduction?.join('\n')).toMatch(/\(delayed messages\):\n.* s {2}Messages to .*n\d are held/);
 });
 
+it('sends few requests to a group that is slow to recover, and still reaches a verdict', async () => {
+  let [now, downAt, refused] = [0, Number.POSITIVE_INFINITY, 0];
+  const slowToRecover =
+    <Call, Result>(operation: (call: Call) => Promise<Result>) =>
+    async (call: Call) => {
+      if (now < downAt || now > downAt + seconds(40)) return operation(call);
+      if (now > downAt + seconds(25)) refused++;
+      throw new Error('recovering');
+    };
+  const functions = { read: slowToRecover(client.read), write: slowToRecover(client.write) };
+  const { valid } = await run({ duration: seconds(6) }, functions, (text) => {
+    const line = JSON.parse(text);
+    now = line.at ?? now;
+    if (line.t === 'heal') downAt = Math.min(downAt, now);
+  });
+  expect(valid).toBe('valid');
+  expect(refused).toBeGreaterThan(0);
+  expect(refused).toBeLessThan(300);
+});
+
 describe('`cas` and `delete`', () => {
   function storeWith(bug: string) {
     const values = new Map<string, number>();

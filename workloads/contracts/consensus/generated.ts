@@ -46,7 +46,7 @@ export const generated: ScenarioDefinition<Promises> = {
     ],
     leastSuccess: 0,
     acceptedCrashes: given.has('leave') ? given.service.clientNodes : [],
-    steps: (controls) => steps(groupOf(controls, given, 'write')),
+    steps: (controls) => steps(groupOf(controls, given, 'write', hasEpisodes(controls))),
   }),
 };
 

@@ -60,13 +60,20 @@ const maxBurst = 150;
 /** `commit` waits this many times the longest outage, so that a busy host cannot explain its failure. */
 const outageMargin = 1.25;
 
-/** @param action `write` or `append` */
-export function groupOf(controls: StepControls, given: Given<Promises>, action: string): Group {
+/** In election timeouts. See `backsOff`. */
+const eagerTimeouts = 3;
+
+/**
+ * @param action `write` or `append`
+ * @param backsOff a group that does not serve soon gets few requests, so that they cannot overload it while it recovers
+ */
+export function groupOf(controls: StepControls, given: Given<Promises>, action: string, backsOff = false): Group {
   const { cluster, clientNodes, random, inject, send, sleep, within, now, soFar } = controls;
   const { promises } = given;
   const { electionTimeout } = promises;
   const patience = patienceOf(promises);
   const readInterval = Math.max(milliseconds(25), electionTimeout / 25);
+  const eagerFor = backsOff ? eagerTimeouts * electionTimeout : patience;
   const role = cluster.roles[clientNodes[0] as NodeId] as string;
   let keys = 0;
   let lastCommitted: Operation | undefined;
@@ -107,7 +114,7 @@ export function groupOf(controls: StepControls, given: Given<Promises>, action: 
           if (lastCommitted !== undefined) void group.read(node, lastCommitted);
           if (round % 2 === 0) void group.write(node).then((write) => answered.push(write));
         }
-        await within(now() - start < patience ? readInterval : electionTimeout / 2, () => answered.some(isOk));
+        await within(now() - start < eagerFor ? readInterval : electionTimeout / 2, () => answered.some(isOk));
       }
       lastCommitted = answered.find(isOk);
       return (
@@ -131,7 +138,14 @@ export function groupOf(controls: StepControls, given: Given<Promises>, action: 
       await group.readAll(among, writes);
       return `${formatCount(writes.length)} keys were read back`;
     },
-    readAll: (among, writes) => inBatches(writes, (write) => readAtAny(group, among, write)),
+    async readAll(among, writes) {
+      const [first] = writes;
+      if (backsOff && first !== undefined) {
+        const isRead = await tryRead(group, among, first);
+        if (!isRead) await group.commit(among);
+      }
+      await inBatches(writes, (write) => readAtAny(group, among, write));
+    },
     cutOff: (side) => inject('partition', { side, role }),
     async onEach(nemesis, nodes) {
       if (nodes.length === clientNodes.length) return inject(nemesis, { target: 'all', role });
@@ -162,13 +176,22 @@ export function snapshotHooks({ has, hook, random, clientNodes }: Group): Random
 export const names = (nodes: readonly NodeId[]): string => nodes.toSorted().join(', ');
 
 /** A node that is still catching up may take long to answer, so the first success is enough to go on. */
-async function readAtAny(group: Group, among: readonly NodeId[], written: Operation): Promise<void> {
-  const { within, patience, read, giveUp } = group;
+async function tryRead(
+  { within, patience, read }: Group,
+  among: readonly NodeId[],
+  written: Operation,
+): Promise<boolean> {
   async function readOrReject(node: NodeId): Promise<true> {
     const answer = await read(node, written);
     return isOk(answer) ? true : Promise.reject();
   }
   const isRead = await within(patience, () => Promise.any(among.map(readOrReject)).catch(() => false));
+  return isRead === true;
+}
+
+async function readAtAny(group: Group, among: readonly NodeId[], written: Operation): Promise<void> {
+  const { patience, giveUp } = group;
+  const isRead = await tryRead(group, among, written);
   if (isRead) return;
   // This shows whether the majority has stopped serving altogether.
   if (group.isVaried) await group.commit(among);
