@@ -1,5 +1,6 @@
 /** What the reporters say about a pattern that a service has from `implements`. */
 
+import { roundsBefore } from '../harness/core/measure/episodes.ts';
 import type { Finding } from '../harness/core/model/finding.ts';
 import { firstAnomaly, testSentence, violationOf } from './model.ts';
 import { outcomeGlyphs } from './status.ts';
@@ -35,8 +36,8 @@ export function proofLines(finding: Finding): readonly string[] {
   const history = result?.shown?.history;
   const anomaly = result && firstAnomaly(result.shown, result);
   if (anomaly === undefined) return [];
-  const steps = (anomaly.reproduction ?? []).map(visible);
-  if (history === undefined) return steps;
+  if (history === undefined) return (anomaly.reproduction ?? []).map(visible);
+  const steps = (anomaly.reproduction ?? roundsBefore(history, anomaly)).map(visible);
   const lines = linesOf(waterfallOf(history, anomaly, 2 * maxProofLines));
   return [
     ...(lines.length <= maxProofLines ? lines : linesOf(waterfallOf(history, anomaly, maxProofLines - 1))),

@@ -150,6 +150,7 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/test/compatibility/output': 60,
   'containers/test/crash-states/pattern': 270,
   'containers/test/crash-states/real-disks': 30,
+  'containers/test/contracts/episodes': 60,
   'containers/test/contracts/cli': 30,
   'containers/test/contracts/modules': 120,
   'containers/test/contracts/proposals': 120,

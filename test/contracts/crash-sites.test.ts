@@ -1,10 +1,12 @@
 /** The crashes at file operations of a generated history, on a simulated program. */
+
 import { expect, it } from 'vitest';
 import { log } from '../../api/index.ts';
 import { defineService } from '../../api/wrappers.ts';
 import { seconds } from '../../harness/core/model/define.ts';
 import { type Situation, situationNote } from '../../harness/core/model/steps.ts';
 import type { Nanos } from '../../harness/core/model/types.ts';
+import { untestedOf } from '../../harness/core/model/verdict.ts';
 import { testsOf } from '../../harness/core/test/test.ts';
 import { assert } from '../../harness/core/util/errors.ts';
 import { runOnce } from '../../harness/run/run.ts';
@@ -74,6 +76,11 @@ it('passes the fixed log, the same way each time, and counts its sites', async (
   expect([...anomalies, ...doubts]).toEqual([]);
   expect(notesOf<Situation>(history, situationNote)[0]?.because).toMatch(/[1-9]\d* of \d+ crash sites tried/);
   expect((await runOnce(config)).history.faults).toEqual(history.faults);
+});
+
+it('is partial if it has seen sites, but reached none', async () => {
+  const { verdicts } = await runOnce(configOf('none', seconds(1), '/state'));
+  expect(untestedOf(verdicts)).toContainEqual(expect.stringContaining('no crash site came'));
 });
 
 it('says so if no file in the data folder changes', async () => {

@@ -14,12 +14,12 @@ import { combine } from '../../targets/built-ins.ts';
 import { consensus as reference } from '../../targets/mechanisms/consensus/patterns.ts';
 import { faultsOf, hooksOf, isActive } from '../../workloads/contracts/parts/rows/timeline.ts';
 
-function run(overrides: Overrides, functions = {}, sink = (_line: string) => {}) {
+function run(overrides: Overrides, functions = {}, sink = (_line: string) => {}, maintain = async () => true) {
   const contract = consensus({
     electionTimeout: '600ms',
     survives: 'kill',
     client: { read: client.read, write: client.write, ...functions },
-    hooks: { maintain: async () => {} },
+    hooks: { maintain },
   });
   const target = serve(reference, adapter, { ...adapter.service(reference.reference, false), implements: contract });
   const pattern = target.patterns.find(({ id }) => id.endsWith('/generated')) as FailurePattern;
@@ -67,8 +67,9 @@ describe('a run of the default length', () => {
   });
 });
 
-it('is partial if --duration is too short for each kind of round', async () => {
-  const { valid, verdicts } = await run({ duration: seconds(6) });
+it('is partial if --duration is too short for each kind of round, or if a hook never succeeds', async () => {
+  const { valid, verdicts } = await run({ duration: seconds(6) }, {}, undefined, async () => false);
+  expect(untestedOf(verdicts)).toContain('the hook `maintain` never succeeded');
   expect(valid).toBe('valid');
   expect(untestedOf(verdicts)).toContain('no round of overlapping outages (raise --duration)');
 });
@@ -135,7 +136,7 @@ describe('`cas` and `delete`', () => {
     const store = storeWith('none');
     async function read(call: ContractCall) {
       const value = await store.read(call);
-      return value && { value, version: call.key === 's3' && call.node === 'n2' ? 0 : value };
+      return { value: value ?? null, version: call.key === 's3' && call.node === 'n2' ? 0 : 1 };
     }
     expect((await run({ duration: seconds(3) }, { ...store, read })).anomalies).toEqual(['diverged-replicas']);
   });

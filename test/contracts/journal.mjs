@@ -15,6 +15,8 @@ function rewrite(removesFirst) {
 }
 
 mkdirSync('/data', { recursive: true });
+mkdirSync('/state', { recursive: true });
+writeFileSync('/state/pid', String(process.pid));
 const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : [];
 let records = lines.map((line) => JSON.parse(line));
 let saving = Promise.resolve();

@@ -36,6 +36,17 @@ export const episodeAt = (episodes: readonly RecordedEpisode[], at: Nanos): Reco
 
 const maxRoundsShown = 12;
 
+/** A title and one line for each round of its episode. Empty if there was none. */
+export function roundsBefore(history: History, anomaly: Anomaly): string[] {
+  const time = anomaly.at ?? history.endedAt;
+  const episode = episodeAt(episodesOf(history), time);
+  const rounds = episode?.rounds.filter(({ at }) => at <= time) ?? [];
+  if (episode === undefined || rounds.length === 0) return [];
+  const which = rounds.length > maxRoundsShown ? `The last ${maxRoundsShown} of ${rounds.length}` : 'The';
+  const lines = rounds.slice(-maxRoundsShown).map(({ at, data }) => `${(at / 1e9).toFixed(1).padStart(8)} s  ${data}`);
+  return [`${which} rounds before it, in episode ${episode.number} (${episode.kind}):`, ...lines];
+}
+
 /** Tells each anomaly its episode, and the earliest ones also the rounds that led to them. */
 export function withEpisodes(verdicts: readonly Verdict[], history: History): readonly Verdict[] {
   const timeOf = ({ at = history.endedAt }: Anomaly): Nanos => at;
@@ -45,15 +56,9 @@ export function withEpisodes(verdicts: readonly Verdict[], history: History): re
   function placed(anomaly: Anomaly): Anomaly {
     const episode = episodeAt(episodes, timeOf(anomaly));
     if (episode === undefined) return anomaly;
-    const rounds = episode.rounds.filter(({ at }) => at <= timeOf(anomaly));
     const isFirstOfName = byTime.find(({ name }) => name === anomaly.name) === anomaly;
-    if (!isFirstOfName || rounds.length === 0) return { ...anomaly, episode: episode.number };
-    const which = rounds.length > maxRoundsShown ? `The last ${maxRoundsShown} of ${rounds.length}` : 'The';
-    const title = `${which} rounds before it, in episode ${episode.number} (${episode.kind}):`;
-    const lines = rounds
-      .slice(-maxRoundsShown)
-      .map(({ at, data }) => `${(at / 1e9).toFixed(1).padStart(8)} s  ${data}`);
-    return { ...anomaly, episode: episode.number, reproduction: [title, ...lines] };
+    const reproduction = isFirstOfName ? roundsBefore(history, anomaly) : [];
+    return { ...anomaly, episode: episode.number, ...(reproduction.length > 0 && { reproduction }) };
   }
   return verdicts.map((verdict) => ({ ...verdict, anomalies: verdict.anomalies.map(placed) }));
 }

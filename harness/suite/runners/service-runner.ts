@@ -117,7 +117,9 @@ async function shrinkRun(
   original: RunResult | undefined,
 ): Promise<ShrunkRun | undefined> {
   if (original?.history === undefined) return undefined;
-  const hasSequence = original.verdicts.some(({ anomalies }) => anomalies.some((one) => one.reproduction));
+  const hasSequence = original.verdicts
+    .flatMap(({ anomalies }) => anomalies)
+    .some(({ reproduction, episode }) => reproduction !== undefined && episode === undefined);
   if (hasSequence && original.history.operations.length > maxOperationsWithSequence) return undefined;
   const { share } = session.options;
   const rank = shrinkFirst ? urgent : share.from + 0.5;

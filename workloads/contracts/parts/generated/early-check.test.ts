@@ -45,11 +45,14 @@ it('neither stops nor does quadratic work if only the start of the history expla
   expect(work).toBeLessThan(5 * 100);
 });
 
-it('finds the loss of an old key before the history has doubled', async () => {
+it.each([
+  [40, 40],
+  [400, 800],
+])('finds the loss of an old key at %i ms by %i ms', async (lostAt, latest) => {
   const { stoppedAt } = await play(freshReads, (at) => [
     at === 0
       ? ok('write', 1, null, 0, 1, { key: 'k' })
-      : ok('read', null, at === 400 ? null : 1, at, at + 1, { key: 'k' }),
+      : ok('read', null, at === lostAt ? null : 1, at, at + 1, { key: 'k' }),
   ]);
-  expect(stoppedAt).toBeLessThan(800);
+  expect(stoppedAt).toBeLessThanOrEqual(latest);
 });

@@ -9,6 +9,8 @@ import { countWhile } from '../sorted.ts';
 
 /** The whole history is checked whenever it has grown by this factor. */
 const growth = 2;
+/** It is also checked after each of this many first episodes, while that costs little. */
+const firstEpisodes = 5;
 /** With more operations, that would block the controller for seconds. */
 const largestWhole = 200_000;
 
@@ -18,6 +20,7 @@ export function createEarlyCheck({ rules, soFar, now, sleep }: StepControls): ()
   const needWhole = new Set<Checker>();
   const firstUses = new Map<string, Nanos>();
   const checkedAt: Nanos[] = [0, 0];
+  let checks = 0;
   let seen = 0;
   let checkedWhole = 0;
 
@@ -27,7 +30,9 @@ export function createEarlyCheck({ rules, soFar, now, sleep }: StepControls): ()
       if (key !== undefined && !firstUses.has(key)) firstUses.set(key, calledAt);
     }
     seen = whole.operations.length;
-    const isWholeDue = seen >= growth * checkedWhole && seen <= largestWhole;
+    const isEarly = checks <= firstEpisodes;
+    checks++;
+    const isWholeDue = (isEarly || seen >= growth * checkedWhole) && seen <= largestWhole;
     if (isWholeDue) checkedWhole = seen;
     // The episode before the last is included, because the last one reads what that has written.
     const [from = 0, lastFrom = 0] = checkedAt.slice(-2);

@@ -23,6 +23,8 @@ export interface RoundKind {
   play(episode: Episode): Promise<void>;
   /** What it has covered besides its rounds: "12 of 40 crash sites tried". */
   coverage?(): string | undefined;
+  /** One clause for each thing that its rounds have not achieved. A pass is then partial. */
+  gaps?(): string[];
 }
 
 export interface Episode extends StepControls {

@@ -15,7 +15,7 @@ import { createEarlyCheck } from './early-check.ts';
 import { episodeOf, type RoundKind } from './episode.ts';
 import { type Generation, hasEpisodes } from './generation.ts';
 import { burst, clientsAt } from './load.ts';
-import { proofOf, roundCountsOf, roundsText } from './proof.ts';
+import { hookGaps, proofOf, roundCountsOf, roundsText } from './proof.ts';
 import { crashSites } from './rounds/crash-sites.ts';
 import { delayedMessages } from './rounds/delayed-messages.ts';
 import { overlappingOutages } from './rounds/overlapping-outages.ts';
@@ -81,15 +81,17 @@ async function generateEpisodes(controls: StepControls, generation: Generation):
 
   const repetitions = repeated && `episode ${repeated} was played ${counted(position, 'time')}`;
   if (isViolated) {
-    note(untestedNote, 'the run stopped at its first violation');
+    note(untestedNote, 'the run stopped at a violation');
     return [repetitions || [], roundsText(soFar())].flat().join('; ');
   }
   const gaps = repetitions ? [`${repetitions} without a violation, and no other episode`] : unplayed(controls, kinds);
-  for (const gap of [...gaps, ...(auditor?.gaps() ?? [])]) note(untestedNote, gap);
+  const parts = [auditor, ...kinds];
+  gaps.push(...parts.flatMap((part) => part?.gaps?.() ?? []), ...hookGaps(soFar()));
+  for (const gap of gaps) note(untestedNote, gap);
   return [
     proofOf(controls, generation.faults.length > 0),
     ...roundsText(soFar()),
-    ...[auditor, ...kinds].flatMap((part) => part?.coverage?.() ?? []),
+    ...parts.flatMap((part) => part?.coverage?.() ?? []),
   ].join('; ');
 }
 

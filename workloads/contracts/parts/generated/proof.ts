@@ -10,7 +10,7 @@ import {
   type StepControls,
 } from '../../../../harness/core/model/steps.ts';
 import type { Fault, History } from '../../../../harness/core/model/types.ts';
-import { groupBy } from '../../../../harness/core/util/groups.ts';
+import { groupBy, groupsOf } from '../../../../harness/core/util/groups.ts';
 import { isOk } from '../history.ts';
 import { notesOf } from '../limits.ts';
 
@@ -52,6 +52,13 @@ export function proofOf({ soFar, giveUp }: StepControls, expectsFaults: boolean)
   if (hooks.length > 0) parts.push(`hooks: ${tally(hooks)}, of which ${formatCount(completed)} succeeded`);
   if (skipped.length > 0) parts.push(`not possible: ${tally(skipped)}`);
   return parts.join('; ');
+}
+
+/** One clause for each hook that was called, but never succeeded. */
+export function hookGaps(history: History): string[] {
+  return groupsOf(notesOf<HookOutcome>(history, hookOutcomeNote), ({ action }) => action)
+    .filter((outcomes) => outcomes.every(({ type }) => type !== 'ok'))
+    .map(([{ action }]) => `the hook \`${action}\` never succeeded`);
 }
 
 /** "3 kill, 2 pause" */

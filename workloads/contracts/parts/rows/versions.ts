@@ -16,9 +16,13 @@ import type { FunctionRule } from '../definition.ts';
 import { endOf, isOk, successesOf } from '../history.ts';
 
 /** The number under a key, or null if there is none. It may come with its version, such as a revision, on which replicas must agree. */
-export type VersionedValue = number | { readonly value: number; readonly version: number | string } | null | undefined;
+export type VersionedValue =
+  | number
+  | { readonly value: number | null; readonly version: number | string }
+  | null
+  | undefined;
 
-const withVersion = z.object({ value: z.number(), version: z.union([z.number(), z.string()]) });
+const withVersion = z.object({ value: z.number().nullable(), version: z.union([z.number(), z.string()]) });
 
 export const versionedRead: FunctionRule = {
   isRead: true,
@@ -28,6 +32,8 @@ export const versionedRead: FunctionRule = {
   completionOf(result) {
     if (typeof result !== 'object' || result === null) return { type: 'ok', output: result };
     const { value, version } = result as z.output<typeof withVersion>;
+    // A replica may drop the marker of a deleted key, and its version with it.
+    if (value === null) return { type: 'ok', output: null };
     return { type: 'ok', output: value, notes: { version } };
   },
 };

@@ -106,7 +106,12 @@ export function crashSites(controls: StepControls, generation: Generation): Roun
     return `${formatCount(tried)} of ${counted(seen, 'crash site')} tried${late}`;
   }
 
-  return [{ name: 'crashes at file operations', weight: 2, overlaps: true, whyNot, play, coverage }];
+  function gaps(): string[] {
+    const { tried, seen } = search.ledger.coverage();
+    return seen > 0 && tried === 0 ? ['no crash site came while it was waited for (raise --duration)'] : [];
+  }
+
+  return [{ name: 'crashes at file operations', weight: 2, overlaps: true, whyNot, play, coverage, gaps }];
 }
 
 function nemesesOf(controls: StepControls, crashes: Crashes): string[] {
