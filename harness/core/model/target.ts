@@ -114,6 +114,8 @@ export interface Connection {
   readonly stack?: RunningStack;
   /** Sends a request of `httpClient` or an action faster than `fetch` does, and rejects like it. Simulated services only. */
   readonly http?: (request: PlainRequest) => Promise<PlainResponse>;
+  /** Waiting costs no real time, so a client can afford long timeouts. Simulated contracts of libraries only. */
+  readonly skipsIdleTime?: boolean;
 }
 
 /** Performs the workload's operations against the target. */

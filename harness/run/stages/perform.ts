@@ -66,9 +66,14 @@ interface Clients {
 }
 
 function clientsOf({ config, workload, client, header, random, recorder }: PreparedRun): Clients {
-  const { settings, test } = config;
-  const open = (connection: Connection): Client =>
-    runsWith('namedOutages', header) ? namingOutages(client(connection, settings)) : client(connection, settings);
+  const { scenario, settings, test } = config;
+  function open(connection: Connection): Client {
+    const opened = client(
+      skipsIdleTime(scenario, header) ? { ...connection, skipsIdleTime: true } : connection,
+      settings,
+    );
+    return runsWith('namedOutages', header) ? namingOutages(opened) : opened;
+  }
   const sabotage = test?.sabotage;
   const saboteur = sabotage && createSaboteur(sabotage, workload, { random: random.split('sabotage'), recorder });
   return {

@@ -7,6 +7,7 @@ import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
 import { recover } from '../parts/guarded/recovery.ts';
 import { arrivalTimeOf } from '../parts/guarded/scenario.ts';
+import { simulatedWait } from '../parts/guarded/waiting.ts';
 import { requireNeeds } from '../parts/validation.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';
@@ -43,6 +44,7 @@ export const definition: ContractDefinition<Promises> = {
   operations: { call: {}, callAndCancel: { isOptional: true }, callOther: { isOptional: true } },
   timeout: ({ concurrency, maxWait = 0, requestTimeout = 0 }) =>
     2 * arrivalTimeOf(concurrency) + 2 * maxWait + requestTimeout,
+  simulatedWait,
   validate,
   model,
   candidates,

@@ -6,6 +6,7 @@ import { contractOf, type WithOptionalClient } from '../parts/contract.ts';
 import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
 import { recover } from '../parts/guarded/recovery.ts';
+import { simulatedWait } from '../parts/guarded/waiting.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';
 import { candidates, model } from './model.ts';
@@ -15,7 +16,7 @@ import { scenarios } from './scenarios/scripts.ts';
 
 /**
  * An endpoint that stops calling a failing dependency, for which a stub stands in. A call counts as rejected if it does not reach the
- * stub, so a fallback may answer 200. Configure a short `resetTimeout` and `window` for the test.
+ * stub, so a fallback may answer 200. On containers, configure a short `resetTimeout`, `window` and request timeout.
  *
  * Always checked: the circuit stays closed below its threshold, opens at it, stays open for `resetTimeout`, and then admits a call.
  * A served request with the call's `key` is not sent again, unless the service lists `retry`.
@@ -42,6 +43,7 @@ export const definition: ContractDefinition<Promises> = {
   promises,
   operations: { call: {}, callAndCancel: { isOptional: true }, callOther: { isOptional: true } },
   timeout: () => seconds(10),
+  simulatedWait,
   validate,
   model,
   candidates,

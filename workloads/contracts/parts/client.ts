@@ -47,6 +47,7 @@ export function clientsOf(
   functions: ReadonlyMap<string, UserFunction>,
   settings: Settings,
   hookTimeout: Nanos,
+  simulatedWait: Nanos,
 ): (adapt: Plan['adapt']) => ClientFactory {
   const shaped = createShapeCheck();
   const callOver =
@@ -54,7 +55,8 @@ export function clientsOf(
     async (invocation) => {
       const user = functions.get(invocation.action);
       if (user === undefined) return { type: 'fail', error: `the client has no \`${invocation.action}\`` };
-      const timeoutMs = user.isHook ? Math.ceil(hookTimeout / 1e6) : settings.timeoutMs;
+      const extraMs = connection.skipsIdleTime ? simulatedWait / 1e6 : 0;
+      const timeoutMs = user.isHook ? Math.ceil(hookTimeout / 1e6) : settings.timeoutMs + extraMs;
       const limit = user.isHook ? hookTimeout : requestsPerCall * timeoutMs * 1e6;
       const tooLate = new Promise<Completion>((resolve) =>
         connection.after(limit, () => resolve(undecided(user, `no answer within ${formatDuration(limit)}`))),

@@ -61,7 +61,9 @@ export function contractOf<Promises extends Readonly<Record<string, unknown>>>(
       const has = (name: string): boolean => functions.has(name);
       const given = { promises, service, has, hookTimeout, timeout: milliseconds(settings.timeoutMs) };
       definition.validate?.(given);
-      return testsOf(definition, given, clientsOf(functions, settings, hookTimeout));
+      const hasOwnTimeout = (httpOptions.timeoutMs ?? service.http?.timeoutMs) !== undefined;
+      const simulatedWait = hasOwnTimeout ? 0 : (definition.simulatedWait?.(service) ?? 0);
+      return testsOf(definition, given, clientsOf(functions, settings, hookTimeout, simulatedWait));
     },
   };
 }

@@ -19,6 +19,8 @@ export interface ContractDefinition<Promises> {
   readonly module?: ModuleRules<Promises>;
   /** The timeout of each request, unless the user sets one. */
   timeout(promises: Promises): Nanos;
+  /** What the simulator adds to that timeout, for the service's times that were not promised. Default: nothing. */
+  simulatedWait?(service: ContractService): Nanos;
   /** Throws a `mistake` if the promises, the functions and the service do not fit together. */
   validate?(given: Given<Promises>): void;
   /**

@@ -42,6 +42,9 @@ export function durationText(time: Nanos, round: (value: number) => number): str
 
 const name = 'unpromised';
 
+/** The end of a call was not seen, so no promise counts as kept. */
+export const unfinishedNote = 'unfinished-call';
+
 /** Checks the history once more for each of `definition.candidates`, as if it had been promised. It cannot fail a run. */
 export const triesCandidates = <Promises>(
   definition: ContractDefinition<Promises>,
@@ -55,7 +58,10 @@ export const triesCandidates = <Promises>(
     const unpromised = candidates.flatMap((candidate) => tryCandidate(run, candidate) ?? []);
     const measured = verdicts.flatMap((verdict) => verdict.unpromised ?? []);
     const kept = [...measured, ...unpromised].filter(({ isKept }) => isKept);
-    const doubtfulPromises = conflictsAmong(run, groupsOf(kept, ({ promise }) => promise).map(highestRanked));
+    const isUnfinished = history.events.some((event) => event.name === unfinishedNote);
+    const doubtfulPromises = isUnfinished
+      ? Object.keys(definition.promises.shape)
+      : conflictsAmong(run, groupsOf(kept, ({ promise }) => promise).map(highestRanked));
     return { ...abstained(name, 'what was not promised cannot fail'), unpromised, doubtfulPromises };
   },
 });

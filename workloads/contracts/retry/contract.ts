@@ -5,6 +5,7 @@ import { contractOf, type WithOptionalClient } from '../parts/contract.ts';
 import { type ContractDefinition, needsPromise } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
 import { recover } from '../parts/guarded/recovery.ts';
+import { simulatedWait } from '../parts/guarded/waiting.ts';
 import { requireNeeds } from '../parts/validation.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';
@@ -14,7 +15,7 @@ import { independentCalls } from './rules/decisions.ts';
 import { scenarios } from './scenarios/scripts.ts';
 
 /**
- * An endpoint that retries its request to a dependency, for which a stub stands in. Configure short timeouts for the test.
+ * An endpoint that retries its request to a dependency, for which a stub stands in. On containers, configure short timeouts and pauses.
  *
  * Always checked: no call causes more than `attempts` requests, through however many layers, and a retry that is served ends its call
  * with success. If no failure is retried at all, the result is inconclusive. Calls that overlap are told apart only if the service
@@ -37,6 +38,7 @@ export const definition: ContractDefinition<Promises> = {
   operations: { call: {}, callAndCancel: { isOptional: true } },
   timeout: ({ attempts, delays, maxBackoff = delays?.at(-1)?.most ?? 0, maxRetryAfter = 0, deadline }) =>
     seconds(4) + (deadline ?? seconds(6) + (attempts - 1) * maxBackoff + maxRetryAfter),
+  simulatedWait,
   validate(given) {
     stubsOf(given.service, 'dependency', given.promises.dependency);
     requireNeeds('retry', given, {

@@ -32,7 +32,7 @@ import { durationText } from '../parts/unpromised.ts';
 import { type Promises, retriedKinds } from './options.ts';
 import { failedWith, isPrompt, type Retry, retriesOf } from './rules/attempts.ts';
 import { decisionRules } from './rules/decisions.ts';
-import { backedOff, backoffSample, pauseBefore, pauseRules } from './rules/pauses.ts';
+import { askedBeyondBackoff, backedOff, backoffSample, pauseBefore, pauseRules } from './rules/pauses.ts';
 import { requestRules } from './rules/requests.ts';
 
 export const model = (given: Given<Promises>): readonly Checker[] => [
@@ -53,8 +53,8 @@ export function candidates({ promises }: Given<Promises>, history: History): Can
   const hasKeys = retries.some(({ request }) => request.key !== undefined);
   // With `retryAfter`, the deadline also covers the waits.
   const mayHonor = keepsDeadline({ ...promises, retryAfter: 'honored' }).check(history).valid === 'valid';
-  const honoring =
-    mayHonor && retries.some(({ request }) => request.retryAfter?.as === 'date') ? ['seconds', 'honored'] : [];
+  const hasMetDate = askedBeyondBackoff(history, promises).some(({ request }) => request.retryAfter?.as === 'date');
+  const honoring = mayHonor && hasMetDate ? ['seconds', 'honored'] : [];
   return [
     ...['usesAllAttempts', 'sameRequest', 'skipsClientErrors'].map((promise) => ({
       promise,

@@ -13,6 +13,7 @@ import { createNames, keysOf } from '../keys.ts';
 import { isServerError } from '../statuses.ts';
 import { tryOut } from '../try-out.ts';
 import { type Burst, burstsOf, callsOf, type GuardedCall, rateLimited, slackOf, wentThrough } from './calls.ts';
+import { attemptsPerCall, notingUnfinished } from './waiting.ts';
 
 /** For a service to which only some server errors are failures. */
 export const singleStatuses = ['500', '502', '503', '504'] as const;
@@ -65,7 +66,7 @@ export const manyCalls: Need<unknown> = {
 
 /** The answer for each attempt of a call, if the service has retries. */
 export const forEachAttempt = (service: ContractService, answer: JsonObject): JsonObject[] =>
-  Array(promisesOf<{ readonly attempts: number }>(service, 'retry')?.attempts ?? 1).fill(answer);
+  Array(attemptsPerCall(service)).fill(answer);
 
 const arrivals = { requests: 200, within: seconds(3) };
 
@@ -166,7 +167,8 @@ interface Endpoint extends Pick<Caller, 'passesKeys'> {
 }
 
 function callerOf(controls: StepControls, { dependency, breaker, newKey, passesKeys }: Endpoint): Caller {
-  const { send, soFar, now, sleep, within, giveUp } = controls;
+  const { soFar, now, sleep, within, giveUp } = controls;
+  const send = notingUnfinished(controls, dependency);
   const next = (action: string): Invocation => invocation(controls, action, newKey());
   const volley: Caller['volley'] = (length) => Promise.all(Array.from({ length }, () => send(next('call'))));
   const perform = async (invoked: Invocation): Promise<GuardedCall> => {

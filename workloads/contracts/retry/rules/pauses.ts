@@ -199,21 +199,43 @@ const hasJitter = (promises: Promises): Checker =>
 const describeWait = ({ request }: Attempt): string =>
   `HTTP ${request.outcome} asked for a wait of ${formatDuration(askedWait(request) ?? 0)}${request.retryAfter?.as === 'date' ? ' with a date' : ''}`;
 
+/** The shortest pause that honors the `Retry-After` before this retry. It is negative if none was asked for. */
+function leastPause({ request }: Retry, { maxRetryAfter = Number.POSITIVE_INFINITY }: Promises): Nanos {
+  const error = request.retryAfter?.as === 'date' ? clockError : timerError;
+  return Math.min(askedWait(request) ?? 0, maxRetryAfter) - error;
+}
+
+/** The longest pause that was seen without `Retry-After`, by the position of the attempt before it. */
+export function measuredBackoffs(history: History, promises: Promises): ReadonlyMap<number, Nanos> {
+  const samples = [...byPosition(plainRetries(history, promises))];
+  return new Map(samples.map(([position, retries]) => [position, maxOf(retries.map(pauseBefore))]));
+}
+
+/** Only these retries can show that `Retry-After` is honored: the others would have waited long enough without it. */
+export function askedBeyondBackoff(history: History, promises: Promises): Retry[] {
+  const backoffs = measuredBackoffs(history, promises);
+  return retriesOf(history, promises).filter(
+    (one) => leastPause(one, promises) > (backoffs.get(one.position) ?? Number.POSITIVE_INFINITY),
+  );
+}
+
 const waitsAsAsked = (promises: Promises): Checker =>
   breaches({
     name: 'retryAfter',
     anomaly: 'early-retry',
     what: 'retries after `Retry-After`',
     cases(history) {
-      const { retryAfter = 'ignored', maxRetryAfter = Number.POSITIVE_INFINITY } = promises;
+      const { retryAfter = 'ignored' } = promises;
       if (retryAfter === 'ignored') return [];
+      const beyondBackoff = new Set(askedBeyondBackoff(history, promises));
       return retriesOf(history, promises).flatMap((one) => {
-        const wait = Math.min(askedWait(one.request) ?? 0, maxRetryAfter);
         const isDate = one.request.retryAfter?.as === 'date';
-        if (wait === 0 || !one.wasSeen || (isDate && retryAfter === 'seconds')) return [];
+        if (!one.wasSeen || (isDate && retryAfter === 'seconds')) return [];
+        const isEarly = pauseBefore(one) < leastPause(one, promises);
+        if (!isEarly && !beyondBackoff.has(one)) return [];
         return caseOf(
           one,
-          pauseBefore(one) + (isDate ? clockError : timerError) < wait &&
+          isEarly &&
             `Early retry: ${describeWait(one)}, and was retried after ${formatDuration(pauseBefore(one))} (\`retryAfter\`: promised '${retryAfter}').`,
         );
       });

@@ -1,15 +1,26 @@
 import { wasServed } from '../../../../harness/core/measure/stub-traffic.ts';
 import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
+import { untestedNote } from '../../../../harness/core/model/steps.ts';
 import type { JsonObject } from '../../../../harness/core/model/types.ts';
-import { needsOperation, needsPromise } from '../../parts/definition.ts';
+import { type Given, needsOperation, needsPromise } from '../../parts/definition.ts';
 import { nameOf, requestsTo } from '../../parts/dependency.ts';
 import { delayed } from '../../parts/guarded/answers.ts';
-import type { GuardedCall } from '../../parts/guarded/calls.ts';
+import { type GuardedCall, wasAnswered } from '../../parts/guarded/calls.ts';
 import { breakerOf, type Caller, failures, manyCalls, scenario } from '../../parts/guarded/scenario.ts';
+import { describeUnfinished } from '../../parts/guarded/waiting.ts';
+import { drawsSituations } from '../../parts/sequences/rounds.ts';
 import type { Kind, Promises } from '../options.ts';
 import { askedWait, honoredWait, retriesOf } from '../rules/attempts.ts';
 import { independentCalls, successesToEarn } from '../rules/decisions.ts';
-import { backoffSample, jitterSample, jitterSamples, lateTogether, plainRetries } from '../rules/pauses.ts';
+import {
+  askedBeyondBackoff,
+  backoffSample,
+  jitterSample,
+  jitterSamples,
+  lateTogether,
+  measuredBackoffs,
+  plainRetries,
+} from '../rules/pauses.ts';
 
 export const failureOf = (kind: Kind = '5xx'): JsonObject =>
   kind === '429' ? { status: 429, retryAfterAs: 'none' } : failures[kind];
@@ -20,14 +31,20 @@ const eachFailure = scenario<Promises>({
     'One call at a time meets HTTP 503, a closed connection, HTTP 429, HTTP 400 and a dependency that never answers.',
   duration: ({ timeout, service }) => timeout + 5 * (breakerOf(service)?.resetTimeout ?? 0),
   shows: ['attempts', 'deadline', 'maxBackoff', 'givesUpWithin'],
-  async steps({ call, during, recover, sleep, soFar, inAnyOrder, giveUp }, { promises }) {
+  async steps(caller, { promises }) {
+    const { call, during, recover, sleep, soFar, inAnyOrder, giveUp } = caller;
     const { dependency, attempts, idempotent, backoff = 0 } = promises;
     const counts = new Map<string, number>();
     await recover(successesToEarn(promises));
     for (const kind of inAnyOrder(['5xx', 'disconnect', 'HTTP 429', 'HTTP 400', 'timeout'] as const)) {
       // `times` ends a loop that has no limit.
       await during({ ...failures[kind], times: attempts + 100 }, async () => {
-        const { calledAt, returnedAt, requests } = await call();
+        const sent = await call();
+        const { calledAt, returnedAt, requests } = sent;
+        // In real time, the wait is too short to show that the service has no timeout.
+        const mayTimeOutLater = !caller.skipsIdleTime && !wasAnswered(sent) && requests[0]?.endedAt === undefined;
+        if (mayTimeOutLater && drawsSituations(caller))
+          caller.note(untestedNote, describeUnfinished(returnedAt - calledAt));
         // An inner layer may still be retrying.
         if (requests.length > 1 || requests[0]?.endedAt === undefined)
           await sleep(milliseconds(200) + 2 * backoff + Math.min(seconds(2), returnedAt - calledAt));
@@ -70,7 +87,8 @@ const retryAfter = scenario<Promises>({
   about: 'HTTP 429 and 503 ask for a wait, in seconds and with a date, on the first attempt and on a later one.',
   needs: [manyCalls],
   duration: ({ promises }) => seconds(15) + 2 * backoffSample * (promises.backoff ?? 0),
-  async steps(caller, { promises }) {
+  async steps(caller, given) {
+    const { promises } = given;
     const plain = quickFailure(promises);
     const asking = [503, 429].flatMap((status): JsonObject[][] => [
       [{ status, retryAfter: 2 }, plain],
@@ -80,13 +98,36 @@ const retryAfter = scenario<Promises>({
     ]);
     // These show the usual backoff, for comparison.
     await meetInTurn(caller, promises, [[failureOf('429')], ...Array(backoffSample).fill([plain])]);
+    if (drawsSituations(caller)) asking.push(...waitsBeyondBackoff(caller, given));
     await meetInTurn(caller, promises, caller.inAnyOrder(asking));
     const retried = retriesOf(caller.soFar(), promises).filter(({ request }) => askedWait(request) !== undefined);
     if (promises.retryAfter !== undefined && retried.length === 0)
       caller.giveUp('no answer with `Retry-After` was retried');
+    const mustHonor = promises.retryAfter === 'honored' || promises.retryAfter === 'seconds';
+    if (mustHonor && drawsSituations(caller) && askedBeyondBackoff(caller.soFar(), promises).length === 0)
+      caller.note(
+        untestedNote,
+        'no retry followed a `Retry-After` above a measured backoff: test with a shorter backoff',
+      );
     return `${asking.length} calls were to meet \`Retry-After\`, and ${retried.length} retried after it`;
   },
 });
+
+/** A longer backoff may hide whether a wait of one second was honored. */
+const shortBackoff = milliseconds(700);
+
+/** They ask for only a little more than the backoff, because a service may limit the wait. */
+function waitsBeyondBackoff({ soFar, skipsIdleTime }: Caller, { promises, timeout }: Given<Promises>): JsonObject[][] {
+  const backoff = measuredBackoffs(soFar(), promises).get(0);
+  if (backoff === undefined || backoff < shortBackoff) return [];
+  const retryAfter = Math.ceil(backoff / seconds(1)) + 1;
+  const longestCall = promises.deadline ?? (skipsIdleTime ? Number.POSITIVE_INFINITY : timeout);
+  // The service may add its backoff to the wait, and a date is rounded up.
+  if (backoff + seconds(retryAfter + 1) >= longestCall) return [];
+  return [503, 429].flatMap((status) =>
+    ['seconds', 'date'].map((retryAfterAs) => [{ status, retryAfter, retryAfterAs }]),
+  );
+}
 
 const longRetryAfter = scenario<Promises>({
   name: 'long-retry-after',

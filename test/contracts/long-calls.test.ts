@@ -1,0 +1,81 @@
+/** Modules whose calls take as long as in production, with only the required promises. */
+import { join } from 'node:path';
+import { expect, test, vi } from 'vitest';
+import { type Contract, circuitBreaker, defineService, retry, type ServiceInput } from '../../api/index.ts';
+import type { Target } from '../../harness/core/model/target.ts';
+import { writeProject } from '../../harness/worlds/sim/node/testing/project.ts';
+import { proposedIn } from '../../reports/unpromised.ts';
+import { problemsIn, runsOf } from './simulated.ts';
+
+vi.setConfig({ testTimeout: 120_000 });
+
+const dependency = 'dep';
+
+function serviceOf(source: string, contract: Contract, more: Partial<ServiceInput> = {}): Target {
+  const { root, entry } = writeProject({ 'a.mjs': source });
+  const stubs = { dep: { as: 'sink' } } as const;
+  return defineService({ name: 'mine', module: join(root, entry), stubs, implements: contract, ...more });
+}
+
+async function reportOf(service: Target, scenario: string) {
+  const verdicts = (await runsOf(service, scenario)).flatMap(({ run }) => run.verdicts);
+  const proposed = proposedIn([{ scenario, verdicts }]);
+  return { proposed, untested: verdicts.flatMap(({ untested = [] }) => untested).join() };
+}
+
+const retrying = (attempts: number, honors = false): string => `import { setTimeout } from 'node:timers/promises';
+export async function call({ key }) {
+  for (let attempt = 1; ; attempt++) {
+    const answer = await fetch('http://dep/' + key, { signal: AbortSignal.timeout(30000) }).catch(() => {});
+    if (answer?.ok) return;
+    if (attempt === ${attempts}) throw new Error('failed');
+    const header = (${honors} && answer?.headers.get('retry-after')) || 0;
+    await setTimeout(Math.max(20000 * attempt, isNaN(header) ? Date.parse(header) - Date.now() : 1000 * header));
+  }
+}`;
+
+test.each([
+  [4, []],
+  [5, ['each-failure: retry-storm']],
+])('%i attempts with long pauses, of 4 that were promised, give %j', async (attempts, problems) => {
+  const service = serviceOf(retrying(attempts), retry({ dependency, attempts: 4 }));
+  expect(await problemsIn(service, 'each-failure')).toEqual(problems);
+});
+
+test('a call whose end was not seen makes a pass partial, and no promise counts as kept', async () => {
+  const service = serviceOf(retrying(5), retry({ dependency, attempts: 4 }), { http: { timeoutMs: '10s' } });
+  const { proposed, untested } = await reportOf(service, 'each-failure');
+  expect(untested).toContain('a call had not ended after 10 s');
+  expect(proposed.filter(({ isKept }) => isKept)).toEqual([]);
+});
+
+test.each([
+  [true, []],
+  [false, ['retry-after: early-retry']],
+])('a long backoff does not hide whether `Retry-After` is honored (%s)', async (honors, problems) => {
+  const service = serviceOf(retrying(2, honors), retry({ dependency, attempts: 2, retryAfter: 'honored' }));
+  expect(await problemsIn(service, 'retry-after')).toEqual(problems);
+});
+
+test('a `Retry-After` that cannot exceed the backoff is not counted', async () => {
+  const contract = retry({ dependency, attempts: 2, retryAfter: 'honored', maxRetryAfter: '5s' });
+  const { untested } = await reportOf(serviceOf(retrying(2), contract), 'retry-after');
+  expect(untested).toContain('`Retry-After` above');
+});
+
+const breaking = (opensIf: string): string => `let failures = 0, openUntil = 0;
+export async function call({ key, dependency }) {
+  if (Date.now() < openUntil) throw new Error('open');
+  try {
+    await dependency(key, { signal: AbortSignal.timeout(30000) });
+    failures = 0;
+  } catch (error) {
+    failures++;
+    if (${opensIf}) openUntil = Date.now() + 300000;
+    throw error;
+  }
+}`;
+const breaker = circuitBreaker({ dependency, opensOn: ['5xx', 'timeout'], failures: 2, resetTimeout: '5m' });
+
+test('a breaker with a request timeout of 30 s passes', async () =>
+  expect(await problemsIn(serviceOf(breaking('failures >= 2'), breaker), 'outage')).toEqual([]));
