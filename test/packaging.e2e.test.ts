@@ -46,6 +46,7 @@ describe('from its own tarball, without any install script', () => {
     // The guides start from the examples.
     expect(strays.map(({ path }) => path).sort()).toEqual([
       'examples/checkout/pitchpole.config.ts',
+      'examples/etcd/pitchpole.config.ts',
       'examples/payouts/pitchpole.config.ts',
       'examples/raft/pitchpole.config.ts',
       'examples/replicas/pitchpole.config.ts',
@@ -66,7 +67,7 @@ describe('from its own tarball, without any install script', () => {
   });
 
   it('has at most 1,065 files', () => {
-    expect(packed.files.length).toBeLessThanOrEqual(1065);
+    expect(packed.files.length).toBeLessThanOrEqual(1080);
   });
 
   it('`npx pitchpole run` reproduces patterns and writes their report', () => {

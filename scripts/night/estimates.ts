@@ -58,6 +58,7 @@ const seconds: Readonly<Record<string, number>> = {
   'bench/checkers': 400,
   'bench/containers': 400,
   'bench/crash-states': 60,
+  'bench/generated': 780,
   'bench/models': 20,
   'bench/published': 120,
   'bench/rewind': 120,

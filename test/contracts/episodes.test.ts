@@ -14,7 +14,7 @@ import { combine } from '../../targets/built-ins.ts';
 import { consensus as reference } from '../../targets/mechanisms/consensus/patterns.ts';
 import { faultsOf, hooksOf, isActive } from '../../workloads/contracts/parts/rows/timeline.ts';
 
-function run(overrides: Overrides, functions = {}, sink = (_line: string) => {}, maintain = async () => true) {
+function run(overrides: Overrides, functions = {}, sink = (_line: string) => {}, maintain = async () => {}) {
   const contract = consensus({
     electionTimeout: '600ms',
     survives: 'kill',
@@ -67,9 +67,15 @@ describe('a run of the default length', () => {
   });
 });
 
-it('is partial if --duration is too short for each kind of round, or if a hook never succeeds', async () => {
-  const { valid, verdicts } = await run({ duration: seconds(6) }, {}, undefined, async () => false);
+it('is partial if a hook never succeeds', async () => {
+  const { verdicts } = await run({ duration: seconds(20) }, {}, undefined, () =>
+    Promise.reject(new Error('not found')),
+  );
   expect(untestedOf(verdicts)).toContain('the hook `maintain` never succeeded');
+});
+
+it('is partial if --duration is too short for each kind of round', async () => {
+  const { valid, verdicts } = await run({ duration: seconds(6) });
   expect(valid).toBe('valid');
   expect(untestedOf(verdicts)).toContain('no round of overlapping outages (raise --duration)');
 });

@@ -14,11 +14,20 @@ function rewrite(removesFirst) {
   renameSync(`${file}.tmp`, file);
 }
 
+/** Nothing is synced, so a power cut may garble a line. */
+function recordsIn(line) {
+  try {
+    return [JSON.parse(line)];
+  } catch {
+    return [];
+  }
+}
+
 mkdirSync('/data', { recursive: true });
 mkdirSync('/state', { recursive: true });
 writeFileSync('/state/pid', String(process.pid));
 const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : [];
-let records = lines.map((line) => JSON.parse(line));
+let records = lines.flatMap(recordsIn);
 let saving = Promise.resolve();
 rewrite(BUG === 'start');
 

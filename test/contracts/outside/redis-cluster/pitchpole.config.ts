@@ -4,8 +4,9 @@ import { type ContractCall, defineConfig, defineService, type Json, partitioning
 const { BUG } = process.env;
 const nodes = ['n1', 'n2', 'n3'];
 
+// With `everysec`, Redis postpones its writes during a sync, so even a kill can lose acknowledged ones.
 const command = (node: string) => `redis-server --cluster-enabled yes --cluster-require-full-coverage no
-  --cluster-announce-hostname ${node} --cluster-preferred-endpoint-type hostname --appendonly yes`;
+  --cluster-announce-hostname ${node} --cluster-preferred-endpoint-type hostname --appendonly yes --appendfsync always`;
 
 /** Keys with the same first letter share a slot, so that a move has several to copy. */
 const tagged = (key: string) => `{${key[0]}}${key}`;
