@@ -1,10 +1,20 @@
 /** Modules whose calls take as long as in production, with only the required promises. */
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
-import { type Contract, circuitBreaker, defineService, retry, type ServiceInput } from '../../api/index.ts';
+import {
+  bulkhead,
+  type Contract,
+  circuitBreaker,
+  defineService,
+  lock,
+  rateLimit,
+  retry,
+  type ServiceInput,
+} from '../../api/index.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import { writeProject } from '../../harness/worlds/sim/node/testing/project.ts';
 import { proposedIn } from '../../reports/unpromised.ts';
+import { durationText } from '../../workloads/contracts/parts/unpromised.ts';
 import { problemsIn, runsOf } from './simulated.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
@@ -79,3 +89,72 @@ const breaker = circuitBreaker({ dependency, opensOn: ['5xx', 'timeout'], failur
 
 test('a breaker with a request timeout of 30 s passes', async () =>
   expect(await problemsIn(serviceOf(breaking('failures >= 2'), breaker), 'outage')).toEqual([]));
+
+test('a circuit that does not open again is described as that', async () => {
+  const [problem] = await problemsIn(serviceOf(breaking('failures === 2'), breaker), 'outage');
+  expect(problem).toContain('did not open again');
+});
+
+const pooling = (design: string): string => `const design = '${design}', waiters = new Set();
+const timeout = (ms) => new Promise((_, reject) => setTimeout(reject, ms, new Error('timeout')));
+let free = 2;
+function release() {
+  const [next] = waiters;
+  if (waiters.delete(next)) next();
+  else free++;
+}
+async function acquire() {
+  if (free > 0) return free--;
+  let admit;
+  const turn = new Promise((resolve) => waiters.add((admit = resolve)));
+  await Promise.race([turn, timeout(45000)]).finally(() => design === 'keeps-waiter' || waiters.delete(admit));
+}
+export async function call({ key, dependency }) {
+  await acquire();
+  if (design === 'frees-early') return Promise.race([dependency(key), timeout(60000)]).finally(release);
+  return Promise.race([dependency(key).finally(release), timeout(60000)]);
+}`;
+
+test.each([
+  ['frees-early', 'generated', {}, 'over-capacity'],
+  ['keeps-waiter', 'generated', {}, 'leaked-permits'],
+  ['frees-early', 'request-times-out', { requestTimeout: '1m' }, 'over-capacity'],
+  ['keeps-permit', 'request-times-out', { requestTimeout: '1m' }, 'no request was closed'],
+] as const)('the pool %s in %s with %j gives %s', async (design, scenario, promises, problem) => {
+  const service = serviceOf(pooling(design), bulkhead({ dependency, concurrency: 2, ...promises }));
+  expect(await problemsIn(service, scenario)).toEqual([expect.stringContaining(problem)]);
+});
+
+test.each([
+  ['Date.now()', false],
+  ['hold.until', true],
+])('a lease that is renewed from %s would fail `freedWithin`: %s', async (start, wouldFail) => {
+  const source = `const holds = new Map();
+const holdOf = (key) => (holds.get(key)?.until > Date.now() ? holds.get(key) : undefined);
+export const acquire = ({ key, input }) => !holdOf(key) && !!holds.set(key, { ...input, until: Date.now() + 900000 });
+export const release = ({ key, input }) => holdOf(key)?.owner === input.owner && holds.delete(key);
+export function renew({ key, input }) {
+  const hold = holdOf(key);
+  if (hold?.owner !== input.owner) return false;
+  hold.until = ${start} + 900000;
+  return true;
+}`;
+  const { proposed } = await reportOf(serviceOf(source, lock({ lease: '15m', survives: 'nothing' })), 'late-renewal');
+  expect(proposed.some(({ promise, isKept }) => promise === 'freedWithin' && !isKept)).toBe(wouldFail);
+});
+
+test('a promise may be given in days, and a refusal names the units', () => {
+  const limiter = { algorithm: 'fixed-window', limit: 3, scope: 'user' } as const;
+  expect(rateLimit({ ...limiter, per: '1d' }).promises).toEqual(rateLimit({ ...limiter, per: '24h' }).promises);
+  expect(() => rateLimit({ ...limiter, per: '1w' as '1d' })).toThrow(
+    expect.objectContaining({ hint: expect.stringContaining('ms, s, m, h or d') }),
+  );
+});
+
+test.each([
+  [91, '91s'],
+  [359.9, '6m'],
+  [1127, '19m'],
+  [21_600, '6h'],
+  [86_400, '1d'],
+])('%d s are proposed as %s', (time, text) => expect(durationText(time * 1e9, Math.ceil)).toBe(text));

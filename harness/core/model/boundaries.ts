@@ -40,7 +40,8 @@ const multiples = [
 ] as const;
 
 function durationOf(name: string, value: Json): Nanos | undefined {
-  if (typeof value === 'string') return parseDuration(value);
+  // No load lasts for days, and stored runs drew their times without such settings.
+  if (typeof value === 'string') return value.endsWith('d') ? undefined : parseDuration(value);
   if (typeof value !== 'number') return undefined;
   if (name.endsWith('Ms')) return value * 1e6;
   return name.endsWith('Seconds') ? value * 1e9 : undefined;

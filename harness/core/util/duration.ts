@@ -2,8 +2,8 @@
 import type { Nanos } from '../model/types.ts';
 import { HarnessError } from './errors.ts';
 
-/** A duration with a unit: `'500ms'`, `'2s'`, `'1.5m'` or `'1h'`. */
-export type DurationText = `${number}${'ms' | 's' | 'm' | 'h'}`;
+/** A duration with a unit: `'500ms'`, `'2s'`, `'1.5m'`, `'1h'` or `'7d'`. */
+export type DurationText = `${number}${'ms' | 's' | 'm' | 'h' | 'd'}`;
 
 /** Text such as `'2s'`, or a number of nanoseconds such as `seconds(2)`. */
 export type Duration = Nanos | DurationText;
@@ -13,11 +13,11 @@ export type WithDurationText<Options> = {
   [Name in keyof Options]: Name extends `${string}Ms` ? Options[Name] | DurationText : Options[Name];
 };
 
-const nanosPerUnit: Readonly<Record<string, number>> = { ms: 1e6, s: 1e9, m: 60e9, h: 3600e9 };
+const nanosPerUnit: Readonly<Record<string, number>> = { ms: 1e6, s: 1e9, m: 60e9, h: 3600e9, d: 86_400e9 };
 
 /** Returns nanoseconds, or undefined if the text is not a number followed by a unit. */
 export function parseDuration(text: string): Nanos | undefined {
-  const [, amount, unit = ''] = /^(\d*\.?\d+) ?(ms|s|m|h)$/.exec(text) ?? [];
+  const [, amount, unit = ''] = /^(\d*\.?\d+) ?(ms|s|m|h|d)$/.exec(text) ?? [];
   return amount === undefined ? undefined : Math.round(Number(amount) * (nanosPerUnit[unit] as number));
 }
 

@@ -6,7 +6,7 @@ import type { Random } from '../../../harness/core/util/random.ts';
 import type { Given } from '../parts/definition.ts';
 import { requestsTo } from '../parts/dependency.ts';
 import { delayed, describeAnswer, describeCancellation, served } from '../parts/guarded/answers.ts';
-import { callsOf } from '../parts/guarded/calls.ts';
+import { callsOf, type GuardedCall, wasAnswered } from '../parts/guarded/calls.ts';
 import { type Caller, failures, manyCalls, startCalling } from '../parts/guarded/scenario.ts';
 import type { Player, Sequences } from '../parts/sequences/definition.ts';
 import { someOf } from '../parts/sequences/draw.ts';
@@ -67,7 +67,15 @@ function sequences(given: Given<Promises>): Sequences<Move> {
       if (controls.skipsIdleTime) {
         await countPermits();
         await closeCircuit(caller, given);
-        await outlastTimeout(caller, promises);
+        const hanging = await outlastTimeout(caller, promises);
+        // A pool that leaks at a timeout would lose all its permits next, and then answer no call that could prove it.
+        const permits = await countPermits();
+        await closeCircuit(caller, given);
+        // The user may have set a short timeout for the client.
+        const clientWait = hanging.returnedAt - hanging.calledAt;
+        const isCutShort = !wasAnswered(hanging) && clientWait < longestTimeout;
+        if (permits === concurrency)
+          await outlastWaiter(caller, promises, isCutShort ? clientWait / 2 : longestTimeout);
       }
       return {
         lanes: 1,
@@ -92,15 +100,37 @@ const longestTimeout = seconds(125);
 async function outlastTimeout(
   { during, call, pause, within, now, soFar }: Caller,
   { dependency }: Promises,
-): Promise<void> {
+): Promise<GuardedCall> {
   await pause(releaseTime);
   const since = now();
-  await during({ ...failures.timeout, times: 1 }, async () => {
-    await call();
+  return during({ ...failures.timeout, times: 1 }, async () => {
+    const hanging = await call();
     await within(longestTimeout, () =>
       requestsTo(soFar(), dependency, since).every(({ outcome }) => outcome !== undefined),
     );
+    return hanging;
   });
+}
+
+/**
+ * Keeps the pool full until its calls and one waiter have given up. The last call then shows whether a timeout has returned a permit
+ * whose request is still open.
+ */
+async function outlastWaiter(
+  { during, volley, call, pause, sleep }: Caller,
+  { concurrency }: Promises,
+  longest: Nanos,
+): Promise<void> {
+  await pause(releaseTime);
+  const calls = await during(failures.timeout, async () => {
+    const first = volley(concurrency + 1);
+    await Promise.race([first, sleep(longest)]);
+    await pause(releaseTime);
+    const last = call();
+    await pause(releaseTime);
+    return [first, last];
+  });
+  await Promise.all(calls);
 }
 
 function paletteOf(random: Random, time: Nanos, canCancel: boolean): () => Move {

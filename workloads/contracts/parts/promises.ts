@@ -24,7 +24,9 @@ const parsedDuration = z
   .meta({ title: 'DurationText' })
   .transform(parseDuration);
 
-export const duration = parsedDuration.pipe(z.number().positive()).describe("a duration with a unit, such as '2s'");
+export const duration = parsedDuration
+  .pipe(z.number().positive())
+  .describe("a duration with a unit, such as '2s' (ms, s, m, h or d)");
 
 export const durationOrZero = parsedDuration.pipe(z.number().nonnegative());
 

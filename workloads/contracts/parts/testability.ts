@@ -4,7 +4,7 @@ import type { Need, PatternDefinition } from './definition.ts';
 import { functionNameOf } from './definition.ts';
 
 export const describeNeed = ({ text, isForRealTime }: Need<never>): string =>
-  isForRealTime ? `${text} (only on containers)` : text;
+  isForRealTime ? `either the simulator or ${text}` : text;
 
 /** For example: "Yes, with `bulkhead`. `healthy-neighbor` needs the operation `callOther`." */
 export function testabilityOf(mechanism: string, pattern: PatternDefinition<unknown>): string {

@@ -33,8 +33,19 @@ export const withValidProposal = <Promises>(
 export const limitAbove = (value: number, unit: string): Json =>
   unit === 'time' ? durationText(headroom * value, Math.ceil) : Math.ceil(value);
 
+const longUnits = [
+  ['d', seconds(24 * 3600)],
+  ['h', seconds(3600)],
+  ['m', seconds(60)],
+] as const;
+
 /** As in a config, with few digits. */
 export function durationText(time: Nanos, round: (value: number) => number): string {
+  const wholeSeconds = seconds(round(time / seconds(1)));
+  for (const [unit, length] of longUnits) {
+    const isWhole = wholeSeconds > 0 && wholeSeconds % length === 0;
+    if (isWhole || time >= 10 * length) return `${round(time / length)}${unit}`;
+  }
   if (time >= seconds(10)) return `${round(time / seconds(1))}s`;
   const step = time >= milliseconds(500) ? 100 : 10;
   return `${Math.max(step, step * round(time / milliseconds(step)))}ms`;

@@ -1,3 +1,4 @@
+import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { History, Nanos } from '../../../../harness/core/model/types.ts';
 import { type Given, needsOperation, needsPromise } from '../../parts/definition.ts';
@@ -5,6 +6,7 @@ import { requestsTo } from '../../parts/dependency.ts';
 import { delayed, served } from '../../parts/guarded/answers.ts';
 import { requestsOf } from '../../parts/guarded/calls.ts';
 import { breakerOf, type Caller, failures, scenario } from '../../parts/guarded/scenario.ts';
+import { drawsSituations } from '../../parts/sequences/rounds.ts';
 import { largestTimedPool, onlyGuard, timedPool, visibleQueue } from '../model.ts';
 import type { Promises } from '../options.ts';
 import { releaseTime } from '../rules/admission.ts';
@@ -161,19 +163,25 @@ const requestTimesOut = scenario<Promises>({
   duration: ({ timeout }) => timeout,
   shows: ['concurrency'],
   async steps(caller, given) {
-    const { call, during, until, pause, soFar, now } = caller;
-    const { dependency, requestTimeout = 0 } = given.promises;
+    const { call, during, hold, within, pause, soFar, now, giveUp } = caller;
+    const { dependency, concurrency, requestTimeout = 0 } = given.promises;
     await fill(caller, given, () => pause(0));
     await closeCircuit(caller, given);
     await pause(releaseTime);
     const since = now();
     const isAbandoned = (): boolean => requestsTo(soFar(), dependency, since)[0]?.outcome === 'abandoned';
-    await during({ ...failures.timeout, times: 1 }, () =>
-      Promise.all([
-        call(),
-        until(requestTimeout + seconds(2), 'despite `requestTimeout`, no request was closed', isAbandoned),
-      ]),
-    );
+    const longest = requestTimeout + seconds(2);
+    const notClosed = `despite \`requestTimeout\`, no request was closed within ${formatDuration(longest)}`;
+    const wasClosed = await during({ ...failures.timeout, times: 1 }, async () => {
+      const hanging = call();
+      const isClosed = await within(longest, isAbandoned);
+      if (isClosed) await hanging;
+      // The request is still open, so its permit must still be taken.
+      else if (drawsSituations(caller)) await hold(concurrency, concurrency - 1, () => pause(releaseTime));
+      else giveUp(notClosed);
+      return isClosed;
+    });
+    if (!wasClosed) giveUp(notClosed);
     await fill(caller, given, () => pause(milliseconds(100)));
     return 'the pool was filled again after a request had timed out';
   },

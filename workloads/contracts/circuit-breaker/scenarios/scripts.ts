@@ -8,6 +8,7 @@ import { type Need, needsOperation, needsPromise } from '../../parts/definition.
 import { requestsTo } from '../../parts/dependency.ts';
 import { wasAnswered, wasRejected } from '../../parts/guarded/calls.ts';
 import { type Caller, failures, forEachAttempt, scenario, untilHalfOpen } from '../../parts/guarded/scenario.ts';
+import { drawsSituations } from '../../parts/sequences/rounds.ts';
 import type { Promises } from '../options.ts';
 import { fewestFailures, mostFailures } from '../rules/threshold.ts';
 
@@ -66,6 +67,9 @@ const clientErrors = scenario<Promises>({
   },
 });
 
+const notReopened =
+  'the circuit did not open again after its trials had failed. To make that a failure, promise `trials` or `reopensAtOnce`';
+
 const outage = scenario<Promises>({
   name: 'outage',
   about:
@@ -85,7 +89,7 @@ const outage = scenario<Promises>({
         await call();
       }
       await sleep(openedAt + untilHalfOpen(promises) - now());
-      await open(caller, promises, first);
+      await open(caller, promises, first, drawsSituations(caller) ? notReopened : undefined);
     });
     await pause(untilHalfOpen(promises));
     const { held } = await hold(trials + caller.vary(5, 7, 9), 1, () => pause(milliseconds(80)));
@@ -236,11 +240,12 @@ function failBriefly(caller: Caller, promises: Promises): Promise<void> {
   });
 }
 
-/** Calls the failing dependency until a call is rejected, and returns when that was sent. */
+/** Calls the failing dependency until a call is rejected, and returns when that was sent. @param reason what it means if none is */
 export async function open(
   { call, volley, soFar, now, giveUp }: Caller,
   promises: Promises,
   kind: Kind,
+  reason?: string,
 ): Promise<Nanos> {
   const isTimed = promises.window?.time !== undefined;
   const remembered = requestsTo(soFar(), promises.dependency, isTimed ? now() - untilForgotten(promises) : 0);
@@ -254,7 +259,6 @@ export async function open(
     // Slow failures fill a window of time only if they overlap.
     if (isTimed && threshold * (one.returnedAt - one.calledAt) > untilForgotten(promises) / 2) await volley(threshold);
   }
-  return giveUp(
-    `none of ${most} calls that met '${kind}' was rejected: \`resetTimeout\` must outlast the retries of a call${isTimed ? ', and `window` must hold enough such calls' : ''}`,
-  );
+  const advice = `\`resetTimeout\` must outlast the retries of a call${isTimed ? ', and `window` must hold enough such calls' : ''}`;
+  return giveUp(`none of ${most} calls that met '${kind}' was rejected: ${reason ?? advice}`);
 }

@@ -15,6 +15,8 @@ const leastQueues = 8;
 /** The scenario `queue` needs owners who wait this long. */
 const queueTime = seconds(2);
 const leastRefusals = 3;
+/** A service may look for expired leases only now and then. */
+const usualExpiry = { leases: 1.25, delay: seconds(2) };
 
 export function candidates({ promises }: Given<Promises>, history: History): Candidate[] {
   const found: Candidate[] = [
@@ -22,6 +24,10 @@ export function candidates({ promises }: Given<Promises>, history: History): Can
     // The rule proposes its own measurement if that is shorter.
     { promise: 'handsOverWithin', value: '2s', isUsual: true, isPartlyTested: true },
   ];
+  if (promises.lease !== 'none') {
+    const value = durationText(usualExpiry.leases * promises.lease + usualExpiry.delay, Math.ceil);
+    found.push({ promise: 'freedWithin', value, isUsual: true, isPartlyTested: true });
+  }
 
   const holds = holdsOf(history, leaseOf(promises));
   if (holds.every(({ token }) => token !== undefined) && byLock(holds).length < holds.length)
