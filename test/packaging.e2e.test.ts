@@ -66,7 +66,7 @@ describe('from its own tarball, without any install script', () => {
     expect(dead).toEqual([]);
   });
 
-  it('has at most 1,065 files', () => {
+  it('has at most 1,080 files', () => {
     expect(packed.files.length).toBeLessThanOrEqual(1080);
   });
 
