@@ -1,5 +1,7 @@
 /** An episode plays rounds of one kind, with its own choice of faults and hooks. */
+
 import { roundNote } from '../../../../harness/core/measure/episodes.ts';
+import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
 import type { Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import type { Random } from '../../../../harness/core/util/random.ts';
@@ -37,8 +39,8 @@ export interface Episode extends StepControls {
   withLoad(work: (stopLoad: () => void) => Promise<void>, onAnswer?: (operation: Operation) => void): Promise<void>;
   /** Counts a round, and says in one sentence what it does. */
   announce(sentence: string): void;
-  /** The node that was last seen to lead. */
-  leader(): NodeId | undefined;
+  /** The one of these that leads. It waits briefly, because a new leader may acknowledge a write before it is seen to lead. */
+  leaderAmong(nodes: readonly NodeId[]): Promise<NodeId | undefined>;
   /** `n1`, or `the leader n1`. */
   nameOf(node: NodeId): string;
 }
@@ -52,6 +54,8 @@ export interface EpisodePlan {
   /** See `Episode.mayOverrun`. */
   readonly longest: Nanos;
 }
+
+const leaderWait = milliseconds(200);
 
 export function episodeOf(controls: StepControls, generation: Generation, plan: EpisodePlan): Episode {
   const { now, soFar, note } = controls;
@@ -77,7 +81,7 @@ export function episodeOf(controls: StepControls, generation: Generation, plan: 
       return alongside(controls, [...clientsAt(controls, { ...generation, operate }, generation.rate), ...hooks], work);
     },
     announce: (sentence) => note(roundNote, sentence.replace(/^the /, 'The ')),
-    leader,
+    leaderAmong: (nodes) => controls.within(leaderWait, () => nodes.find((node) => node === leader())),
     nameOf: (node) => (node === leader() ? `the leader ${node}` : node),
   };
 }

@@ -23,7 +23,7 @@ import { SiteLedger, type Situation } from './site-ledger.ts';
 
 const shares = {
   /** Only the leader acknowledges writes, so it gets more than its turn. */
-  leader: 0.3,
+  leader: 0.5,
   /** Another thread may soon save what was acknowledged during the hold. */
   untilAcknowledged: 0.5,
   /** A start has many sites, which must wait until the others have been tried. */
@@ -129,7 +129,7 @@ async function playRound(search: Search, episode: Episode): Promise<void> {
   const { generation, crashes } = search;
   const { cluster, faultRandom: random } = episode;
   const targets = targetsOf(search);
-  const leader = targets.find((node) => node === episode.leader());
+  const leader = await episode.leaderAmong(targets);
   const target = leader !== undefined && random.chance(shares.leader) ? leader : random.pick(targets);
   assert(cluster.watchSites !== undefined, 'this world has no crash sites');
   const watch = await cluster.watchSites(target === 'all' ? cluster.nodes : [target]);

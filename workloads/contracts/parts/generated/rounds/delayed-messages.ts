@@ -48,7 +48,7 @@ async function playRound(episode: Episode, replicas: Replicas, reactsWithin: Nan
   const nodes = replicas.nodes();
   await awaitMajority(replicas, nodes);
   await sleep(random.unit() * times.betweenRounds * reactsWithin);
-  const leader = nodes.find((node) => node === episode.leader());
+  const leader = await episode.leaderAmong(nodes);
   const target = leader !== undefined && random.chance(shares.leader) ? leader : random.pick(nodes);
   const isPaused = random.chance(shares.paused);
   episode.announce(

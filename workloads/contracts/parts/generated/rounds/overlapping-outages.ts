@@ -13,8 +13,8 @@ import { awaitMajority, type Replicas } from '../generation.ts';
 const shares = {
   /** A restart clears what is wrong in memory. */
   episodesWithCrashes: 0.5,
-  together: 0.35,
-  leaderLeaves: 0.6,
+  together: 0.3,
+  leaderLeaves: 0.85,
   hooksAtLeader: 0.5,
   awaitsWrite: 0.8,
 };
@@ -45,7 +45,7 @@ interface Outages {
 
 export const overlappingOutages = (controls: StepControls, replicas: Replicas, reactsWithin: Nanos): RoundKind => ({
   name: 'overlapping outages',
-  weight: 2,
+  weight: 3,
   overlaps: true,
   whyNot: () => controls.cluster.cannot.get('cut'),
   play: (episode) =>
@@ -80,7 +80,7 @@ async function leaveNext(outages: Outages): Promise<void> {
   const { episode, replicas, reactsWithin, nemeses, away } = outages;
   const { faultRandom: random, sleep } = episode;
   const present = presentOf(outages);
-  const leader = present.find((node) => node === episode.leader());
+  const leader = await episode.leaderAmong(present);
   const node = leader !== undefined && random.chance(shares.leaderLeaves) ? leader : random.pick(present);
   const nemesis = random.pick(nemeses);
   const stepsDown = node === leader && nemesis === 'partition';
@@ -109,8 +109,8 @@ async function leaveTogether(outages: Outages): Promise<void> {
   const { faultRandom: random, sleep, tryInject } = episode;
   await bringBack(outages, 0);
   await awaitMajority(replicas, nodes);
-  await sleep(random.unit() * reactsWithin);
-  const leader = nodes.find((node) => node === episode.leader());
+  await sleep((random.unit() * reactsWithin) / 2);
+  const leader = await episode.leaderAmong(nodes);
   const leavers = random
     .shuffle(nodes.filter((node) => node !== leader))
     .slice(0, Math.floor(nodes.length / 2) + 1)
