@@ -21,7 +21,7 @@ outside(
   },
 );
 
-outside('etcd', () => {}, { unchanged: {} });
+outside('etcd', () => {}, { unchanged: { known: ['stale-read'] } });
 
 outside(
   'pysyncobj',
@@ -30,7 +30,7 @@ outside(
     sh(folder, 'for v in 0.3.14 0.3.17; do python3 -m pip install --target $v pysyncobj==$v; cp kv.py $v; done');
   },
   {
-    '0.3.17': {},
+    '0.3.17': { known: ['unavailable', 'no-recovery'] },
     '0.3.17, promised to survive a power loss': { variables: { POWER: '1' }, fails: 'kv/unsynced-log' },
     '0.3.14': { variables: { VERSION: '0.3.14' }, fails: 'kv/split-brain' },
   },

@@ -13,6 +13,8 @@ export interface Case {
   readonly variables?: Readonly<Record<string, string>>;
   /** The pattern that must fail with one of its symptoms. Only it is run. Default: all are run, and must pass. */
   readonly fails?: string;
+  /** The anomalies of a bug in the track record, which `generated` finds in some runs. */
+  readonly known?: readonly string[];
 }
 
 /**
@@ -41,7 +43,7 @@ export function sh(folder: string, command: string): void {
   execFileSync('sh', ['-ec', command], { cwd: folder, stdio: 'pipe' });
 }
 
-async function check(cwd: string, { variables, fails }: Case, seed: number): Promise<void> {
+async function check(cwd: string, { variables, fails, known = [] }: Case, seed: number): Promise<void> {
   const results = join(cwd, `results-${crypto.randomUUID()}`);
   const flags = [fails ?? [], '--seed', `${seed}`, '--reporter', 'list', '--results', results].flat();
   const env = { ...process.env, ...variables, NO_COLOR: '1' };
@@ -51,7 +53,12 @@ async function check(cwd: string, { variables, fails }: Case, seed: number): Pro
   console.log(`${output.replace(/^ ….*\n/gm, '')}load average: ${loadavg()[0]?.toFixed(1)}`);
   expect(existsSync(join(results, 'result.json')), output).toBe(true);
   const { findings }: SuiteResult = JSON.parse(readFileSync(join(results, 'result.json'), 'utf8'));
-  const outcomes = new Set(findings.map(({ outcome }) => outcome).filter((outcome) => outcome !== 'SKIPPED'));
+  const isKnown = ({ pattern, outcome, flaws }: SuiteResult['findings'][number]): boolean =>
+    pattern.id.endsWith('/generated') &&
+    outcome === 'FAIL' &&
+    flaws.every(({ fixed }) => fixed?.anomalies.every((anomaly) => known.includes(anomaly)));
+  const others = findings.filter((finding) => known.length === 0 || !isKnown(finding));
+  const outcomes = new Set(others.map(({ outcome }) => outcome).filter((outcome) => outcome !== 'SKIPPED'));
   expect([...outcomes]).toEqual([fails === undefined ? 'PASS' : 'FAIL']);
   const hasSymptom = findings.some(({ pattern, flaws }) =>
     flaws.some(({ fixed }) => fixed?.anomalies.some((anomaly) => pattern.contract?.symptoms.includes(anomaly))),
