@@ -80,7 +80,7 @@ it('the entry of `Service` has every field that `defineService` accepts', () => 
 });
 
 const standardTypes =
-  /^(Exclude|NonNullable|Omit|Parameters|Partial|Pick|Readonly(Map|Set)?|Record|Required|RequestInit|TemplateStringsArray)$/;
+  /^(PromiseLike|Exclude|NonNullable|Omit|Parameters|Partial|Pick|Readonly(Map|Set)?|Record|Required|RequestInit|TemplateStringsArray)$/;
 
 it.each(['api', 'checkers', 'workloads'])('each entry of %s.md defines or links the types that it names', (page) => {
   // The introduction of the checkers links to these.
@@ -91,7 +91,7 @@ it.each(['api', 'checkers', 'workloads'])('each entry of %s.md defines or links 
       .join('\n')
       .replace(/\/\*.*?\*\/|\/\/[^\n]*|'[^'\n]*'/gs, '');
     const typeParameters =
-      code.match(/^(?:[a-z ]+ | {2})\w*<.*?>(?=\(| =| \{|\s+extends)|\[\w+ in |infer \w+/gm)?.join() ?? '';
+      code.match(/^(?:[a-z ]+ | {2})\w*<.*?>(?=\(| =| \{|\s+extends)|\[\w+ in |infer \w+|\(<\w+/gm)?.join() ?? '';
     const isExplained = (name: string): boolean =>
       new RegExp(`^(interface|type|class) ${name}\\b|\\[\`${name}\`\\]\\(`, 'm').test(text) ||
       new RegExp(`([<[]|, |const |infer )${name}\\b`).test(typeParameters);

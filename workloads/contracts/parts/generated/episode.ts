@@ -65,6 +65,7 @@ export function episodeOf(controls: StepControls, generation: Generation, plan: 
     { ...controls, vary: (...values) => setUpRandom.pick(values) },
     generation.hooks.filter(() => turnsOn(setUpRandom)),
   );
+  const hasLeaders = soFar().observations.some(({ leads }) => leads !== undefined);
   const leader = (): NodeId | undefined => leaderAt(soFar(), now());
   return {
     ...controls,
@@ -81,7 +82,7 @@ export function episodeOf(controls: StepControls, generation: Generation, plan: 
       return alongside(controls, [...clientsAt(controls, { ...generation, operate }, generation.rate), ...hooks], work);
     },
     announce: (sentence) => note(roundNote, sentence.replace(/^the /, 'The ')),
-    leaderAmong: (nodes) => controls.within(leaderWait, () => nodes.find((node) => node === leader())),
+    leaderAmong: (nodes) => controls.within(hasLeaders ? leaderWait : 0, () => nodes.find((node) => node === leader())),
     nameOf: (node) => (node === leader() ? `the leader ${node}` : node),
   };
 }
