@@ -14,6 +14,7 @@ import { latestEnd, never, timeOf } from '../../parts/intervals.ts';
 import type { Measurement } from '../../parts/limits.ts';
 import { limit, transitMargin } from '../../parts/limits.ts';
 import { firstAfter, lastWhile, runningMax } from '../../parts/sorted.ts';
+import { isServerError } from '../../parts/statuses.ts';
 import type { Promises } from '../options.ts';
 import { firstAtEachNode, hasValue, valueRead } from './reads.ts';
 import type { Timeline } from './timeline.ts';
@@ -79,8 +80,6 @@ function servedBy({ requests }: Timeline): (read: Operation) => Nanos {
   };
 }
 
-const hasServerError = ({ outcome }: StubExchange): boolean => typeof outcome === 'number' && outcome >= 500;
-
 /** How long before each read the cache can last have been filled. This needs no values. */
 function ages({ key, reads, writes, requests }: Timeline, askedBy: (read: Operation) => Nanos): Measurement[] {
   const lastAnswer = runningMax(requests, ({ endedAt = never }) => endedAt);
@@ -92,7 +91,7 @@ function ages({ key, reads, writes, requests }: Timeline, askedBy: (read: Operat
     // No value for a written key is a fallback, which has no age.
     const isServed = isOk(read) && (hasValue(read) || writes.length === 0);
     const isLimited = isRateLimited(read.completion);
-    if (last === undefined || isLimited || (!isServed && !hasServerError(last))) return [];
+    if (last === undefined || isLimited || (!isServed && !isServerError(last.outcome))) return [];
     const from = Math.max(
       lastAnswer(isEarlier),
       lastWrite((write) => !precedes(read, write)),
