@@ -10,7 +10,7 @@ if (process.argv[2]) {
   await mutex.release();
   process.exit(0);
 }
-execFileSync(process.execPath, [process.argv[1], key]); // this process stands still while another takes and releases the lock
+execFileSync(process.execPath, [process.argv[1], key]); // this process is blocked while another takes and releases the lock
 await sleep(3000);
 verdict(
   mutex.isAcquired,

@@ -10,7 +10,7 @@ import org.apache.zookeeper.server.quorum.*;
 /** Unchanged ZooKeeper, with an HTTP gateway to its own client port. The arguments are this node and all nodes. */
 public class Server extends QuorumPeerMain {
   static final String DATA = "/data", LOCAL = "127.0.0.1";
-  /** Each delete changes this znode, because the version of a key starts again at 0 when it is created anew. */
+  /** Each delete changes this znode, because the version of a key starts again at 0 when it is recreated. */
   static final String DELETIONS = "/deletions";
   ZooKeeper client;
   Object clientOf;
