@@ -6,6 +6,7 @@
  * the verdict unknown.
  */
 
+import { counted } from '../../harness/core/measure/format.ts';
 import type { History, Json, NodeId, Operation } from '../../harness/core/model/types.ts';
 import { type Anomaly, type Checker, invalid, unknown, type Verdict, valid } from '../../harness/core/model/verdict.ts';
 import { withLossCount } from '../lib/losses.ts';
@@ -35,10 +36,11 @@ function check(history: History): Verdict {
     else if (nodesByResult(reads).size > 1) unsettled++;
     else anomalies.push(...lostWrite(group, reads, from));
   }
-  const text = `${checked} keys compared across nodes in the final reads, ${anomalies.length} wrong`;
+  const text = `${counted(checked, 'key')} compared across nodes in the final reads, ${anomalies.length} wrong`;
   const loss = { anomaly: 'lost-write', of: checked, noun: 'key' };
   if (anomalies.length > 0) return invalid(name, withLossCount(anomalies, loss), `${text}. ${anomalies[0]?.because}`);
-  if (checked === 0 || unread > 0) return unknown(name, `${text}; ${unread} keys were read from fewer than two nodes`);
+  if (checked === 0 || unread > 0)
+    return unknown(name, `${text}; fewer than two nodes answered for ${counted(unread, 'key')}`);
   if (unsettled > 0) return unknown(name, `${text}; ${unsettled} were still being written`);
   return valid(name, text);
 }
