@@ -36,17 +36,24 @@ interface Context {
   readonly overrides: Overrides;
   readonly registry: Registry;
   readonly progress: ProgressListener | undefined;
+  /** Stops a task on the main thread. A worker is terminated instead. */
+  readonly signal: AbortSignal | undefined;
 }
 
 /** An error in a run is returned as a `CrashResult`. Rejects if the registry does not have the task's test. */
-export async function perform(task: Task, registry: Registry, progress?: ProgressListener): Promise<TaskResult> {
+export async function perform(
+  task: Task,
+  registry: Registry,
+  progress?: ProgressListener,
+  signal?: AbortSignal,
+): Promise<TaskResult> {
   const found = findTest(registry, task);
   if (found === undefined) {
     throw new Error(`the registry has no test ${task.test} of ${task.pattern} of ${task.target}`);
   }
   const { overrides } = task;
   const named = { ...found, test: testUnder(overrides, found.test) };
-  const context: Context = { named, overrides, registry, progress };
+  const context: Context = { named, overrides, registry, progress, signal };
   switch (task.kind) {
     case 'search':
       return search(context, task);
@@ -180,6 +187,7 @@ async function shrinkFailure(context: Context, task: TaskOf<'shrink'>): Promise<
     until,
     maxOperations: maxOperations && Math.max(maxOperations, minRepeats * operations),
     progress,
+    signal: context.signal,
   });
   const shrunk = await shrink({ ...setup, history, verdicts, anomaly, maxRuns, ...optional });
   if (shrunk === undefined) return { kind: 'shrink', lines: [] };
@@ -235,7 +243,7 @@ const crashOf = ({ seed, schedule }: Planned, message: string): CrashResult => (
 });
 
 async function runTest(
-  { named, overrides, registry, progress }: Context,
+  { named, overrides, registry, progress, signal }: Context,
   plan: Planned,
   hooks: Pick<RunConfig, 'sink' | 'logs' | 'messages' | 'createWorld' | 'marked'> = {},
 ): Promise<FullRunResult | CrashResult> {
@@ -247,9 +255,10 @@ async function runTest(
       registries: registry,
       heartbeat: (text) => progress?.(`seed ${seedText(seed)}: ${text}`),
       stopEarly: overrides.stopEarly ?? false,
-      ...defined({ schedule }),
+      ...defined({ schedule, signal }),
       ...hooks,
     });
+    signal?.throwIfAborted();
     return schedule === undefined ? run : { ...run, schedule };
   } catch (error) {
     const crash = crashOf(plan, messageWithHint(error));

@@ -157,13 +157,18 @@ function startWorker(workerData: WorkerData): Worker {
 }
 
 function createInline(registry: Registry): Pool {
-  let closed = false;
+  const closing = new AbortController();
   return {
     width: 1,
-    run: (task, progress) =>
-      closed ? Promise.reject(new Error('the pool is closed')) : perform(task, registry, progress),
+    async run(task, progress) {
+      closing.signal.throwIfAborted();
+      const result = await perform(task, registry, progress, closing.signal);
+      // What was cut short is no result, as if its worker had been stopped.
+      closing.signal.throwIfAborted();
+      return result;
+    },
     async close() {
-      closed = true;
+      closing.abort(new Error('the pool is closed'));
     },
   };
 }
