@@ -24,6 +24,8 @@ export function createDirectory() {
   let cached = new Map<string, File>();
   const durable = new Map<string, File>();
   let pending: Change[] = [];
+  /** The files that have ever had a second name. */
+  const linked = new WeakSet<FileContent>();
   /** The journal position of `pending[0]`. */
   let origin = 0;
 
@@ -59,6 +61,15 @@ export function createDirectory() {
         change({ kind: 'create', name, file });
       }
       return file;
+    },
+    link(from: string, name: string): void {
+      const file = get(from);
+      linked.add(file.content);
+      change({ kind: 'create', name, file });
+    },
+    linksTo(content: FileContent): string[] | undefined {
+      if (!linked.has(content)) return undefined;
+      return [...cached.keys()].filter((name) => get(name).content === content);
     },
     rename(from: string, to: string): void {
       get(from);

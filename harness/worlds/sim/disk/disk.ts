@@ -32,6 +32,10 @@ export interface SimDisk extends Disk {
   syncNow(file?: string): Error | undefined;
   /** The file's contents, which keep their identity across renames and restarts. Writing to them bypasses faults. */
   find(file: string): FileContent | undefined;
+  /** Gives a file a further name: a hard link. */
+  link(from: string, to: string): void;
+  /** All names of a file, or undefined if it has never had a hard link. */
+  linksTo(content: FileContent): readonly string[] | undefined;
   /** Discards unsynced data at random and reports what happened to it. */
   powerCut(): PowerLoss;
   /** The fault stays active until it is removed. */
@@ -109,6 +113,12 @@ export function createDisk(scheduler: Scheduler, random: Random, options: DiskOp
       check('growth', 'rename', from);
       directory.rename(from, to);
     },
+    link(from, to) {
+      check('changes', 'link', to);
+      check('growth', 'link', to);
+      directory.link(from, to);
+    },
+    linksTo: directory.linksTo,
     remove(name) {
       check('changes', 'remove', name);
       directory.remove(name);

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { constants, Stats, statSync } from 'node:fs';
 import type { FileContent } from '../../disk/file-content.ts';
-import type { Entry } from './tree.ts';
+import type { Entry, Tree } from './tree.ts';
 
 export interface Attributes {
   readonly ino: number;
@@ -48,14 +48,14 @@ export function attributesOf(entry: Entry, name: string): Attributes {
   return initial;
 }
 
-export function statsOf(entry: Entry, name: string, isBigInt = false): Stats {
-  const { ino, mode, uid, gid, ...times } = attributesOf(entry, name);
+export function statsOf(tree: Tree, entry: Entry, path: string, isBigInt = false): Stats {
+  const { ino, mode, uid, gid, ...times } = attributesOf(entry, tree.nameOf(path));
   const isFolder = entry.kind === 'directory';
   const size = isFolder ? 4096 : (entry.stored?.length() ?? entry.original?.size ?? 0);
   const numbers = {
     dev: 1,
     mode: typeBits[entry.kind] | mode,
-    nlink: isFolder ? 2 : 1,
+    nlink: tree.linkCountOf(entry),
     uid,
     gid,
     rdev: 0,

@@ -67,9 +67,12 @@ export class FileSystem {
   }
 
   remove(path: string, kind: 'file' | 'directory'): void {
+    const stored = this.owner.machine.disk.find(this.tree.nameOf(path));
+    const hasOtherNames = stored !== undefined && this.tree.linkCountOf({ kind, stored }) > 1;
     this.#perform({ call: 'remove', operation: 'remove', file: this.tree.nameOf(path) }, () =>
       this.tree.remove(path, kind),
     );
+    if (hasOtherNames) this.change({ kind, stored }, {});
     this.#touchFolderOf(path);
   }
 
@@ -85,6 +88,13 @@ export class FileSystem {
 
   change(entry: Entry, changes: Partial<Attributes>): void {
     Object.assign(attributesOf(entry, ''), { ctimeMs: globalThis.Date.now() }, changes);
+  }
+
+  link(from: string, to: string): void {
+    if (this.tree.get(from).kind === 'file' && !this.tree.image.isReadOnly(from)) this.copyUp(from);
+    this.#perform({ call: 'create', file: this.tree.nameOf(to) }, () => this.tree.link(from, to));
+    this.change(this.tree.get(to), {});
+    this.#touchFolderOf(to);
   }
 
   rename(from: string, to: string): void {
@@ -158,10 +168,12 @@ export class FileSystem {
     this.change(file.entry, { mtimeMs: globalThis.Date.now() });
   }
 
-  /** The name of an open file on the disk, unless it has been deleted or is only in the image. */
+  /** The name of an open file on the disk, unless it has none left or is only in the image. */
   storedName({ path, entry }: OpenFile): string | undefined {
     const name = this.tree.nameOf(path);
-    return entry.stored !== undefined && this.owner.machine.disk.find(name) === entry.stored ? name : undefined;
+    const { disk } = this.owner.machine;
+    if (entry.stored === undefined) return undefined;
+    return disk.find(name) === entry.stored ? name : disk.linksTo(entry.stored)?.[0];
   }
 
   #perform(call: FileCall, change: () => void): void {

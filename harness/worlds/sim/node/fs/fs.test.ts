@@ -49,6 +49,14 @@ describe('a crash', () => {
     expect(await statesAfter('powerCut', save)).toEqual(['latest']);
   });
 
+  it('loses nothing that was synced through a file whose first name is gone', async () => {
+    const save = `
+      fs.rmSync('first', { force: true }); fs.rmSync('tmp', { force: true });
+      const file = await open('first', 'w'); await fs.promises.link('first', 'tmp'); fs.unlinkSync('first');
+      await file.write(text); await file.sync(); await rename('tmp', 'state'); fs.fsyncSync(fs.openSync('.'))`;
+    expect(await statesAfter('powerCut', save)).toEqual(['latest']);
+  });
+
   it('loses nothing after the synchronous forms', async () => {
     const save = `
       fs.writeFileSync('tmp', text, { flush: true }); await rename('tmp', 'state'); fs.fsyncSync(fs.openSync('.'))`;
@@ -137,6 +145,6 @@ describe('the real disk', () => {
   });
 });
 
-it.each(['symlinkSync', 'watch', 'promises.link'])('refuses fs.%s', async (name) => {
+it.each(['symlinkSync', 'watch', 'promises.symlink'])('refuses fs.%s', async (name) => {
   await expect(outputOf(script(`require('fs').${name}('a', 'b')`))).rejects.toThrow(`app used fs.${name},`);
 });

@@ -70,13 +70,13 @@ export function pathOperations(files: FileSystem) {
     files.atPath(syscall, given, (path) => {
       const followsLinks = syscall === 'stat';
       const entry = options?.throwIfNoEntry === false ? tree.find(path, followsLinks) : tree.get(path, followsLinks);
-      return entry && statsOf(entry, tree.nameOf(path), options?.bigint);
+      return entry && statsOf(tree, entry, path, options?.bigint);
     });
   return {
     stat: stat('stat'),
     lstat: stat('lstat'),
     fstat: (fd: number, options?: Options) =>
-      files.atFile('fstat', fd, ({ entry, path }) => statsOf(entry, tree.nameOf(path), options?.bigint)),
+      files.atFile('fstat', fd, ({ entry, path }) => statsOf(tree, entry, path, options?.bigint)),
     /** Processes run as root, which can read and write everything. */
     access: (given: unknown, mode = constants.F_OK) =>
       files.atPath('access', given, (path) => {
@@ -111,6 +111,10 @@ export function pathOperations(files: FileSystem) {
         ? remove(files, pathText(given), options)
         : files.atPath('rmdir', given, (path) => files.remove(path, 'directory')),
     rm: (given: unknown, options?: Options) => remove(files, pathText(given), options ?? {}),
+    link(source: unknown, target: unknown) {
+      const [from, to] = [pathText(source), pathText(target)];
+      systemCall('link', [from, to], () => files.link(files.resolve(from), files.resolve(to)));
+    },
     rename(source: unknown, target: unknown) {
       const [from, to] = [pathText(source), pathText(target)];
       systemCall('rename', [from, to], () => files.rename(files.resolve(from), files.resolve(to)));

@@ -114,6 +114,23 @@ export class Tree {
     if (entry.stored !== undefined) this.#disk.remove(this.#storedName(path, kind));
   }
 
+  link(from: string, to: string): void {
+    const { kind } = this.get(from);
+    if (this.find(to, false) !== undefined) fail('EEXIST');
+    this.#checkParent(to);
+    if (this.image.mountPointOf(from) !== this.image.mountPointOf(dirname(to))) fail('EXDEV');
+    if (kind !== 'file') fail('EPERM');
+    this.copyUp(from);
+    this.#beforeChange(to);
+    this.#disk.link(this.nameOf(from), this.nameOf(to));
+  }
+
+  linkCountOf({ kind, stored }: Entry): number {
+    if (kind === 'directory') return 2;
+    const names = stored && this.#disk.linksTo(stored);
+    return names === undefined ? 1 : names.length;
+  }
+
   rename(from: string, to: string): void {
     const isFolder = this.get(from).kind === 'directory';
     this.#checkParent(to);
@@ -122,6 +139,8 @@ export class Tree {
     if ([from, to].some((path) => this.image.mountPointOf(path) === path)) fail('EBUSY');
     if (isWithin(to, from)) fail('EINVAL');
     const target = this.find(to, false);
+    // Two links to one file both stay, as in rename(2).
+    if (target?.stored !== undefined && target.stored === this.get(from).stored) return;
     if (target !== undefined && (target.kind === 'directory') !== isFolder) fail(isFolder ? 'ENOTDIR' : 'EISDIR');
     if (isFolder && target !== undefined && this.list(to).length > 0) fail('ENOTEMPTY');
     this.#move(from, to);

@@ -66,6 +66,10 @@ run({
       () => fs.rmdirSync('fixture'),
       () => fs.rmdirSync('a'),
       () => fs.unlinkSync('fixture'),
+      () => fs.linkSync('missing', 'c'),
+      () => fs.linkSync('a', 'b'),
+      () => fs.linkSync('a', 'x/y'),
+      () => fs.linkSync('fixture', 'c'),
       () => fs.renameSync('missing', 'c'),
       () => fs.renameSync('a', 'fixture'),
       () => fs.renameSync('fixture', 'fixture/nested/inner'),
@@ -96,6 +100,15 @@ run({
     fs.writeSync(moved, 'new');
     fs.writeSync(replaced, 'O', 0);
     return [read(replaced), read('old')];
+  },
+  'hard links': () => {
+    fs.writeFileSync('one', 'a');
+    fs.linkSync('one', 'two');
+    fs.appendFileSync('two', 'b');
+    fs.renameSync('one', 'two');
+    const linked = [read('one'), fs.statSync('one').nlink, fs.statSync('one').ino === fs.statSync('two').ino];
+    fs.unlinkSync('one');
+    return [linked, read('two'), fs.statSync('two').nlink];
   },
   attributes: () => {
     fs.writeFileSync('secret', 'abc', { mode: 0o600 });
