@@ -3,7 +3,7 @@
  * affected release fails with its symptom in a scenario in which the fixed one does not. Any failure of a fixed release is a false
  * alarm, unless a script confirms it. `--proof` runs those scripts, without pitchpole. A case named `current-*` or `control-*` has only
  * one release. It needs npm, pip, go, cargo, mvn and a JDK, and some proofs need a Redis at `REDIS_URL`. Those in shell need root,
- * strace and mkfs.xfs.
+ * strace and mkfs.xfs. A run with an error or without a result is a miss, and makes the exit code 1.
  *
  * `--world sim` runs the Node.js libraries in the simulator. `--settings-only` makes only the required promises and those that
  * state a library's settings. A promise under "would fail" then counts too, if it has the symptom and the fixed release lacks it.
@@ -53,6 +53,8 @@ if (unknown !== undefined) {
 }
 const cases = all.filter(({ name }) => positionals.length === 0 || positionals.includes(name));
 let inconclusive = 0;
+/** The runs that gave no result, or had an error. */
+const broken: string[] = [];
 
 if (values.proof) {
   for (const one of cases) prove(one);
@@ -67,7 +69,8 @@ if (values.proof) {
   console.log(`${inconclusive} scenarios of fixed releases were inconclusive.`);
   if (values.release !== undefined)
     console.log(`Only the ${values.release} releases ran, so these counts are partial.`);
-  if (alarms > 0) process.exitCode = 1;
+  if (broken.length > 0) console.log(`These runs had an error, and count as misses: ${broken.join('; ')}.`);
+  if (alarms > 0 || broken.length > 0) process.exitCode = 1;
 }
 
 function measure(one: Case): { readonly isFound: boolean; readonly hasFalseAlarm: boolean } {
@@ -80,7 +83,8 @@ function measure(one: Case): { readonly isFound: boolean; readonly hasFalseAlarm
     const named = affected.wouldFail.filter(
       ({ promise }) => !fixed.wouldFail.some((other) => other.promise === promise),
     );
-    if ([...failures, ...named.map(describeBreach)].some((failure) => one.SYMPTOM?.test(failure))) hits++;
+    const hasSymptom = [...failures, ...named.map(describeBreach)].some((failure) => one.SYMPTOM?.test(failure));
+    if (hasSymptom && !affected.hasError && !fixed.hasError) hits++;
     if (fixed.failures.some((failure) => one.KNOWN?.test(failure) !== true)) hasFalseAlarm = true;
   }
   const found = one.SYMPTOM === undefined ? 'no bug to find' : `found on ${hits} of ${seeds.length} seeds`;
@@ -92,6 +96,7 @@ interface Result {
   /** Each is `scenario:anomaly`. */
   readonly failures: readonly string[];
   readonly wouldFail: readonly Unpromised[];
+  readonly hasError: boolean;
 }
 
 function describeBreach({ promise, anomaly }: Unpromised): string {
@@ -101,7 +106,7 @@ function describeBreach({ promise, anomaly }: Unpromised): string {
 /** Runs the contract, and prints each scenario that did not pass. */
 function runRelease(one: Case, release: Release, seed: string): Result {
   if (!releasesOf(one).includes(release) || release !== (values.release ?? release))
-    return { failures: [], wouldFail: [] };
+    return { failures: [], wouldFail: [], hasError: false };
   const { project } = install(one, release);
   const results = mkdtempSync(join(project, `seed-${seed}-`));
   const pattern = one.PATTERN === undefined ? [] : [`service/${one.PATTERN}`];
@@ -129,12 +134,21 @@ function runRelease(one: Case, release: Release, seed: string): Result {
   });
   writeFileSync(`${results}.log`, stderr + stdout);
   const file = join(results, 'result.json');
-  if (!existsSync(file)) throw new Error(`${one.name} gave no result:\n${stderr}`);
+  const run = `${one.name} ${release}, seed ${seed}`;
+  function reportError(problem: string): void {
+    broken.push(run);
+    console.log(`  ${run}: ${problem}. See ${results}.log.`);
+  }
+  if (!existsSync(file)) {
+    reportError('NO RESULT');
+    return { failures: [], wouldFail: [], hasError: true };
+  }
   const { findings, milliseconds, interrupted }: SuiteResult = JSON.parse(readFileSync(file, 'utf8'));
   if (interrupted) throw new Error('The run was interrupted.');
 
   const scenarios = findings.flatMap(({ flaws }) => flaws);
-  if (scenarios.some(({ outcome }) => outcome === 'ERROR')) throw new Error(`A run had an error: see ${results}.log.`);
+  const hasError = scenarios.some(({ outcome }) => outcome === 'ERROR');
+  if (hasError) reportError('ERROR');
   if (release === 'fixed') inconclusive += scenarios.filter(({ outcome }) => outcome === 'INCONCLUSIVE').length;
   const failures = scenarios
     .filter(({ outcome }) => outcome === 'FAIL')
@@ -147,9 +161,9 @@ function runRelease(one: Case, release: Release, seed: string): Result {
     fixed === undefined ? [] : { scenario: flaw.name, verdicts: fixed.verdicts },
   );
   const wouldFail = values['settings-only'] ? proposedIn(runs).filter(({ isKept }) => !isKept) : [];
-  const label = `${one.name} ${release}, seed ${seed}, ${Math.round(milliseconds / 1000)} s`;
+  const label = `${run}, ${Math.round(milliseconds / 1000)} s`;
   console.log(`  ${label}: ${[...failures, ...wouldFail.map(describeBreach), ...undecided, passed].join(', ')}`);
-  return { failures, wouldFail };
+  return { failures, wouldFail, hasError };
 }
 
 /** A finding's ID follows its anomaly, so that one known cause does not hide another with the same symptom. */
