@@ -58,6 +58,7 @@ describe('events', () => {
     ['gives-up', 'handler-keeps-failing', 'lost-event'],
     ['waits-for-news', 'silence-after-kill', 'lost-event'],
     ['stops-reconnecting', 'backend-killed', 'lost-event'],
+    ['stops-reconnecting', 'generated', 'lost-event'],
     ['dual-write', 'broker-down', 'lost-event'],
     ['replay-in-memory', 'replay-interrupted', 'lost-event'],
     ['no-key', 'acknowledgement-lost', 'duplicate-effect'],

@@ -4,7 +4,7 @@ import { degrade } from '../parts/dependency.ts';
 import { turnsOn } from '../parts/generated/draws.ts';
 import { type FaultChoice, survivedCrashes } from '../parts/generated/faults.ts';
 import { generate } from '../parts/generated/generate.ts';
-import { eventRateOf, pipelineFaults, pipelineNemeses, takeDown } from '../parts/pipeline.ts';
+import { backendsOf, eventRateOf, pipelineFaults, pipelineNemeses, takeDown } from '../parts/pipeline.ts';
 import { killWithEvents } from './scenarios/faults.ts';
 import { type Bus, keys, scenario } from './scenarios/scenario.ts';
 import { finish, replayOrGiveUp } from './scenarios/scripts.ts';
@@ -20,7 +20,7 @@ const longestReaction = seconds(3);
 export const generated = scenario({
   name: 'generated',
   about:
-    'Thousands of events if the consumers keep up, on most seeds with hot keys. The consumers, their links, the stub and each other service fail at random, also with silence afterwards. A replay or a wipe may end the run.',
+    'Thousands of events if the consumers keep up, on most seeds with hot keys. The consumers, their links, the stub and each other service fail at random, also for long or with silence afterwards. A replay or a wipe may end the run.',
   rounds: 0,
   nemeses: (promises) => [...pipelineNemeses(promises), 'crash-point', ...(promises.rebuilds ? ['wipe'] : [])],
   async steps(bus) {
@@ -42,6 +42,7 @@ export const generated = scenario({
       },
       rate: eventRateOf(bus),
       faults: [...pipelineFaults(bus, promises, consumers), ...stubFaults(bus)],
+      backends: promises.survives === 'nothing' ? [] : backendsOf(bus, consumers),
       hooks: [],
       reactsWithin: Math.min(longestReaction, promises.deliversWithin),
       crashes: {

@@ -2,6 +2,7 @@
  * Generates a long history: a burst without faults, and then episodes. Each plays rounds of one kind, and ends with an audit of all
  * replicas and a check, so that the run stops at its first violation.
  */
+
 import { type EpisodeStart, episodeNote } from '../../../../harness/core/measure/episodes.ts';
 import { counted } from '../../../../harness/core/measure/format.ts';
 import { seconds } from '../../../../harness/core/model/define.ts';
@@ -18,6 +19,7 @@ import { burst, clientsAt } from './load.ts';
 import { hookGaps, proofOf, roundCountsOf, roundsText } from './proof.ts';
 import { crashSites } from './rounds/crash-sites.ts';
 import { delayedMessages } from './rounds/delayed-messages.ts';
+import { longOutages } from './rounds/long-outages.ts';
 import { overlappingOutages } from './rounds/overlapping-outages.ts';
 import { singleFaults } from './rounds/single-faults.ts';
 import { generateWithoutEpisodes } from './without-episodes.ts';
@@ -42,7 +44,9 @@ function kindsOf(controls: StepControls, generation: Generation): RoundKind[] {
     replicas === undefined
       ? []
       : [delayedMessages(controls, replicas, reactsWithin), overlappingOutages(controls, replicas, reactsWithin)];
-  const others = controls.faultRandom.split('kinds').shuffle([...ofReplicas, ...crashSites(controls, generation)]);
+  const others = controls.faultRandom
+    .split('kinds')
+    .shuffle([...ofReplicas, ...crashSites(controls, generation), ...longOutages(generation)]);
   return hasLastingFaults ? [...others, singleFaults(generation)] : [singleFaults(generation), ...others];
 }
 

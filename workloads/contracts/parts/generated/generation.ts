@@ -27,6 +27,8 @@ export interface Generation {
   verify(): Promise<void>;
   /** Set if the promises also hold while some nodes go on without the others. */
   readonly replicas?: Replicas | undefined;
+  /** The brokers and databases that may be killed alone, and stay down for long. */
+  readonly backends?: readonly string[];
   /** For crashes at file operations. The scenario must list the nemesis `crash-point`. */
   readonly crashes: Crashes;
 }
