@@ -218,6 +218,7 @@ export function defineService(definition: Service, leaderCheck?: Checker): Targe
       contracts,
       nodes: members,
       clientNodes: contracts.length === 0 ? [] : clientNodesOf(nodes),
+      hasHelpers: () => Object.keys(helpers?.(members, reference) ?? {}).length > 0,
       hasLeads: leads !== undefined,
       http: service.http ?? {},
       scenario: sharedWithContracts(service),

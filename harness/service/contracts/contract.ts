@@ -32,6 +32,8 @@ export interface ContractService {
   readonly worlds: readonly WorldKind[];
   readonly nodes: readonly NodeId[];
   readonly clientNodes: readonly NodeId[];
+  /** Whether other containers or programs run beside `nodes`. */
+  hasHelpers?(): boolean;
   readonly hasLeads: boolean;
   readonly http: HttpOptions;
   readonly stubs: readonly ResolvedStub[];

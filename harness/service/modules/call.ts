@@ -37,6 +37,6 @@ export interface ModuleCall<Input = unknown> extends ModuleContext {
   /** The key, lock or user that the call is about. Empty if there is none. */
   readonly key: string;
   readonly input: Input;
-  /** Aborts when the call is canceled, which happens only in `callAndCancel`. */
+  /** Aborts when the call is canceled, which happens only in operations such as `callAndCancel`. */
   readonly signal: AbortSignal;
 }

@@ -41,7 +41,7 @@ export const definition: ContractDefinition<Promises> = {
   mechanism: 'bulkhead',
   module: { dependencies: ({ dependency }) => [dependency] },
   promises,
-  operations: { call: {}, callAndCancel: { isOptional: true }, callOther: { isOptional: true } },
+  operations: { call: {}, callAndCancel: { isOptional: true, cancelAfterMs: Number }, callOther: { isOptional: true } },
   timeout: ({ concurrency, maxWait = 0, requestTimeout = 0 }) =>
     2 * arrivalTimeOf(concurrency) + 2 * maxWait + requestTimeout,
   simulatedWait,

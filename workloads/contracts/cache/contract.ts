@@ -54,6 +54,7 @@ export const definition: ContractDefinition<Promises> = {
   promises,
   operations: {
     read: { isRead: true, returns: newestValue },
+    readAndCancel: { isOptional: true, isRead: true, returns: newestValue, cancelAfterMs: Number },
     write: { isOptional: true },
     invalidate: { isOptional: true },
     refresh: { isOptional: true },

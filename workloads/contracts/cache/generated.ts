@@ -3,18 +3,22 @@
 import { formatCount } from '../../../harness/core/measure/format.ts';
 import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { InjectedFault, StepControls } from '../../../harness/core/model/steps.ts';
-import type { History, NodeId } from '../../../harness/core/model/types.ts';
+import type { History, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import type { Given } from '../parts/definition.ts';
 import { degrade, promisesOf, requestsTo } from '../parts/dependency.ts';
+import { describeCancellation } from '../parts/guarded/answers.ts';
 import { isOk } from '../parts/history.ts';
 import { never } from '../parts/intervals.ts';
 import { keysOf } from '../parts/keys.ts';
 import { transitMargin } from '../parts/limits.ts';
+import { cancelingWith, lateCancellation, withCancellations } from '../parts/sequences/cancellation.ts';
 import type { Player, Sequences } from '../parts/sequences/definition.ts';
 import { usualLanes } from '../parts/sequences/definition.ts';
-import { someOf } from '../parts/sequences/draw.ts';
+import { type Palette, someOf } from '../parts/sequences/draw.ts';
 import { drawServerError } from '../parts/sequences/inputs.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
+import { drawsSituations } from '../parts/sequences/rounds.ts';
+import { tryOut } from '../parts/try-out.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
 import { mayBeFullAt } from './rules/entries.ts';
@@ -40,7 +44,14 @@ const faults = {
 };
 type LoadFault = keyof typeof faults;
 
-type Move = { readonly action: 'read' | (typeof changes)[number]; readonly node: NodeId } | FaultMove;
+type Move = CallMove | FaultMove;
+
+interface CallMove {
+  readonly action: 'read' | (typeof changes)[number];
+  readonly node: NodeId;
+  /** The next load is then slow, so that there is something to cancel. */
+  readonly cancelAfterMs?: number;
+}
 
 interface FaultMove {
   readonly fault: LoadFault;
@@ -60,6 +71,21 @@ function sequences(given: Given<Promises>): Sequences<Move> {
   const { promises, service, has } = given;
   // An open breaker would look like a cached error.
   const allFaults = promisesOf(service, 'circuit-breaker') === undefined ? (Object.keys(faults) as LoadFault[]) : [];
+  const cancels = has('readAndCancel') && allFaults.length > 0;
+  const palette: Palette<Move> = (random, drawsDetails) => {
+    const details = () =>
+      drawsDetails
+        ? { status: drawServerError(random), slowness: random.pick([0.05, 0.3, 1, 1]) }
+        : { status: usualStatus, slowness: 1 };
+    const nodes = someOf(random, service.clientNodes);
+    const others = someOf<Move>(random, [
+      { action: 'read', node: random.pick(nodes) },
+      ...changes.filter(has).map((action) => ({ action, node: random.pick(nodes) })),
+      ...allFaults.map((fault) => ({ fault, ...details() })),
+    ]);
+    const readShare = random.pick([0.5, 0.8, 1]);
+    return () => (random.chance(readShare) ? { action: 'read', node: random.pick(nodes) } : random.pick(others));
+  };
   return {
     times: [promises.ttl, promises.keepsFor, promises.refreshesAfter],
     count: 5,
@@ -68,23 +94,14 @@ function sequences(given: Given<Promises>): Sequences<Move> {
     timeoutAnomalies: ['missing-value'],
     nemeses: ['dependency'],
     shows: ['ttl'],
-    palette(random, drawsSituations) {
-      const details = () =>
-        drawsSituations
-          ? { status: drawServerError(random), slowness: random.pick([0.05, 0.3, 1, 1]) }
-          : { status: usualStatus, slowness: 1 };
-      const nodes = someOf(random, service.clientNodes);
-      const others = someOf<Move>(random, [
-        { action: 'read', node: random.pick(nodes) },
-        ...changes.filter(has).map((action) => ({ action, node: random.pick(nodes) })),
-        ...allFaults.map((fault) => ({ fault, ...details() })),
-      ]);
-      const readShare = random.pick([0.5, 0.8, 1]);
-      return () => (random.chance(readShare) ? { action: 'read', node: random.pick(nodes) } : random.pick(others));
-    },
-    describe: (move) => ('fault' in move ? describeFault(move) : `${move.action} at ${move.node}`),
+    adapt: (call) => cancelingWith('readAndCancel', call),
+    palette: cancels ? withCancellations(palette, canceled) : palette,
+    describe: (move) => ('fault' in move ? describeFault(move) : describeCall(move)),
     async prepare(controls, newKey) {
       const reader = await openReader(controls, given, newKey);
+      if (cancels && drawsSituations(controls)) {
+        await tryOut(controls, () => ({ action: 'read', key: newKey(), input: lateCancellation(given.timeout) }));
+      }
       const route = loadRouteOf(controls.soFar(), promises);
       return {
         lanes: usualLanes,
@@ -98,6 +115,14 @@ function sequences(given: Given<Promises>): Sequences<Move> {
       };
     },
   };
+}
+
+const canceled = (move: Move, cancelAfterMs: number): Move =>
+  'action' in move && move.action === 'read' ? { ...move, cancelAfterMs } : move;
+
+function describeCall({ action, node, cancelAfterMs }: CallMove): string {
+  const call = `${action} at ${node}`;
+  return cancelAfterMs === undefined ? call : `${faults.slow}; ${call}${describeCancellation(cancelAfterMs)}`;
 }
 
 function describeFault({ fault, status }: FaultMove): string {
@@ -137,13 +162,19 @@ function playerOf(
     await Promise.all([pending, replaced?.then(({ heal }) => heal())]);
   }
 
+  function call({ action, node, cancelAfterMs }: CallMove): Promise<Operation> {
+    if (cancelAfterMs === undefined) return send({ action, node, key, input: action === 'write' ? newValue() : null });
+    const slowed = inject({ fault: 'slow', status: usualStatus, slowness: 1 });
+    return slowed.then(() => send({ action, node, key, input: { cancelAfterMs } }));
+  }
+
   return {
     async play(move) {
       if ('fault' in move) return route === undefined ? 'skipped' : inject(move).then(() => []);
       const kind = move.action === 'read' ? 'reads' : 'changes';
       if (open[kind] >= maxOpen[kind]) return 'skipped';
       open[kind]++;
-      const operation = await send({ ...move, key, input: move.action === 'write' ? newValue() : null });
+      const operation = await call(move);
       open[kind]--;
       return [operation];
     },

@@ -36,6 +36,15 @@ test('allows a second load only after a write', () => {
   expect(found({ events, operations: [write('a', 50)] })).toEqual([]);
 });
 
+test('allows an expired value if a removal or a cancellation may have aborted the load', () => {
+  const events = request(key, 0, 1);
+  const beside = (...others: Draft[]) =>
+    found({ events, operations: [read('a', 0), read('a', 5000, 5010), ...others] });
+  expect(beside()).toEqual(['too-stale']);
+  expect(beside(ok('invalidate', null, null, 5001, 5002, { key }))).toEqual([]);
+  expect(beside(ok('read', { cancelAfterMs: 5 }, 'a', 4999, 5005, { key }))).toEqual([]);
+});
+
 test('allows a miss beside the quick refresh of a value that has just expired', () => {
   const events = [...request(key, 0, 1), ...request(key, 1005, 1008), ...request(key, 1006, 1008)];
   const operations = [read(null, 999, 1002), read(null, 1002, 1010)];

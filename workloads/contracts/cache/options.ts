@@ -13,6 +13,8 @@ export interface CacheOptions extends Stated<typeof fields> {
 interface CacheClient {
   /** Reads `key`, which may never have been written. Returns the value, or any JSON that contains it. */
   read(call: ContractCall): Promise<unknown>;
+  /** The same, but the service cancels the read after `input` milliseconds. That may also fail the reads that share its load, and drop the value. */
+  readAndCancel?(call: ContractCall<number>): Promise<unknown>;
   /** Creates or replaces `key`, with the text `input` as its value. Without it, the stub must have a value for every key. */
   write?(call: ContractCall<string>): Promise<unknown>;
   /** Removes `key` from the cache of `node`, but not from the store. */

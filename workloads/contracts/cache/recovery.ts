@@ -1,8 +1,10 @@
 /** After the faults, the latest keys can be read, and so can a new one. */
+
 import type { RecoveryControls } from '../../../harness/core/model/steps.ts';
 import type { Given } from '../parts/definition.ts';
 import { completeNewWork, unusedKeys } from '../parts/guarded/new-work.ts';
 import { isOk, successesOf } from '../parts/history.ts';
+import { mayBeCanceled } from '../parts/sequences/cancellation.ts';
 import type { Promises } from './options.ts';
 import { longestTtl } from './scenarios/reader.ts';
 
@@ -14,9 +16,10 @@ export async function recover(controls: RecoveryControls, { promises, service }:
   if (successesOf(history, 'read').length === 0) return;
   const { ttl = Number.POSITIVE_INFINITY } = promises;
   const refusedFor = ttl <= longestTtl ? ttl : 0;
+  const canceledKeys = new Set(history.operations.filter(mayBeCanceled).map(({ key }) => key));
   // The error of a load may be cached for as long as a value.
   const mayStayFailed = (key: string): boolean =>
-    ttl > longestTtl && history.faults.some(({ options }) => options.contains === key);
+    ttl > longestTtl && (canceledKeys.has(key) || history.faults.some(({ options }) => options.contains === key));
   const keys = [
     ...new Set(history.operations.slice(history.operations.findIndex(isOk)).flatMap(({ key }) => key ?? [])),
   ];

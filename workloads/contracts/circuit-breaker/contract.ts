@@ -41,7 +41,7 @@ export const definition: ContractDefinition<Promises> = {
   mechanism: 'circuit-breaker',
   module: { dependencies: ({ dependency }) => [dependency] },
   promises,
-  operations: { call: {}, callAndCancel: { isOptional: true }, callOther: { isOptional: true } },
+  operations: { call: {}, callAndCancel: { isOptional: true, cancelAfterMs: Number }, callOther: { isOptional: true } },
   timeout: () => seconds(10),
   simulatedWait,
   validate,

@@ -5,6 +5,7 @@ import { mistake } from '../../../harness/service/mistakes.ts';
 import { contractOf, type WithOptionalClient } from '../parts/contract.ts';
 import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { transitMargin } from '../parts/limits.ts';
+import type { Cancellation } from '../parts/sequences/cancellation.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';
 import { model } from './model.ts';
@@ -45,6 +46,11 @@ export const definition: ContractDefinition<Promises> = {
   promises,
   operations: {
     acquire: { returns: answer },
+    acquireAndCancel: {
+      isOptional: true,
+      returns: answer,
+      cancelAfterMs: (input) => (input as Cancellation).cancelAfterMs,
+    },
     release: {},
     renew: { isOptional: true },
     isHeld: { isOptional: true, isRead: true, returns: z.boolean().describe('true or false') },

@@ -2,16 +2,26 @@
 
 import { formatCount } from '../../../harness/core/measure/format.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { Connection } from '../../../harness/core/model/target.ts';
 import type { Fault, History, Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
-import type { Given } from '../parts/definition.ts';
+import type { Call, Given } from '../parts/definition.ts';
+import { describeCancellation } from '../parts/guarded/answers.ts';
 import { successesOf } from '../parts/history.ts';
 import { never } from '../parts/intervals.ts';
 import { namesIn } from '../parts/keys.ts';
 import { transitMargin } from '../parts/limits.ts';
+import {
+  cancelTimeOf,
+  lateCancellation,
+  reachesCancellation,
+  withCancellations,
+} from '../parts/sequences/cancellation.ts';
 import type { Player, Sequences } from '../parts/sequences/definition.ts';
 import { usualLanes } from '../parts/sequences/definition.ts';
-import { someOf } from '../parts/sequences/draw.ts';
+import { type Palette, someOf } from '../parts/sequences/draw.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
+import { drawsSituations } from '../parts/sequences/rounds.ts';
+import { tryOut } from '../parts/try-out.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
 import { isGrant, isRefusal } from './rules/holds.ts';
@@ -29,7 +39,7 @@ export const generated = sequencesPattern({
 });
 
 type Move =
-  | { readonly action: 'acquire'; readonly node: NodeId; readonly keeps: boolean }
+  | { readonly action: 'acquire'; readonly node: NodeId; readonly keeps: boolean; readonly cancelAfterMs?: number }
   | { readonly action: Use; readonly by: 'latest' | 'previous' };
 
 /** Paces the sequences of a lock without a lease. */
@@ -49,6 +59,16 @@ function sequences({ promises, service, has, timeout }: Given<Promises>): Sequen
     { action, by: 'latest' },
     { action, by: 'previous' },
   ]);
+  const palette: Palette<Move> = (random) => {
+    const nodes = someOf(random, service.clientNodes);
+    const keeps = someOf(random, [true, false]);
+    const chosen = someOf(random, others);
+    const requestShare = random.pick([0.3, 0.6, 1]);
+    return () =>
+      random.chance(requestShare)
+        ? { action: 'acquire', node: random.pick(nodes), keeps: random.pick(keeps) }
+        : random.pick(chosen);
+  };
   return {
     times: [lease === 'none' ? holdTime : lease, freedWithin, maxWait && Math.min(maxWait, longestPatience)],
     count: 5,
@@ -56,25 +76,17 @@ function sequences({ promises, service, has, timeout }: Given<Promises>): Sequen
     timingAnomalies: ['stuck-lock', 'late-answer'],
     // Only another node can grant a lock whose lease has ended during a pause.
     ...(lease !== 'none' && service.clientNodes.length > 1 && { pauses: [1.5 * lease] }),
-    adapt: readingGrants,
+    adapt: (call, connection) => readingGrants(canceling(call, connection, promises)),
     shows: ['grantsWhenFree', 'handsOverWithin'],
-    palette(random) {
-      const nodes = someOf(random, service.clientNodes);
-      const keeps = someOf(random, [true, false]);
-      const chosen = someOf(random, others);
-      const requestShare = random.pick([0.3, 0.6, 1]);
-      return () =>
-        random.chance(requestShare)
-          ? { action: 'acquire', node: random.pick(nodes), keeps: random.pick(keeps) }
-          : random.pick(chosen);
-    },
+    palette: has('acquireAndCancel') ? withCancellations(palette, canceled) : palette,
     describe: (move) =>
       move.action === 'acquire'
-        ? `acquire${move.keeps ? '' : ' and release'} at ${move.node}`
+        ? `acquire${move.keeps ? '' : ' and release'} at ${move.node}${describeCancellation(move.cancelAfterMs)}`
         : `${move.action} by the ${move.by} holder`,
     async prepare(controls) {
       const locks = locksOf(controls, promises, has('write'));
       await tryOperations(locks);
+      if (has('acquireAndCancel') && drawsSituations(controls)) await tryCanceling(locks, timeout);
       const waits = !(await refusesSoon(locks));
       const room = { perLock: waits ? maxOpen.waits : maxOpen.refuses, left: waits ? maxWaiters : never };
       return {
@@ -84,6 +96,29 @@ function sequences({ promises, service, has, timeout }: Given<Promises>): Sequen
       };
     },
   };
+}
+
+const canceled = (move: Move, cancelAfterMs: number): Move =>
+  move.action === 'acquire' ? { ...move, cancelAfterMs } : move;
+
+/** A canceled request may still reach a store, and leave the lock to expire. Without a lease, it must leave nothing behind. */
+const canceling =
+  (call: Call, connection: Connection, { lease }: Promises): Call =>
+  async (invocation) => {
+    if (cancelTimeOf(invocation) === undefined) return call(invocation);
+    const calledAt = connection.now();
+    const completion = await call({ ...invocation, action: 'acquireAndCancel' });
+    const isGranted = completion.type === 'ok' && completion.output !== false;
+    if (isGranted || lease === 'none') return completion;
+    return reachesCancellation(invocation, connection.now() - calledAt)
+      ? { type: 'info', error: 'canceled' }
+      : completion;
+  };
+
+async function tryCanceling(locks: Locks, timeout: Nanos): Promise<void> {
+  const input = { owner: 'owner-0', ...lateCancellation(timeout) };
+  const answer = await tryOut(locks, () => ({ action: 'acquire', key: locks.newKey(), input }));
+  if (isGrant(answer)) await locks.use('release', answer);
 }
 
 async function refusesSoon({ take, visit, use, sleep }: Locks): Promise<boolean> {
@@ -102,7 +137,7 @@ interface Room {
 
 /** @param patience after this wait, the holders make way, because nothing is known about a lock once a request has timed out */
 function playerOf(locks: Locks, key: string, room: Room, patience: Nanos, canCheck: boolean): Player<Move> {
-  const { ask, use, visit, sleep, now, soFar, clientNodes, lease } = locks;
+  const { ask, askAndCancel, use, visit, sleep, now, soFar, clientNodes, lease } = locks;
   const grants: Operation[] = [];
   const unreleased = new Set<Operation>();
   const lastCalls = new Map<Operation, Promise<Operation>>();
@@ -123,10 +158,10 @@ function playerOf(locks: Locks, key: string, room: Room, patience: Nanos, canChe
   }
   const releaseAll = (): Promise<Operation[]> => Promise.all([...unreleased].map((grant) => act('release', grant)));
 
-  async function acquire(node: NodeId, keeps: boolean): Promise<Operation[]> {
+  async function acquire(node: NodeId, keeps: boolean, cancelAfterMs?: number): Promise<Operation[]> {
     open++;
     room.left--;
-    const request = ask(key, node);
+    const request = cancelAfterMs === undefined ? ask(key, node) : askAndCancel(key, node, cancelAfterMs);
     if ((await Promise.race([request, sleep(patience)])) === undefined) {
       overdue++;
       await Promise.all([releaseAll(), request]);
@@ -147,7 +182,7 @@ function playerOf(locks: Locks, key: string, room: Room, patience: Nanos, canChe
     async play(move) {
       if (move.action === 'acquire')
         return open < room.perLock && room.left > 0 && !isAvoided(move.node)
-          ? acquire(move.node, move.keeps)
+          ? acquire(move.node, move.keeps, move.cancelAfterMs)
           : 'skipped';
       const grant = grants.at(move.by === 'latest' ? -1 : -2);
       return grant === undefined || isAvoided(grant.node) ? 'skipped' : [await act(move.action, grant)];

@@ -18,6 +18,8 @@ export type Holder = Grant & { readonly owner: string };
 interface LockClient {
   /** Asks for the lock `key` for `input.owner`, and may wait. Return true, `{ token }` or `{ id }` for a grant, and false if it is taken. HTTP 409 and 423 also mean that. Do not pass on other fields of an answer, whose meaning would be guessed. */
   acquire(call: ContractCall<Holder>): Promise<boolean | Grant>;
+  /** The same, but the service cancels the request after `input.cancelAfterMs` milliseconds. Return false if that ends the wait: after an error, the lock may have been taken. */
+  acquireAndCancel?(call: ContractCall<Holder & { readonly cancelAfterMs: number }>): Promise<boolean | Grant>;
   /** Releases the lock `key`, at the node that granted it. `input` has the `owner`, and the `token` or `id` of its grant. */
   release(call: ContractCall<Holder>): Promise<unknown>;
   /** Starts the lease of `input.owner` again, in place of what is left of it. Must return false or get HTTP 4xx if that owner has lost the lock. */

@@ -9,6 +9,7 @@ import { groupsOf } from '../../../harness/core/util/groups.ts';
 import type { Given } from '../parts/definition.ts';
 import { endOf, injected, isOk } from '../parts/history.ts';
 import { noiseOf, transitMargin } from '../parts/limits.ts';
+import { mayBeCanceled } from '../parts/sequences/cancellation.ts';
 import { maxOf, runningMax } from '../parts/sorted.ts';
 import { leaseOf, type Promises } from './options.ts';
 import {
@@ -50,8 +51,8 @@ export async function recover(controls: RecoveryControls, { promises }: Given<Pr
     const takenBy = requests
       .filter((request) => !isRefusal(request))
       .reduce((last, { returnedAt = now() }) => Math.max(last, returnedAt), healedAt ?? 0);
-    // A request that timed out may still be in the queue, and then gets a lease of its own.
-    const abandoned = requests.filter(({ completion }) => hasErrorKind(completion, 'timeout')).length;
+    // A request that timed out or was canceled may still be in the queue, and then gets a lease of its own.
+    const abandoned = requests.filter((one) => hasErrorKind(one.completion, 'timeout') || mayBeCanceled(one)).length;
     return takenBy + (abandoned + (healedAt === undefined ? 1 : 2)) * promises.freedWithin;
   }
 

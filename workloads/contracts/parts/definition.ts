@@ -64,6 +64,8 @@ export interface FunctionRule {
   completionOf?(result: Json): Completion;
   /** More fields for the function's argument. */
   extras?(input: Json): object;
+  /** The service cancels it after this many milliseconds. */
+  cancelAfterMs?(input: Json): number;
   /** It changes nothing, so any error is a `fail`. */
   readonly isRead?: true;
   /** Hooks always are. */

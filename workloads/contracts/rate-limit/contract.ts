@@ -42,11 +42,12 @@ const wholeTokens = z
 
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'rate-limit',
-  module: { decisions: ['request', 'consume'], commands: ['reset'] },
+  module: { decisions: ['request', 'consume', 'requestAndCancel'], commands: ['reset'] },
   promises,
   operations: {
     request: {},
     consume: { isOptional: true },
+    requestAndCancel: { isOptional: true, cancelAfterMs: Number },
     remaining: { isOptional: true, isRead: true, returns: wholeTokens },
     retryAfter: { isOptional: true, returns: z.number().nullable().describe('a number of seconds, or null') },
     reset: { isOptional: true },

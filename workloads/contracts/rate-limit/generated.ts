@@ -5,7 +5,9 @@ import { formatCount } from '../../../harness/core/measure/format.ts';
 import { commonestError } from '../../../harness/core/measure/serving.ts';
 import type { NodeId, Operation } from '../../../harness/core/model/types.ts';
 import type { Given } from '../parts/definition.ts';
+import { describeCancellation } from '../parts/guarded/answers.ts';
 import { isOk } from '../parts/history.ts';
+import { cancelingWith, lateCancellation, mayBeCanceled, withCancellations } from '../parts/sequences/cancellation.ts';
 import { type Player, type Sequences, usualLanes } from '../parts/sequences/definition.ts';
 import { type Palette, someOf } from '../parts/sequences/draw.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
@@ -13,7 +15,14 @@ import { drawsSituations } from '../parts/sequences/rounds.ts';
 import { decisionsIn, model } from './model.ts';
 import type { Promises } from './options.ts';
 import { boundsOf } from './rules/bounds.ts';
-import { type Limiter, namingDecisions, prepareLimiter, reachableLimit, waitsForRefill } from './scenarios/scenario.ts';
+import {
+  type Limiter,
+  namingDecisions,
+  prepareLimiter,
+  reachableLimit,
+  tryDecision,
+  waitsForRefill,
+} from './scenarios/scenario.ts';
 
 export const generated = sequencesPattern({
   mechanism: 'rate-limit',
@@ -27,6 +36,7 @@ interface Move {
   readonly action: 'request' | 'consume' | 'remaining' | 'reset' | 'exhaust';
   readonly node: NodeId;
   readonly cost?: number;
+  readonly cancelAfterMs?: number;
 }
 
 /** Single steps reach a limit up to this one. */
@@ -46,15 +56,20 @@ function sequences(given: Given<Promises>): Sequences<Move> {
     times: [period, promises.per],
     count: capacity,
     timingAnomalies: [],
-    adapt: namingDecisions,
-    palette: paletteOf(given),
-    describe({ action, cost, node }) {
+    adapt: (call) => namingDecisions(cancelingWith('requestAndCancel', call)),
+    palette: has('requestAndCancel') ? withCancellations(paletteOf(given), canceled) : paletteOf(given),
+    describe({ action, cost, node, cancelAfterMs }) {
       const what = action === 'exhaust' ? 'request until rejected' : action;
       const where = service.clientNodes.length > 1 ? ` at ${node}` : '';
-      return cost === undefined ? `${what}${where}` : `${what} ${formatCount(cost)}${where}`;
+      return cost === undefined
+        ? `${what}${where}${describeCancellation(cancelAfterMs)}`
+        : `${what} ${formatCount(cost)}${where}`;
     },
     async prepare(controls) {
       const limiter = await prepareLimiter(controls, given);
+      if (has('requestAndCancel') && drawsSituations(controls)) {
+        await tryDecision(controls, { action: 'request', key: 'first', input: lateCancellation(given.timeout) });
+      }
       await limiter.exhaust('first');
       return {
         lanes: hasRoomForUsers ? usualLanes : 1,
@@ -65,7 +80,7 @@ function sequences(given: Given<Promises>): Sequences<Move> {
         },
         reached(history) {
           const { operations } = history;
-          const errors = operations.filter((one) => !isOk(one) && !isRejected(one));
+          const errors = operations.filter((one) => !isOk(one) && !isRejected(one) && !mayBeCanceled(one));
           if (errors.length === 0) return decisionsIn(history);
           const failed = `${formatCount(errors.length)} failed (${commonestError(errors)})`;
           if (errors.length > maxErrorShare * operations.length)
@@ -76,6 +91,9 @@ function sequences(given: Given<Promises>): Sequences<Move> {
     },
   };
 }
+
+const canceled = (move: Move, cancelAfterMs: number): Move =>
+  move.action === 'request' ? { ...move, cancelAfterMs } : move;
 
 const paletteOf =
   ({ promises, service, has }: Given<Promises>): Palette<Move> =>
@@ -103,7 +121,9 @@ function playerOf(limiter: Limiter, key: string): Player<Move> {
     return [...probe, ...(await flood(key, [node]))];
   }
   return {
-    play: async ({ action, node, cost = null }) =>
-      action === 'exhaust' ? exhaust(node) : [await send({ action, key, node, input: cost })],
+    async play({ action, node, cost = null, cancelAfterMs }) {
+      if (action === 'exhaust') return exhaust(node);
+      return [await send({ action, key, node, input: cancelAfterMs === undefined ? cost : { cancelAfterMs } })];
+    },
   };
 }

@@ -27,10 +27,15 @@ test.each([
   expect(found({ operations, events, header: { world: 'docker' } }, bucket)).toEqual([problem]);
 });
 
-test('a request that met a pause may be admitted without being counted', () => {
+test('a request that met a pause may be admitted without being counted, if the limiter may have a store', () => {
   const parts = { operations: [admitted(0), admitted(100, 600)], faults: [fault('pause', ['n1'], 101, 599)] };
   expect(found(parts)).toEqual([]);
   expect(found(parts, { failsClosed: true })).toEqual(['over-admission']);
+  const alone = { ...parts, header: { nodes: ['n1'] } };
+  expect(found(alone)).toEqual(['over-admission']);
+  expect(found({ ...parts, header: { nodes: ['n1'], world: 'docker' } })).toEqual([]);
+  const given = givenOf(usual);
+  expect(problemsOf(model({ ...given, service: { ...given.service, hasHelpers: () => true } }), alone)).toEqual([]);
 });
 
 test('allows rejections after a restart only until the limiter works again', () => {

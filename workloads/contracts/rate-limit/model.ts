@@ -23,16 +23,18 @@ import { type Counter, countersOf, isAdmitted } from './rules/counters.ts';
 import { namesRightWait } from './rules/retry-after.ts';
 import { windowsOf } from './rules/windows.ts';
 
-export const model = ({ promises, service }: Given<Promises>): readonly Checker[] => [
-  keepsLimit(promises, service.clientNodes),
-  namesRightWait(promises),
+export const model = (given: Given<Promises>): readonly Checker[] => [
+  keepsLimit(given),
+  namesRightWait(given.promises),
 ];
 
 const name = 'limit';
 
-const keepsLimit = (promises: Promises, clientNodes: readonly NodeId[]): Checker => ({
+const keepsLimit = (given: Given<Promises>): Checker => ({
   name,
   check(history) {
+    const { promises } = given;
+    const { clientNodes } = given.service;
     const restarts = history.events
       .filter(({ kind, node }) => kind === 'started' && !(promises.survivesRestart && clientNodes.includes(node)))
       .map(({ at }) => at);
@@ -59,7 +61,7 @@ const keepsLimit = (promises: Promises, clientNodes: readonly NodeId[]): Checker
         return admittedTooMuch({ ...part, requests }, withLateRefill(promises, noise), []);
       });
 
-    const suspects = countersOf(history, promises).filter((counter) => anomaliesOf(counter, 0).length > 0);
+    const suspects = countersOf(history, given).filter((counter) => anomaliesOf(counter, 0).length > 0);
     // A timer that refills the limit is late on a busy host.
     const proven = suspects.flatMap((counter) => {
       const noise = noiseDuring(history, counter);

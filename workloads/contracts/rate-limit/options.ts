@@ -14,6 +14,8 @@ interface RateLimitClient {
   request(call: ContractCall): Promise<unknown>;
   /** The same with a cost: it counts as `input` requests. A cost may exceed the limit. */
   consume?(call: ContractCall<number>): Promise<unknown>;
+  /** Like `request`, but the service cancels it after `input` milliseconds. Unless it is admitted, it may or may not count. */
+  requestAndCancel?(call: ContractCall<number>): Promise<unknown>;
   /** Returns how many requests of `key` would be admitted now, and uses up none. */
   remaining?(call: ContractCall): Promise<number>;
   /** Returns the seconds that `key` must wait, as in `Retry-After`, or null if there is no wait. It may send a request to find out. */

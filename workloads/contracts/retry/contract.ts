@@ -35,7 +35,7 @@ export const definition: ContractDefinition<Promises> = {
   mechanism: 'retry',
   module: { dependencies: ({ dependency }) => [dependency] },
   promises,
-  operations: { call: {}, callAndCancel: { isOptional: true } },
+  operations: { call: {}, callAndCancel: { isOptional: true, cancelAfterMs: Number } },
   timeout: ({ attempts, delays, maxBackoff = delays?.at(-1)?.most ?? 0, maxRetryAfter = 0, deadline }) =>
     seconds(4) + (deadline ?? seconds(6) + (attempts - 1) * maxBackoff + maxRetryAfter),
   simulatedWait,

@@ -15,7 +15,7 @@ import type { Promises } from '../options.ts';
 import { firstAtEachNode, hasValue, isLoad, isServerError, outcomeOf } from './reads.ts';
 import { longestLoad } from './stampede.ts';
 import type { Timeline } from './timeline.ts';
-import { hasFailed, slackAt, timelinesOf } from './timeline.ts';
+import { hasFailed, mayLoseLoad, slackAt, timelinesOf } from './timeline.ts';
 
 export const readsThrough = (promises: Promises): Checker =>
   breaches({
@@ -62,6 +62,7 @@ export const forgetsFailures = (promises: Promises): Checker =>
         return reads.flatMap((read) => {
           const last = lastWhile(loads, ({ startedAt }) => startedAt < read.calledAt);
           if (last === undefined || !hasFailed(last) || last.settledAt > read.calledAt) return [];
+          if (mayLoseLoad(timeline, read)) return [];
           const hasLoaded = loadingUntil(endOf(read) + slackAt(history, endOf(read))) > read.calledAt;
           const breach = `Cached failure: a read of ${key} ${outcomeOf(read)} without asking the store, ${formatDuration(read.calledAt - last.endedAt)} after a load had failed.`;
           const operations = indicesOf([last.read, read]);
@@ -77,7 +78,8 @@ function comesAfter(firstByNode: ReadonlyMap<NodeId, Operation>, read: Operation
 }
 
 /** Returns a function that tells whether a read failed through the cache's own doing, or lacked a value that its key has. */
-function unservedIn(history: History, { reads, requests, nextChange }: Timeline): (read: Operation) => boolean {
+function unservedIn(history: History, timeline: Timeline): (read: Operation) => boolean {
+  const { reads, requests } = timeline;
   const firstValues = firstAtEachNode(reads.filter(hasValue));
   // If the store had a value before the first read, "not found" was never true.
   const [first] = requests;
@@ -86,7 +88,6 @@ function unservedIn(history: History, { reads, requests, nextChange }: Timeline)
   return (read) => {
     if (isOk(read)) return !hasValue(read) && (wasStored || comesAfter(firstValues, read));
     if (noiseOf(history, spanOf(read)) > longestLoad) return false;
-    // A write or a removal may cancel the load for which it waits.
-    return hasErrorKind(read.completion, 'timeout') || (isServerError(read) && nextChange(read.calledAt) > endOf(read));
+    return hasErrorKind(read.completion, 'timeout') || (isServerError(read) && !mayLoseLoad(timeline, read));
   };
 }

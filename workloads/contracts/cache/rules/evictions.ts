@@ -11,6 +11,7 @@ import { countBefore, requestsDuring } from '../../parts/dependency.ts';
 import { endOf, indicesOf, isOk } from '../../parts/history.ts';
 import { never, overlapCounter } from '../../parts/intervals.ts';
 import { limit, transitMargin } from '../../parts/limits.ts';
+import { mayBeCanceled } from '../../parts/sequences/cancellation.ts';
 import { runningMax } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 import { loadsOf } from './reads.ts';
@@ -91,7 +92,7 @@ function readsOfRecentKeys(history: History, promises: Promises): Case[] {
     const nextCallAt = history.operations[position + 1]?.calledAt ?? never;
     const isAlone = busyUntil <= calledAt && endOf(use) <= nextCallAt && hasOnlyOwnLoads(use, loads.length, busyUntil);
     busyUntil = Math.max(busyUntil, endOf(use));
-    if (timeline === undefined || !isAlone || !isOk(use)) {
+    if (timeline === undefined || !isAlone || !isOk(use) || mayBeCanceled(use)) {
       recent.clear();
       continue;
     }

@@ -18,7 +18,7 @@ import { isServerError } from '../../parts/statuses.ts';
 import type { Promises } from '../options.ts';
 import { firstAtEachNode, hasValue, valueRead } from './reads.ts';
 import type { Timeline } from './timeline.ts';
-import { appliedBy, removals, slackAt, timelinesOf } from './timeline.ts';
+import { appliedBy, mayLoseLoad, removals, slackAt, timelinesOf } from './timeline.ts';
 
 export const expires = (promises: Promises): Checker =>
   limit({
@@ -81,10 +81,12 @@ function servedBy({ requests }: Timeline): (read: Operation) => Nanos {
 }
 
 /** How long before each read the cache can last have been filled. This needs no values. */
-function ages({ key, reads, writes, requests }: Timeline, askedBy: (read: Operation) => Nanos): Measurement[] {
+function ages(timeline: Timeline, askedBy: (read: Operation) => Nanos): Measurement[] {
+  const { key, reads, writes, requests, cancelingUntil } = timeline;
   const lastAnswer = runningMax(requests, ({ endedAt = never }) => endedAt);
   const lastWrite = runningMax(writes, appliedBy);
   return reads.flatMap((read) => {
+    if (mayLoseLoad(timeline, read)) return [];
     const deadline = askedBy(read);
     const isEarlier = ({ startedAt }: StubExchange): boolean => startedAt <= deadline;
     const last = lastWhile(requests, isEarlier);
@@ -94,6 +96,7 @@ function ages({ key, reads, writes, requests }: Timeline, askedBy: (read: Operat
     if (last === undefined || isLimited || (!isServed && !isServerError(last.outcome))) return [];
     const from = Math.max(
       lastAnswer(isEarlier),
+      cancelingUntil(endOf(read)),
       lastWrite((write) => !precedes(read, write)),
     );
     const to = read.calledAt;
@@ -197,11 +200,12 @@ export const reloads = (promises: Promises): Checker =>
           byPlace.get(`${read.node} ${key}`) ?? [],
           ({ calledAt }) => calledAt < read.calledAt - invalidatesWithin,
         );
-      return timelinesOf(history, promises).flatMap(({ key, reads, writes, loadingUntil }) => {
+      return timelinesOf(history, promises).flatMap((timeline) => {
+        const { key, reads, writes, loadingUntil } = timeline;
         const lastWrite = runningMax(writes, appliedBy);
         return reads.filter(isOk).flatMap((read) => {
           const loadedBy = endOf(read) + slackAt(history, endOf(read));
-          if (loadedBy > history.endedAt) return [];
+          if (loadedBy > history.endedAt || mayLoseLoad(timeline, read)) return [];
           const filledAt = Math.max(
             loadingUntil(loadedBy),
             lastWrite((write) => !precedes(read, write)),

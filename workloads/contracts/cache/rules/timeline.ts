@@ -1,5 +1,6 @@
 /** Sorts a history by key. */
 
+import type { Interval } from '../../../../harness/core/measure/phases.ts';
 import type { StubExchange } from '../../../../harness/core/measure/stub-traffic.ts';
 import { wasServed } from '../../../../harness/core/measure/stub-traffic.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
@@ -13,11 +14,15 @@ import { endOf, isOk } from '../../parts/history.ts';
 import { latestEnd, never } from '../../parts/intervals.ts';
 import { keysOf } from '../../parts/keys.ts';
 import { noiseOf } from '../../parts/limits.ts';
+import { mayBeCanceled } from '../../parts/sequences/cancellation.ts';
 import { countWhile, firstAfter, largestSoFar } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 import { isLoad } from './reads.ts';
 
-/** What happened to one key. The lists are in order of their start. */
+/**
+ * What happened to one key. The lists are in order of their start. To the functions, a canceled read is both a removal and a
+ * failed load, because it may abort a load without the store seeing that.
+ */
 export interface Timeline {
   readonly key: string;
   readonly reads: readonly Operation[];
@@ -33,6 +38,8 @@ export interface Timeline {
   loadingUntil(time: Nanos): Nanos;
   /** The same for those that failed. */
   failingUntil(time: Nanos): Nanos;
+  /** The same for canceled reads alone. */
+  cancelingUntil(time: Nanos): Nanos;
 }
 
 /** A cache is busy with a load for longer than the store sees. */
@@ -52,6 +59,10 @@ export const slackAt = (history: History, time: Nanos): Nanos =>
 
 /** A write with an unknown outcome may take effect at any later time. */
 export const appliedBy = (change: Operation): Nanos => (isOk(change) ? endOf(change) : never);
+
+/** A write or a removal may abort the load for which a read waits, even before the store sees it. */
+export const mayLoseLoad = ({ nextChange }: Timeline, read: Operation): boolean =>
+  nextChange(read.calledAt) <= endOf(read);
 
 export const removals = ['invalidate', 'refresh', 'clear'] as const;
 
@@ -75,8 +86,12 @@ function readTimelines(history: History, store: Dependency): Timeline[] {
     const loads = withReads(history, requests.filter(isLoad), reads);
     const changes = operations.filter(({ action }) => action !== 'read');
     const nextOwn = nextAmong(changes);
+    const canceled = reads
+      .filter(mayBeCanceled)
+      .map((read): Interval => ({ from: read.calledAt, to: endOf(read) + slackAt(history, endOf(read)) }));
+    const nextCanceled = (after: Nanos): Nanos => canceled.find(({ to }) => to > after)?.from ?? never;
     const busyUntil = (some: readonly Load[]): ((time: Nanos) => Nanos) =>
-      latestEnd(some.map(({ startedAt, settledAt }) => ({ from: startedAt, to: settledAt })));
+      latestEnd([...some.map(({ startedAt, settledAt }) => ({ from: startedAt, to: settledAt })), ...canceled]);
     return {
       key,
       reads,
@@ -84,9 +99,10 @@ function readTimelines(history: History, store: Dependency): Timeline[] {
       changes,
       loads,
       requests,
-      nextChange: (after) => Math.min(nextOwn(after), nextClear(after)),
+      nextChange: (after) => Math.min(nextOwn(after), nextClear(after), nextCanceled(after)),
       loadingUntil: busyUntil(loads),
       failingUntil: busyUntil(loads.filter(hasFailed)),
+      cancelingUntil: latestEnd(canceled),
     };
   });
 }

@@ -14,6 +14,7 @@ import { latestEnd, never, overlapCounter, spanOf, timeOf } from '../../parts/in
 import type { Measurement } from '../../parts/limits.ts';
 import { limit, noiseOf, transitMargin } from '../../parts/limits.ts';
 import { remembered } from '../../parts/remembered.ts';
+import { mayBeCanceled } from '../../parts/sequences/cancellation.ts';
 import { countWhile, firstAfter, largestSoFar } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 import { leaseOf } from '../options.ts';
@@ -67,7 +68,7 @@ export const grantsWhenFree = (promises: Promises): Checker =>
     what: 'lone requests for a free lock',
     cases(history) {
       if (!promises.grantsWhenFree) return [];
-      const wasChecked = new Set(afterFirstGrants(beforeFaults(history)));
+      const wasChecked = new Set(afterFirstGrants(beforeFaults(history)).filter((one) => !mayBeCanceled(one)));
       return claimsByLock(history, promises.freedWithin).flatMap((claims) => {
         const claimsDuring = overlapCounter(claims);
         return claims.flatMap(({ request }, position) => {
@@ -145,7 +146,10 @@ function findClaims(history: History, freedWithin = never): readonly Claim[][] {
   const releases = groupBy(successesOf(history, 'release'), identityOf);
   function claimOf(request: Operation): Claim {
     const claim = { request, ...spanOf(request), operations: [request.index] };
-    if (isRefusal(request) || request.completion.type === 'fail') return claim;
+    if (isRefusal(request) || request.completion.type === 'fail') {
+      // A grant that crosses a cancellation may be given back in the background.
+      return mayBeCanceled(request) ? { ...claim, to: claim.to + transitMargin + noiseOf(history, claim) } : claim;
+    }
     if (!isOk(request)) return { ...claim, to: never };
     const due = endOf(request) + freedWithin + transitMargin;
     const expiry = due + noiseOf(history, { from: due, to: due });

@@ -9,6 +9,7 @@ import { groupBy, groupsOf } from '../../../../harness/core/util/groups.ts';
 import { endOf, injected, isOk } from '../../parts/history.ts';
 import { never } from '../../parts/intervals.ts';
 import { remembered } from '../../parts/remembered.ts';
+import type { Cancellation } from '../../parts/sequences/cancellation.ts';
 import { firstAfter, largestSoFar } from '../../parts/sorted.ts';
 import type { Grant, Holder } from '../options.ts';
 
@@ -30,8 +31,10 @@ export const isGrant = ({ action, completion }: Operation): boolean =>
 export const isRefusal = ({ action, completion: { type, output = null } }: Operation): boolean =>
   action === 'acquire' && (type === 'ok' ? output === false : [409, 423].includes(numberIn(output, 'status') ?? 0));
 
-export const holderOf = ({ input, completion: { type, output } }: Operation): Holder =>
-  Object.assign({}, input as Holder, type === 'ok' && typeof output === 'object' ? (output as Grant) : {});
+export function holderOf({ input, completion: { type, output } }: Operation): Holder {
+  const { cancelAfterMs: _, ...holder } = input as Holder & Partial<Cancellation>;
+  return Object.assign(holder, type === 'ok' && typeof output === 'object' ? (output as Grant) : {});
+}
 
 /** Clocks run at different rates, and stores round their deadlines. */
 export const earliestExpiry = ({ calledAt }: Operation, lease: Nanos): Nanos =>

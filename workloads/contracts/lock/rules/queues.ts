@@ -10,6 +10,7 @@ import { groupBy, groupsOf } from '../../../../harness/core/util/groups.ts';
 import { endOf } from '../../parts/history.ts';
 import { latestEnd, spanOf, timeOf } from '../../parts/intervals.ts';
 import { limit, noiseOf, transitMargin } from '../../parts/limits.ts';
+import { mayBeCanceled } from '../../parts/sequences/cancellation.ts';
 import { countWhile, largestSoFar, lastWhile } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 import { leaseOf } from '../options.ts';
@@ -104,13 +105,13 @@ export const deadlocks = (promises: Promises): Checker =>
     },
   });
 
-/** The requests that began while their lock was held. One of a holder is left out: it may be refused to break a deadlock. */
+/** The requests that began while their lock was held, and were not canceled. One of a holder is left out: it may be refused to break a deadlock. */
 export function waitsIn(history: History, promises: Promises): Operation[] {
   const holds = confirmedHoldsOf(history, leaseOf(promises));
   const ofHolders = new Set(holds.map(({ nextRequest }) => nextRequest));
   const heldUntil = new Map(byLock(holds).map((ofLock) => [ofLock[0].grant.key, latestEnd(ofLock.map(certainSpan))]));
   return beforeFaults(history)
-    .filter((one) => one.action === 'acquire' && !ofHolders.has(one))
+    .filter((one) => one.action === 'acquire' && !ofHolders.has(one) && !mayBeCanceled(one))
     .filter(({ key, calledAt }) => calledAt < (heldUntil.get(key)?.(calledAt) ?? 0));
 }
 

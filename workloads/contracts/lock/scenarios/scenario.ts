@@ -22,6 +22,7 @@ export interface Locks extends StepControls {
   newKey(): string;
   /** Asks once. Default: at the next node, for a new owner. */
   ask(key: string, node?: NodeId, owner?: string): Promise<Operation>;
+  askAndCancel(key: string, node: NodeId, cancelAfterMs: number): Promise<Operation>;
   /** Asks until the lock is granted. Default: a new lock for each attempt. */
   take(key?: string): Promise<Operation & { readonly key: string }>;
   /** Acts as the owner of the grant. */
@@ -102,6 +103,8 @@ export function locksOf(controls: StepControls, promises: Promises, canWrite: bo
     newKey: () => `lock-${++keys}`,
     ask: (key, node = clientNodes[turns++ % clientNodes.length] as NodeId, owner = `owner-${++owners}`) =>
       send({ action: 'acquire', key, node, input: { owner } }),
+    askAndCancel: (key, node, cancelAfterMs) =>
+      send({ action: 'acquire', key, node, input: { owner: `owner-${++owners}`, cancelAfterMs } }),
     take: (wanted) =>
       until(
         patience,

@@ -39,7 +39,7 @@ export function optionsOfModule<Promises>(
       key,
       input,
       needsResult: isDecision || rule.returns !== undefined,
-      ...(name === 'callAndCancel' && { cancelAfterMs: Number(input) }),
+      ...(rule.cancelAfterMs && { cancelAfterMs: rule.cancelAfterMs(input) }),
     };
     const { result } = await post<ModuleAnswer>(`/${name}`, request);
     if (isDecision && typeof result !== 'boolean') {

@@ -5,7 +5,7 @@ import type { Grant, Holder } from '../../lock/options.ts';
 type Awaitable<Result> = Result | PromiseLike<Result>;
 
 /** The argument in a contract without a dependency. */
-type LocalCall<Input = unknown> = Pick<ModuleCall<Input>, 'key' | 'input'>;
+type LocalCall<Input = unknown> = Pick<ModuleCall<Input>, 'key' | 'input' | 'signal'>;
 
 interface WithSetup {
   /** Runs at each start of the module, before its first operation. It may be async. */
@@ -22,6 +22,8 @@ export interface RateLimitModule extends WithSetup {
   request: (call: LocalCall) => Awaitable<boolean>;
   /** The same with a cost: it counts as `input` requests. */
   consume?: (call: LocalCall<number>) => Awaitable<boolean>;
+  /** Like `request`, but `signal` may abort. It may then throw, or return false. */
+  requestAndCancel?: (call: LocalCall) => Awaitable<boolean>;
   /** Returns how many requests of `key` would be admitted now, and uses up none. */
   remaining?: (call: LocalCall) => Awaitable<number>;
   /** Returns the seconds that `key` must wait, or null if there is no wait. */
@@ -54,6 +56,8 @@ export interface BulkheadModule extends RetryModule {
 export interface CacheModule extends WithSetup {
   /** Returns the value of `key`, or any JSON that contains it. A miss loads it with `dependency(key)`. */
   read: (call: ModuleCall) => unknown;
+  /** The same, but `signal` may abort. If `read` passes `signal` on, export it under this name too. */
+  readAndCancel?: (call: ModuleCall) => unknown;
   /** Stores the text `input` with `dependency.put(key, input)`. Without it, the stub must have a value for every key. */
   write?: (call: ModuleCall<string>) => unknown;
   /** Removes `key` from the cache, but not from the store. */
@@ -68,6 +72,8 @@ export interface CacheModule extends WithSetup {
 export interface LockModule extends WithSetup {
   /** Asks for the lock `key` for `input.owner`, and may wait. Returns true, `{ token }` or `{ id }` for a grant, and otherwise false. */
   acquire: (call: LocalCall<Holder>) => Awaitable<boolean | Grant>;
+  /** The same, but `signal` may abort. Return false if that ends the wait: after an error, the lock may have been taken. */
+  acquireAndCancel?: (call: LocalCall<Holder>) => Awaitable<boolean | Grant>;
   /** Releases the lock `key`. `input` has the `owner`, and the `token` or `id` of its grant. It may return false for a refusal. */
   release: (call: LocalCall<Holder>) => unknown;
   /** Starts the lease of `input.owner` again. Returns false if that owner has lost the lock. */

@@ -1,9 +1,13 @@
 /** Divides a history into the requests that count towards one limit. */
+
 import { isRejected } from '../../../../checkers/traffic/admission.ts';
+import { hasErrorKind } from '../../../../harness/core/measure/outcomes.ts';
 import type { Interval } from '../../../../harness/core/measure/phases.ts';
 import type { History, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
-import { injected, isOk } from '../../parts/history.ts';
+import type { Given } from '../../parts/definition.ts';
+import { endOf, injected, isOk } from '../../parts/history.ts';
+import { mayBeCanceled } from '../../parts/sequences/cancellation.ts';
 import { countWhile, largestSoFar } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 
@@ -33,29 +37,38 @@ export const ownerOf = ({ key, node }: Operation, { scope, shared }: Promises): 
 export const decidedBy = ({ completion, returnedAt }: Operation): Nanos =>
   completion.type === 'info' || returnedAt === undefined ? Number.POSITIVE_INFINITY : returnedAt;
 
-export function countersOf(history: History, promises: Promises): Counter[] {
-  const pauses = promises.failsClosed ? [] : injected(history, 'pause');
+export function countersOf(history: History, given: Given<Promises>): Counter[] {
+  const { promises, timeout } = given;
+  const pauses = mayFailOpen(history, given) ? injected(history, 'pause') : [];
   // After a pause, a limiter may take its store to have timed out, and fail open.
   const wasPaused = ({ node, from, to }: Request): boolean =>
     pauses.some((pause) => pause.nodes.includes(node) && from <= pause.until && pause.from <= to);
   return [...groupBy(history.operations, (operation) => ownerOf(operation, promises))].flatMap(([owner, own]) =>
-    betweenResets(own).map((requests) => ({
+    betweenResets(own, timeout).map((requests) => ({
       owner,
       requests: requests.map((one) => (wasPaused(one) ? undecided(one) : one)),
     })),
   );
 }
 
+/** That takes a store. A simulated node is one process, but a container may have its store inside. */
+function mayFailOpen({ header }: History, { promises, service }: Given<Promises>): boolean {
+  if (promises.failsClosed) return false;
+  return (
+    header.world !== 'sim' || header.nodes.length > 1 || service.stubs.length > 0 || service.hasHelpers?.() === true
+  );
+}
+
 const undecided = ({ remaining: _, ...request }: Request): Request => ({ ...request, outcome: 'unknown' });
 
 /** Each `reset` starts a new counter. A request that overlaps with it may belong to either. */
-function betweenResets(operations: readonly Operation[]): Request[][] {
+function betweenResets(operations: readonly Operation[], timeout: Nanos): Request[][] {
   const counters: Request[][] = [];
   let current: Request[] = [];
   let resetUntil = Number.NEGATIVE_INFINITY;
   for (const operation of operations) {
     if (operation.action !== 'reset') {
-      const request = requestOf(operation);
+      const request = requestOf(operation, timeout);
       current.push(request.from <= resetUntil ? undecided(request) : request);
     } else if (operation.completion.type !== 'fail') {
       const isOpen = ({ to }: Request): boolean => to >= operation.calledAt;
@@ -67,7 +80,7 @@ function betweenResets(operations: readonly Operation[]): Request[][] {
   return [...counters, current].filter(({ length }) => length > 0);
 }
 
-function requestOf(operation: Operation): Request {
+function requestOf(operation: Operation, timeout: Nanos): Request {
   const { index, node, action, input, calledAt: from, completion } = operation;
   const cost = action === 'consume' ? Number(input) : 1;
   const request: Request = { index, node, from, to: decidedBy(operation), cost, outcome: 'unknown' };
@@ -75,6 +88,9 @@ function requestOf(operation: Operation): Request {
     return { ...request, cost: 0, ...(completion.type === 'ok' && { remaining: Number(completion.output) }) };
   }
   if (isAdmitted(operation)) return { ...request, outcome: 'admitted' };
+  // The limiter may go on with a canceled request, for as long as it may take for any other.
+  if (mayBeCanceled(operation) && !hasErrorKind(completion, 'timeout'))
+    return { ...request, to: endOf(operation) + timeout };
   return isRejected(operation) ? { ...request, outcome: 'rejected' } : request;
 }
 

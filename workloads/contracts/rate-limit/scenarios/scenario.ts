@@ -6,7 +6,7 @@ import { hasErrorKind } from '../../../../harness/core/measure/outcomes.ts';
 import { commonestError } from '../../../../harness/core/measure/serving.ts';
 import { seconds } from '../../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
-import type { NodeId, Operation } from '../../../../harness/core/model/types.ts';
+import type { Invocation, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import type { Call, Given, Need, ScenarioDefinition } from '../../parts/definition.ts';
 import { isOk, isRateLimited } from '../../parts/history.ts';
 import { drawsSituations } from '../../parts/sequences/rounds.ts';
@@ -105,11 +105,15 @@ export async function prepareLimiter(controls: StepControls, given: Given<Promis
     await tryOut(controls, () => ({ action: 'request', key: 'first', input: null }));
   }
   for (const action of ['consume', 'remaining', 'reset'].filter(given.has)) {
-    const invocation = { action, key: 'first', input: action === 'consume' ? 1 : null };
-    const operation = await controls.send(invocation);
-    if (!isOk(operation) && !isRejected(operation)) await tryOut(controls, () => invocation);
+    await tryDecision(controls, { action, key: 'first', input: action === 'consume' ? 1 : null });
   }
   return limiter;
+}
+
+/** A rejection also shows that the operation works. */
+export async function tryDecision(controls: StepControls, invocation: Invocation): Promise<void> {
+  const operation = await controls.send(invocation);
+  if (!isOk(operation) && !isRejected(operation)) await tryOut(controls, () => invocation);
 }
 
 function limiterOf(controls: StepControls, { promises, has }: Given<Promises>): Limiter {
