@@ -22,7 +22,7 @@ export const expect = { poll: { timeout: 20_000 } };
 
 export const notSources = [...configDefaults.exclude, '**/dist/**', '**/.pitchpole/**'];
 
-const exclude = [...notSources, '**/*.{docker,e2e,night}.test.ts'];
+const exclude = [...notSources, '**/*.{docker,e2e,release,soak}.test.ts'];
 
 const all = ['{harness,controller,cli,api,checkers,nemeses,workloads,targets,reports,scripts,test}/**/*.test.ts'];
 
@@ -42,10 +42,10 @@ const isolated = [
   'harness/record/command/suite.test.ts',
   'harness/worlds/sim/{guard,seal,library/library,node/program,node/conformance/conformance}.test.ts',
   'harness/worlds/sim/lockstep/*.test.ts',
-  'scripts/night/run.test.ts',
+  'scripts/release/run.test.ts',
   'targets/packages/parts/install.test.ts',
   'test/compatibility/deprecated-names.test.ts',
-  'test/stub-memory.test.ts',
+  'test/services/stub-memory.test.ts',
 ];
 
 /** Chromium drops its open requests when a network interface appears, so `npm test` does not run this beside containers. */

@@ -7,8 +7,8 @@
 import { parseArgs } from 'node:util';
 import { observe } from '../harness/service/changes/observer.ts';
 import { type Store, storesIn } from '../harness/service/stores/find.ts';
-import { models } from '../test/rewinding/models.ts';
-import { servers, startStack } from '../test/rewinding/stack.ts';
+import { models } from '../test/services/rewinding/models.ts';
+import { servers, startStack } from '../test/services/rewinding/stack.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,

@@ -1,5 +1,5 @@
 // Which folder may import which. `node lint/layers.mjs` turns this table into Biome overrides and into the table in the
-// architecture guide; `test/layers.test.ts` fails if either is stale.
+// architecture guide; `test/package/layers.test.ts` fails if either is stale.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 

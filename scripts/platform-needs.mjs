@@ -1,4 +1,4 @@
-// Finds or installs the tools with which test/platforms starts other engines. The arguments `guests` and `kubernetes` select
+// Finds or installs the tools with which test/worlds/platforms starts other engines. The arguments `guests` and `kubernetes` select
 // the tools for those tests. Exit codes: see container-needs.mjs.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
@@ -31,7 +31,7 @@ function ensureTools() {
   return failure === undefined ? undefined : `${missing.join(', ')} cannot be installed: ${failure}`;
 }
 
-/** Debian has no Kubernetes server. test/platforms/kubernetes/cluster.ts looks in the same folder. */
+/** Debian has no Kubernetes server. test/worlds/platforms/kubernetes/cluster.ts looks in the same folder. */
 function ensureKubernetes() {
   const prefix = fileURLToPath(new URL('../node_modules/.cache/kubernetes', import.meta.url));
   const isInstalled = () =>

@@ -5,7 +5,7 @@ import { runStages, vitest } from './stages.mjs';
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 
 /** Chromium drops its open requests when a network interface appears, so this test must not run beside containers. */
-const inChromium = 'test/porcupine-browser.e2e.test.ts';
+const inChromium = 'test/package/porcupine-browser.e2e.test.ts';
 
 await runStages([
   // The installations mostly wait for the network. They share a lane because apt-get cannot run twice at once.

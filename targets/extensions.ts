@@ -1,6 +1,6 @@
 /**
  * The nemeses, workloads and checkers that belong to a single built-in target. They are imported here directly, so that
- * `import 'pitchpole'` can offer them without loading every target. `test/conformance.test.ts` checks that this list matches
+ * `import 'pitchpole'` can offer them without loading every target. `test/catalogue/conformance.test.ts` checks that this list matches
  * what the targets declare.
  */
 import { split } from './compositions/cascade/nemeses/split.ts';

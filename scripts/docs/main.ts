@@ -1,4 +1,4 @@
-/** `npm run docs`: regenerates the reference pages. `test/reference.test.ts` fails if one is stale. */
+/** `npm run docs`: regenerates the reference pages. `test/docs/reference.test.ts` fails if one is stale. */
 import { writeFileSync } from 'node:fs';
 import { pages } from './pages.ts';
 import { fromRoot } from './source.ts';

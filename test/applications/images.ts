@@ -8,7 +8,7 @@ import type { ImageRecipe } from '../../harness/core/model/target.ts';
 import { connectEngine } from '../../harness/worlds/docker/engine/engine.ts';
 import { targetImage } from '../../harness/worlds/docker/images/images.ts';
 import { provideOfficialImages } from '../examples/images.ts';
-import { mongodb } from '../protocols/servers.ts';
+import { mongodb } from '../services/protocols/servers.ts';
 
 interface Packages {
   readonly pip?: readonly string[];

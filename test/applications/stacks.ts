@@ -6,7 +6,7 @@ import { basename, join } from 'node:path';
 import { afterAll, beforeAll } from 'vitest';
 import type { CrashResult } from '../../cli/crash/json.ts';
 import { provideOfficialImages } from '../examples/images.ts';
-import { mongodb } from '../protocols/servers.ts';
+import { mongodb } from '../services/protocols/servers.ts';
 import { examplesOf } from '../testing/page.ts';
 import { root, run } from '../testing/program.ts';
 import { build, imageOf, provideApplication, pythonWith } from './images.ts';

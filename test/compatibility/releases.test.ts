@@ -1,7 +1,7 @@
 /**
  * Everything that earlier releases offered must keep working. Each `<commit>.json` was recorded from a build of that commit,
  * and each `<commit>-run.json.gz` holds the files of a run that it stored. Never edit them. From `1f1cbc9` on, the first has only
- * what that commit added. `types-*.ts` cover the types, and `output.night.test.ts` the JSON and the config of a service.
+ * what that commit added. `types-*.ts` cover the types, and `output.release.test.ts` the JSON and the config of a service.
  */
 
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

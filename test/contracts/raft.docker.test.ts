@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { connectEngine } from '../../harness/worlds/docker/engine/engine.ts';
 import { baseImage } from '../../harness/worlds/docker/images/images.ts';
-import { replaceIn, useProject } from '../guides/project.ts';
+import { replaceIn, useProject } from '../docs/guides/project.ts';
 import { root, run } from '../testing/program.ts';
 
 /** Mounts the program into an image that the other tests need too, so that nothing is pulled or built. */

@@ -1,6 +1,6 @@
 /**
  * Compares what pitchpole asks the engine to create with the raw output of `docker compose config`, for each project in
- * test/compose and for both ways of reading it. The expected values are derived here, without pitchpole's own code.
+ * test/worlds/compose and for both ways of reading it. The expected values are derived here, without pitchpole's own code.
  */
 import { execFileSync } from 'node:child_process';
 import { afterEach, describe, expect, test, vi } from 'vitest';

@@ -5,7 +5,7 @@ import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { SuiteResult } from '../../../api/index.ts';
-import { linkPackage, type Prepare, useProject } from '../../guides/project.ts';
+import { linkPackage, type Prepare, useProject } from '../../docs/guides/project.ts';
 import { program, root } from '../../testing/program.ts';
 
 export interface Case {

@@ -1,4 +1,4 @@
-/** The Compose projects in test/compose, and the Docker Compose that tests compare against. */
+/** The Compose projects in test/worlds/compose, and the Docker Compose that tests compare against. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -52,12 +52,12 @@ export function hasCompose(tests: string): boolean {
 }
 
 export const listFixtures = (): Fixture[] =>
-  readdirSync(join(ROOT, 'test/compose'), { withFileTypes: true })
+  readdirSync(join(ROOT, 'test/worlds/compose'), { withFileTypes: true })
     .filter((entry) => entry.isDirectory())
     .map(({ name }) => fixture(name));
 
 export function fixture(name: string): Fixture {
-  const folder = join(ROOT, 'test/compose', name);
+  const folder = join(ROOT, 'test/worlds/compose', name);
   const file = join(folder, 'options.json');
   const given: FixtureOptions = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
   const { files = ['compose.yaml'], profiles = [], envFiles = [], environment } = given;

@@ -1,0 +1,60 @@
+/** Follows the "Add a …" guides step by step in a copy of the repository, so that a guide that stops working fails here. */
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, dirname, join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { type Step, stepsOf } from '../testing/page.ts';
+import { root, sameSeed } from '../testing/program.ts';
+
+const copy = mkdtempSync(join(tmpdir(), 'pitchpole-docs-'));
+const excluded = ['node_modules', '.git', '.pitchpole'];
+const timeoutMs = 600_000;
+
+beforeAll(() => {
+  cpSync(root, copy, { recursive: true, filter: (path) => !excluded.includes(basename(path)) });
+  symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'));
+});
+afterAll(() => rmSync(copy, { recursive: true, force: true }));
+
+const read = (path: string): string => readFileSync(join(copy, path), 'utf8');
+
+/** Performs the guide's steps and returns the output of its commands. */
+const follow = (guide: string): string => stepsOf(guide).map(perform).join('');
+
+function perform(step: Step): string {
+  if (step.kind === 'command') {
+    const env = { ...process.env, ...sameSeed, CI: '1', NO_COLOR: '1' };
+    const { status, stdout, stderr } = spawnSync('bash', ['-c', step.text], { cwd: copy, encoding: 'utf8', env });
+    expect(status, `${step.text}\n${stdout}\n${stderr}`).toBe(0);
+    return stdout;
+  }
+  const file = join(copy, step.path);
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, step.kind === 'create' ? step.text : addToIndex(read(step.path), step.text));
+  return '';
+}
+
+/** Adds an import and an entry to an index file. The guide's formatting step sorts the imports. */
+function addToIndex(index: string, lines: string): string {
+  const [importLine, entry] = lines.split('\n');
+  return index.replace(/^import /m, `${importLine}\n$&`).replace(/^\} as const;$/m, `${entry}\n$&`);
+}
+
+it('"Add a mechanism" ends with a reproduced failure', { timeout: timeoutMs }, () => {
+  expect(follow('../contributing/add-a-mechanism.md')).toMatch(
+    /cell\/unsynced-write +PASS \(reproduced\) .*fixed: 50 runs passed/,
+  );
+});
+
+it('"Add a nemesis" ends with a documented nemesis that consensus survives', { timeout: timeoutMs }, () => {
+  const output = follow('../contributing/add-a-nemesis.md');
+  expect(output).toMatch(/Tests +[1-9]\d* passed/);
+  expect(output).toMatch(/consensus\/quorum-loss +PASS \(no violation\)/);
+  expect(read('docs/reference/nemeses.md')).toContain('### `stutter`');
+});
+
+it('"Add a checker" ends with a documented checker whose three tests pass', { timeout: timeoutMs }, () => {
+  expect(follow('../contributing/add-a-checker.md')).toMatch(/Tests +3 passed \(3\)/);
+  expect(read('docs/reference/checkers.md')).toContain('### `slow-response`');
+});

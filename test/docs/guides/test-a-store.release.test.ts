@@ -1,0 +1,10 @@
+import { provideOfficialImages } from '../../examples/images.ts';
+import { follow } from './follow.ts';
+import { installPackage } from './project.ts';
+
+async function prepare(folder: string): Promise<void> {
+  await provideOfficialImages('shop');
+  installPackage(folder);
+}
+
+follow('test-a-store.md', prepare, ['db']);

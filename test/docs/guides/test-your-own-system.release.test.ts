@@ -1,0 +1,10 @@
+import { pythonImage } from '../../testing/python-image.ts';
+import { follow } from './follow.ts';
+import { installPackage } from './project.ts';
+
+async function prepare(folder: string): Promise<void> {
+  await pythonImage();
+  installPackage(folder);
+}
+
+follow('test-your-own-system.md', prepare, ['store']);

@@ -1,5 +1,0 @@
-/** The container entry point for `faults.docker.test.ts`. */
-import { runNode } from '../../harness/worlds/docker/entry.ts';
-import { probeNode } from './probe.ts';
-
-runNode(probeNode);

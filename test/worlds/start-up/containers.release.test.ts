@@ -1,0 +1,20 @@
+import type { System, SystemContainer } from '../../../harness/core/model/target.ts';
+import { connectEngine } from '../../../harness/worlds/docker/engine/engine.ts';
+import { baseImage } from '../../../harness/worlds/docker/images/images.ts';
+import { createDockerWorld } from '../../../harness/worlds/docker/world.ts';
+import { type Script, testStartUp } from './cases.ts';
+
+testStartUp(async (options, scripts) => {
+  const image = await baseImage({ engine: connectEngine() });
+  const container = (id: string): SystemContainer => {
+    const { source, ...setting } = scripts[id] as Script;
+    return { ...setting, image, command: ['node', '-e', `${source};`] };
+  };
+  const helpers = Object.keys(scripts).filter((id) => !(id in options.roles));
+  const system: System = {
+    ...options.target.system,
+    container,
+    helpers: () => Object.fromEntries(helpers.map((id) => [id, container(id)])),
+  };
+  return createDockerWorld({ ...options, target: { ...options.target, system } });
+});
