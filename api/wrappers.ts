@@ -1,4 +1,6 @@
 /** Public functions that convert durations from text to numbers and then call the harness. */
+
+import { defineService as createService } from '../harness/assembly/define-service.ts';
 import type { RunResult } from '../harness/core/codec/stored.ts';
 import {
   type Containers,
@@ -15,7 +17,7 @@ import type { Checker } from '../harness/core/model/verdict.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { resolveMillis, type WithDurationText } from '../harness/core/util/duration.ts';
 import { runOnce as run } from '../harness/run/run.ts';
-import { defineService as createService, type Service } from '../harness/service/service.ts';
+import type { Service } from '../harness/service/service.ts';
 import {
   type ClientProgramOptions,
   clientProgram as createClientProgram,

@@ -3,6 +3,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { defineService } from '../../harness/assembly/define-service.ts';
 import { actionsWorkload } from '../../harness/core/measure/application.ts';
 import { milliseconds } from '../../harness/core/model/define.ts';
 import type { Controls } from '../../harness/core/model/driver.ts';
@@ -16,7 +17,7 @@ import { runOnce } from '../../harness/run/run.ts';
 import { runConfigOf } from '../../harness/run/run-config.ts';
 import { flow } from '../../harness/service/actions/flow.ts';
 import { observe } from '../../harness/service/changes/observer.ts';
-import { defineService, type Service } from '../../harness/service/service.ts';
+import type { Service } from '../../harness/service/service.ts';
 import { untilSettled } from '../../harness/service/until-settled.ts';
 import { buildRegistry } from '../build-registry.ts';
 import type { Context } from '../context.ts';

@@ -5,7 +5,7 @@ import { counted, formatDuration } from '../core/measure/format.ts';
 import { seconds } from '../core/model/define.ts';
 import type { Controls } from '../core/model/driver.ts';
 import type { Evidence, Nanos } from '../core/model/types.ts';
-import type { Application } from '../service/actions/workload.ts';
+import type { TestedApplication } from './application.ts';
 import type { Supervisor } from './run.ts';
 
 export class OutOfTime extends Error {}
@@ -53,10 +53,10 @@ const withHealsThrough = (wait: (heal: Promise<Evidence>) => Promise<Evidence>, 
 });
 
 export function withSuiteLimit(
-  application: Application,
+  application: TestedApplication,
   budget: Nanos | undefined,
   supervisor: Supervisor,
-): Application {
+): TestedApplication {
   const { suite } = application;
   if (suite === undefined || budget === undefined) return application;
   const limit = (): Nanos => {

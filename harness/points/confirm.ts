@@ -4,7 +4,7 @@
  *     one after the other:  add, add   →  1 basket
  *     overlapping:          add | add  →  2 baskets, in each of three tries
  *
- * Each of the `stages` looks for a harmless cause of the difference. If none finds one, `conclude` names the finding.
+ * Each of the `probes` looks for a harmless cause of the difference. If none finds one, `conclude` names the finding.
  */
 
 import type { Operation } from '../core/model/types.ts';
@@ -39,10 +39,10 @@ interface Candidate {
   hasWrongAnswer: boolean;
 }
 
-/** Resolves to a result if the difference is no finding, and to undefined if the next stage is needed. */
-type Stage = (candidate: Candidate) => Promise<Result | undefined>;
+/** Resolves to a result if the difference is no finding, and to undefined if the next probe is needed. */
+type Probe = (candidate: Candidate) => Promise<Result | undefined>;
 
-const stages: readonly Stage[] = [repeat, waitForRepair, widenBaselines, repeatFromCleanStart];
+const probes: readonly Probe[] = [repeat, waitForRepair, widenBaselines, repeatFromCleanStart];
 
 export type Confirmer = (point: FlowPoint, first: Assessment, watch: Watcher) => Promise<Result>;
 
@@ -98,8 +98,8 @@ async function confirm(
   baselines.flows.executor.progress(['step', 'confirming a difference']);
   const hasWrongAnswer = first.wrongAnswer !== undefined;
   const candidate: Candidate = { baselines, point, first, watch, tries: [first.tried], last: first, hasWrongAnswer };
-  for (const stage of stages) {
-    const result = await stage(candidate);
+  for (const probe of probes) {
+    const result = await probe(candidate);
     if (result !== undefined) return result;
     // A difference that has recurred needs no second restart to be added to a finding.
     const finding = known.get(diagnose(point, candidate.last).id);

@@ -4,8 +4,8 @@ import { describeMalfunction, firstMalfunction } from '../core/faults/malfunctio
 import type { Controls } from '../core/model/driver.ts';
 import type { Nanos } from '../core/model/types.ts';
 import { type Cutoff, cutoffNote, withCrashesAfter, withPoints } from '../core/test/points.ts';
-import type { Application } from '../service/actions/workload.ts';
 import { Unobservable } from '../service/changes/source.ts';
+import type { TestedApplication } from './application.ts';
 import { OutOfTime, withinBudget, withSuiteLimit } from './budget.ts';
 import { Course, type Entrant, NeedsOwnStack, type Stack } from './course.ts';
 import { Executor } from './execute/executor.ts';
@@ -21,7 +21,7 @@ const headStart = 0.2;
 /** Resolves to the reasons why the run is inconclusive, for each test. They have the same budget and narrow the application alike. */
 export const runPoints = (
   entrants: readonly Entrant[],
-  application: Application,
+  application: TestedApplication,
   controls: Controls,
 ): Promise<readonly (readonly string[])[]> => new PointRun(entrants, application, controls).perform();
 
@@ -30,12 +30,12 @@ class PointRun implements Stack {
   readonly isShared: boolean;
   readonly throwIfInterrupted: () => void;
   readonly #courses: readonly Course[];
-  readonly #application: Application;
+  readonly #application: TestedApplication;
   #current: Course;
   #lastSettled: Cutoff = { at: 0, operations: 0 };
   #hasLearned = false;
 
-  constructor(entrants: readonly Entrant[], application: Application, given: Controls) {
+  constructor(entrants: readonly Entrant[], application: TestedApplication, given: Controls) {
     const { test, supervisor, selection } = entrants[0] as Entrant;
     const { controls, throwIfInterrupted } = withinBudget(given, supervisor);
     const narrowed = withSuiteLimit(test.narrow?.(application) ?? application, selection.budget, supervisor);

@@ -3,7 +3,7 @@
 import type { History } from '../core/model/types.ts';
 import { type Checker, measured, together, unknown, type Verdict, valid } from '../core/model/verdict.ts';
 import { type ExploreOptions, type Explorer, pointTotals, type Sweep, withPoints } from '../core/test/points.ts';
-import type { Application } from '../service/actions/workload.ts';
+import type { TestedApplication } from './application.ts';
 import type { Entrant } from './course.ts';
 import { runPoints } from './drive.ts';
 import { Ledger } from './ledger.ts';
@@ -22,7 +22,7 @@ const unplannedNote =
 /** @throws HarnessError if the selection cannot apply */
 export function createExplorer(
   test: PointTest,
-  application: Application,
+  application: TestedApplication,
   checkers: readonly Checker[],
   options: ExploreOptions,
 ): PointExplorer {

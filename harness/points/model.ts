@@ -1,7 +1,9 @@
 /** The data that passes between the stages of `races` and `all-or-nothing`. */
+
 import type { RequestEdit } from '../core/model/flow-step.ts';
 import type { Call, Json, Nanos, NodeEvent, Operation } from '../core/model/types.ts';
 import type { PointInfo } from '../core/test/points.ts';
+import type { Origin } from '../record/check/values.ts';
 import type { Sent } from '../service/actions/edits.ts';
 import type { Changes } from '../service/changes/observer.ts';
 import type { NumberedCall } from './calls/traffic.ts';
@@ -133,10 +135,10 @@ export type View = ReadonlyMap<string, { readonly operation: Operation; readonly
 
 /** All that has changed since the moves began. */
 export interface Snapshot extends Changes {
-  readonly stage: Stage;
+  readonly checkpoint: Checkpoint;
   /** For each client. */
   readonly views: readonly (readonly [before: View, after: View])[];
-  /** The requests whose answers belong to the stage. */
+  /** The requests whose answers belong to the checkpoint. */
   readonly answered: readonly Operation[];
 }
 
@@ -148,16 +150,6 @@ export interface Injected {
   readonly evidence: string;
   readonly healedAt: Nanos;
   readonly inconclusive: string | undefined;
-}
-
-/** What is needed to compare the values of a run with those of another. */
-export interface Origin {
-  /** The fresh name of each user. */
-  readonly keys: readonly string[];
-  /** The Unix time in milliseconds. */
-  readonly clock: number;
-  /** A name for each long ID that is the same in every run, and so is not generated. */
-  readonly constants: ReadonlyMap<string, string>;
 }
 
 /** One run of a schedule. */
@@ -179,10 +171,10 @@ export interface Execution extends Origin {
 }
 
 /** `retry` follows a request that seemed to fail. `later` is after the rest of the flow, and `again` is the flow once more. */
-export type Stage = 'at once' | 'retry' | 'later' | 'again';
+export type Checkpoint = 'at once' | 'retry' | 'later' | 'again';
 
 export interface Fact {
-  readonly stage: Stage;
+  readonly checkpoint: Checkpoint;
   /** Who can see it. Nobody but the application sees a store. */
   readonly source: 'store' | 'provider' | 'client';
   /** A table or a step. */

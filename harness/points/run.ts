@@ -3,7 +3,7 @@
 import type { Nanos } from '../core/model/types.ts';
 import type { Anomaly, Checker } from '../core/model/verdict.ts';
 import type { PointInfo, PointResult, PointSelection, Unconfirmed } from '../core/test/points.ts';
-import type { Application } from '../service/actions/workload.ts';
+import type { TestedApplication } from './application.ts';
 import type { Executor, Progress } from './execute/executor.ts';
 import type { Account } from './report/account.ts';
 
@@ -16,13 +16,13 @@ export interface PointTest {
   /** Whether `pitchpole run` includes the test without its name. Default: no. */
   readonly isDefault?: boolean;
   /** Default: to every application. */
-  appliesTo?(application: Application): boolean;
+  appliesTo?(application: TestedApplication): boolean;
   /** The service's databases are started so that their changes can be read. */
   readonly observesChanges?: true;
   /** @param others the service's own `checkers` */
-  checkers(application: Application, others: readonly Checker[]): readonly Checker[];
+  checkers(application: TestedApplication, others: readonly Checker[]): readonly Checker[];
   /** Leaves out the invariants that the test's own requests would break. */
-  narrow?(application: Application): Application;
+  narrow?(application: TestedApplication): TestedApplication;
   stages(run: Run): Stages<PointInfo>;
 }
 

@@ -4,7 +4,7 @@ import type { FailurePattern, Scenario, Target } from '../core/model/target.ts';
 import type { Checker } from '../core/model/verdict.ts';
 import { checkedPart, type ExploreOptions } from '../core/test/points.ts';
 import type { TestDefinition } from '../core/test/test.ts';
-import type { Application } from '../service/actions/workload.ts';
+import type { TestedApplication } from './application.ts';
 import { crashPoints } from './crash-test.ts';
 import { createExplorer } from './explorer.ts';
 import { allOrNothing, races } from './flow-tests.ts';
@@ -22,7 +22,7 @@ type Patterns = Pick<Target, 'patterns' | 'optionalPatterns'>;
  */
 export function withPointTests(
   { name: service, worlds, patterns }: Pick<Target, 'name' | 'worlds' | 'patterns'>,
-  application: Application,
+  application: TestedApplication,
   workload: string,
   hasLoadTests: boolean,
 ): Patterns {
@@ -44,7 +44,7 @@ export function withPointTests(
   };
 }
 
-export function definitionOf(kind: PointTest, application: Application, load: Scenario): TestDefinition {
+export function definitionOf(kind: PointTest, application: TestedApplication, load: Scenario): TestDefinition {
   const { name, about, observesChanges } = kind;
   const settings = observesChanges && { settings: { ...load.settings, observesChanges } };
   // A test of points does not sample the nodes, so it sees no leaders.

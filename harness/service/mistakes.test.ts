@@ -2,6 +2,7 @@
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { defineService } from '../assembly/define-service.ts';
 import type { Connection } from '../core/model/target.ts';
 import type { Completion } from '../core/model/types.ts';
 import { createRandom } from '../core/util/random.ts';
@@ -10,7 +11,7 @@ import type { HttpRequests } from './http-session.ts';
 import { atMostOnce } from './invariants/effects.ts';
 import { always, eventually } from './invariants/invariant.ts';
 import { conserved, withinBounds } from './invariants/quantities.ts';
-import { defineService, type Service } from './service.ts';
+import type { Service } from './service.ts';
 
 const server = createServer(({ url = '', headers }, response) => {
   const status = Number(/^\/(\d{3})$/.exec(url)?.[1] ?? 200);

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
-import { defineService, type Service } from './service.ts';
+import { defineService } from '../assembly/define-service.ts';
+import type { Service } from './service.ts';
 
 const define = (more: object) => defineService({ name: 'jobs', clients: {}, ...more } as Service);
 const container = () => ({ image: 'jobs', ports: [80] });

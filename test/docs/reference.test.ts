@@ -71,7 +71,7 @@ const referencePage = (name: string): string => readFileSync(fromRoot(`docs/refe
 const entriesOf = (page: string): string[] => referencePage(page).split(/^### /m).slice(1);
 
 it('the entry of `Service` has every field that `defineService` accepts', () => {
-  const source = readFileSync(fromRoot('harness/service/service.ts'), 'utf8');
+  const source = readFileSync(fromRoot('harness/assembly/keys.ts'), 'utf8');
   const accepted = /const serviceKeys.*?\};/s.exec(source)?.[0].match(/\w+(?=: 0)/g) ?? [];
   const entry = entriesOf('api').find((text) => text.startsWith('`Service`')) ?? '';
   const isListed = (key: string): boolean => new RegExp(`^(  (readonly )?|- From .*\`)${key}\\b`, 'm').test(entry);

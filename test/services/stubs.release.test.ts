@@ -1,7 +1,7 @@
 /** The HTTPS clients of other languages trust a stub, in a container without root and with a read-only file system. */
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { defineService } from '../../harness/service/service.ts';
+import { defineService } from '../../harness/assembly/define-service.ts';
 import { worldOptionsOf } from '../../harness/worlds/common/stubs/testing/stubbed.ts';
 import { createDockerWorld, type DockerWorld } from '../../harness/worlds/docker/world.ts';
 import { examplesOf } from '../testing/page.ts';

@@ -1,6 +1,7 @@
 /** Stubs in the simulator. Containers share all of this but the transport, which `stubs.docker.test.ts` covers. */
 
 import { expect, onTestFinished, test } from 'vitest';
+import { defineService } from '../../harness/assembly/define-service.ts';
 import type { ActiveFault, CallFault, Calls } from '../../harness/core/faults/cluster.ts';
 import { stubExchangesOf } from '../../harness/core/measure/stub-traffic.ts';
 import type { JsonObject } from '../../harness/core/model/types.ts';
@@ -8,7 +9,6 @@ import { valid } from '../../harness/core/model/verdict.ts';
 import type { World } from '../../harness/core/model/world.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
 import { withUnknownHosts } from '../../harness/run/vacuity/vacuity.ts';
-import { defineService } from '../../harness/service/service.ts';
 import type { Stub } from '../../harness/service/stubs.ts';
 import { callerFile, callFrom, during, worldOptionsOf } from '../../harness/worlds/common/stubs/testing/stubbed.ts';
 import { createServiceWorld } from '../../harness/worlds/sim/services/world.ts';

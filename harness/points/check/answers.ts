@@ -4,12 +4,12 @@ import { isWrite } from '../../core/calls/effects.ts';
 import type { Call, Json, Operation } from '../../core/model/types.ts';
 import { groupsOf } from '../../core/util/groups.ts';
 import { memoized } from '../../core/util/memoized.ts';
+import { cleaner } from '../../record/check/values.ts';
 import { answerOf, httpStatusOf } from '../../service/actions/answers.ts';
 import { leavesOf } from '../../service/json.ts';
 import type { Execution, Fact, Profile } from '../model.ts';
 import { factsOf, keyOf, pathOf } from './facts.ts';
 import { type Difference, differencesOf, isRowCount, isVisible, valuesIn } from './rules.ts';
-import { cleaner } from './values.ts';
 
 export type WrongAnswer =
   /** `cause` is a call that a store refused. */
@@ -35,7 +35,7 @@ export function wrongAnswerIn(evidence: Evidence): WrongAnswer | undefined {
   if (areStrangers(tried)) return undefined;
   const serial = orders.flat().filter(hasTwoWinners);
   if (serial.length === 0) return isOnlyForOne(evidence) ? { name: 'two-winners' } : undefined;
-  const stored = differences.filter((fact) => !isVisible(fact) && fact.stage === 'at once');
+  const stored = differences.filter((fact) => !isVisible(fact) && fact.checkpoint === 'at once');
   const grown = stored.filter((fact) => isRowCount(fact) && Number(fact.value) > Number(fact.expected));
   return (
     duplicateValue(tried, serial, stored) ??
@@ -90,7 +90,7 @@ function isOnlyForOne({ tried, orders, differences, profile, isCounted }: Eviden
 
 /** Whether both requests wrote the row that one of them created under the client's name. */
 function isOverwritten(tried: Execution): boolean {
-  const facts = [...factsOf(tried).values()].filter((fact) => fact.stage === 'at once' && !isVisible(fact));
+  const facts = [...factsOf(tried).values()].filter((fact) => fact.checkpoint === 'at once' && !isVisible(fact));
   const isCreated = (fact: Fact): boolean =>
     fact.aspect === 'added' &&
     fact.value.includes('<name>') &&
@@ -157,7 +157,7 @@ function sourcesOf(field: string, tried: Execution, serial: readonly Execution[]
         [...leavesOf(row)].filter(([, leaf]) => forms.includes(String(leaf))).map(([path]) => pathOf(path, run));
       return (run.snapshots[0]?.stores ?? []).flatMap(({ table: subject, row }) =>
         pathsIn(row).map(
-          (path): Fact => ({ stage: 'at once', source: 'store', subject, path, aspect: 'added', value }),
+          (path): Fact => ({ checkpoint: 'at once', source: 'store', subject, path, aspect: 'added', value }),
         ),
       );
     }),

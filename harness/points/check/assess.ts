@@ -3,7 +3,7 @@
 import type { Nanos } from '../../core/model/types.ts';
 import type { Baseline, Execution, FlowPoint } from '../model.ts';
 import type { WrongAnswer } from './answers.ts';
-import { type Difference, hasStage, isVisible } from './rules.ts';
+import { type Difference, hasCheckpoint, isVisible } from './rules.ts';
 
 export interface Compared {
   readonly baseline: Baseline;
@@ -41,8 +41,8 @@ export function assessmentOf(tried: Execution, all: readonly Compared[]): Assess
   const nearest = { ...(pool[0] as Compared), tried, all };
   if (nearest.differences.length === 0) return { ...nearest, kind: fitting.length > 0 ? 'same' : 'answers' };
   if (visibleIn(nearest).length === 0) return { ...nearest, kind: 'hidden' };
-  const isRetried = hasStage(tried, 'retry') && tried.operations.at(-1)?.completion.type === 'ok';
-  const healed = pool.find((compared) => visibleIn(compared).every(({ stage }) => stage === 'at once'));
+  const isRetried = hasCheckpoint(tried, 'retry') && tried.operations.at(-1)?.completion.type === 'ok';
+  const healed = pool.find((compared) => visibleIn(compared).every(({ checkpoint }) => checkpoint === 'at once'));
   return isRetried && healed !== undefined
     ? { ...nearest, ...healed, kind: 'healed' }
     : { ...nearest, kind: 'visible' };

@@ -18,7 +18,14 @@ export function changing(
   const changes = Object.entries(tables).flatMap(([table, versions]) =>
     versions.flatMap((rows, index) => rows.map((row) => ({ table, row, isNew: index === 1 }))),
   );
-  const snapshot = { stage: 'at once', stores: [], providers: [], views: [], answered: [], [where]: changes } as const;
+  const snapshot = {
+    checkpoint: 'at once',
+    stores: [],
+    providers: [],
+    views: [],
+    answered: [],
+    [where]: changes,
+  } as const;
   return {
     keys: ['buy-100002'],
     clock,

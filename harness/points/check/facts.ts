@@ -7,32 +7,33 @@
 import type { Json, JsonPath, Operation } from '../../core/model/types.ts';
 import { groupsOf, without } from '../../core/util/groups.ts';
 import { memoized } from '../../core/util/memoized.ts';
+import type { Origin } from '../../record/check/values.ts';
+import { type Clean, cleaner, riseOf, shiftOf } from '../../record/check/values.ts';
+import { versionsOf } from '../../record/check/versions.ts';
 import { answerOf } from '../../service/actions/answers.ts';
 import type { Change } from '../../service/changes/source.ts';
 import { isObject } from '../../service/json.ts';
-import type { Execution, Fact, Origin, Snapshot, Stage } from '../model.ts';
-import { versionsOf } from './pairs.ts';
-import { type Clean, cleaner, riseOf, shiftOf } from './values.ts';
+import type { Checkpoint, Execution, Fact, Snapshot } from '../model.ts';
 
-type Place = Pick<Fact, 'stage' | 'source' | 'subject'>;
+type Place = Pick<Fact, 'checkpoint' | 'source' | 'subject'>;
 
-export const keyOf = ({ stage, source, subject, path, aspect }: Fact): string =>
-  JSON.stringify([stage, source, subject, path, aspect]);
+export const keyOf = ({ checkpoint, source, subject, path, aspect }: Fact): string =>
+  JSON.stringify([checkpoint, source, subject, path, aspect]);
 
 /** The facts of a run by `keyOf`. */
 export const factsOf = memoized((run: Execution): ReadonlyMap<string, Fact> => {
   const clean = cleaner(run);
-  const facts = run.snapshots.flatMap(({ stage, stores, providers, views, answered }) => {
+  const facts = run.snapshots.flatMap(({ checkpoint, stores, providers, views, answered }) => {
     const seenBy = ([before, after]: Snapshot['views'][number]): readonly Fact[] =>
       [...after].flatMap(([subject, { operation, outputs }]) => [
-        answerFact(stage, operation),
-        ...factsBetween({ stage, source: 'client', subject }, before.get(subject)?.outputs ?? [], outputs, clean),
+        answerFact(checkpoint, operation),
+        ...factsBetween({ checkpoint, source: 'client', subject }, before.get(subject)?.outputs ?? [], outputs, clean),
       ]);
     return [
-      ...factsOfChanges(stage, 'store', stores, clean),
-      ...factsOfChanges(stage, 'provider', providers, clean),
+      ...factsOfChanges(checkpoint, 'store', stores, clean),
+      ...factsOfChanges(checkpoint, 'provider', providers, clean),
       ...merged(views.map(seenBy)),
-      ...answered.map((operation) => answerFact(stage, operation)),
+      ...answered.map((operation) => answerFact(checkpoint, operation)),
     ];
   });
   return new Map(facts.map((fact) => [keyOf(fact), fact]));
@@ -42,7 +43,7 @@ export const factsOfRows = (stores: readonly Change[], run: Origin): readonly Fa
   factsOfChanges('at once', 'store', stores, cleaner(run));
 
 /** Which refusal it was does not count, because one that comes from a constraint may have another status. */
-function answerFact(stage: Stage, { action: subject, completion }: Operation): Fact {
+function answerFact(checkpoint: Checkpoint, { action: subject, completion }: Operation): Fact {
   const words = {
     accepted: 'succeeds',
     refused: 'is refused',
@@ -52,7 +53,7 @@ function answerFact(stage: Stage, { action: subject, completion }: Operation): F
     unknown: 'fails',
   };
   const value = completion.type === 'ok' && completion.notes?.notFound ? 'finds nothing' : words[answerOf(completion)];
-  return { stage, source: 'client', subject, path: '', aspect: 'answer', value };
+  return { checkpoint, source: 'client', subject, path: '', aspect: 'answer', value };
 }
 
 /** Calls `visit` with every list and every plain value. */
@@ -147,10 +148,15 @@ const listOf = (values: readonly string[]): string =>
     .join(', ');
 
 /** Versions of a row that came and went cancel each other, and so do an insert and the delete that undoes it. */
-function factsOfChanges(stage: Stage, source: Fact['source'], changes: readonly Change[], clean: Clean): Fact[] {
+function factsOfChanges(
+  checkpoint: Checkpoint,
+  source: Fact['source'],
+  changes: readonly Change[],
+  clean: Clean,
+): Fact[] {
   return groupsOf(changes, ({ table }) => table).flatMap((all) => {
     const rowsOf = (isNew: boolean): Json[] => all.filter((change) => change.isNew === isNew).map(({ row }) => row);
-    const place = { stage, source, subject: all[0].table };
+    const place = { checkpoint, source, subject: all[0].table };
     const [before, after] = [rowsOf(false), rowsOf(true)];
     const count: Fact = { ...place, path: '', aspect: 'count', value: String(after.length - before.length) };
     return [...(count.value === '0' ? [] : [count]), ...factsBetween(place, before, after, clean)];

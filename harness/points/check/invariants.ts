@@ -2,16 +2,16 @@
 
 import type { Json } from '../../core/model/types.ts';
 import { defined } from '../../core/util/defined.ts';
-import type { Application } from '../../service/actions/workload.ts';
 import type { Invariant } from '../../service/invariants/invariant.ts';
 import type { HistorySoFar } from '../../service/invariants/past.ts';
+import type { TestedApplication } from '../application.ts';
 
-export interface CheckedApplication extends Application {
+export interface CheckedApplication extends TestedApplication {
   /** The names of the other invariants. Some are added only once they have been read. */
   readonly skipped?: ReadonlySet<string>;
 }
 
-export function withCheckable(application: Application): CheckedApplication {
+export function withCheckable(application: TestedApplication): CheckedApplication {
   const skipped = new Set<string>();
   const { actions } = application;
   const isRepeatable = (action: string): boolean =>

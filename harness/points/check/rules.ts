@@ -2,7 +2,7 @@
 
 import { groupsOf, without } from '../../core/util/groups.ts';
 import { memoized } from '../../core/util/memoized.ts';
-import type { Execution, Fact, Profile, Stage } from '../model.ts';
+import type { Checkpoint, Execution, Fact, Profile } from '../model.ts';
 import { factsOf, keyOf } from './facts.ts';
 
 export interface Difference extends Fact {
@@ -17,13 +17,13 @@ export const isRowCount = ({ source, path, aspect }: Fact): boolean =>
   source !== 'client' && path === '' && aspect === 'count';
 export const isIgnored = ({ subject, path }: Fact, { ignored }: Profile): boolean =>
   ignored.has(subject) || ignored.has(subject + path);
-export const hasStage = ({ snapshots }: Execution, wanted: Stage): boolean =>
-  snapshots.some(({ stage }) => stage === wanted);
-export const atAnyStage = (fact: Fact): string => keyOf({ ...fact, stage: 'at once' });
+export const hasCheckpoint = ({ snapshots }: Execution, wanted: Checkpoint): boolean =>
+  snapshots.some(({ checkpoint }) => checkpoint === wanted);
+export const atAnyCheckpoint = (fact: Fact): string => keyOf({ ...fact, checkpoint: 'at once' });
 
-/** The fact's value in each run that came as far as its stage. */
+/** The fact's value in each run that came as far as its checkpoint. */
 export const valuesIn = (runs: readonly Execution[], fact: Fact): readonly string[] =>
-  runs.filter((run) => hasStage(run, fact.stage)).map((run) => factsOf(run).get(keyOf(fact))?.value ?? '');
+  runs.filter((run) => hasCheckpoint(run, fact.checkpoint)).map((run) => factsOf(run).get(keyOf(fact))?.value ?? '');
 
 const factsIn = (runs: readonly Execution[]): readonly Fact[] => [
   ...new Map(runs.flatMap((run) => [...factsOf(run)])).values(),
@@ -54,7 +54,7 @@ const sameFacts: Rule = (tried, runs, profile) => {
     const hasNumber = (aspect: Fact['aspect']): boolean =>
       /\d/.test(valuesIn([tried, ...runs], { ...fact, aspect }).join());
     const isPlainSum = fact.aspect === 'sum' && !(hasNumber('added') && hasNumber('removed'));
-    const varies = tried.operations.some(({ action }) => profile.varying.get(action)?.has(atAnyStage(fact)));
+    const varies = tried.operations.some(({ action }) => profile.varying.get(action)?.has(atAnyCheckpoint(fact)));
     return varies && (isPlainSum || ['added', 'removed', 'which'].includes(fact.aspect));
   }
   return factsIn([tried, ...runs]).flatMap((fact) => {
@@ -79,11 +79,11 @@ const sameFacts: Rule = (tried, runs, profile) => {
  * value of one column of the new rows. That column has a sequence, or else it counts the rows one by one.
  */
 function isGap(difference: Difference, tried: Execution, runs: readonly Execution[], { sequences }: Profile): boolean {
-  const { aspect, stage, value, expected } = difference;
+  const { aspect, checkpoint, value, expected } = difference;
   if (aspect !== 'sum' && aspect !== 'each' && aspect !== 'which') return false;
   const addedTo = (fact: Fact): readonly string[] => valuesIn([tried, ...runs], { ...fact, aspect: 'added' });
   const highest = addedTo(difference).map(highestOf);
-  return (columnsByHighest(tried).get(`${stage} ${highest[0]}`) ?? []).some((column) => {
+  return (columnsByHighest(tried).get(`${checkpoint} ${highest[0]}`) ?? []).some((column) => {
     const [size, ...usual] = addedTo(column).map((values) => new Set(values.split(', ')).size);
     const isInserted = !valuesIn([tried, ...runs], { ...column, aspect: 'removed' }).some(Boolean);
     const isCounted =
@@ -100,7 +100,7 @@ function isGap(difference: Difference, tried: Execution, runs: readonly Executio
  * used one up. New values are such IDs if they differ only in numbers that a counter has passed, and that counter rose too much.
  */
 function isSkippedNumber(difference: Difference, tried: Execution, runs: readonly Execution[]): boolean {
-  const { aspect, stage } = difference;
+  const { aspect, checkpoint } = difference;
   if (!tried.isRewound || (aspect !== 'sum' && aspect !== 'added')) return false;
   /** In the try, and in the baseline. */
   const both = (fact: Fact, wanted: Fact['aspect']): readonly string[] =>
@@ -110,7 +110,7 @@ function isSkippedNumber(difference: Difference, tried: Execution, runs: readonl
   const isUpdate = /\d/.test(both(difference, 'removed').join());
   if (isUpdate || got.replace(/\d+/g, '0') !== usual.replace(/\d+/g, '0')) return false;
 
-  const stored = factsIn([tried]).filter((fact) => fact.source === 'store' && fact.stage === stage);
+  const stored = factsIn([tried]).filter((fact) => fact.source === 'store' && fact.checkpoint === checkpoint);
   const newRows = stored.filter(isRowCount).reduce((sum, { value }) => sum + Math.max(0, Number(value)), 0);
   /** A counter has the last ID or the next one. An amount of money rises by more than there are rows. */
   function hasPassed(counter: Fact, number: number): boolean {
@@ -128,7 +128,7 @@ const highestOf = (values: string): number =>
   values.split(/, |\n/).reduce((most, one) => Math.max(most, Number(one)), 0);
 
 const columnsByHighest = memoized((run: Execution): ReadonlyMap<string, readonly Fact[]> => {
-  const labelOf = ({ stage, value }: Fact): string => `${stage} ${highestOf(value)}`;
+  const labelOf = ({ checkpoint, value }: Fact): string => `${checkpoint} ${highestOf(value)}`;
   const columns = factsIn([run]).filter(
     (fact) => fact.source === 'store' && fact.aspect === 'added' && highestOf(fact.value) > 0,
   );
@@ -160,7 +160,7 @@ const childrenIn = memoized((run: Execution): ReadonlyMap<string | undefined, Re
 function hasGeneratedKey(fact: Fact, runs: readonly Execution[]): boolean {
   return prefixesOf(fact).some((path, depth, paths) => {
     const siblings = runs
-      .filter((run) => hasStage(run, fact.stage))
+      .filter((run) => hasCheckpoint(run, fact.checkpoint))
       .map((run) => childrenIn(run).get(paths[depth - 1]));
     const runsWith = (one: string): number => siblings.filter((own) => own?.has(one)).length;
     function hasOwnKey(own: Iterable<string> = []): boolean {

@@ -18,10 +18,10 @@ import { HarnessError } from '../../core/util/errors.ts';
 import type { ResolvedAction } from '../../service/actions/action.ts';
 import { retryLimit } from '../../service/actions/final-phase.ts';
 import { isWorthRetrying, keyPrefixOf, requestOf } from '../../service/actions/requests.ts';
-import type { Application } from '../../service/actions/workload.ts';
 import type { Invariant } from '../../service/invariants/invariant.ts';
 import { isSettled, isViolated, readOf } from '../../service/invariants/readings.ts';
 import { toJson } from '../../service/json.ts';
+import type { TestedApplication } from '../application.ts';
 import {
   type Background,
   backgroundOf,
@@ -79,7 +79,7 @@ export class Executor {
   readonly #readStatements = new Set<string>();
   #turn = 0;
 
-  constructor(controls: Controls, application: Application, progress: Executor['progress']) {
+  constructor(controls: Controls, application: TestedApplication, progress: Executor['progress']) {
     this.controls = controls;
     this.calls = interceptedCalls(controls);
     this.application = application;

@@ -10,6 +10,7 @@ import type { CallSite } from '../calls/trap.ts';
 import { factsOfRows } from '../check/facts.ts';
 import { isIgnored } from '../check/rules.ts';
 import {
+  type Checkpoint,
   type Execution,
   type FlowRequest,
   type Injected,
@@ -17,7 +18,6 @@ import {
   type Move,
   type Schedule,
   type Snapshot,
-  type Stage,
   type View,
 } from '../model.ts';
 import { type FlowRunner, type Instance, type Start, type Starting, withOutput } from './flows.ts';
@@ -41,7 +41,7 @@ interface State extends ExecutionOptions, Schedule {
   /** By request: the first answer that its client saw. */
   readonly answers: (Operation | undefined)[];
   readonly changes: Changes[];
-  readonly snapshots: Map<Stage, Snapshot>;
+  readonly snapshots: Map<Checkpoint, Snapshot>;
   repeat?: Operation;
   calls?: readonly NumberedCall[];
   injected?: Injected;
@@ -250,7 +250,12 @@ function viewersOf({ start: { instances }, flows, before, requests, answers, rep
   return instances.map((instance) => accepted.filter(({ key }) => key === instance.key).reduce(withOutput, instance));
 }
 
-async function takeSnapshot(state: State, stage: Stage, viewers: readonly Instance[], answered: Operation[] = []) {
+async function takeSnapshot(
+  state: State,
+  checkpoint: Checkpoint,
+  viewers: readonly Instance[],
+  answered: Operation[] = [],
+) {
   const { flows, start, changes } = state;
   changes.push(await flows.observer.drain());
   const needsReads = state.isUnread === true && (await flows.observer.hasChangedFiles());
@@ -264,7 +269,7 @@ async function takeSnapshot(state: State, stage: Stage, viewers: readonly Instan
     ]);
   }
   const [stores, providers] = [changes.flatMap((one) => one.stores), changes.flatMap((one) => one.providers)];
-  state.snapshots.set(stage, { stage, stores, providers, views, answered });
+  state.snapshots.set(checkpoint, { checkpoint, stores, providers, views, answered });
 }
 
 /** Runs the later steps, and then the whole flow under the same name. That is where a row shows that should have been deleted. */
@@ -288,7 +293,7 @@ async function runTheRest(state: State): Promise<void> {
   // To an invariant, a new request under an old name would look like a repeat.
   const counted = flows.executor.application.invariants.flatMap(({ actions }) => actions);
   const answered = await perform(steps.filter((step) => !counted.includes(step)));
-  state.snapshots.set('again', { stage: 'again', stores: [], providers: [], views: [], answered });
+  state.snapshots.set('again', { checkpoint: 'again', stores: [], providers: [], views: [], answered });
 }
 
 /** A worker has no port that shows that it is back. If it were not, the next point would miss its work. */

@@ -11,7 +11,7 @@ import {
   hasSameAnswers,
   serialOrdersOf,
 } from '../check/assess.ts';
-import { differencesOf, hasStage, valuesIn } from '../check/rules.ts';
+import { differencesOf, hasCheckpoint, valuesIn } from '../check/rules.ts';
 import type { FlowRunner } from '../execute/flows.ts';
 import { execute } from '../execute/schedule.ts';
 import {
@@ -65,7 +65,7 @@ export class Baselines {
   /** Resolves to its runs, once it has this many of that kind. */
   async run(baseline: Baseline, count: number, isThorough = false): Promise<readonly Execution[]> {
     const { schedule } = baseline;
-    const have = this.runsOf(baseline).filter((run) => !isThorough || hasStage(run, 'again')).length;
+    const have = this.runsOf(baseline).filter((run) => !isThorough || hasCheckpoint(run, 'again')).length;
     for (let done = have; done < count; done++) {
       const runs = [...this.runsOf(baseline), await execute(this.flows, schedule, { isThorough, isBaseline: true })];
       this.#runs.set(JSON.stringify(schedule), runs);
@@ -105,7 +105,7 @@ export class Baselines {
       for (const baseline of all.toSorted((a, b) => isNew(a) - isNew(b))) {
         await this.run(baseline, all.some(fits) ? 1 : count);
         if (!fits(baseline)) continue;
-        await this.run(baseline, count, hasStage(tried, 'again'));
+        await this.run(baseline, count, hasCheckpoint(tried, 'again'));
         const compared = this.compare(tried, baseline);
         if (compared.differences.length === 0) return assessmentOf(tried, [compared]);
       }
@@ -123,13 +123,13 @@ export class Baselines {
   async withoutTimes(point: FlowPoint, assessment: Assessment): Promise<Assessment> {
     const { tried, baseline, runs, differences } = assessment;
     const recounted = new Set(
-      differences.filter(({ aspect }) => aspect === 'count').map(({ stage, subject }) => stage + subject),
+      differences.filter(({ aspect }) => aspect === 'count').map(({ checkpoint, subject }) => checkpoint + subject),
     );
-    let numbers = differences.filter((fact) => fact.aspect === 'sum' && !recounted.has(fact.stage + fact.subject));
+    let numbers = differences.filter((fact) => fact.aspect === 'sum' && !recounted.has(fact.checkpoint + fact.subject));
     const slowRuns: Execution[] = [];
     for (const by of [seconds(1.1), seconds(2.3)]) {
       if (numbers.length === 0) return assessment;
-      const isThorough = numbers.some(({ stage }) => stage === 'later');
+      const isThorough = numbers.some(({ checkpoint }) => checkpoint === 'later');
       const run = await execute(
         this.flows,
         { ...baseline.schedule, slow: { ...injectionOf(point), by } },

@@ -5,8 +5,7 @@ import { milliseconds } from '../../core/model/define.ts';
 import type { Call, Nanos } from '../../core/model/types.ts';
 import { groupBy } from '../../core/util/groups.ts';
 import { isWrite as asksToWrite, type Exchange } from '../../record/capture/exchange.ts';
-import type { SuiteEnd } from '../../record/command/suite.ts';
-import type { Application } from '../../service/actions/workload.ts';
+import type { Suite, SuiteEnd } from '../../record/command/suite.ts';
 import type { Observer } from '../../service/changes/observer.ts';
 import { type Background, inSendingOrder, ownCalls } from '../calls/traffic.ts';
 import type { Executor } from '../execute/executor.ts';
@@ -31,11 +30,7 @@ export interface Capture {
 
 type Timed = Omit<Captured, 'calls'> & { readonly from: Nanos; readonly to: Nanos };
 
-export async function capture(
-  executor: Executor,
-  observer: Observer,
-  suite: NonNullable<Application['suite']>,
-): Promise<Capture> {
+export async function capture(executor: Executor, observer: Observer, suite: Suite): Promise<Capture> {
   const { controls } = executor;
   const { stack } = controls.connect();
   const since = executor.now();

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { stepIdOf } from '../../core/model/flow-step.ts';
 import type { Operation } from '../../core/model/types.ts';
-import type { Origin, Profile } from '../model.ts';
+import type { Origin } from '../../record/check/values.ts';
+import type { Profile } from '../model.ts';
 import { withoutWorkers } from './capture.ts';
 import { givenAgain, withValues } from './givens.ts';
 import type { Recorded } from './model.ts';

@@ -2,10 +2,10 @@
 
 import type { Connection } from '../../core/model/target.ts';
 import type { Json, Nanos, Operation } from '../../core/model/types.ts';
+import { longIdsIn } from '../../record/check/values.ts';
 import { isUuid } from '../../record/plan/hints.ts';
 import { statusOf } from '../../service/actions/answers.ts';
 import type { Observer } from '../../service/changes/observer.ts';
-import { longIdsIn } from '../check/values.ts';
 import type { Executor } from '../execute/executor.ts';
 import { FlowRunner, type Instance } from '../execute/flows.ts';
 import { Stale } from '../rewind/proof.ts';

@@ -5,8 +5,8 @@ import type { PointSelection } from '../../core/test/points.ts';
 import { HarnessError } from '../../core/util/errors.ts';
 import { memoized } from '../../core/util/memoized.ts';
 import { isWrite as asksToWrite } from '../../record/capture/exchange.ts';
+import type { Suite } from '../../record/command/suite.ts';
 import { suggestsLogin } from '../../record/plan/hints.ts';
-import type { Application } from '../../service/actions/workload.ts';
 import type { Observer } from '../../service/changes/observer.ts';
 import { outsideStores } from '../../service/changes/outside.ts';
 import { statementOf } from '../calls/traffic.ts';
@@ -41,7 +41,7 @@ const lockedOut =
 /** @throws HarnessError if a replay could reach a store outside the run, or --action names no request */
 export async function learnSuite(executor: Executor, observer: Observer, selection: PointSelection): Promise<Subject> {
   refuseOutsideStores(executor);
-  const captured = await capture(executor, observer, executor.application.suite as NonNullable<Application['suite']>);
+  const captured = await capture(executor, observer, executor.application.suite as Suite);
   const flows = new RecordedRunner(executor, observer, recordingOf(captured));
   const rewinding = new RecordedRewinding(flows, captured.pause);
   flows.rewinding = rewinding;

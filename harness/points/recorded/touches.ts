@@ -4,9 +4,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { isWrite } from '../../core/calls/effects.ts';
 import type { Json } from '../../core/model/types.ts';
 import { groupBy } from '../../core/util/groups.ts';
-import { versionsOf } from '../check/pairs.ts';
-import { cleaner } from '../check/values.ts';
-import type { Origin } from '../model.ts';
+import type { Origin } from '../../record/check/values.ts';
+import { cleaner } from '../../record/check/values.ts';
+import { versionsOf } from '../../record/check/versions.ts';
 import type { Recorded } from './model.ts';
 
 /** The columns that reads of the suite moved from one present time to another. */

@@ -36,7 +36,13 @@ export async function whyNoRead(flows: RecordedRunner, request: Recorded, way: W
 }
 
 function changesBetween(flows: RecordedRunner, before: View, after: View): readonly Fact[] {
-  const snapshot: Snapshot = { stage: 'at once', stores: [], providers: [], views: [[before, after]], answered: [] };
+  const snapshot: Snapshot = {
+    checkpoint: 'at once',
+    stores: [],
+    providers: [],
+    views: [[before, after]],
+    answered: [],
+  };
   const facts = factsOf({ ...flows.originOf([]), accepted: [], operations: [], calls: [], snapshots: [snapshot] });
   return [...facts.values()].filter(({ aspect }) => aspect !== 'answer');
 }

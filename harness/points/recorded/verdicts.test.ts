@@ -9,8 +9,9 @@ import type { Explore, PointSelection } from '../../core/test/points.ts';
 import { createRandom } from '../../core/util/random.ts';
 import { notebook } from '../../run/notebook.fixture.ts';
 import { quiet, run } from '../../run/run.fixture.ts';
-import { type Application, workloadOf } from '../../service/actions/workload.ts';
+import { workloadOf } from '../../service/actions/workload.ts';
 import { createSimWorld } from '../../worlds/sim/world.ts';
+import type { TestedApplication } from '../application.ts';
 import type { Assessment } from '../check/assess.ts';
 import { allOrNothing, races } from '../flow-tests.ts';
 import { Baselines } from '../learn/baselines.ts';
@@ -40,7 +41,7 @@ vi.mock('./send.ts', () => ({
 
 async function explore(design: Design, selection: PointSelection = {}, kind = races) {
   clock.now = () => 0;
-  const application: Application = {
+  const application: TestedApplication = {
     actions: new Map(),
     invariants: [],
     suite: { record: (controls, watch) => bank.record(controls, watch) },

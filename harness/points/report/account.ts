@@ -101,7 +101,7 @@ export function accountOfFlows(
   const varying = [...profile.varying.values()]
     .flatMap((facts) => [...facts.values()])
     .filter((fact) => !isIgnored(fact, profile));
-  const atOnce = varying.filter(({ stage }) => stage === 'at once');
+  const atOnce = varying.filter(({ checkpoint }) => checkpoint === 'at once');
   const unsteady = [...atOnce.filter(isRowCount).map(({ subject }) => subject), ...unevenIn(atOnce)];
   const ignored = mapStrings(ignoredIn(profile, varying), mask);
   const unobserved = gapsOf(observer, steps).map(mask);

@@ -6,7 +6,7 @@ import { excerptOf } from './statements.ts';
 
 test('the column that differs as the answer does comes before a field of the same name in a log', () => {
   const lost: Difference = {
-    stage: 'at once',
+    checkpoint: 'at once',
     source: 'store',
     subject: 'features',
     path: '.type',

@@ -15,7 +15,7 @@ import { statementsOf } from './statements.ts';
 const maxRows = 12;
 const maxOtherTables = 5;
 
-const stages = {
+const checkpoints = {
   'at once': '',
   retry: 'after a retry, ',
   later: 'after the later steps, ',
@@ -89,7 +89,7 @@ export function ranked(differences: readonly Difference[]): readonly Difference[
   const by = (order: readonly string[], a: string, b: string): number => order.indexOf(a) - order.indexOf(b);
   return differences.toSorted(
     (a, b) =>
-      by(Object.keys(stages), a.stage, b.stage) ||
+      by(Object.keys(checkpoints), a.checkpoint, b.checkpoint) ||
       by(sources, sourceOf(a), sourceOf(b)) ||
       Number(isNamesake(a)) - Number(isNamesake(b)) ||
       by(aspects, a.aspect, b.aspect),
@@ -101,11 +101,11 @@ function inTheirOwnRight(differences: readonly Difference[]): readonly Differenc
   const whole = new Set(
     differences
       .filter(({ aspect }) => aspect === 'count' || aspect === 'answer')
-      .map((fact) => fact.stage + nameOf(fact)),
+      .map((fact) => fact.checkpoint + nameOf(fact)),
   );
   const follows = (fact: Fact): boolean =>
     [...fact.path.matchAll(/[.[]/g)].some(({ index }) =>
-      whole.has(fact.stage + nameOf({ ...fact, path: fact.path.slice(0, index) })),
+      whole.has(fact.checkpoint + nameOf({ ...fact, path: fact.path.slice(0, index) })),
     );
   return groupsOf(
     ranked(differences).filter((fact) => !follows(fact)),
@@ -113,7 +113,7 @@ function inTheirOwnRight(differences: readonly Difference[]): readonly Differenc
   ).map(([first]) => first);
 }
 
-/** Undefined if the baseline has not been run as far as the fact's stage. */
+/** Undefined if the baseline has not been run as far as the fact's checkpoint. */
 const valueIn = ({ runs }: Compared, fact: Fact): string | undefined => valuesIn(runs, fact).at(-1);
 
 /** What happened, and what happens otherwise. */
@@ -127,7 +127,7 @@ export function sentenceOf(point: FlowPoint, assessment: Assessment): string {
   const first = row ?? all[0];
   if (wording !== undefined) {
     if (first === undefined || wording.kind === 'duplicate-value') return wording.text;
-    return `${wording.text} In this run, ${stages[first.stage]}\`${nameOf(first)}\` ${changeOf(first, first.value)}; serially, it ${changeOf(first, first.expected)}.`;
+    return `${wording.text} In this run, ${checkpoints[first.checkpoint]}\`${nameOf(first)}\` ${changeOf(first, first.value)}; serially, it ${changeOf(first, first.expected)}.`;
   }
   if (first === undefined) return `${happened}. ${otherwise}, they get other answers, but leave the same data.`;
   const usual = assessment.all.flatMap((baseline) => valueIn(baseline, first) ?? []);
@@ -136,16 +136,16 @@ export function sentenceOf(point: FlowPoint, assessment: Assessment): string {
   const witness =
     visible === undefined || visible === first
       ? ''
-      : ` ${visible.source === 'client' ? 'A client' : 'A provider'} sees it: ${stages[visible.stage]}\`${nameOf(visible)}\` ${changeOf(visible, visible.value)}.`;
+      : ` ${visible.source === 'client' ? 'A client' : 'A provider'} sees it: ${checkpoints[visible.checkpoint]}\`${nameOf(visible)}\` ${changeOf(visible, visible.value)}.`;
   const refusal = assessment.wrongAnswer?.name === 'two-winners' ? 'the second is refused, and ' : '';
-  return `${happened}, but ${stages[first.stage]}\`${nameOf(first)}\` ${changeOf(first, first.value)}. ${otherwise}, ${refusal}it ${expected.map((value) => changeOf(first, value)).join(' or ')}.${aboutOtherTables(first, all)}${witness}`;
+  return `${happened}, but ${checkpoints[first.checkpoint]}\`${nameOf(first)}\` ${changeOf(first, first.value)}. ${otherwise}, ${refusal}it ${expected.map((value) => changeOf(first, value)).join(' or ')}.${aboutOtherTables(first, all)}${witness}`;
 }
 
 /** The table that a client reads may be a log, and the one that matters, such as that of the payments, another. */
 function aboutOtherTables(first: Difference, all: readonly Difference[]): string {
   if (!isRowCount(first)) return '';
-  const isAlike = ({ stage, value, expected }: Difference): boolean =>
-    stage === first.stage && value === first.value && expected === first.expected;
+  const isAlike = ({ checkpoint, value, expected }: Difference): boolean =>
+    checkpoint === first.checkpoint && value === first.value && expected === first.expected;
   const others = all.filter((other) => other !== first && isRowCount(other) && isAlike(other));
   const names = others.slice(0, maxOtherTables).map(({ subject }) => `\`${subject}\``);
   return names.length === 0 ? '' : ` The same goes for ${names.join(', ')}.`;
@@ -160,7 +160,7 @@ export function anomalyOf(point: FlowPoint, assessment: Assessment): Anomaly {
     ...distinct.filter(isVisible).slice(0, maxRows / 2),
   ];
   const rows = shown.map((fact) => ({
-    subject: `${stages[fact.stage]}${fact.source === 'client' ? 'answer of ' : ''}${nameOf(fact)}`,
+    subject: `${checkpoints[fact.checkpoint]}${fact.source === 'client' ? 'answer of ' : ''}${nameOf(fact)}`,
     cells: [fact.value, ...baselines.map((baseline) => valueIn(baseline, fact))].map((value) =>
       value === undefined ? 'not tried' : changeOf(fact, value),
     ),

@@ -14,7 +14,7 @@ test.each([
   'with %i votes after the rewind, and a token that changes each second, the stale read is %s',
   async (votes, stale) => {
     const views = [[showing({ votes: 0, token: 't0' }), showing({ votes: 1, token: 't1' })]] as const;
-    const snapshot: Snapshot = { stage: 'at once', stores: [], providers: [], views, answered: [] };
+    const snapshot: Snapshot = { checkpoint: 'at once', stores: [], providers: [], views, answered: [] };
     let now = 1e9;
     async function sleep(duration: number) {
       now += duration;

@@ -50,7 +50,13 @@ export async function staleRead(
 function readShowing(done: Execution, undone: View): string | undefined {
   const [before] = done.snapshots[0]?.views[0] ?? [];
   if (before === undefined) return undefined;
-  const snapshot: Snapshot = { stage: 'at once', stores: [], providers: [], views: [[before, undone]], answered: [] };
+  const snapshot: Snapshot = {
+    checkpoint: 'at once',
+    stores: [],
+    providers: [],
+    views: [[before, undone]],
+    answered: [],
+  };
   // A value that is new in every answer, such as a token, has always replaced the same one.
   const changes = [...factsOf({ ...done, snapshots: [snapshot] }).values()].filter(
     ({ aspect }) => aspect === 'count' || aspect === 'added',

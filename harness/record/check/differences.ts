@@ -3,7 +3,7 @@ import { unescaped } from '../../service/actions/values.ts';
 import { withoutQuery } from '../capture/exchange.ts';
 import { basicUser, isTokenName } from '../plan/hints.ts';
 import type { Plan, Step } from '../plan/model.ts';
-import { slotsIn, slotsOf, stageOf, stepAt, stepsIn, valueIn } from '../plan/plan.ts';
+import { sectionOf, slotsIn, slotsOf, stepAt, stepsIn, valueIn } from '../plan/plan.ts';
 import { type Hops, lastOf, targetOf } from '../plan/requests.ts';
 import { answerOf } from '../plan/sources.ts';
 import { effectMismatchesOf, effectsOf } from './effects.ts';
@@ -40,7 +40,7 @@ export function differencesOf({ steps, isPart }: Recording, plan: Plan, replay: 
     const hops = replay.answers.get(step.index);
     if (step === replay.failure?.step)
       return [...(hops ? outcomeOf(step, hops, renames) : []), wrong('request', 'accepted', replay.failure.error)];
-    const isComplete = replay.failure === undefined && stageOf(plan, step) === 'flow';
+    const isComplete = replay.failure === undefined && sectionOf(plan, step) === 'flow';
     const rows = isComplete
       ? effectMismatchesOf(step, effects.flat(), effectsAt(step), renames).map(
           (one): Found => ({ ...one, aspect: 'rows' }),

@@ -3,8 +3,6 @@
 import type { Json } from '../../core/model/types.ts';
 import { groupsOf, without } from '../../core/util/groups.ts';
 import { preferring } from '../../core/util/preferring.ts';
-import { versionsOf } from '../../points/check/pairs.ts';
-import { general } from '../../points/check/values.ts';
 import type { Change } from '../../service/changes/source.ts';
 import { isObject, leavesOf } from '../../service/json.ts';
 import { isIdName, isSmallNumber } from '../plan/hints.ts';
@@ -12,6 +10,8 @@ import type { Step } from '../plan/model.ts';
 import { slotsIn } from '../plan/plan.ts';
 import { closest, type Mismatch } from './json.ts';
 import type { Renames } from './renames.ts';
+import { general } from './values.ts';
+import { versionsOf } from './versions.ts';
 
 export interface Effect {
   readonly table: string;

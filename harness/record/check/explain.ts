@@ -4,7 +4,7 @@ import { maskSecrets } from '../../core/secrets/classify.ts';
 import { Upload } from '../plan/content.ts';
 import { isPasswordName, isSmallNumber, isTokenName, looksGenerated } from '../plan/hints.ts';
 import type { Plan } from '../plan/model.ts';
-import { decisionFor, slotsOf, stageOf } from '../plan/plan.ts';
+import { decisionFor, sectionOf, slotsOf } from '../plan/plan.ts';
 import { lastOf } from '../plan/requests.ts';
 import { stepNamesOf } from '../write/names.ts';
 import { isSecret } from '../write/values.ts';
@@ -33,7 +33,7 @@ export function explain(plan: Plan, difference: Difference, replay: Replay): str
     rows: () => `stored ${replayed} instead of ${recorded} in \`${safe(path)}\``,
   };
   const name = stepNamesOf(plan).get(step.index) ?? safe(`${step.exchange.method} ${step.exchange.path}`);
-  const subject = stageOf(plan, step) === 'login' ? 'The login' : `The step \`${name}\``;
+  const subject = sectionOf(plan, step) === 'login' ? 'The login' : `The step \`${name}\``;
   return `${subject} ${sentences[aspect]().replace(/\.$/, '')}. ${adviceFor(plan, difference)}`;
 }
 

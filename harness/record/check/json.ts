@@ -1,8 +1,9 @@
 /** Compares a recorded value with its counterpart in a replay. Answers and rows are treated alike. */
-import { general } from '../../points/check/values.ts';
+
 import { isObject, leavesOf } from '../../service/json.ts';
 import { isIdName } from '../plan/hints.ts';
 import type { Renames } from './renames.ts';
+import { general } from './values.ts';
 
 /**
  * - `wrong`: the flow does not do what was recorded.

@@ -1,9 +1,10 @@
 /** Compares two pages by their visible texts. A list on a page grows with each replay, so only texts outside lists must be equal. */
-import { general } from '../../points/check/values.ts';
+
 import { library } from '../../service/library.ts';
 import type { Exchange } from '../capture/exchange.ts';
 import type { Mismatch } from './json.ts';
 import type { Renames } from './renames.ts';
+import { general } from './values.ts';
 
 interface Page {
   /** By the elements around them, such as `main div.notice p`. */

@@ -1,11 +1,11 @@
 /** The values that a replay has in place of recorded ones. */
 
 import { converted } from '../../core/secrets/escapes.ts';
-import { general, renamer } from '../../points/check/values.ts';
 import { wordIndexesOf } from '../../service/actions/values.ts';
 import { isSmallNumber, slugOf } from '../plan/hints.ts';
 import type { Plan, Slot } from '../plan/model.ts';
 import { decisionFor, type Run, slotsOf, stepAt, valueIn } from '../plan/plan.ts';
+import { general, renamer } from './values.ts';
 
 export interface Rename {
   readonly slot: Slot;

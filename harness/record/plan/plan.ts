@@ -28,14 +28,15 @@ export const dropping = (plan: Plan, steps: readonly Step[]): Plan => ({
 export const stepAt = ({ steps }: Plan, index: number): Step | undefined => steps.find((step) => step.index === index);
 
 /** The function of the config file that a step belongs to. */
-export type Stage = 'setup' | 'login' | 'flow';
+export type Section = 'setup' | 'login' | 'flow';
 
-export function stageOf({ setup, login }: Plan, { index, session }: Step): Stage {
+export function sectionOf({ setup, login }: Plan, { index, session }: Step): Section {
   if (index <= (setup?.index ?? -1)) return 'setup';
   return index <= (login?.index ?? -1) && session === login?.session ? 'login' : 'flow';
 }
 
-export const stepsIn = (plan: Plan, stage: Stage): Step[] => plan.steps.filter((step) => stageOf(plan, step) === stage);
+export const stepsIn = (plan: Plan, section: Section): Step[] =>
+  plan.steps.filter((step) => sectionOf(plan, step) === section);
 
 export const isForm = (plan: Plan, step: Step): boolean =>
   step.asForm !== undefined && !plan.rawForms.includes(step.index);
@@ -69,13 +70,13 @@ export const namesIn = ({ path, cut }: Source): Slot[] => [
 /** @param user the step that needs the value */
 export function isUsable(plan: Plan, choice: Choice, user: number): boolean {
   const step = stepAt(plan, user);
-  const stage = step ? stageOf(plan, step) : 'flow';
-  if (choice.kind === 'fresh') return stage === 'flow';
+  const section = step ? sectionOf(plan, step) : 'flow';
+  if (choice.kind === 'fresh') return section === 'flow';
   if (choice.kind === 'same') return isUsable(plan, decisionFor(plan, choice.slot).choice, user);
   if (choice.kind !== 'taken') return true;
   const giver = stepAt(plan, choice.source.step);
   if (giver === undefined || (choice.source.part === 'header' && isForm(plan, giver))) return false;
-  const isVisible = stageOf(plan, giver) === stage || giver === plan.login || giver === plan.setup;
+  const isVisible = sectionOf(plan, giver) === section || giver === plan.login || giver === plan.setup;
   return isVisible && namesIn(choice.source).every((name) => decisionFor(plan, name).choice.kind === 'fresh');
 }
 

@@ -12,7 +12,7 @@ import {
   looksGenerated,
 } from '../plan/hints.ts';
 import type { Choice, Plan, Slot, Step } from '../plan/model.ts';
-import { choosing, decisionFor, dropping, slotsOf, stageOf, stepAt, valueIn } from '../plan/plan.ts';
+import { choosing, decisionFor, dropping, sectionOf, slotsOf, stepAt, valueIn } from '../plan/plan.ts';
 import { cookiesSetBy } from '../plan/sessions.ts';
 import { type Switch, switchesFor } from './moves.ts';
 import { type Experiments, isRight } from './search.ts';
@@ -28,7 +28,9 @@ export async function separateCounters({ run }: Experiments, plan: Plan): Promis
       one.kind === 'taken' && isId(one) && one.source.path.length <= 2 ? (stepAt(plan, one.source.step) ?? []) : [],
     );
     const makers = [...new Set(givers)]
-      .filter((step) => step.isWrite && stageOf(plan, step) === 'flow' && !step.exchange.path.endsWith(`/${recorded}`))
+      .filter(
+        (step) => step.isWrite && sectionOf(plan, step) === 'flow' && !step.exchange.path.endsWith(`/${recorded}`),
+      )
       .sort((a, b) => a.index - b.index);
     return isSmallNumber(recorded) ? makers.slice(0, -1) : [];
   });
@@ -36,7 +38,7 @@ export async function separateCounters({ run }: Experiments, plan: Plan): Promis
     await run(
       dropping(
         plan,
-        plan.steps.filter((step) => step.index > end.index && stageOf(plan, step) === 'flow'),
+        plan.steps.filter((step) => step.index > end.index && sectionOf(plan, step) === 'flow'),
       ),
     );
 }

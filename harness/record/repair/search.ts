@@ -1,13 +1,14 @@
 /** Changes a plan until its replays have no error. */
-import { general } from '../../points/check/values.ts';
+
 import { isHtml } from '../capture/exchange.ts';
 import type { Difference } from '../check/differences.ts';
 import { visibleText } from '../check/pages.ts';
 import { renamesIn } from '../check/renames.ts';
 import type { Trial } from '../check/trial.ts';
+import { general } from '../check/values.ts';
 import { isIdName, isSmallNumber } from '../plan/hints.ts';
 import type { Plan } from '../plan/model.ts';
-import { choosing, decisionFor, stageOf } from '../plan/plan.ts';
+import { choosing, decisionFor, sectionOf } from '../plan/plan.ts';
 import { lastOf } from '../plan/requests.ts';
 import { movesFor, type Switch } from './moves.ts';
 
@@ -55,7 +56,7 @@ export async function search(experiments: Experiments, start: Trial): Promise<Tr
 
 /** A step may need two changes. The first then only leads to another error, so a trial with a new error is explored too. */
 async function improve({ attempt, isExhausted }: Experiments, start: Trial): Promise<Trial | undefined> {
-  const isLogin = start.errors.some(({ step }) => stageOf(start.plan, step) === 'login');
+  const isLogin = start.errors.some(({ step }) => sectionOf(start.plan, step) === 'login');
   let triesLeft = isLogin ? maxLoginTries : start.errors.every(mayBeLeftover) ? maxLeftoverTries : maxTriesPerError;
   const seen = new Set([errorOf(start)]);
   const queue = [{ from: start, moves: movesFor(start), harmless: [] as Switch[] }];

@@ -1,7 +1,7 @@
 /** The plans that a repair starts from. They differ in what runs only once: the login of an existing account, and its creation. */
 import { isPasswordName, suggestsLogin } from '../plan/hints.ts';
 import type { Plan, Step } from '../plan/model.ts';
-import { decisionFor, dropping, firstPlan, slotsIn, stageOf, stepsIn } from '../plan/plan.ts';
+import { decisionFor, dropping, firstPlan, sectionOf, slotsIn, stepsIn } from '../plan/plan.ts';
 import { isLogout } from './spare.ts';
 
 const passwordsOf = ({ message }: Step): string[] =>
@@ -57,7 +57,7 @@ function loginIn(plan: Plan): Step | undefined {
     const isFresh = slotsIn(step.message.body).some((slot) => decisionFor(plan, slot).choice.kind === 'fresh');
     const asLogin = { ...plan, login: step };
     // A guest's cart must be filled in each run.
-    const followsWork = steps.some((one) => one !== step && one.isWrite && stageOf(asLogin, one) === 'login');
+    const followsWork = steps.some((one) => one !== step && one.isWrite && sectionOf(asLogin, one) === 'login');
     return !isFresh && !followsWork && (suggestsLogin(step.exchange) || step.session === step.index);
   });
 }

@@ -55,9 +55,9 @@ export function programOf(site: Site, named: readonly NamedPlan[]): Program {
   }
   const headers = commonHeadersOf({ plans, variables, store, headers: [] });
   const shared = { plans, variables, store, headers: Object.keys(headers) };
-  function once(stage: 'login' | 'setup'): Code | undefined {
-    const plan = plans.find((one) => one[stage] !== undefined);
-    return plan && new FlowWriter(plan, shared).once(stage);
+  function once(section: 'login' | 'setup'): Code | undefined {
+    const plan = plans.find((one) => one[section] !== undefined);
+    return plan && new FlowWriter(plan, shared).once(section);
   }
 
   const [setup, login] = [once('setup'), once('login')];

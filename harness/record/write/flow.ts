@@ -2,7 +2,7 @@
 import { isSecretName } from '../../core/secrets/classify.ts';
 import { isIdName, isTokenName, looksGenerated, singular } from '../plan/hints.ts';
 import type { Plan, Slot, Source, Step, Template } from '../plan/model.ts';
-import { decisionFor, messageOf, slotsIn, slotsOf, stageOf, stepAt, stepsIn } from '../plan/plan.ts';
+import { decisionFor, messageOf, sectionOf, slotsIn, slotsOf, stepAt, stepsIn } from '../plan/plan.ts';
 import { answerOf } from '../plan/sources.ts';
 import { access, Code, code, identifier, indented, keyOf, type Part, sourceOf, usesOf, type Value } from './code.ts';
 import { blockOf, functionOf, stepCall, width } from './functions.ts';
@@ -54,9 +54,9 @@ export class FlowWriter {
   }
 
   /** The function for `users.login` or `setup`. */
-  once(stage: 'login' | 'setup'): Code {
-    const last = this.#plan[stage] as Step;
-    const token = stage === 'login' ? tokenHeaderOf(this.#plan) : undefined;
+  once(section: 'login' | 'setup'): Code {
+    const last = this.#plan[section] as Step;
+    const token = section === 'login' ? tokenHeaderOf(this.#plan) : undefined;
     const { take, call } = this.#sendingOf(last);
     const result: Record<string, Value> = {};
     if (token !== undefined) {
@@ -66,7 +66,7 @@ export class FlowWriter {
       Object.assign(result, isBearer ? { bearer: value } : { headers: { [token.name]: value } });
     }
     for (const { source, field } of this.#outputsOf(last)) result[field] = take(source);
-    const statements = stepsIn(this.#plan, stage).flatMap((step): Statement[] => {
+    const statements = stepsIn(this.#plan, section).flatMap((step): Statement[] => {
       const sending = this.#sendingOf(step);
       const isUsed = step === last ? Object.keys(result).length > 0 : this.#outputsOf(step).length > 0;
       return isUsed ? assigned(sending) : [['await ', sending.call]];
@@ -123,9 +123,11 @@ export class FlowWriter {
   }
 
   #outputsOf(step: Step): Output[] {
-    const stage = stageOf(this.#plan, step);
-    const isShared = stage !== 'flow' && step === this.#plan[stage];
-    const uses = isShared ? this.#shared.plans.flatMap((plan) => usesIn(plan, plan[stage])) : usesIn(this.#plan, step);
+    const section = sectionOf(this.#plan, step);
+    const isShared = section !== 'flow' && step === this.#plan[section];
+    const uses = isShared
+      ? this.#shared.plans.flatMap((plan) => usesIn(plan, plan[section]))
+      : usesIn(this.#plan, step);
     const outputs = new Map<string, Output>();
     for (const { slot, source } of uses) {
       const inBody = isShared || this.#plan.waits.has(step.index) ? [] : Object.keys(Object(answerOf(step.hops).json));
@@ -138,10 +140,10 @@ export class FlowWriter {
 
   #sendingOf(step: Step): Sending {
     const plan = this.#plan;
-    const stage = stageOf(plan, step);
+    const section = sectionOf(plan, step);
     const token = step === plan.login ? tokenHeaderOf(plan)?.source : undefined;
     const used = [...this.#outputsOf(step).map(({ source }) => source), ...(token ? [token] : [])];
-    const suffix = stage === 'flow' || step === plan[stage] ? '' : String(stepsIn(plan, stage).indexOf(step) + 1);
+    const suffix = section === 'flow' || step === plan[section] ? '' : String(stepsIn(plan, section).indexOf(step) + 1);
     return sendingOf(
       step,
       { ...messageOf(plan, step), headers: this.headersOf(step), used, suffix },
@@ -153,15 +155,15 @@ export class FlowWriter {
     const { variables, store } = this.#shared;
     const refer: Scope['refer'] = (source) => {
       const giver = stepAt(this.#plan, source.step) as Step;
-      const stage = stageOf(this.#plan, giver);
+      const section = sectionOf(this.#plan, giver);
       const type =
         source.cut || source.path.every((selector) => typeof selector === 'string') ? source.type : undefined;
-      if (stage !== 'flow' && stage === stageOf(this.#plan, step))
+      if (section !== 'flow' && section === sectionOf(this.#plan, step))
         return { code: this.#sendingOf(giver).take(source), type };
       const output = this.#outputsOf(giver).find((one) => identityOf(one.source) === identityOf(source));
       const field = new Code(access(output?.field ?? ''));
-      if (stage === 'login') return { code: code`${identifier('user')}.data${field}`, type: undefined };
-      if (stage === 'setup') return { code: code`${identifier('data')}${field}`, type: undefined };
+      if (section === 'login') return { code: code`${identifier('user')}.data${field}`, type: undefined };
+      if (section === 'setup') return { code: code`${identifier('data')}${field}`, type: undefined };
       const result = new Code(`outputs.${this.#names.get(giver.index)}`, ['outputs']);
       return { code: this.#isInBody(source) ? pathCode(result, source.path, scope) : code`${result}${field}`, type };
     };
@@ -172,7 +174,7 @@ export class FlowWriter {
   /** A flow with one person needs no name for that person. */
   #visitorOf(step: Step): string {
     const { login } = this.#plan;
-    if (stageOf(this.#plan, step) !== 'flow' || step.exchange.to !== undefined) return '';
+    if (sectionOf(this.#plan, step) !== 'flow' || step.exchange.to !== undefined) return '';
     const steps = stepsIn(this.#plan, 'flow').filter(({ exchange }) => exchange.to === undefined);
     const names = sessionNamesOf(steps);
     const first = steps.find(({ session }) => session !== undefined);

@@ -3,7 +3,7 @@ import { leavesOf } from '../../service/json.ts';
 import { withoutQuery } from '../capture/exchange.ts';
 import { operationOf, singular } from '../plan/hints.ts';
 import type { Plan, Step } from '../plan/model.ts';
-import { decisionFor, slotsIn, stageOf, stepsIn } from '../plan/plan.ts';
+import { decisionFor, sectionOf, slotsIn, stepsIn } from '../plan/plan.ts';
 
 export const camelCase = (text: string): string =>
   (text.match(/[a-z][a-z\d]*/gi) ?? [])
@@ -20,7 +20,7 @@ export function unique(name: string, taken: readonly string[], separator = ''): 
 /** By the index of the step. The steps of the flow and its writes get the names without a number. */
 export function stepNamesOf(plan: Plan): ReadonlyMap<number, string> {
   const names = new Map<number, string>();
-  const rankOf = (step: Step): number => (stageOf(plan, step) === 'flow' ? 0 : 2) + Number(!step.isWrite);
+  const rankOf = (step: Step): number => (sectionOf(plan, step) === 'flow' ? 0 : 2) + Number(!step.isWrite);
   for (const step of plan.steps.toSorted((a, b) => rankOf(a) - rankOf(b))) {
     const name = nameOf(plan, step);
     const taken = ['then', 'constructor', ...names.values()];

@@ -4,7 +4,7 @@ import { isObject } from '../../service/json.ts';
 import { isRedirect } from '../capture/exchange.ts';
 import { operationOf } from '../plan/hints.ts';
 import type { Message, Source, Step } from '../plan/model.ts';
-import { isForm, stageOf } from '../plan/plan.ts';
+import { isForm, sectionOf } from '../plan/plan.ts';
 import { lastOf, successFlagOf } from '../plan/requests.ts';
 import { answerOf } from '../plan/sources.ts';
 import { Call, Code, code, Entries, identifier, type Part, sourceOf, type Value } from './code.ts';
@@ -79,7 +79,7 @@ export function sendingOf(step: Step, outgoing: Outgoing, scope: Scope): Sending
 }
 
 /** A login has no `reject`. If it is refused, it gets no cookie or token, and that is reported. */
-const mayReject = (step: Step, { plan }: Scope): boolean => stageOf(plan, step) === 'flow';
+const mayReject = (step: Step, { plan }: Scope): boolean => sectionOf(plan, step) === 'flow';
 
 /** For refusals that have the status 200. */
 function checksOf(step: Step, answer: Code, scope: Scope): { checks: Statement[]; checked: Leaf[] } {

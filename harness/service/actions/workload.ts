@@ -6,7 +6,6 @@
 import { nothing, phases } from '../../core/generators/generators.ts';
 import { any } from '../../core/generators/generators-by-thread.ts';
 import type { Effect, Workload } from '../../core/model/target.ts';
-import type { Suite } from '../../record/command/suite.ts';
 import type { Accepted } from '../accept.ts';
 import { checkerOf } from '../invariants/checker.ts';
 import { type Invariant, knowingActions, unknownAction } from '../invariants/invariant.ts';
@@ -19,6 +18,7 @@ import { poll } from './poll.ts';
 import { requests } from './requests.ts';
 
 export interface Application {
+  /** Empty if the user's test suite sends the requests. */
   readonly actions: ReadonlyMap<string, ResolvedAction>;
   readonly invariants: readonly Invariant[];
   readonly acceptedStatuses?: Accepted['statuses'];
@@ -28,8 +28,6 @@ export interface Application {
   readonly users?: number | undefined;
   /** False if it has neither an invariant nor a checker. */
   readonly isChecked?: boolean;
-  /** Sends the requests, in place of `actions`. */
-  readonly suite?: Suite;
 }
 
 /** Tells each invariant about the rest of the application. @throws HarnessError if they do not fit together */
@@ -52,9 +50,10 @@ export function workloadOf(name: string, application: Application): Workload & {
   const effects = effectsOf(application);
   const read = invariants.filter((invariant) => invariant.read !== undefined);
   const watched = read.filter(({ always, sometimes }) => always !== undefined || sometimes !== undefined);
+  const isSuite = actions.size === 0;
   return {
     name,
-    about: application.suite
+    about: isSuite
       ? 'The requests of a test suite.'
       : `The actions ${[...actions.keys()].join(', ')}, checked against their invariants.`,
     application,
@@ -67,7 +66,7 @@ export function workloadOf(name: string, application: Application): Workload & {
         // The first reads see the initial state, such as the total that must be conserved.
         any(...watched.map((invariant) => poll(readOf(invariant), { pause, isDone: isOk }))),
         any(
-          application.suite ? nothing : requests(actions, rate),
+          isSuite ? nothing : requests(actions, rate),
           ...watched.map((invariant) => poll(readOf(invariant), { pause: invariant.every, isDone: () => false })),
         ),
       ),

@@ -1,9 +1,8 @@
-/** What `implements` takes, and how it becomes part of a service. The contracts themselves are in `workloads/contracts`. */
+/** What `implements` takes. The contracts themselves are in `workloads/contracts`. */
 
 import type { ResolvedStub } from '../../core/model/stub.ts';
 import type { ClientFactory, FailurePattern, Scenario, Workload } from '../../core/model/target.ts';
 import type { NodeId, WorldKind } from '../../core/model/types.ts';
-import { crashStatesOf, whyInapplicable } from '../../points/crash-states/pattern.ts';
 import type { HttpOptions } from '../http-session.ts';
 import { mistake, preview } from '../mistakes.ts';
 import type { Store } from './store.ts';
@@ -66,30 +65,4 @@ export function contractsOf(given: Contract | readonly Contract[] | undefined): 
   const repeated = contracts.map(({ mechanism }) => mechanism).find((name, index, all) => all.indexOf(name) < index);
   if (repeated === undefined) return contracts;
   throw mistake(`\`implements\` lists ${repeated} twice.`, 'Define a second service for the other one.');
-}
-
-/** A pattern is called `kv/split-brain`, or `kv/consensus-split-brain` if another test of the service has that name. */
-export function testsOfContracts(
-  service: ContractService,
-  others: readonly FailurePattern[],
-): ContractTests & { readonly optionalPatterns: readonly FailurePattern[] } {
-  const all = service.contracts.map((contract) => contract.testsFor(service));
-  const patterns = all.flatMap((tests) => tests.patterns);
-  const isShared = (pattern: FailurePattern): boolean =>
-    patterns.some((other) => other !== pattern && other.id === pattern.id) ||
-    others.some(({ id }) => id === `${service.name}/${pattern.id}`);
-  const named = patterns.map((pattern) => ({
-    ...pattern,
-    id: `${service.name}/${isShared(pattern) ? `${pattern.contract?.mechanism}-` : ''}${pattern.id}`,
-  }));
-  const stores = all.flatMap(({ store }) => store ?? []);
-  const applicable = stores.filter((store) => whyInapplicable(service, store) === undefined);
-  const needsPrefix = stores.length > 1 || others.some(({ id }) => id === `${service.name}/crash-states`);
-  const crashStates = (store: Store) => crashStatesOf(service, store, needsPrefix ? `${store.mechanism}-` : '');
-  return {
-    patterns: [...named, ...applicable.map(crashStates)],
-    optionalPatterns: stores.filter((store) => !applicable.includes(store)).map(crashStates),
-    workloads: all.flatMap(({ workloads }) => workloads),
-    clients: Object.fromEntries(all.flatMap(({ clients }) => Object.entries(clients))),
-  };
 }

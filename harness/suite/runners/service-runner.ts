@@ -49,7 +49,7 @@ interface Policy {
 }
 
 /** What the tests of a suite share. */
-interface Suite extends Policy {
+interface Shared extends Policy {
   readonly pool: Pool;
   readonly turns: Turns;
   /** The services with a failed test. */
@@ -59,19 +59,19 @@ interface Suite extends Policy {
 }
 
 export function createServiceRunners(pool: Pool, policy: Policy): (options: SimOptions) => SearchingRunner {
-  const suite: Suite = { ...policy, pool, turns: createTurns(pool.width), failed: new Set(), shrunk: new Map() };
-  const inTurn: Pool = { ...pool, run: (task, progress) => suite.turns.take(urgent, () => pool.run(task, progress)) };
+  const shared: Shared = { ...policy, pool, turns: createTurns(pool.width), failed: new Set(), shrunk: new Map() };
+  const inTurn: Pool = { ...pool, run: (task, progress) => shared.turns.take(urgent, () => pool.run(task, progress)) };
   let tests = 0;
   return (options) =>
-    createRunner(suite, createSession(inTurn, { ...options, brief: false }), mustPass(options.test) ? tests++ : 0);
+    createRunner(shared, createSession(inTurn, { ...options, brief: false }), mustPass(options.test) ? tests++ : 0);
 }
 
 /** @param position the number of the test in the suite, so that different tests repeat different seeds */
-function createRunner(suite: Suite, session: Session, position: number): SearchingRunner {
+function createRunner(shared: Shared, session: Session, position: number): SearchingRunner {
   const { test, baseSeed, share, errors } = session.options;
   return {
     search: () => search(session),
-    verify: () => verify(suite, session, position),
+    verify: () => verify(shared, session, position),
     async record(run) {
       if (errors.length > 0) return undefined;
       if (session.kept?.seed !== run.seed)
@@ -85,7 +85,7 @@ function createRunner(suite: Suite, session: Session, position: number): Searchi
     },
     resolve: (plan) => record(session, plan, { name: 'resolved' }),
     shrink: (failure) =>
-      mustPass(test) ? shrinkUnlessKnown(suite, session, failure) : shrinkRun(suite, session, session.kept),
+      mustPass(test) ? shrinkUnlessKnown(shared, session, failure) : shrinkRun(shared, session, session.kept),
   };
 }
 
@@ -93,11 +93,11 @@ function createRunner(suite: Suite, session: Session, position: number): Searchi
  * One bug usually fails several tests, so their failures are shrunk one after another until a script is short. The others wait for
  * that, or their findings could stop the suite while the shrinking is under way.
  */
-function shrinkUnlessKnown(suite: Suite, session: Session, failure: RunResult): Promise<ShrunkRun | undefined> {
+function shrinkUnlessKnown(shared: Shared, session: Session, failure: RunResult): Promise<ShrunkRun | undefined> {
   const key = JSON.stringify([session.options.target.name, failure.anomalies[0]]);
-  const earlier = suite.shrunk.get(key) ?? Promise.resolve(false);
-  const own = earlier.then((isKnown) => (isKnown ? undefined : shrinkRun(suite, session, failure)));
-  suite.shrunk.set(
+  const earlier = shared.shrunk.get(key) ?? Promise.resolve(false);
+  const own = earlier.then((isKnown) => (isKnown ? undefined : shrinkRun(shared, session, failure)));
+  shared.shrunk.set(
     key,
     own.then(
       (shrunk) => isShort(shrunk) || earlier,
@@ -112,7 +112,7 @@ const isShort = (shrunk: ShrunkRun | undefined): boolean =>
   (lineageOf(shrunk.run.history.header).script?.operations.length ?? Number.POSITIVE_INFINITY) <= maxShortScript;
 
 async function shrinkRun(
-  { pool, turns, shrinkFirst }: Suite,
+  { pool, turns, shrinkFirst }: Shared,
   session: Session,
   original: RunResult | undefined,
 ): Promise<ShrunkRun | undefined> {
@@ -128,7 +128,7 @@ async function shrinkRun(
 }
 
 async function verify(
-  { pool, turns, stopAtFailure, failed }: Suite,
+  { pool, turns, stopAtFailure, failed }: Shared,
   session: Session,
   position: number,
 ): Promise<Verified> {

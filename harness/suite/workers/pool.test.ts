@@ -11,7 +11,13 @@ test('closing a pool without workers stops its task in the middle of a run', asy
     testsOf(pattern).map(({ name }) => ({ target, pattern: pattern.id, test: name })),
   );
   expect.assert(names !== undefined);
-  const running = pool.run({ kind: 'verify', ...names, seeds: [1, 2], overrides: { duration: seconds(86_400) } });
+  const running = pool.run({
+    kind: 'verify',
+    variant: 'fixed',
+    ...names,
+    seeds: [1, 2],
+    overrides: { duration: seconds(86_400) },
+  });
   setImmediate(() => pool.close());
   await expect(running).rejects.toThrow('the pool is closed');
 });

@@ -5,7 +5,7 @@ import type { ImageBuild } from '../../core/model/container.ts';
 import { assignmentOf, type Instruction, jsonListOf, parseDockerfile } from './dockerfile-syntax.ts';
 import { expand, type WordContext, wordsOf } from './dockerfile-words.ts';
 
-export interface Stage {
+export interface BuildStage {
   /** The image that the chain of stages starts from. */
   readonly base: string;
   workingFolder: string;
@@ -29,7 +29,7 @@ export interface Stage {
 
 export interface Copy {
   /** An earlier stage, or the build context on this machine. */
-  readonly origin: Stage | string;
+  readonly origin: BuildStage | string;
   /** May contain wildcards. */
   readonly source: string;
   readonly destination: string;
@@ -41,7 +41,7 @@ export interface Copy {
 export const defaultPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
 /** The stage that `build` asks for, or undefined if there is no such Dockerfile or stage. */
-export function readDockerfile(build: ImageBuild): Stage | undefined {
+export function readDockerfile(build: ImageBuild): BuildStage | undefined {
   const file = evaluate(build);
   return (build.target === undefined ? file.scopes.at(-1) : findScope(file, build.target))?.stage;
 }
@@ -63,7 +63,7 @@ interface Dockerfile {
 
 /** A stage, with what exists only during the build. */
 interface Scope {
-  readonly stage: Stage;
+  readonly stage: BuildStage;
   /** In lower case. */
   readonly name: string | undefined;
   readonly args: Record<string, string>;
@@ -93,7 +93,7 @@ function evaluate(build: ImageBuild): Dockerfile {
 function startStage(file: Dockerfile, [base = '', _as, name]: readonly string[]): void {
   noteImage(file, base);
   const parent = findScope(file, base);
-  const stage: Stage = parent
+  const stage: BuildStage = parent
     ? structuredClone(parent.stage)
     : { base, workingFolder: '/', environment: {}, copies: [], folders: [], unsupported: [], skipped: [] };
   stage.unsupported.push(...file.unsupported);
@@ -109,7 +109,7 @@ function declareArgs({ build, globalArgs }: Dockerfile, args: Record<string, str
   }
 }
 
-/** These change nothing that a `Stage` holds. */
+/** These change nothing that a `BuildStage` holds. */
 const withoutEffect = ['EXPOSE', 'HEALTHCHECK', 'LABEL', 'MAINTAINER', 'ONBUILD'];
 
 function applyToStage(file: Dockerfile, scope: Scope, instruction: Instruction): void {
@@ -161,7 +161,8 @@ const handlers: Readonly<Record<string, (step: Step) => void>> = {
 };
 
 /** `["node", "api.js"]` runs as it is, and `node api.js` runs in a shell. */
-const commandOf = (text: string, { shell = ['sh', '-c'] }: Stage): string[] => jsonListOf(text) ?? [...shell, text];
+const commandOf = (text: string, { shell = ['sh', '-c'] }: BuildStage): string[] =>
+  jsonListOf(text) ?? [...shell, text];
 
 /** `WORKDIR api` after `WORKDIR /app` creates and enters `/app/api`. */
 function changeFolder({ stage, operands, context }: Step): void {

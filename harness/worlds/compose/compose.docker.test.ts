@@ -14,9 +14,9 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { defineService } from '../../assembly/define-service.ts';
 import { createRecorder } from '../../core/history/history.ts';
 import type { HistoryHeader } from '../../core/model/types.ts';
-import { defineService } from '../../service/service.ts';
 import { connectEngine, runLabel } from '../docker/engine/engine.ts';
 import { buildImages } from '../docker/images/compose-build.ts';
 import { baseImage } from '../docker/images/images.ts';

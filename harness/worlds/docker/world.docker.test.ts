@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { defineService } from '../../assembly/define-service.ts';
 import { createRecorder } from '../../core/history/history.ts';
 import type { HistoryHeader } from '../../core/model/types.ts';
 import { HarnessError, Refusal } from '../../core/util/errors.ts';
-import { defineService } from '../../service/service.ts';
 import { worldOptionsOf } from '../common/stubs/testing/stubbed.ts';
 import { connectEngine, ownerLabel, partLabel, runLabel } from './engine/engine.ts';
 import { owner } from './engine/owner.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { defaultPath, readDockerfile, type Stage } from '../../../harness/worlds/common/dockerfile.ts';
+import { type BuildStage, defaultPath, readDockerfile } from '../../../harness/worlds/common/dockerfile.ts';
 import { assignmentOf } from '../../../harness/worlds/common/dockerfile-syntax.ts';
 import { type Files, filesOfBuild } from '../../../harness/worlds/sim/node/fs/build.ts';
 import { isHostFile } from '../../../harness/worlds/sim/node/fs/host.ts';
@@ -43,7 +43,7 @@ test.each(
   }),
 )('the settings of an image with %s', async (_, dockerfile) => {
   const config = JSON.parse(await docker('inspect', '--format', '{{json .Config}}', await build(dockerfile)));
-  const stage = readDockerfile({ context }) as Stage;
+  const stage = readDockerfile({ context }) as BuildStage;
   expect(stage.unsupported).toEqual([]);
   expect({ PATH: defaultPath, ...stage.environment }).toEqual(Object.fromEntries(config.Env.map(assignmentOf)));
   expect([stage.entrypoint ?? [], stage.command ?? []]).toEqual([config.Entrypoint ?? [], config.Cmd ?? []]);

@@ -5,7 +5,7 @@ import type { ServiceProgram } from '../../../core/model/service-program.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { HarnessError } from '../../../core/util/errors.ts';
 import { repositoryOf } from '../../../core/util/image-choice.ts';
-import { readDockerfile, type Stage } from '../../common/dockerfile.ts';
+import { type BuildStage, readDockerfile } from '../../common/dockerfile.ts';
 import { missingSources } from '../node/fs/build.ts';
 import { isHostFile, isOnHost } from '../node/fs/host.ts';
 import { type ImageOptions, imageOf } from '../node/fs/image.ts';
@@ -68,7 +68,7 @@ export function nodePlanOf(service: string, container: SystemContainer, program:
   };
 }
 
-function whyNotBuilt(build: ImageBuild, stage: Stage | undefined): string | undefined {
+function whyNotBuilt(build: ImageBuild, stage: BuildStage | undefined): string | undefined {
   const { context, dockerfile = 'Dockerfile', inline, target } = build;
   // The address may have a token.
   if (/:\/|git@/.test(context) && !isOnHost(context)) return 'its `build` context is not on this machine';
@@ -82,7 +82,7 @@ function whyNotBuilt(build: ImageBuild, stage: Stage | undefined): string | unde
 }
 
 /** The parts of an image that have no effect. */
-function gapsOf({ base, user = 'root' }: Stage): string[] {
+function gapsOf({ base, user = 'root' }: BuildStage): string[] {
   const gaps = [
     !isNodeImage(base) &&
       !isPlainLinux(base) &&
@@ -97,7 +97,7 @@ const isPlainLinux = (image: string): boolean => /(?:^|\/)(?:alpine|debian|ubunt
 
 const commandsOf = (steps: Steps): NodeCommand[] => steps.flatMap((step) => ('run' in step ? step.run : []));
 
-function startOf(service: string, container: SystemContainer, stage: Stage | undefined): Start {
+function startOf(service: string, container: SystemContainer, stage: BuildStage | undefined): Start {
   const { build, entrypoint, command, image: imageName } = container;
   const workingFolder = container.workingFolder ?? stage?.workingFolder ?? '/';
   const layout = { workingFolder, ...defined({ build }), ...mountsOf(container) };

@@ -17,8 +17,8 @@ import { durationOption } from '../../../../nemeses/options.ts';
 import { awaitOnHeal, primaryOf, recordNotStaged } from '../../../../nemeses/select-nodes.ts';
 import { reference } from '../settings.ts';
 
-/** What a stage can do. Times are in leases, and faults that are still active are healed when the stage ends. */
-interface Stage {
+/** What brings one failover about. Times are in leases, and faults that are still active are healed when it ends. */
+interface FailoverControls {
   readonly lease: Nanos;
   readonly primary: NodeId;
   /** The primary and as many replicas as leaves the rest a majority. */
@@ -37,106 +37,111 @@ interface Stage {
 }
 
 /** The second burst finds the writes of the first one acknowledged. */
-async function serveAfterElection(stage: Stage, among = stage.majority): Promise<void> {
-  await stage.election(among);
-  await stage.burst();
-  await stage.burst();
+async function serveAfterElection(controls: FailoverControls, among = controls.majority): Promise<void> {
+  await controls.election(among);
+  await controls.burst();
+  await controls.burst();
 }
 
 /** Of the next majority, only the first node gets the writes. */
-async function writeToBareMajority(stage: Stage, ...faults: readonly FaultSpec[]): Promise<void> {
-  await stage.partition(stage.minority, stage.majority.slice(1));
-  for (const fault of faults) await stage.inject(fault);
-  await stage.burst();
+async function writeToBareMajority(controls: FailoverControls, ...faults: readonly FaultSpec[]): Promise<void> {
+  await controls.partition(controls.minority, controls.majority.slice(1));
+  for (const fault of faults) await controls.inject(fault);
+  await controls.burst();
 }
 
 /** A node loses writes that it has not synced, and then forms a majority with the nodes that never got them. */
-const powerDuringSync = (pick: (stage: Stage) => NodeId) => async (stage: Stage) => {
-  const slow = pick(stage);
-  const survivors = [slow, ...stage.majority.slice(1)];
-  await writeToBareMajority(stage, { kind: 'disk-slow', nodes: [slow], by: stage.lease / 5 });
-  await stage.restart('power', stage.nodes);
-  await stage.heal();
-  await stage.partition(
+const powerDuringSync = (pick: (controls: FailoverControls) => NodeId) => async (controls: FailoverControls) => {
+  const slow = pick(controls);
+  const survivors = [slow, ...controls.majority.slice(1)];
+  await writeToBareMajority(controls, { kind: 'disk-slow', nodes: [slow], by: controls.lease / 5 });
+  await controls.restart('power', controls.nodes);
+  await controls.heal();
+  await controls.partition(
     survivors,
-    stage.nodes.filter((node) => !survivors.includes(node)),
+    controls.nodes.filter((node) => !survivors.includes(node)),
   );
   // This delays the new primary's first commit.
-  await stage.inject({ kind: 'disk-slow', nodes: survivors, by: stage.lease / 8 });
-  await serveAfterElection(stage, survivors);
+  await controls.inject({ kind: 'disk-slow', nodes: survivors, by: controls.lease / 8 });
+  await serveAfterElection(controls, survivors);
 };
 
-const stages: readonly ((stage: Stage) => Promise<void>)[] = [
-  async function isolatedPrimary(stage) {
+const failovers: readonly ((controls: FailoverControls) => Promise<void>)[] = [
+  async function isolatedPrimary(controls) {
     // The others still hear from the primary, so they must not vote for the one that does not.
-    await stage.partition(stage.minority, stage.majority.slice(0, 1));
-    await stage.election(stage.majority, 2);
-    await stage.partition(stage.minority, stage.majority);
-    await serveAfterElection(stage);
+    await controls.partition(controls.minority, controls.majority.slice(0, 1));
+    await controls.election(controls.majority, 2);
+    await controls.partition(controls.minority, controls.majority);
+    await serveAfterElection(controls);
   },
-  async function restartedVoters(stage) {
-    await stage.partition(stage.minority, stage.majority);
-    await stage.restart('power', stage.majority);
-    await serveAfterElection(stage);
+  async function restartedVoters(controls) {
+    await controls.partition(controls.minority, controls.majority);
+    await controls.restart('power', controls.majority);
+    await serveAfterElection(controls);
   },
-  async function pausedPrimary(stage) {
-    const held = await stage.inject({ kind: 'hold', grudge: deaf(stage.primary, stage.nodes) });
-    await stage.wait(0.4);
-    const paused = await stage.inject({ kind: 'pause', nodes: [stage.primary] });
+  async function pausedPrimary(controls) {
+    const held = await controls.inject({ kind: 'hold', grudge: deaf(controls.primary, controls.nodes) });
+    await controls.wait(0.4);
+    const paused = await controls.inject({ kind: 'pause', nodes: [controls.primary] });
     await held.heal();
-    await stage.wait(0.01);
-    await stage.partition(stage.minority, stage.majority);
-    await serveAfterElection(stage);
+    await controls.wait(0.01);
+    await controls.partition(controls.minority, controls.majority);
+    await serveAfterElection(controls);
     await paused.heal();
-    await stage.wait(0.1);
+    await controls.wait(0.1);
   },
-  async function isolatedReplica(stage) {
-    const [replica, ...others] = stage.majority;
+  async function isolatedReplica(controls) {
+    const [replica, ...others] = controls.majority;
     // Writes renew the replica's read lease, so that all of it is left.
-    await stage.burst(6);
-    await stage.partition([replica as NodeId], [...stage.minority, ...others]);
-    await stage.wait(0.4);
-    for (let count = 0; count < 5; count++) await stage.burst();
+    await controls.burst(6);
+    await controls.partition([replica as NodeId], [...controls.minority, ...others]);
+    await controls.wait(0.4);
+    for (let count = 0; count < 5; count++) await controls.burst();
   },
-  async function retriedWrites(stage) {
+  async function retriedWrites(controls) {
     // Clients send a write again after two leases.
-    await stage.inject({ kind: 'disk-slow', nodes: stage.nodes, by: 2.6 * stage.lease });
-    await stage.burst(6);
-    await stage.wait(2);
+    await controls.inject({ kind: 'disk-slow', nodes: controls.nodes, by: 2.6 * controls.lease });
+    await controls.burst(6);
+    await controls.wait(2);
   },
   powerDuringSync(({ primary }) => primary),
-  async function lateEntries(stage) {
-    await writeToBareMajority(stage, { kind: 'redelivery', nodes: [stage.primary], share: 1, within: stage.lease / 8 });
-    await stage.wait(0.05);
-    await stage.partition(stage.minority, stage.majority);
-    await serveAfterElection(stage);
+  async function lateEntries(controls) {
+    await writeToBareMajority(controls, {
+      kind: 'redelivery',
+      nodes: [controls.primary],
+      share: 1,
+      within: controls.lease / 8,
+    });
+    await controls.wait(0.05);
+    await controls.partition(controls.minority, controls.majority);
+    await serveAfterElection(controls);
   },
   powerDuringSync(({ majority }) => majority[0] as NodeId),
-  async function lostCopy(stage) {
-    const wiped = stage.majority[0] as NodeId;
-    await writeToBareMajority(stage);
-    await stage.restart('wipe', [wiped]);
+  async function lostCopy(controls) {
+    const wiped = controls.majority[0] as NodeId;
+    await writeToBareMajority(controls);
+    await controls.restart('wipe', [wiped]);
     // The wiped node may hear from its peers, but has no time to catch up.
-    await stage.inject({ kind: 'slow', nodes: [wiped], mean: stage.lease / 8, jitter: 0 });
-    await stage.wait(0.8);
-    await stage.partition(stage.minority, stage.majority);
-    await serveAfterElection(stage);
+    await controls.inject({ kind: 'slow', nodes: [wiped], mean: controls.lease / 8, jitter: 0 });
+    await controls.wait(0.8);
+    await controls.partition(controls.minority, controls.majority);
+    await serveAfterElection(controls);
   },
-  async function longerLog(stage) {
+  async function longerLog(controls) {
     // Without any majority, the clients give up, so their writes stay in the old primary's log only.
-    const apart = await stage.partition(...stage.nodes.map((node) => [node]));
-    await stage.burst(24);
-    await stage.wait(4);
-    const old = await stage.partition(stage.minority, stage.majority);
+    const apart = await controls.partition(...controls.nodes.map((node) => [node]));
+    await controls.burst(24);
+    await controls.wait(4);
+    const old = await controls.partition(controls.minority, controls.majority);
     await apart.heal();
-    const successor = await stage.election(stage.majority);
+    const successor = await controls.election(controls.majority);
     if (successor === undefined) return;
-    await stage.burst(4);
-    await stage.wait(0.4);
-    const others = stage.nodes.filter((node) => node !== successor);
-    await stage.partition([successor], others);
+    await controls.burst(4);
+    await controls.wait(0.4);
+    const others = controls.nodes.filter((node) => node !== successor);
+    await controls.partition([successor], others);
     await old.heal();
-    await serveAfterElection(stage, others);
+    await serveAfterElection(controls, others);
   },
 ];
 
@@ -155,21 +160,25 @@ export const stagedFailovers = defineNemesis({
     context.record(cluster.nodes, 'staged failovers');
     const herd = await load.gather(load.clients, lease);
     await context.inflict(Promise.resolve(herd));
-    return awaitOnHeal(runStages(context, lease, herd.go));
+    return awaitOnHeal(runFailovers(context, lease, herd.go));
   },
 });
 
-async function runStages(context: FaultContext, lease: Nanos, go: (requests: number) => Promise<void>): Promise<void> {
+async function runFailovers(
+  context: FaultContext,
+  lease: Nanos,
+  go: (requests: number) => Promise<void>,
+): Promise<void> {
   const { cluster, random, over } = context;
   const { nodes } = cluster;
   const active: ActiveFault[] = [];
   const wait = (leases: number): Promise<void> => cluster.sleep(Math.round(leases * lease));
-  const inject: Stage['inject'] = async (fault) => {
+  const inject: FailoverControls['inject'] = async (fault) => {
     const injected = await context.inflict(cluster.inject(fault));
     active.push(injected);
     return injected;
   };
-  const election: Stage['election'] = async (among, leases = 4) => {
+  const election: FailoverControls['election'] = async (among, leases = 4) => {
     for (const until = cluster.now() + leases * lease; cluster.now() < until && !over(); await wait(0.04))
       for (const node of among) if ((await cluster.inspect(node))?.leads !== undefined) return node;
     return undefined;
@@ -187,10 +196,10 @@ async function runStages(context: FaultContext, lease: Nanos, go: (requests: num
       await go(requests);
       await wait(0.08);
     },
-  } satisfies Partial<Stage>;
+  } satisfies Partial<FailoverControls>;
 
   let hasStaged = false;
-  for (let turn = random.int(0, stages.length - 1); !over(); turn++) {
+  for (let turn = random.int(0, failovers.length - 1); !over(); turn++) {
     // Let the nodes catch up, and the clients complete their requests.
     await wait(1.5);
     await election(nodes);
@@ -199,7 +208,7 @@ async function runStages(context: FaultContext, lease: Nanos, go: (requests: num
     if (primary === undefined || areComplete.includes(false) || over()) continue;
     const replicas = random.shuffle(nodes.filter((node) => node !== primary));
     const majority = replicas.splice(0, Math.floor(nodes.length / 2) + 1);
-    await stages[turn % stages.length]?.({
+    await failovers[turn % failovers.length]?.({
       ...actions,
       lease,
       nodes,

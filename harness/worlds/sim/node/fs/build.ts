@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import type { Ignore } from '@balena/dockerignore';
 import type { ImageBuild } from '../../../../core/model/container.ts';
-import { type Copy, readDockerfile, type Stage } from '../../../common/dockerfile.ts';
+import { type BuildStage, type Copy, readDockerfile } from '../../../common/dockerfile.ts';
 import { hostNames, hostStats, isHostFile, isOnHost } from './host.ts';
 import { ancestorsOf, isWithin, namesToward } from './paths.ts';
 
@@ -32,7 +32,7 @@ export function filesOfBuild(build: ImageBuild, borrowed: Set<string>): Files | 
 }
 
 /** The sources that Docker would not find in the build context. A wildcard may match nothing. */
-export function missingSources(build: ImageBuild, { copies }: Stage): string[] {
+export function missingSources(build: ImageBuild, { copies }: BuildStage): string[] {
   const context = filesOfContext(build);
   return copies.flatMap(({ origin, source }) => {
     if (typeof origin !== 'string') return missingSources(build, origin);
@@ -58,7 +58,7 @@ function filesOfContext({ context, dockerfile = 'Dockerfile' }: ImageBuild): Fil
   };
 }
 
-function filesOfStage({ copies, folders, creates }: Stage, context: Files, borrowed: Set<string>): Files {
+function filesOfStage({ copies, folders, creates }: BuildStage, context: Files, borrowed: Set<string>): Files {
   const originOf = ({ origin }: Copy): Files =>
     typeof origin === 'string' ? context : filesOfStage(origin, context, borrowed);
   /** The latest comes first. */

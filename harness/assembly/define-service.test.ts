@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { defineService } from './service.ts';
+import { defineService } from './define-service.ts';
 
 const service = (clientNodes?: readonly string[]) =>
   defineService({

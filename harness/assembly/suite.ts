@@ -1,10 +1,10 @@
 /** A service whose requests come from its own test suite. */
-import { publishedBy, reservePorts } from '../../record/capture/ports.ts';
-import { createSuite } from '../../record/command/suite.ts';
-import { mistake, preview } from '../mistakes.ts';
-import { layoutOf } from '../nodes.ts';
-import type { Service } from '../service.ts';
-import type { Application } from './workload.ts';
+import type { TestedApplication } from '../points/application.ts';
+import { publishedBy, reservePorts } from '../record/capture/ports.ts';
+import { createSuite } from '../record/command/suite.ts';
+import { mistake, preview } from '../service/mistakes.ts';
+import { layoutOf } from '../service/nodes.ts';
+import type { Service } from '../service/service.ts';
 
 /** They describe other requests than the suite's, tests under load, or the simulator. */
 const otherKeys = [
@@ -36,7 +36,7 @@ export function withSuite(service: Service, suite: readonly string[]): Service {
 }
 
 /** @throws HarnessError if the service has an option that cannot apply to a suite */
-export function applicationOfSuite(service: Service): Application {
+export function applicationOfSuite(service: Service): TestedApplication {
   const [other] = [
     ...keysBesideSuite(service),
     ...(service.accept?.statuses === undefined ? [] : ['accept.statuses']),

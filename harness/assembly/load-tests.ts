@@ -16,12 +16,12 @@ import type {
 import type { JsonObject, Nanos, NodeId, VariantSettings, WorldKind } from '../core/model/types.ts';
 import type { Checker } from '../core/model/verdict.ts';
 import { HarnessError } from '../core/util/errors.ts';
-import type { Accepted } from './accept.ts';
-import { hookRules, hooksWorked, type ServiceHooks } from './hooks.ts';
-import type { HttpClient } from './http-client.ts';
+import type { Accepted } from '../service/accept.ts';
+import { hookRules, hooksWorked, type ServiceHooks } from '../service/hooks.ts';
+import type { HttpClient } from '../service/http-client.ts';
 
 /** The part of a `Service` that decides which tests it gets. */
-interface Suite extends Pick<System, 'container' | 'helpers'> {
+interface TestedService extends Pick<System, 'container' | 'helpers'> {
   readonly name: string;
   readonly worlds: readonly WorldKind[];
   readonly clients: Readonly<Record<string, ClientFactory | HttpClient>>;
@@ -52,28 +52,31 @@ const load = {
 const usualDuration = seconds(10);
 
 /** @param services the nodes that receive faults, by service name */
-export function patternsOf(suite: Suite, services: Readonly<Record<string, readonly NodeId[]>>): FailurePattern[] {
-  const workloads = Object.keys(suite.clients);
+export function patternsOf(
+  service: TestedService,
+  services: Readonly<Record<string, readonly NodeId[]>>,
+): FailurePattern[] {
+  const workloads = Object.keys(service.clients);
   const nodes = Object.values(services).flat();
-  const tests = Object.entries(testsOf(suite, nodes));
+  const tests = Object.entries(testsOf(service, nodes));
   // Every node that serves clients needs one of its own, and one more for aimed reads.
   const clientsOf = (workload: string): number =>
-    Math.max(6, nodes.length) + (aimsReads(suite, workload) ? nodes.length : 0);
+    Math.max(6, nodes.length) + (aimsReads(service, workload) ? nodes.length : 0);
   // The workload of a service's actions is called `<service>/actions`.
   const prefixOf = (workload: string): string => (workloads.length > 1 ? `${workload.split('/').at(-1)}-` : '');
   return workloads.flatMap((workload) =>
     tests.map(([name, test]) =>
-      patternOf(suite, workload, `${prefixOf(workload)}${name}`, { concurrency: clientsOf(workload), ...test }),
+      patternOf(service, workload, `${prefixOf(workload)}${name}`, { concurrency: clientsOf(workload), ...test }),
     ),
   );
 }
 
-function aimsReads({ scenario }: Suite, workload: string): boolean {
+function aimsReads({ scenario }: TestedService, workload: string): boolean {
   const { readShare, aimedReads = readShare !== 0 } = scenario?.workloadOptions ?? {};
   return aimedReads === true && ['register', 'lin-kv', 'append', 'set'].includes(workload);
 }
 
-function checkersOf({ checkers = [], scenario, leads, leaderCheck }: Suite): readonly Checker[] {
+function checkersOf({ checkers = [], scenario, leads, leaderCheck }: TestedService): readonly Checker[] {
   const own = withDefaults(scenario?.checkers ?? [], checkers);
   if (leads === undefined || leaderCheck === undefined || scenario?.observeEvery === 0) return own;
   return withDefaults(own, [leaderCheck]);
@@ -85,23 +88,23 @@ const withDefaults = (checkers: readonly Checker[], defaults: readonly Checker[]
   ...defaults.filter(({ name }) => !checkers.some((checker) => checker.name === name)),
 ];
 
-function testsOf(suite: Suite, nodes: readonly NodeId[]): Readonly<Record<string, Test>> {
-  const hasLinks = nodes.length > 1 || hasHelpers(suite, nodes);
-  const isStore = Object.keys(suite.clients).some((workload) => aimsReads(suite, workload));
-  const takeover = isStore && suite.leads !== undefined && nodes.length > 1 ? ['takeover'] : [];
-  const { faults = ['none', 'kill', 'pause', ...(hasLinks ? ['partition', 'links'] : []), ...takeover] } = suite;
-  const rounds = roundsOf(suite, nodes.length);
-  const hooks: FaultPlan | undefined = suite.hooks && { parallel: hookRules(suite.hooks) };
+function testsOf(service: TestedService, nodes: readonly NodeId[]): Readonly<Record<string, Test>> {
+  const hasLinks = nodes.length > 1 || hasHelpers(service, nodes);
+  const isStore = Object.keys(service.clients).some((workload) => aimsReads(service, workload));
+  const takeover = isStore && service.leads !== undefined && nodes.length > 1 ? ['takeover'] : [];
+  const { faults = ['none', 'kill', 'pause', ...(hasLinks ? ['partition', 'links'] : []), ...takeover] } = service;
+  const rounds = roundsOf(service, nodes.length);
+  const hooks: FaultPlan | undefined = service.hooks && { parallel: hookRules(service.hooks) };
   const testOf = (name: string): Test => {
     if (name === 'none' || name === 'calm') return { faults: [], duration: usualDuration };
     if (name === 'hooks' && hooks !== undefined) return { faults: [hooks], duration: usualDuration };
-    if (name === 'takeover') return slowTakeovers(keepsData(suite, nodes));
+    if (name === 'takeover') return slowTakeovers(keepsData(service, nodes));
     const round = Object.hasOwn(rounds, name) ? rounds[name] : undefined;
     return round === undefined ? { faults: [repeated(name)], duration: usualDuration } : inRounds(round);
   };
   if (isList(faults)) {
     const tests = Object.fromEntries(faults.map((name) => [name, testOf(name)]));
-    if (suite.faults !== undefined || hooks === undefined) return tests;
+    if (service.faults !== undefined || hooks === undefined) return tests;
     // What a compaction or a snapshot has lost often shows only after a restart.
     return { ...tests, hooks: { faults: [hooks, repeated('kill')], duration: usualDuration } };
   }
@@ -117,13 +120,13 @@ function testsOf(suite: Suite, nodes: readonly NodeId[]): Readonly<Record<string
   );
 }
 
-const isList = (faults: NonNullable<Suite['faults']>): faults is readonly string[] => Array.isArray(faults);
+const isList = (faults: NonNullable<TestedService['faults']>): faults is readonly string[] => Array.isArray(faults);
 
 /** Whether a helper keeps running, as a database does. */
-const hasHelpers = ({ helpers, reference = {} }: Suite, nodes: readonly NodeId[]): boolean =>
+const hasHelpers = ({ helpers, reference = {} }: TestedService, nodes: readonly NodeId[]): boolean =>
   unlessInvalid(() => Object.values(helpers?.(nodes, reference) ?? {}).some(({ once }) => once !== true));
 
-const keepsData = ({ container, reference = {} }: Suite, nodes: readonly NodeId[]): boolean =>
+const keepsData = ({ container, reference = {} }: TestedService, nodes: readonly NodeId[]): boolean =>
   unlessInvalid(() => nodes.every((node) => container(node, nodes, reference).dataFolder !== undefined));
 
 /** An invalid Compose file is reported when a test of it runs. */
@@ -153,7 +156,7 @@ const step = (nemesis: string, options: JsonObject, lasts: Range = [seconds(1), 
 });
 
 /** The faults of the standard tests. `next` and `peers` are resolved during the run (`harness/run/sequence/rotation.ts`). */
-function roundsOf({ leads, scenario }: Suite, nodes: number): Readonly<Record<string, readonly Step[]>> {
+function roundsOf({ leads, scenario }: TestedService, nodes: number): Readonly<Record<string, readonly Step[]>> {
   // Longer than common election timeouts.
   const election: Range = [seconds(3), seconds(4)];
   const brief: Range = [seconds(1), milliseconds(1500)];
@@ -213,16 +216,16 @@ function inRounds(steps: readonly Step[]): Test {
 }
 
 function patternOf(
-  suite: Suite,
+  service: TestedService,
   workload: string,
   test: string,
   plan: Test & Pick<Scenario, 'concurrency'>,
 ): FailurePattern {
-  const { name, worlds, clients, inspect, scenario, accept } = suite;
+  const { name, worlds, clients, inspect, scenario, accept } = service;
   const client = clients[workload] as ClientFactory & Partial<HttpClient>;
   const workloadOptions = {
     ...(client.actions?.includes('cas') === false ? { casShare: 0 } : {}),
-    ...(aimsReads(suite, workload) ? { aimedReads: true } : {}),
+    ...(aimsReads(service, workload) ? { aimedReads: true } : {}),
     ...scenario?.workloadOptions,
   };
   // An action costs more than a read or a write, may be sent twice, and often leaves work for a queue.
@@ -252,7 +255,7 @@ function patternOf(
           workload,
           acceptedCrashes: accept?.crashes ?? [],
           ...scenario,
-          checkers: [...checkersOf(suite), ...(callsHooks ? [hooksWorked] : [])],
+          checkers: [...checkersOf(service), ...(callsHooks ? [hooksWorked] : [])],
           workloadOptions,
         },
       },

@@ -1,8 +1,17 @@
 /** Makes single values comparable between runs. What a value means follows from the run's names and clock, never from its field's name. */
 
 import { memoizedText } from '../../core/secrets/records.ts';
-import { looksGenerated } from '../../record/plan/hints.ts';
-import type { Origin } from '../model.ts';
+import { looksGenerated } from '../plan/hints.ts';
+
+/** What is needed to compare the values of a run with those of another. */
+export interface Origin {
+  /** The fresh name of each user. */
+  readonly keys: readonly string[];
+  /** The Unix time in milliseconds. */
+  readonly clock: number;
+  /** A name for each long ID that is the same in every run, and so is not generated. */
+  readonly constants: ReadonlyMap<string, string>;
+}
 
 /** Replaces what differs between runs in a text. */
 export type Clean = (text: string) => string;

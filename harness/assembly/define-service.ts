@@ -1,0 +1,163 @@
+/**
+ * Builds a target for the user's own service from its containers or programs, and its clients. The service has no known bug to
+ * reproduce, so each combination of workload and fault becomes a pattern that it must pass.
+ */
+
+import { actionsWorkload } from '../core/measure/application.ts';
+import type { ClientFactory, Connection, Target } from '../core/model/target.ts';
+import type { NodeId } from '../core/model/types.ts';
+import type { Checker } from '../core/model/verdict.ts';
+import { defined } from '../core/util/defined.ts';
+import { recordedClient } from '../points/recorded/client.ts';
+import { withPointTests } from '../points/tests.ts';
+import { validateAccepted } from '../service/accept.ts';
+import { clientOf, settingsOf } from '../service/actions/client.ts';
+import { logInAll, setUp, tryOut } from '../service/actions/trial.ts';
+import { workloadOf } from '../service/actions/workload.ts';
+import { contractsOf } from '../service/contracts/contract.ts';
+import { validateHooks, withHooks } from '../service/hooks.ts';
+import { mistake, preview, refuseUnknownKeys } from '../service/mistakes.ts';
+import { checkExports } from '../service/modules/check-exports.ts';
+import { resolveModule } from '../service/modules/module.ts';
+import { layoutOf } from '../service/nodes.ts';
+import { tryRead, withShapeCheck } from '../service/read-shapes.ts';
+import type { Service } from '../service/service.ts';
+import { statusHooks } from '../service/status.ts';
+import { resolveStubs } from '../service/stubs.ts';
+import { validateUsers } from '../service/users/login.ts';
+import { applicationOf } from './application.ts';
+import { programsOf, withContainers, worldsOf } from './containers.ts';
+import { sharedWithContracts, testsOfContracts } from './contract-tests.ts';
+import { scenarioKeys, serviceKeys } from './keys.ts';
+import { patternsOf } from './load-tests.ts';
+import { applicationOfSuite } from './suite.ts';
+
+/**
+ * Defines a target for a service that runs in containers, in the simulator, or in both.
+ *
+ * @param leaderCheck the checker that `leads` turns on
+ */
+export function defineService(definition: Service, leaderCheck?: Checker): Target & { readonly definition: Service } {
+  refuseUnknownKeys('`defineService`', definition, Object.keys(serviceKeys));
+  const module = resolveModule(definition);
+  const expanded = module?.service ?? definition;
+  const programs = programsOf(expanded);
+  const service = withContainers(expanded, programs?.(definition.reference ?? {}));
+  const { name, container, helpers, image, setup, users, recordCalls = true, reference = {} } = service;
+  const worlds = worldsOf(definition);
+  refuseUnknownKeys('`scenario`', service.scenario ?? {}, Object.keys(scenarioKeys));
+  if (typeof recordCalls !== 'boolean') {
+    throw mistake(
+      `\`recordCalls\` must be true or false, not ${preview(recordCalls)}.`,
+      'Leave it out to record calls.',
+    );
+  }
+  const { services, isClientNode, ...nodes } = layoutOf(service);
+  const { leads, ...status } = statusHooks(service, isClientNode);
+  const stubs = resolveStubs(service.stubs ?? {});
+  if (users !== undefined) validateUsers(users);
+  const http = settingsOf(service.http, users);
+  const contracts = contractsOf(service.implements);
+  const application = service.suite === undefined ? applicationOf(service) : applicationOfSuite(service);
+  const workload = application && workloadOf(actionsWorkload(name), application);
+  const members = Object.values(services).flat();
+  if (service.accept !== undefined) {
+    validateAccepted(service.accept, {
+      actions: [...(application?.actions.keys() ?? [])],
+      invariants: application?.invariants.map((invariant) => invariant.name) ?? [],
+      services: [
+        ...Object.keys(services),
+        ...members,
+        ...Object.keys((service.accept?.crashes && helpers?.(members, reference)) ?? {}),
+      ],
+    });
+  }
+  const given = Object.entries(service.clients ?? {});
+  const clients = callingHooks(service, {
+    ...(application &&
+      workload && { [workload.name]: application.suite ? recordedClient : clientOf(application, http) }),
+    ...Object.fromEntries(given.map(([workload, client]) => [workload, withShapeCheck(workload, client)])),
+  });
+  // Under a load, nothing but availability would be checked.
+  const hasLoadTests =
+    application?.isChecked !== false ||
+    (service.faults ?? service.clients ?? service.hooks ?? service.scenario) !== undefined;
+  const patterns = patternsOf({ ...service, worlds, clients, leaderCheck }, services);
+  const general: Pick<Target, 'patterns' | 'optionalPatterns'> =
+    application && workload
+      ? withPointTests({ name, worlds, patterns }, application, workload.name, hasLoadTests)
+      : { patterns };
+  const ofContracts = testsOfContracts(
+    {
+      name,
+      worlds,
+      stubs,
+      contracts,
+      nodes: members,
+      clientNodes: contracts.length === 0 ? [] : clientNodesOf(nodes),
+      hasHelpers: () => Object.keys(helpers?.(members, reference) ?? {}).length > 0,
+      hasLeads: leads !== undefined,
+      http: service.http ?? {},
+      scenario: sharedWithContracts(service),
+      ...defined({ moduleExports: module?.used }),
+    },
+    general.patterns,
+  );
+  const workloads = [workload ?? [], ofContracts.workloads].flat();
+  return {
+    name,
+    kind: 'system',
+    definition,
+    worlds,
+    ...nodes,
+    ...defined({ leads, workloads: workloads.length === 0 ? undefined : workloads }),
+    reference,
+    clients: { ...clients, ...ofContracts.clients },
+    system: {
+      container,
+      recordCalls,
+      stubs,
+      ...defined({ helpers, image, programs, holdsOutput: application?.suite && true }),
+      ...status,
+    },
+    async prepare(connection: Connection, running: string) {
+      if (module !== undefined) await checkExports(connection, module);
+      if (setup !== undefined) await setUp(connection, setup, http);
+      if (application !== undefined && running === workload?.name) {
+        if (users !== undefined) await logInAll(connection, http);
+        await tryOut(connection, application, http);
+      }
+      const client = service.clients?.[running];
+      if (client !== undefined) await tryRead(running, client, connection);
+    },
+    ...general,
+    patterns: [...ofContracts.patterns, ...general.patterns],
+    ...(ofContracts.optionalPatterns.length > 0 && {
+      optionalPatterns: [...ofContracts.optionalPatterns, ...(general.optionalPatterns ?? [])],
+    }),
+  };
+}
+
+function callingHooks(
+  { hooks, http, faults }: Service,
+  clients: Readonly<Record<string, ClientFactory>>,
+): typeof clients {
+  if (hooks === undefined) return clients;
+  validateHooks(hooks);
+  if (Object.keys(clients).length === 0) {
+    throw mistake(
+      '`hooks` of a service apply only to `actions` and `clients`.',
+      "Move them into the contract's options.",
+    );
+  }
+  if (faults !== undefined && !Object.values(faults).flat().includes('hooks')) {
+    throw mistake(
+      'No test in `faults` calls the `hooks`.',
+      "Add one, such as `faults: { compaction: ['hooks', 'kill'] }`.",
+    );
+  }
+  return Object.fromEntries(Object.entries(clients).map(([name, client]) => [name, withHooks(client, hooks, http)]));
+}
+
+const clientNodesOf = ({ roles, defaultNodes }: Pick<Target, 'roles' | 'defaultNodes'>): readonly NodeId[] =>
+  Object.entries(roles(defaultNodes)).flatMap(([id, role]) => (role === 'node' ? [id] : []));
