@@ -33,8 +33,8 @@ export interface Episode extends StepControls {
   /** For what holds throughout the episode, such as its kinds of fault. It is the same in a repetition, and `faultRandom` is not. */
   readonly setUpRandom: Random;
   isOver(): boolean;
-  /** Whether a kind with slow rounds may go on although the episode is over. Only a long run has time for that. */
-  mayOverrun(): boolean;
+  /** Whether another round is due. In a long run, an episode that is over goes on until it has had this many. */
+  hasTimeFor(wantedRounds: number): boolean;
   /** Runs the clients and the hooks during the work. `onAnswer` gets each operation of a client as soon as it ends. */
   withLoad(work: (stopLoad: () => void) => Promise<void>, onAnswer?: (operation: Operation) => void): Promise<void>;
   /** Counts a round, and says in one sentence what it does. */
@@ -51,7 +51,7 @@ export interface EpisodePlan {
   /** The number of episodes before it. */
   readonly position: number;
   readonly length: Nanos;
-  /** See `Episode.mayOverrun`. */
+  /** See `Episode.hasTimeFor`. */
   readonly longest: Nanos;
 }
 
@@ -67,12 +67,14 @@ export function episodeOf(controls: StepControls, generation: Generation, plan: 
   );
   const hasLeaders = soFar().observations.some(({ leads }) => leads !== undefined);
   const leader = (): NodeId | undefined => leaderAt(soFar(), now());
+  const isOver = (): boolean => now() >= start + plan.length;
+  let rounds = 0;
   return {
     ...controls,
     setUpRandom,
     faultRandom: controls.faultRandom.split(`rounds:${plan.position}`),
-    isOver: () => now() >= start + plan.length,
-    mayOverrun: () => now() < start + plan.longest,
+    isOver,
+    hasTimeFor: (wantedRounds) => !isOver() || (rounds < wantedRounds && now() < start + plan.longest),
     withLoad(work, onAnswer) {
       async function operate(client: number): Promise<Operation> {
         const operation = await generation.operate(client);
@@ -81,7 +83,10 @@ export function episodeOf(controls: StepControls, generation: Generation, plan: 
       }
       return alongside(controls, [...clientsAt(controls, { ...generation, operate }, generation.rate), ...hooks], work);
     },
-    announce: (sentence) => note(roundNote, sentence.replace(/^the /, 'The ')),
+    announce(sentence) {
+      rounds++;
+      note(roundNote, sentence.replace(/^the /, 'The '));
+    },
     leaderAmong: (nodes) => controls.within(hasLeaders ? leaderWait : 0, () => nodes.find((node) => node === leader())),
     nameOf: (node) => (node === leader() ? `the leader ${node}` : node),
   };

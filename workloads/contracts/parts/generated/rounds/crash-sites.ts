@@ -88,13 +88,10 @@ export function crashSites(controls: StepControls, generation: Generation): Roun
   }
 
   async function play(episode: Episode): Promise<void> {
-    let rounds = 0;
-    const hasTime = (): boolean => !episode.isOver() || (rounds < wantedRounds && episode.mayOverrun());
     do {
       await playRound(search, episode);
       await generation.verify();
-      rounds++;
-    } while (hasTime() && whyNot() === undefined);
+    } while (episode.hasTimeFor(wantedRounds) && whyNot() === undefined);
   }
 
   function coverage(): string | undefined {

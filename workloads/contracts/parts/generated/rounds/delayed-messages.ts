@@ -10,6 +10,7 @@ import type { Episode, RoundKind } from '../episode.ts';
 import { awaitMajority, type Replicas } from '../generation.ts';
 
 const shares = { leader: 0.9, paused: 0.85, episodesWithSlowLinks: 0.85 };
+const wantedRounds = 12;
 const slices = 16;
 const maxEarlySlices = 4;
 /** On a busy host, a fault takes much longer than its slices. */
@@ -28,7 +29,7 @@ export const delayedMessages = (controls: StepControls, replicas: Replicas, reac
     episode.withLoad(async () => {
       const slow = await slowLinks(episode, reactsWithin);
       do await playRound(episode, replicas, reactsWithin);
-      while (!episode.isOver());
+      while (episode.hasTimeFor(wantedRounds));
       await slow?.heal();
     }),
 });

@@ -13,11 +13,14 @@ import { awaitMajority, type Replicas } from '../generation.ts';
 const shares = {
   /** A restart clears what is wrong in memory. */
   episodesWithCrashes: 0.5,
-  together: 0.3,
+  together: 0.6,
   leaderLeaves: 0.85,
   hooksAtLeader: 0.5,
   awaitsWrite: 0.8,
 };
+
+/** A bug may need several outages in a row, and a slow election leaves time for only a few. */
+const wantedRounds = 24;
 
 const verbs: Readonly<Record<string, string>> = {
   partition: 'is cut off',
@@ -56,7 +59,7 @@ export const overlappingOutages = (controls: StepControls, replicas: Replicas, r
       do {
         if (nodes.length > 1 && episode.faultRandom.chance(shares.together)) await leaveTogether(outages);
         await leaveNext(outages);
-      } while (!episode.isOver());
+      } while (episode.hasTimeFor(wantedRounds));
       await bringBack(outages, 0);
       await Promise.all(outages.calls);
     }),
@@ -126,7 +129,8 @@ async function leaveTogether(outages: Outages): Promise<void> {
   }));
   away.push(...(await Promise.all(leaving)));
   await cut?.heal();
-  await sleep(2 * random.unit() * reactsWithin);
+  // Mostly long enough for the leader to give them up, so that they must catch up.
+  await sleep((0.5 + 1.5 * random.unit()) * reactsWithin);
   await bringBack(outages, mostAway(outages));
   await awaitMajority(replicas, presentOf(outages));
 }
