@@ -96,7 +96,14 @@ function valueToShow(observed: readonly [Observed, ...Observed[]]): Observed {
 
 function proposal(title: string, promises: readonly Observed[]): Proposal[] {
   if (promises.length === 0) return [];
-  return [{ title, lines: promises.map((one) => visible(`${sourceOf(one)}, // ${evidenceOf(one)}`)) }];
+  return [{ title, lines: promises.flatMap(linesOf).map((line) => visible(line)) }];
+}
+
+/** A likely bug begins with its evidence, so that it does not look like a promise that was kept. */
+function linesOf(promise: Observed): string[] {
+  const line = `${sourceOf(promise)},`;
+  const comment = `// ${evidenceOf(promise)}`;
+  return promise.isUsual && !promise.isKept ? [comment, line] : [`${line} ${comment}`];
 }
 
 const sourceOf = ({ promise, value }: Unpromised): string =>

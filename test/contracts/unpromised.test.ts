@@ -89,7 +89,7 @@ test('shows the breach of a usual value first, although a weaker value was kept'
     { ...breach, promise: 'tick', value: '10ms', isUsual: true },
   ];
   const text = printed(measuring('tick', 100), { ...valid('unpromised', ''), unpromised });
-  expect(text).toMatch(/^.*most libraries.*\ntick: '10ms', \/\/ it broke \(in burst\)\n.*\nstartsFull: .*$/);
+  expect(text).toMatch(/^.*most libraries.*\n\/\/ it broke \(in burst\)\ntick: '10ms',\n.*\nstartsFull: .*$/);
 });
 
 test('does not call two promises kept that fail together', () => {
