@@ -58,7 +58,7 @@ test('does not propose a promise about the end of a window that outlasted the ru
 
 test('shows the breach if one scenario broke it, and still passes', () => {
   expect(printed(admitting(1), admitting(2))).toMatch(
-    /^api .* would fail.*\nstartsAtFirstRequest: true, \/\/ Over-admission: 2 .*$/,
+    /^api .* would fail.*\n\/\/ Over-admission: 2 .*\nstartsAtFirstRequest: true,$/,
   );
   expect(admitting(2).valid).toBe('valid');
 });
