@@ -63,8 +63,8 @@ export type {
   SpanInput,
   TargetInput,
 } from '../harness/core/model/inputs.ts';
-export type { ServiceProgram } from '../harness/core/model/service-program.ts';
-export type { AnsweredRequest, StubEffect, StubLog, StubRequest } from '../harness/core/model/stub.ts';
+export type { ServiceProgram } from '../harness/core/model/stack/service-program.ts';
+export type { AnsweredRequest, StubEffect, StubLog, StubRequest } from '../harness/core/model/stack/stub.ts';
 export type {
   BackgroundWork,
   Client,
@@ -180,7 +180,7 @@ export type {
 export type { ServiceStatus } from '../harness/service/status.ts';
 export type { StoreLogin } from '../harness/service/stores/find.ts';
 export type { Queries, Sql, SqlQuery } from '../harness/service/stores/queries.ts';
-export type { Stub, StubRoute } from '../harness/service/stubs.ts';
+export type { Stub, StubRoute } from '../harness/service/stubs/stubs.ts';
 export type { CsrfOptions } from '../harness/service/users/cookies.ts';
 export type { FormFields, FormOptions, Page } from '../harness/service/users/form.ts';
 export type { LoginContext, Users } from '../harness/service/users/login.ts';

@@ -11,7 +11,7 @@ import { renderFinding, renderIndex } from './html/render.ts';
 import { junitText } from './junit.ts';
 import { findingBlame, findingSentence } from './model.ts';
 import type { Screen } from './reporter.ts';
-import { createTerminalReporter } from './terminal.ts';
+import { createTerminalReporter } from './terminal/terminal.ts';
 
 /** A failed test of a user's service. */
 function failure(id: string, history: History, verdicts: readonly Verdict[]): Finding {

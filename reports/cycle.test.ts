@@ -4,7 +4,7 @@ import type { Finding, TestResult } from '../harness/core/model/finding.ts';
 import type { CycleStep } from '../harness/core/model/verdict.ts';
 import { fixtureFinding, fixtureSuite, hostileStrings } from './fixtures.ts';
 import { renderFinding } from './html/render.ts';
-import { createTerminalReporter } from './terminal.ts';
+import { createTerminalReporter } from './terminal/terminal.ts';
 import { cycleLines, cycleText } from './text.ts';
 
 const steps: readonly CycleStep[] = [

@@ -15,8 +15,8 @@ import {
   trendText,
 } from './nights/changes.ts';
 import { partialText, untestedServices } from './partial.ts';
-import { pointSummary } from './points.ts';
 import { type Outcome, outcomeOf, outcomesText, statusGlyph, statusLabel } from './status.ts';
+import { pointSummary } from './terminal/points.ts';
 import { durationText, plural } from './text.ts';
 
 const levels: Readonly<Partial<Record<Outcome, 'error' | 'warning'>>> = {

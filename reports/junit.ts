@@ -12,8 +12,8 @@ import { proofLines, scenarioLines, symptomLines } from './contract.ts';
 import { type Entry, entriesOf, entryTitle } from './entries.ts';
 import { findingSituation } from './model.ts';
 import { untestedServices } from './partial.ts';
-import { pointSummary } from './points.ts';
 import { type Outcome, outcomeOf, statusLabel } from './status.ts';
+import { pointSummary } from './terminal/points.ts';
 
 type Tag = 'failure' | 'error' | 'skipped';
 

@@ -11,7 +11,7 @@ import { renderFinding, renderIndex } from './html/render.ts';
 import { junitText } from './junit.ts';
 import { displayStatus, findingReplay } from './model.ts';
 import { statusLabel } from './status.ts';
-import { createTerminalReporter } from './terminal.ts';
+import { createTerminalReporter } from './terminal/terminal.ts';
 
 function terminalText(finding: Finding): string {
   let text = '';

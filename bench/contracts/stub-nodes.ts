@@ -1,6 +1,6 @@
 /** Puts a service's stubs in place of a reference's dependency nodes. */
 import type { NodeFactory } from '../../harness/core/model/node.ts';
-import type { ResolvedStub } from '../../harness/core/model/stub.ts';
+import type { ResolvedStub } from '../../harness/core/model/stack/stub.ts';
 import type { System } from '../../harness/core/model/target.ts';
 import type { Json, JsonObject, NodeId } from '../../harness/core/model/types.ts';
 import type { World } from '../../harness/core/model/world.ts';

@@ -47,7 +47,7 @@ import {
 import { flipMoments, flipPointsOf } from '../../harness/suite/crash/flip-points.ts';
 import { createPool, defaultWorkers, type Pool } from '../../harness/suite/workers/pool.ts';
 import { seedReplay } from '../../reports/replay-command.ts';
-import { paceText } from '../../reports/terminal.ts';
+import { paceText } from '../../reports/terminal/terminal.ts';
 import { plural, selectionOf } from '../../reports/text.ts';
 
 interface Flags {

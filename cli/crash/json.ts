@@ -5,8 +5,8 @@ import type { Outcome } from '../../harness/core/test/outcome.ts';
 import type { Sweep } from '../../harness/core/test/points.ts';
 import type { Coverage } from '../../harness/points/learn/coverage.ts';
 import { pageOf } from '../../reports/model.ts';
-import { doubtsOf } from '../../reports/points.ts';
 import { pointReplay } from '../../reports/replay-command.ts';
+import { doubtsOf } from '../../reports/terminal/points.ts';
 
 export interface CrashResult extends Pick<Sweep, 'partial' | 'points' | 'notes'>, Pick<Finding, 'accepted'> {
   readonly service: string;

@@ -1,5 +1,5 @@
 /** Guesses which services of a Compose project take the clients' requests, and on which port. */
-import type { SystemContainer } from '../../harness/core/model/container.ts';
+import type { SystemContainer } from '../../harness/core/model/stack/container.ts';
 import { preferring } from '../../harness/core/util/preferring.ts';
 import { isInfrastructure, maySpeakHttp } from '../../harness/service/infrastructure.ts';
 

@@ -8,7 +8,7 @@ import { asOwnTest, fixtureFinding, fixtureSuite } from '../../reports/fixtures.
 import { annotations, markdownSummary } from '../../reports/github.ts';
 import { renderFinding, renderIndex } from '../../reports/html/render.ts';
 import { junitText } from '../../reports/junit.ts';
-import { createTerminalReporter } from '../../reports/terminal.ts';
+import { createTerminalReporter } from '../../reports/terminal/terminal.ts';
 import { requestText, resultText } from '../../reports/text.ts';
 import { exitCodeOfSuite } from './outcome.ts';
 

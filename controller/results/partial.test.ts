@@ -4,7 +4,7 @@ import type { Sweep } from '../../harness/core/test/points.ts';
 import { asOwnTest, fixtureFinding, fixtureSuite } from '../../reports/fixtures.ts';
 import { markdownSummary } from '../../reports/github.ts';
 import { junitText } from '../../reports/junit.ts';
-import { createTerminalReporter } from '../../reports/terminal.ts';
+import { createTerminalReporter } from '../../reports/terminal/terminal.ts';
 import { exitCodeOfSuite } from './outcome.ts';
 
 const point = { id: 'a', action: '', call: '', fault: '', window: '', outcome: 'PASS' } as const;

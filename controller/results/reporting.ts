@@ -10,7 +10,7 @@ import { doneByOthers } from '../../harness/suite/shard.ts';
 import { annotations, markdownSummary } from '../../reports/github.ts';
 import { findingBlame, findingReplay, findingSentence, pageOf } from '../../reports/model.ts';
 import type { Reporter } from '../../reports/reporter.ts';
-import { createTerminalReporter } from '../../reports/terminal.ts';
+import { createTerminalReporter } from '../../reports/terminal/terminal.ts';
 import type { Context, Variables } from '../context.ts';
 import type { ReporterName, Settings } from '../options/options.ts';
 import { exitCodeOfSuite } from './outcome.ts';

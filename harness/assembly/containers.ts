@@ -1,6 +1,6 @@
 /** What runs for a service, and in which worlds. */
 
-import type { SystemContainer } from '../core/model/container.ts';
+import type { SystemContainer } from '../core/model/stack/container.ts';
 import type { System } from '../core/model/target.ts';
 import type { VariantSettings, WorldKind } from '../core/model/types.ts';
 import { withLogicalDecoding } from '../service/changes/postgres.ts';

@@ -23,7 +23,7 @@ import { layoutOf } from '../service/nodes.ts';
 import { tryRead, withShapeCheck } from '../service/read-shapes.ts';
 import type { Service } from '../service/service.ts';
 import { statusHooks } from '../service/status.ts';
-import { resolveStubs } from '../service/stubs.ts';
+import { resolveStubs } from '../service/stubs/stubs.ts';
 import { validateUsers } from '../service/users/login.ts';
 import { applicationOf } from './application.ts';
 import { programsOf, withContainers, worldsOf } from './containers.ts';

@@ -3,7 +3,7 @@ import { nothing } from '../core/generators/generators.ts';
 import { formatDuration } from '../core/measure/format.ts';
 import { responsivenessOf } from '../core/measure/outcomes.ts';
 import type { Nanos } from '../core/model/types.ts';
-import type { ClientPool } from './client-pool.ts';
+import type { ClientPool } from './clients/client-pool.ts';
 import type { InterpreterOptions, Scheduler } from './interpreter.ts';
 
 /** The final reads are cut off after this time, so that an unresponsive target cannot block the run. */

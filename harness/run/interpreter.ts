@@ -16,7 +16,7 @@ import type { World } from '../core/model/world.ts';
 import { defined } from '../core/util/defined.ts';
 import { Refusal } from '../core/util/errors.ts';
 import type { Random } from '../core/util/random.ts';
-import { createClientPool } from './client-pool.ts';
+import { createClientPool } from './clients/client-pool.ts';
 import { createFaultInjector, type FaultInjector } from './fault-injector.ts';
 import { runFinalReads } from './final-reads.ts';
 import { createLoad, type LoadShape } from './load.ts';

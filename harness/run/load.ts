@@ -12,7 +12,7 @@ import { hottestShare, type Skew, skewText } from '../core/generators/skew.ts';
 import { formatCount, formatDuration, percent } from '../core/measure/format.ts';
 import type { Evidence, Invocation, Nanos } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';
-import type { LoadControl } from './client-pool.ts';
+import type { LoadControl } from './clients/client-pool.ts';
 
 /** What load faults need to know about the workload. A scripted run has no shape. */
 export interface LoadShape {

@@ -7,7 +7,7 @@ import type { Nemesis } from '../core/faults/cluster.ts';
 import { patternsOf } from '../core/matrix/fault-matrix.ts';
 import type { FailurePattern, Target, Workload } from '../core/model/target.ts';
 import { inVariant, type Test, testOf, testsOf, type VariantName, variantOf } from '../core/test/test.ts';
-import { sabotagesOf } from './sabotage.ts';
+import { sabotagesOf } from './clients/sabotage.ts';
 
 /** The workloads and nemeses that scenarios refer to by name. */
 export interface Registries {

@@ -6,7 +6,7 @@
  */
 import { truncate } from '../core/measure/format.ts';
 import { errorKinds, hasErrorKind } from '../core/measure/outcomes.ts';
-import type { StubLog } from '../core/model/stub.ts';
+import type { StubLog } from '../core/model/stack/stub.ts';
 import type { Connection } from '../core/model/target.ts';
 import type { Completion, Json, NodeId } from '../core/model/types.ts';
 import type { RequestRecorder } from '../core/trace/trace.ts';
@@ -28,7 +28,7 @@ import {
 import { parsePublicUrl, type Site, siteOf } from './http-site.ts';
 import { bodyText, observeResponse } from './http-trace.ts';
 import { refuseUnknownKeys } from './mistakes.ts';
-import { stubLogOf } from './stubs.ts';
+import { stubLogOf } from './stubs/stubs.ts';
 
 /** Requests to the client's node. Each one throws unless the status is 2xx. A type argument describes the response body. */
 export interface HttpRequests {

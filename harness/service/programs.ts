@@ -1,7 +1,7 @@
 /** Reads the `programs` of a service. For a service without containers, they also describe its nodes. */
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { ServiceProgram } from '../core/model/service-program.ts';
+import type { ServiceProgram } from '../core/model/stack/service-program.ts';
 import type { System, SystemContainer } from '../core/model/target.ts';
 import type { NodeId } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';

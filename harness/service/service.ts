@@ -12,7 +12,7 @@ import type { ServiceModule } from './modules/module.ts';
 import type { ServiceNodes } from './nodes.ts';
 import type { ServicePrograms } from './programs.ts';
 import type { ServiceStatus } from './status.ts';
-import type { Stub } from './stubs.ts';
+import type { Stub } from './stubs/stubs.ts';
 import type { Users } from './users/login.ts';
 import type { UserContext } from './users/visitors.ts';
 

@@ -4,9 +4,9 @@ import { mix, repeat, stagger } from '../core/generators/generators.ts';
 import type { ClientFactory, FailurePattern, Flaw, Target, Workload } from '../core/model/target.ts';
 import type { Json } from '../core/model/types.ts';
 import { type Checker, invalid, valid } from '../core/model/verdict.ts';
+import { sabotaged } from '../run/clients/sabotage.ts';
 import { nemeses, notebook, workloads } from '../run/notebook.fixture.ts';
 import { findTest } from '../run/registry.ts';
-import { sabotaged } from '../run/sabotage.ts';
 import { named, suite } from './suite.fixture.ts';
 
 /** The notebook only grows, so reads must too. Concurrent reads may overtake each other a little. */

@@ -2,7 +2,7 @@
 import type { FaultContext, Topology } from '../../harness/core/faults/cluster.ts';
 import { hostsNamed, withServices } from '../../harness/core/faults/topology.ts';
 import { formatDuration, percent } from '../../harness/core/measure/format.ts';
-import { type RetryAfter, type StubFault, stubFailures } from '../../harness/core/model/stub.ts';
+import { type RetryAfter, type StubFault, stubFailures } from '../../harness/core/model/stack/stub.ts';
 import type { Json, JsonObject } from '../../harness/core/model/types.ts';
 import { choiceOption, durationOption, numberOption, refuse, stringOption } from '../options.ts';
 import { selectionOptions } from '../select-nodes.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Finding, SuiteResult } from '../../harness/core/model/finding.ts';
 import type { MutationResult } from '../../harness/core/model/mutants.ts';
 import { pageName } from '../model.ts';
-import { mutantsPageName } from '../mutants.ts';
+import { mutantsPageName } from '../terminal/mutants.ts';
 import { appName, assets } from './assets.ts';
 import { renderFinding, renderIndex, renderMutants } from './render.ts';
 

@@ -1,6 +1,6 @@
 /** The lanes of a timeline that show what each node was: leader, down, paused, or in a state of its own. */
 import { deathsOf } from '../../harness/core/measure/deaths.ts';
-import { stubNotes } from '../../harness/core/model/stub.ts';
+import { stubNotes } from '../../harness/core/model/stack/stub.ts';
 import {
   assembledNote,
   type History,

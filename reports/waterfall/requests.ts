@@ -1,7 +1,7 @@
 /** Finds the requests to stubs that belong to a waterfall, and the operation that made each of them. */
 import type { Interval } from '../../harness/core/measure/phases.ts';
 import { type StubExchange, stubExchangesOf, wasServed } from '../../harness/core/measure/stub-traffic.ts';
-import { stubNotes } from '../../harness/core/model/stub.ts';
+import { stubNotes } from '../../harness/core/model/stack/stub.ts';
 import type { History, Nanos, Operation } from '../../harness/core/model/types.ts';
 import { groupBy } from '../../harness/core/util/groups.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { type Draft, fault, historyOf, info, note, ok } from '../../checkers/lib/history.fixture.ts';
-import { stubNotes } from '../../harness/core/model/stub.ts';
+import { stubNotes } from '../../harness/core/model/stack/stub.ts';
 import type { Call, History, NodeEvent } from '../../harness/core/model/types.ts';
 import { waterfallOf } from './rows.ts';
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { detect, flawsOf } from '../../bench/contracts/detect.ts';
 import { type Draft, fail, fault, historyOf, names, note, ok } from '../../checkers/lib/history.fixture.ts';
 import type { StubOutcome } from '../../harness/core/measure/stub-traffic.ts';
-import { stubNotes } from '../../harness/core/model/stub.ts';
+import { stubNotes } from '../../harness/core/model/stack/stub.ts';
 import type { JsonObject, NodeEvent } from '../../harness/core/model/types.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
 import { proxy } from '../../targets/mechanisms/proxy/patterns.ts';

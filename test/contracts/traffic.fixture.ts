@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { detect, flawsOf } from '../../bench/contracts/detect.ts';
 import { event, names } from '../../checkers/lib/history.fixture.ts';
-import { stubNotes } from '../../harness/core/model/stub.ts';
+import { stubNotes } from '../../harness/core/model/stack/stub.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import type { JsonObject, NodeEvent } from '../../harness/core/model/types.ts';
 import type { Verdict } from '../../harness/core/model/verdict.ts';

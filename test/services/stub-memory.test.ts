@@ -5,7 +5,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { defineService } from '../../harness/assembly/define-service.ts';
-import { type StubFailure, stubNotes } from '../../harness/core/model/stub.ts';
+import { type StubFailure, stubNotes } from '../../harness/core/model/stack/stub.ts';
 import { createStubServer } from '../../harness/worlds/common/stubs/server.ts';
 import { worldOptionsOf } from '../../harness/worlds/common/stubs/testing/stubbed.ts';
 

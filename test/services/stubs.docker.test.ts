@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { defineService } from '../../harness/assembly/define-service.ts';
 import type { Calls } from '../../harness/core/faults/cluster.ts';
 import { stubExchangesOf } from '../../harness/core/measure/stub-traffic.ts';
-import { type StubFailure, unknownHostNote } from '../../harness/core/model/stub.ts';
+import { type StubFailure, unknownHostNote } from '../../harness/core/model/stack/stub.ts';
 import type { WorldOptions } from '../../harness/core/model/world.ts';
 import { callerFile, callFrom, worldOptionsOf } from '../../harness/worlds/common/stubs/testing/stubbed.ts';
 import { connectEngine } from '../../harness/worlds/docker/engine/engine.ts';

@@ -9,7 +9,7 @@ import { valid } from '../../harness/core/model/verdict.ts';
 import type { World } from '../../harness/core/model/world.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
 import { withUnknownHosts } from '../../harness/run/vacuity/vacuity.ts';
-import type { Stub } from '../../harness/service/stubs.ts';
+import type { Stub } from '../../harness/service/stubs/stubs.ts';
 import { callerFile, callFrom, during, worldOptionsOf } from '../../harness/worlds/common/stubs/testing/stubbed.ts';
 import { createServiceWorld } from '../../harness/worlds/sim/services/world.ts';
 import { nemeses } from '../../nemeses/index.ts';

@@ -5,7 +5,7 @@ import { checkedElsewhere, type Fields, mapOf, shapeOf, strictShapeOf } from '..
 import type { DefinedNemesis } from '../../../harness/core/faults/cluster.ts';
 import type { FaultExclusion, FaultModel } from '../../../harness/core/matrix/fault-model.ts';
 import type { TargetInput } from '../../../harness/core/model/inputs.ts';
-import type { StubEffect } from '../../../harness/core/model/stub.ts';
+import type { StubEffect } from '../../../harness/core/model/stack/stub.ts';
 import type { BackgroundWork, Membership, System, Target, Workload } from '../../../harness/core/model/target.ts';
 import { memoized } from '../../../harness/core/util/memoized.ts';
 import { suggestion } from '../../../harness/service/mistakes.ts';

@@ -1,6 +1,7 @@
 /** The keys of a container and of an image. */
 
 import { checkedElsewhere, mapOf, oneOf, type Shape, shapeOf } from '../../../harness/config-keys.ts';
+import type { TargetInput } from '../../../harness/core/model/inputs.ts';
 import type {
   CopyMount,
   FileMount,
@@ -11,9 +12,8 @@ import type {
   RestartPolicy,
   SystemContainer,
   VolumeMount,
-} from '../../../harness/core/model/container.ts';
-import type { TargetInput } from '../../../harness/core/model/inputs.ts';
-import { runtimeKeys } from '../../../harness/core/model/runtime-options.ts';
+} from '../../../harness/core/model/stack/container.ts';
+import { runtimeKeys } from '../../../harness/core/model/stack/runtime-options.ts';
 import type { ImageRecipe, OfficialImage } from '../../../harness/core/model/target.ts';
 
 /** Containers come from functions, which are called with the default nodes and settings. */

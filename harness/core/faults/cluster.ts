@@ -5,7 +5,7 @@
  * The methods are asynchronous in every world. In the simulator, only `sleep` advances virtual time.
  */
 
-import type { Stubs } from '../model/stub.ts';
+import type { Stubs } from '../model/stack/stub.ts';
 import type { Call, Evidence, History, Json, JsonObject, Nanos, NodeId, WorldKind } from '../model/types.ts';
 import type { Random } from '../util/random.ts';
 import type { ClusterMethods } from './cluster-methods.ts';

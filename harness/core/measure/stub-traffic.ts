@@ -1,6 +1,6 @@
 /** Reads from a history the requests that its stubs received. */
 import { runsWith } from '../model/revision.ts';
-import { type RetryAfter, type StubFailure, stubNotes } from '../model/stub.ts';
+import { type RetryAfter, type StubFailure, stubNotes } from '../model/stack/stub.ts';
 import type { History, HistoryHeader, Nanos, NodeId } from '../model/types.ts';
 
 /** A body is recorded up to this many characters. */

@@ -1,7 +1,7 @@
 /** How a real system takes a user's configuration files (`--system-config`, `--set`). The machinery is in `harness/configuration`. */
 import type { Guarantee, SettingEffect } from './configuration-report.ts';
-import type { Mount } from './container.ts';
 import type { RunResult } from './finding.ts';
+import type { Mount } from './stack/container.ts';
 import type { Connection, Scenario, System, Target } from './target.ts';
 import type { Nanos, NodeId, VariantSettings } from './types.ts';
 

@@ -146,7 +146,7 @@ export interface Flaw {
   /** Overrides for Docker, mostly longer times. */
   readonly inDocker?: Partial<Scenario>;
   readonly signal?: Signal;
-  /** The target is unchanged and the clients report wrong results instead (`harness/run/sabotage.ts`). Any anomaly counts. */
+  /** The target is unchanged and the clients report wrong results instead (`harness/run/clients/sabotage.ts`). Any anomaly counts. */
   readonly sabotage?: Sabotage;
   /** For a flaw of a third-party library. */
   readonly documentation?: Documentation;

@@ -6,13 +6,13 @@ import type { FaultModel } from '../matrix/fault-model.ts';
 import type { RequestRecorder } from '../trace/trace.ts';
 import type { Random } from '../util/random.ts';
 import type { Configuration } from './configuration.ts';
-import type { SystemContainer } from './container.ts';
-import type { DockerRedirect, RedirectOptions } from './docker-calls.ts';
 import type { NodeFactory } from './node.ts';
-import type { OwnContainer, OwnFolder } from './own-container.ts';
 import type { FailurePattern, Sabotage } from './pattern.ts';
-import type { ServiceProgram } from './service-program.ts';
-import type { ResolvedStub, Stubs } from './stub.ts';
+import type { SystemContainer } from './stack/container.ts';
+import type { DockerRedirect, RedirectOptions } from './stack/docker-calls.ts';
+import type { OwnContainer, OwnFolder } from './stack/own-container.ts';
+import type { ServiceProgram } from './stack/service-program.ts';
+import type { ResolvedStub, Stubs } from './stack/stub.ts';
 import type {
   Completion,
   History,
@@ -27,7 +27,6 @@ import type {
 } from './types.ts';
 import type { Checker } from './verdict.ts';
 
-export type { HealthCheck, Mount, SystemContainer } from './container.ts';
 export type {
   Claim,
   Control,
@@ -45,6 +44,7 @@ export type {
   Span,
   Varied,
 } from './pattern.ts';
+export type { HealthCheck, Mount, SystemContainer } from './stack/container.ts';
 
 /** The outcome of a request to a node's client port. */
 export type Reply =

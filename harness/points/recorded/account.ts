@@ -7,8 +7,8 @@ import type { FlowPoint } from '../model.ts';
 import { type Account, listed } from '../report/account.ts';
 import type { Capture } from './capture.ts';
 import { omissionsOf, strayWritesOf } from './omissions.ts';
-import type { RecordedRewinding } from './rewinding.ts';
 import type { RecordedRunner } from './runner.ts';
+import type { RecordedRewinding } from './ways-back/rewinding.ts';
 
 interface Recording extends Pick<Capture, 'between' | 'end'> {
   /** The suite failed, and the user has not allowed that. */

@@ -14,10 +14,10 @@ import { noteUnstaged, pointsOf, type Staging, whyRefused } from '../learn/pairs
 import type { Fact, Rivals, Setup, StepProfile } from '../model.ts';
 import type { Points } from '../subject.ts';
 import type { Recorded } from './model.ts';
-import type { RecordedRewinding } from './rewinding.ts';
 import { type RecordedRunner, recordedInstance } from './runner.ts';
-import { sessionsAt } from './sessions.ts';
-import { goBack, type Saved, save, type Way } from './ways.ts';
+import type { RecordedRewinding } from './ways-back/rewinding.ts';
+import { sessionsAt } from './ways-back/sessions.ts';
+import { goBack, type Saved, save, type Way } from './ways-back/ways.ts';
 
 const sameClient: Rivals = { own: [], hasSameName: true, isSameUser: true };
 

@@ -13,7 +13,7 @@ import { captured, cartTest, recording } from './recording.fixture.ts';
 import { secretsOf } from './secrets.ts';
 import { withCurrentPair, withCurrentShapes } from './selection.ts';
 import { touchedByReads } from './touches.ts';
-import { whyUnlike } from './trial.ts';
+import { whyUnlike } from './ways-back/trial.ts';
 
 const lineOf = ({ exchange }: Recorded) => `${exchange.method} ${exchange.path}`;
 

@@ -26,12 +26,12 @@ import { hasPassword } from './fields.ts';
 import { limitPoints, lowersNumber } from './limits.ts';
 import type { Recorded } from './model.ts';
 import { preparationsOf } from './preparations.ts';
-import { RecordedRewinding } from './rewinding.ts';
 import { recordingOf } from './roles.ts';
 import { RecordedRunner } from './runner.ts';
 import { shapesNamed, withCurrentPair, withCurrentShapes } from './selection.ts';
 import { touchedByReads } from './touches.ts';
 import { postedReadsAmong, whyNoRead } from './unseen-writes.ts';
+import { RecordedRewinding } from './ways-back/rewinding.ts';
 
 const failedSuite =
   'the suite failed, so it may not have sent all of its requests. The stack starts with empty volumes: see the output of the suite, and fix it or add --allow-suite-failure';

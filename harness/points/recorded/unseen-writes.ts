@@ -9,7 +9,7 @@ import { whyRefused } from '../learn/pairs.ts';
 import type { Fact, Snapshot, View } from '../model.ts';
 import type { Recorded } from './model.ts';
 import { type RecordedRunner, recordedInstance } from './runner.ts';
-import { goBack, type Way } from './ways.ts';
+import { goBack, type Way } from './ways-back/ways.ts';
 
 /** One of each shape. */
 export function postedReadsAmong(requests: readonly Recorded[]): readonly Recorded[] {

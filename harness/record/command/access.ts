@@ -1,5 +1,5 @@
 /** How a user's command reaches the run's stack: through the published ports, `BASE_URL`, Docker and Compose. */
-import type { DockerCall, Redirection } from '../../core/model/docker-calls.ts';
+import type { DockerCall, Redirection } from '../../core/model/stack/docker-calls.ts';
 import type { Connection } from '../../core/model/target.ts';
 import { HarnessError } from '../../core/util/errors.ts';
 import type { Endpoint } from '../capture/exchange.ts';

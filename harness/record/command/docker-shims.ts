@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { json } from 'node:stream/consumers';
-import type { DockerCall, Redirection } from '../../core/model/docker-calls.ts';
+import type { DockerCall, Redirection } from '../../core/model/stack/docker-calls.ts';
 import { errorMessage, HarnessError, messageWithHint } from '../../core/util/errors.ts';
 import { shellWord } from '../../core/util/shell.ts';
 import { runAtTheEnd } from './at-the-end.ts';

@@ -14,7 +14,7 @@ import type { History, Nanos, NodeId, Observation, Operation } from '../../core/
 import { type NoRecovery, noRecoveryNote } from '../../core/model/types.ts';
 import type { World } from '../../core/model/world.ts';
 import { defined } from '../../core/util/defined.ts';
-import type { ClientPool } from '../client-pool.ts';
+import type { ClientPool } from '../clients/client-pool.ts';
 import type { RunConfig } from '../run-config.ts';
 import {
   type ExpectedAction,

@@ -1,7 +1,7 @@
 /** Performs a run under a `Driver`. The counterpart of `interpret`, which follows a plan that is fixed in advance. */
 import type { Controls, Driver } from '../../core/model/driver.ts';
 import type { NodeId } from '../../core/model/types.ts';
-import { createDirectClients } from '../direct-clients.ts';
+import { createDirectClients } from '../clients/direct-clients.ts';
 import type { Interpreted, InterpreterOptions } from '../interpreter.ts';
 
 class Stopped extends Error {}

@@ -1,19 +1,19 @@
 /** Sends the operations of a run and injects its faults, up to the check that the system has recovered. */
 
-import { namingOutages } from '../../core/model/closed-address.ts';
 import type { RunResult } from '../../core/model/finding.ts';
 import { runsWith } from '../../core/model/revision.ts';
+import { namingOutages } from '../../core/model/stack/closed-address.ts';
 import type { Client, Connection, Workload, WorkloadPlan } from '../../core/model/target.ts';
 import type { WorldKind } from '../../core/model/types.ts';
 import type { World } from '../../core/model/world.ts';
 import { unmasked } from '../../core/secrets/records.ts';
 import { defined } from '../../core/util/defined.ts';
+import { createSaboteur } from '../clients/sabotage.ts';
 import type { Interpreted, InterpreterOptions } from '../interpreter.ts';
 import { interpret } from '../interpreter.ts';
 import type { LoadShape } from '../load.ts';
 import { checkRecovery, checksRecovery, type StoppedLoad } from '../recovery/final-check.ts';
 import { recoveryPlanOf } from '../recovery/phase.ts';
-import { createSaboteur } from '../sabotage.ts';
 import { playScript } from '../script.ts';
 import { drive } from '../sequence/drive.ts';
 import { skipsIdleTime } from '../steps/idle-time.ts';

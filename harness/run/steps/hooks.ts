@@ -4,7 +4,7 @@ import type { Recorder } from '../../core/history/history.ts';
 import { hookFault, hookOutcomeNote } from '../../core/model/steps.ts';
 import type { Completion, Invocation, JsonObject, NodeId } from '../../core/model/types.ts';
 import type { World } from '../../core/model/world.ts';
-import type { DirectClients } from '../direct-clients.ts';
+import type { DirectClients } from '../clients/direct-clients.ts';
 
 export type HookNemesis = Nemesis & {
   /** The outcome of each call, by the options of its fault. */

@@ -12,7 +12,7 @@ import { firstFaultAt } from '../../core/measure/phases.ts';
 import { serving } from '../../core/measure/serving.ts';
 import { whyNoSituation } from '../../core/measure/situation.ts';
 import { stepInputOf } from '../../core/model/flow-step.ts';
-import { unknownHostNote } from '../../core/model/stub.ts';
+import { unknownHostNote } from '../../core/model/stack/stub.ts';
 import type { Scenario, Workload } from '../../core/model/target.ts';
 import { coreFault, type History, substitutionNote } from '../../core/model/types.ts';
 import { measured, valid as passed, together, type Verdict } from '../../core/model/verdict.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { SystemContainer } from '../../core/model/container.ts';
+import type { SystemContainer } from '../../core/model/stack/container.ts';
 import type { Connection, RunningStack } from '../../core/model/target.ts';
 import { outsideStores } from './outside.ts';
 

@@ -4,7 +4,7 @@
  *
  * A run with stubs has no gateway. Any other run can reach this machine by its addresses, and under some engines other machines too.
  */
-import type { SystemContainer } from '../../core/model/container.ts';
+import type { SystemContainer } from '../../core/model/stack/container.ts';
 import type { Connection } from '../../core/model/target.ts';
 import { applicationIn } from './application.ts';
 

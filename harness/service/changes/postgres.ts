@@ -1,7 +1,7 @@
 /** Observes every database of a PostgreSQL server: through logical decoding if the server allows it, and else by snapshots. */
 
 import { posix } from 'node:path';
-import type { SystemContainer } from '../../core/model/container.ts';
+import type { SystemContainer } from '../../core/model/stack/container.ts';
 import type { Json } from '../../core/model/types.ts';
 import { repositoryOf } from '../../core/util/image-choice.ts';
 import type { StoreConnection } from '../stores/drivers.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { AnsweredRequest, StubEffect, StubLog } from '../../core/model/stub.ts';
-import { resolveStubs } from '../stubs.ts';
+import type { AnsweredRequest, StubEffect, StubLog } from '../../core/model/stack/stub.ts';
+import { resolveStubs } from '../stubs/stubs.ts';
 import { observeProvider } from './providers.ts';
 
 const declared: Record<string, StubEffect> = {

@@ -1,6 +1,6 @@
 /** The state that requests leave at a stub's provider. Its tables are the routes, such as `pay.example: POST /charges`. */
 import { posix } from 'node:path';
-import type { AnsweredRequest, Stubs } from '../../core/model/stub.ts';
+import type { AnsweredRequest, Stubs } from '../../core/model/stack/stub.ts';
 import { leavesOf } from '../json.ts';
 import type { Change } from './source.ts';
 import { unpacked } from './unpack.ts';

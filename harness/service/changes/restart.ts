@@ -3,9 +3,9 @@
 import type { ActiveFault } from '../../core/faults/cluster.ts';
 import { isRestarted } from '../../core/measure/deaths.ts';
 import { firstFaultAt } from '../../core/measure/phases.ts';
-import { closedAddress } from '../../core/model/closed-address.ts';
 import { milliseconds, seconds } from '../../core/model/define.ts';
 import type { Controls } from '../../core/model/driver.ts';
+import { closedAddress } from '../../core/model/stack/closed-address.ts';
 import type { NodeEvent, NodeId } from '../../core/model/types.ts';
 import { untilSettled } from '../until-settled.ts';
 import { applicationIn } from './application.ts';

@@ -1,6 +1,6 @@
 /** What `implements` takes. The contracts themselves are in `workloads/contracts`. */
 
-import type { ResolvedStub } from '../../core/model/stub.ts';
+import type { ResolvedStub } from '../../core/model/stack/stub.ts';
 import type { ClientFactory, FailurePattern, Scenario, Workload } from '../../core/model/target.ts';
 import type { NodeId, WorldKind } from '../../core/model/types.ts';
 import type { HttpOptions } from '../http-session.ts';

@@ -2,14 +2,14 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { hostsNamed } from '../../core/faults/topology.ts';
-import type { ServiceProgram } from '../../core/model/service-program.ts';
-import type { ResolvedStub } from '../../core/model/stub.ts';
+import type { ServiceProgram } from '../../core/model/stack/service-program.ts';
+import type { ResolvedStub } from '../../core/model/stack/stub.ts';
 import { type Contract, contractsOf, type ModuleNeeds } from '../contracts/contract.ts';
 import { isObject } from '../json.ts';
 import { mistake, preview, refuseUnknownKeys } from '../mistakes.ts';
 import { absolute, isPath, type ServicePrograms } from '../programs.ts';
 import type { Service } from '../service.ts';
-import { resolveStubs } from '../stubs.ts';
+import { resolveStubs } from '../stubs/stubs.ts';
 import type { ExpectedExports } from './check-exports.ts';
 import { declaredExports } from './declared-exports.ts';
 import { modulePort, type StubRouteOfHost } from './protocol.ts';

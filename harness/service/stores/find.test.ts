@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import type { SystemContainer } from '../../core/model/container.ts';
+import type { SystemContainer } from '../../core/model/stack/container.ts';
 import { type Store, storesIn, withStorePort } from './find.ts';
 
 const secret = { to: '/run/secrets/key', content: 'from a file\n' };

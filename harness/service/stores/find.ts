@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { SystemContainer } from '../../core/model/container.ts';
+import type { SystemContainer } from '../../core/model/stack/container.ts';
 import type { NodeId } from '../../core/model/types.ts';
 import { repositoryOf } from '../../core/util/image-choice.ts';
 

@@ -3,7 +3,7 @@
 import { type RunResult, runName, type Searched } from '../../core/model/finding.ts';
 import type { Sabotage } from '../../core/model/pattern.ts';
 import type { Test } from '../../core/test/test.ts';
-import { sabotageText } from '../../run/sabotage.ts';
+import { sabotageText } from '../../run/clients/sabotage.ts';
 import { type Circumstances, type Conclusion, idOf, seedsText, whyInconclusive, worstOf } from '../results/conclude.ts';
 import { bestOf, classify } from '../results/runs.ts';
 

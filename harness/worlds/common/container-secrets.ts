@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseEnv } from 'node:util';
-import type { SystemContainer } from '../../core/model/container.ts';
+import type { SystemContainer } from '../../core/model/stack/container.ts';
 import { secretsInText } from '../../core/secrets/classify.ts';
 import type { Secrets } from '../../core/secrets/secrets.ts';
 import { learnVariables } from '../../core/util/secrets.ts';

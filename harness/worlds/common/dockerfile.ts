@@ -1,7 +1,7 @@
 /** Reads from a Dockerfile what an image would run, and where its files come from. Nothing is built. */
 import { readFileSync, statSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
-import type { ImageBuild } from '../../core/model/container.ts';
+import type { ImageBuild } from '../../core/model/stack/container.ts';
 import { assignmentOf, type Instruction, jsonListOf, parseDockerfile } from './dockerfile-syntax.ts';
 import { expand, type WordContext, wordsOf } from './dockerfile-words.ts';
 

@@ -1,5 +1,5 @@
 /** Decides whether, and how soon, a container that exited by itself is restarted. */
-import type { RestartPolicy, SystemContainer } from '../../core/model/container.ts';
+import type { RestartPolicy, SystemContainer } from '../../core/model/stack/container.ts';
 
 /** The delay starts at 100 ms and doubles, as in Docker. It is reset after the container has run for 10 s. */
 const firstDelayMs = 100;

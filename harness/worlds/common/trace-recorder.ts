@@ -6,7 +6,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import type { Recorder } from '../../core/history/history.ts';
 import { injectedFaults } from '../../core/measure/phases.ts';
-import type { SystemContainer } from '../../core/model/container.ts';
+import type { SystemContainer } from '../../core/model/stack/container.ts';
 import type { Nanos, NodeId, Operation } from '../../core/model/types.ts';
 import { masked } from '../../core/secrets/classify.ts';
 import { createRecordMask, mapStrings, memoizedText } from '../../core/secrets/records.ts';

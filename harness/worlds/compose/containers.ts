@@ -1,8 +1,14 @@
 /** Turns the services of a Compose project into containers, one for each replica. */
 
-import type { HealthCheck, Hook, ImageBuild, RestartPolicy, SystemContainer } from '../../core/model/container.ts';
-import type { ComposeOrigin } from '../../core/model/docker-calls.ts';
-import { type RuntimeOptions, runtimeKeys } from '../../core/model/runtime-options.ts';
+import type {
+  HealthCheck,
+  Hook,
+  ImageBuild,
+  RestartPolicy,
+  SystemContainer,
+} from '../../core/model/stack/container.ts';
+import type { ComposeOrigin } from '../../core/model/stack/docker-calls.ts';
+import { type RuntimeOptions, runtimeKeys } from '../../core/model/stack/runtime-options.ts';
 import type { NodeId } from '../../core/model/types.ts';
 import { defined } from '../../core/util/defined.ts';
 import { normalFolder } from '../docker/storage/mounts.ts';

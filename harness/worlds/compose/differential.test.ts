@@ -4,7 +4,7 @@
  */
 import { execFileSync } from 'node:child_process';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import type { SystemContainer } from '../../core/model/container.ts';
+import type { SystemContainer } from '../../core/model/stack/container.ts';
 import { limitsOf } from '../docker/engine/resources.ts';
 import { containerOptions } from '../docker/nodes/container-options.ts';
 import { composeFile } from './compose-file.ts';

@@ -1,6 +1,6 @@
 /** Turns the volumes, secrets and configs of a Compose service into mounts, and finds the folder that holds its data. */
 import { isAbsolute, join, posix } from 'node:path';
-import type { Mount, SystemContainer } from '../../core/model/container.ts';
+import type { Mount, SystemContainer } from '../../core/model/stack/container.ts';
 import { defined } from '../../core/util/defined.ts';
 import { likelyData, looksLikeData } from '../docker/storage/data-folder.ts';
 import { kindOf, normalFolder } from '../docker/storage/mounts.ts';

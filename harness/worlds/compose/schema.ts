@@ -3,7 +3,7 @@
  * so that a test never runs on a different system than the file describes.
  */
 import { z } from 'zod';
-import { type RuntimeOptions, refusedValues } from '../../core/model/runtime-options.ts';
+import { type RuntimeOptions, refusedValues } from '../../core/model/stack/runtime-options.ts';
 
 export const isUnset = (value: unknown): boolean =>
   value === false || value == null || (typeof value === 'object' && Object.keys(value).length === 0);

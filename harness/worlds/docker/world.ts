@@ -8,7 +8,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { Agent } from 'node:http';
-import { closedAddress } from '../../core/model/closed-address.ts';
+import { closedAddress } from '../../core/model/stack/closed-address.ts';
 import type { RunningStack } from '../../core/model/target.ts';
 import { assembledNote, type NodeId } from '../../core/model/types.ts';
 import type { World, WorldOptions } from '../../core/model/world.ts';

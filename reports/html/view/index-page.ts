@@ -12,7 +12,6 @@ import { scenarioLines } from '../../contract.ts';
 import { type Entry, entriesOf, entryTitle } from '../../entries.ts';
 import { groupPairs, testedText } from '../../fault-coverage.ts';
 import { isSabotage, pageName, testStatus, totalsOf } from '../../model.ts';
-import { mutantsPageName, scoreText } from '../../mutants.ts';
 import { changeLabel, changeOfEntry, changeOfPattern, mostUrgentFirst } from '../../nights/changes.ts';
 import { ChangesSection, MeasurementsSection } from '../../nights/sections.ts';
 import { untestedServices } from '../../partial.ts';
@@ -25,6 +24,7 @@ import {
   statusLabel,
   statusMeaning,
 } from '../../status.ts';
+import { mutantsPageName, scoreText } from '../../terminal/mutants.ts';
 import { durationText, plural, sentence } from '../../text.ts';
 import { type Proposal, unpromisedOf } from '../../unpromised.ts';
 import { withCode } from './code.ts';

@@ -10,7 +10,7 @@ import {
   scoreOf,
 } from '../../../harness/core/model/mutants.ts';
 import { seedText } from '../../../harness/core/util/random.ts';
-import { breakdownRows, categoryLabels, meaningOf, replayOf, scoreText } from '../../mutants.ts';
+import { breakdownRows, categoryLabels, meaningOf, replayOf, scoreText } from '../../terminal/mutants.ts';
 import { durationText, plural } from '../../text.ts';
 import { Table } from './table.ts';
 

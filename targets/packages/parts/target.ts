@@ -2,7 +2,7 @@
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import { defineService } from '../../../harness/assembly/define-service.ts';
 import { seconds } from '../../../harness/core/model/define.ts';
-import type { ServiceProgram } from '../../../harness/core/model/service-program.ts';
+import type { ServiceProgram } from '../../../harness/core/model/stack/service-program.ts';
 import type { FailurePattern, Scenario, Target } from '../../../harness/core/model/target.ts';
 import type { VariantSettings } from '../../../harness/core/model/types.ts';
 import { defined } from '../../../harness/core/util/defined.ts';

@@ -1,4 +1,4 @@
-import type { ServiceProgram } from '../../../harness/core/model/service-program.ts';
+import type { ServiceProgram } from '../../../harness/core/model/stack/service-program.ts';
 import type { Scenario } from '../../../harness/core/model/target.ts';
 import type { Service } from '../../../harness/service/service.ts';
 import type { Adapter } from '../parts/adapter.ts';

@@ -1,6 +1,6 @@
 /** What stores have besides plain rows is rewound or named, and being observed breaks no statement. */
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import type { SystemContainer } from '../../../harness/core/model/container.ts';
+import type { SystemContainer } from '../../../harness/core/model/stack/container.ts';
 import { mongoClient } from '../../../harness/service/changes/mongodb.ts';
 import { type Observer, observe } from '../../../harness/service/changes/observer.ts';
 import { connect } from '../../../harness/service/stores/drivers.ts';

@@ -1,8 +1,8 @@
 /** Starts containers as a run does, for the tests and the benchmark of rewinding. */
 import { defineService, type Stub } from '../../../api/index.ts';
 import { createRecorder } from '../../../harness/core/history/history.ts';
-import type { SystemContainer } from '../../../harness/core/model/container.ts';
 import type { Controls } from '../../../harness/core/model/driver.ts';
+import type { SystemContainer } from '../../../harness/core/model/stack/container.ts';
 import type { ImageRecipe } from '../../../harness/core/model/target.ts';
 import { createRandom } from '../../../harness/core/util/random.ts';
 import { connectEngine } from '../../../harness/worlds/docker/engine/engine.ts';

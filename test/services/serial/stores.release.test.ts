@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { defineService, flow } from '../../../api/index.ts';
-import type { SystemContainer } from '../../../harness/core/model/container.ts';
+import type { SystemContainer } from '../../../harness/core/model/stack/container.ts';
 import { connectEngine } from '../../../harness/worlds/docker/engine/engine.ts';
 import { targetImage } from '../../../harness/worlds/docker/images/images.ts';
 import { provideOfficialImages } from '../../examples/images.ts';

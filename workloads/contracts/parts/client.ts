@@ -1,7 +1,7 @@
 /** Calls the user's operations and hooks, and checks the shape of what they return. */
 
 import { formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
-import { stubNotes } from '../../../harness/core/model/stub.ts';
+import { stubNotes } from '../../../harness/core/model/stack/stub.ts';
 import type { ClientFactory, Connection } from '../../../harness/core/model/target.ts';
 import type { Completion, Invocation, Json, Nanos, NodeId } from '../../../harness/core/model/types.ts';
 import { abstained, type Checker, unknown } from '../../../harness/core/model/verdict.ts';

@@ -1,5 +1,5 @@
 /** What the start-up procedure needs from a world: a clock, and a view of each container or simulated program. */
-import type { SystemContainer } from '../../../core/model/container.ts';
+import type { SystemContainer } from '../../../core/model/stack/container.ts';
 import type { System } from '../../../core/model/target.ts';
 import type { Nanos, NodeId, VariantSettings } from '../../../core/model/types.ts';
 import type { Tasks } from '../tasks.ts';

@@ -1,6 +1,7 @@
 /** The start of a system, on containers and in the simulator: dependency order, readiness, and the forming of a cluster. */
-import { closedAddress } from '../../../core/model/closed-address.ts';
+
 import { milliseconds, seconds } from '../../../core/model/define.ts';
+import { closedAddress } from '../../../core/model/stack/closed-address.ts';
 import type { NodeId } from '../../../core/model/types.ts';
 import { errorMessage, Refusal } from '../../../core/util/errors.ts';
 import { assemblyError, exitError, interruptedError } from './errors.ts';

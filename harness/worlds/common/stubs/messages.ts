@@ -1,7 +1,7 @@
 /** Converts between Node's HTTP messages, what a route sees, and the bytes that the decoder of calls reads. */
 import { type IncomingMessage, STATUS_CODES } from 'node:http';
 import { parseExactly, withPlainDigits } from '../../../core/history/exact-json.ts';
-import type { RetryAfter, StubRequest, StubResponse } from '../../../core/model/stub.ts';
+import type { RetryAfter, StubRequest, StubResponse } from '../../../core/model/stack/stub.ts';
 import type { Json, JsonObject } from '../../../core/model/types.ts';
 import { groupBy } from '../../../core/util/groups.ts';
 import { decodedBody } from '../content-encoding.ts';

@@ -7,7 +7,7 @@ import {
   type StubOutcome,
 } from '../../../core/measure/stub-traffic.ts';
 import { runsWith } from '../../../core/model/revision.ts';
-import { type ResolvedStub, type StubRequest, stubNotes } from '../../../core/model/stub.ts';
+import { type ResolvedStub, type StubRequest, stubNotes } from '../../../core/model/stack/stub.ts';
 import { type Json, unknownNode } from '../../../core/model/types.ts';
 import { defined } from '../../../core/util/defined.ts';
 import type { Decision } from './faults.ts';

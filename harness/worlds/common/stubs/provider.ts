@@ -6,7 +6,7 @@ import type {
   StubMemory,
   StubRequest,
   StubResponse,
-} from '../../../core/model/stub.ts';
+} from '../../../core/model/stack/stub.ts';
 import type { Nanos } from '../../../core/model/types.ts';
 import { HarnessError } from '../../../core/util/errors.ts';
 

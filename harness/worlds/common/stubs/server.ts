@@ -7,9 +7,9 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { Duplex } from 'node:stream';
 import { type Cluster, stubFaults } from '../../../core/faults/cluster.ts';
 import { truncate } from '../../../core/measure/format.ts';
-import type { SystemContainer } from '../../../core/model/container.ts';
 import { runsWith } from '../../../core/model/revision.ts';
-import { type ResolvedStub, type StubResponse, type Stubs, unknownHostNote } from '../../../core/model/stub.ts';
+import type { SystemContainer } from '../../../core/model/stack/container.ts';
+import { type ResolvedStub, type StubResponse, type Stubs, unknownHostNote } from '../../../core/model/stack/stub.ts';
 import type { Nanos, NodeId } from '../../../core/model/types.ts';
 import type { WorldOptions } from '../../../core/model/world.ts';
 import { errorMessage, HarnessError } from '../../../core/util/errors.ts';

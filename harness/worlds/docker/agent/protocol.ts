@@ -15,7 +15,7 @@ import type {
   LinkTraffic,
 } from '../../../core/faults/cluster.ts';
 import type { ReachedSite, SiteReport } from '../../../core/faults/crash-sites.ts';
-import type { FileChange, FolderScan } from '../../../core/model/own-container.ts';
+import type { FileChange, FolderScan } from '../../../core/model/stack/own-container.ts';
 import type { Call, Evidence, Nanos, NodeId } from '../../../core/model/types.ts';
 import type { OpenPort } from '../../common/start-up/model.ts';
 

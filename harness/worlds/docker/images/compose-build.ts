@@ -1,7 +1,7 @@
 /** Builds the images of a Compose project when `docker compose up` would, by calling Compose. */
 import { isAbsolute } from 'node:path';
 import { execa } from 'execa';
-import type { ImageBuild, SystemContainer } from '../../../core/model/container.ts';
+import type { ImageBuild, SystemContainer } from '../../../core/model/stack/container.ts';
 import { createSecrets } from '../../../core/secrets/secrets.ts';
 import { HarnessError } from '../../../core/util/errors.ts';
 import { learnVariables } from '../../../core/util/secrets.ts';

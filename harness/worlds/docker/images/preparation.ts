@@ -1,5 +1,5 @@
 /** Everything that happens before a run creates anything: validating its containers, fetching their images, and cleaning up. */
-import type { SystemContainer } from '../../../core/model/container.ts';
+import type { SystemContainer } from '../../../core/model/stack/container.ts';
 import type { NodeId } from '../../../core/model/types.ts';
 import type { WorldOptions } from '../../../core/model/world.ts';
 import { errorMessage, HarnessError } from '../../../core/util/errors.ts';

@@ -1,7 +1,7 @@
 /** Finds the images and variables of a run before it starts, for the header of its history. */
 
 import { upgradePlan } from '../../../core/faults/upgrade-plan.ts';
-import type { SystemContainer } from '../../../core/model/container.ts';
+import type { SystemContainer } from '../../../core/model/stack/container.ts';
 import { isSystem } from '../../../core/model/target-kinds.ts';
 import type { HistoryHeader, NodeId, UsedImage } from '../../../core/model/types.ts';
 import type { WorldOptions } from '../../../core/model/world.ts';

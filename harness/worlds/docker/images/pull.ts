@@ -1,5 +1,5 @@
 /** The only code that contacts an image registry. */
-import type { SystemContainer } from '../../../core/model/container.ts';
+import type { SystemContainer } from '../../../core/model/stack/container.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { HarnessError } from '../../../core/util/errors.ts';
 import { credentialsFor, registryOf } from '../engine/credentials.ts';

@@ -6,7 +6,7 @@
  */
 
 import type Docker from 'dockerode';
-import type { SystemContainer } from '../../../core/model/container.ts';
+import type { SystemContainer } from '../../../core/model/stack/container.ts';
 import type { NodeId } from '../../../core/model/types.ts';
 import type { Secrets } from '../../../core/secrets/secrets.ts';
 import { createRestartPolicy, policyOf } from '../../common/restart-policy.ts';

@@ -1,7 +1,7 @@
 /** Translates the settings of a container into the engine's options for creating it. */
 import type Docker from 'dockerode';
-import type { SystemContainer } from '../../../core/model/container.ts';
-import { type RuntimeOptions, refusedValues } from '../../../core/model/runtime-options.ts';
+import type { SystemContainer } from '../../../core/model/stack/container.ts';
+import { type RuntimeOptions, refusedValues } from '../../../core/model/stack/runtime-options.ts';
 import type { NodeId } from '../../../core/model/types.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { HarnessError } from '../../../core/util/errors.ts';

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import type { Hook } from '../../../core/model/container.ts';
+import type { Hook } from '../../../core/model/stack/container.ts';
 import { learnArguments, learnOutput } from '../../../core/secrets/tool.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { errorMessage } from '../../../core/util/errors.ts';

@@ -1,7 +1,7 @@
 /** Creates the containers of a run. */
 
 import type Docker from 'dockerode';
-import type { SystemContainer } from '../../../core/model/container.ts';
+import type { SystemContainer } from '../../../core/model/stack/container.ts';
 import type { NodeId } from '../../../core/model/types.ts';
 import { learnContainer } from '../../common/container-secrets.ts';
 import { type EngineResources, limitsOf } from '../engine/resources.ts';

@@ -1,7 +1,7 @@
 /** Starts the fault agent, the network, the volumes and the containers of a run, and waits until all of them are ready. */
 
 import type { Agent } from 'node:http';
-import type { SystemContainer } from '../../../core/model/container.ts';
+import type { SystemContainer } from '../../../core/model/stack/container.ts';
 import { hasNodeCode, isSystem } from '../../../core/model/target-kinds.ts';
 import type { NodeId } from '../../../core/model/types.ts';
 import type { WorldOptions } from '../../../core/model/world.ts';

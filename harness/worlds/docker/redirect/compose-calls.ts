@@ -1,5 +1,5 @@
 /** Redirects a call of Compose. The run's containers have Compose's labels, so it finds them under the run's project name. */
-import type { DockerCall, Redirection } from '../../../core/model/docker-calls.ts';
+import type { DockerCall, Redirection } from '../../../core/model/stack/docker-calls.ts';
 import type { Additions } from './additions.ts';
 import { composeFlags, composePortFlags, composeRunFlags, composeUpFlags, fileFlags, projectFlags } from './grammar.ts';
 import { composeWords, type Project, projectOf } from './project.ts';

@@ -1,5 +1,5 @@
 /** What the redirection of a command's calls knows about the run. */
-import type { ComposeOrigin, Redirection, RedirectOptions } from '../../../core/model/docker-calls.ts';
+import type { ComposeOrigin, Redirection, RedirectOptions } from '../../../core/model/stack/docker-calls.ts';
 import { HarnessError } from '../../../core/util/errors.ts';
 import type { Engine } from '../engine/engine.ts';
 import type { ContainerNode } from '../nodes/container-node.ts';

@@ -2,7 +2,7 @@
 import { readdirSync, type Stats, statSync } from 'node:fs';
 import { join, posix, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Mount, SystemContainer } from '../../../core/model/container.ts';
+import type { Mount, SystemContainer } from '../../../core/model/stack/container.ts';
 import type { NodeId } from '../../../core/model/types.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { errorMessage, HarnessError } from '../../../core/util/errors.ts';

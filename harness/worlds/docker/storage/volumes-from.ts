@@ -1,5 +1,5 @@
 /** Applies `volumesFrom`, which includes the volumes that only the other container's image declares. */
-import type { Mount, SystemContainer } from '../../../core/model/container.ts';
+import type { Mount, SystemContainer } from '../../../core/model/stack/container.ts';
 import type { NodeId } from '../../../core/model/types.ts';
 import { HarnessError } from '../../../core/util/errors.ts';
 import { completeMounts, normalFolder } from './mounts.ts';

@@ -4,7 +4,7 @@
  */
 
 import type Docker from 'dockerode';
-import type { Mount, SystemContainer } from '../../../core/model/container.ts';
+import type { Mount, SystemContainer } from '../../../core/model/stack/container.ts';
 import type { NodeId } from '../../../core/model/types.ts';
 import { HarnessError } from '../../../core/util/errors.ts';
 import type { AgentLink } from '../agent-link.ts';

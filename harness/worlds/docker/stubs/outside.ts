@@ -1,7 +1,7 @@
 /** Connects a service's containers to its stubs. The fault agent relays the bytes. */
 import { connect } from 'node:net';
 import { Duplex, pipeline } from 'node:stream';
-import type { SystemContainer } from '../../../core/model/container.ts';
+import type { SystemContainer } from '../../../core/model/stack/container.ts';
 import type { NodeId } from '../../../core/model/types.ts';
 import { assert, errorMessage, HarnessError } from '../../../core/util/errors.ts';
 import { createStubServer, type StubServer, type StubServerOptions } from '../../common/stubs/server.ts';

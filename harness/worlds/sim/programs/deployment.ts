@@ -1,6 +1,6 @@
 /** What `createProgramWorld` runs: a program in place of each container of a system. */
 
-import type { SystemContainer } from '../../../core/model/container.ts';
+import type { SystemContainer } from '../../../core/model/stack/container.ts';
 import type { Connection } from '../../../core/model/target.ts';
 import type { NodeId } from '../../../core/model/types.ts';
 import type { SecretSources } from '../../common/container-secrets.ts';

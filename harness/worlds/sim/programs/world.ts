@@ -4,8 +4,8 @@
  */
 
 import { formatDuration } from '../../../core/measure/format.ts';
-import { closedAddress } from '../../../core/model/closed-address.ts';
 import { seconds } from '../../../core/model/define.ts';
+import { closedAddress } from '../../../core/model/stack/closed-address.ts';
 import { assembledNote, type NodeId } from '../../../core/model/types.ts';
 import type { World, WorldOptions } from '../../../core/model/world.ts';
 import { defined } from '../../../core/util/defined.ts';

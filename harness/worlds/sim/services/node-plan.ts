@@ -1,7 +1,7 @@
 /** Finds the files and the commands of a Node.js service on this machine. */
 import { dirname, join, relative, resolve } from 'node:path';
-import type { ImageBuild, SystemContainer } from '../../../core/model/container.ts';
-import type { ServiceProgram } from '../../../core/model/service-program.ts';
+import type { ImageBuild, SystemContainer } from '../../../core/model/stack/container.ts';
+import type { ServiceProgram } from '../../../core/model/stack/service-program.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { HarnessError } from '../../../core/util/errors.ts';
 import { repositoryOf } from '../../../core/util/image-choice.ts';

@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import type { SystemContainer } from '../../../core/model/container.ts';
-import type { ServiceProgram } from '../../../core/model/service-program.ts';
+import type { SystemContainer } from '../../../core/model/stack/container.ts';
+import type { ServiceProgram } from '../../../core/model/stack/service-program.ts';
 import type { Target } from '../../../core/model/target.ts';
 import { messageWithHint } from '../../../core/util/errors.ts';
 import { type ProgramPlan, planOf } from './plan.ts';

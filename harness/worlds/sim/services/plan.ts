@@ -3,9 +3,9 @@
  * setting that the simulator cannot apply, is refused by name.
  */
 import { basename, resolve } from 'node:path';
-import type { Mount, SystemContainer } from '../../../core/model/container.ts';
-import { runtimeKeys } from '../../../core/model/runtime-options.ts';
-import type { ServiceProgram } from '../../../core/model/service-program.ts';
+import type { Mount, SystemContainer } from '../../../core/model/stack/container.ts';
+import { runtimeKeys } from '../../../core/model/stack/runtime-options.ts';
+import type { ServiceProgram } from '../../../core/model/stack/service-program.ts';
 import type { Target } from '../../../core/model/target.ts';
 import type { NodeId, VariantSettings } from '../../../core/model/types.ts';
 import { defined } from '../../../core/util/defined.ts';

@@ -2,7 +2,7 @@
 
 import { fault, historyOf, names, note } from '../../../../checkers/lib/history.fixture.ts';
 import { seconds } from '../../../../harness/core/model/define.ts';
-import { stubNotes } from '../../../../harness/core/model/stub.ts';
+import { stubNotes } from '../../../../harness/core/model/stack/stub.ts';
 import type { Fault, JsonObject, NodeEvent } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { createRandom, type Random } from '../../../../harness/core/util/random.ts';

@@ -1,6 +1,6 @@
 /** Separates the part of a history that belongs to one sequence. Operations keep their `index`. */
 import type { StubArrival } from '../../../../harness/core/measure/stub-traffic.ts';
-import { stubNotes } from '../../../../harness/core/model/stub.ts';
+import { stubNotes } from '../../../../harness/core/model/stack/stub.ts';
 import type { Fault, History, Nanos, NodeEvent, Operation } from '../../../../harness/core/model/types.ts';
 import { namesIn } from '../keys.ts';
 import { countWhile } from '../sorted.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Recorded } from './model.ts';
-import { captured, recording } from './recording.fixture.ts';
+import type { Recorded } from '../model.ts';
+import { captured, recording } from '../recording.fixture.ts';
 import { withOwnWrites } from './trial.ts';
 
 function request(...labels: string[]) {

@@ -1,8 +1,8 @@
 /** Finds out, before anything is started, whether a client lacks an action that its workload uses. */
-import type { Generator } from '../core/generators/generator.ts';
-import type { ClientFactory, Workload, WorkloadPlan } from '../core/model/target.ts';
-import { HarnessError } from '../core/util/errors.ts';
-import { createRandom } from '../core/util/random.ts';
+import type { Generator } from '../../core/generators/generator.ts';
+import type { ClientFactory, Workload, WorkloadPlan } from '../../core/model/target.ts';
+import { HarnessError } from '../../core/util/errors.ts';
+import { createRandom } from '../../core/util/random.ts';
 
 /** Enough steps to see an action that makes up 1% of the load. */
 const steps = 2000;

@@ -1,12 +1,12 @@
 /** The ways back to the state before a recorded request. */
 
-import type { Operation } from '../../core/model/types.ts';
-import { restartApplication } from '../../service/changes/restart.ts';
-import type { Mark, RewindOptions } from '../../service/changes/rewind.ts';
-import type { Instance } from '../execute/flows.ts';
-import { answerIn, replayOf } from './client.ts';
-import type { Given, Recorded } from './model.ts';
-import { type RecordedRunner, recordedInstance } from './runner.ts';
+import type { Operation } from '../../../core/model/types.ts';
+import { restartApplication } from '../../../service/changes/restart.ts';
+import type { Mark, RewindOptions } from '../../../service/changes/rewind.ts';
+import type { Instance } from '../../execute/flows.ts';
+import { answerIn, replayOf } from '../client.ts';
+import type { Given, Recorded } from '../model.ts';
+import { type RecordedRunner, recordedInstance } from '../runner.ts';
 import { loginsFor, renamed, sessionsAt } from './sessions.ts';
 
 export interface Way {

@@ -4,22 +4,22 @@
  * Load faults act on the pool through `LoadControl`, mainly by changing the speed of the generator's clock (`load-clock.ts`).
  */
 
-import type { Completed, Generator, Step } from '../core/generators/generator.ts';
-import { applyUpdate } from '../core/generators/generators.ts';
-import type { Skew } from '../core/generators/skew.ts';
-import { type Recorder, stillOpen } from '../core/history/history.ts';
-import { formatCount, formatDuration } from '../core/measure/format.ts';
-import type { Client, Connection } from '../core/model/target.ts';
-import type { Completion, Invocation, Nanos, NodeId } from '../core/model/types.ts';
-import type { World } from '../core/model/world.ts';
-import { assert } from '../core/util/errors.ts';
-import type { Random } from '../core/util/random.ts';
+import type { Completed, Generator, Step } from '../../core/generators/generator.ts';
+import { applyUpdate } from '../../core/generators/generators.ts';
+import type { Skew } from '../../core/generators/skew.ts';
+import { type Recorder, stillOpen } from '../../core/history/history.ts';
+import { formatCount, formatDuration } from '../../core/measure/format.ts';
+import type { Client, Connection } from '../../core/model/target.ts';
+import type { Completion, Invocation, Nanos, NodeId } from '../../core/model/types.ts';
+import type { World } from '../../core/model/world.ts';
+import { assert } from '../../core/util/errors.ts';
+import type { Random } from '../../core/util/random.ts';
+import { createFailover, type Failover } from '../failover.ts';
+import { createLoadClock, type LoadClock } from '../load-clock.ts';
+import { evenlySpreadNode } from '../recovery/spread.ts';
 import { assertCompletion, assertNotReturned, clientError, guardedConnection } from './client-error.ts';
 import { type ClientList, createClientList, type Thread } from './client-list.ts';
 import { createDirectClients, type DirectClients } from './direct-clients.ts';
-import { createFailover, type Failover } from './failover.ts';
-import { createLoadClock, type LoadClock } from './load-clock.ts';
-import { evenlySpreadNode } from './recovery/spread.ts';
 
 export interface ClientPool {
   /** Runs the generator. Calls `done` when it is exhausted and all threads are free. */

@@ -3,13 +3,13 @@
  * connections. This tells such wear from an answer that the schedule has caused, as a logout causes HTTP 401, and repairs it.
  */
 
-import { hasErrorKind } from '../../core/measure/outcomes.ts';
-import { seconds } from '../../core/model/define.ts';
-import type { Operation } from '../../core/model/types.ts';
-import { answerOf, statusOf } from '../../service/actions/answers.ts';
-import { LeftOut, Stale } from '../rewind/proof.ts';
-import type { Recorded } from './model.ts';
-import { type RecordedRunner, recordedInstance } from './runner.ts';
+import { hasErrorKind } from '../../../core/measure/outcomes.ts';
+import { seconds } from '../../../core/model/define.ts';
+import type { Operation } from '../../../core/model/types.ts';
+import { answerOf, statusOf } from '../../../service/actions/answers.ts';
+import { LeftOut, Stale } from '../../rewind/proof.ts';
+import type { Recorded } from '../model.ts';
+import { type RecordedRunner, recordedInstance } from '../runner.ts';
 import { loginsFor } from './sessions.ts';
 import { goBack, logInAgain, restartAt, type Way } from './ways.ts';
 

@@ -3,9 +3,9 @@
  * the target, so they abort the run with an error.
  */
 
-import type { Connection } from '../core/model/target.ts';
-import type { Invocation } from '../core/model/types.ts';
-import { errorMessage, HarnessError } from '../core/util/errors.ts';
+import type { Connection } from '../../core/model/target.ts';
+import type { Invocation } from '../../core/model/types.ts';
+import { errorMessage, HarnessError } from '../../core/util/errors.ts';
 
 /** The number of stack frames to show. The client's own come first. */
 const frames = 6;

@@ -1,15 +1,15 @@
 /** Terminal output of `pitchpole mutate`: the surviving mutants, most relevant first, and the score. */
 import { Chalk, type ChalkInstance } from 'chalk';
-import { formatCount } from '../harness/core/measure/format.ts';
+import { formatCount } from '../../harness/core/measure/format.ts';
 import {
   breakdownOf,
   type Category,
   type MutantResult,
   type MutationResult,
   scoreOf,
-} from '../harness/core/model/mutants.ts';
-import type { Screen } from './reporter.ts';
-import { durationText, plural, replayCommand } from './text.ts';
+} from '../../harness/core/model/mutants.ts';
+import type { Screen } from '../reporter.ts';
+import { durationText, plural, replayCommand } from '../text.ts';
 
 /** The HTML report lists the rest. */
 const maxListed = 20;

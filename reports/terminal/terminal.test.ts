@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { RunResult } from '../harness/core/model/finding.ts';
-import { abstained, invalid } from '../harness/core/model/verdict.ts';
-import { fixtureFinding, fixtureSuite, withTests } from './fixtures.ts';
-import type { Screen } from './reporter.ts';
+import type { RunResult } from '../../harness/core/model/finding.ts';
+import { abstained, invalid } from '../../harness/core/model/verdict.ts';
+import { fixtureFinding, fixtureSuite, withTests } from '../fixtures.ts';
+import type { Screen } from '../reporter.ts';
 import { createTerminalReporter } from './terminal.ts';
 
 function screens({ live = false, colors = 0 as Screen['colors'] } = {}) {

@@ -1,5 +1,5 @@
 /** The address that clients get for a node that is down. */
-import type { Client } from './target.ts';
+import type { Client } from '../target.ts';
 
 /** Nothing listens on port 2, and unlike port 1, `fetch` does not block it. */
 export const closedAddress = '127.0.0.1:2';

@@ -1,12 +1,12 @@
 /** The `stubs` of a service: validates them, matches their routes, and turns what a route returns into a response. */
 
-import { writeBigInts } from '../core/history/exact-json.ts';
-import type { ResolvedStub, StubEffect, StubLog, StubRequest, StubResponse } from '../core/model/stub.ts';
-import type { Connection } from '../core/model/target.ts';
-import { isObject } from './json.ts';
-import { mistake, preview, requireFunction } from './mistakes.ts';
+import { writeBigInts } from '../../core/history/exact-json.ts';
+import type { ResolvedStub, StubEffect, StubLog, StubRequest, StubResponse } from '../../core/model/stack/stub.ts';
+import type { Connection } from '../../core/model/target.ts';
+import { isObject } from '../json.ts';
+import { mistake, preview, requireFunction } from '../mistakes.ts';
+import { describeThrown } from '../thrown.ts';
 import { stubKinds } from './stub-kinds.ts';
-import { describeThrown } from './thrown.ts';
 
 /**
  * Answers a request, at once or with a promise. A string is sent as text, `undefined` as 204, a `Response` as it is, and any

@@ -2,11 +2,11 @@
 
 import { randomInt } from 'node:crypto';
 import { unescape as percentDecode } from 'node:querystring';
-import { isSecretName } from '../../core/secrets/classify.ts';
-import { isTokenName, suggestsLogin } from '../../record/plan/hints.ts';
-import { hasPassword } from './fields.ts';
-import type { Given, Recorded } from './model.ts';
-import type { RecordedRunner } from './runner.ts';
+import { isSecretName } from '../../../core/secrets/classify.ts';
+import { isTokenName, suggestsLogin } from '../../../record/plan/hints.ts';
+import { hasPassword } from '../fields.ts';
+import type { Given, Recorded } from '../model.ts';
+import type { RecordedRunner } from '../runner.ts';
 
 /** The earlier values that a write and the requests around it send to say who they are. */
 export function sessionsAt(flows: RecordedRunner, write: Recorded): readonly Given[] {

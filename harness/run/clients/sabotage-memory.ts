@@ -1,7 +1,7 @@
 /** Remembers earlier responses, so that sabotaged clients can return plausible ones (`sabotage.ts`). */
 
-import type { Invocation, Json, Nanos } from '../core/model/types.ts';
-import type { Random } from '../core/util/random.ts';
+import type { Invocation, Json, Nanos } from '../../core/model/types.ts';
+import type { Random } from '../../core/util/random.ts';
 
 export interface Exchange {
   readonly invocation: Invocation;

@@ -5,7 +5,7 @@
  * Each kind of sabotage becomes a flaw of an existing pattern. Its buggy variant has sabotaged clients and its fixed variant
  * has normal ones, so it is run, stored, replayed and reported like any other flaw.
  */
-import type { Recorder } from '../core/history/history.ts';
+import type { Recorder } from '../../core/history/history.ts';
 import type {
   Client,
   Connection,
@@ -16,9 +16,9 @@ import type {
   Scenario,
   Target,
   Workload,
-} from '../core/model/target.ts';
-import { type Invocation, type Json, type Nanos, sabotageNote } from '../core/model/types.ts';
-import type { Random } from '../core/util/random.ts';
+} from '../../core/model/target.ts';
+import { type Invocation, type Json, type Nanos, sabotageNote } from '../../core/model/types.ts';
+import type { Random } from '../../core/util/random.ts';
 import { createMemory, type Exchange, type Memory } from './sabotage-memory.ts';
 
 const descriptions: Readonly<Record<Sabotage, readonly [singular: string, plural: string, what: string]>> = {

@@ -7,12 +7,11 @@
  */
 
 import { Chalk, type ChalkInstance } from 'chalk';
-import { formatCount } from '../harness/core/measure/format.ts';
-import { type Coverage, type Finding, type SuiteResult, shardText } from '../harness/core/model/finding.ts';
-import { seedText } from '../harness/core/util/random.ts';
-import { configurationLines } from './configuration.ts';
-import { failureDetails } from './failure-details.ts';
-import { untestedLine } from './fault-coverage.ts';
+import { formatCount } from '../../harness/core/measure/format.ts';
+import { type Coverage, type Finding, type SuiteResult, shardText } from '../../harness/core/model/finding.ts';
+import { seedText } from '../../harness/core/util/random.ts';
+import { configurationLines } from '../configuration.ts';
+import { untestedLine } from '../fault-coverage.ts';
 import {
   displayStatus,
   findingSentence,
@@ -22,15 +21,16 @@ import {
   skippedChecks,
   sweepOf,
   totalsOf,
-} from './model.ts';
-import { changeLines, mostUrgentFirst } from './nights/changes.ts';
-import { partialText, skippedScenariosText, untestedServices } from './partial.ts';
+} from '../model.ts';
+import { changeLines, mostUrgentFirst } from '../nights/changes.ts';
+import { partialText, skippedScenariosText, untestedServices } from '../partial.ts';
+import type { Reporter, Screen, SuiteProgress, SuiteStart } from '../reporter.ts';
+import { needsAttention, outcomeGlyphs, outcomesText } from '../status.ts';
+import { durationText, plural, visible } from '../text.ts';
+import { unpromisedOf } from '../unpromised.ts';
+import { failureDetails } from './failure-details.ts';
 import { pointTables, withoutRepeats } from './points.ts';
-import type { Reporter, Screen, SuiteProgress, SuiteStart } from './reporter.ts';
 import { findingLine, hasPassed, scenarioList, targetLine } from './result-lines.ts';
-import { needsAttention, outcomeGlyphs, outcomesText } from './status.ts';
-import { durationText, plural, visible } from './text.ts';
-import { unpromisedOf } from './unpromised.ts';
 
 export interface TerminalOptions {
   readonly screen: Screen;

@@ -1,6 +1,6 @@
 /** Stubs, which answer in place of outside providers, and the requests that they have received. */
-import type { ActiveFault } from '../faults/cluster.ts';
-import type { JsonObject, Nanos, NodeId } from './types.ts';
+import type { ActiveFault } from '../../faults/cluster.ts';
+import type { JsonObject, Nanos, NodeId } from '../types.ts';
 
 /** A request of the application to a stub. A type argument describes the body. */
 export interface StubRequest<Body = JsonObject> {

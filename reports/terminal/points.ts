@@ -1,13 +1,13 @@
 /** What the terminal shows of a test of points: a table for each action, and what was left open. */
 
 import type { ChalkInstance } from 'chalk';
-import { callFaults } from '../harness/core/faults/cluster.ts';
-import type { Finding, RunResult, TestResult } from '../harness/core/model/finding.ts';
-import { type PointResult, pointTotals, type Sweep } from '../harness/core/test/points.ts';
-import { groupsOf } from '../harness/core/util/groups.ts';
-import { coverageText } from './partial.ts';
-import { outcomeColors, outcomeGlyphs, outcomes } from './status.ts';
-import { visible } from './text.ts';
+import { callFaults } from '../../harness/core/faults/cluster.ts';
+import type { Finding, RunResult, TestResult } from '../../harness/core/model/finding.ts';
+import { type PointResult, pointTotals, type Sweep } from '../../harness/core/test/points.ts';
+import { groupsOf } from '../../harness/core/util/groups.ts';
+import { coverageText } from '../partial.ts';
+import { outcomeColors, outcomeGlyphs, outcomes } from '../status.ts';
+import { visible } from '../text.ts';
 
 const minColumnWidth = 13;
 const countWidth = 6;

@@ -1,12 +1,12 @@
 /** The terminal's list of results: a line for a target, a pattern or a scenario. */
 
 import type { ChalkInstance } from 'chalk';
-import { anomaliesTitle, formatCount } from '../harness/core/measure/format.ts';
-import type { TestResult } from '../harness/core/model/finding.ts';
-import { type Finding, runName } from '../harness/core/model/finding.ts';
-import { pointTotals } from '../harness/core/test/points.ts';
-import { seedText } from '../harness/core/util/random.ts';
-import { scenarioLines } from './contract.ts';
+import { anomaliesTitle, formatCount } from '../../harness/core/measure/format.ts';
+import type { TestResult } from '../../harness/core/model/finding.ts';
+import { type Finding, runName } from '../../harness/core/model/finding.ts';
+import { pointTotals } from '../../harness/core/test/points.ts';
+import { seedText } from '../../harness/core/util/random.ts';
+import { scenarioLines } from '../contract.ts';
 import {
   decisiveTest,
   displayStatus,
@@ -18,7 +18,7 @@ import {
   sweepOf,
   testSentence,
   violationOf,
-} from './model.ts';
+} from '../model.ts';
 import {
   displayStatuses,
   needsAttention,
@@ -28,8 +28,8 @@ import {
   outcomes,
   statusGlyph,
   statusLabel,
-} from './status.ts';
-import { durationText, plural, visible } from './text.ts';
+} from '../status.ts';
+import { durationText, plural, visible } from '../text.ts';
 
 const labelWidth = Math.max(...displayStatuses.map((status) => statusLabel(status).length));
 

@@ -1,10 +1,10 @@
 /** What the terminal says about each failure after the list of results. */
 
 import type { ChalkInstance } from 'chalk';
-import type { Finding, SuiteResult } from '../harness/core/model/finding.ts';
-import { proofLines } from './contract.ts';
-import { openPointsOf, repeatLines, type ViolationEntry, violationsOf } from './entries.ts';
-import { diskLines } from './kept-disk.ts';
+import type { Finding, SuiteResult } from '../../harness/core/model/finding.ts';
+import { proofLines } from '../contract.ts';
+import { openPointsOf, repeatLines, type ViolationEntry, violationsOf } from '../entries.ts';
+import { diskLines } from '../kept-disk.ts';
 import {
   displayStatus,
   findingBlame,
@@ -17,10 +17,10 @@ import {
   sweepOf,
   violationCycle,
   violationOf,
-} from './model.ts';
+} from '../model.ts';
+import { outcomeColors, outcomeOf, statusGlyph, statusLabel, statusMeaning } from '../status.ts';
+import { cycleLines, visible } from '../text.ts';
 import { pointRemarks } from './points.ts';
-import { outcomeColors, outcomeOf, statusGlyph, statusLabel, statusMeaning } from './status.ts';
-import { cycleLines, visible } from './text.ts';
 
 /** What failed and why, with the replay command and the path of the report. */
 export function failureDetails(

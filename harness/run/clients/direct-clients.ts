@@ -1,6 +1,6 @@
 /** Clients for operations that no generator produces: those of a driver, and those of a scenario's steps. */
-import type { Client } from '../core/model/target.ts';
-import type { Completion, Invocation, NodeId } from '../core/model/types.ts';
+import type { Client } from '../../core/model/target.ts';
+import type { Completion, Invocation, NodeId } from '../../core/model/types.ts';
 import { assertCompletion, clientError, guardedConnection } from './client-error.ts';
 import type { ClientPoolOptions } from './client-pool.ts';
 

@@ -5,9 +5,9 @@
  * with a new client as process + concurrency, or the next such number that no other thread has taken.
  */
 
-import type { Client } from '../core/model/target.ts';
-import type { Invocation, NodeId } from '../core/model/types.ts';
-import { assert } from '../core/util/errors.ts';
+import type { Client } from '../../core/model/target.ts';
+import type { Invocation, NodeId } from '../../core/model/types.ts';
+import { assert } from '../../core/util/errors.ts';
 
 export interface Thread {
   process: number;

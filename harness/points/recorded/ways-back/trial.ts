@@ -1,20 +1,20 @@
 /** Finds out by experiment whether a way back makes a recorded write do what it did. */
 
-import { isWrite } from '../../core/calls/effects.ts';
-import { transactionsOf } from '../../core/calls/transactions.ts';
-import { stepNameOf } from '../../core/model/flow-step.ts';
-import type { Call, Nanos, Operation } from '../../core/model/types.ts';
-import { statusOf } from '../../service/actions/answers.ts';
-import { isInsert, linkOf, signatureOf, statementOf, tableOf } from '../calls/traffic.ts';
-import { factsOfRows } from '../check/facts.ts';
-import { unevenIn, valuesIn, varyingIn } from '../check/rules.ts';
-import { sampleQuiet } from '../execute/steps.ts';
-import { hasTail, type Sample, sampleStep } from '../learn/flows.ts';
-import { shortPause } from '../learn/warm-up.ts';
-import { staleRead, whyUnfaithful } from '../rewind/proof.ts';
-import { suiteKey } from './capture.ts';
-import type { Recorded } from './model.ts';
-import { type RecordedRunner, recordedInstance } from './runner.ts';
+import { isWrite } from '../../../core/calls/effects.ts';
+import { transactionsOf } from '../../../core/calls/transactions.ts';
+import { stepNameOf } from '../../../core/model/flow-step.ts';
+import type { Call, Nanos, Operation } from '../../../core/model/types.ts';
+import { statusOf } from '../../../service/actions/answers.ts';
+import { isInsert, linkOf, signatureOf, statementOf, tableOf } from '../../calls/traffic.ts';
+import { factsOfRows } from '../../check/facts.ts';
+import { unevenIn, valuesIn, varyingIn } from '../../check/rules.ts';
+import { sampleQuiet } from '../../execute/steps.ts';
+import { hasTail, type Sample, sampleStep } from '../../learn/flows.ts';
+import { shortPause } from '../../learn/warm-up.ts';
+import { staleRead, whyUnfaithful } from '../../rewind/proof.ts';
+import { suiteKey } from '../capture.ts';
+import type { Recorded } from '../model.ts';
+import { type RecordedRunner, recordedInstance } from '../runner.ts';
 import { sessionsAt } from './sessions.ts';
 import { goBack, type Way } from './ways.ts';
 

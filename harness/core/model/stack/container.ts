@@ -1,7 +1,8 @@
 /** The settings of one container in the `docker` world, written by hand or derived from a Compose file. */
+
+import type { Nanos, Provenance } from '../types.ts';
 import type { ComposeOrigin } from './docker-calls.ts';
 import type { RuntimeOptions } from './runtime-options.ts';
-import type { Nanos, Provenance } from './types.ts';
 
 /** A node or a helper of a real system. Omitted settings come from the image. */
 export interface SystemContainer {

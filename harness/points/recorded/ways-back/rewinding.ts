@@ -1,19 +1,19 @@
 /** Gives each recorded write the cheapest way back that works, when the write is first needed, and another one if that stops working. */
 
-import type { Call, Nanos, Operation } from '../../core/model/types.ts';
-import { assert } from '../../core/util/errors.ts';
-import { BlockedByLock, NotRewound } from '../../service/changes/rewind.ts';
-import { batchesOf, isEffect } from '../calls/batches.ts';
-import { factsOf } from '../check/facts.ts';
-import { isVisible } from '../check/rules.ts';
-import { type Rewinding, type Start, type Starting, withOutput } from '../execute/flows.ts';
-import { profileOf, type Sample } from '../learn/flows.ts';
-import type { Execution, FlowRequest, Schedule, StepProfile, View } from '../model.ts';
-import { isProofOld, LeftOut, Stale } from '../rewind/proof.ts';
-import { hasPassword } from './fields.ts';
-import type { Recorded } from './model.ts';
-import { preparationsOf } from './preparations.ts';
-import { type RecordedRunner, recordedInstance } from './runner.ts';
+import type { Call, Nanos, Operation } from '../../../core/model/types.ts';
+import { assert } from '../../../core/util/errors.ts';
+import { BlockedByLock, NotRewound } from '../../../service/changes/rewind.ts';
+import { batchesOf, isEffect } from '../../calls/batches.ts';
+import { factsOf } from '../../check/facts.ts';
+import { isVisible } from '../../check/rules.ts';
+import { type Rewinding, type Start, type Starting, withOutput } from '../../execute/flows.ts';
+import { profileOf, type Sample } from '../../learn/flows.ts';
+import type { Execution, FlowRequest, Schedule, StepProfile, View } from '../../model.ts';
+import { isProofOld, LeftOut, Stale } from '../../rewind/proof.ts';
+import { hasPassword } from '../fields.ts';
+import type { Recorded } from '../model.ts';
+import { preparationsOf } from '../preparations.ts';
+import { type RecordedRunner, recordedInstance } from '../runner.ts';
 import { type Trial, tryWay, whyUnlike } from './trial.ts';
 import { appliesTo, goBack, rewindTo, type Saved, type Way, ways } from './ways.ts';
 import { lostSession, Wear } from './wear.ts';
