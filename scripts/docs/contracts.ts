@@ -1,9 +1,9 @@
 /** The page of the contracts: what a user writes for each mechanism, and which scenarios that buys. */
 
 import { contracts } from '../../workloads/contracts/index.ts';
-import type { ContractDefinition } from '../../workloads/contracts/parts/definition.ts';
+import type { ContractDefinition, PatternDefinition } from '../../workloads/contracts/parts/definition.ts';
 import { functionNameOf } from '../../workloads/contracts/parts/definition.ts';
-import { describeNeed, testabilityOf } from '../../workloads/contracts/parts/testability.ts';
+import { describeNeed } from '../../workloads/contracts/parts/testability.ts';
 import { linkToApi } from './api.ts';
 import { code, codeBlock, link, page, paragraphs, table } from './markdown.ts';
 import { type Member, membersOf } from './members.ts';
@@ -23,18 +23,25 @@ export const contractsPage = (): string =>
 export const patternsPage = (): string =>
   page(
     'Failure patterns',
-    'Every failure pattern of the twenty mechanisms, and whether [your implementation](../guides/test-a-mechanism.md) can be tested for it. `pitchpole explain PATTERN` adds its symptoms, causes and prevention.',
-    table(
-      ['Pattern', 'Title', 'Testable in your implementation'],
-      [...contracts.values()].flatMap(({ mechanism, patterns }) =>
-        patterns.map((pattern) => [
-          `[${code(pattern.id)}](contracts.md#${mechanism})`,
-          pattern.title,
-          testabilityOf(mechanism, pattern),
-        ]),
+    'Every failure pattern of the twenty mechanisms, and the scenarios that test [your implementation](../guides/test-a-mechanism.md) for it. A scenario is skipped if it lacks what it needs. `pitchpole explain PATTERN` adds the symptoms, causes and prevention.',
+    ...[...contracts.values()].map(({ mechanism, patterns }) =>
+      paragraphs(
+        `## ${code(mechanism)}`,
+        `Use the contract [${code(functionNameOf(mechanism))}](contracts.md#${mechanism}).`,
+        table(['Pattern', 'Scenario', 'Needs'], patterns.flatMap(scenarioRows)),
       ),
     ),
   );
+
+function scenarioRows(pattern: PatternDefinition<unknown>): string[][] {
+  const label = `${code(pattern.id)}: ${pattern.title}`;
+  if ('notCheckable' in pattern) return [[label, '', `Not checkable: ${pattern.notCheckable}.`]];
+  return pattern.scenarios.map(({ name, needs = [] }, index) => [
+    index === 0 ? label : '',
+    code(name),
+    needs.map(describeNeed).join('; '),
+  ]);
+}
 
 function section({ mechanism, patterns, promises, operations, hooks = {} }: ContractDefinition<unknown>): string {
   const name = functionNameOf(mechanism);

@@ -7,7 +7,6 @@ import { afterAll, expect, test, vi } from 'vitest';
 import { storeTemplates } from '../../cli/scaffold/stores.ts';
 import { runCli } from '../../cli/testing/run-cli.ts';
 import { contracts } from '../../workloads/contracts/index.ts';
-import { root } from '../testing/program.ts';
 
 // The first test may have to compile the whole CLI.
 vi.setConfig({ testTimeout: 120_000 });
@@ -15,15 +14,15 @@ vi.setConfig({ testTimeout: 120_000 });
 const project = mkdtempSync(join(tmpdir(), 'pitchpole-contracts-'));
 afterAll(() => rmSync(project, { recursive: true }));
 
-test.each(['consensus/split-brain', 'consensus/log-compaction', 'cache/hot-key'])(
-  '`explain %s` says what the table of patterns says',
-  async (id) => {
-    const rows = readFileSync(join(root, 'docs/reference/patterns.md'), 'utf8').split('\n');
-    const answer = rows.find((row) => row.includes(id))?.split('|')[3];
-    const { out } = await runCli(project, ['explain', id]);
-    expect(out.replace(/\s+/g, ' ')).toContain(`in your implementation?${answer}`);
-  },
-);
+test.each([
+  ['consensus/split-brain', /Yes, with `consensus`\..* `leader-hands-over` needs the hook `transfer`\./],
+  ['consensus/log-compaction', /Yes, with `consensus`\. The pattern needs the hook `snapshot`\./],
+  ['cache/hot-key', /No: it needs one saturated cache node/],
+])('`explain %s` says whether an implementation can be tested for it', async (id, expected) => {
+  const { out } = await runCli(project, ['explain', id]);
+  const [, answer] = out.replace(/\s+/g, ' ').split('in your implementation?');
+  expect(answer).toMatch(expected);
+});
 
 test.each([...contracts.keys()])('the skeleton for %s loads', async (mechanism) => {
   const folder = join(project, mechanism);

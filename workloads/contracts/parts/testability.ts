@@ -1,4 +1,4 @@
-/** Whether a user's implementation can be tested for a pattern. The reference and `pitchpole explain` say it in the same words. */
+/** Whether a user's implementation can be tested for a pattern. */
 
 import type { Need, PatternDefinition } from './definition.ts';
 import { functionNameOf } from './definition.ts';
