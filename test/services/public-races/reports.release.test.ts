@@ -1,4 +1,4 @@
-/** Runs both modes of each rebuilt report in the simulator. docs/reference/track-record.md has their first result. */
+/** Runs both modes of each rebuilt report in the simulator. README.md has their first result. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
