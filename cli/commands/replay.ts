@@ -10,27 +10,8 @@ import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { withRecordedConfig } from '../../controller/configuration/replay.ts';
 import type { Context } from '../../controller/context.ts';
-import {
-  commandNeeded,
-  findPattern,
-  openProject,
-  type Project,
-  refuseOtherScenario,
-  type SelectedPattern,
-  testNamed,
-} from '../../controller/lookup.ts';
-import { flagsOf, overridesOf, type ResolvedSettings, resolveSettings } from '../../controller/options/options.ts';
-import {
-  refuseCompose,
-  refuseInapplicable,
-  testSubject,
-  warnOfIgnored,
-  worldSubject,
-} from '../../controller/options/refuse.ts';
-import { refuseUnknownSettings } from '../../controller/options/set.ts';
-import { refuseNemeses, refuseWorkload } from '../../controller/options/validate-options.ts';
-import * as read from '../../controller/options/values.ts';
-import type { Registry } from '../../controller/registry.ts';
+import { openProject, refuseOtherScenario, type SelectedPattern } from '../../controller/lookup.ts';
+import { flagsOf, overridesOf, resolveSettings } from '../../controller/options/options.ts';
 import { describeProvenance, provenanceOf } from '../../controller/results/provenance.ts';
 import { publish, type Request } from '../../controller/results/publish.ts';
 import { imageFlags, onImage } from '../../controller/running/against.ts';
@@ -45,33 +26,28 @@ import { lineageOf } from '../../harness/core/codec/header.ts';
 import { encodeRun } from '../../harness/core/codec/results.ts';
 import type { Finding, RunResult } from '../../harness/core/model/finding.ts';
 import type { Target } from '../../harness/core/model/target.ts';
-import type { History, WorldKind } from '../../harness/core/model/types.ts';
-import { inVariant, mustPass, variantLabel, variantOf } from '../../harness/core/test/test.ts';
+import type { WorldKind } from '../../harness/core/model/types.ts';
+import { mustPass, variantLabel, variantOf } from '../../harness/core/test/test.ts';
 import { defined } from '../../harness/core/util/defined.ts';
-import { HarnessError } from '../../harness/core/util/errors.ts';
-import { seedText } from '../../harness/core/util/random.ts';
-import { shellWord } from '../../harness/core/util/shell.ts';
 import { historyName, readHistory } from '../../harness/histories/store.ts';
 import { checkReplayedFaults, injectedOf } from '../../harness/run/cross-backend-replay.ts';
 import { findTest } from '../../harness/run/registry.ts';
-import { type Origin, originOf, replay as replayRun } from '../../harness/run/replay.ts';
+import { type Origin, replay as replayRun } from '../../harness/run/replay.ts';
 import type { Overrides } from '../../harness/run/run-config.ts';
 import { findingOfRuns } from '../../harness/suite/results/single-runs.ts';
 import { storedRun } from '../../harness/suite/runners/stored-run.ts';
-import { selectionFlags, selectionOf } from '../../reports/text.ts';
 import type { BreakFlags } from '../replay/breakpoint.ts';
 import { episodeToRepeat, noEpisodes } from '../replay/episode.ts';
+import { argumentsOf, inWorld, namedRun, type OriginFlags, recordedRun } from '../replay/origin.ts';
+import { refuseOptions, refuseWorld } from '../replay/refusals.ts';
 import { createReplayCheck } from '../replay/replay-check.ts';
 import { replayText } from '../replay/replay-text.ts';
+import { withCommand } from '../replay/suite-command.ts';
 import { storedHistory } from '../stored-history.ts';
 
-interface Flags extends BreakFlags {
+interface Flags extends BreakFlags, OriginFlags {
   readonly compose?: readonly string[];
-  readonly flaw?: string;
-  readonly scenario?: string;
-  readonly seed?: string;
   readonly episode?: string;
-  readonly variant?: string;
   readonly json?: boolean;
   readonly config?: string;
   readonly [name: string]: unknown;
@@ -82,7 +58,7 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   const path = resolve(context.folder, await storedHistory(context, what, flags.config));
   const stored = existsSync(path) ? readHistory(path).history : undefined;
   if (stored !== undefined) refuseOtherScenario(stored.header, flags.scenario);
-  const opened = await withCommand(context, configured, what, stored, flags);
+  const opened = await withCommand(context, configured, what, stored, flags.compose);
   const recorded = stored && findTest(opened.registry, lineageOf(stored.header));
   if (stored !== undefined && recorded?.test.kind === 'points') {
     if (flags.episode !== undefined) throw noEpisodes(recorded.pattern.id);
@@ -210,112 +186,8 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   return mustPass(test) || result.interrupted ? exitCode : Number(finding.outcome !== 'PASS');
 }
 
-function refuseOptions(
-  context: Context,
-  project: Project,
-  chosen: SelectedPattern,
-  world: WorldKind,
-  resolved: ResolvedSettings,
-): void {
-  const { settings } = resolved;
-  // A replay accepts the flags of the load for every kind of test.
-  refuseInapplicable([testSubject(chosen, world)], resolved, ['image', 'allowSuiteFailure']);
-  refuseInapplicable([worldSubject(world)], resolved, ['build']);
-  warnOfIgnored(context, [testSubject(chosen, world)], resolved);
-  refuseUnknownSettings(chosen.target, overridesOf(settings).set);
-  refuseNemeses(settings, project);
-  refuseWorkload(settings, [chosen], project);
-}
-
-/** The arguments that select this run: its history file and any other world, or its pattern and seed. */
-function argumentsOf(
-  origin: Origin,
-  project: Project,
-  stored?: { readonly file: string; readonly world: WorldKind },
-): string[] {
-  const { target, pattern, test, seed, world } = origin;
-  if (stored !== undefined) return [shellWord(stored.file), ...(stored.world === world ? [] : ['-w', world])];
-  const selection = selectionFlags(selectionOf(pattern, test));
-  return [pattern.id, ...selection, '--seed', seedText(seed), ...worldFlags(target, world, project)];
-}
-
 /** The inspector is loaded only if it is asked for. */
 async function breakpointOf({ stderr }: Context, flags: BreakFlags, target: Target, world: WorldKind) {
-  if ((flags.breakAt ?? flags.inspectPort) === undefined) return undefined;
+  if (flags.breakAt === undefined && flags.inspectPort === undefined) return undefined;
   return (await import('../replay/breakpoint.ts')).openBreakpoint(flags, target, world, stderr);
-}
-
-function namedRun(
-  registry: Registry,
-  id: string,
-  { flaw, scenario, seed, variant: variantName }: Flags,
-): Omit<Origin, 'world' | 'overrides'> {
-  const chosen = findPattern(registry, id);
-  const test = testNamed(chosen, scenario ?? flaw);
-  if (test.kind === 'points') {
-    throw new HarnessError({
-      code: 'bad-usage',
-      message: `\`${id}\` tries points, and a seed alone does not say which.`,
-      hint: `Pass its history file, or use \`pitchpole run ${id} --point <id>\`.`,
-    });
-  }
-  if (seed === undefined) {
-    throw new HarnessError({
-      code: 'bad-usage',
-      message: `\`replay ${id}\` needs a seed.`,
-      hint: 'Add --seed with the seed that was printed, or pass the history file instead of the pattern.',
-    });
-  }
-  const variant = read.variant('fixed')(variantName ?? 'flawed', '--variant');
-  return { ...chosen, test: inVariant(test, variant), seed: read.seed(seed, '--seed') };
-}
-
-/** The stored run with the user's overrides. If they replace the faults, a new schedule is drawn. */
-function recordedRun({ header }: History, registry: Registry, changes: Overrides): Origin {
-  const { schedule, nodes, ...origin } = originOf(header, registry);
-  const otherFaults = changes.faultPlan !== undefined || changes.nemesis !== undefined;
-  return {
-    ...origin,
-    overrides: { ...origin.overrides, ...changes },
-    settings: { ...origin.settings, ...changes.set },
-    ...(otherFaults || schedule === undefined ? {} : { schedule }),
-    ...(changes.nodes !== undefined || nodes === undefined ? {} : { nodes }),
-  };
-}
-
-/** Moves a run to the requested world. */
-function inWorld(origin: Origin, requested: WorldKind | undefined): Origin {
-  if (requested === undefined || requested === origin.world) return origin;
-  return { ...origin, world: requested, sourceWorld: origin.sourceWorld ?? origin.world };
-}
-
-function refuseWorld({ target, pattern }: SelectedPattern, world: WorldKind): void {
-  const worlds = pattern.worlds.filter((kind) => target.worlds.includes(kind));
-  if (worlds.includes(world)) return;
-  throw new HarnessError({
-    code: 'no-match',
-    message: `\`${pattern.id}\` does not run in the world \`${world}\`.`,
-    hint: `Add \`-w ${worlds[0]}\`.`,
-  });
-}
-
-/** @throws HarnessError unless a command follows `--` exactly if the stored run had one */
-async function withCommand(
-  context: Context,
-  project: Project,
-  what: string,
-  stored: History | undefined,
-  { compose }: Flags,
-): Promise<Project> {
-  const { afterDashes = [] } = context;
-  const command = afterDashes.slice(afterDashes[0] === what ? 1 : 0);
-  const { suite, pattern = '' } = stored?.header ?? {};
-  if (suite === undefined) refuseCompose(compose);
-  if (suite === undefined && command.length === 0) return project;
-  if (suite === undefined) {
-    const message = `\`${what}\` is not the history of a run with a command after \`--\`.`;
-    throw new HarnessError({ code: 'bad-usage', message, hint: 'Remove the command.' });
-  }
-  if (command.length === 0) throw commandNeeded(suite);
-  return (await import('../suite-project.ts')).projectWithSuite(context, project, [pattern], command, compose);
 }

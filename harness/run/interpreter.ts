@@ -6,7 +6,6 @@
  */
 
 import type { Nemesis } from '../core/faults/cluster.ts';
-import { firstMalfunction } from '../core/faults/malfunction.ts';
 import type { Generator } from '../core/generators/generator.ts';
 import type { Recorder } from '../core/history/history.ts';
 import type { Steps } from '../core/model/steps.ts';
@@ -14,19 +13,18 @@ import type { Client, Connection } from '../core/model/target.ts';
 import type { History, Nanos, NodeId, ScheduledFault } from '../core/model/types.ts';
 import type { World } from '../core/model/world.ts';
 import { defined } from '../core/util/defined.ts';
-import { Refusal } from '../core/util/errors.ts';
 import type { Random } from '../core/util/random.ts';
 import { createClientPool } from './clients/client-pool.ts';
 import { createFaultInjector, type FaultInjector } from './fault-injector.ts';
 import { runFinalReads } from './final-reads.ts';
 import { createLoad, type LoadShape } from './load.ts';
+import { observe, onMalfunction, onViolation } from './polls.ts';
 import { quorumCore } from './quorum-core.ts';
 import type { StoppedLoad } from './recovery/final-check.ts';
 import { playRecovery, type RecoveryPlan } from './recovery/phase.ts';
 import { playInSequence } from './sequence/sequencer.ts';
 import { controlsOf } from './steps/controls.ts';
 import { createHookNemesis } from './steps/hooks.ts';
-import { growingPause } from './steps/idle-time.ts';
 import { playSteps } from './steps/play-steps.ts';
 
 export interface Interpreted {
@@ -79,9 +77,6 @@ export interface InterpreterOptions {
   /** Aborting it stops the load, heals all faults and finishes the history. */
   readonly signal?: AbortSignal;
 }
-
-const pollInterval: Nanos = 50_000_000;
-const malfunctionPollInterval: Nanos = 500_000_000;
 
 /** The fault number of the liveness phase. Scheduled faults have non-negative numbers. */
 const livenessFault = -1;
@@ -261,30 +256,6 @@ const createScheduler =
       }
     });
 
-function onViolation(
-  { world, violation }: InterpreterOptions,
-  at: Scheduler,
-  isLoadRunning: () => boolean,
-  stop: () => void,
-): void {
-  if (violation === undefined) return;
-  const poll = (): void => {
-    if (!isLoadRunning()) return;
-    if (violation() === undefined) at(world.now() + pollInterval, poll);
-    else stop();
-  };
-  at(world.now() + pollInterval, poll);
-}
-
-/** A service would be given minutes to recover, although nothing after a malfunction counts. */
-function onMalfunction({ world, recorder, recovery }: InterpreterOptions, at: Scheduler, stop: () => void): void {
-  const poll = (): void => {
-    if (firstMalfunction(recorder.soFar()) === undefined) at(world.now() + malfunctionPollInterval, poll);
-    else stop();
-  };
-  if (world.kind === 'docker' && recovery !== undefined) at(world.now(), poll);
-}
-
 function injectOnTime(
   schedule: readonly ScheduledFault[],
   injector: FaultInjector,
@@ -296,34 +267,4 @@ function injectOnTime(
       if (!isOver()) at(fault.at + fault.lasts, injector.inject(fault, fault.stream ?? number).end);
     });
   });
-}
-
-/** Samples every node's state at an interval. A node that has not responded yet is skipped, and does not delay the others. */
-function observe(
-  { world, recorder, observeEvery, skipsIdleTime }: InterpreterOptions,
-  at: Scheduler,
-  isFinished: () => boolean,
-  failed: (error: unknown) => void,
-): void {
-  const { cluster } = world;
-  const pending = new Set<NodeId>();
-  const inspect = async (node: NodeId): Promise<void> => {
-    if (pending.has(node)) return;
-    pending.add(node);
-    try {
-      const state = await cluster.inspect(node);
-      if (state !== undefined && !isFinished()) recorder.observe({ at: world.now(), node, ...state });
-    } catch (error) {
-      // An unreachable node leaves a gap in the observations. The checkers decide whether that matters.
-      if (error instanceof Refusal) at(world.now(), () => failed(error));
-    } finally {
-      pending.delete(node);
-    }
-  };
-  const inspectAll = (): void => {
-    for (const node of cluster.nodes) void inspect(node);
-    const pause = skipsIdleTime ? growingPause(observeEvery, world.now()) : observeEvery;
-    at(world.now() + pause, inspectAll);
-  };
-  if (observeEvery > 0) at(world.now() + observeEvery, inspectAll);
 }

@@ -64,7 +64,7 @@ export function execute(flows: FlowRunner, schedule: Schedule, options: Executio
 
 async function executeOnce(flows: FlowRunner, schedule: Schedule, options: ExecutionOptions): Promise<Execution> {
   const { requests, moves } = schedule;
-  await flows.revive();
+  await flows.exits.revive();
   const start = await startOf(flows, schedule, options);
   const answers = requests.map(() => undefined);
   const startedAt = flows.executor.now();
@@ -77,7 +77,7 @@ async function executeOnce(flows: FlowRunner, schedule: Schedule, options: Execu
   }
   if (options.isThorough) await runTheRest(state);
   const site = moves.find((move) => move.do === 'inject')?.site;
-  if (site !== undefined && breaksConnection(site)) await flows.awaitExit(site.call, startedAt);
+  if (site !== undefined && breaksConnection(site)) await flows.exits.awaitAfter(site.call, startedAt);
   if (state.injected !== undefined && requests.length === 1) await untilWorking(state);
   return executionOf(state);
 }
@@ -97,7 +97,7 @@ function executionOf(state: State): Execution {
     calls,
     snapshots: [...snapshots.values()],
     injected,
-    exits: flows.exits().filter(({ at }) => at >= startedAt),
+    exits: flows.exits.all().filter(({ at }) => at >= startedAt),
     isRewound: start.isRewound,
   };
 }

@@ -58,7 +58,7 @@ export class RecordedRunner extends FlowRunner {
   hasDiedSince(since: Nanos): boolean {
     const { faults } = this.executor.controls.recorder.soFar();
     const isKilled = faults.some(({ from, options }) => from >= since && options.fault === 'kill-after');
-    return isKilled || this.exits().some(({ at }) => at >= since);
+    return isKilled || this.exits.all().some(({ at }) => at >= since);
   }
 
   /** It asks for something by a random ID that is new in each replay, and this client has not been told the new one. */

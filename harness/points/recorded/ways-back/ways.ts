@@ -45,7 +45,7 @@ export async function goBack(
   const others = sessions === 'renamed' ? renamed(sessionsAt(flows, request)) : new Map<Given, string>();
   for (const token of others.values()) flows.connection.stack?.learnSecret(token);
   replay.sessions = new Map([...(sessions === 'renewed' ? [] : flows.tokens), ...others]);
-  await flows.revive();
+  await flows.exits.revive();
   const isClean = flows.unusedSinceRestart === request.step;
   if (restarts && !isClean) await restartAt(flows, request, counters);
   if (sessions === 'renewed') await logIn(flows, request);

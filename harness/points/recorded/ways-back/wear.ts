@@ -87,7 +87,7 @@ export class Wear {
     if (!own.some(({ completion }) => answerOf(completion) === 'unknown')) return false;
     const since = (own[0] as Operation).calledAt;
     if (executor.controls.recorder.soFar().faults.some((fault) => fault.from >= since)) return false;
-    return executor.until(() => exits().some(({ at }) => at >= since - exitNotice), exitNotice);
+    return executor.until(() => exits.all().some(({ at }) => at >= since - exitNotice), exitNotice);
   }
 
   /** A request that is also denied alone, in its recorded state. Wear lasts, so only the last one is tried. */
