@@ -7,8 +7,8 @@ import type { Completion, Invocation, Json } from '../../core/model/types.ts';
 import { type Exchange, isHtml } from '../../record/capture/exchange.ts';
 import { edited } from '../../service/actions/edits.ts';
 import { perRun } from '../../service/context.ts';
-import { givenAgain } from './givens.ts';
-import type { Given, Recorded } from './model.ts';
+import { givenAgain } from './given-values.ts';
+import type { GivenValue, Recorded } from './model.ts';
 import { isLongRandom, secretsOf } from './secrets.ts';
 import { send } from './send.ts';
 import { isSuccess } from './success.ts';
@@ -20,7 +20,7 @@ const plainSentence = /\b[A-Z]?[a-z]+( [a-z]+\b)+/g;
 
 export interface Answer {
   readonly body: string;
-  readonly values: ReadonlyMap<Given, string>;
+  readonly values: ReadonlyMap<GivenValue, string>;
 }
 
 /** What the clients of a run share. */
@@ -29,9 +29,9 @@ export const replayOf = perRun(() => ({
   /** The output of an operation has the index of its answer. */
   answers: [] as Answer[],
   /** The session tokens that the last rewind has replaced. */
-  sessions: new Map<Given, string>(),
+  sessions: new Map<GivenValue, string>(),
   /** The values of which a replay has got another one. */
-  varying: new Set<Given>(),
+  varying: new Set<GivenValue>(),
 }));
 
 export const answerIn = (connection: Connection, output: Json | undefined): Answer | undefined =>

@@ -20,7 +20,7 @@ export interface Captured {
 }
 
 /** A value from an answer that a later request sends, such as a token or a new row's ID. A replay may get another one. */
-export interface Given {
+export interface GivenValue {
   readonly value: string;
   /** The position of the request whose answer had it. */
   readonly giver: number;
@@ -46,6 +46,6 @@ export interface Recorded extends Captured {
   readonly incidental: ReadonlySet<string>;
   /** Its service also writes when it has no request, or another route was recorded with one of its writes. */
   readonly mayHaveJobs: boolean;
-  readonly gives: readonly Given[];
-  readonly needs: readonly Given[];
+  readonly gives: readonly GivenValue[];
+  readonly needs: readonly GivenValue[];
 }

@@ -9,7 +9,7 @@ import { isStatic, jsonIn, withoutQuery } from '../../record/capture/exchange.ts
 import { followsRead } from '../plan/holds.ts';
 import { touches } from '../plan/races.ts';
 import { fieldsOf, segmentsOf } from './fields.ts';
-import type { Given, Recorded } from './model.ts';
+import type { GivenValue, Recorded } from './model.ts';
 import { asRead } from './roles.ts';
 
 /** How many requests away a neighbour may be. It keeps the work linear in the size of the suite. */
@@ -59,7 +59,7 @@ function mayShowWithoutCall(write: Recorded, { exchange }: Recorded): boolean {
 }
 
 /** Its rows, the values that it passes on or takes, and the names that it sends. */
-const thingsOf = memoized(({ exchange, changes, gives, needs }: Recorded): ReadonlySet<Given | string> => {
+const thingsOf = memoized(({ exchange, changes, gives, needs }: Recorded): ReadonlySet<GivenValue | string> => {
   const segments = segmentsOf(exchange);
   const names = [...segments, ...fieldsOf(exchange).map(([, value]) => value), exchange.headers.authorization ?? ''];
   return new Set([
@@ -73,7 +73,7 @@ const thingsOf = memoized(({ exchange, changes, gives, needs }: Recorded): Reado
 
 export class Neighbours {
   readonly #requests: readonly Recorded[];
-  readonly #counts = new Map<Given | string, number>();
+  readonly #counts = new Map<GivenValue | string, number>();
 
   constructor(requests: readonly Recorded[]) {
     this.#requests = requests;

@@ -1,7 +1,7 @@
 /** A suite lets a second customer log in and fill a cart only after the first has paid. To race the two, that must come earlier. */
 
 import { fieldsOf, hasPassword } from './fields.ts';
-import type { Given, Recorded } from './model.ts';
+import type { GivenValue, Recorded } from './model.ts';
 
 const maxPreparations = 8;
 
@@ -9,7 +9,7 @@ const maxPreparations = 8;
 export function preparationsOf(requests: readonly Recorded[], earlier: Recorded, later: Recorded): readonly Recorded[] {
   const between = requests.slice(earlier.position + 1, later.position);
   // A cookie that changes with every answer links requests that have nothing else in common.
-  const isLink = ({ giver, place }: Given): boolean => {
+  const isLink = ({ giver, place }: GivenValue): boolean => {
     const { needs, exchange } = requests[giver] as Recorded;
     const isRotated =
       place.startsWith('cookie') && needs.some((need) => need.place === place) && !hasPassword(exchange);
@@ -24,7 +24,7 @@ export function preparationsOf(requests: readonly Recorded[], earlier: Recorded,
           .map(([, value]) => value)
       : [];
 
-  const links = new Set<Given | string>(later.needs.filter(isLink));
+  const links = new Set<GivenValue | string>(later.needs.filter(isLink));
   const found: Recorded[] = [];
   for (const request of between.toReversed()) {
     const isWrite = request.role === 'write';

@@ -4,7 +4,7 @@ import type { Operation } from '../../core/model/types.ts';
 import type { Origin } from '../../record/check/values.ts';
 import type { Profile } from '../model.ts';
 import { withoutWorkers } from './capture.ts';
-import { givenAgain, withValues } from './givens.ts';
+import { givenAgain, withValues } from './given-values.ts';
 import type { Recorded } from './model.ts';
 import { Neighbours } from './neighbours.ts';
 import { omissionsOf } from './omissions.ts';

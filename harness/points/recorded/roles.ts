@@ -14,7 +14,7 @@ import { followsRead } from '../plan/holds.ts';
 import { createsMissingRow, updatedIn } from '../plan/order.ts';
 import type { Capture } from './capture.ts';
 import { hasPassword } from './fields.ts';
-import { needsOf } from './givens.ts';
+import { needsOf } from './given-values.ts';
 import { lookupsAmong } from './lookups.ts';
 import type { Captured, Recorded, Role } from './model.ts';
 import { resetsAmong } from './resets.ts';

@@ -12,7 +12,7 @@ import { Stale } from '../rewind/proof.ts';
 import { suiteKey } from './capture.ts';
 import { answerIn, replayOf } from './client.ts';
 import { segmentsOf } from './fields.ts';
-import type { Given, Recorded } from './model.ts';
+import type { GivenValue, Recorded } from './model.ts';
 import { Neighbours } from './neighbours.ts';
 import { asRead } from './roles.ts';
 
@@ -26,7 +26,7 @@ export class RecordedRunner extends FlowRunner {
   /** Whether the current work is to end before its next request. */
   isHung = (): boolean => false;
   /** The tokens of new logins, in place of recorded ones that no longer work. */
-  readonly tokens = new Map<Given, string>();
+  readonly tokens = new Map<GivenValue, string>();
   /** The step in whose state the application was restarted, and the number of operations that have left it as it was then. */
   clean: { readonly step: string; readonly operations: number } | undefined;
 
@@ -64,15 +64,16 @@ export class RecordedRunner extends FlowRunner {
   /** It asks for something by a random ID that is new in each replay, and this client has not been told the new one. */
   override staysMissing({ action, completion }: Operation, { outputs }: Instance): boolean {
     const { needs, exchange } = this.requestOf(action);
-    const isRandomId = (given: Given): boolean => isUuid(given.value) && replayOf(this.connection).varying.has(given);
-    const isUntold = ({ giver }: Given): boolean => !((this.requests[giver] as Recorded).step in outputs);
+    const isRandomId = (given: GivenValue): boolean =>
+      isUuid(given.value) && replayOf(this.connection).varying.has(given);
+    const isUntold = ({ giver }: GivenValue): boolean => !((this.requests[giver] as Recorded).step in outputs);
     const segments = segmentsOf(exchange);
     const ids = needs.filter(({ value }) => segments.includes(value));
     return statusOf(completion) === 404 && ids.some((id) => isRandomId(id) && isUntold(id) && this.#isAhead(id));
   }
 
   /** Whether the value was given after the state of the last rewind. */
-  #isAhead = ({ giver }: Given): boolean => giver >= this.position;
+  #isAhead = ({ giver }: GivenValue): boolean => giver >= this.position;
 
   override async perform(instance: Instance, step: string, side?: number): Promise<Operation> {
     if (this.isHung()) throw new Stale('the application has stopped answering');

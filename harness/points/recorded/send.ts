@@ -6,15 +6,19 @@ import { mapStrings } from '../../core/secrets/records.ts';
 import { decompressed } from '../../record/capture/compression.ts';
 import { type Exchange, typeOf, withoutHeaders } from '../../record/capture/exchange.ts';
 import { headersOf, maxHeaderSize } from '../../record/capture/relay.ts';
-import { withValues } from './givens.ts';
-import type { Given, Recorded } from './model.ts';
+import { withValues } from './given-values.ts';
+import type { GivenValue, Recorded } from './model.ts';
 
 /** A request may be held, or be the first one after a restart. */
 const timeoutMs = 30_000;
 /** A replay has its own connection, and its body may have another length. */
 const framingHeader = /^(connection|content-length|transfer-encoding)$/;
 
-export async function send(address: string, request: Recorded, values: ReadonlyMap<Given, string>): Promise<Exchange> {
+export async function send(
+  address: string,
+  request: Recorded,
+  values: ReadonlyMap<GivenValue, string>,
+): Promise<Exchange> {
   const { exchange } = request;
   const isForm = typeOf(exchange.headers).endsWith('urlencoded');
   // Latin-1 keeps each byte of an upload.

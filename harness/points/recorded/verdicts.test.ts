@@ -18,8 +18,8 @@ import { Baselines } from '../learn/baselines.ts';
 import { definitionOf } from '../tests.ts';
 import { createBank, type Design } from './bank.fixture.ts';
 import { recordedClient } from './client.ts';
-import { withValues } from './givens.ts';
-import type { Given, Recorded } from './model.ts';
+import { withValues } from './given-values.ts';
+import type { GivenValue, Recorded } from './model.ts';
 import type { Omission } from './omissions.ts';
 
 const clock = vi.hoisted(() => {
@@ -35,7 +35,7 @@ vi.mock('../../service/changes/restart.ts', () => ({
   restartApplication: ({ sleep }: Controls) => bank.restart(sleep),
 }));
 vi.mock('./send.ts', () => ({
-  send: (_: string, request: Recorded, values: ReadonlyMap<Given, string>) =>
+  send: (_: string, request: Recorded, values: ReadonlyMap<GivenValue, string>) =>
     bank.replay(mapStrings(request.exchange, (text) => withValues(text, request, values))),
 }));
 

@@ -5,16 +5,16 @@ import { unescape as percentDecode } from 'node:querystring';
 import { isSecretName } from '../../../core/secrets/classify.ts';
 import { isTokenName, suggestsLogin } from '../../../record/plan/hints.ts';
 import { hasPassword } from '../fields.ts';
-import type { Given, Recorded } from '../model.ts';
+import type { GivenValue, Recorded } from '../model.ts';
 import type { RecordedRunner } from '../runner.ts';
 
 /** The earlier values that a write and the requests around it send to say who they are. */
-export function sessionsAt(flows: RecordedRunner, write: Recorded): readonly Given[] {
+export function sessionsAt(flows: RecordedRunner, write: Recorded): readonly GivenValue[] {
   const tokens = flows.neighbours.around(write).flatMap(tokensOf);
   return [...new Set(tokens)].filter(({ giver }) => giver < write.position);
 }
 
-function tokensOf({ exchange, needs }: Recorded): readonly Given[] {
+function tokensOf({ exchange, needs }: Recorded): readonly GivenValue[] {
   const secret = Object.entries(exchange.headers).filter(([name]) => isSecretName(name, 'header'));
   const text = percentDecode(secret.join());
   return needs.filter(({ value, nouns }) => nouns === undefined && text.includes(value));
@@ -26,7 +26,7 @@ const alphabets = ['0123456789', 'abcdef', 'ghijklmnopqrstuvwxyz', 'ABCDEF', 'GH
 const renamedLength = 12;
 
 /** With a new token of the same format, in the rows and in the requests, a cache that is keyed by the token misses. */
-export function renamed(tokens: readonly Given[]): Map<Given, string> {
+export function renamed(tokens: readonly GivenValue[]): Map<GivenValue, string> {
   function another(character: string): string {
     const alphabet = alphabets.find((one) => one.includes(character)) ?? character;
     return alphabet.charAt(randomInt(alphabet.length));
@@ -43,7 +43,7 @@ const maxLoginRequests = 10;
 export function loginsFor(flows: RecordedRunner, write: Recorded): readonly Recorded[] {
   const tokens = new Set(sessionsAt(flows, write));
   const logins = new Set<Recorded>();
-  const formsOf = ({ needs }: Recorded): readonly Given[] => needs.filter(({ place }) => isTokenName(place));
+  const formsOf = ({ needs }: Recorded): readonly GivenValue[] => needs.filter(({ place }) => isTokenName(place));
   for (const form of formsOf(write)) tokens.add(form);
   for (const request of flows.requests.slice(0, write.position).toReversed()) {
     const isLogin = request.role !== 'refused' && hasPassword(request.exchange) && suggestsLogin(request.exchange);

@@ -5,7 +5,7 @@ import { restartApplication } from '../../../service/changes/restart.ts';
 import type { Mark, RewindOptions } from '../../../service/changes/rewind.ts';
 import type { Instance } from '../../execute/flows.ts';
 import { answerIn, replayOf } from '../client.ts';
-import type { Given, Recorded } from '../model.ts';
+import type { GivenValue, Recorded } from '../model.ts';
 import { type RecordedRunner, recordedInstance } from '../runner.ts';
 import { loginsFor, renamed, sessionsAt } from './sessions.ts';
 
@@ -42,7 +42,7 @@ export async function goBack(
   counters: RewindOptions['counters'] = 'marked',
 ): Promise<void> {
   const replay = replayOf(flows.connection);
-  const others = sessions === 'renamed' ? renamed(sessionsAt(flows, request)) : new Map<Given, string>();
+  const others = sessions === 'renamed' ? renamed(sessionsAt(flows, request)) : new Map<GivenValue, string>();
   for (const token of others.values()) flows.connection.stack?.learnSecret(token);
   replay.sessions = new Map([...(sessions === 'renewed' ? [] : flows.tokens), ...others]);
   await flows.exits.revive();
@@ -95,7 +95,7 @@ async function logIn(flows: RecordedRunner, request: Recorded): Promise<readonly
 export interface Saved {
   readonly mark: Mark;
   /** The tokens that its rows have in place of the recorded ones. */
-  readonly sessions: ReadonlyMap<Given, string>;
+  readonly sessions: ReadonlyMap<GivenValue, string>;
   readonly instances: readonly Instance[];
 }
 

@@ -6,7 +6,7 @@ import { isIdName, isSmallNumber, looksGenerated, nounOf } from '../../record/pl
 import type { Change } from '../../service/changes/source.ts';
 import { valuesOfAnswer } from './answer-values.ts';
 import { sentTextOf } from './fields.ts';
-import type { Captured, Given, Recorded } from './model.ts';
+import type { Captured, GivenValue, Recorded } from './model.ts';
 
 /** Such as the device ID `QBUAZIFURK`. */
 const codeOfCapitals = /^[A-Z]{10}[A-Z]*$/;
@@ -19,9 +19,9 @@ const runsIn = (text: string): readonly string[] => text.match(longRun) ?? [];
 const namedNumber = /(?<![a-z_-])([a-z_-]+)((?:%5[BD]|%2F|[\]"\\ :=/[]){1,8})(\d+)(?![\w-])/gi;
 
 /** For each request, the values that it took from earlier answers. */
-export function needsOf(requests: readonly Captured[], routes: readonly string[]): readonly (readonly Given[])[] {
+export function needsOf(requests: readonly Captured[], routes: readonly string[]): readonly (readonly GivenValue[])[] {
   const texts = new GivenTexts();
-  const numbers = new Map<string, Given>();
+  const numbers = new Map<string, GivenValue>();
   return requests.map((request, position) => {
     const sent = sentTextOf(request.exchange);
     const route = routes[position] ?? '';
@@ -45,7 +45,7 @@ const mayHoldId = (place: string): boolean =>
   isIdName(place) || place.startsWith('header location') || place.startsWith('text');
 
 /** Files a new row's small ID under each noun by which later requests may call it, such as `order 7`. */
-function addNumber(numbers: Map<string, Given>, given: Given, nouns: Set<string>, route: string): void {
+function addNumber(numbers: Map<string, GivenValue>, given: GivenValue, nouns: Set<string>, route: string): void {
   // The route may use another word than the table, but `add-product` does not create the product that exists already.
   const ofRoute = nounOf(route) ?? '';
   if (!numbers.has(`${ofRoute} ${given.value}`)) nouns.add(ofRoute);
@@ -59,7 +59,7 @@ function addNumber(numbers: Map<string, Given>, given: Given, nouns: Set<string>
 }
 
 /** In a new database, many IDs are 1. That of an order is in `order.id`, or else in a plain `id`, but hardly in `user_id`. */
-function fitOf({ place }: Given, noun: string): number {
+function fitOf({ place }: GivenValue, noun: string): number {
   const named = place.startsWith('json') ? nounOf(place) : undefined;
   if (named === undefined) return 1;
   return named === noun ? 2 : 0;
@@ -82,12 +82,12 @@ function insertedIds(changes: readonly Change[]): Map<string, Set<string>> {
 
 /** Indexes each value by one run of its letters and digits, so that a lookup does not grow with the suite. */
 class GivenTexts {
-  readonly #byRun = new Map<string, Given[]>();
+  readonly #byRun = new Map<string, GivenValue[]>();
   readonly #values = new Set<string>();
   readonly #sentRuns = new Set<string>();
 
   /** Only the first answer with a value gives it, and only if the client has not made it up. */
-  add(given: Given): void {
+  add(given: GivenValue): void {
     const crowdOf = (run: string): number => this.#byRun.get(run)?.length ?? 0;
     const [rarest] = runsIn(given.value)
       .filter((run) => !this.#sentRuns.has(run))
@@ -99,7 +99,7 @@ class GivenTexts {
     this.#byRun.set(rarest, crowd);
   }
 
-  takenBy(sent: string): readonly Given[] {
+  takenBy(sent: string): readonly GivenValue[] {
     const runs = new Set(runsIn(sent));
     for (const run of runs) this.#sentRuns.add(run);
     return [...runs].flatMap((run) => this.#byRun.get(run) ?? []).filter(({ value }) => sent.includes(value));
@@ -107,7 +107,7 @@ class GivenTexts {
 }
 
 /** The values that this answer of a replay has in place of the recorded ones. */
-export function givenAgain({ gives }: Recorded, answer: Exchange): ReadonlyMap<Given, string> {
+export function givenAgain({ gives }: Recorded, answer: Exchange): ReadonlyMap<GivenValue, string> {
   if (gives.length === 0) return new Map();
   const values = valuesOfAnswer(answer);
   const present = new Set(values.values());
@@ -126,7 +126,7 @@ const formEncoded = (value: string): string => String(new URLSearchParams({ valu
 export function withValues(
   text: string,
   { needs, route }: Recorded,
-  values: ReadonlyMap<Given, string>,
+  values: ReadonlyMap<GivenValue, string>,
   isEncoded = false,
 ): string {
   const changed = needs.filter((given) => (values.get(given) ?? given.value) !== given.value);
