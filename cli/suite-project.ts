@@ -102,8 +102,9 @@ function refuseOnlyStores({ folder }: Context, { files, ...options }: ComposeFil
   const containers = Object.entries(composeFile(paths, options).helpers([], {}));
   const stores = storesIn(new Map(containers)).map(({ node }) => node);
   if (stores.length === 0 || containers.some(([id, { once }]) => once !== true && !stores.includes(id))) return;
+  const problem = `The Compose file has only stores (${stores.join(', ')}) and no application.`;
   throw badUsage(
-    `The Compose file has only stores (${stores.join(', ')}) and no application. pitchpole cannot test one that runs on the host or in the process of the tests.`,
+    `${problem} pitchpole cannot test one that runs on the host or in the process of the tests.`,
     'Add the application as a service in a second file, and give both with --compose. If it has a profile, set COMPOSE_PROFILES.',
   );
 }

@@ -66,10 +66,12 @@ export function openPointsOf(finding: Finding): Entry[] {
   const { points = [], runs = [] } = sweepOf(finding) ?? {};
   const [run] = runs;
   const open = points.filter(({ outcome }) => outcome === 'INCONCLUSIVE');
-  return groupsOf(open, ({ because = '' }) => because).map(([{ id, window, because = window }, ...more]) => ({
+  return groupsOf(open, ({ because = '' }) => because).map(([{ id, window, because }, ...more]) => ({
     status: 'unknown',
     name: visible(id),
-    text: sentence(because) + (more.length === 0 ? '' : ` The same goes for ${plural(more.length, 'more point')}.`),
+    text:
+      sentence(because ?? window) +
+      (more.length === 0 ? '' : ` The same goes for ${plural(more.length, 'more point')}.`),
     replay: run && pointReplay(finding, run.seed, id),
   }));
 }

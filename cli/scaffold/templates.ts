@@ -105,9 +105,13 @@ const templates = {
 export const workloadTemplates: ReadonlyMap<string, Template> = new Map(Object.entries(templates));
 
 export function configText(name: string, { imports, fields, isShort }: Template, containers: ContainerSection): string {
-  const { lines, shortLines = lines } = containers;
+  const { lines, shortLines } = containers;
   const health = "// health: '/health', // a path that returns 2xx when a node is ready (default: its port is open)";
-  const body = [`name: ${quoted(name)},`, ...(isShort ? shortLines : ['', ...lines, health, '']), fields(containers)];
+  const body = [
+    `name: ${quoted(name)},`,
+    ...(isShort ? (shortLines ?? lines) : ['', ...lines, health, '']),
+    fields(containers),
+  ];
   return `import { ${[...containers.imports, 'defineConfig', 'defineService', ...imports].join(', ')} } from 'pitchpole';
 
 const service = defineService({

@@ -40,14 +40,14 @@ export function applicationOf({
       'Write them as a `flow`, or add an invariant.',
     );
   }
-  if (invariants.length > 0 || (clients ?? contracts) === undefined) {
+  if (invariants.length > 0 || (clients === undefined && contracts === undefined)) {
     throw mistake(
       `The service \`${name}\` has no actions.`,
       "Add `actions`, such as `{ browse: ({ get }) => get('/') }`.",
     );
   }
   if (users !== undefined) throw mistake('`users` only applies to actions.', 'Add `actions`, or remove it.');
-  if (http !== undefined && (setup ?? hooks ?? contracts) === undefined) {
+  if (http !== undefined && setup === undefined && hooks === undefined && contracts === undefined) {
     throw mistake(
       '`http` only applies to actions, invariants, `setup`, `hooks` and `implements`.',
       'Pass these options to `httpClient` instead.',

@@ -52,5 +52,5 @@ function withStores(container: System['container'], helpers: System['helpers']):
 export function worldsOf({ container, programs, describe, suite }: Service): readonly WorldKind[] {
   if (suite !== undefined) return ['docker'];
   if (container === undefined) return ['sim'];
-  return (programs ?? describe) === undefined ? ['docker'] : ['docker', 'sim'];
+  return programs === undefined && describe === undefined ? ['docker'] : ['docker', 'sim'];
 }

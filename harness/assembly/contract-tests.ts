@@ -39,7 +39,7 @@ export function sharedWithContracts(service: Service): ContractService['scenario
   const { faults, checkers = [], accept, actions, clients } = service;
   const { recoverWithin, ...load } = service.scenario ?? {};
   const [unused] = [...(faults === undefined ? [] : ['faults']), ...Object.keys(load).map((key) => `scenario.${key}`)];
-  if (unused !== undefined && (actions ?? clients) === undefined) {
+  if (unused !== undefined && actions === undefined && clients === undefined) {
     throw mistake(
       `\`${unused}\` does not apply to \`implements\`, which takes its load and faults from the promises.`,
       'Remove it, or add `clients` or `actions` for tests of your own.',

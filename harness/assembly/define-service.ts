@@ -61,15 +61,12 @@ export function defineService(definition: Service, leaderCheck?: Checker): Targe
   const application = service.suite === undefined ? applicationOf(service) : applicationOfSuite(service);
   const workload = application && workloadOf(actionsWorkload(name), application);
   const members = Object.values(services).flat();
+  const helperIds = (): string[] => Object.keys(helpers?.(members, reference) ?? {});
   if (service.accept !== undefined) {
     validateAccepted(service.accept, {
       actions: [...(application?.actions.keys() ?? [])],
       invariants: application?.invariants.map((invariant) => invariant.name) ?? [],
-      services: [
-        ...Object.keys(services),
-        ...members,
-        ...Object.keys((service.accept?.crashes && helpers?.(members, reference)) ?? {}),
-      ],
+      services: [...Object.keys(services), ...members, ...(service.accept?.crashes ? helperIds() : [])],
     });
   }
   const given = Object.entries(service.clients ?? {});
@@ -81,7 +78,7 @@ export function defineService(definition: Service, leaderCheck?: Checker): Targe
   // Under a load, nothing but availability would be checked.
   const hasLoadTests =
     application?.isChecked !== false ||
-    (service.faults ?? service.clients ?? service.hooks ?? service.scenario) !== undefined;
+    [service.faults, service.clients, service.hooks, service.scenario].some((option) => option !== undefined);
   const patterns = patternsOf({ ...service, worlds, clients, leaderCheck }, services);
   const general: Pick<Target, 'patterns' | 'optionalPatterns'> =
     application && workload
@@ -95,7 +92,7 @@ export function defineService(definition: Service, leaderCheck?: Checker): Targe
       contracts,
       nodes: members,
       clientNodes: contracts.length === 0 ? [] : clientNodesOf(nodes),
-      hasHelpers: () => Object.keys(helpers?.(members, reference) ?? {}).length > 0,
+      hasHelpers: () => helperIds().length > 0,
       hasLeads: leads !== undefined,
       http: service.http ?? {},
       scenario: sharedWithContracts(service),

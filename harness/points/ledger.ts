@@ -292,8 +292,9 @@ export class Ledger implements Supervisor {
   #dropPairOf(id: string, finding: Anomaly): void {
     const { action, fault } = this.#results.get(id) as PointResult;
     for (const other of this.#results.values()) {
-      if (other.action === action && other.fault === fault && this.postponed.delete(other.id))
-        this.update(other.id, { because: `its pair has the finding ${finding.id}` });
+      if (other.action !== action || other.fault !== fault || !this.postponed.has(other.id)) continue;
+      this.postponed.delete(other.id);
+      this.update(other.id, { because: `its pair has the finding ${finding.id}` });
     }
   }
 

@@ -33,7 +33,8 @@ export const drip = defineNemesis({
     const earlySlices = numberOption(options, 'earlySlices', 2);
     const longestSlice = durationOption(options, 'sliceMs', 200);
     const every = durationOption(options, 'everyMs', 20);
-    if (skipSingleNode(context)) return undefined;
+    const isSkipped = skipSingleNode(context);
+    if (isSkipped) return undefined;
     const nodes = await selectNodes(context, options);
     if (nodes === undefined) return undefined;
     const grudge = new Map(nodes.map((node) => [node, cluster.nodes.filter((other) => other !== node)]));
@@ -51,7 +52,9 @@ export const drip = defineNemesis({
         await cluster.sleep(every);
         await release(link.from, link.to, Math.round(random.unit() * longestSlice));
         const others = links.filter((other) => other !== link);
-        if (others.length > 0 && random.chance(switchShare)) link = random.pick(others);
+        if (others.length === 0) continue;
+        const switches = random.chance(switchShare);
+        if (switches) link = random.pick(others);
       }
     };
     await deliver(earlySlices);

@@ -3,6 +3,7 @@
 import type { ChalkInstance } from 'chalk';
 import { callFaults } from '../../harness/core/faults/cluster.ts';
 import type { Finding, RunResult, TestResult } from '../../harness/core/model/finding.ts';
+import { isRecordedStep } from '../../harness/core/model/flow-step.ts';
 import { type PointResult, pointTotals, type Sweep } from '../../harness/core/test/points.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
 import { coverageText } from '../partial.ts';
@@ -23,7 +24,7 @@ export function pointTables(
   if (isListing) return [...points.map(({ id }) => visible(id)).sort(), '', ...remarks];
   if (isBrief) return remarks;
   // A column for each route of a suite would fit no terminal, and neither would a row for each file operation.
-  if (!isVerbose && points.some(({ action, states }) => action.includes(' /') || states !== undefined))
+  if (!isVerbose && points.some(({ action, states }) => isRecordedStep(action) || states !== undefined))
     return [...countsByAction(points, chalk), '', ...remarks];
   const width = Math.max(0, ...points.flatMap(({ action, call }) => [action.length, visible(call).length + 2]));
   const tables = [...new Set(points.map(({ action }) => action))].flatMap((action) => {
@@ -64,7 +65,9 @@ export function withoutRepeats(): (finding: Finding) => Finding {
   return (finding) => {
     const isNew = (line: string): boolean => {
       const key = `${finding.target} ${line}`;
-      return !seen.has(key) && Boolean(seen.add(key));
+      if (seen.has(key)) return false;
+      seen.add(key);
+      return true;
     };
     const tests = finding.tests.map((test) => {
       const { sweep } = test;

@@ -1,4 +1,5 @@
 /** The crashes that are tried at one moment, and the disks that they leave. Each can also be brought about on a real file system. */
+import { lastItem } from '../util/asserted.ts';
 import { type ByteRange, changedPages, type Disk, diskOf, type FileId, filesIn, pageSize, wholeFile } from './disk.ts';
 import { type PageCache, resized, writtenBack } from './page-cache.ts';
 
@@ -25,7 +26,7 @@ export const isKill = ({ kind }: Crash): boolean => kind === 'kill' || kind === 
 
 /** The simplest come first. Several may leave the same disk. */
 export function crashesAt(cache: PageCache): Crash[] {
-  const lastChangeOf = (file: FileId): number => cache.file(file).unsynced.at(-1) as number;
+  const lastChangeOf = (file: FileId): number => lastItem(cache.file(file).unsynced);
   const files = dirtyFiles(cache)
     .sort((a, b) => lastChangeOf(b) - lastChangeOf(a))
     .slice(0, maxFiles);

@@ -7,6 +7,7 @@
  *
  * ext4 and XFS often store more, so a failure in this model is only a suspicion.
  */
+import { asserted, itemAt } from '../util/asserted.ts';
 import {
   type ByteRange,
   type Content,
@@ -83,7 +84,7 @@ export class PageCache {
 
   /** Whether no power loss can undo any of the operation at this position. */
   isDurable(position: number): boolean {
-    const { names, files } = this.operations[position] as FileOperation;
+    const { names, files } = itemAt(this.operations, position);
     if (names !== undefined && position >= this.#committed) return false;
     return numbered(files).every(([file]) => !this.file(file).unsynced.includes(position));
   }
@@ -107,8 +108,8 @@ export class PageCache {
     const cached = this.file(file);
     const synced = writtenBack(cached.truncated, cached.current, range);
     const unsynced = cached.unsynced.filter((position) => {
-      const { files = {} } = this.operations[position] as FileOperation;
-      const { size, pages } = files[file] as Content;
+      const { files = {} } = itemAt(this.operations, position);
+      const { size, pages } = asserted(files[file], 'the file has a content');
       const isSizeStored = synced.size >= Math.min(size, cached.current.size);
       return !isSizeStored || numbered(pages).some(([page]) => !overlaps(range, page));
     });

@@ -49,7 +49,7 @@ export function roundsBefore(history: History, anomaly: Anomaly): string[] {
 
 /** Tells each anomaly its episode, and the earliest ones also the rounds that led to them. */
 export function withEpisodes(verdicts: readonly Verdict[], history: History): readonly Verdict[] {
-  const timeOf = ({ at = history.endedAt }: Anomaly): Nanos => at;
+  const timeOf = ({ at }: Anomaly): Nanos => at ?? history.endedAt;
   const byTime = verdicts.flatMap(({ anomalies }) => anomalies).sort((a, b) => timeOf(a) - timeOf(b));
   if (byTime.length === 0) return verdicts;
   const episodes = episodesOf(history);

@@ -5,7 +5,10 @@ import type { Anomaly } from '../model/verdict.ts';
 import type { Sweep } from './points.ts';
 
 export const isKnown = ({ name, id }: Pick<Anomaly, 'name' | 'id'>, known: readonly KnownViolation[] = []): boolean =>
-  known.some(({ anomaly = name, finding = id }) => anomaly === name && finding === id);
+  known.some(({ anomaly, finding }) => allows(anomaly, name) && allows(finding, id));
+
+const allows = (wanted: string | undefined, actual: string | undefined): boolean =>
+  wanted === undefined || wanted === actual;
 
 export const unacceptedIn = (run: RunResult | undefined, known: readonly KnownViolation[] | undefined): Anomaly[] =>
   (run?.verdicts ?? []).flatMap(({ anomalies }) => anomalies).filter((anomaly) => !isKnown(anomaly, known));

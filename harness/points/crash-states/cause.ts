@@ -2,12 +2,14 @@
  * One mistake, such as a rename before a sync, fails many states. Their common cause is the simplest crash that does harm, and the
  * file operation from which on it does. It is found by trying simpler crashes, and then earlier moments.
  */
+
 import { type Crash, diskAfter, isKill, isTorn } from '../../core/disks/crashes.ts';
 import { PageCache } from '../../core/disks/page-cache.ts';
+import { itemAt } from '../../core/util/asserted.ts';
 import { checkState } from './check.ts';
 import { type CrashState, digestOf } from './plan.ts';
 import { isInFirstStart, type Moment, type Recording } from './recording.ts';
-import { invocationOf, type Step } from './script.ts';
+import { invocationOf } from './script.ts';
 import { type Failure, type StoreRun, usualWait } from './session.ts';
 import type { Sites } from './sites.ts';
 
@@ -69,8 +71,8 @@ export function createCauseSearch(
     }
     return {
       name: `${classOf(crash)}/${siteNames[failing]}`,
-      example: { moment: moments[position] as Moment, crash },
-      earliest: { moment: moments[failing] as Moment, crash },
+      example: { moment: itemAt(moments, position), crash },
+      earliest: { moment: itemAt(moments, failing), crash },
     };
   }
 
@@ -126,7 +128,7 @@ function lastAnswers({ moments, steps }: Recording): Moment[] {
 
 /** Requests share the code that writes a file. A start, a stop or a hook is one piece of work on many files. */
 export function causeOfFullDisk(write: Moment, { steps, history }: Recording, sites: Sites): string {
-  const step = steps[write.step] as Step;
+  const step = itemAt(steps, write.step);
   const isOnManyFiles = step.move === 'start' || step.move === 'stop' || step.move === 'compact';
   return `disk-full/${isOnManyFiles ? invocationOf(history, step).action : sites.causeBefore(write.count)}`;
 }

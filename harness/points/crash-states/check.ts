@@ -53,7 +53,7 @@ export async function check(run: StoreRun, { history, crashedAt, outage }: Past,
   const small = session.clientWith(random, oddNumbersAbove(10));
   const large = maxSize > largeSize ? session.clientWith(random, oddNumbersAbove(largeSize)) : small;
 
-  const early = await session.attempt(async () => {
+  let failure = await session.attempt(async () => {
     await session.start();
     await store.look(small);
     await store.add(small);
@@ -64,7 +64,7 @@ export async function check(run: StoreRun, { history, crashedAt, outage }: Past,
       await store.compact?.(small);
     }
   });
-  const failure = early ?? (await killAndRead(session, small));
+  if (failure === undefined) failure = await killAndRead(session, small);
   const checked = { history: session.soFar() };
   if (failure === undefined) return checked;
   const isRefusal = failure.kind !== 'wrong' && !failure.servesDamagedData;

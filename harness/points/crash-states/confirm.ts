@@ -1,9 +1,11 @@
 /** Decides what a failure in the model means, by repeating it on ext4, and failing that on XFS. */
+
 import { type FileSystem, fileSystems } from '../../core/disks/traced-store.ts';
+import { lastItem } from '../../core/util/asserted.ts';
 import { checkState } from './check.ts';
 import type { CrashState } from './plan.ts';
 import { type Counting, crashForReal, NoFileSystem, type RealTry } from './real.ts';
-import type { Moment, Recording } from './recording.ts';
+import type { Recording } from './recording.ts';
 import type { StoreRun } from './session.ts';
 
 export type Confirmation =
@@ -35,7 +37,7 @@ async function confirmOn(
     if (real === undefined) continue;
     if (real.failure !== undefined) return { result: 'confirmed', real };
     // If the model passes this run too, its crash has missed the moment.
-    const moment = real.recording.moments.at(-1) as Moment;
+    const moment = lastItem(real.recording.moments);
     const { failure } = await checkState(run, real.recording, { moment, crash: real.crash });
     if (failure !== undefined) return { result: 'refuted' };
   }

@@ -1,16 +1,11 @@
 /** The one run of `crash-states`: record, plan, and try one state of each point after the other, under the points' ledger. */
+
 import { seconds } from '../../core/model/define.ts';
 import type { Controls } from '../../core/model/driver.ts';
 import type { Nanos } from '../../core/model/types.ts';
 import { measured, type Verdict, valid } from '../../core/model/verdict.ts';
-import {
-  type ExploreOptions,
-  type Explorer,
-  type PointInfo,
-  pointTotals,
-  type Replayed,
-  type Sweep,
-} from '../../core/test/points.ts';
+import { type ExploreOptions, type Explorer, type PointInfo, pointTotals, type Sweep } from '../../core/test/points.ts';
+import { asserted, itemAt } from '../../core/util/asserted.ts';
 import { assert, errorMessage, HarnessError, Refusal } from '../../core/util/errors.ts';
 import type { Store } from '../../service/contracts/store.ts';
 import { suggestion } from '../../service/mistakes.ts';
@@ -19,7 +14,7 @@ import { Ledger } from '../ledger.ts';
 import { noSuchPoint } from '../plan/selection.ts';
 import { show, testName } from './findings.ts';
 import { learn } from './learn.ts';
-import { plan, type State, type StatePoint } from './plan.ts';
+import { plan, type StatePoint } from './plan.ts';
 import { type KeptPoint, keptPointsOf, tryKept } from './replay.ts';
 import { type FollowUp, Search } from './search.ts';
 import type { StoreRun } from './session.ts';
@@ -100,7 +95,10 @@ export class StoreExplorer implements Explorer {
     for (const { id } of this.#kept) totals.set(id, 1);
     const points = sweep.points.map((point) => ({
       ...(this.#search?.withSuspicion(point) ?? point),
-      states: { tried: this.#tried.get(point.id) ?? 0, all: totals.get(point.id) as number },
+      states: {
+        tried: this.#tried.get(point.id) ?? 0,
+        all: asserted(totals.get(point.id), 'each point is planned or kept'),
+      },
     }));
     return { ...sweep, points };
   }
@@ -155,7 +153,7 @@ export class StoreExplorer implements Explorer {
       this.#options.status(`[${position + 1}/${total}] ${point.window}`, position % 100 === 0);
       const done = this.#tried.get(point.id) ?? 0;
       const startedAt = cluster.now();
-      const tried = await search.try(point.id, point.states[done] as State);
+      const tried = await search.try(point.id, itemAt(point.states, done));
       const duration = (spent.get(point) ?? 0) + cluster.now() - startedAt;
       spent.set(point, duration);
       this.#ledger.emit({ type: 'tried', point, tried, duration });
@@ -170,7 +168,9 @@ export class StoreExplorer implements Explorer {
     for (const point of this.#choose(this.#kept, this.#kept)) {
       this.#options.status(`starting on the disk that was kept from ${point.window}`, true);
       const startedAt = now();
-      const tried = await this.#ledger.offBudget(() => tryKept(run, this.#options.replayed as Replayed, point));
+      const tried = await this.#ledger.offBudget(() =>
+        tryKept(run, asserted(this.#options.replayed, 'only a replay has kept points'), point),
+      );
       this.#ledger.emit({ type: 'tried', point, tried, duration: now() - startedAt });
       this.#tried.set(point.id, 1);
     }

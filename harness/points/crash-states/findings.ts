@@ -1,12 +1,14 @@
 /** The run's history has the recording, and the try of each finding with a note. The other tries are not stored. */
+
 import type { Recorder } from '../../core/history/history.ts';
 import { type History, type Json, type Nanos, unknownNode } from '../../core/model/types.ts';
 import { type Anomaly, type Checker, invalid, valid } from '../../core/model/verdict.ts';
+import { asserted } from '../../core/util/asserted.ts';
 import { defined } from '../../core/util/defined.ts';
 import { copyPart } from './histories.ts';
 import { pictureOf } from './picture.ts';
 import type { RealTry } from './real.ts';
-import type { Failure, Outage, StoreRun } from './session.ts';
+import type { Outage, StoreRun } from './session.ts';
 
 export const testName = 'crash-states';
 const findingNote = 'crash-state';
@@ -44,7 +46,7 @@ export function reportReal(
   real: RealTry,
   names: { readonly id: string; readonly point: string },
 ): Promise<Anomaly> {
-  const { anomaly } = real.failure as Failure;
+  const { anomaly } = asserted(real.failure, 'only a failed try is reported');
   const recovery = real.passesSecondStart ? ' A second start worked, and no data was lost.' : '';
   const because = `${anomaly.because}${recovery} This happened on ${real.fileSystem}, with ${real.past.outage.what}.`;
   return report(run, real, { ...anomaly, ...names, because, reproduction: pictureOf(real) });

@@ -1,8 +1,10 @@
 /** Each try has a history of its own, which begins with a part of a recorded one. */
+
 import type { Recorder } from '../../core/history/history.ts';
 import type { Interval } from '../../core/measure/phases.ts';
 import { hookFault, hookOutcomeNote } from '../../core/model/steps.ts';
 import type { Completion, History, Nanos, NodeEvent, NodeId } from '../../core/model/types.ts';
+import { itemAt } from '../../core/util/asserted.ts';
 
 const unanswered: Completion = { type: 'info', error: 'the node crashed' };
 
@@ -25,7 +27,7 @@ export function copyPart(recorder: Recorder, history: History, { from, to }: Int
     const id = recorder.fault({ ...fault, from: shift + fault.from });
     recorder.heal(id, endOf(until), healed);
     if (fault.nemesis === hookFault && !isInside(until))
-      recorder.event(hookOutcome(endOf(until), fault.nodes[0] as NodeId, String(fault.options.action), unanswered));
+      recorder.event(hookOutcome(endOf(until), itemAt(fault.nodes, 0), String(fault.options.action), unanswered));
   }
 }
 

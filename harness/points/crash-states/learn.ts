@@ -1,8 +1,10 @@
 /** Finds out whether the store can be tested, and records its script. */
+
 import { filesIn } from '../../core/disks/disk.ts';
 import { PageCache } from '../../core/disks/page-cache.ts';
+import { lastItem } from '../../core/util/asserted.ts';
 import { isInFirstStart, type Recording, recordingOf } from './recording.ts';
-import { firstStart, Player, type Step, scriptOf } from './script.ts';
+import { firstStart, Player, scriptOf } from './script.ts';
 import { type Failure, fullPatience, Session, type StoreRun, shortPatience } from './session.ts';
 
 /** No contract promises large values, so a store gets the first of these sizes that it takes. */
@@ -30,7 +32,7 @@ export async function learn(run: StoreRun): Promise<Learned> {
   if (!hasWritten && (failure === undefined || filesIn(PageCache.after(trace).names).length === 0))
     throw new Error('it wrote nothing to its `dataFolder`');
   if (failure === undefined) return { recording, failure };
-  const { from } = player.steps.at(-1) as Step;
+  const { from } = lastItem(player.steps);
   return {
     recording: { ...recording, moments: recording.moments.filter(({ operation }) => operation.at < from) },
     failure,

@@ -1,11 +1,13 @@
 /** The last file operations before a crash, as lines for a person. */
+
 import { isKill } from '../../core/disks/crashes.ts';
 import { type FileOperation, filesIn, numbered } from '../../core/disks/disk.ts';
 import { PageCache } from '../../core/disks/page-cache.ts';
 import { counted, formatCount } from '../../core/measure/format.ts';
+import { itemAt, lastItem } from '../../core/util/asserted.ts';
 import type { RealTry } from './real.ts';
 import type { Moment } from './recording.ts';
-import { describeStep, type Step } from './script.ts';
+import { describeStep } from './script.ts';
 import { shortPath } from './sites.ts';
 
 /** The numbers of rows. The earlier ones are the last change of a file that is not durable. */
@@ -44,7 +46,7 @@ export function pictureOf({
     if (!isShown(position)) return isShown(position - 1) ? [['', '…', '']] : [];
     const { step } = row.moments[0];
     const continuesStep = isShown(position - 1) && rows[position - 1]?.moments[0].step === step;
-    const label = continuesStep ? '' : describeStep(recording.history, recording.steps[step] as Step);
+    const label = continuesStep ? '' : describeStep(recording.history, itemAt(recording.steps, step));
     return [[label, describeRow(row), markOf(row)]];
   });
   const widthOf = (column: 0 | 1): number => Math.max(...cells.map((line) => line[column].length));
@@ -79,7 +81,7 @@ function markOf({ moments, isAtRisk }: Row): string {
 }
 
 function describeRow({ moments }: Row): string {
-  const last = describeOperation((moments.at(-1) as Moment).operation);
+  const last = describeOperation(lastItem(moments).operation);
   return moments.length === 1 ? last : `${last}, after ${counted(moments.length - 1, 'other write')}`;
 }
 

@@ -1,9 +1,11 @@
 /** Turns a recording into states, and those into points. A state has no disk until it is tried, so it takes little memory. */
+
 import { createHash } from 'node:crypto';
 import { type Crash, crashesAt, diskAfter, isKill, isTorn } from '../../core/disks/crashes.ts';
-import { type Content, type Disk, type Entry, numbered, pageSize, pathOfFile } from '../../core/disks/disk.ts';
+import { type Content, type Disk, numbered, pageSize, pathOfFile } from '../../core/disks/disk.ts';
 import { PageCache } from '../../core/disks/page-cache.ts';
 import type { PointInfo } from '../../core/test/points.ts';
+import { asserted, itemAt } from '../../core/util/asserted.ts';
 import { groupsOf } from '../../core/util/groups.ts';
 import { memoized } from '../../core/util/memoized.ts';
 import type { Random } from '../../core/util/random.ts';
@@ -59,7 +61,7 @@ export async function plan(
 
   const actions = steps.map((step) => invocationOf(history, step).action);
   function infoOf({ moment, crash, label }: State): PointInfo {
-    const action = isInFirstStart(moment) ? 'first-start' : (actions[moment.step] as string);
+    const action = isInFirstStart(moment) ? 'first-start' : itemAt(actions, moment.step);
     const call = `${sites.before(moment.count)}${moment.operation.kind === 'send' ? '+answer' : ''}`;
     return {
       id: `${action}/${call}/${label}`,
@@ -107,15 +109,21 @@ export function digestOf({ names, files }: Disk): string {
   const entries = Object.keys(names)
     .sort()
     .map((path) => {
-      const { mode, uid, gid, target, file } = names[path] as Entry;
-      return [path, mode, uid, gid, file === undefined ? target : hashOfContent(files[file] as Content)];
+      const { mode, uid, gid, target, file } = asserted(names[path], 'a listed path has an entry');
+      return [
+        path,
+        mode,
+        uid,
+        gid,
+        file === undefined ? target : hashOfContent(asserted(files[file], 'the file has a content')),
+      ];
     });
   return hashOf(entries);
 }
 
 function labelOf(crash: Crash, { names }: PageCache, sites: Sites): string {
   if (!('file' in crash) || crash.kind === 'torn-kill') return crash.kind;
-  return `${crash.kind}:${sites.ofFile(crash.file, pathOfFile(names, crash.file) as string)}`;
+  return `${crash.kind}:${sites.ofFile(crash.file, asserted(pathOfFile(names, crash.file), 'a file with a crash has a name'))}`;
 }
 
 function takesSpace({ operation: { kind, file } }: Moment, cache: PageCache): boolean {

@@ -1,17 +1,19 @@
 /** Plays the script again on a real file system, with a real fault. No file is edited: the store gets what the kernel has left. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { type Crash, crashesAt, isKill, writeBackOf } from '../../core/disks/crashes.ts';
 import type { Disk } from '../../core/disks/disk.ts';
 import { PageCache } from '../../core/disks/page-cache.ts';
 import { type Aim, bytesOf, type FileSystem, isAimedAt } from '../../core/disks/traced-store.ts';
 import type { Nanos } from '../../core/model/types.ts';
+import { itemAt } from '../../core/util/asserted.ts';
 import { defined } from '../../core/util/defined.ts';
 import { errorMessage } from '../../core/util/errors.ts';
 import { OutOfTime } from '../budget.ts';
 import { type Checked, check, outageOf, type Past } from './check.ts';
 import type { CrashState, State } from './plan.ts';
 import { isInFirstStart, type Moment, type Recording, recordingOf } from './recording.ts';
-import { firstStart, type Move, Player, type Step } from './script.ts';
+import { firstStart, type Move, Player } from './script.ts';
 import { fullPatience, Session, type StoreRun, shortPatience, usualWait } from './session.ts';
 import { shortPath } from './sites.ts';
 
@@ -64,7 +66,8 @@ export function crashForReal(
 
     const cache = PageCache.after(trace);
     const crash = counterpartOf(state.crash, cache);
-    await (isKill(crash) ? node.endRecording() : node.cutPower(writeBackOf(cache, crash)));
+    if (isKill(crash)) await node.endRecording();
+    else await node.cutPower(writeBackOf(cache, crash));
     const earlierFailure = await playing;
     await node.kill();
     const recording = recordingOf(trace, steps, session.soFar());
@@ -129,7 +132,8 @@ async function onFileSystem(
   const player = new Player(new Session(run, fullPatience(run)));
   const failure = await player.play(firstMoves);
   const tried = failure === undefined ? await goOn(player) : undefined;
-  const passesSecondStart = tried !== undefined && (await trySecondStart(run, tried));
+  let passesSecondStart = false;
+  if (tried !== undefined) passesSecondStart = await trySecondStart(run, tried);
   await run.node.unmount();
   return tried && { ...tried, passesSecondStart };
 }
@@ -157,7 +161,7 @@ function approach(
   const isInStep = counting === 'in-step' || kind === 'send';
   const wanted = isInStep ? { kind } : { kind, ...defined({ file, bytes: bytesOf(operation) }) };
   const first = isInStep ? step : firstStart.length;
-  const { from } = steps[first] as Step;
+  const { from } = itemAt(steps, first);
   const occurrence = trace.operations.slice(0, count).filter((one) => one.at >= from && isAimedAt(wanted, one)).length;
   const moves = steps.map(({ move }) => move);
   return { aim: { ...wanted, occurrence }, before: moves.slice(0, first), during: moves.slice(first, step + 1) };
@@ -185,6 +189,5 @@ function counterpartOf(crash: Crash, cache: PageCache): Crash {
   const sameKind = crashesAt(cache).filter(({ kind }) => kind === crash.kind);
   const sameFile = sameKind.filter((other) => 'file' in other && other.file === crash.file);
   const equal = sameFile.filter((other) => isDeepStrictEqual(other, crash));
-  const [closest = { kind: 'power-names' } as const] = [...equal, ...sameFile, ...sameKind];
-  return closest;
+  return equal[0] ?? sameFile[0] ?? sameKind[0] ?? { kind: 'power-names' };
 }

@@ -1,6 +1,8 @@
 /** A played script with its file operations, and what the client knew after each of them. */
+
 import type { FileOperation, FileTrace } from '../../core/disks/disk.ts';
 import type { History, Nanos } from '../../core/model/types.ts';
+import { itemAt } from '../../core/util/asserted.ts';
 import { firstStart, type Step } from './script.ts';
 
 export interface Recording {
@@ -31,7 +33,7 @@ export function recordingOf(trace: FileTrace, steps: readonly Step[], history: H
       0,
       steps.findLastIndex(({ from }) => from <= at),
     );
-    const { to } = steps[step] as Step;
+    const { to } = itemAt(steps, step);
     if (kind === 'send' && operation !== answers[step]) return [];
     const isAnswered = at >= (answers[step]?.at ?? to);
     return [{ count: position + 1, operation, step, isAnswered, knownUntil: isAnswered ? Math.max(at, to) : at }];

@@ -1,9 +1,11 @@
 /** The run that is recorded. The same seed gives the same operations, so that it can be repeated up to any step. */
+
 import { truncate } from '../../core/measure/format.ts';
 import type { Interval } from '../../core/measure/phases.ts';
 import { seconds } from '../../core/model/define.ts';
 import { hookFault } from '../../core/model/steps.ts';
 import type { History, Invocation } from '../../core/model/types.ts';
+import { asserted } from '../../core/util/asserted.ts';
 import type { Random } from '../../core/util/random.ts';
 import type { Store } from '../../service/contracts/store.ts';
 import type { Failure, Session } from './session.ts';
@@ -82,7 +84,9 @@ export class Player {
         session.beginOutage({ nemesis: 'kill', what: 'the stop signal' });
         return node.stop();
       case 'wait':
-        return controls.sleep(Math.min(longestPause, 1.5 * (store.savesWithin as number)));
+        return controls.sleep(
+          Math.min(longestPause, 1.5 * asserted(store.savesWithin, 'only a store that saves later waits')),
+        );
       case 'look':
       case 'remove':
       case 'compact':

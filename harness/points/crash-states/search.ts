@@ -1,7 +1,9 @@
 /** Tries the states of a recording, and follows each failure up: to its cause, and then to a real file system. */
+
 import { counted } from '../../core/measure/format.ts';
 import type { Nanos } from '../../core/model/types.ts';
 import type { PointResult } from '../../core/test/points.ts';
+import { asserted, lastItem } from '../../core/util/asserted.ts';
 import { groupsOf } from '../../core/util/groups.ts';
 import { OutOfTime } from '../budget.ts';
 import type { Account } from '../report/account.ts';
@@ -164,7 +166,7 @@ export class Search {
     const earlier = this.#confirmations.get(key) ?? [];
     if (earlier.length === maxConfirmations) {
       this.#unrepeated++;
-      return earlier.at(-1) as Confirmation;
+      return lastItem(earlier);
     }
     const own = await confirm(this.#run, this.#recording, state);
     if (own.result === 'confirmed') return own;
@@ -213,7 +215,7 @@ export class Search {
   }
 
   async #report(point: string, cause: string, real: RealTry): Promise<Tried> {
-    const failure = real.failure as Failure;
+    const failure = asserted(real.failure, 'only a failed try is reported');
     const known = this.causes.has(cause) ? cause : this.#knownCauseOf(failure);
     if (known !== undefined) return sameCause(known);
     const finding = await reportReal(this.#run, real, { id: cause, point });

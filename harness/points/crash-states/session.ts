@@ -1,12 +1,14 @@
 /** Drives the store through one history: a recording, or a try that continues a part of one. */
+
 import type { TracedStore } from '../../core/disks/traced-store.ts';
 import { createRecorder, type Recorder } from '../../core/history/history.ts';
 import { formatDuration, truncate } from '../../core/measure/format.ts';
 import { milliseconds, seconds } from '../../core/model/define.ts';
 import type { Controls } from '../../core/model/driver.ts';
 import { hookFault } from '../../core/model/steps.ts';
-import type { Completion, History, Invocation, JsonObject, Nanos, NodeId, Operation } from '../../core/model/types.ts';
+import type { Completion, History, Invocation, JsonObject, Nanos, NodeId } from '../../core/model/types.ts';
 import type { Anomaly } from '../../core/model/verdict.ts';
+import { itemAt } from '../../core/util/asserted.ts';
 import type { Random } from '../../core/util/random.ts';
 import type { Store, StoreClient } from '../../service/contracts/store.ts';
 import { hookOutcome } from './histories.ts';
@@ -76,7 +78,7 @@ export class Session {
     this.patience = patience;
     this.now = cluster.now;
     this.recorder = createRecorder(recorder.header);
-    this.#id = clientNodes[0] as NodeId;
+    this.#id = itemAt(clientNodes, 0);
     this.#events = recorder.soFar().events.length;
   }
 
@@ -149,7 +151,7 @@ export class Session {
       this.recorder.complete(index, completion, this.now());
       return errorOf(invocation, completion);
     });
-    return this.recorder.soFar().operations[index] as Operation;
+    return itemAt(this.recorder.soFar().operations, index);
   };
 
   #hook: StoreClient['hook'] = async (invocation) => {

@@ -1,6 +1,8 @@
 /** Names files and operations in the same way in every run, although paths have counters and random parts. */
+
 import { type FileId, type FileOperation, type FileTrace, filesIn, pathOfFile } from '../../core/disks/disk.ts';
 import { PageCache } from '../../core/disks/page-cache.ts';
+import { asserted, itemAt } from '../../core/util/asserted.ts';
 import { groupBy } from '../../core/util/groups.ts';
 
 export interface Sites {
@@ -27,7 +29,9 @@ const patternOf = (path: string): string =>
 export function sitesOf(trace: FileTrace): Sites {
   const { operations } = trace;
   const { names } = PageCache.after(trace);
-  const lasting = new Set(filesIn(names).map((file) => patternOf(pathOfFile(names, file) as string)));
+  const lasting = new Set(
+    filesIn(names).map((file) => patternOf(asserted(pathOfFile(names, file), 'a listed file has a name'))),
+  );
   const onFiles = operations.filter(({ file }) => file !== undefined);
   const byPattern = groupBy(onFiles, ({ path }) => patternOf(path));
   const recurring = new Set(
@@ -49,7 +53,7 @@ export function sitesOf(trace: FileTrace): Sites {
   }
   function siteBefore(count: number, nameOf: (kind: FileOperation['kind']) => string): string {
     for (let position = count - 1; position >= 0; position--) {
-      const { kind, file, path } = operations[position] as FileOperation;
+      const { kind, file, path } = itemAt(operations, position);
       if (kind !== 'send') return `${nameOf(kind)}:${file === undefined ? patternOf(path) : ofFile(file, path)}`;
     }
     return 'start';

@@ -59,7 +59,8 @@ const maxHold = seconds(1.8);
 /** The execution has no snapshot if its fault was not injected, or a required request was refused. @throws Refusal */
 export function execute(flows: FlowRunner, schedule: Schedule, options: ExecutionOptions = {}): Promise<Execution> {
   const once = (): Promise<Execution> => executeOnce(flows, schedule, options);
-  return flows.rewinding?.guard?.(schedule, once) ?? once();
+  if (flows.rewinding?.guard === undefined) return once();
+  return flows.rewinding.guard(schedule, once);
 }
 
 async function executeOnce(flows: FlowRunner, schedule: Schedule, options: ExecutionOptions): Promise<Execution> {

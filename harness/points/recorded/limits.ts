@@ -2,6 +2,7 @@
 
 import { formatCount } from '../../core/measure/format.ts';
 import type { Operation } from '../../core/model/types.ts';
+import { asserted, lastItem } from '../../core/util/asserted.ts';
 import { isAccepted } from '../../service/actions/answers.ts';
 import { partsOf } from '../../service/actions/edits.ts';
 import { leavesOf } from '../../service/json.ts';
@@ -87,7 +88,8 @@ async function findLimit(alone: Search, profile: StepProfile): Promise<Limit | s
   const isLastUnit = rivals.effects.length === 1 && rivals.refused?.action === write.step;
   if (shared !== undefined || (isLastUnit && lowersNumber(flows, write))) return reachLimit(withRivals, shared);
   if (rivals.effects.length === 2 || !lowersNumber(flows, write)) return undefined;
-  return `it lowers a number, but ${refused && !isAccepted(refused) ? whyRefused(refused) : 'has no such effect'} if it is sent again. Let a test take the last unit, and then ask for one more`;
+  const outcome = refused && !isAccepted(refused) ? whyRefused(refused) : 'has no such effect';
+  return `it lowers a number, but ${outcome} if it is sent again. Let a test take the last unit, and then ask for one more`;
 }
 
 async function reachLimit(search: Search, counter: Counter | undefined): Promise<Limit | string | undefined> {
@@ -112,7 +114,7 @@ async function reachLimit(search: Search, counter: Counter | undefined): Promise
 async function limitAfter(search: Search, repeats: Repeats, counter: Counter | undefined): Promise<Limit | string> {
   const { flows, write, own, lowered } = search;
   const { effects, last } = repeats;
-  const refused = repeats.refused as Operation;
+  const refused = asserted(repeats.refused, 'the repeats ended with a refusal');
   const rivals = { own: own.map(({ step }) => step), hasSameName: own.length === 0, isSameUser: true };
   const setup = { rivals, used: effects.length - 1, ...(lowered && { lowered }) };
   if (last !== undefined && isAccepted(refused)) return { counter, last, setup, isSilent: true };
@@ -120,7 +122,7 @@ async function limitAfter(search: Search, repeats: Repeats, counter: Counter | u
   const refusal = `${whyRefused(refused)} after ${effects.length} requests`;
   if (last === undefined || !isLimit(refused)) return `${refusal}, which is not taken for a limit`;
   await flows.executor.controls.sleep(throttlePause(flows.executor));
-  const later = await flows.perform(last.instances.at(-1) as Instance, write.step);
+  const later = await flows.perform(lastItem(last.instances), write.step);
   return isAccepted(later) ? `${refusal}, but only for a while` : { counter, last, setup, isSilent: false };
 }
 

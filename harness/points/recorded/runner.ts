@@ -2,6 +2,7 @@
 
 import type { Connection } from '../../core/model/target.ts';
 import type { Json, Nanos, Operation } from '../../core/model/types.ts';
+import { itemAt } from '../../core/util/asserted.ts';
 import { longIdsIn } from '../../record/check/values.ts';
 import { isUuid } from '../../record/plan/hints.ts';
 import { statusOf } from '../../service/actions/answers.ts';
@@ -66,7 +67,7 @@ export class RecordedRunner extends FlowRunner {
     const { needs, exchange } = this.requestOf(action);
     const isRandomId = (given: GivenValue): boolean =>
       isUuid(given.value) && replayOf(this.connection).varying.has(given);
-    const isUntold = ({ giver }: GivenValue): boolean => !((this.requests[giver] as Recorded).step in outputs);
+    const isUntold = ({ giver }: GivenValue): boolean => !(itemAt(this.requests, giver).step in outputs);
     const segments = segmentsOf(exchange);
     const ids = needs.filter(({ value }) => segments.includes(value));
     return statusOf(completion) === 404 && ids.some((id) => isRandomId(id) && isUntold(id) && this.#isAhead(id));

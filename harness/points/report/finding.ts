@@ -127,18 +127,24 @@ export function sentenceOf(point: FlowPoint, assessment: Assessment): string {
   const first = row ?? all[0];
   if (wording !== undefined) {
     if (first === undefined || wording.kind === 'duplicate-value') return wording.text;
-    return `${wording.text} In this run, ${checkpoints[first.checkpoint]}\`${nameOf(first)}\` ${changeOf(first, first.value)}; serially, it ${changeOf(first, first.expected)}.`;
+    return `${wording.text} In this run, ${clauseOf(first)}; serially, it ${changeOf(first, first.expected)}.`;
   }
   if (first === undefined) return `${happened}. ${otherwise}, they get other answers, but leave the same data.`;
   const usual = assessment.all.flatMap((baseline) => valueIn(baseline, first) ?? []);
   const expected = !isRace(point) || usual.includes(first.value) ? [first.expected] : [...new Set(usual)];
-  const visible = all.find(isVisible);
-  const witness =
-    visible === undefined || visible === first
-      ? ''
-      : ` ${visible.source === 'client' ? 'A client' : 'A provider'} sees it: ${checkpoints[visible.checkpoint]}\`${nameOf(visible)}\` ${changeOf(visible, visible.value)}.`;
   const refusal = assessment.wrongAnswer?.name === 'two-winners' ? 'the second is refused, and ' : '';
-  return `${happened}, but ${checkpoints[first.checkpoint]}\`${nameOf(first)}\` ${changeOf(first, first.value)}. ${otherwise}, ${refusal}it ${expected.map((value) => changeOf(first, value)).join(' or ')}.${aboutOtherTables(first, all)}${witness}`;
+  const usualChanges = expected.map((value) => changeOf(first, value)).join(' or ');
+  const contrast = `${happened}, but ${clauseOf(first)}. ${otherwise}, ${refusal}it ${usualChanges}.`;
+  return contrast + aboutOtherTables(first, all) + aboutWhoSees(first, all);
+}
+
+const clauseOf = (fact: Difference): string =>
+  `${checkpoints[fact.checkpoint]}\`${nameOf(fact)}\` ${changeOf(fact, fact.value)}`;
+
+function aboutWhoSees(first: Difference, all: readonly Difference[]): string {
+  const visible = all.find(isVisible);
+  if (visible === undefined || visible === first) return '';
+  return ` ${visible.source === 'client' ? 'A client' : 'A provider'} sees it: ${clauseOf(visible)}.`;
 }
 
 /** The table that a client reads may be a log, and the one that matters, such as that of the payments, another. */

@@ -19,6 +19,8 @@ export interface Access {
   close(): Promise<void>;
 }
 
+const whyNoRequest =
+  'Tests send none if they call the application in their own process, start it on the host, or run inside its container.';
 const httpsHint =
   'Serve plain HTTP for the test, such as with a second file for `--compose`, and send the requests to BASE_URL.';
 
@@ -40,7 +42,9 @@ export async function openAccess(
     },
   });
   ports.serve((client, to) => proxy.accept(client, routeOf(to)));
-  const BASE_URL = withPathOf(process.env.BASE_URL, ports.url ?? (await proxy.listen(routeOf(ports.application))));
+  let origin = ports.url;
+  if (origin === undefined) origin = await proxy.listen(routeOf(ports.application));
+  const BASE_URL = withPathOf(process.env.BASE_URL, origin);
 
   const shims = await installShims(redirect);
   const docker = connection.stack?.redirectDocker?.({
@@ -68,7 +72,7 @@ export async function openAccess(
         return badInput(message, `${portHint} ${httpsHint}`);
       }
       return badInput(
-        `No request of ${sender} has arrived at \`${application}\`. Tests send none if they call the application in their own process, start it on the host, or run inside its container.`,
+        `No request of ${sender} has arrived at \`${application}\`. ${whyNoRequest}`,
         `Let them send plain HTTP to ${ports.url ?? 'the address in the variable BASE_URL'}, or start them with \`docker compose run\`.`,
       );
     },

@@ -217,7 +217,9 @@ function recordStart({ recorder }: WorldOptions, { nodes, proof }: Started): voi
 }
 
 async function prepareTarget({ target, roles, recorder }: WorldOptions, connect: World['connection']): Promise<void> {
-  const clientNode = Object.keys(roles).find((id) => roles[id] === (target.clientRole ?? roles[id]));
+  const clientNode = Object.keys(roles).find(
+    (id) => target.clientRole === undefined || roles[id] === target.clientRole,
+  );
   if (clientNode !== undefined) await target.prepare?.(connect(0, clientNode), recorder.header.workload);
 }
 

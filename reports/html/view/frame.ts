@@ -19,11 +19,12 @@ export function Head({ page }: { page: FindingPage }): VNode {
   const [flaw] = page.flaws;
   // The sentence of an error does not describe a violation that came before it.
   const hasList = violations.length > (opensWithPicture(page) ? 1 : 0);
+  const prefix = page.status === 'reproduced' ? html`<span class="quiet">Expected failure · </span>` : null;
   return html`<header class=${`verdict ${statusClass(page.status)}`}>
     <p class="crumb"><a href=${`./${page.index}`}>All patterns of this run</a></p>
     <h1><span class="word"><span aria-hidden="true">${statusGlyph(page.status)}</span> ${statusLabel(page.status)}</span>
       <span class="name">${headingOf(page)}</span> <span class="id">${page.id}</span></h1>
-    ${!(hasList && opensWithPicture(page)) && html`<p class="sentence">${page.status === 'reproduced' ? html`<span class="quiet">Expected failure · </span>` : null}${withCode(page.sentence)}</p>`}
+    ${!(hasList && opensWithPicture(page)) && html`<p class="sentence">${prefix}${withCode(page.sentence)}</p>`}
     ${hasList && entryList(plural(violations.length, 'finding'), violations, page.replay)}
     ${openPoints.length > 0 && entryList('Inconclusive points', openPoints, page.replay)}
     ${page.warnings.map(warningOf)}

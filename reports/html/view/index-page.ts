@@ -153,7 +153,8 @@ function tile(entry: Entry, finding: Finding, suite: SuiteResult, isFirst: boole
 function testList(finding: Finding): VNode {
   return html`<ul class="plain flaws">${finding.tests.map((result) => {
     const status = testStatus(result);
-    return html`<li><span class=${`status ${statusClass(status)}`}><span aria-hidden="true">${statusGlyph(status)}</span><span class="sr"> ${statusLabel(status)}</span></span>
+    const glyph = html`<span aria-hidden="true">${statusGlyph(status)}</span><span class="sr"> ${statusLabel(status)}</span>`;
+    return html`<li><span class=${`status ${statusClass(status)}`}>${glyph}</span>
       ${` ${result.test.name}: ${runsText(result)}`}</li>`;
   })}${scenarioLines({ ...finding, tests: [] }).map((line) => html`<li>${withCode(line)}</li>`)}</ul>` as VNode;
 }

@@ -111,7 +111,8 @@ export function rewindTo(
 ): Promise<void> {
   const renames = new Map<string, string>();
   for (const [given, current] of replayOf(connection).sessions) {
-    const stored = ('sessions' in state && state.sessions.get(given)) || given.value;
+    const saved = 'sessions' in state ? state.sessions.get(given) : undefined;
+    const stored = saved ?? given.value;
     if (given.nouns === undefined && stored !== current) renames.set(stored, current);
   }
   return observer.rewind(state.mark, { counters, renames });

@@ -6,6 +6,7 @@
 import { hasErrorKind } from '../../../core/measure/outcomes.ts';
 import { seconds } from '../../../core/model/define.ts';
 import type { Operation } from '../../../core/model/types.ts';
+import { itemAt } from '../../../core/util/asserted.ts';
 import { answerOf, statusOf } from '../../../service/actions/answers.ts';
 import { LeftOut, Stale } from '../../rewind/proof.ts';
 import type { Recorded } from '../model.ts';
@@ -45,7 +46,8 @@ export class Wear {
       const isCutShort = await this.#wasCutShort(from);
       if (isCutShort && attempt === 1) continue;
 
-      const worn = this.#timeoutSince(from) ?? (await this.#deniedSince(from, way));
+      let worn = this.#timeoutSince(from);
+      if (worn === undefined) worn = await this.#deniedSince(from, way);
       if (worn !== undefined && !repaired.has(statusOf(worn.completion))) {
         repaired.add(statusOf(worn.completion));
         await this.#repair(worn, from);
@@ -85,7 +87,7 @@ export class Wear {
     const { executor, operations, exits } = this.#flows;
     const own = operations().slice(from);
     if (!own.some(({ completion }) => answerOf(completion) === 'unknown')) return false;
-    const since = (own[0] as Operation).calledAt;
+    const since = itemAt(own, 0).calledAt;
     if (executor.controls.recorder.soFar().faults.some((fault) => fault.from >= since)) return false;
     return executor.until(() => exits.all().some(({ at }) => at >= since - exitNotice), exitNotice);
   }
@@ -118,7 +120,7 @@ export class Wear {
       this.#givenUp.add(symptomOf(worn));
       return;
     }
-    const hasDied = flows.hasDiedSince((flows.operations()[from] as Operation).calledAt);
+    const hasDied = flows.hasDiedSince(itemAt(flows.operations(), from).calledAt);
     this.endsSessions ||= hasDied || flows.unusedSinceRestart !== undefined;
     await this.#logIn(request);
     if (hasDied) throw new LeftOut(lostSession);

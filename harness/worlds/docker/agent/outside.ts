@@ -40,12 +40,10 @@ export async function startOutside(
   const sockets = new Map<number, Socket>();
   let count = 0;
   const accept = (socket: Socket): void => {
-    const [connection, from = '', to = '', port = 0] = [
-      count++,
-      socket.remoteAddress,
-      socket.localAddress,
-      socket.localPort,
-    ];
+    const connection = count++;
+    const from = socket.remoteAddress ?? '';
+    const to = socket.localAddress ?? '';
+    const port = socket.localPort ?? 0;
     sockets.set(connection, socket);
     socket.on('data', (bytes: Buffer) =>
       emit({ relayed: { connection, from, to, port, data: bytes.toString('base64') } }),

@@ -97,7 +97,8 @@ export function createTracedStore(
       const text = gunzipSync(archive).toString();
       // Masking would break the store's checksums.
       if (node.secrets.replaceLearned(text, () => '') !== text) return undefined;
-      const path = `${options.logs}.${++keptDisks}${keptDiskSuffix}`;
+      keptDisks++;
+      const path = `${options.logs}.${keptDisks}${keptDiskSuffix}`;
       writeFileSync(path, archive);
       return basename(path);
     },
@@ -127,6 +128,7 @@ function tracedFolderOf({ setting }: ContainerNode, { abilities, helpers }: Star
 
 /** The engine also takes `INT` and `2`. */
 function signalNamed(text: string): NodeJS.Signals {
-  const [name] = Object.entries(constants.signals).find(([, number]) => number === Number(text)) ?? [text];
+  const numbered = Object.entries(constants.signals).find(([, number]) => number === Number(text));
+  const name = numbered === undefined ? text : numbered[0];
   return name.toUpperCase().replace(/^(SIG)?/, 'SIG') as NodeJS.Signals;
 }

@@ -46,7 +46,11 @@ export async function holdSync(pids: readonly number[], limitMs = 1000): Promise
   const deadline = performance.now() + limitMs;
   try {
     const tracer = await traceSyncs(pids, policy);
-    while (performance.now() < deadline && (await tracer.handle(policy)).syncs === tracer.first.syncs) await sleep(2);
+    while (performance.now() < deadline) {
+      const { syncs } = await tracer.handle(policy);
+      if (syncs !== tracer.first.syncs) break;
+      await sleep(2);
+    }
     return tracer;
   } catch {
     return undefined;

@@ -58,7 +58,11 @@ export class Mirror {
     for (const { path, stats, target } of this.#folder.list()) {
       count++;
       if (count > folderLimits.names) throw new Error(`its data folder has more than ${folderLimits.names} files`);
-      const file = stats.isFile() ? (byInode.get(stats.ino) ?? this.fileWith(stats.ino) ?? ++this.#created) : undefined;
+      let file: FileId | undefined;
+      if (stats.isFile()) {
+        file = byInode.get(stats.ino) ?? this.fileWith(stats.ino);
+        if (file === undefined) file = ++this.#created;
+      }
       names[path] = { mode: stats.mode & permissionBits, uid: stats.uid, gid: stats.gid, ...defined({ file, target }) };
       if (file === undefined) continue;
       byInode.set(stats.ino, file);
