@@ -3,7 +3,7 @@
 import { formatCount } from '../harness/core/measure/format.ts';
 import type { Finding } from '../harness/core/model/finding.ts';
 import { untestedOf } from '../harness/core/model/verdict.ts';
-import { type Sweep, stateTotals, suiteFailure } from '../harness/core/test/points.ts';
+import { type Sweep, stateTotals, suiteFailure, suspicionsOf } from '../harness/core/test/points.ts';
 import { groupsOf } from '../harness/core/util/groups.ts';
 import { plural, sentence } from './text.ts';
 
@@ -45,7 +45,7 @@ export function coverageText(sweeps: readonly Sweep[], hasFailed: boolean): stri
   const points = sweeps.flatMap((sweep) => sweep.points);
   const decided = points.filter(({ outcome }) => outcome === 'PASS' || outcome === 'FAIL').length;
   const notes = sweeps.flatMap((sweep) => sweep.notes);
-  const suspicions = notes.filter((note) => note.startsWith('Suspicion: ')).length;
+  const suspicions = sweeps.flatMap(suspicionsOf).length;
   const untested = new Set(sweeps.flatMap(untestedRoutesOf));
   const reasons = [
     ...stateTotals(points),

@@ -3,7 +3,16 @@
 import { milliseconds } from '../core/model/define.ts';
 import type { Nanos } from '../core/model/types.ts';
 import type { Anomaly } from '../core/model/verdict.ts';
-import type { ExploreOptions, PointInfo, PointResult, Sweep, Unconfirmed } from '../core/test/points.ts';
+import {
+  type ExploreOptions,
+  type PointInfo,
+  type PointResult,
+  type Suspicion,
+  type Sweep,
+  suspicionNote,
+  suspicionsOf,
+  type Unconfirmed,
+} from '../core/test/points.ts';
 import { defined } from '../core/util/defined.ts';
 import { budgetNote, type Tally } from './budget.ts';
 import { isWrongData } from './check/findings.ts';
@@ -164,7 +173,8 @@ export class Ledger implements Supervisor {
     else if (type === 'unfinished') this.#notes.push('The time budget left too little time to watch for late effects');
     else if (type === 'closed') {
       this.run.operations = event.operations;
-      if (event.account !== undefined) this.#account = withSuspicionsOf(this.#account, event.account);
+      // A later run does not try the earlier points again, so its account lacks their suspicions.
+      if (event.account !== undefined) this.#account = withSuspicions(event.account, suspicionsOf(this.#account));
     }
   };
 
@@ -263,11 +273,13 @@ export class Ledger implements Supervisor {
     if (!this.#results.has(id)) this.#results.set(id, { id, action, call, fault, window, outcome: 'SKIPPED' });
   }
 
-  #note(id: string, { holds, finding, outcome, because, evidence, note, onNewStack }: Tried, duration: Nanos): void {
+  #note(id: string, tried: Tried, duration: Nanos): void {
+    const { holds, finding, outcome, because, evidence, note, suspicion, onNewStack } = tried;
     this.run.current = undefined;
     if (outcome === 'PASS' && this.#unconfirmed.has(id)) this.#options.status('that difference is no finding', true);
     if (outcome !== 'SKIPPED') this.#unconfirmed.delete(id);
     if (note) this.#notes.push(`${note} Point ${id}`);
+    if (suspicion) this.#account = withSuspicions(this.#account, [{ point: id, because: suspicion }]);
     if (onNewStack) this.postponed.set(id, onNewStack);
     // A postponed point loses the reason for which it was skipped.
     const { because: _, ...earlier } = this.#results.get(id) as PointResult;
@@ -321,15 +333,12 @@ export class Ledger implements Supervisor {
   }
 }
 
-/** A later run does not try the earlier points again, so its account lacks their suspicions. */
-function withSuspicionsOf(earlier: Account, account: Account): Account {
-  const notes = earlier.notes.filter((note) => note.startsWith('Suspicion: '));
-  if (notes.length === 0) return account;
-  const suspicions = [earlier, account].flatMap(({ details }) => details.suspicions ?? []);
+function withSuspicions(account: Account, suspicions: readonly Suspicion[]): Account {
+  if (suspicions.length === 0) return account;
   return {
     ...account,
     partial: true,
-    notes: [...notes, ...account.notes],
-    details: { ...account.details, suspicions },
+    notes: [...suspicions.map(suspicionNote), ...account.notes],
+    details: { ...account.details, suspicions: [...suspicions, ...suspicionsOf(account)] },
   };
 }

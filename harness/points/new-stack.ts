@@ -78,8 +78,8 @@ async function tryOn(flows: FlowRunner, point: FlowPoint, known: Known): Promise
     const doubt = table
       ? `each added a row to \`${table}\`. No read of the flow shows it`
       : serverError(tried, []) && 'one got HTTP 500';
-    const note = doubt && { note: `Suspicion: Two \`${action}\` requests overlapped on a new stack, and ${doubt}.` };
-    return { holds: true, outcome: 'PASS', evidence: [evidence], ...note };
+    const suspicion = doubt && { suspicion: `Two \`${action}\` requests overlapped on a new stack, and ${doubt}.` };
+    return { holds: true, outcome: 'PASS', evidence: [evidence], ...suspicion };
   }
   const nearest = { baseline: point.baselines[0] as Baseline, runs: [], differences: [] };
   const finding = anomalyOf(

@@ -82,6 +82,8 @@ export interface Tried extends Pick<PointResult, 'outcome' | 'because' | 'eviden
   readonly finding?: Anomaly;
   /** What the try has left open. It makes the result partial. */
   readonly note?: string;
+  /** A sentence on a difference that is no finding, if the run's account will lack it. It makes the result partial too. */
+  readonly suspicion?: string;
   /** The point is to be tried in a run of its own, with these stages. */
   readonly onNewStack?: PointTest['stages'];
 }

@@ -2,7 +2,7 @@
 
 import { stepsOfPoint } from '../model/flow-step.ts';
 import type { Json } from '../model/types.ts';
-import type { Sweep } from '../test/points.ts';
+import { type Sweep, suspicionsOf } from '../test/points.ts';
 
 const listIn = (value: Json | undefined) => [value ?? []].flat().map((item) => Object(item));
 
@@ -17,9 +17,9 @@ export function isExhaustive(sweep: Sweep, test: string): boolean {
 }
 
 /** A suspicion may be the finding that could not be confirmed this time. */
-export function passedPointsOf({ points, details }: Sweep): string[] {
-  const suspected = new Set(listIn(details.suspicions).map(({ point }) => point));
-  return points.filter(({ id, outcome }) => outcome === 'PASS' && !suspected.has(id)).map(({ id }) => id);
+export function passedPointsOf(sweep: Sweep): string[] {
+  const suspected = new Set(suspicionsOf(sweep).map(({ point }) => point));
+  return sweep.points.filter(({ id, outcome }) => outcome === 'PASS' && !suspected.has(id)).map(({ id }) => id);
 }
 
 /** The steps and routes that passed at all of their points, and of which nothing was left out. */

@@ -125,6 +125,14 @@ export interface Sweep {
   readonly details: JsonObject;
 }
 
+/** A difference that is no finding. */
+export type Suspicion = { readonly point: string; readonly because: string };
+
+export const suspicionsOf = ({ details }: Pick<Sweep, 'details'>): readonly Suspicion[] =>
+  Array.isArray(details.suspicions) ? details.suspicions : [];
+
+export const suspicionNote = ({ point, because }: Suspicion): string => `Suspicion: ${because} Point ${point}`;
+
 /** How the note about a suite begins, by what happened to it. */
 export const suiteFailure = { failed: 'The suite ended with', 'was stopped': 'The suite was stopped' } as const;
 

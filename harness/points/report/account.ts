@@ -7,7 +7,7 @@ import { shownNameOf, stepIdOf } from '../../core/model/flow-step.ts';
 import type { History, JsonObject, Nanos, Operation } from '../../core/model/types.ts';
 import type { Anomaly } from '../../core/model/verdict.ts';
 import { mapStrings } from '../../core/secrets/records.ts';
-import type { Sweep } from '../../core/test/points.ts';
+import { type Sweep, suspicionNote } from '../../core/test/points.ts';
 import { groupsOf } from '../../core/util/groups.ts';
 import { refusalOf } from '../../service/actions/answers.ts';
 import type { Observer } from '../../service/changes/observer.ts';
@@ -155,7 +155,7 @@ export function accountOfFlows(
   return {
     partial: unobserved.length + suspicions.length + unsteady.length > 0,
     account: observer.account,
-    notes: [...suspicions.map(({ point, because }) => `Suspicion: ${because} Point ${point}`), ...notes.map(mask)],
+    notes: [...suspicions.map(suspicionNote), ...notes.map(mask)],
     details: { suspicions, unobserved, ignored, unstaged, unlimited: Object.fromEntries(flows.unlimited) },
   };
 }
