@@ -41,7 +41,7 @@ Without a command or a config file, it runs the built-in tests in the simulator.
 
 Options:
   --list               Print the points or scenarios, without trying them
-  --budget <time>      Limit each test of points or scenario, such as to 5m
+  --budget <time>      Limit races and all-or-nothing together, or each scenario
   --point <id>         Try only this point, such as one race (application)
   --scenario <name>    Run only this scenario (mechanism)
   --seeds <count>      Run each scenario with this many seeds (mechanism)

@@ -134,7 +134,7 @@ const points = inGroup('Points', {
   budget: optional({
     flags: '--budget <time>',
     about:
-      'End a test of points after this long, such as 5m. Start-up and discovery count, and a suite may take half. With `implements`, skip each scenario that would take longer',
+      'End a test of points after this long, such as 5m. `races` and `all-or-nothing` share the time. Start-up and discovery count, and a suite may take half. With `implements`, skip each scenario that would take longer',
     read: read.duration,
     fallbackText: 'no limit; 10m for a scenario on containers',
   }),
