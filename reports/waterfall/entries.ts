@@ -44,11 +44,12 @@ export function entriesOf(history: History, anomaly: Anomaly): Entry[] {
   const ofOperations = operations.map((operation): Entry => {
     const isForStub = operation.action === 'call' || namesOf(operation).length > 0;
     const isSilent = noRequest !== undefined && !senders.has(operation) && isForStub;
+    const action = calledFunctionOf(operation);
     return {
       kind: 'operation',
       ...intervalOf(operation, history),
-      text: requestText(operation),
-      sort: operation.action,
+      text: requestText({ ...operation, action }),
+      sort: action,
       result: `${outcomeText(operation, subjects)}${isSilent ? `; ${noRequest}` : ''}`,
       outcome: operation.completion.type,
       operation,
@@ -69,6 +70,10 @@ export function entriesOf(history: History, anomaly: Anomaly): Entry[] {
     (a, b) => a.from - b.from,
   );
 }
+
+/** A contract's history has a call of `delete` as a write of null. */
+const calledFunctionOf = ({ action, input }: Operation): string =>
+  action === 'write' && input === null ? 'delete' : action;
 
 /** An anomaly that is dated at the start of one request, as an early retry is, is about that request. */
 function withWrongRequest(requests: readonly Entry[], { at }: Anomaly): readonly Entry[] {

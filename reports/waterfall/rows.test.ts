@@ -131,3 +131,17 @@ test('the request at which an anomaly is dated is marked', () => {
   const { rows } = waterfallOf(history, { name: 'early-retry', because: '', operations: [0], at: 20e6 }, 16);
   expect(rows.map(({ isWrong }) => isWrong)).toEqual([true, false, true, false]);
 });
+
+test('a write of null is shown as the delete that the service got', () => {
+  const key = { key: 'k' };
+  const operations = [
+    ok('write', 1, null, 0, 1, key),
+    ok('write', null, null, 2, 3, key),
+    ok('read', null, 1, 4, 5, key),
+  ];
+  expect(linesOf(historyOf({ operations }))).toEqual([
+    '#0 write k 1 at n1 ok',
+    '#1 delete k at n1 ok',
+    '✕#2 read k at n1 → 1',
+  ]);
+});
