@@ -9,8 +9,8 @@ import type { ContractDefinition, FunctionRule, Given } from '../parts/definitio
 import { stubsOf } from '../parts/dependency.ts';
 import { generatedPattern } from '../parts/generated/pattern.ts';
 import { namesIn } from '../parts/keys.ts';
-import { padded, unpadded } from '../parts/padding.ts';
 import { survivesPowerLoss } from '../parts/promises.ts';
+import { padded, unpadded } from '../parts/rows/padding.ts';
 import { nodesNamed, requireNeeds } from '../parts/validation.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';

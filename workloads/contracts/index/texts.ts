@@ -1,7 +1,7 @@
 /** The text that stands for a number, for a store of values that are not indexed. */
 
 import { z } from 'zod';
-import { padded, unpadded } from '../parts/padding.ts';
+import { padded, unpadded } from '../parts/rows/padding.ts';
 import type { IndexedRow } from './options.ts';
 
 export const textOf = (value: number): string => padded(`v${value}`);

@@ -2,7 +2,7 @@
 import type { Json } from '../../../harness/core/model/types.ts';
 import type { StoreClient } from '../../../harness/service/contracts/store.ts';
 import type { Call, Given, StorePlan } from '../parts/definition.ts';
-import { padded, unpadded } from '../parts/padding.ts';
+import { padded, unpadded } from '../parts/rows/padding.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
 import { entriesOf, offsetsOf, retentionOf } from './rules/records.ts';

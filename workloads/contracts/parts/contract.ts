@@ -10,13 +10,13 @@ import type { Contract, ContractTests } from '../../../harness/service/contracts
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import { type HttpOptions, sessionOptions } from '../../../harness/service/http-session.ts';
 import { mistake, preview, refuseUnknownKeys } from '../../../harness/service/mistakes.ts';
+import { scenarioOf } from './assembly/scenario.ts';
+import { storeOf } from './assembly/store.ts';
 import { clientsOf, type UserFunction, type WithHooks } from './client.ts';
 import type { ContractDefinition, FunctionRule, Given, PatternDefinition, Plan } from './definition.ts';
 import { functionNameOf } from './definition.ts';
 import { moduleNeedsOf, optionsOfModule } from './modules/functions.ts';
 import { duration, readPromises } from './promises.ts';
-import { scenarioOf } from './scenario.ts';
-import { storeOf } from './store.ts';
 
 /** The options of a contract that a `module` can implement. Such a service has no `client`. */
 export type WithOptionalClient<Options extends { readonly client: object }> = Omit<Options, 'client'> &

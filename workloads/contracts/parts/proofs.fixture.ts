@@ -2,7 +2,7 @@
 import { knowingOnly } from '../../../checkers/lib/proof.ts';
 import type { History } from '../../../harness/core/model/types.ts';
 import type { Checker, Verdict } from '../../../harness/core/model/verdict.ts';
-import { proving } from './proofs.ts';
+import { proving } from './assembly/proofs.ts';
 
 /** These follow from many operations together, so a citation only shows where to look. */
 const ratesAndTotals = [

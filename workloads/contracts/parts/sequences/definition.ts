@@ -1,4 +1,11 @@
-/** What a contract contributes to generated sequences. */
+/**
+ * What a contract contributes to generated sequences.
+ *
+ * - A *move* is one thing to do, as plain data: a call, or a fault of the dependency. A *sequence* is a list of moves with their times.
+ * - A *palette* is the function that chooses moves at random.
+ * - A *player* performs the moves of one sequence on the service.
+ * - A *lane* is a place for one running sequence: with eight lanes, eight sequences run at once.
+ */
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
 import type { History, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import type { Plan } from '../definition.ts';
@@ -21,11 +28,11 @@ export interface Sequences<Move> extends Pick<Plan, 'adapt' | 'nemeses' | 'shows
   /** For the report: "renew", "the next load fails". */
   describe(move: Move): string;
   /** Sees each operation succeed, once for the run. */
-  prepare(controls: StepControls, newKey: () => string): Promise<Stage<Move>>;
+  prepare(controls: StepControls, newKey: () => string): Promise<PreparedService<Move>>;
 }
 
-/** The running service. */
-export interface Stage<Move> {
+/** The running service, once each operation has been seen to work. */
+export interface PreparedService<Move> {
   /** How many sequences it takes at once. 1 if its state is not kept by key, as that of a breaker. */
   readonly lanes: number;
   /**

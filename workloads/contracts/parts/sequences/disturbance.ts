@@ -4,7 +4,7 @@ import type { StepControls } from '../../../../harness/core/model/steps.ts';
 import type { Nanos, NodeId } from '../../../../harness/core/model/types.ts';
 import { assert } from '../../../../harness/core/util/errors.ts';
 import { resumedNote } from '../time/busy-host.ts';
-import type { Player, Stage } from './definition.ts';
+import type { Player, PreparedService } from './definition.ts';
 
 /** A process stops, as in a long garbage collection. `at` counts from the start of the sequences. */
 export type Pause = { readonly kind: 'pause'; readonly node: NodeId; readonly at: Nanos; readonly lasts: Nanos };
@@ -40,10 +40,10 @@ const visitorsAtOnce = 10;
 export async function playCrowd<Move>(
   { sleep, now }: StepControls,
   { keys, lasts }: Crowd,
-  { visit }: Stage<Move>,
+  { visit }: PreparedService<Move>,
   newKey: () => string,
 ): Promise<void> {
-  assert(visit !== undefined, 'a crowd needs `Stage.visit`');
+  assert(visit !== undefined, 'a crowd needs `PreparedService.visit`');
   const start = now();
   for (let used = 0; used < keys; used += visitorsAtOnce) {
     await sleep(start + (used / keys) * lasts - now());

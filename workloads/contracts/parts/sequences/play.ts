@@ -5,7 +5,7 @@ import type { StepControls } from '../../../../harness/core/model/steps.ts';
 import type { Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import type { Anomaly, Checker } from '../../../../harness/core/model/verdict.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
-import type { Player, Stage } from './definition.ts';
+import type { Player, PreparedService } from './definition.ts';
 import { type Disturbance, playCrowd, playPause } from './disturbance.ts';
 import type { Sequence, Step } from './draw.ts';
 import { only, type Part } from './part.ts';
@@ -31,7 +31,7 @@ export interface Problem {
 export const problemLike = ({ rule, anomaly }: Problem, { problems }: Play<unknown>): Problem | undefined =>
   problems.find((other) => other.rule === rule && other.anomaly?.name === anomaly?.name);
 
-/** Takes at most `Stage.lanes` sequences. */
+/** Takes at most `PreparedService.lanes` sequences. */
 export type PlayRound<Move> = (
   sequences: readonly Sequence<Move>[],
   disturbance?: Disturbance,
@@ -50,7 +50,7 @@ interface Round<Move> {
 
 export function createRounds<Move>(
   controls: StepControls,
-  stage: Stage<Move>,
+  service: PreparedService<Move>,
   model: readonly Checker[],
   newKey: () => string,
 ): PlayRound<Move> {
@@ -58,7 +58,7 @@ export function createRounds<Move>(
   const disturb = (disturbance: Disturbance, { players }: Round<Move>): Promise<void> =>
     disturbance.kind === 'pause'
       ? playPause(controls, disturbance, players)
-      : playCrowd(controls, disturbance, stage, newKey);
+      : playCrowd(controls, disturbance, service, newKey);
 
   async function play(
     sequence: Sequence<Move>,
@@ -70,7 +70,7 @@ export function createRounds<Move>(
     await sleep(disturbance === undefined ? (lane + 1) * laneOffset : laneOffset);
     const from = now();
     const keys: string[] = [];
-    const player = await stage.begin(() => {
+    const player = await service.begin(() => {
       const key = newKey();
       keys.push(key);
       return key;
@@ -100,7 +100,7 @@ export function createRounds<Move>(
       disturbance,
       startedAt,
       sent,
-      part: stage.lanes > 1 ? { from, to, keys } : { from, to },
+      part: service.lanes > 1 ? { from, to, keys } : { from, to },
     };
   }
 

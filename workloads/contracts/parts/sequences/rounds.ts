@@ -4,7 +4,7 @@ import { milliseconds } from '../../../../harness/core/model/define.ts';
 import { runsWith } from '../../../../harness/core/model/revision.ts';
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
 import type { Random } from '../../../../harness/core/util/random.ts';
-import type { Sequences, Stage } from './definition.ts';
+import type { PreparedService, Sequences } from './definition.ts';
 import type { Disturbance } from './disturbance.ts';
 import { drawBursts, drawSequence, drawShortSequence, type Mixes, type Scale, type Sequence } from './draw.ts';
 import { drawDelay } from './inputs.ts';
@@ -20,7 +20,7 @@ export interface Extent {
 export interface Draws<Move> extends Extent {
   readonly controls: StepControls;
   readonly sequences: Sequences<Move>;
-  readonly stage: Stage<Move>;
+  readonly service: PreparedService<Move>;
   readonly random: Random;
 }
 
@@ -44,9 +44,9 @@ export const drawsSituations = ({ soFar }: StepControls): boolean => runsWith('d
 
 /** Long and short sequences take turns. Each round is drawn when the one before it has been played. */
 export function* plainRounds<Move>(draws: Draws<Move>): Generator<DrawnRound<Move>> {
-  const { controls, stage, random, effort } = draws;
+  const { controls, service, random, effort } = draws;
   if (drawsSituations(controls)) {
-    for (const move of stage.firstMoves ?? []) yield { sequences: [[{ at: 0, move }]] };
+    for (const move of service.firstMoves ?? []) yield { sequences: [[{ at: 0, move }]] };
   }
   const end = controls.now() + controls.duration;
   const maxOperations = controls.soFar().operations.length + effort * simulated.operations;
@@ -56,11 +56,11 @@ export function* plainRounds<Move>(draws: Draws<Move>): Generator<DrawnRound<Mov
     // The first round had the quick scale.
     if (rounds === 1) return true;
     if (controls.idleTimeLeft() < simulated.idleTimeLeft) return false;
-    return controls.soFar().operations.length < maxOperations && rounds * stage.lanes < effort * simulated.sequences;
+    return controls.soFar().operations.length < maxOperations && rounds * service.lanes < effort * simulated.sequences;
   }
   for (let round = 0; goesOn(round); round++) {
     const scale = controls.skipsIdleTime && round % quickEvery === 0 ? draws.quickScale : draws.scale;
-    const sequences = Array.from({ length: stage.lanes }, (_, lane) => {
+    const sequences = Array.from({ length: service.lanes }, (_, lane) => {
       const isShort = drawsSituations(controls) && (round + lane) % 2 === 1;
       const draw = isShort ? drawShortSequence : drawSequence;
       return draw(random, scale, mixesOf(draws));
@@ -70,23 +70,25 @@ export function* plainRounds<Move>(draws: Draws<Move>): Generator<DrawnRound<Mov
 }
 
 export function crowdedRounds<Move>(draws: Draws<Move>): DrawnRound<Move>[] {
-  const { stage, random, quickScale } = draws;
-  if (stage.visit === undefined) return [];
+  const { service, random, quickScale } = draws;
+  if (service.visit === undefined) return [];
   const lasts = crowd.share * Math.min(...quickScale.times);
-  const length = Math.min(stage.lanes, crowd.sequences);
+  const length = Math.min(service.lanes, crowd.sequences);
   const sequences = Array.from({ length }, () => drawBursts(random, quickScale, mixesOf(draws), lasts));
   return [{ sequences, disturbance: { kind: 'crowd', keys: crowd.keys, lasts } }];
 }
 
 /** A pause begins just after a step, so that it often meets an open call. */
 export function pausedRounds<Move>(draws: Draws<Move>): DrawnRound<Move>[] {
-  const { controls, stage, random, scale, quickScale, effort } = draws;
-  const simulatedRounds = Math.ceil(effort * (stage.lanes === 1 ? pauseCounts.cheap : pauseCounts.usual));
+  const { controls, service, random, scale, quickScale, effort } = draws;
+  const simulatedRounds = Math.ceil(effort * (service.lanes === 1 ? pauseCounts.cheap : pauseCounts.usual));
   // In real time, these rounds come on top of `--duration`.
   const length = controls.skipsIdleTime ? simulatedRounds : pauseCounts.usual;
   const ownPauses = (draws.sequences.pauses ?? []).filter((pause) => pause <= scale.length);
   return Array.from({ length }, () => {
-    const sequences = Array.from({ length: stage.lanes }, () => drawShortSequence(random, quickScale, mixesOf(draws)));
+    const sequences = Array.from({ length: service.lanes }, () =>
+      drawShortSequence(random, quickScale, mixesOf(draws)),
+    );
     const at = random.pick(sequences.flat()).at + drawDelay(random, latestPauseStart);
     const lasts = random.pick(ownPauses.length > 0 ? ownPauses : usualPauses);
     return { sequences, disturbance: { kind: 'pause', node: random.pick(controls.clientNodes), at, lasts } };

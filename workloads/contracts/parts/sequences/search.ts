@@ -44,10 +44,10 @@ export async function searchSequences<Move>(
 ): Promise<string> {
   const { soFar, giveUp } = controls;
   const newKey = createNames('key');
-  const stage = await sequences.prepare(controls, newKey);
-  const playRound = createRounds(controls, stage, model, newKey);
-  const search: Search<Move> = { controls, sequences, lanes: stage.lanes, playRound, failures: new Map() };
-  const draws = { ...extent, controls, sequences, stage, random: controls.random.split('sequences') };
+  const service = await sequences.prepare(controls, newKey);
+  const playRound = createRounds(controls, service, model, newKey);
+  const search: Search<Move> = { controls, sequences, lanes: service.lanes, playRound, failures: new Map() };
+  const draws = { ...extent, controls, sequences, service, random: controls.random.split('sequences') };
   const counts = { played: 0, unconfirmed: 0 };
   // A failure does not end these rounds, or a known one would hide all others.
   async function playAll(rounds: Iterable<DrawnRound<Move>>): Promise<void> {
@@ -64,7 +64,7 @@ export async function searchSequences<Move>(
     const dropped = `${formatCount(counts.unconfirmed)} of ${played} had a timing failure that did not recur`;
     if (counts.unconfirmed > maxUnconfirmedShare * counts.played)
       giveUp(`${dropped}: use a quieter host, or longer times`);
-    const reached = `in ${played}, ${stage.reached(soFar())}`;
+    const reached = `in ${played}, ${service.reached(soFar())}`;
     return counts.unconfirmed === 0 ? reached : `${reached}; ${dropped}`;
   }
 
@@ -76,7 +76,7 @@ export async function searchSequences<Move>(
     const rounds = pausedRounds(draws);
     controls.note(pausesNote, null);
     await playAll(rounds);
-    proof += `; ${formatCount(rounds.length * stage.lanes)} more met a paused process`;
+    proof += `; ${formatCount(rounds.length * service.lanes)} more met a paused process`;
   }
   await shrinkFailures(search, extent.scale);
   return proof;

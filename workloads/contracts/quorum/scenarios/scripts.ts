@@ -229,7 +229,7 @@ async function onQuorum(
   return listOf(enough);
 }
 
-/** A write that first reads a version is partial only if the cut comes between its two rounds, so each key is at another stage. */
+/** A write that first reads a version is partial only if the cut comes between its two rounds, so each key is at another point. */
 async function cutDuringWrites(
   { inject, ask, sleep, reach, clientNodes, writes }: Store,
   side: readonly NodeId[],

@@ -1,8 +1,8 @@
 /** Completes what a contract tells `crash-states`. */
-import type { Store } from '../../../harness/service/contracts/store.ts';
-import type { ContractDefinition, Given, StorePlan } from './definition.ts';
-import { injected } from './history.ts';
-import { recoveryTime } from './restarts.ts';
+import type { Store } from '../../../../harness/service/contracts/store.ts';
+import type { ContractDefinition, Given, StorePlan } from '../definition.ts';
+import { injected } from '../history.ts';
+import { recoveryTime } from '../restarts.ts';
 
 export function storeOf<Promises>(
   { mechanism, mayRefuse }: ContractDefinition<Promises>,

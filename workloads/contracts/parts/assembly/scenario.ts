@@ -1,20 +1,20 @@
 /** Turns the plan of a scenario into a test: its steps, the contract's model, and the recovery at its end. */
 
-import { situation } from '../../../harness/core/measure/situation.ts';
-import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
-import type { RecoveryControls } from '../../../harness/core/model/steps.ts';
-import type { Scenario } from '../../../harness/core/model/target.ts';
-import type { History, NodeId } from '../../../harness/core/model/types.ts';
-import type { Checker } from '../../../harness/core/model/verdict.ts';
-import { defined } from '../../../harness/core/util/defined.ts';
-import type { ContractService } from '../../../harness/service/contracts/contract.ts';
-import { usableResults } from './client.ts';
-import { type ContractDefinition, functionNameOf, type Given, type Plan } from './definition.ts';
+import { situation } from '../../../../harness/core/measure/situation.ts';
+import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
+import type { RecoveryControls } from '../../../../harness/core/model/steps.ts';
+import type { Scenario } from '../../../../harness/core/model/target.ts';
+import type { History, NodeId } from '../../../../harness/core/model/types.ts';
+import type { Checker } from '../../../../harness/core/model/verdict.ts';
+import { defined } from '../../../../harness/core/util/defined.ts';
+import type { ContractService } from '../../../../harness/service/contracts/contract.ts';
+import { usableResults } from '../client.ts';
+import { type ContractDefinition, functionNameOf, type Given, type Plan } from '../definition.ts';
+import { recovered, unrepairedNodes } from '../recovery.ts';
+import { beforePauses } from '../sequences/verdict.ts';
+import { onBusyHost } from '../time/busy-host.ts';
+import { triesCandidates, withValidProposal } from '../unpromised.ts';
 import { proving } from './proofs.ts';
-import { recovered, unrepairedNodes } from './recovery.ts';
-import { beforePauses } from './sequences/verdict.ts';
-import { onBusyHost } from './time/busy-host.ts';
-import { triesCandidates, withValidProposal } from './unpromised.ts';
 
 export function scenarioOf<Promises extends object>(
   definition: ContractDefinition<Promises>,
