@@ -86,8 +86,11 @@ function sequences(given: Given<Promises>): Sequences<Move> {
             caller.giveUp(`${permits} requests were seen open at once, but \`concurrency\` is ${concurrency}`);
           return { ...playerOf(caller, promises), finish: async () => void (await countPermits()) };
         },
-        reached: (history) =>
-          `${formatCount(callsOf(history, dependency).length)} calls sent ${formatCount(requestsTo(history, dependency).length)} requests, and the pool was filled between the sequences`,
+        reached(history) {
+          const calls = formatCount(callsOf(history, dependency).length);
+          const requests = formatCount(requestsTo(history, dependency).length);
+          return `${calls} calls sent ${requests} requests, and the pool was filled between the sequences`;
+        },
       };
     },
   };

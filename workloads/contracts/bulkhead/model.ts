@@ -140,7 +140,8 @@ const returnsPermits = ({ dependency, concurrency }: Promises, breaker: ReturnTy
             admitted > 0 && !breaker.rampsUp && followsSuccesses(all, earlier, successesToClose(breaker));
           if (!isClosed) return [];
         }
-        const breach = `Leaked permits: the idle pool admitted ${admitted} of ${calls.length} calls at once, and earlier ${concurrency} (\`concurrency\`: promised ${concurrency}).`;
+        const seen = `the idle pool admitted ${admitted} of ${calls.length} calls at once, and earlier ${concurrency}`;
+        const breach = `Leaked permits: ${seen} (\`concurrency\`: promised ${concurrency}).`;
         // One of the calls since the previous burst has kept its permit.
         const suspects = all.slice(positionAt(all, bursts[position - 1]?.to ?? 0), earlier);
         return [{ at: to, operations: [...indicesOf(suspects), ...operations], breach }];

@@ -83,7 +83,8 @@ function sequences(given: Given<Promises>): Sequences<Move> {
         reached(history) {
           if (!isClosed) caller.giveUp('the circuit did not close again');
           const calls = callsOf(history, promises.dependency);
-          return `at least ${formatCount(calls.filter(wasRejected).length)} of ${formatCount(calls.length)} calls were rejected, and the circuit closed again each time`;
+          const rejected = formatCount(calls.filter(wasRejected).length);
+          return `at least ${rejected} of ${formatCount(calls.length)} calls were rejected, and the circuit closed again each time`;
         },
       };
     },

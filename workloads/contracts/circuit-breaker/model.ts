@@ -56,7 +56,8 @@ const staysOpen = (promises: Promises): Checker =>
         if (!hasOpened || trial === undefined) return [];
         const at = trial.requests[0]?.startedAt ?? trial.to;
         if (at - from >= earliestTrial * promises.resetTimeout) return [{ at, breach: undefined }];
-        const breach = `Early trial: the circuit was open for at most ${formatDuration(at - from)} (\`resetTimeout\`: promised ${formatDuration(promises.resetTimeout)}).`;
+        const seen = `the circuit was open for at most ${formatDuration(at - from)}`;
+        const breach = `Early trial: ${seen} (\`resetTimeout\`: promised ${formatDuration(promises.resetTimeout)}).`;
         return [{ at, operations: [...citedUpTo(rounds, position + 1), ...indicesOf(trial.calls)], breach }];
       });
     },

@@ -74,8 +74,10 @@ function sequences(given: Given<Promises>): Sequences<Move> {
           await sleep(quietTime);
           return createPlayer(coordinator, given.promises);
         },
-        reached: ({ operations, faults }) =>
-          `${formatCount(operations.filter(isComplete).length)} of ${formatCount(operations.length)} queries had a complete result, with ${faults.length} faults`,
+        reached({ operations, faults }) {
+          const complete = formatCount(operations.filter(isComplete).length);
+          return `${complete} of ${formatCount(operations.length)} queries had a complete result, with ${faults.length} faults`;
+        },
       };
     },
   };

@@ -53,7 +53,8 @@ export const sameResults = ({ additive }: Promises): Checker => ({
           'aggregate',
           `the same query returned ${expected} and ${seen} without faults: leave out of \`result\` what may vary`,
         );
-      const because = `Wrong aggregate: the result ${seen} for ${other.key} was called ${isComplete(other) ? 'complete' : 'partial'}, but the complete one without faults is ${expected}.`;
+      const claim = `the result ${seen} for ${other.key} was called ${isComplete(other) ? 'complete' : 'partial'}`;
+      const because = `Wrong aggregate: ${claim}, but the complete one without faults is ${expected}.`;
       return invalid(
         'aggregate',
         [{ name: 'wrong-aggregate', because, operations: [first.index, other.index], at: other.calledAt }],

@@ -79,13 +79,20 @@ function describeGrant({ grant: { action }, owner }: Hold, lock = 'it'): string 
   return `${action === 'renew' ? 'renewed' : 'confirmed'} ${lock} for ${owner}`;
 }
 
+function describeDoubleGrant(first: Hold, next: Hold, lease: Promises['lease']): string {
+  const later = `${next.grant.node} ${describeGrant(next, next.grant.key)}`;
+  const earlier = `${first.grant.node} had ${describeGrant(first)}, who had not released it`;
+  const unexpired = lease === 'none' ? '' : ` and whose lease of ${formatDuration(lease)} had not run out`;
+  return `Double grant: ${later}, ${formatDuration(next.from - first.from)} after ${earlier}${unexpired}.`;
+}
+
 const doubleGrants = (holds: readonly Hold[], history: History, { lease }: Promises): Anomaly[] =>
   byLock(holds)
     .flatMap(overlapsIn)
     .slice(0, maxReported)
     .map(([first, next]) => ({
       name: 'double-grant',
-      because: `Double grant: ${next.grant.node} ${describeGrant(next, next.grant.key)}, ${formatDuration(next.from - first.from)} after ${first.grant.node} had ${describeGrant(first)}, who had not released it${lease === 'none' ? '' : ` and whose lease of ${formatDuration(lease)} had not run out`}.`,
+      because: describeDoubleGrant(first, next, lease),
       operations: [first.grant.index, next.grant.index, ...changesBetween(first, next, history)],
       at: next.from,
     }));

@@ -64,7 +64,8 @@ function sequences({ promises, service }: Given<Promises>): Sequences<Move> {
         },
         reached(history) {
           const requests = forwardedTo(history, backends);
-          return `the backends served ${formatCount(requests.filter(wasServed).length)} of ${formatCount(requests.length)} requests, with ${history.faults.length} faults of ${busiest}`;
+          const served = formatCount(requests.filter(wasServed).length);
+          return `the backends served ${served} of ${formatCount(requests.length)} requests, with ${history.faults.length} faults of ${busiest}`;
         },
       };
     },

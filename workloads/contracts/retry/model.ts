@@ -9,7 +9,7 @@
  *           → its third request gets HTTP 503
  */
 import { stalledDuring } from '../../../checkers/lib/stalls.ts';
-import { formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
+import { counted, formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
 import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { History } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
@@ -114,7 +114,7 @@ const keepsAttempts = ({ dependency, attempts }: Promises): Checker =>
         const count = hasKeys ? call.requests.length : countBefore(requests, to) - countBefore(requests, from);
         const possibleSenders = position + 1 - first;
         const value = Math.ceil(count / possibleSenders);
-        const seen = `one call caused ${possibleSenders > 1 ? 'at least ' : ''}${formatCount(value)} ${value === 1 ? 'request' : 'requests'} to ${nameOf(dependency)}`;
+        const seen = `one call caused ${possibleSenders > 1 ? 'at least ' : ''}${counted(value, 'request')} to ${nameOf(dependency)}`;
         return {
           from,
           to,

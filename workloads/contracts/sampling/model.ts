@@ -126,7 +126,8 @@ export function unbiased(promises: Promises, fixedGroupings?: readonly Grouping[
         `Wrong sample size: ${odd[0]?.node} kept ${formatCount(keptIn(odd))} of ${formatCount(odd.length)} events (${promised}).`,
         odd,
       );
-    const kept = `${keepsErrors ? 'every error and ' : ''}${percent(keptIn(events) / events.length)} of ${formatCount(events.length)} ${keepsErrors ? 'other ' : ''}events`;
+    const part = `${percent(keptIn(events) / events.length)} of ${formatCount(events.length)}`;
+    const kept = keepsErrors ? `every error and ${part} other events` : `${part} events`;
     return measured(
       valid(
         name,
@@ -153,7 +154,8 @@ export const estimates = (promises: Promises, alpha = falseAlarmRate): Checker =
     const tolerance = toleranceOf(nodes, alpha) + unsureIn(history) / events.length;
     const estimate = Number(read.completion.output);
     const truth = events.filter(({ isError }) => isError).length / events.length;
-    const facts = `the estimate was ${percent(estimate)} errors, and the true share ${percent(truth)} (chance explains ${percent(Math.max(0, truth - tolerance))} to ${percent(truth + tolerance)}; ${stated(alpha)}).`;
+    const range = `chance explains ${percent(Math.max(0, truth - tolerance))} to ${percent(truth + tolerance)}`;
+    const facts = `the estimate was ${percent(estimate)} errors, and the true share ${percent(truth)} (${range}; ${stated(alpha)}).`;
     return Math.abs(estimate - truth) <= tolerance
       ? measured(valid('estimate', facts))
       : failed('estimate', 'biased-estimate', `Biased estimate: ${facts}`, [read]);

@@ -190,7 +190,8 @@ export function delaysOf(history: History, promises: Promises): readonly Measure
     .slice(0, leastCalls);
   if (healthy.length === 0 || slowest.length < leastCalls) return [];
   const value = Math.max(0, Math.min(...slowest.map(latencyOf)) - usual);
-  const seen = `calls took at most ${formatDuration(usual)} while the shadow ${promises.shadow.target} was healthy. During its faults, ${leastCalls} took at least ${formatDuration(value)} longer`;
+  const baseline = `calls took at most ${formatDuration(usual)} while the shadow ${promises.shadow.target} was healthy`;
+  const seen = `${baseline}. During its faults, ${leastCalls} took at least ${formatDuration(value)} longer`;
   return [{ ...shownBy(degraded.filter((call) => slowest.includes(call))), value, seen }];
 }
 

@@ -9,7 +9,7 @@
  *     results               the window from 1,000: 6
  */
 import { formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
-import type { Nanos } from '../../../harness/core/model/types.ts';
+import type { Nanos, Operation } from '../../../harness/core/model/types.ts';
 import { abstained, type Checker, invalid, measured, unknown, valid } from '../../../harness/core/model/verdict.ts';
 import { summarizing } from '../parts/anomalies.ts';
 import type { Given } from '../parts/definition.ts';
@@ -50,8 +50,7 @@ export const countsEvents = (promises: Promises, recovery: Nanos): Checker => ({
       ...anomalyOf(
         'lost-events',
         owed.filter(({ dueAt }) => stopped === undefined && isOverdue(dueAt, last.calledAt, promises.emitsWithin)),
-        ({ name, sum, least, dueAt }) =>
-          `Lost events: ${name} is short by ${formatCount(least - sum)}. Its acknowledged events add up to ${formatCount(least)}, but ${formatDuration(last.calledAt - dueAt)} after it closed, it had ${sum ? `the sum ${formatCount(sum)}` : 'no result'}`,
+        (window) => describeLoss(window, last),
       ),
       ...anomalyOf(
         'counted-twice',
@@ -76,6 +75,13 @@ export const countsEvents = (promises: Promises, recovery: Nanos): Checker => ({
     );
   },
 });
+
+function describeLoss({ name, sum, least, dueAt }: Window, read: Operation): string {
+  const expected = `Its acknowledged events add up to ${formatCount(least)}`;
+  const result = sum ? `the sum ${formatCount(sum)}` : 'no result';
+  const seen = `${formatDuration(read.calledAt - dueAt)} after it closed, it had ${result}`;
+  return `Lost events: ${name} is short by ${formatCount(least - sum)}. ${expected}, but ${seen}`;
+}
 
 export const emitsInTime = (promises: Promises, recovery: Nanos): Checker =>
   limit({

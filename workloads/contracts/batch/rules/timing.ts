@@ -112,7 +112,8 @@ export const collectsItems = (promises: Promises): Checker => ({
       return measured(
         valid('minInterval', `${gaps.length} batches that were not full waited for more items ${promised}.`),
       );
-    const because = `Early flush: two batches that were not full left within ${formatDuration(shown.to - shown.from)}, and ${early.length} of ${gaps.length} such pairs were too close ${promised}.`;
+    const extent = `${early.length} of ${gaps.length} such pairs were too close`;
+    const because = `Early flush: two batches that were not full left within ${formatDuration(shown.to - shown.from)}, and ${extent} ${promised}.`;
     const cited = early.slice(0, leastEarlyBatches).flatMap(({ members }) => members.map(({ index }) => index));
     return invalid(
       'minInterval',

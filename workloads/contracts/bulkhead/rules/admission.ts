@@ -76,7 +76,8 @@ const keepsMinWait = ({ dependency, concurrency, queue = Number.POSITIVE_INFINIT
           const { calledAt, returnedAt: at } = call;
           const others = mostDuring(present, spanOf(call));
           if (!isEarly(call) || others >= concurrency + queue) return { at, breach: undefined };
-          const breach = `Early rejection: a call was rejected after ${formatDuration(at - calledAt)}, with at most ${others} others in the pool and its queue (\`minWait\`: promised ${formatDuration(minWait)}).`;
+          const seen = `a call was rejected after ${formatDuration(at - calledAt)}, with at most ${others} others in the pool and its queue`;
+          const breach = `Early rejection: ${seen} (\`minWait\`: promised ${formatDuration(minWait)}).`;
           return { at, operations: citedAt(calls, calledAt), breach };
         });
     },

@@ -64,7 +64,8 @@ export const forgetsFailures = (promises: Promises): Checker =>
           if (last === undefined || !hasFailed(last) || last.settledAt > read.calledAt) return [];
           if (mayLoseLoad(timeline, read)) return [];
           const hasLoaded = loadingUntil(endOf(read) + slackAt(history, endOf(read))) > read.calledAt;
-          const breach = `Cached failure: a read of ${key} ${outcomeOf(read)} without asking the store, ${formatDuration(read.calledAt - last.endedAt)} after a load had failed.`;
+          const delay = formatDuration(read.calledAt - last.endedAt);
+          const breach = `Cached failure: a read of ${key} ${outcomeOf(read)} without asking the store, ${delay} after a load had failed.`;
           const operations = indicesOf([last.read, read]);
           return { at: endOf(read), operations, breach: isUnserved(read) && !hasLoaded ? breach : undefined };
         });

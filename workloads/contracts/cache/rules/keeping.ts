@@ -35,7 +35,8 @@ export const keepsValues = (given: Given<Promises>): Checker =>
         const needless = loads.flatMap(({ from, missedAt, startedAt, read }): Case[] => {
           const entry = entryAt(from, missedAt);
           if (!isFresh(entry, startedAt, keepsFor)) return [];
-          const breach = `Needless load: ${from} loaded ${key} although its value was at most ${formatDuration(startedAt - entry.bornAt)} old (\`keepsFor\`: promised at least ${formatDuration(keepsFor)}).`;
+          const seen = `${from} loaded ${key} although its value was at most ${formatDuration(startedAt - entry.bornAt)} old`;
+          const breach = `Needless load: ${seen} (\`keepsFor\`: promised at least ${formatDuration(keepsFor)}).`;
           return [{ at: startedAt, operations: indicesOf([entry.source, read]), breach }];
         });
         return [...needless, ...lateReads.map(({ calledAt }) => ({ at: calledAt, breach: undefined }))];
@@ -56,7 +57,8 @@ export const servesDuringRefresh = (given: Given<Promises>): Checker =>
           if (refresh === undefined || refresh.endedAt < dueAt || dueAt > until) return [];
           // A failed refresh may drop the value.
           if (timeline.failingUntil(dueAt) > entry.filledAt) return [];
-          const breach = `Blocked read: a read of ${read.key} waited ${formatDuration(timeOf(read))} for a refresh, although ${read.node} had a value that it may serve.`;
+          const wait = `a read of ${read.key} waited ${formatDuration(timeOf(read))} for a refresh`;
+          const breach = `Blocked read: ${wait}, although ${read.node} had a value that it may serve.`;
           const operations = indicesOf([entry.source, refresh.read, read]);
           return { at: endOf(read), operations, breach: endOf(read) >= refresh.endedAt ? breach : undefined };
         },

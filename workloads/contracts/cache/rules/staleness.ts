@@ -177,7 +177,8 @@ function readsAfterWrites(history: History, timeline: Timeline): (Measurement & 
       const { write, from } = missed;
       const settled = from > endOf(write) ? `, which ended at least ${formatDuration(to - from)} before this read` : '';
       const load = overtook ? `. The write overtook a load${settled}` : '';
-      const seen = `${read.node} returned ${valueRead(read) ?? 'no value'} for ${key} ${formatDuration(to - endOf(write))} after a write had set ${write.input}${load}`;
+      const answer = `${read.node} returned ${valueRead(read) ?? 'no value'} for ${key}`;
+      const seen = `${answer} ${formatDuration(to - endOf(write))} after a write had set ${write.input}${load}`;
       const before = lastWhile(reads, ({ index }) => index < write.index);
       // A read that follows in the same nanosecond is later too.
       return { from, to, overtook, value: Math.max(1, to - from), seen, operations: indicesOf([before, write, read]) };

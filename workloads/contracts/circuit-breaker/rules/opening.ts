@@ -37,7 +37,10 @@ export const staysClosed = (promises: Promises): Checker =>
         results = results.slice(firstInWindow(results, closedAt, promises));
         closedAt = undefined;
         if (mayOpen(promises, results)) return [{ at, breach: undefined }];
-        const breach = `Opened too early: a call did not reach ${nameOf(promises.dependency)} although the threshold was never met. At most ${describeFailures(promises, results)} had failed${promises.ignoresClientErrors ? ', apart from client errors' : ''} (${describeThreshold(promises)}).`;
+        const seen = `a call did not reach ${nameOf(promises.dependency)} although the threshold was never met`;
+        const exception = promises.ignoresClientErrors ? ', apart from client errors' : '';
+        const failures = `At most ${describeFailures(promises, results)} had failed${exception}`;
+        const breach = `Opened too early: ${seen}. ${failures} (${describeThreshold(promises)}).`;
         return [{ at, operations: citedUpTo(rounds, position), breach }];
       });
     },
@@ -167,7 +170,8 @@ export const opensAtRate = (promises: Promises): Checker =>
             ? size === window.calls && failed / size > failureRate
             : failed >= mostFailures(promises, successesIn({ from: from(), to }));
         if (!mustOpen) return [{ at: to, breach: undefined }];
-        const breach = `Stuck closed: a call reached ${nameOf(promises.dependency)} after ${failed} of the last ${size} had failed (${describeThreshold(promises)}).`;
+        const seen = `a call reached ${nameOf(promises.dependency)} after ${failed} of the last ${size} had failed`;
+        const breach = `Stuck closed: ${seen} (${describeThreshold(promises)}).`;
         return [{ at: to, operations: citedUpTo(rounds, position + 1), breach }];
       });
     },

@@ -46,7 +46,8 @@ export const majorityServes = (given: Given<Promises>): Checker =>
         const outage = outagesIn(history, period).find(isTooLong);
         if (outage === undefined) return { at: period.from, breach: undefined };
         const { from, to, operations } = outage;
-        const breach = `Unavailable: ${period.majority.join(', ')} were a connected majority, but acknowledged no write for ${formatDuration(to - from)} (limit: ${formatDuration(allowed)}, which \`scenario.recoverWithin\` can raise).`;
+        const seen = `${period.majority.join(', ')} were a connected majority, but acknowledged no write for ${formatDuration(to - from)}`;
+        const breach = `Unavailable: ${seen} (limit: ${formatDuration(allowed)}, which \`scenario.recoverWithin\` can raise).`;
         return { at: from, operations, breach };
       });
     },

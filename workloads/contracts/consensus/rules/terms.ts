@@ -18,7 +18,8 @@ export const growingTerms: Checker = {
       // A claim alone may be that of a deposed leader.
       const write = newer && history.operations.find((operation) => isWriteOf(reign, operation));
       if (newer === undefined || write === undefined) return [];
-      const because = `Term regression: ${reign.node} acknowledged a write as the leader of term ${reign.term}, although ${newer.node} had led term ${newer.term} since ${formatDuration(newer.from)}.`;
+      const seen = `${reign.node} acknowledged a write as the leader of term ${reign.term}`;
+      const because = `Term regression: ${seen}, although ${newer.node} had led term ${newer.term} since ${formatDuration(newer.from)}.`;
       return [{ name: 'term-regression', because, operations: [write.index], at: write.calledAt }];
     });
     const [first] = anomalies;

@@ -204,8 +204,9 @@ function noLeader({ soFar, clientNodes, giveUp, patience }: Group): never {
   const claims = samples.filter(({ leads }) => leads !== undefined).length;
   const sawAll = clientNodes.every((node) => samples.some((sample) => sample.node === node));
   if (sawAll && (claims === 0 || claims === samples.length)) {
+    const extent = claims === 0 ? 'never true for any' : 'always true for every';
     throw new Refusal(
-      `Writes succeed, but \`leads\` was ${claims === 0 ? 'never true for any' : 'always true for every'} node. \`consensus\` needs one leader to aim its faults at.`,
+      `Writes succeed, but \`leads\` was ${extent} node. \`consensus\` needs one leader to aim its faults at.`,
       "Check `inspect` and `leads`. If the service has no leader, as with leaderless Paxos, use `quorum` with `consistency: 'linearizable'`.",
     );
   }

@@ -27,10 +27,12 @@ export const atomicBatches = breaches({
       const missing = evidence.find(({ shows }) => shows === 'missing')?.read;
       if (applied === undefined || missing === undefined)
         return { at: settledAt, operations: [batch.index], breach: undefined };
+      const newRow = `${describeRead(applied)} from an interrupted \`${batch.action}\``;
+      const oldRow = `${missing.key} = ${missing.completion.output} from before it`;
       return {
         at: Math.max(endOf(applied), endOf(missing)),
         operations: [batch.index, applied.index, missing.index],
-        breach: `Partial batch: ${describeRead(applied)} from an interrupted \`${batch.action}\`, but ${missing.key} = ${missing.completion.output} from before it (\`atomicBatches\`: promised).`,
+        breach: `Partial batch: ${newRow}, but ${oldRow} (\`atomicBatches\`: promised).`,
       };
     });
   },

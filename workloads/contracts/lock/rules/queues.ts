@@ -146,13 +146,14 @@ export const shortestWait = (promises: Promises): Checker =>
     cases(history) {
       const { minWait } = promises;
       if (minWait === undefined) return [];
+      const promised = `\`minWait\`: promised at least ${formatDuration(minWait)}`;
       const refusals = waitsIn(history, promises).filter(isRefusal);
       return refusals.map((refusal) => ({
         at: endOf(refusal),
         operations: [refusal.index],
         breach:
           endOf(refusal) < earliestExpiry(refusal, minWait)
-            ? `Early refusal: a request for ${refusal.key} was refused after ${formatDuration(timeOf(refusal))} (\`minWait\`: promised at least ${formatDuration(minWait)}).`
+            ? `Early refusal: a request for ${refusal.key} was refused after ${formatDuration(timeOf(refusal))} (${promised}).`
             : undefined,
       }));
     },

@@ -129,7 +129,8 @@ function interruption(
       if (has('isMidway') && whole !== undefined)
         shards.giveUp(`\`${whole}\` ended before \`isMidway\` was true and the ${side} had ${failed}`);
       const pause = waitsOf(shards.soFar(), '').reduce((most, { value }) => Math.max(most, value), 0);
-      return `the ${side} ${failed} ${has('isMidway') ? 'midway through' : 'during'} ${hooks.join(' and ')}, and writes waited for up to ${formatDuration(pause)}; ${moved}`;
+      const when = `${has('isMidway') ? 'midway through' : 'during'} ${hooks.join(' and ')}`;
+      return `the ${side} ${failed} ${when}, and writes waited for up to ${formatDuration(pause)}; ${moved}`;
     },
   });
 }
@@ -165,5 +166,6 @@ async function moveUnderLoad(
   }
   const writes = successesOf(shards.soFar(), 'write').filter(({ calledAt }) => calledAt > since).length;
   if (!hasResumed) shards.giveUp('no write was acknowledged after a move');
-  return `${counted(counts.length, 'move')} changed the owner of ${counts.join(', then ')} of ${first.size} keys, with ${counted(writes, 'acknowledged write')}`;
+  const moved = `${counts.join(', then ')} of ${first.size} keys`;
+  return `${counted(counts.length, 'move')} changed the owner of ${moved}, with ${counted(writes, 'acknowledged write')}`;
 }

@@ -91,7 +91,8 @@ const unprinted = (rule: Checker): Checker => ({
 function situationBeside({ contracts }: ContractService, own: string): Checker {
   const other = contracts.find(({ mechanism }) => mechanism !== own && ['rate-limit', 'batch'].includes(mechanism));
   if (other === undefined) return situation;
-  const hint = `\`${functionNameOf(other.mechanism)}\` may have held back the calls: test \`${functionNameOf(own)}\` in a second service that has it turned off`;
+  const advice = `test \`${functionNameOf(own)}\` in a second service that has it turned off`;
+  const hint = `\`${functionNameOf(other.mechanism)}\` may have held back the calls: ${advice}`;
   return {
     ...situation,
     check(history) {

@@ -42,7 +42,8 @@ export const sparesOthers = (dependency: Dependency): Checker => ({
     if (first === undefined && during.every(works)) return valid(name, `${during.length} other calls were unaffected`);
     if (first === undefined || second === undefined)
       return unknown(name, `\`callOther\` ${first?.text ?? 'got no answer'}, which a busy host could explain`);
-    const because = `Spread failure: \`callOther\` ${first.text} while only ${nameOf(dependency)} had a fault. ${problems.length} of ${during.length} such calls were affected.`;
+    const extent = `${problems.length} of ${during.length} such calls were affected`;
+    const because = `Spread failure: \`callOther\` ${first.text} while only ${nameOf(dependency)} had a fault. ${extent}.`;
     const anomaly = { name: 'spread-failure', because, at: first.at, operations: problems.map(({ index }) => index) };
     return invalid(name, [anomaly], because);
   },

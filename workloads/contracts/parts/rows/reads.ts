@@ -77,8 +77,11 @@ export const lastReadsOf = (history: History): Read[] => [
 export const describeRead = ({ node, key, completion }: Operation): string =>
   `${node} returned ${key} = ${completion.output}`;
 
-export const describeMiss = (read: Operation, write: Operation): string =>
-  `${describeRead(read)}, ${formatDuration(read.calledAt - acknowledgedAt(write))} after ${write.node} had acknowledged ${write.input === null ? 'its deletion' : `the value ${write.input}`}`;
+export function describeMiss(read: Operation, write: Operation): string {
+  const delay = formatDuration(read.calledAt - acknowledgedAt(write));
+  const change = write.input === null ? 'its deletion' : `the value ${write.input}`;
+  return `${describeRead(read)}, ${delay} after ${write.node} had acknowledged ${change}`;
+}
 
 /** When a fault or a hook last began or ended before this time. */
 export function lastFaultChange({ faults }: Pick<History, 'faults'>, before: Nanos): Nanos {

@@ -66,7 +66,8 @@ function caseOf(write: Operation, reads: readonly Operation[]): Case {
     const other = reads.find((read) => versionOf(read) !== version && precedes(first, read));
     const again = other && same.find((read) => precedes(other, read));
     if (other === undefined || again === undefined) continue;
-    const breach = `Diverged replicas: ${write.key} = ${write.input} was written once, but had version ${version} at ${first.node}, then ${versionOf(other)} at ${other.node}, and then ${version} at ${again.node}.`;
+    const versions = `${version} at ${first.node}, then ${versionOf(other)} at ${other.node}, and then ${version} at ${again.node}`;
+    const breach = `Diverged replicas: ${write.key} = ${write.input} was written once, but had version ${versions}.`;
     return { at: endOf(again), operations: [write, first, other, again].map(({ index }) => index), breach };
   }
   return { at: write.calledAt, breach: undefined };

@@ -124,10 +124,11 @@ const keepsRise = (promises: ActiveChecks): Checker =>
       const early = decisionsOf(history, promises).filter(({ likely }) => isStillRising(likely, fall, rise));
       const proven = early.filter(({ certain }) => isStillRising(certain, fall, rise));
       const example = proven[0] ?? early[0];
+      const extent = `The run has ${counted(early.length, 'such call')}`;
       const seen =
         example === undefined
           ? `no backend that had failed ${fall} checks in a row got a call before it had passed ${rise} in a row`
-          : `${example.host} failed ${fall} or more checks in a row, and got a call before it had passed ${rise} in a row. The run has ${counted(early.length, 'such call')}`;
+          : `${example.host} failed ${fall} or more checks in a row, and got a call before it had passed ${rise} in a row. ${extent}`;
       const shown = proven[0]?.shown ?? shownBy([]);
       return [{ ...shown, value: early.length, noise: early.length - proven.length, seen }];
     },
@@ -155,7 +156,8 @@ const keepsInterval = (promises: ActiveChecks): Checker =>
           const elapsed = call.calledAt - from;
           const timeOfCheck = failure === 'hang' ? promises.checkTimeout : 0;
           const value = Math.max(0, elapsed / pauses - timeOfCheck);
-          const seen = `${host} still got a call ${formatDuration(elapsed)} after it began to ${failure === 'hang' ? 'hang' : 'fail'}, and ${ended} checks had ended, which is a pause of at least ${formatDuration(value)}`;
+          const lateCall = `${host} still got a call ${formatDuration(elapsed)} after it began to ${failure === 'hang' ? 'hang' : 'fail'}`;
+          const seen = `${lateCall}, and ${ended} checks had ended, which is a pause of at least ${formatDuration(value)}`;
           return [{ ...shownBy([call]), from, value, seen }];
         });
       }),
@@ -183,7 +185,8 @@ export function earlyRemoval(history: History, { checkPath, fall }: Promises, si
     });
     const missed = misses.flat();
     if (misses.length < leastMisses || missed.length < callsPerBackend * size) continue;
-    const because = `Health flapping: ${host} got none of the ${missed.length} calls that followed a single failed check, in ${misses.length} of ${tries.length} tries (\`fall\`: promised ${fall} in a row).`;
+    const seen = `${host} got none of the ${missed.length} calls that followed a single failed check`;
+    const because = `Health flapping: ${seen}, in ${misses.length} of ${tries.length} tries (\`fall\`: promised ${fall} in a row).`;
     return { name: 'health-flapping', because, operations: missed.map(({ index }) => index), at: shownBy(missed).to };
   }
   return undefined;

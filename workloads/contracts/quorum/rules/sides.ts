@@ -38,7 +38,8 @@ export const quorumSizes = (given: Given<Promises>): Checker =>
           const reached = reachedFrom(node, fault, given);
           const promise = isUpdate(operation) ? 'writeQuorum' : 'readQuorum';
           if (reached.length >= given.promises[promise]) return [];
-          const breach = `No quorum: \`${action}\` of ${key} succeeded at ${node}, which could reach only ${reached.join(' and ')} (\`${promise}\`: ${given.promises[promise]}).`;
+          const seen = `\`${action}\` of ${key} succeeded at ${node}, which could reach only ${reached.join(' and ')}`;
+          const breach = `No quorum: ${seen} (\`${promise}\`: ${given.promises[promise]}).`;
           return { at, operations: [index], breach: isOk(operation) ? breach : undefined };
         }),
       ),

@@ -48,7 +48,8 @@ export function admittedTooLittle(
   const since = windowStartOf(wrong);
   const recent = counted.filter((other) => other !== wrong && other.to >= since && other.from <= wrong.to);
   const span = algorithm === 'token-bucket' ? `the last ${formatDuration(wrong.from - since)}` : 'its window';
-  const facts = `at ${formatDuration(wrong.from)}, although at most ${formatCount(costOf(recent))} had counted in ${span} (limit: ${formatCount(limit)} per ${formatDuration(per)}, and ${formatCount(capacity)} at once)`;
+  const promised = `limit: ${formatCount(limit)} per ${formatDuration(per)}, and ${formatCount(capacity)} at once`;
+  const facts = `at ${formatDuration(wrong.from)}, although at most ${formatCount(costOf(recent))} had counted in ${span} (${promised})`;
   const proof = { operations: [wrong, ...recent].map(({ index }) => index), at: wrong.from };
   if (wrong.remaining !== undefined) {
     const because = `Wrong remaining: \`remaining\`${owner} returned ${formatCount(wrong.remaining)} ${facts}.`;

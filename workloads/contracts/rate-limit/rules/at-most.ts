@@ -69,7 +69,8 @@ function anomalyOf(
   const cost = costOf(inside) === inside.length ? '' : ` with a total cost of ${formatCount(costOf(inside))}`;
   const [noun, verb] = inside.length === 1 ? ['request', 'was'] : ['requests', 'were'];
   const span = formatDuration(last.to - (inside[0] ?? last).from);
-  const facts = `${formatCount(inside.length)} ${noun}${owner}${cost} ${verb} admitted in ${span} (limit for that time: ${formatCount(allowed)}, from ${describeLimit(promises)})`;
+  const promised = `limit for that time: ${formatCount(allowed)}, from ${describeLimit(promises)}`;
+  const facts = `${formatCount(inside.length)} ${noun}${owner}${cost} ${verb} admitted in ${span} (${promised})`;
   const proof = { operations: [...new Set([...inside, last])].map(({ index }) => index), at: last.to };
   if (last.remaining === undefined) return { name: 'over-admission', because: `Over-admission: ${facts}.`, ...proof };
   const because = `Wrong remaining: \`remaining\` returned ${formatCount(last.remaining)} after ${facts}.`;

@@ -148,7 +148,9 @@ export const onePrimary = (promises: Promises, members: readonly NodeId[]): Chec
     if (worst === undefined) return abstained('fenced', 'no replica became the primary');
     const { former, successor, first, late } = worst;
     const [one] = late;
-    const seen = `${counted(late.length, 'write')} to ${one?.write.node ?? former} got acknowledged and lost after ${successor} had taken over (\`fenced\`: ${promises.fenced ? 'the promise allows none' : 'not promised'}).`;
+    const writes = `${counted(late.length, 'write')} to ${one?.write.node ?? former}`;
+    const promised = promises.fenced ? 'the promise allows none' : 'not promised';
+    const seen = `${writes} got acknowledged and lost after ${successor} had taken over (\`fenced\`: ${promised}).`;
     if (!promises.fenced || one === undefined || first === undefined) return measured(valid('fenced', seen));
     const because = `Two primaries: ${seen}`;
     const operations = [first.index, one.write.index, one.read.index];

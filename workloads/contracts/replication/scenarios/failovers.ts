@@ -52,7 +52,8 @@ export const primaryIsolated = scenario({
     await stayIsolated();
     await Promise.all([stopOld(), stopNew()]);
     const writes = counted(set.acknowledged(tookOver, successor), 'write');
-    const proof = `${side.join(' with ')} was cut off for ${formatDuration(set.now() - since)} while clients wrote, and ${successor} took over and acknowledged ${writes}`;
+    const isolation = `${side.join(' with ')} was cut off for ${formatDuration(set.now() - since)} while clients wrote`;
+    const proof = `${isolation}, and ${successor} took over and acknowledged ${writes}`;
     return `${proof}; ${await bringBack(set, roles, successor, cuts)}`;
   },
 });

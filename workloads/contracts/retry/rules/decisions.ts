@@ -111,7 +111,8 @@ const usesAllAttempts = (promises: Promises): Checker =>
         if (position + 1 >= attempts) return [{ at, breach: undefined }];
         // In a stall, an attempt may time out before it is sent.
         if (slack > transitMargin || mayRefuseWait(request, promises) || isNearDeadline(last, promises)) return [];
-        const breach = `Missing retry: a call gave up on ${describeFailure(request)} after ${position + 1} of ${attempts} attempts (\`usesAllAttempts\`: promised).`;
+        const seen = `a call gave up on ${describeFailure(request)} after ${position + 1} of ${attempts} attempts`;
+        const breach = `Missing retry: ${seen} (\`usesAllAttempts\`: promised).`;
         return [{ at, operations: [index], breach }];
       }),
   });
@@ -148,7 +149,8 @@ const stopsAtSuccess = (promises: Promises): Checker =>
       return groupsOf(successes, ({ position }) => String(position)).map((all): Case => {
         const lost = all.filter(isLost);
         const { call, position, retry } = lost.at(-1) ?? all[0];
-        const breach = `Ignored success: attempt ${position + 1} was served, but the call ${retry ? 'made another' : 'failed'} (${lost.length} of ${all.length} such calls).`;
+        const seen = `attempt ${position + 1} was served, but the call ${retry ? 'made another' : 'failed'}`;
+        const breach = `Ignored success: ${seen} (${lost.length} of ${all.length} such calls).`;
         const isRule = lost.length >= lostTogether && lost.length > all.length / 2;
         return {
           at: call.returnedAt,

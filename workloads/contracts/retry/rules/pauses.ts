@@ -60,11 +60,12 @@ const keepsBackoff = (promises: Promises): Checker =>
     cases(history) {
       const { backoff } = promises;
       if (backoff === undefined) return [];
+      const promised = `\`backoff\`: promised at least ${formatDuration(backoff)}`;
       return backedOff(history, promises).map((one) =>
         caseOf(
           one,
           pauseBefore(one) + timerError < backoff &&
-            `Early retry: HTTP ${one.request.outcome} was retried after ${formatDuration(pauseBefore(one))} (\`backoff\`: promised at least ${formatDuration(backoff)}).`,
+            `Early retry: HTTP ${one.request.outcome} was retried after ${formatDuration(pauseBefore(one))} (${promised}).`,
         ),
       );
     },
@@ -185,7 +186,8 @@ const hasJitter = (promises: Promises): Checker =>
       const calls = samples.at(-1)?.map(({ call }) => call);
       if (calls === undefined) return [];
       const spread = maxOf(samples.map(spreadOf));
-      const breach = `Missing jitter: most pauses of ${formatCount(calls.length)} calls were within ${formatDuration(spread)} of each other (\`jitter\`: promised a range of ${formatDuration(jitter)}).`;
+      const seen = `most pauses of ${formatCount(calls.length)} calls were within ${formatDuration(spread)} of each other`;
+      const breach = `Missing jitter: ${seen} (\`jitter\`: promised a range of ${formatDuration(jitter)}).`;
       return [
         {
           at: history.endedAt,
@@ -271,10 +273,11 @@ const waitsNoLonger = (promises: Promises): Checker =>
         const backoff = backoffAt(one.position);
         if (askedWait(one.request) === undefined || backoff === undefined || !wasPaused(one)) return [];
         const most = (1 + waitJitter) * (honoredWait(one.request, promises) ?? 0) + backoff + transitMargin;
+        const promised = `\`retryAfter\`: promised '${promises.retryAfter}', which allows ${formatDuration(most)}`;
         return caseOf(
           one,
           pauseAfter(one) - one.slack > most &&
-            `Late retry: ${describeWait(one)}, and the call paused for ${formatDuration(pauseAfter(one))} (\`retryAfter\`: promised '${promises.retryAfter}', which allows ${formatDuration(most)}).`,
+            `Late retry: ${describeWait(one)}, and the call paused for ${formatDuration(pauseAfter(one))} (${promised}).`,
         );
       });
     },

@@ -113,7 +113,8 @@ const snapshotInterrupted = scenario({
       await killAfter(() => bank.sleep((length * (point + shift)) / interruptions));
     }
     const unfinished = callsOf(bank.soFar(), 'snapshot').filter(({ outcome }) => outcome === 'info');
-    return `${interruptions} kills were spread over the ${formatDuration(length)} that a snapshot took, and ${unfinished.length} calls of the hook ended with an unknown outcome`;
+    const kills = `${interruptions} kills were spread over the ${formatDuration(length)} that a snapshot took`;
+    return `${kills}, and ${unfinished.length} calls of the hook ended with an unknown outcome`;
   },
 });
 
